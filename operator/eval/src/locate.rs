@@ -1,12 +1,13 @@
 //! From a path inside a block's value to the place in source that gave it, so that a provider's diagnostics point at
 //! the user's text.
 //!
-//! Source: Terraform `tfdiags/contextual.go`, which goes as far as attributes; here object and tuple constructors are
-//! entered too.
+//! Source: Terraform `tfdiags/contextual.go`.
 
 use ashlar_diag::Span;
-use ashlar_syntax::{Body, Expr, ExprKind, Literal};
+use ashlar_syntax::{Body, Expr, ExprKind};
 use ashlar_value::{Path, PathStep};
+
+use crate::evaluate_constant;
 
 /// The place of what the path names, or of the nearest thing around it that stands in source. `None` where the body has no place.
 pub fn locate(body: &Body, path: &Path) -> Option<Span> {
@@ -38,10 +39,11 @@ pub fn locate(body: &Body, path: &Path) -> Option<Span> {
             }
             // All blocks of a type have no place of their own.
             None => return body.missing_item(),
-            Some(_) => (blocks.next(), rest),
+            // One of several cannot be meant.
+            Some(_) => (blocks.next().filter(|_| blocks.next().is_none()), rest),
         };
         match block {
-            Some(block) if rest.is_empty() => return Some(block.header()),
+            Some(block) if rest.is_empty() => return block.body.missing_item(),
             Some(block) => {
                 body = block.body.as_read();
                 steps = rest;
@@ -51,64 +53,52 @@ pub fn locate(body: &Body, path: &Path) -> Option<Span> {
     }
 }
 
-/// As deep into constructors as the path leads.
+/// As deep into constructors as the path leads. What stands in parentheses is not entered.
 fn inside(expr: &Expr, steps: &[PathStep]) -> Span {
     let mut expr = expr;
-    let mut steps = steps.iter();
-    loop {
-        while let ExprKind::Parens(inner) = &expr.kind {
-            expr = inner;
-        }
-        let Some(step) = steps.next() else {
-            return expr.span;
+    for step in steps {
+        let name = match step {
+            PathStep::Attr(name) => Some(&**name),
+            PathStep::Index(key) => key.as_str().map(|key| &**key),
         };
-        let next = match (&expr.kind, step) {
-            (ExprKind::Object { items, .. }, PathStep::Attr(name)) => items
-                .iter()
-                .rev()
-                .find(|item| key_is(&item.key, name))
-                .map(|item| &item.value),
-            (ExprKind::Object { items, .. }, PathStep::Index(key)) => key
-                .as_str()
-                .and_then(|name| items.iter().rev().find(|item| key_is(&item.key, name)))
-                .map(|item| &item.value),
-            (ExprKind::Tuple { items, .. }, PathStep::Index(key)) => key
+        let next = match (&expr.kind, step, name) {
+            (ExprKind::Object { items, .. }, _, Some(name)) => {
+                let mut items = items.iter();
+                let found = items.find(|item| key_of(&item.key).is_none_or(|key| key == name));
+                // Behind a key that is no constant nothing is looked for.
+                found
+                    .filter(|item| key_of(&item.key).is_some())
+                    .map(|item| &item.value)
+            }
+            (ExprKind::JsonObject(object), _, Some(name)) => {
+                let mut items = object.items.iter();
+                items
+                    .find(|item| &*item.name().name == name)
+                    .map(|item| &item.value)
+            }
+            (ExprKind::Tuple { items, .. }, PathStep::Index(key), None) => key
                 .as_number()
                 .and_then(|number| number.to_i64())
                 .and_then(|at| usize::try_from(at).ok())
                 .and_then(|at| items.get(at)),
-            (ExprKind::JsonObject(object), step) => {
-                let name = match step {
-                    PathStep::Attr(name) => Some(name),
-                    PathStep::Index(key) => key.as_str(),
-                };
-                name.and_then(|name| object.items.iter().find(|item| item.name().name == *name))
-                    .map(|item| &item.value)
-            }
             _ => None,
         };
         match next {
             Some(next) => expr = next,
-            None => return expr.span,
+            None => break,
         }
     }
+    expr.span
 }
 
-fn key_is(key: &ashlar_syntax::ObjectKey, name: &str) -> bool {
+/// The name that a key means, if it is a constant text.
+fn key_of(key: &ashlar_syntax::ObjectKey) -> Option<String> {
     if let Some(word) = key.keyword() {
-        return word == name;
+        return Some(word.to_owned());
     }
-    match &key.expr.kind {
-        ExprKind::Template(parts) => match &**parts {
-            [
-                Expr {
-                    kind: ExprKind::Literal(Literal::String(text)),
-                    ..
-                },
-            ] => **text == *name,
-            _ => false,
-        },
-        ExprKind::Literal(Literal::String(text)) => **text == *name,
-        _ => false,
-    }
+    let (value, diags) = evaluate_constant(&key.expr);
+    value
+        .as_str()
+        .filter(|_| !diags.has_errors())
+        .map(|key| key.to_string())
 }

@@ -267,6 +267,6 @@ fn paths_lead_to_source() {
         Path::root().attr("by").index(Value::string("k")).attr("number"),
         "4",
     );
-    check(Path::root().attr("by").index(Value::string("k")), "by \"k\"");
+    check(Path::root().attr("by").index(Value::string("k")), "");
     check(Path::root().attr("absent"), "");
 }
