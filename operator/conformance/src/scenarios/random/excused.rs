@@ -56,8 +56,9 @@ fn own_part(address: &str) -> &str {
     own
 }
 
-/// Where a change fails and the provider tells no identity, Terraform forgets the one it has. It stays here.
-pub(super) fn without_lost_identities(expected: &mut [Json], got: &[Json]) {
+/// Where a change fails and the provider tells no identity, Terraform forgets the one it has, and of an object that could not be
+/// destroyed which parts were given sensitive values. They stay here.
+pub(super) fn without_forgotten(expected: &mut [Json], got: &[Json]) {
     for (expected, got) in expected.iter_mut().zip(got) {
         let failed = expected["apply"]["exit"].as_i64().is_some_and(|exit| exit != 0);
         let theirs = expected
@@ -76,6 +77,9 @@ pub(super) fn without_lost_identities(expected: &mut [Json], got: &[Json]) {
                     for field in ["identity", "identity_schema_version"] {
                         theirs[field] = ours[field].clone();
                     }
+                }
+                if tells_all(&ours["sensitive_attributes"], &theirs["sensitive_attributes"]) {
+                    theirs["sensitive_attributes"] = ours["sensitive_attributes"].clone();
                 }
             }
         }
@@ -143,6 +147,13 @@ pub(super) fn without_spellings(expected: &mut [Json], got: &[Json]) {
         let resources = expected["state"]["resources"].as_array().into_iter().flatten();
         has_data = resources.into_iter().any(|resource| resource["mode"] == "data");
     }
+}
+
+/// Does one list tell all that the other does?
+fn tells_all(one: &Json, other: &Json) -> bool {
+    let (one, other) = (one.as_array(), other.as_array());
+    one.zip(other)
+        .is_some_and(|(one, other)| other.iter().all(|path| one.contains(path)))
 }
 
 /// Does one hide all that the other does, and something more?

@@ -13,7 +13,7 @@ use serde_json::Value as Json;
 use super::{
     case::Case,
     estate::Estate,
-    excused::{without_chance, without_lost_identities, without_lost_marks, without_spellings},
+    excused::{without_chance, without_forgotten, without_lost_marks, without_spellings},
     next::next_step,
     peer::Peer,
     record, shrink,
@@ -195,7 +195,7 @@ impl Race<'_> {
         without_chance(&mut got);
         without_chance(&mut expected);
         without_lost_marks(&mut expected, &mut got);
-        without_lost_identities(&mut expected, &got);
+        without_forgotten(&mut expected, &got);
         without_spellings(&mut expected, &got);
         let apart: &[&str] = match (self.is_refused(), self.is_own_circle()) {
             (_, true) => &["plan", "apply", "state", "world"],
