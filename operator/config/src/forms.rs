@@ -6,7 +6,7 @@ use ashlar_eval::{CONDITION, Shape, VARIABLE};
 
 use crate::{
     action_block, call_block, check_block, lifecycle, load, opentofu, output_block, provider_block,
-    provisioner_block, refactor_block, resource_block, terraform_block,
+    provisioner_block, query_file, refactor_block, resource_block, terraform_block,
 };
 
 /// What a block holds, and the file that reads it.
@@ -133,6 +133,8 @@ pub const FORMS: &[Form] = &[
         refactor_block::REMOVED_LIFECYCLE,
     ),
     form("import", "config/src/refactor_block.rs", refactor_block::IMPORT),
+    form("query file", "config/src/query_file.rs", query_file::FILE),
+    form("list", "config/src/query_file.rs", query_file::LIST),
     forms("language", "config/src/opentofu.rs", NONE, opentofu::LANGUAGE),
     forms(
         "language.compatible_with",

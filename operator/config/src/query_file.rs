@@ -27,7 +27,7 @@ pub(crate) const FILE: Shape = Shape {
     ],
 };
 
-const LIST: Shape = Shape {
+pub(crate) const LIST: Shape = Shape {
     required: &[],
     optional: &["count", "for_each", "provider", "include_resource", "limit"],
     blocks: &[("config", &[])],

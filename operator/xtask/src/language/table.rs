@@ -2,6 +2,7 @@
 
 mod module;
 mod object;
+mod query;
 
 /// A block.
 pub(super) struct Chapter {
@@ -72,5 +73,8 @@ const FOR_PEOPLE: &str = "For people: read, and otherwise not used.";
 
 /// All blocks, in the order of the manual.
 pub(super) fn chapters() -> impl Iterator<Item = &'static Chapter> {
-    module::CHAPTERS.iter().chain(object::CHAPTERS)
+    module::CHAPTERS
+        .iter()
+        .chain(object::CHAPTERS)
+        .chain(query::CHAPTERS)
 }
