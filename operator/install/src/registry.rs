@@ -91,10 +91,14 @@ pub(crate) fn is_spoken(protocols: &[String]) -> bool {
         })
 }
 
-/// The newest version that can be spoken to. One that does not say what it speaks is none.
-fn closest(listed: &Listed) -> Option<Version> {
-    let mut newest = listed.versions.iter().rev();
-    let found = newest.find(|(_, protocols)| !protocols.is_empty() && is_spoken(protocols));
+/// The earliest later version that can be spoken to, else the latest earlier one. One that does not say what it speaks is none.
+fn closest(listed: &Listed, wanted: &Version) -> Option<Version> {
+    let mut nearest = listed
+        .versions
+        .range(wanted..)
+        .chain(listed.versions.range(..wanted).rev());
+    let found = nearest
+        .find(|(version, protocols)| *version != wanted && !protocols.is_empty() && is_spoken(protocols));
     found.map(|(version, _)| version.clone())
 }
 
@@ -192,7 +196,7 @@ impl<'a> Registry<'a> {
                 provider: self.provider.clone(),
                 version: version.clone(),
                 protocols,
-                closest: closest(&self.versions().await?),
+                closest: closest(&self.versions().await?, version),
                 constraints: String::new(),
             });
         }
@@ -282,15 +286,20 @@ mod tests {
     }
 
     #[test]
-    fn the_nearest_compatible_version_is_the_newest_one() {
+    fn the_nearest_compatible_version_is_earlier_or_later() {
         let check = |json: &str, want: Option<&str>| {
-            let found = closest(&listed(json)).map(|version| version.to_string());
+            let found = closest(&listed(json), &"2.0.0".parse().unwrap()).map(|version| version.to_string());
             assert_eq!(found.as_deref(), want, "{json}");
         };
         check(
             r#"{"versions": [{"version": "1.0.0", "protocols": ["5.0"]}, {"version": "1.1.0", "protocols": ["5.0", "6.0"]},
                 {"version": "2.0.0", "protocols": ["7.0"]}, {"version": "3.0.0"}]}"#,
             Some("1.1.0"),
+        );
+        check(
+            r#"{"versions": [{"version": "2.0.0", "protocols": ["4.0"]}, {"version": "2.1.0", "protocols": ["5.0"]},
+                {"version": "9.0.0", "protocols": ["5.0"]}]}"#,
+            Some("2.1.0"),
         );
         check(
             r#"{"versions": [{"version": "2.0.0", "protocols": ["7.0"]}]}"#,

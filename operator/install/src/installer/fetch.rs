@@ -53,9 +53,11 @@ impl Installer {
         wanted: &Wanted,
     ) -> Result<PathBuf, InstallError> {
         let source = Source::of(location, wanted);
-        let (_, mut archive) = self.fetch(&source, location, wanted).await?;
+        let (_, archive) = self.fetch(&source, location, wanted).await?;
         let (folder, wanted) = (folder.to_owned(), wanted.clone());
         blocking(move || {
+            // All of it, so that its permit is held as long as its file.
+            let mut archive = archive;
             let Wanted {
                 provider,
                 version,
