@@ -1,10 +1,10 @@
 //! Objects of the stored state that planning did not find.
 //!
 //! Whoever applies the plan drops them from the state. Terraform does so without a word where nothing else is to be done, for there a
-//! person asked for the run; where runs begin by themselves somebody has to be asked, because credentials for another account find
+//! person asked for the run; where runs begin by themselves it has to pass the gate, because credentials for another account find
 //! nothing either. Changes nothing.
 
-use std::collections::HashSet;
+use std::collections::HashMap;
 
 use ashlar_addr::{DeposedKey, Mode as ResourceMode, ResourceInstance};
 use ashlar_state::State;
@@ -15,16 +15,22 @@ impl Plan {
     /// Managed objects that the stored state has and the one that the plan goes on from has not, in the order of addresses. In a plan
     /// that destroys those that moved may be among them; without any that is gone there is none.
     pub fn vanished(&self) -> Vec<(ResourceInstance, Option<DeposedKey>)> {
-        if managed(&self.previous_state).count() <= managed(&self.prior_state).count() {
+        let imported = self
+            .changes
+            .iter()
+            .filter(|change| change.importing.is_some())
+            .count();
+        if managed(&self.previous_state).count() + imported <= managed(&self.prior_state).count() {
             return Vec::new();
         }
         let changes = self.changes.iter().chain(&self.drift);
-        let moved: HashSet<&ResourceInstance> = changes
-            .filter_map(|change| change.previous_address.as_ref())
+        let moved: HashMap<&ResourceInstance, &ResourceInstance> = changes
+            .filter_map(|change| Some((change.previous_address.as_ref()?, &change.address)))
             .collect();
         managed(&self.previous_state)
             .filter(|(address, deposed)| {
-                self.prior_state.object(address, *deposed).is_none() && !moved.contains(address)
+                let now = moved.get(address).copied().unwrap_or(address);
+                self.prior_state.object(now, *deposed).is_none()
             })
             .collect()
     }
@@ -106,6 +112,16 @@ mod tests {
     }
 
     #[test]
+    fn what_is_imported_does_not_make_up_for_what_is_gone() {
+        let mut import = change("kiln_pot.b", Action::NoOp, "{}", "{}");
+        import.importing = Some(crate::Importing::Id(ashlar_value::Value::string("b")));
+        let mut plan = plan(vec![import]);
+        plan.previous_state = state(&["kiln_pot.a"]);
+        plan.prior_state = state(&["kiln_pot.b"]);
+        assert_eq!(plan.vanished(), [("kiln_pot.a".parse().unwrap(), None)]);
+    }
+
+    #[test]
     fn what_is_not_found_is_told_and_asked_about() {
         check(
             &["kiln_pot.a", "kiln_pot.b"],
@@ -123,6 +139,7 @@ mod tests {
         check(&["data.kiln_pot.d"], &[], &[], &[]);
         let moved = [("kiln_pot.a", "kiln_pot.c")];
         check(&["kiln_pot.a"], &["kiln_pot.c"], &moved, &[]);
+        check(&["kiln_pot.a"], &[], &moved, &["kiln_pot.a"]);
         check(
             &["kiln_pot.a", "kiln_pot.b"],
             &["kiln_pot.c"],
