@@ -105,6 +105,14 @@ providers:
     fileMiB: 1024
     # Of all providers together, processes and threads; it wants a uid.
     processes: 0
+  # Of each provider together with all that it starts, by a control group; 0 is no limit. With any of them the operator's container must be
+  # able to write to its own control group, or the operator does not start: see docs/security.md.
+  cgroup:
+    memoryMiB: 0
+    # 1000 is one processor.
+    millicores: 0
+    # Processes and threads.
+    tasks: 0
   # User that providers run as, such as 65533; 0: the operator's. With one, the kernel keeps them from whatever is the operator's, modes
   # of files as well (see docs/security.md). The operator's container runs as root then, with no capabilities but those to change users and owners, to read what others own,
   # and to end their processes. Packages in mirrors must be readable by all, and writableFolders writable by that user.
@@ -170,6 +178,7 @@ tolerations: []
 affinity: {}
 topologySpreadConstraints: []
 priorityClassName: ""
+runtimeClassName: ""
 # Further environment of the operator. Providers do not see it.
 extraEnv: []
 extraArgs: []

@@ -44,6 +44,9 @@ spec:
         {{- toYaml . | nindent 8 }}
       {{- end }}
       terminationGracePeriodSeconds: {{ .Values.terminationGracePeriodSeconds }}
+      {{- with .Values.runtimeClassName }}
+      runtimeClassName: {{ . }}
+      {{- end }}
       {{- with .Values.priorityClassName }}
       priorityClassName: {{ . }}
       {{- end }}
@@ -110,6 +113,14 @@ spec:
               value: {{ int64 .fileMiB | quote }}
             - name: ASHLAR_PROVIDER_PROCESSES
               value: {{ int64 .processes | quote }}
+            {{- end }}
+            {{- with .Values.providers.cgroup }}
+            - name: ASHLAR_PROVIDER_CGROUP_MIB
+              value: {{ int64 .memoryMiB | quote }}
+            - name: ASHLAR_PROVIDER_CGROUP_MILLICORES
+              value: {{ int64 .millicores | quote }}
+            - name: ASHLAR_PROVIDER_CGROUP_TASKS
+              value: {{ int64 .tasks | quote }}
             {{- end }}
             - name: ASHLAR_PROVIDER_UID
               value: {{ int64 .Values.providers.uid | quote }}

@@ -2,7 +2,7 @@
 
 use std::{net::SocketAddr, num::NonZeroU32, path::PathBuf, time::Duration};
 
-use ashlar_provider::{Bounds, WarmLimits};
+use ashlar_provider::{Bounds, CgroupLimits, WarmLimits};
 use ashlar_sources::Limits;
 
 /// How logs are written.
@@ -188,6 +188,16 @@ pub struct ProcessArgs {
     /// Most processes and threads of all of them together; it bounds them only if they have a user of their own.
     #[arg(long, env = "ASHLAR_PROVIDER_PROCESSES", default_value_t = 0)]
     pub provider_processes: u32,
+    /// Most memory of one provider with all that it starts, in MiB. This and the next two give each provider a control group, so the
+    /// operator's own must be writable.
+    #[arg(long, env = "ASHLAR_PROVIDER_CGROUP_MIB", default_value_t = 0)]
+    pub provider_cgroup_mib: u32,
+    /// Most processor time of one provider with all that it starts, in thousandths of a processor; 10 at least.
+    #[arg(long, env = "ASHLAR_PROVIDER_CGROUP_MILLICORES", default_value_t = 0)]
+    pub provider_cgroup_millicores: u32,
+    /// Most processes and threads of one provider with all that it starts.
+    #[arg(long, env = "ASHLAR_PROVIDER_CGROUP_TASKS", default_value_t = 0)]
+    pub provider_cgroup_tasks: u32,
 }
 
 impl ProcessArgs {
@@ -201,6 +211,11 @@ impl ProcessArgs {
             open_files: most(self.provider_open_files),
             file_size: bytes(self.provider_file_mib),
             processes: most(self.provider_processes),
+            cgroup: CgroupLimits {
+                memory: bytes(self.provider_cgroup_mib),
+                millicores: most(self.provider_cgroup_millicores),
+                tasks: most(self.provider_cgroup_tasks),
+            },
         }
     }
 }

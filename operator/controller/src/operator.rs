@@ -363,6 +363,12 @@ fn bounds(args: &ProcessArgs) -> anyhow::Result<Bounds> {
              (the chart's providers.uid does both)"
         ));
     }
+    bounds.cgroup.prepare().map_err(|error| {
+        anyhow!(
+            "providers cannot be given control groups ({error}): run the operator where it may write to its own control group, or \
+             leave --provider-cgroup-* out (providers.cgroup in the chart)"
+        )
+    })?;
     Ok(bounds)
 }
 

@@ -1,7 +1,7 @@
 //! How much a program that the operator starts may take, and as whom it runs: what the kernel holds each process to, by itself.
 //!
 //! Set by the launch, before anything of the program runs, and inherited by all that it starts. Each process is held to them by itself;
-//! what all of them take together is for the container's limits to bound.
+//! what all of them take together is for a control group to bound (`cgroup`).
 
 use std::{ffi::OsString, io, num::NonZeroU32};
 
@@ -9,6 +9,8 @@ use rustix::{
     process::{Gid, Resource, Rlimit, Uid},
     thread::{set_thread_groups, set_thread_res_gid, set_thread_res_uid},
 };
+
+use crate::cgroup::CgroupLimits;
 
 /// What programs are held to; nothing by default.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -23,6 +25,8 @@ pub struct Bounds {
     pub file_size: Option<u64>,
     /// Most processes and threads of all programs of that user together. It bounds nothing without a user of their own.
     pub processes: Option<u64>,
+    /// What each fenced program may take with all that it starts; wants [`CgroupLimits::prepare`].
+    pub cgroup: CgroupLimits,
 }
 
 /// How they are told to a launch.
@@ -31,6 +35,9 @@ const MEMORY: &str = "--memory";
 const OPEN_FILES: &str = "--open-files";
 const FILE_SIZE: &str = "--file-size";
 const PROCESSES: &str = "--processes";
+const CGROUP_MEMORY: &str = "--cgroup-memory";
+const CGROUP_CPU: &str = "--cgroup-millicores";
+const CGROUP_TASKS: &str = "--cgroup-tasks";
 
 impl Bounds {
     /// The arguments of a launch; [`Bounds::take`] reads them.
@@ -41,6 +48,9 @@ impl Bounds {
             (OPEN_FILES, self.open_files),
             (FILE_SIZE, self.file_size),
             (PROCESSES, self.processes),
+            (CGROUP_MEMORY, self.cgroup.memory),
+            (CGROUP_CPU, self.cgroup.millicores),
+            (CGROUP_TASKS, self.cgroup.tasks),
         ];
         let told = told.into_iter().filter_map(|(flag, value)| Some((flag, value?)));
         told.flat_map(|(flag, value)| [OsString::from(flag), OsString::from(value.to_string())])
@@ -48,7 +58,17 @@ impl Bounds {
 
     /// Is this one of its arguments?
     pub(crate) fn knows(flag: &str) -> bool {
-        [USER, MEMORY, OPEN_FILES, FILE_SIZE, PROCESSES].contains(&flag)
+        [
+            USER,
+            MEMORY,
+            OPEN_FILES,
+            FILE_SIZE,
+            PROCESSES,
+            CGROUP_MEMORY,
+            CGROUP_CPU,
+            CGROUP_TASKS,
+        ]
+        .contains(&flag)
     }
 
     /// Takes the value of one of its arguments; none, if it is no such value.
@@ -63,6 +83,9 @@ impl Bounds {
             OPEN_FILES => self.open_files = Some(number),
             FILE_SIZE => self.file_size = Some(number),
             PROCESSES => self.processes = Some(number),
+            CGROUP_MEMORY => self.cgroup.memory = Some(number),
+            CGROUP_CPU => self.cgroup.millicores = Some(number),
+            CGROUP_TASKS => self.cgroup.tasks = Some(number),
             _ => return None,
         }
         Some(())

@@ -22,6 +22,7 @@ use rustix::process::{Pid, Resource, Rlimit, Signal};
 
 use crate::{
     bounds::Bounds,
+    cgroup,
     filter::{self, FilterError},
     supervise,
 };
@@ -64,6 +65,9 @@ pub enum LaunchError {
     /// It could not be made another user's, or held to what it may take.
     #[error("its user and its limits could not be set")]
     Bounds(#[source] io::Error),
+    /// It could not be given a control group.
+    #[error("its control group could not be set up")]
+    Cgroup(#[source] io::Error),
     /// The fence could not be built.
     #[error("the fence could not be built")]
     Fence(#[source] RulesetError),
@@ -88,6 +92,8 @@ pub(crate) struct Request {
     pub(crate) parent: u32,
     pub(crate) read: Vec<PathBuf>,
     pub(crate) write: Vec<PathBuf>,
+    /// The folders of the control group that its supervisor made for it.
+    pub(crate) join: Vec<PathBuf>,
     pub(crate) binary: PathBuf,
     /// What it is told.
     pub(crate) arguments: Vec<OsString>,
@@ -108,7 +114,11 @@ impl Request {
         }
         arguments.extend(["--parent".into(), self.parent.to_string().into()]);
         arguments.extend(self.bounds.arguments());
-        for (flag, paths) in [("--read", &self.read), ("--write", &self.write)] {
+        for (flag, paths) in [
+            ("--read", &self.read),
+            ("--write", &self.write),
+            ("--join", &self.join),
+        ] {
             for path in paths {
                 arguments.extend([flag.into(), path.into()]);
             }
@@ -140,6 +150,7 @@ impl Request {
                 Some("--supervise") => request.is_supervised = true,
                 Some("--read") => request.read.push(value()?.into()),
                 Some("--write") => request.write.push(value()?.into()),
+                Some("--join") => request.join.push(value()?.into()),
                 Some("--parent") => {
                     let parent = value()?.to_str().and_then(|pid| pid.parse().ok());
                     request.parent = parent.ok_or(LaunchError::Usage("--parent wants a process id"))?;
@@ -196,6 +207,9 @@ pub(crate) const NO_CORE: Rlimit = Rlimit {
 
 fn prepare(request: &Request) -> Result<(), LaunchError> {
     let limit = |error: rustix::io::Errno| LaunchError::Limit(error.into());
+    for folder in &request.join {
+        cgroup::join(folder).map_err(LaunchError::Cgroup)?;
+    }
     // Before the next: with another user the kernel forgets whose death ends this process.
     request.bounds.apply().map_err(LaunchError::Bounds)?;
     rustix::process::set_parent_process_death_signal(Some(Signal::KILL)).map_err(limit)?;
@@ -371,10 +385,16 @@ mod tests {
                 open_files: Some(9),
                 file_size: Some(1),
                 processes: Some(3),
+                cgroup: cgroup::CgroupLimits {
+                    memory: Some(2),
+                    millicores: Some(10),
+                    tasks: Some(4),
+                },
             },
             parent: 7,
             read: vec!["/a".into(), "/b".into()],
             write: vec!["/w".into()],
+            join: vec!["/g".into()],
             binary: "/x/terraform-provider-y".into(),
             ..Request::default()
         };

@@ -8,6 +8,7 @@
 mod bounds;
 mod builtin;
 mod calls;
+mod cgroup;
 mod client;
 mod codec;
 mod connect;
@@ -41,6 +42,7 @@ mod wire;
 
 pub use bounds::Bounds;
 pub use builtin::{Builtin, Uuids};
+pub use cgroup::CgroupLimits;
 pub use client::Timeouts;
 pub use filter::FilterError;
 pub use launch::{Fence, LaunchError};

@@ -7,16 +7,19 @@
 
 use std::{
     ffi::OsString,
-    fs::OpenOptions,
-    io::{self, Read},
+    fs::{File, OpenOptions},
+    io::{self, Read, Write},
+    os::fd::AsFd,
     os::unix::process::{CommandExt, ExitStatusExt},
     process::{Command, ExitStatus, Stdio},
+    sync::Arc,
     time::{Duration, Instant},
 };
 
 use rustix::process::{Resource, Signal, WaitOptions};
 
 use crate::{
+    cgroup::Cgroup,
     descent::children,
     launch::{LaunchError, NO_CORE, Request},
 };
@@ -31,7 +34,6 @@ const BY_SIGNAL: i32 = 128;
 pub(crate) fn run(request: Request, before: Vec<OsString>) -> LaunchError {
     match start(request, before) {
         Ok(status) => {
-            end_all();
             if let Some(signal) = status.signal().and_then(Signal::from_named_raw) {
                 end_by(signal);
             }
@@ -48,7 +50,14 @@ fn start(request: Request, before: Vec<OsString>) -> Result<ExitStatus, LaunchEr
     rustix::process::setrlimit(Resource::Core, NO_CORE).map_err(limit)?;
     rustix::process::set_child_subreaper(Some(rustix::process::getpid())).map_err(limit)?;
     let own = std::env::current_exe().map_err(|error| LaunchError::Exec("ashlar".into(), error))?;
+    let cgroup = Arc::new(Cgroup::make(&request.bounds.cgroup).map_err(LaunchError::Cgroup)?);
+    // A program that the kernel kills has no last words, so they are said for it.
+    let last_words = request.bounds.cgroup.memory.and_then(|most| {
+        let stderr = io::stderr().as_fd().try_clone_to_owned().ok()?;
+        Some((File::from(stderr), most >> 20))
+    });
     let inner = Request {
+        join: cgroup.folders.clone(),
         is_supervised: false,
         parent: std::process::id(),
         ..request
@@ -66,15 +75,26 @@ fn start(request: Request, before: Vec<OsString>) -> Result<ExitStatus, LaunchEr
         let _ = rustix::stdio::dup2_stdout(&nothing);
         let _ = rustix::stdio::dup2_stderr(&nothing);
     }
-    std::thread::spawn(|| {
+    let of_lifeline = cgroup.clone();
+    std::thread::spawn(move || {
         let mut line = io::stdin().lock();
         let mut nothing = [0; 64];
         // Nothing is ever said on it.
         while line.read(&mut nothing).is_ok_and(|count| count > 0) {}
         end_all();
+        of_lifeline.remove();
         std::process::exit(BY_SIGNAL + Signal::KILL.as_raw());
     });
-    Ok(wait_for(child.id()))
+    let status = wait_for(child.id());
+    end_all();
+    if let Some((mut stderr, mib)) = last_words.filter(|_| cgroup.ran_out_of_memory()) {
+        let _ = writeln!(
+            stderr,
+            "fatal error: killed for lack of memory; its control group may take {mib} MiB (providers.cgroup.memoryMiB)"
+        );
+    }
+    cgroup.remove();
+    Ok(status)
 }
 
 /// Ends this process by the signal that ended the program, so that whoever waits for it is told of it.

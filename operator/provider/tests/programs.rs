@@ -7,6 +7,8 @@
     reason = "these are tests, but their helpers stand outside of test functions"
 )]
 
+#[path = "programs/cgroups.rs"]
+mod cgroups;
 #[expect(dead_code, reason = "other test programs start plugins in theirs")]
 #[path = "setup/folders.rs"]
 mod folders;

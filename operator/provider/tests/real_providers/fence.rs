@@ -92,6 +92,7 @@ async fn a_provider_of_another_user() {
         open_files: Some(1024),
         file_size: Some(64 << 20),
         processes: Some(500),
+        ..Bounds::default()
     };
     let source = "hashicorp/random";
     let provider: Address = source.parse().unwrap();
