@@ -19,6 +19,9 @@ mod server;
 #[allow(dead_code, reason = "the tests of install use the rest")]
 mod site;
 
+#[path = "setup/kiln.rs"]
+mod kiln;
+
 use site::{World, package, sum};
 
 /// A folder whose configuration needs the provider of a server, and a person's home.
@@ -203,4 +206,43 @@ async fn checksums_are_settled_for_other_platforms_and_what_differs_is_refused()
         words.contains("none of the checksums that .terraform.lock.hcl settles"),
         "{refused}"
     );
+}
+
+#[test]
+fn a_development_override_is_planned_and_applied_with_and_settles_nothing() {
+    let folder = kiln::Folder::new("resource \"kiln_pot\" \"a\" { name = \"a\" }");
+    let only = |folder: PathBuf| fs::read_dir(folder).unwrap().next().unwrap().unwrap().path();
+    let package = only(only(kiln::MIRROR.join("forge.test/studio/kiln")));
+    folder.install(&format!(
+        "dev_overrides {{ \"forge.test/studio/kiln\" = {package:?} }}"
+    ));
+    folder.tells("plan --out saved", "Provider development overrides are in effect");
+    folder.run("apply saved", true);
+    assert_eq!(folder.pots(), ["pot-a-1"]);
+    let lock = fs::read_to_string(folder.path().join(".terraform.lock.hcl"));
+    assert!(!lock.unwrap_or_default().contains("kiln"));
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 4)]
+async fn processes_that_share_a_cache_install_at_once() {
+    let person = Person::new().await;
+    let plan = |name: &str| {
+        let folder = person.folder.join(name);
+        fs::create_dir(&folder).unwrap();
+        fs::copy(person.folder.join("main.tf"), folder.join("main.tf")).unwrap();
+        let errors = told(&person.run(&["plan", "--dir", name], None));
+        fs::read_to_string(folder.join(".terraform.lock.hcl")).unwrap_or_else(|_| panic!("{errors}"))
+    };
+    let locks = std::thread::scope(|scope| {
+        let runs = ["a", "b", "c", "d", "e", "f"].map(|name| scope.spawn(move || plan(name)));
+        runs.map(|run| run.join().unwrap())
+    });
+    assert!(
+        locks.iter().all(|lock| lock.contains("h1:") && *lock == locks[0]),
+        "{locks:?}"
+    );
+    // What they left is whole: it is used without asking anybody.
+    let before = person.world.server.asked().len();
+    person.run(&["plan", "--dir", "a"], None);
+    assert_eq!(person.world.server.asked().len(), before);
 }
