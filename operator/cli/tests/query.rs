@@ -4,22 +4,17 @@
 
 use std::{
     fs,
-    path::PathBuf,
     process::{Command, Output},
-    sync::LazyLock,
 };
 
 use serde_json::Value as Json;
 use tempfile::TempDir;
 
-static MIRROR: LazyLock<PathBuf> = LazyLock::new(|| match std::env::var_os("ASHLAR_PLUGIN_MIRROR") {
-    Some(mirror) => mirror.into(),
-    None => {
-        let tools = ashlar_xtask::tools::build(&[ashlar_xtask::tools::Group::Providers]);
-        let tools = tools.expect("the test providers could not be built");
-        tools.path("ASHLAR_PLUGIN_MIRROR").unwrap().to_owned()
-    }
-});
+#[path = "setup/kiln.rs"]
+#[expect(dead_code, reason = "other test programs use the rest")]
+mod kiln;
+
+use kiln::MIRROR;
 
 const MODULE: &str = r#"
 terraform {
@@ -255,4 +250,24 @@ fn programs_are_told_in_messages() {
     });
     assert_eq!(*of("list_resource_found"), found);
     assert_eq!(of("list_complete")["total"], 1);
+}
+
+#[test]
+fn a_limit_waits_for_what_it_refers_to() {
+    let query =
+        "locals {\n  most = 1\n}\nlist \"kiln_brick\" \"x\" {\n  provider = kiln\n  limit = local.most\n}\n";
+    check(
+        query,
+        &[],
+        Ok("list.kiln_brick.x   name=b0,site=north   Brick b0\n\n"),
+    );
+}
+
+#[test]
+fn a_secret_that_a_provider_repeats_is_not_shown() {
+    let query = "variable \"token\" {\n  sensitive = true\n}\nprovider \"kiln\" {\n  fail = var.token\n}\n\
+                 list \"kiln_brick\" \"x\" {\n  provider = kiln\n}\n";
+    let (succeeded, _, told) = Place::new(query).query(&["--var", "token=hunter2-hunter2"]);
+    assert!(!succeeded && told.contains("Cannot reach the kiln"), "{told}");
+    assert!(!told.contains("hunter2"), "{told}");
 }

@@ -10,7 +10,7 @@ use ashlar_plan::{
     node::{Node, Sight, build},
 };
 use ashlar_port::Outside;
-use ashlar_provider::Plugins;
+use ashlar_provider::{Plugins, Redactor};
 use ashlar_state::State;
 use ashlar_value::{Dialect, Value};
 
@@ -49,6 +49,8 @@ pub struct LookRequest {
 
 /// A configuration over its state.
 pub struct Looked {
+    /// Takes the secrets of variables and state out of a text.
+    pub redact: Redactor,
     tree: Tree,
     variables: BTreeMap<Arc<str>, Value>,
     state: State,
@@ -139,7 +141,8 @@ pub async fn look(
     let Some(chosen) = diags.take(choose(settings, &tree, sources, &request.state, locks).await) else {
         return (None, diags);
     };
-    let redact = redactor(variables.values(), &request.state, &request.env);
+    let redaction = redactor(variables.values(), &request.state, &request.env);
+    let redact = redaction.redact.clone();
     diags.extend(chosen.warnings.clone());
     let _in_use = chosen.in_use.clone();
     let plugins = plugins(
@@ -147,7 +150,7 @@ pub async fn look(
         chosen,
         Place::of(&request.folder, &caps),
         &request.env,
-        redact,
+        redaction,
         outside,
         tree.root().dialect.version(),
     );
@@ -159,6 +162,7 @@ pub async fn look(
         return (None, diags);
     };
     let looked = Looked {
+        redact,
         tree,
         variables,
         state: request.state,

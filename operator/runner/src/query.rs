@@ -7,6 +7,7 @@ use ashlar_config::{Absent, Files as SourceFiles, Input, is_query, limits, load_
 use ashlar_diag::{Diag, Diags, Sources};
 use ashlar_plan::{FunctionResults, Inputs, Listing, Options, Planned, fetch_schemas};
 use ashlar_port::{Outside, Unwatched};
+use ashlar_provider::Redactor;
 use ashlar_state::State;
 
 use crate::{
@@ -49,6 +50,8 @@ pub struct QueryOutcome {
     pub listings: Vec<Listing>,
     /// Errors and warnings.
     pub diags: Diags,
+    /// Takes the secrets of the run out of a text.
+    pub redact: Redactor,
 }
 
 /// Reads the query files of a folder.
@@ -59,10 +62,12 @@ pub fn read_queries(folder: &Path) -> std::io::Result<SourceFiles> {
 /// Lists. `sources` holds the texts that places of the values lie in. Must run where blocking is allowed (`block_in_place`).
 pub async fn query(settings: &Settings, request: QueryRequest, sources: &mut Sources) -> QueryOutcome {
     let mut diags = Diags::new();
-    let listings = attempt(settings, request, sources, &mut diags).await;
+    let mut redact: Redactor = Arc::new(str::to_owned);
+    let listings = attempt(settings, request, sources, &mut diags, &mut redact).await;
     QueryOutcome {
         listings: listings.unwrap_or_default(),
         diags,
+        redact,
     }
 }
 
@@ -71,6 +76,7 @@ async fn attempt(
     request: QueryRequest,
     sources: &mut Sources,
     diags: &mut Diags,
+    redacted: &mut Redactor,
 ) -> Option<Vec<Listing>> {
     let dialect = request.options.dialect;
     let mut library = Folders {
@@ -125,6 +131,7 @@ async fn attempt(
     let pins = chosen.pins.clone();
     let _in_use = chosen.in_use.clone();
     let redact = redactor(resolved.values.values(), &request.state, &request.env);
+    redacted.clone_from(&redact.redact);
     let plugins = plugins(
         settings,
         chosen,

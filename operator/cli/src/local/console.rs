@@ -10,6 +10,7 @@ use std::{
 use anyhow::Context;
 use ashlar_diag::Sources;
 use ashlar_eval::{Scope, evaluate_for_console};
+use ashlar_provider::Redactor;
 use ashlar_runner::{LookRequest, look, read_folder};
 use ashlar_store::file::FileStore;
 use ashlar_syntax::{is_unfinished, parse_expression};
@@ -63,6 +64,7 @@ pub(crate) async fn run(args: &ConsoleArgs, printer: &Printer) -> anyhow::Result
         return Ok(ExitCode::FAILURE);
     };
     let (values, faults) = looked.values();
+    let faults = session::masked(faults, &looked.redact);
     printer.diags(&faults, &sources);
     if faults.has_errors() {
         printer.note("Because of the faults above, some expressions have no known value here.");
@@ -70,6 +72,7 @@ pub(crate) async fn run(args: &ConsoleArgs, printer: &Printer) -> anyhow::Result
     let scope = values.root().scope();
     let console = Console {
         scope: &scope,
+        redact: &looked.redact,
         sources: &sources,
         printer,
     };
@@ -84,6 +87,7 @@ pub(crate) async fn run(args: &ConsoleArgs, printer: &Printer) -> anyhow::Result
 
 struct Console<'a> {
     scope: &'a dyn Scope,
+    redact: &'a Redactor,
     /// The texts of the configuration.
     sources: &'a Sources,
     printer: &'a Printer,
@@ -119,6 +123,7 @@ impl Console<'_> {
             text = shown;
             diags.extend(faults);
         }
+        let diags = session::masked(diags, self.redact);
         self.printer.diags(&diags, &sources);
         if diags.has_errors() {
             Answer::Failed

@@ -62,7 +62,11 @@ pub(crate) async fn run(args: &QueryArgs, printer: &Printer) -> anyhow::Result<E
         folder: dir,
         packages: fetched.packages.clone(),
     };
-    let QueryOutcome { listings, diags } = query(&settings, request, &mut sources).await;
+    let QueryOutcome {
+        listings,
+        diags,
+        redact,
+    } = query(&settings, request, &mut sources).await;
     let failed = diags.has_errors();
     fetched.keep(!failed)?;
     for listing in &listings {
@@ -74,7 +78,7 @@ pub(crate) async fn run(args: &QueryArgs, printer: &Printer) -> anyhow::Result<E
             printer.result(&lines(listing));
         }
     }
-    printer.diags(&diags, &sources);
+    printer.diags(&session::masked(diags, &redact), &sources);
     if !failed
         && !printer.is_for_programs()
         && let Some(told) = empty(&listings)

@@ -65,6 +65,11 @@ impl ResourceConfig {
             .iter()
             .chain(&self.for_each)
             .chain(&self.provider_key)
+            .chain(
+                self.list
+                    .iter()
+                    .flat_map(|list| list.limit.iter().chain(&list.include_resource)),
+            )
             .chain(lifecycle.enabled.iter().map(|attribute| &attribute.expr))
             .chain(&lifecycle.prevent_destroy_when)
             .chain(&lifecycle.replace_triggered_by)
