@@ -219,6 +219,9 @@ spec:
                     refresh: true
                   description: "How plans are made."
                   properties:
+                    allow_deferral:
+                      description: "Leave to a later plan what cannot be planned yet, with all that depends on it: instances whose count or for_each is not known, and what a provider puts off. The next plan is made as soon as this one is applied, and passes the gate by itself."
+                      type: boolean
                     exclude:
                       description: "Addresses of modules, resources or instances that are left out of plans, with what needs them. As targets."
                       items:
@@ -249,7 +252,7 @@ spec:
                       description: "Read the real objects before planning. They are always read where mode is Observe."
                       type: boolean
                     replace:
-                      description: "Addresses of instances to replace even without need, where mode is Manage or PlanOnly."
+                      description: "Addresses of instances to replace even without need, where mode is Manage or PlanOnly. Each is replaced by one apply, however that ends; to have it replaced again, take it out and put it back."
                       items:
                         maxLength: 1024
                         minLength: 1
@@ -885,6 +888,26 @@ spec:
                       description: "When it was made."
                       format: date-time
                       type: string
+                    deferred:
+                      description: "The first of what it leaves to a later plan (spec.plan.allowDeferral); summary.deferred counts all."
+                      items:
+                        description: "Something that is left to a later plan."
+                        properties:
+                          address:
+                            description: "The instance; a key is `[*]` where it is not known which instances there are."
+                            type: string
+                          reason:
+                            description: "instance_count_unknown, resource_config_unknown, provider_config_unknown, absent_prereq, deferred_prereq or unknown."
+                            type: string
+                        required:
+                          - address
+                          - reason
+                        type: object
+                      maxItems: 50
+                      type: array
+                    deferredAgain:
+                      description: "Did the plan that was applied before it defer just the same? Then the next one waits for spec.interval."
+                      type: boolean
                     digest:
                       description: "Names this plan and no other: spec.approval.approvedPlan takes it."
                       type: string
@@ -904,6 +927,12 @@ spec:
                     partial:
                       description: "Is it limited by spec.plan.targets or exclude, so that it may leave out what the module asks for?"
                       type: boolean
+                    replaced:
+                      description: "The entries of spec.plan.replace that it or an earlier plan takes care of."
+                      items:
+                        type: string
+                      maxItems: 64
+                      type: array
                     standing:
                       description: "Is it to be done, or is nothing to do, or is it done?"
                       enum:
@@ -920,6 +949,11 @@ spec:
                           format: int64
                           type: integer
                         creates:
+                          format: int64
+                          type: integer
+                        deferred:
+                          default: 0
+                          description: "What is left to a later plan."
                           format: int64
                           type: integer
                         deletes:
@@ -978,6 +1012,12 @@ spec:
                     - standing
                     - summary
                   type: object
+                replaced:
+                  description: "The entries of spec.plan.replace for which an apply has begun: they are not replaced again."
+                  items:
+                    type: string
+                  maxItems: 64
+                  type: array
                 run:
                   description: "The run that goes on, or the last one if it left something open."
                   properties:

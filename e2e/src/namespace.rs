@@ -29,6 +29,11 @@ pub struct Namespace {
 impl Namespace {
     /// Makes one whose name begins so, with the chart installed in it.
     pub fn new(bench: &Bench, prefix: &str) -> Result<Self> {
+        Self::with_values(bench, prefix, &[])
+    }
+
+    /// The same with further values of the chart (`name=value`), which win over the usual ones.
+    pub fn with_values(bench: &Bench, prefix: &str, more: &[String]) -> Result<Self> {
         let since = SystemTime::now().duration_since(SystemTime::UNIX_EPOCH)?;
         let name = format!("{prefix}-{}-{}", std::process::id(), since.subsec_nanos());
         bench.kubectl(&["create", "namespace", &name])?;
@@ -48,7 +53,7 @@ impl Namespace {
             list("providerMirrors", &bench.mirror),
             list("writableFolders", namespace.world.path()),
         ];
-        process::output(&mut namespace.release().install(&values))
+        process::output(&mut namespace.release().install(&[&values, more].concat()))
             .context("the chart cannot be installed")?;
         Ok(namespace)
     }

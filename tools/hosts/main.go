@@ -9,6 +9,7 @@
 //	oci-password           USER:PASSWORD; the registry is open without it
 //	modules/NS/NAME/SYSTEM/VERSION/   a module of the fake registry
 //	module-token           what the fake registry asks for; it is open without it
+//	mirror/                a network mirror of providers, beside the fake registry and behind its token
 //	archives/              files served over http as they are
 //
 // "hosts push" puts a folder into an OCI registry, as Flux's command line does, and prints the manifest's digest. "hosts

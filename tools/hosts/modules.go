@@ -62,6 +62,15 @@ func fakeModuleRegistry(folder string) http.Handler {
 		// A client that went away is no fault.
 		_ = pack(response, folder)
 	})
+	// A network mirror of providers is plain files; as above, its archives want no token.
+	files := http.FileServer(http.Dir(folder))
+	mux.HandleFunc("GET /mirror/", func(response http.ResponseWriter, request *http.Request) {
+		if filepath.Ext(request.URL.Path) == ".zip" {
+			files.ServeHTTP(response, request)
+			return
+		}
+		known(files.ServeHTTP)(response, request)
+	})
 	return mux
 }
 

@@ -102,3 +102,32 @@ fn what_changed_outside_is_taken_over_and_a_limited_plan_says_so() -> Result<()>
     assert_eq!(world.pots()?, Vec::<String>::new());
     Ok(())
 }
+
+#[test]
+fn a_replacement_that_is_asked_for_is_made_once() -> Result<()> {
+    let bench = Bench::open()?;
+    let namespace = Namespace::new(&bench, "replace")?;
+    let _operator = Operator::start(&namespace, &[])?;
+    let (a, b) = ("kiln_pot.a", "kiln_pot.b");
+    let steps = [
+        (json!([]), ["pot-a-1", "pot-b-1"]),
+        (json!([a]), ["pot-a-2", "pot-b-1"]),
+        (json!([a]), ["pot-a-2", "pot-b-1"]),
+        (json!([a, b]), ["pot-a-2", "pot-b-2"]),
+        (json!([b]), ["pot-a-2", "pot-b-2"]),
+        (json!([a, b]), ["pot-a-3", "pot-b-2"]),
+    ];
+    // Another size each time, so that each step is planned and applied.
+    for (size, (replace, pots)) in (1..).zip(steps) {
+        namespace.apply(&with(
+            &namespace,
+            size,
+            "Manage",
+            "Auto",
+            json!({"replace": replace}),
+        ))?;
+        done(&namespace, "the plan is applied")?;
+        assert_eq!(namespace.world.pots()?, pots, "step {size}");
+    }
+    Ok(())
+}

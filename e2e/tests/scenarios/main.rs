@@ -5,7 +5,9 @@
 mod approval;
 mod bad_input;
 mod crash;
+mod deferral;
 mod failure;
+mod installation;
 mod interchange;
 mod isolation;
 mod kiln;

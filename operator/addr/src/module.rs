@@ -14,12 +14,16 @@ pub enum InstanceKey {
     Int(i64),
     /// By `for_each`.
     String(Arc<str>),
+    /// `[*]`: stands for all instances while it is not known which there are. No object has it, and only
+    /// [`crate::ResourceInstance::parse_with_wildcards`] reads it.
+    Wildcard,
 }
 
 impl fmt::Display for InstanceKey {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             InstanceKey::None => Ok(()),
+            InstanceKey::Wildcard => f.write_str("[*]"),
             InstanceKey::Int(at) => write!(f, "[{at}]"),
             InstanceKey::String(key) => {
                 f.write_str("[\"")?;
@@ -93,6 +97,11 @@ impl ModuleInstance {
     /// Is this the root module?
     pub fn is_root(&self) -> bool {
         self.0.is_empty()
+    }
+
+    /// Does it only stand for instances that are not known yet?
+    pub fn is_placeholder(&self) -> bool {
+        self.0.iter().any(|(_, key)| *key == InstanceKey::Wildcard)
     }
 
     /// The instance `key` of the module called `name` from this one.

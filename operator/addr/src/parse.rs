@@ -41,11 +41,24 @@ impl std::error::Error for ParseError {}
 pub(crate) struct Reader<'a> {
     text: &'a str,
     at: usize,
+    wildcards: bool,
 }
 
 impl<'a> Reader<'a> {
     pub(crate) fn new(text: &'a str) -> Self {
-        Self { text, at: 0 }
+        Self {
+            text,
+            at: 0,
+            wildcards: false,
+        }
+    }
+
+    /// The same, taking `[*]` for a key.
+    pub(crate) fn with_wildcards(self) -> Self {
+        Self {
+            wildcards: true,
+            ..self
+        }
     }
 
     fn rest(&self) -> &'a str {
@@ -101,6 +114,8 @@ impl<'a> Reader<'a> {
         }
         let key = if self.eat("\"") {
             InstanceKey::String(self.quoted()?.into())
+        } else if self.wildcards && self.eat("*") {
+            InstanceKey::Wildcard
         } else {
             InstanceKey::Int(self.int()?)
         };

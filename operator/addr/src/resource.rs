@@ -179,7 +179,17 @@ impl std::str::FromStr for ResourceInstance {
     type Err = ParseError;
 
     fn from_str(text: &str) -> Result<Self, ParseError> {
-        let mut reader = Reader::new(text);
+        Self::read(Reader::new(text))
+    }
+}
+
+impl ResourceInstance {
+    /// Reads the address of a deferred change, whose keys may be [`InstanceKey::Wildcard`].
+    pub fn parse_with_wildcards(text: &str) -> Result<Self, ParseError> {
+        Self::read(Reader::new(text).with_wildcards())
+    }
+
+    fn read(mut reader: Reader<'_>) -> Result<Self, ParseError> {
         let module = reader.module_instance_prefix()?;
         let resource = reader.resource()?;
         let key = reader.key()?;

@@ -22,9 +22,10 @@ pub use source::{
     SourceKind, SourceRef,
 };
 pub use status::{
-    ApprovalState, ApprovalStatus, Basis, ChangeStatus, FailureStatus, InputsStatus, LockStatus, ModulePin,
-    ObservedInput, OutputStatus, PlanKind, PlanStatus, PlanSummary, ProgressStatus, RunPhase, RunStatus,
-    SourceFailure, SourceStatus, Standing, StateStatus, UncertainChange, WorkspaceStatus,
+    ApprovalState, ApprovalStatus, Basis, ChangeStatus, DeferredStatus, FailureStatus, InputsStatus,
+    LockStatus, ModulePin, ObservedInput, OutputStatus, PlanKind, PlanStatus, PlanSummary, ProgressStatus,
+    RunPhase, RunStatus, SourceFailure, SourceStatus, Standing, StateStatus, UncertainChange,
+    WorkspaceStatus,
 };
 pub use variable::{EnvVariable, Format, InputKind, KeyRef, ValueSource, Variable, VariablesFrom};
 pub use workspace::{

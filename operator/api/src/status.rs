@@ -55,6 +55,10 @@ pub struct WorkspaceStatus {
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[schemars(length(max = 64))]
     pub invoked: Vec<String>,
+    /// The entries of spec.plan.replace for which an apply has begun: they are not replaced again.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[schemars(length(max = 64))]
+    pub replaced: Vec<String>,
     /// Failures in a row.
     #[serde(default, skip_serializing_if = "is_zero")]
     pub failures: i32,
@@ -88,6 +92,7 @@ impl Default for WorkspaceStatus {
             last_applied_plan: None,
             spent_plans: Vec::new(),
             invoked: Vec::new(),
+            replaced: Vec::new(),
             failures: 0,
             last_failure: None,
             next_run_at: None,
@@ -231,6 +236,26 @@ pub struct PlanStatus {
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[schemars(length(max = 64))]
     pub invokes: Vec<String>,
+    /// The entries of spec.plan.replace that it or an earlier plan takes care of.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[schemars(length(max = 64))]
+    pub replaced: Vec<String>,
+    /// The first of what it leaves to a later plan (spec.plan.allowDeferral); summary.deferred counts all.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[schemars(length(max = 50))]
+    pub deferred: Vec<DeferredStatus>,
+    /// Did the plan that was applied before it defer just the same? Then the next one waits for spec.interval.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub deferred_again: bool,
+}
+
+/// Something that is left to a later plan.
+#[derive(KubeSchema, Clone, Debug, Deserialize, Serialize, PartialEq)]
+pub struct DeferredStatus {
+    /// The instance; a key is `[*]` where it is not known which instances there are.
+    pub address: String,
+    /// instance_count_unknown, resource_config_unknown, provider_config_unknown, absent_prereq, deferred_prereq or unknown.
+    pub reason: String,
 }
 
 /// What a plan is for.
@@ -287,6 +312,9 @@ pub struct PlanSummary {
     /// Actions to be invoked.
     #[serde(default)]
     pub actions: i64,
+    /// What is left to a later plan.
+    #[serde(default)]
+    pub deferred: i64,
     pub outputs: i64,
     pub drift: i64,
     /// In short, with replacements as creations and deletions: +1 ~0 -0; then what is imported and what is forgotten, if any.

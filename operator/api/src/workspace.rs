@@ -258,7 +258,8 @@ pub struct PlanSettings {
     /// Read the real objects before planning. They are always read where mode is Observe.
     #[serde(default = "default_refresh")]
     pub refresh: bool,
-    /// Addresses of instances to replace even without need, where mode is Manage or PlanOnly.
+    /// Addresses of instances to replace even without need, where mode is Manage or PlanOnly. Each is replaced by one apply, however
+    /// that ends; to have it replaced again, take it out and put it back.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[schemars(length(max = 64), inner(length(min = 1, max = 1024)))]
     #[x_kube(merge_strategy = ListMerge::Set)]
@@ -281,6 +282,10 @@ pub struct PlanSettings {
     #[schemars(length(max = 64), inner(length(min = 1, max = 1024)))]
     #[x_kube(merge_strategy = ListMerge::Set)]
     pub invoke: Vec<String>,
+    /// Leave to a later plan what cannot be planned yet, with all that depends on it: instances whose count or for_each is not
+    /// known, and what a provider puts off. The next plan is made as soon as this one is applied, and passes the gate by itself.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub allow_deferral: bool,
 }
 
 impl Default for PlanSettings {
@@ -292,6 +297,7 @@ impl Default for PlanSettings {
             targets: Vec::new(),
             exclude: Vec::new(),
             invoke: Vec::new(),
+            allow_deferral: false,
         }
     }
 }

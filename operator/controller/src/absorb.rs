@@ -3,13 +3,14 @@
 use std::time::Duration;
 
 use ashlar_api::{
-    ApprovalState, ApprovalStatus, FailureStatus, Mode, RunPhase, RunStatus, SourceFailure, Standing,
-    WorkspaceStatus,
+    ApprovalState, ApprovalStatus, FailureStatus, Mode, PlanStatus, RunPhase, RunStatus, SourceFailure,
+    Standing, WorkspaceStatus,
 };
 use jiff::{SignedDuration, Timestamp};
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::Time;
 
 use crate::{
+    conditions::seconds,
     ended::{Answers, Ended, Fault, Outcome, PLAN_FAILED},
     message::cut,
 };
@@ -94,6 +95,7 @@ pub(crate) fn absorb(
         }
         Outcome::Planned { plan, outputs } => {
             let mut plan = (**plan).clone();
+            plan.deferred_again = status.plan.as_ref().is_some_and(|old| defers_again(old, &plan));
             if let Some(old) = status.plan.take().filter(|old| old.digest == plan.digest) {
                 plan.created_at = old.created_at;
             }
@@ -102,13 +104,14 @@ pub(crate) fn absorb(
             if done {
                 status.failures = 0;
             }
-            status.next_run_at = (done || mode == Mode::PlanOnly).then(|| after(now, spread(times)));
+            status.next_run_at = (done || mode == Mode::PlanOnly).then(|| next_plan(Some(&plan), times, now));
             if let Some(outputs) = outputs {
                 status.outputs = outputs.clone();
             }
             if asked.is_empty() {
                 status.invoked.clear();
             }
+            status.replaced.retain(|entry| plan.replaced.contains(entry));
             status.plan = Some(plan);
         }
         Outcome::Applied {
@@ -125,7 +128,7 @@ pub(crate) fn absorb(
             status.outputs = outputs.clone();
             status.last_failure = None;
             status.failures = 0;
-            status.next_run_at = Some(after(now, spread(times)));
+            status.next_run_at = Some(next_plan(status.plan.as_ref(), times, now));
         }
         Outcome::Failed(fault) => fail(status, inputs, fault, times, now),
         Outcome::Superseded { digest, why } => {
@@ -151,6 +154,24 @@ pub(crate) fn absorb(
             status.last_failure = None;
         }
         Outcome::Busy { .. } | Outcome::Overtaken => {}
+    }
+}
+
+/// Has applying brought what is deferred no nearer?
+fn defers_again(old: &PlanStatus, new: &PlanStatus) -> bool {
+    let same = (&old.deferred, old.summary.deferred, &old.basis.inputs)
+        == (&new.deferred, new.summary.deferred, &new.basis.inputs);
+    same && !new.deferred.is_empty() && old.standing == Standing::Applied
+}
+
+/// When the plan after this one is due. What was deferred is planned at once after an apply, but not round after round where that
+/// does not help: a module may change something in each plan, as by `timestamp()`.
+fn next_plan(plan: Option<&PlanStatus>, times: Times, now: Timestamp) -> Time {
+    let partial = plan.filter(|plan| !plan.deferred.is_empty());
+    match partial.map(|plan| (plan.standing, plan.deferred_again)) {
+        Some((Standing::Applied, false)) => seconds(now),
+        Some((Standing::Empty, _)) => after(now, times.retry.min(spread(times))),
+        _ => after(now, spread(times)),
     }
 }
 
@@ -241,6 +262,9 @@ mod tests {
             basis: Basis::default(),
             partial: false,
             invokes: Vec::new(),
+            replaced: Vec::new(),
+            deferred: Vec::new(),
+            deferred_again: false,
         }
     }
 
@@ -276,6 +300,39 @@ mod tests {
 
     fn due(status: &WorkspaceStatus) -> Option<i64> {
         status.next_run_at.as_ref().map(|time| time.0.as_second())
+    }
+
+    #[test]
+    fn rounds_follow_each_other_as_long_as_they_get_further() {
+        let planned = |status, standing, address: &str| {
+            let mut plan = Box::new(plan("d", standing));
+            plan.deferred.push(ashlar_api::DeferredStatus {
+                address: address.to_owned(),
+                reason: "absent_prereq".to_owned(),
+            });
+            absorbed(status, Outcome::Planned { plan, outputs: None }, None)
+        };
+        let round = |status, address| {
+            let applied = Outcome::Applied {
+                digest: "d".to_owned(),
+                basis: Basis::default(),
+                outputs: Vec::new(),
+                counts: String::new(),
+            };
+            absorbed(planned(status, Standing::Pending, address), applied, None)
+        };
+        let mut status = WorkspaceStatus::default();
+        for (address, expected) in [
+            ("a.a", 1000),
+            ("a.b", 1000),
+            ("a.b", 1600),
+            ("a.b", 1600),
+            ("a.c", 1000),
+        ] {
+            status = round(status, address);
+            assert_eq!(due(&status), Some(expected), "{address}");
+        }
+        assert_eq!(due(&planned(status, Standing::Empty, "a.c")), Some(1060));
     }
 
     fn fault(invalid: bool, interrupted: bool) -> Outcome {

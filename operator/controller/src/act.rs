@@ -113,7 +113,9 @@ pub(crate) async fn act(
                 kind: *kind,
             };
             let mut before = observed.workspace.clone();
-            before.status.get_or_insert_default().invoked = observed.status.invoked.clone();
+            let status = before.status.get_or_insert_default();
+            status.invoked.clone_from(&observed.status.invoked);
+            status.replaced.clone_from(&observed.status.replaced);
             let (digest, from) = match (from, observed.inputs.take(), &observed.seen.last_applied) {
                 (Ground::Inputs, Some(inputs), _) => (
                     inputs.digest.clone(),
@@ -160,7 +162,7 @@ pub(crate) fn next_look(seen: &Seen, decision: &Decision, Times { interval, retr
         Decision::Wait(Wait::Failure { until: time, .. }) => until(*time),
         Decision::Wait(Wait::Obstacle(_)) if seen.deleting => Duration::from_secs(5),
         Decision::Wait(Wait::Obstacle(_)) => retry,
-        Decision::Rest(Rest::InSync | Rest::Destroyed | Rest::PlanOnly | Rest::Observed) => {
+        Decision::Rest(Rest::InSync | Rest::Deferred | Rest::Destroyed | Rest::PlanOnly | Rest::Observed) => {
             seen.due.map_or(interval, until)
         }
         // A change wakes; this is for those that were missed.

@@ -3,7 +3,7 @@
 //! What others compute from them (kstatus, Argo CD) is why they are so: Reconciling and Stalled stand only while they are
 //! true, Reconciling never stands beside a true Ready, and nothing ticks.
 
-use ashlar_api::{ApprovalState, ApprovalStatus, PlanKind, Standing, WorkspaceStatus};
+use ashlar_api::{ApprovalState, ApprovalStatus, DeferredStatus, PlanKind, Standing, WorkspaceStatus};
 use jiff::Timestamp;
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::{Condition, Time};
 
@@ -20,6 +20,7 @@ const SOURCE: &str = "SourceReady";
 const PLANNED: &str = "Planned";
 const AWAITING: &str = "AwaitingApproval";
 const APPLIED: &str = "Applied";
+const DEFERRED: &str = "ChangesDeferred";
 const ORDER: [&str; 7] = [READY, RECONCILING, STALLED, SOURCE, PLANNED, AWAITING, APPLIED];
 
 /// Writes conditions and the gate's state for this decision. `cause` is why the run in progress was started.
@@ -174,6 +175,13 @@ impl Writer {
                     self.settled("True", "NoChanges", &message);
                 }
             }
+            Rest::Deferred => {
+                let message = format!(
+                    "Nothing more can be done before status.nextRunAt.{}",
+                    limits(status)
+                );
+                self.retrying(DEFERRED, &message);
+            }
             Rest::Destroyed if is_partial(status) => {
                 let message = format!("The objects of the plan are destroyed.{}", limits(status));
                 self.settled("True", "Destroyed", &message);
@@ -303,6 +311,9 @@ impl Writer {
                         &format!("The plan is {}.{}", plan.summary.text, limits(status)),
                     );
                 }
+                Standing::Empty | Standing::Applied if !plan.deferred.is_empty() => {
+                    self.set(PLANNED, "True", DEFERRED, limits(status).trim_start());
+                }
                 Standing::Empty => {
                     let found = match plan.kind {
                         PlanKind::Refresh => "Nothing changed outside.",
@@ -344,14 +355,20 @@ fn is_partial(status: &WorkspaceStatus) -> bool {
 }
 
 /// What must be said beside all that is told of a plan that is limited.
-fn limits(status: &WorkspaceStatus) -> &'static str {
+fn limits(status: &WorkspaceStatus) -> String {
     let invokes = status.plan.as_ref().is_some_and(|plan| !plan.invokes.is_empty());
-    if invokes {
+    let chosen = if invokes {
         " It only invokes the actions of spec.plan.invoke; what else is to be done is planned after it."
     } else if is_partial(status) {
         " It is a partial plan: spec.plan.targets or spec.plan.exclude limits it, so other changes may be left."
     } else {
         ""
+    };
+    match status.plan.as_ref().and_then(|plan| plan.deferred.first()) {
+        None => chosen.to_owned(),
+        Some(DeferredStatus { address, reason }) => format!(
+            "{chosen} The plan is partial: what status.plan.deferred lists is left to a later one, such as {address} ({reason})."
+        ),
     }
 }
 
@@ -384,7 +401,7 @@ fn approval(
                 Gate::Auto => state(ApprovalState::NotRequired),
             }
         }
-        Decision::Rest(Rest::InSync | Rest::Destroyed | Rest::PlanOnly | Rest::Observed) => {
+        Decision::Rest(Rest::InSync | Rest::Deferred | Rest::Destroyed | Rest::PlanOnly | Rest::Observed) => {
             state(ApprovalState::NotRequired)
         }
         Decision::Plan { .. } | Decision::Watch(Stage::Plan) => {

@@ -143,6 +143,8 @@ pub(crate) struct PlanSeen {
     pub(crate) begun: Option<String>,
     /// May it leave out something?
     pub(crate) partial: bool,
+    /// Does it leave something to a later plan?
+    pub(crate) defers: bool,
     /// Does it only invoke actions?
     pub(crate) invokes: bool,
 }
@@ -208,6 +210,8 @@ pub(crate) enum Rest {
     Draining,
     /// Objects are as the module says.
     InSync,
+    /// What can be done is done, and the rest waits for the next plan.
+    Deferred,
     /// Changes are shown and never made.
     PlanOnly,
     /// The state is as the objects are.
@@ -242,6 +246,8 @@ pub(crate) enum Cause {
     Interval,
     /// Actions were invoked; what else is to be done is to be planned.
     Invoked,
+    /// The plan before left something.
+    Deferred,
 }
 
 /// What a plan is made from.
@@ -362,7 +368,11 @@ pub(crate) fn decide(seen: &Seen) -> Decision {
                 seen,
                 Decision::Plan {
                     kind,
-                    cause: Cause::Interval,
+                    cause: if plan.defers {
+                        Cause::Deferred
+                    } else {
+                        Cause::Interval
+                    },
                     from,
                 },
             )
@@ -384,6 +394,7 @@ pub(crate) fn decide(seen: &Seen) -> Decision {
                 from,
             },
         ),
+        Standing::Empty | Standing::Applied if plan.defers => again(Rest::Deferred),
         Standing::Empty | Standing::Applied if kind == PlanKind::Destroy => again(Rest::Destroyed),
         Standing::Empty | Standing::Applied if kind == PlanKind::Refresh => again(Rest::Observed),
         Standing::Empty | Standing::Applied => again(Rest::InSync),
@@ -443,7 +454,7 @@ fn is_current(seen: &Seen, kind: PlanKind) -> bool {
     let done = seen
         .plan
         .as_ref()
-        .is_some_and(|plan| matches!(plan.standing, Standing::Empty | Standing::Applied));
+        .is_some_and(|plan| matches!(plan.standing, Standing::Empty | Standing::Applied) && !plan.defers);
     let inputs = seen.inputs.as_ref();
     done && seen.obstacle.is_none()
         && seen.failure.is_none()

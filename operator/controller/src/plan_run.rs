@@ -9,7 +9,7 @@ use std::collections::BTreeSet;
 use ashlar_api::{Basis, PlanKind, Workspace};
 use ashlar_diag::{Diags, Sources};
 use ashlar_plan::Plan;
-use ashlar_port::{Record, RunStore};
+use ashlar_port::{Record, RunStore, Subject};
 use ashlar_runner::{PlanOutcome, PlanRequest, until_stopped};
 use ashlar_state::settled_as;
 use ashlar_store::{Recovered, kube::PlanStore};
@@ -58,6 +58,7 @@ pub(crate) async fn run(job: Job, kind: PlanKind, from: Material, before: Worksp
             kind,
             whole,
             invokes: !whole && sorted(&job.spec.plan.invoke) != sorted(invoked),
+            replaced: before.status.as_ref().map_or(&[], |status| &status.replaced),
         };
         let work = attempt(&job, &mut held, asked, from, last_applied);
         let limited = async { tokio::time::timeout(job.timeout, work).await };
@@ -98,7 +99,7 @@ async fn is_overtaken(job: &Job, before: &Workspace) -> bool {
 async fn attempt(
     job: &Job,
     held: &mut Held,
-    asked: Asked,
+    asked: Asked<'_>,
     from: Material,
     last_applied: Option<String>,
 ) -> Ended {
@@ -204,7 +205,11 @@ async fn attempt(
     let Some((plan, bytes)) = plan.filter(|_| !diags.has_errors()) else {
         return faulty(&diags, &sources, &secrets, &held.recovered);
     };
-    let settled = if reads_all { settle_read(held).await } else { Ok(0) };
+    let settled = if reads_all {
+        settle_read(held, &plan).await
+    } else {
+        Ok(0)
+    };
     let settled = match settled {
         Ok(settled) => settled,
         Err(diags) => return faulty(&diags, &sources, &secrets, &held.recovered),
@@ -269,10 +274,10 @@ async fn attempt(
     let status = plan_status(
         &plan,
         &schemas,
-        asked.kind,
+        asked,
         digest,
         basis,
-        &job.spec.plan.invoke,
+        &job.spec.plan,
         warnings(&remarks, &sources, &secrets),
     );
     job.end(
@@ -321,12 +326,22 @@ async fn keep_found_out(held: &mut Held, plan: &Plan, settled: usize) -> Result<
 
 /// Settles uncertain changes of objects that the state knows and the plan has just read: what the plan says of them is
 /// how they are. Gives the number of records that the journal got.
-async fn settle_read(held: &mut Held) -> Result<usize, Diags> {
+async fn settle_read(held: &mut Held, plan: &Plan) -> Result<usize, Diags> {
     let recovered = &mut held.recovered;
+    let deferred: BTreeSet<_> = plan
+        .deferred
+        .iter()
+        .map(|one| one.change.address.resource.config())
+        .collect();
     let mut records = Vec::new();
     for intent in &recovered.uncertain {
         // What is there may be the object that was to be replaced: it tells nothing about the new one.
         if intent.action == "create" {
+            continue;
+        }
+        // What is deferred may not have been read.
+        if matches!(&intent.subject, Subject::Object(address, _) if deferred.contains(&address.resource.config()))
+        {
             continue;
         }
         let outcome = settled_as(&recovered.state, &intent.subject)?;

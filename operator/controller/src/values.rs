@@ -361,6 +361,7 @@ mod tests {
             errored: false,
             invocations: Vec::new(),
             generated: BTreeMap::new(),
+            deferred: Vec::new(),
             module_outputs: BTreeMap::new(),
         };
         let values = || {

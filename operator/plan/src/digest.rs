@@ -168,7 +168,7 @@ fn canonical(plan: &Plan, seed: Seed<'_>) -> Json {
             line.to_string()
         })
         .collect();
-    json!({
+    let mut all = json!({
         "semantics": SEMANTICS,
         "workspace": seed.workspace_uid,
         "lastBegun": seed.last_begun,
@@ -199,7 +199,15 @@ fn canonical(plan: &Plan, seed: Seed<'_>) -> Json {
         "vanished": vanished,
         "outputs": outputs,
         "invocations": invocations,
-    })
+    });
+    if plan.options.allow_deferral {
+        // What is left out, not its preview: nothing of that is done.
+        let left = plan.deferred.iter();
+        all["deferred"] = left
+            .map(|left| json!([left.change.address.to_string(), left.reason.as_str()]))
+            .collect();
+    }
+    all
 }
 
 fn addresses(named: &[Target]) -> Vec<String> {

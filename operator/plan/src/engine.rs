@@ -23,6 +23,7 @@ use ashlar_value::{
 use async_lock::{Semaphore, SemaphoreGuard};
 
 use crate::{
+    deferral::Deferrals,
     ephemeral::Ephemerals,
     model::{Mode, Options},
     provider_diags::place_all,
@@ -49,6 +50,13 @@ pub struct Engine<'a> {
     pub mode: Mode,
     /// Which ephemeral resources are open.
     pub(crate) ephemerals: Ephemerals<'a>,
+    /// May this walk leave something to a later plan?
+    pub(crate) defers: bool,
+    /// What it has left so far.
+    pub(crate) deferrals: Mutex<Deferrals>,
+    /// What providers are told of that when they are configured: the same in all walks of a plan and its apply, so that one
+    /// process can serve them all.
+    allow_deferral: bool,
     providers: &'a dyn Providers,
     /// All that were started, to be stopped and ended.
     started: Mutex<Vec<Arc<dyn Provider>>>,
@@ -85,6 +93,9 @@ impl<'a> Engine<'a> {
             progress,
             mode: options.mode,
             ephemerals: Ephemerals::default(),
+            defers: false,
+            deferrals: Mutex::default(),
+            allow_deferral: options.allow_deferral,
             providers,
             started: Mutex::default(),
             configured: Mutex::default(),
@@ -234,7 +245,10 @@ impl<'a> Engine<'a> {
         }
         let _permit = self.permit().await;
         if !is_passing
-            && let Some((provider, told)) = self.providers.configured(&config.provider, &value).await
+            && let Some((provider, told)) = self
+                .providers
+                .configured(&config.provider, &value, self.allow_deferral)
+                .await
         {
             lock(&self.started).push(provider.clone());
             provider.stands_for(&config.to_string());
@@ -252,7 +266,11 @@ impl<'a> Engine<'a> {
             self.refuse(body, &schema.provider.block);
         }
         if !diags.has_errors() {
-            diags.extend(place_all(provider.configure(&value).await, body, config));
+            diags.extend(place_all(
+                provider.configure(&value, self.allow_deferral).await,
+                body,
+                config,
+            ));
         }
         if diags.has_errors() {
             Err(diags)

@@ -16,7 +16,7 @@ use ashlar_diag::{Diags, Severity};
 use ashlar_graph::Graph;
 use ashlar_port::{Activity, Opened, Outside, Provider, ProviderDiag};
 use ashlar_syntax::Body;
-use ashlar_value::Value;
+use ashlar_value::{Marks, Value};
 use futures::{
     StreamExt,
     channel::mpsc::{UnboundedReceiver, UnboundedSender, unbounded},
@@ -30,6 +30,7 @@ use crate::{
     expand::expand_resource,
     instance::Instance,
     model::Check,
+    node::Node,
     provider_diags::place_all,
     values::{Expansion, ModuleValues, combine},
 };
@@ -214,7 +215,13 @@ impl<'a> Engine<'a> {
             .resource_schema(&config.provider_config.provider, &resource.resource)
             .map_err(|diags| diags.map(|diag| diag.or_at(config.header)))?;
         let address = resource.resource.within(module.address.clone());
-        let expansion = expand_resource(config, &module.scope())?;
+        let expansion = expand_resource(config, module, self.defers)?;
+        let node = Node::Resource(resource.clone());
+        if matches!(expansion, Expansion::Unknown) || lock(&self.deferrals).covers(&node) {
+            lock(&self.deferrals).defer_node(&node);
+            module.set_resource(&resource.resource, Value::dynamic().with_marks(Marks::EPHEMERAL));
+            return Ok(Diags::new());
+        }
         let keys = expansion.keys();
         let opened = join_all(keys.iter().map(|key| async {
             let (address, repetition) = (address.instance(key.clone()), expansion.repetition(key));

@@ -1,7 +1,7 @@
 //! count, for_each and enabled to instances.
 //!
 //! Source: Terraform `internal/terraform/eval_count.go`, `eval_for_each.go`. A value that must be known to tell which
-//! instances exist is refused while unknown: a plan never guesses.
+//! instances exist is refused while unknown, or what hangs on it is deferred: a plan never guesses.
 
 use std::{collections::BTreeMap, sync::Arc};
 
@@ -11,39 +11,89 @@ use ashlar_eval::{Blame, Scope, evaluate, named};
 use ashlar_syntax::Expr;
 use ashlar_value::{Data, Mark, Type, Value, convert};
 
-use crate::values::Expansion;
+use crate::values::{Expansion, ModuleValues};
 
 const COUNT: &str = "Invalid count argument";
 const FOR_EACH: &str = "Invalid for_each argument";
 const ENABLED: &str = "Invalid enabled argument";
 
-/// The instances of a block with these arguments.
-pub fn expand(count: Option<&Expr>, for_each: Option<&Expr>, scope: &dyn Scope) -> Result<Expansion, Diags> {
-    match (count, for_each) {
-        (Some(expr), _) => expand_count(expr, scope).map(Expansion::Count),
-        (None, Some(expr)) => expand_for_each(expr, scope).map(Expansion::ForEach),
-        (None, None) => Ok(Expansion::Single),
-    }
+/// The instances of a block with these arguments in a module instance. Where the walk `defers` they may be
+/// [`Expansion::Unknown`], and in a placeholder they are.
+pub(crate) fn expand(
+    count: Option<&Expr>,
+    for_each: Option<&Expr>,
+    module: &ModuleValues<'_>,
+    defers: bool,
+) -> Result<Expansion, Diags> {
+    expand_any(count, for_each, None, module, defers)
 }
 
-/// The instances of a resource: as [`expand`], or one that may be switched off (OpenTofu).
-pub fn expand_resource(config: &ResourceConfig, scope: &dyn Scope) -> Result<Expansion, Diags> {
-    match &config.lifecycle.enabled {
-        Some(enabled) => expand_enabled(&enabled.expr, scope).map(Expansion::Switched),
-        None => expand(config.count.as_ref(), config.for_each.as_ref(), scope),
-    }
+/// The instances of a resource: by count or for_each, or one that may be switched off (OpenTofu). That they are not known is an
+/// error unless the walk `defers`.
+pub fn expand_resource(
+    config: &ResourceConfig,
+    module: &ModuleValues<'_>,
+    defers: bool,
+) -> Result<Expansion, Diags> {
+    let enabled = config.lifecycle.enabled.as_ref().map(|enabled| &enabled.expr);
+    expand_any(
+        config.count.as_ref(),
+        config.for_each.as_ref(),
+        enabled,
+        module,
+        defers,
+    )
 }
 
 /// The instances of a called module, likewise.
-pub(crate) fn expand_call(call: &ModuleCall, scope: &dyn Scope) -> Result<Expansion, Diags> {
-    match &call.enabled {
-        Some(enabled) => expand_enabled(&enabled.expr, scope).map(Expansion::Switched),
-        None => expand(call.count.as_ref(), call.for_each.as_ref(), scope),
+pub(crate) fn expand_call(
+    call: &ModuleCall,
+    module: &ModuleValues<'_>,
+    defers: bool,
+) -> Result<Expansion, Diags> {
+    let enabled = call.enabled.as_ref().map(|enabled| &enabled.expr);
+    expand_any(
+        call.count.as_ref(),
+        call.for_each.as_ref(),
+        enabled,
+        module,
+        defers,
+    )
+}
+
+fn expand_any(
+    count: Option<&Expr>,
+    for_each: Option<&Expr>,
+    enabled: Option<&Expr>,
+    module: &ModuleValues<'_>,
+    defers: bool,
+) -> Result<Expansion, Diags> {
+    if module.address.is_placeholder() {
+        return Ok(Expansion::Unknown);
+    }
+    let scope = &module.scope();
+    let found = match (enabled, count, for_each) {
+        (Some(expr), ..) => expand_enabled(expr, scope).map(Expansion::Switched),
+        (None, Some(expr), _) => expand_count(expr, scope).map(Expansion::Count),
+        (None, None, Some(expr)) => expand_for_each(expr, scope).map(Expansion::ForEach),
+        (None, None, None) => Ok(Expansion::Single),
+    };
+    match found {
+        Ok(expansion) => Ok(expansion),
+        Err(Fault::Unknown(_)) if defers => Ok(Expansion::Unknown),
+        Err(Fault::Unknown(diags) | Fault::Invalid(diags)) => Err(diags),
     }
 }
 
+/// Why an argument tells no instances.
+enum Fault {
+    /// It may once its value is known.
+    Unknown(Diags),
+    Invalid(Diags),
+}
+
 /// Source: OpenTofu `internal/lang/evalchecks/eval_lifecycle_enabled.go`.
-fn expand_enabled(expr: &Expr, scope: &dyn Scope) -> Result<bool, Diags> {
+fn expand_enabled(expr: &Expr, scope: &dyn Scope) -> Result<bool, Fault> {
     let blame = |blame: Blame, detail: &str| fault(ENABLED, detail, expr, scope, blame);
     let fail = |detail: &str| blame(Blame::Content, detail);
     let value = value_of(expr, scope)?;
@@ -77,18 +127,28 @@ fn expand_enabled(expr: &Expr, scope: &dyn Scope) -> Result<bool, Diags> {
         .ok_or_else(|| fail("The enabled value is null; it must be true or false."))
 }
 
-fn value_of(expr: &Expr, scope: &dyn Scope) -> Result<Value, Diags> {
+fn value_of(expr: &Expr, scope: &dyn Scope) -> Result<Value, Fault> {
     let (value, diags) = evaluate(expr, scope);
-    if diags.has_errors() { Err(diags) } else { Ok(value) }
+    if diags.has_errors() {
+        Err(Fault::Invalid(diags))
+    } else {
+        Ok(value)
+    }
 }
 
 /// The fault of an argument, with what the names in it stand for.
-fn fault(summary: &'static str, detail: &str, expr: &Expr, scope: &dyn Scope, blame: Blame) -> Diags {
+fn fault(summary: &'static str, detail: &str, expr: &Expr, scope: &dyn Scope, blame: Blame) -> Fault {
     let values = named(expr, scope, blame);
-    Diag::error(summary, detail).at(expr.span).naming(values).into()
+    let told = |detail: String| Diag::error(summary, detail).at(expr.span).naming(values).into();
+    match blame {
+        Blame::Unknown => Fault::Unknown(told(format!(
+            "{detail} With --allow-deferral (in a Workspace spec.plan.allowDeferral) it is left to a later plan."
+        ))),
+        _ => Fault::Invalid(told(detail.to_owned())),
+    }
 }
 
-fn expand_count(expr: &Expr, scope: &dyn Scope) -> Result<i64, Diags> {
+fn expand_count(expr: &Expr, scope: &dyn Scope) -> Result<i64, Fault> {
     let blame = |blame: Blame, detail: &str| fault(COUNT, detail, expr, scope, blame);
     let fail = |detail: &str| blame(Blame::Content, detail);
     let value = value_of(expr, scope)?;
@@ -121,7 +181,7 @@ fn expand_count(expr: &Expr, scope: &dyn Scope) -> Result<i64, Diags> {
     }
 }
 
-fn expand_for_each(expr: &Expr, scope: &dyn Scope) -> Result<BTreeMap<Arc<str>, Value>, Diags> {
+fn expand_for_each(expr: &Expr, scope: &dyn Scope) -> Result<BTreeMap<Arc<str>, Value>, Fault> {
     let blame = |blame: Blame, detail: &str| fault(FOR_EACH, detail, expr, scope, blame);
     let fail = |summary: &'static str, detail: &str| fault(summary, detail, expr, scope, Blame::Content);
     let value = value_of(expr, scope)?;

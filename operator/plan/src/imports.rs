@@ -17,13 +17,13 @@ use ashlar_syntax::{Expr, ExprKind, Literal, Step, Traversal};
 use ashlar_value::{Mark, Marks, Type, Value, convert};
 
 use crate::{
-    engine::{Engine, resource_schema},
+    engine::{Engine, lock, resource_schema},
     expand::expand,
     instance::{
         Instance, Live,
         refresh::{deferred_fault, refresh},
     },
-    model::Importing,
+    model::{DeferredReason, Importing},
     node::Node,
     objchange::{mark_sensitive, non_null_write_only},
     provider_diags::place_all,
@@ -32,7 +32,20 @@ use crate::{
 };
 
 /// What each instance of a resource takes in.
-pub(crate) type Targets = BTreeMap<ResourceInstance, Importing>;
+#[derive(Default)]
+pub(crate) struct Targets {
+    pub(crate) known: BTreeMap<ResourceInstance, Importing>,
+    /// Is there an import of which it is not known yet which instances it is for?
+    open: bool,
+}
+
+impl Targets {
+    /// What an instance takes in that has no object. Where that is open it must not be made anew, so it is an unknown import.
+    pub(crate) fn of(&self, address: &ResourceInstance) -> Option<Importing> {
+        let unknown = || self.open.then(|| Importing::Id(Value::unknown(Type::String)));
+        self.known.get(address).cloned().or_else(unknown)
+    }
+}
 
 /// The imports into a resource that are not done yet, as `is_managed` tells.
 pub(crate) fn targets(
@@ -41,7 +54,7 @@ pub(crate) fn targets(
     provider: &ProviderConfig,
     is_managed: impl Fn(&ResourceInstance) -> bool,
 ) -> Result<Targets, Diags> {
-    let mut found = Targets::new();
+    let mut found = Targets::default();
     let mut diags = Diags::new();
     let imports = &engine.tree.root().imports;
     let own =
@@ -49,9 +62,13 @@ pub(crate) fn targets(
     for import in imports.iter().filter(own) {
         let root = engine.values.root();
         let expansion = match &import.for_each {
-            Some(for_each) => diags.take(expand(None, Some(for_each), &root.scope())),
+            Some(for_each) => diags.take(expand(None, Some(for_each), root, engine.defers)),
             None => Some(Expansion::Single),
         };
+        if let Some(Expansion::Unknown) = expansion {
+            found.open = true;
+            continue;
+        }
         for key in expansion.iter().flat_map(Expansion::keys) {
             let repetition = expansion
                 .as_ref()
@@ -60,11 +77,11 @@ pub(crate) fn targets(
             let one = address(&import.to, &scope)
                 .and_then(|to| Ok((to, object(engine, import, resource, provider, &scope)?)));
             if let Some((to, object)) = diags.take(one) {
-                found.insert(to, object);
+                found.known.insert(to, object);
             }
         }
     }
-    found.retain(|address, _| !is_managed(address));
+    found.known.retain(|address, _| !is_managed(address));
     if diags.has_errors() { Err(diags) } else { Ok(found) }
 }
 
@@ -186,7 +203,7 @@ fn object(
     scope: &dyn Scope,
 ) -> Result<Importing, Diags> {
     if let Some(id) = &import.id {
-        return by_id(id, scope).map(Importing::Id);
+        return by_id(id, scope, engine.defers).map(Importing::Id);
     }
     let Some(identity) = &import.identity else {
         return Err(Diags::new());
@@ -207,7 +224,7 @@ fn object(
     if value.is_null() {
         return Err(fail("The identity of the object to be imported is null."));
     }
-    if !value.is_wholly_known() {
+    if !value.is_wholly_known() && !engine.defers {
         return Err(fail(
             "The identity of the object to be imported is known only after apply. Make it depend on known values only.",
         ));
@@ -224,7 +241,7 @@ fn hidden(value: Value, marks: Marks) -> Value {
     }
 }
 
-fn by_id(id: &Expr, scope: &dyn Scope) -> Result<Value, Diags> {
+fn by_id(id: &Expr, scope: &dyn Scope, defers: bool) -> Result<Value, Diags> {
     let fail = |detail: &str| Diags::from(Diag::error("Invalid import id argument", detail).at(id.span));
     let (value, diags) = evaluate(id, scope);
     if diags.has_errors() {
@@ -233,6 +250,9 @@ fn by_id(id: &Expr, scope: &dyn Scope) -> Result<Value, Diags> {
     let (value, marks) = value.unmark();
     if value.is_null() {
         return Err(fail("The id of the object to be imported is null."));
+    }
+    if !value.is_known() && defers {
+        return Ok(Value::unknown(Type::String));
     }
     if !value.is_known() {
         return Err(fail(
@@ -273,18 +293,28 @@ impl Instance<'_, '_> {
         provider: &dyn Provider,
         of: &Importing,
     ) -> Result<(Live, Diags), Diags> {
-        let (imported, mut diags) = self.take_in(provider, of).await?;
+        let mut diags = Diags::new();
+        let imported = self.take_in(provider, of, &mut diags).await?;
+        let imported = imported.ok_or_else(|| deferred_fault(&self.address))?;
         let (live, remarks) = self.read_imported(provider, &imported).await?;
         diags.extend(remarks);
         Ok((live.ok_or_else(|| self.not_there())?, diags))
     }
 
-    /// The object that this instance takes in, as the provider's import has it.
+    /// The object that this instance takes in, as the provider's import has it; nothing if that is deferred.
     pub(crate) async fn take_in(
         &self,
         provider: &dyn Provider,
         of: &Importing,
-    ) -> Result<(Live, Diags), Diags> {
+        warnings: &mut Diags,
+    ) -> Result<Option<Live>, Diags> {
+        if !of.is_known() {
+            lock(&self.engine.deferrals).defer(&self.address, DeferredReason::ResourceConfigUnknown);
+            return Ok(None);
+        }
+        if lock(&self.engine.deferrals).is_unread(&self.address) {
+            return Ok(None);
+        }
         let kind = &*self.address.resource.resource.kind;
         let request = ImportRequest {
             kind,
@@ -292,7 +322,7 @@ impl Instance<'_, '_> {
                 Importing::Id(id) => Imported::Id(id.as_str().map_or("", |id| &**id)),
                 Importing::Identity(identity) => Imported::Identity(identity),
             },
-            deferral_allowed: false,
+            deferral_allowed: self.engine.defers,
         };
         let answer = {
             let _permit = self.engine.permit().await;
@@ -321,8 +351,9 @@ impl Instance<'_, '_> {
             return Err(diags);
         }
         let (found, deferred) = answer.value;
-        if deferred.is_some() {
-            return Err(deferred_fault(&self.address));
+        warnings.extend(diags);
+        if self.engine.note_deferred(provider, &self.address, deferred)? {
+            return Ok(None);
         }
         let fail = |summary: &'static str, what: &str| -> Diags {
             let detail = format!(
@@ -370,7 +401,7 @@ impl Instance<'_, '_> {
             skip_destroy: false,
             identity: object.identity.clone().filter(|identity| !identity.is_null()),
         };
-        Ok((imported, diags))
+        Ok(Some(imported))
     }
 
     /// An object that was just taken in, as it is now; `None` if there is none.

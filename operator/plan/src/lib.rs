@@ -6,6 +6,7 @@
 
 pub mod actions;
 pub mod asserts;
+mod deferral;
 pub mod digest;
 mod engine;
 mod ephemeral;
@@ -46,14 +47,14 @@ mod way;
 pub mod wire;
 
 pub use engine::{Engine, Schemas, lock, unmarked};
-pub use expand::{expand, expand_resource};
+pub use expand::expand_resource;
 pub use function_results::FunctionResults;
 pub use generate::generated_file;
 pub use look::look;
 pub use make::{Inputs, Planned, fetch_schemas, fetch_schemas_of, in_source_order, plan};
 pub use model::{
-    Action, Change, Check, CheckStatus, Importing, Invocation, Mode, Options, OutputChange, PackagePin, Plan,
-    ProviderPin, Reason, Summary, Trigger,
+    Action, Change, Check, CheckStatus, DeferredChange, DeferredReason, Importing, Invocation, Mode, Options,
+    OutputChange, PackagePin, Plan, ProviderPin, Reason, Summary, Trigger,
 };
 pub use order::Order;
 pub use selection::Selection;

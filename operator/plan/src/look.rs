@@ -40,6 +40,7 @@ pub fn look<'a>(
         invoke: &[],
         refused: &BTreeMap::new(),
         selection: &Selection::whole(),
+        applying: false,
     };
     let graph = build(&sight, None);
     let mut diags = cycle_faults(&graph);
@@ -64,7 +65,7 @@ fn visit(
     node: &Node,
 ) -> Result<Diags, Diags> {
     match node {
-        Node::Call(module) => parts::call(tree, values, module),
+        Node::Call(module) => parts::call(tree, values, module, false),
         Node::Variable(module, name) => parts::variable(tree, values, module, name).inspect_err(|_| {
             for instance in &*values.instances(module) {
                 instance.set_variable(name, Value::dynamic());

@@ -17,7 +17,7 @@ use ashlar_value::Value;
 use futures::future::join_all;
 
 use crate::{
-    actions,
+    actions, deferral,
     engine::Schemas,
     ephemeral::is_ephemeral,
     function_results::FunctionResults,
@@ -167,6 +167,7 @@ async fn plan_checked(inputs: Inputs<'_>, checked: &Diags) -> Planned {
         invoke: asked,
         refused: &inputs.refused,
         selection,
+        applying: false,
     };
     let mut graph = build(&sight, None);
     if !asked.is_empty() {
@@ -245,7 +246,11 @@ async fn plan_checked(inputs: Inputs<'_>, checked: &Diags) -> Planned {
             let removed = found.changes.iter().map(|change| change.address.resource.clone());
             let needed = destroys.then(|| needs(&removed.collect()));
             let graph = needed.as_ref().unwrap_or(&graph);
-            let steps = settle(&sight, inputs.options.mode, &mut found, graph, &order);
+            let mode = inputs.options.mode;
+            let defers = !found.deferrals.is_empty();
+            let ahead =
+                defers.then(|| deferral::set_apart(&mut found, graph, &order, schemas, &inputs.options));
+            let steps = settle(&sight, mode, &mut found, ahead.as_ref().unwrap_or(graph), &order);
             finish(inputs, found, steps)
         }
         Err(diags) => refused_with(diags),
@@ -269,13 +274,15 @@ fn settle(sight: &Sight<'_>, mode: Mode, found: &mut Found, graph: &Graph<Node>,
         checks,
         invocations,
         reached,
+        deferrals,
+        unfinished,
         diags,
         ..
     } = found;
     // What was not looked at may have objects all the same.
     let has_errors = diags.has_errors();
     let status = |node: &Node| {
-        if has_errors && !reached.contains(node) || !graph.contains(node) {
+        if has_errors && !reached.contains(node) || !graph.contains(node) || deferrals.touches(node) {
             CheckStatus::Unknown
         } else {
             CheckStatus::Pass
@@ -316,6 +323,7 @@ fn settle(sight: &Sight<'_>, mode: Mode, found: &mut Found, graph: &Graph<Node>,
         changes,
         invocations,
         mode,
+        unfinished,
     };
     let built = steps::build(graph, &facts, &stored);
     diags.take(built).unwrap_or_default()
@@ -345,6 +353,7 @@ fn finish(inputs: Inputs<'_>, found: Found, steps: Vec<Step>) -> Planned {
         previous_state: inputs.state,
         prior_state: found.refreshed,
         changes: found.changes,
+        deferred: found.deferred,
         drift: found.drift,
         outputs: found.outputs,
         checks: found.checks,

@@ -6,6 +6,7 @@
 mod action;
 mod change;
 mod check;
+mod deferred;
 
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -21,6 +22,7 @@ pub use self::{
     action::{Action, Reason},
     change::{Change, Importing, Invocation, OutputChange, Trigger},
     check::{Check, CheckStatus},
+    deferred::{DeferredChange, DeferredReason},
 };
 use crate::{function_results::FunctionResults, selection::Selection, steps::Step};
 
@@ -56,6 +58,8 @@ pub struct Options {
     pub invoke: Vec<ActionInstance>,
     /// What the run is limited to.
     pub selection: Selection,
+    /// May what cannot be planned yet be left to a later plan? Else it is an error.
+    pub allow_deferral: bool,
 }
 
 impl Default for Options {
@@ -69,6 +73,7 @@ impl Default for Options {
             dialect: Dialect::default(),
             invoke: Vec::new(),
             selection: Selection::whole(),
+            allow_deferral: false,
         }
     }
 }
@@ -120,6 +125,8 @@ pub struct Plan {
     pub prior_state: State,
     /// One per object, no-ops included, sorted by address and deposed key.
     pub changes: Vec<Change>,
+    /// What is left to a later plan, sorted likewise. No step is about any of it.
+    pub deferred: Vec<DeferredChange>,
     /// What changed outside since the last run.
     pub drift: Vec<Change>,
     /// Root outputs.
@@ -238,7 +245,7 @@ impl Plan {
 
     /// Does it hold all that the configuration asks for?
     pub fn is_complete(&self) -> bool {
-        !self.errored && self.options.selection.is_whole()
+        !self.errored && self.options.selection.is_whole() && self.deferred.is_empty()
     }
 
     /// Is there anything to apply it for? As [`Plan::is_applyable`], but reading again what checks look at is nothing that
@@ -269,6 +276,7 @@ impl Plan {
         let mut summary = Summary {
             drift: self.drift.len(),
             actions: self.invocations.len(),
+            deferred: self.deferred.len(),
             ..Summary::default()
         };
         for change in &self.changes {
@@ -308,4 +316,5 @@ pub struct Summary {
     pub outputs: usize,
     pub drift: usize,
     pub actions: usize,
+    pub deferred: usize,
 }

@@ -170,7 +170,9 @@ impl Finder {
                     }
                     self.depends_on(path, &config.depends_on);
                 }
-                self.imports(sight, resource);
+                if !sight.applying {
+                    self.imports(sight, resource);
+                }
             }
             Node::Provider(provider) => {
                 let block = sight.tree.provider_block(provider);

@@ -119,6 +119,8 @@ pub struct Sight<'a> {
     pub refused: &'a BTreeMap<Arc<str>, Diags>,
     /// What the run is limited to.
     pub selection: &'a Selection,
+    /// Is it for an apply? Imports are done by then, so what they refer to is no dependency of what is written.
+    pub applying: bool,
 }
 
 /// One pass.

@@ -14,6 +14,7 @@ use crate::{
     engine::lock,
     instance::conditions,
     model::{Action, Check, OutputChange},
+    node::Node,
     parts::{checked_address, in_each, seen_outside},
     values::ModuleValues,
     walk::PlanWalk,
@@ -21,7 +22,9 @@ use crate::{
 
 /// Plans an output of the root module, or evaluates one of a called module for who calls it.
 pub(crate) fn visit(walk: &PlanWalk<'_, '_>, module: &ModuleAddr, name: &Arc<str>) -> Result<Diags, Diags> {
-    in_each(&*walk.engine.values.instances(module), |instance| {
+    // What would come of a preview is no value to hand out: the state keeps the one it has.
+    let is_deferred = lock(&walk.engine.deferrals).covers(&Node::Output(module.clone(), name.clone()));
+    in_each(&walk.engine.values.known_instances(module), |instance| {
         let (check, result) = judge(instance, name, None, walk.engine.failed_condition());
         let mut found = lock(&walk.found);
         if let Some(check) = check {
@@ -38,8 +41,10 @@ pub(crate) fn visit(walk: &PlanWalk<'_, '_>, module: &ModuleAddr, name: &Arc<str
             Err(diags) => return diags,
         };
         if module.is_root() {
-            let change = compare(walk.state.outputs.get(name), value, sensitive);
-            found.outputs.insert(name.clone(), change);
+            if !is_deferred {
+                let change = compare(walk.state.outputs.get(name), value, sensitive);
+                found.outputs.insert(name.clone(), change);
+            }
         } else {
             let declared = instance.module().outputs.get(name);
             if !value.is_null() && declared.is_some_and(|output| !output.ephemeral) {

@@ -35,14 +35,14 @@ pub(crate) fn in_each<'v, 'a: 'v>(
     if diags.has_errors() { Err(diags) } else { Ok(diags) }
 }
 
-/// Finds out which instances a called module has.
-pub fn call<'a>(tree: &Tree, values: &Values<'a>, module: &ModuleAddr) -> Result<Diags, Diags> {
+/// Finds out which instances a called module has. Where the walk `defers`, a placeholder stands for those that are not known.
+pub fn call<'a>(tree: &Tree, values: &Values<'a>, module: &ModuleAddr, defers: bool) -> Result<Diags, Diags> {
     let Some((parent, call)) = tree.call(module) else {
         return Ok(Diags::new());
     };
     let mut expansions = Vec::new();
     let told = in_each(&*values.instances(&parent), |caller| {
-        match expand_call(call, &caller.scope()) {
+        match expand_call(call, caller, defers) {
             Ok(expansion) => {
                 expansions.push((caller.clone(), expansion));
                 Diags::new()
@@ -109,7 +109,7 @@ pub fn validation<'a>(
     } else {
         tree.arguments(module).get(name).map(|expr| expr.span)
     };
-    in_each(&*values.instances(module), |instance| {
+    in_each(&values.known_instances(module), |instance| {
         let mut diags = Diags::new();
         let Some(variable) = instance.module().variables.get(name) else {
             return diags;

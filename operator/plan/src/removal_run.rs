@@ -319,22 +319,5 @@ async fn plan_one(
 /// A data source only leaves the state.
 fn forget_data(address: ResourceInstance, provider: ProviderConfig, before: Value) -> Change {
     let after = Value::null(before.ty());
-    Change {
-        address,
-        deposed: None,
-        previous_address: None,
-        importing: None,
-        provider,
-        action: Action::Delete,
-        reason: None,
-        before,
-        after,
-        replace_paths: Vec::new(),
-        private: Arc::default(),
-        before_identity: None,
-        after_identity: None,
-        depose_as: None,
-        dependencies: Arc::default(),
-        create_before_destroy: false,
-    }
+    Change::bare(address, provider, Action::Delete, before, after)
 }

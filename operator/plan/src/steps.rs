@@ -13,7 +13,7 @@ mod joins;
 mod tests;
 
 use std::{
-    collections::{BTreeMap, BTreeSet, HashMap},
+    collections::{BTreeMap, BTreeSet, HashMap, HashSet},
     fmt,
     sync::Arc,
 };
@@ -197,6 +197,8 @@ pub(crate) struct Facts<'a> {
     pub(crate) invocations: &'a [Invocation],
     /// What the run is for.
     pub(crate) mode: Mode,
+    /// Instances whose conditions, or whose old object, are left to a later plan.
+    pub(crate) unfinished: &'a HashSet<ResourceInstance>,
 }
 
 /// Makes the table. `graph` is the plan's graph of configuration; `stored` gives the dependencies recorded in state of each

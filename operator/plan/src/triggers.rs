@@ -3,9 +3,9 @@
 //! Source: Terraform `internal/terraform/evaluate_triggers.go` and `EvaluateReplaceTriggeredBy` in
 //! `internal/terraform/eval_context_builtin.go`.
 
-use ashlar_addr::InstanceKey;
+use ashlar_addr::{InstanceKey, ResourceInstance};
 use ashlar_diag::{Diag, Diags};
-use ashlar_eval::{Reference, Subject, undeclared};
+use ashlar_eval::{Reference, Subject, references, undeclared};
 use ashlar_syntax::{Expr, Literal, Step};
 use ashlar_value::{Number, Type, Value, ops};
 
@@ -14,6 +14,7 @@ use crate::{
     instance::Instance,
     model::{Action, Change, Mode},
     static_traversal::static_traversal,
+    values::Expansion,
     walk::PlanWalk,
 };
 
@@ -28,6 +29,30 @@ pub(crate) fn is_triggered(walk: &PlanWalk<'_, '_>, instance: &Instance<'_, '_>)
     let mut triggers = instance.config.lifecycle.replace_triggered_by.iter();
     let fired = triggers.any(|expr| diags.take(fires(walk, instance, expr)) == Some(true));
     if diags.has_errors() { Err(diags) } else { Ok(fired) }
+}
+
+/// The same of a placeholder, whose keys are not known: is anything altered of a resource that it watches?
+pub(crate) fn may_be_triggered(walk: &PlanWalk<'_, '_>, instance: &Instance<'_, '_>) -> bool {
+    let found = lock(&walk.found);
+    let triggers = instance.config.lifecycle.replace_triggered_by.iter();
+    triggers.flat_map(|expr| references(expr).0).any(|reference| {
+        let Subject::Resource(named) = &reference.subject else {
+            return false;
+        };
+        let planned = found
+            .by_resource
+            .get(&named.within(instance.module.address.clone()));
+        planned.is_some_and(|planned| planned.is_altered)
+    })
+}
+
+/// The warning that a replacement may be missed: a trigger fires only in the plan that holds the change it watches.
+pub(crate) fn deferred(address: &ResourceInstance) -> Diag {
+    let detail = format!(
+        "{address} is deferred, and something changes that its replace_triggered_by watches. If this plan makes that change, \
+         later plans will not see it: ask for the replacement then (--replace, or spec.plan.replace)."
+    );
+    Diag::warning("Triggered replacement is deferred", detail)
 }
 
 fn fires(walk: &PlanWalk<'_, '_>, instance: &Instance<'_, '_>, expr: &Expr) -> Result<bool, Diags> {
@@ -46,9 +71,12 @@ fn fires(walk: &PlanWalk<'_, '_>, instance: &Instance<'_, '_>, expr: &Expr) -> R
             .into());
     };
     let found = lock(&walk.found);
-    let planned = found
-        .by_resource
-        .get(&named.within(instance.module.address.clone()));
+    let resource = named.within(instance.module.address.clone());
+    if let Some(Expansion::Unknown) = found.expanded.get(&resource) {
+        // This instance is deferred with it, and asks again.
+        return Ok(false);
+    }
+    let planned = found.by_resource.get(&resource);
     let Some(planned) = planned else {
         return Err(no_change(&reference));
     };

@@ -130,6 +130,30 @@ impl<'a> Values<'a> {
         expanded.get(module).cloned().unwrap_or_else(|| Arc::new([]))
     }
 
+    /// The instances of a module without placeholders: conditions are asked only of what is known to be there.
+    pub(crate) fn known_instances(&self, module: &ModuleAddr) -> Vec<Arc<ModuleValues<'a>>> {
+        let all = self.instances(module);
+        all.iter()
+            .filter(|one| !one.address.is_placeholder())
+            .cloned()
+            .collect()
+    }
+
+    /// Is it open whether there is such a module instance, since a call on the way to it has instances that are not known?
+    pub(crate) fn is_undecided(&self, address: &ModuleInstance) -> bool {
+        let mut here = &self.root;
+        for (name, key) in &*address.0 {
+            let Some(called) = here.calls.get(name).and_then(|cell| cell.get()) else {
+                return false;
+            };
+            match called.instances.get(key) {
+                Some(next) => here = next,
+                None => return matches!(called.expansion, Expansion::Unknown),
+            }
+        }
+        false
+    }
+
     /// One module instance; `None` if its call has no such instance, or is not expanded yet.
     pub fn instance(&self, address: &ModuleInstance) -> Option<Arc<ModuleValues<'a>>> {
         let mut here = self.root.clone();

@@ -8,7 +8,7 @@ use std::{
 };
 
 use ashlar_addr::{AbsResource, ConfigResource, InstanceKey, ResourceInstance};
-use ashlar_config::{ResourceConfig, self_references};
+use ashlar_config::ResourceConfig;
 use ashlar_diag::{Diag, Diags, Span};
 use ashlar_graph::{Graph, Turn};
 use ashlar_state::State;
@@ -21,7 +21,6 @@ use crate::{
     ephemeral::is_ephemeral,
     expand::expand_resource,
     imports,
-    instance::{Instance, Live, conditions, managed::Outcome, stored::to_object},
     model::{Check, CheckStatus, Mode, Options, Reason},
     moves::Moves,
     node::Node,
@@ -29,12 +28,13 @@ use crate::{
     outputs, parts,
     removed::Removed,
     stored_value::{stored_value, value_beside},
-    triggers,
     values::{Expansion, ModuleValues, combine},
 };
 
 mod found;
+mod instances;
 pub(crate) mod lists;
+mod placeholder;
 mod removals;
 
 pub(crate) use found::Found;
@@ -99,9 +99,10 @@ impl<'a> PlanWalk<'_, 'a> {
 
     async fn visit(&self, node: &Node) -> Result<Diags, Diags> {
         let (tree, values) = (self.engine.tree, &self.engine.values);
+        lock(&self.engine.deferrals).pass_on(self.graph, node);
         match node {
             Node::Provider(config) => self.engine.configure(config, true).await,
-            Node::Call(module) => parts::call(tree, values, module),
+            Node::Call(module) => self.visit_call(module),
             Node::Variable(module, name) if module.is_root() => {
                 Err(self.refused.get(name).cloned().unwrap_or_default())
             }
@@ -129,7 +130,7 @@ impl<'a> PlanWalk<'_, 'a> {
             Node::Request(action) => actions::request(self, action).await,
             // Nothing is asserted of what is only looked up.
             Node::Check(..) if self.state_alone => Ok(Diags::new()),
-            Node::Check(module, name) => parts::in_each(&*values.instances(module), |instance| {
+            Node::Check(module, name) => parts::in_each(&values.known_instances(module), |instance| {
                 let address = asserts::address(instance, name);
                 let data = lock(&self.found).checks.get(&address).cloned();
                 let (check, told) = asserts::decide(instance, name, data.as_ref());
@@ -147,7 +148,14 @@ impl<'a> PlanWalk<'_, 'a> {
         let values = &self.engine.values;
         let stored = self.in_state.get(resource).map_or(&[][..], Vec::as_slice);
         let lost = stored.iter().filter(|address| !values.has_module_of(address));
-        let lost = lost.map(|address| self.remove_others(address, Wanted::Module(config)));
+        let lost = lost.map(|address| {
+            let wanted = if values.is_undecided(&address.module) {
+                Wanted::Undecided(config)
+            } else {
+                Wanted::Module(config)
+            };
+            self.remove_others(address, wanted)
+        });
         // A run that only destroys or takes over what changed outside takes nothing in.
         let state_alone = self.state_alone || self.looked_up.contains(resource);
         let takes_in = !state_alone && self.options.mode == Mode::Normal;
@@ -156,7 +164,7 @@ impl<'a> PlanWalk<'_, 'a> {
                 self.state.instance(address).is_some()
             })?
         } else {
-            imports::Targets::new()
+            imports::Targets::default()
         };
         let places = values.places(resource);
         let visits = places
@@ -171,11 +179,12 @@ impl<'a> PlanWalk<'_, 'a> {
         });
         let told = gather(visited.into_iter().chain(removed))?;
         let found = lock(&self.found);
-        let is_missing = |address: &&ResourceInstance| {
-            let expansion = found.expanded.get(&address.resource);
-            !expansion.is_some_and(|expansion| expansion.contains(&address.key))
+        let is_missing = |address: &&ResourceInstance| match found.expanded.get(&address.resource) {
+            Some(Expansion::Unknown) => false,
+            Some(expansion) => !expansion.contains(&address.key),
+            None => !values.is_undecided(&address.resource.module),
         };
-        let missing = imports::missing(imports.keys().filter(is_missing));
+        let missing = imports::missing(imports.known.keys().filter(is_missing));
         if missing.has_errors() {
             Err(missing)
         } else {
@@ -197,10 +206,13 @@ impl<'a> PlanWalk<'_, 'a> {
             module.set_resource(&address.resource, from_state(self.state)?);
             return Ok(Diags::new());
         }
-        let expansion = expand_resource(config, &module.scope())?;
+        let expansion = expand_resource(config, module, self.engine.defers)?;
         lock(&self.found)
             .expanded
             .insert(address.clone(), expansion.clone());
+        if let Expansion::Unknown = expansion {
+            return self.visit_placeholder(module, address, config).await;
+        }
         let all = expansion.keys();
         let unmatched = self.unmatched_replace(address, &all);
         let takes = |key: &&InstanceKey| self.options.selection.takes(&address.instance((*key).clone()));
@@ -298,143 +310,6 @@ impl<'a> PlanWalk<'_, 'a> {
             }
             reason => reason,
         }
-    }
-
-    async fn visit_instance(
-        &self,
-        module: &Arc<ModuleValues<'a>>,
-        resource: &AbsResource,
-        config: &ResourceConfig,
-        expansion: &Expansion,
-        imports: &imports::Targets,
-        key: &InstanceKey,
-    ) -> Result<(Value, Diags), Diags> {
-        let address = resource.instance(key.clone());
-        let declared = resource.config();
-        let schema = self
-            .engine
-            .resource_schema(&config.provider_config.provider, &resource.resource)
-            .map_err(|diags| diags.map(|diag| diag.or_at(config.header)))?;
-        let own = self_references(&resource.resource, config, schema);
-        if own.has_errors() {
-            return Err(own);
-        }
-        let repetition = expansion.repetition(key);
-        let provider = self.engine.provider_of(config, module, &address, &repetition)?;
-        let instance = Instance {
-            engine: self.engine,
-            address: address.clone(),
-            module: module.clone(),
-            config,
-            provider,
-            schema,
-            repetition,
-            dependencies: self.order.dependencies(&declared),
-            create_before_destroy: self.order.is_created_first(&declared),
-        };
-        if resource.resource.mode == ashlar_addr::Mode::Data {
-            return self.visit_data(&declared, &instance).await;
-        }
-        let triggered = triggers::is_triggered(self, &instance);
-        let absent = {
-            let found = lock(&self.found);
-            let kept = found.refreshed.resources.get(resource);
-            let last = kept.and_then(|kept| kept.instances.last_key_value());
-            conditions::is_absent(key, last.map(|(last, _)| last))
-        };
-        let stored = self.state.current(&address).map(|object| &**object);
-        let outcome = instance
-            .plan_managed(
-                stored,
-                imports.get(&address),
-                None,
-                self.options,
-                triggered,
-                absent,
-            )
-            .await?;
-        self.keep(&instance, outcome)
-    }
-
-    /// Keeps what planning one managed instance gave.
-    pub(crate) fn keep(
-        &self,
-        instance: &Instance<'_, '_>,
-        outcome: Outcome,
-    ) -> Result<(Value, Diags), Diags> {
-        let address = &instance.address;
-        self.record_state(instance, outcome.previous.as_ref(), outcome.refreshed.as_ref())?;
-        let mut found = lock(&self.found);
-        if let Some(check) = outcome.check {
-            found.checks.insert(address.to_string(), check);
-        }
-        if let Some(mut change) = outcome.change {
-            change.previous_address = self.moves.from.get(address).cloned();
-            found.add(change);
-        }
-        drop(found);
-        if outcome.failed {
-            Err(outcome.diags)
-        } else {
-            Ok((outcome.value, outcome.diags))
-        }
-    }
-
-    async fn visit_data(
-        &self,
-        resource: &ConfigResource,
-        instance: &Instance<'_, '_>,
-    ) -> Result<(Value, Diags), Diags> {
-        let pending = self.has_pending_changes(resource, &instance.address.resource.module, instance.config);
-        let outcome = instance.read_data(pending).await?;
-        let object = outcome
-            .read
-            .as_ref()
-            .map(|live| to_object(live, instance.schema))
-            .transpose()?;
-        let mut found = lock(&self.found);
-        found
-            .refreshed
-            .set(&instance.address, None, &instance.provider, object);
-        if let Some(check) = outcome.check {
-            found.checks.insert(instance.address.to_string(), check);
-        }
-        if let Some(name) = &instance.config.check {
-            let of_check = asserts::address(&instance.module, name);
-            let node = Node::Check(resource.module.clone(), name.clone());
-            // One that is left out is told of all the same where its data source is not.
-            let unknown = (!self.graph.contains(&node)).then(|| Check::of(CheckStatus::Unknown));
-            if let Some(check) = outcome.failed.or(unknown) {
-                found.checks.insert(of_check, check);
-            }
-        }
-        if let Some(change) = outcome.change {
-            found.add(change);
-        }
-        drop(found);
-        if outcome.diags.has_errors() {
-            Err(outcome.diags)
-        } else {
-            Ok((outcome.value, outcome.diags))
-        }
-    }
-
-    fn record_state(
-        &self,
-        instance: &Instance<'_, '_>,
-        previous: Option<&Live>,
-        refreshed: Option<&Live>,
-    ) -> Result<(), Diags> {
-        let Some(previous) = previous else { return Ok(()) };
-        let after = refreshed
-            .map(|live| to_object(live, instance.schema))
-            .transpose()?;
-        let mut found = lock(&self.found);
-        found
-            .refreshed
-            .set(&instance.address, None, &instance.provider, after);
-        found.note_drift(&instance.address, &instance.provider, previous, refreshed);
-        Ok(())
     }
 }
 

@@ -47,7 +47,8 @@ pub(crate) struct Refresh<'g> {
 }
 
 impl<'w, 'a> Way<'w, 'a> {
-    fn engine(&self) -> Engine<'w> {
+    /// An engine for one walk, which defers if it `may_defer` and the person allows it.
+    fn engine(&self, may_defer: bool) -> Engine<'w> {
         let inputs = self.inputs;
         let values = Values::new(
             inputs.tree,
@@ -57,7 +58,7 @@ impl<'w, 'a> Way<'w, 'a> {
             None,
             inputs.caps,
         );
-        Engine::new(
+        let mut engine = Engine::new(
             inputs.tree,
             values,
             inputs.schemas,
@@ -65,7 +66,9 @@ impl<'w, 'a> Way<'w, 'a> {
             inputs.outside,
             inputs.progress,
             &inputs.options,
-        )
+        );
+        engine.defers = may_defer && inputs.options.allow_deferral;
+        engine
     }
 
     fn walk<'e>(
@@ -132,9 +135,10 @@ impl<'w, 'a> Way<'w, 'a> {
         removed: Removed,
         state: &State,
     ) -> Result<Found, Diags> {
-        let engine = self.engine();
+        let engine = self.engine(self.inputs.options.invoke.is_empty());
         let walk = self.walk(&engine, graph, HashSet::new(), removed, state, false);
         let mut found = self.to_the_end(&engine, self.judged(&walk)).await?;
+        found.deferrals = std::mem::take(&mut lock(&engine.deferrals));
         if self.inputs.options.mode == Mode::Normal {
             found.diags.extend(imports::lost(self.inputs.tree, self.whole));
         }
@@ -162,12 +166,15 @@ impl<'w, 'a> Way<'w, 'a> {
         let opens = |node: &Node| matches!(node, Node::Resource(resource) if is_ephemeral(resource));
         // What the refresh opened is closed after it, so providers that need some of it are configured with it anew; and not
         // before, where the refresh itself has no use for them.
-        let (again, first) = match (refreshes, needed.nodes().any(opens)) {
+        let anew = needed.nodes().any(opens)
+            // So are those that may have put everything off: the refresh may defer, but no removal is left to a later plan.
+            || self.inputs.options.allow_deferral;
+        let (again, first) = match (refreshes, anew) {
             (true, true) => (true, refresh.graph),
             (true, false) => (false, refresh.with_needs),
             (false, _) => (false, needed),
         };
-        let engine = self.engine();
+        let engine = self.engine(refreshes);
         let walk = self.walk(&engine, first, refresh.looked_up, removed, state, !refreshes);
         let work = async {
             let mut found = self.judged(&walk).await?;
@@ -198,7 +205,7 @@ impl<'w, 'a> Way<'w, 'a> {
             return Ok(found);
         }
         let refreshed = found.refreshed.clone();
-        let engine = self.engine();
+        let engine = self.engine(false);
         let walk = self.walk(
             &engine,
             needed,
@@ -273,7 +280,7 @@ fn undecided(graph: &Graph<Node>, values: &Values<'_>, checks: &mut BTreeMap<Str
         let Node::Check(path, name) = node else {
             continue;
         };
-        for instance in values.instances(path).iter() {
+        for instance in values.known_instances(path).iter() {
             checks
                 .entry(asserts::address(instance, name))
                 .or_insert_with(|| Check::of(CheckStatus::Unknown));

@@ -22,14 +22,14 @@ mod op;
 mod value;
 
 use change::{
-    ChangeWire, InvocationWire, OutputWire, change_in, change_out, invocation_in, invocation_out, output_in,
-    output_out,
+    ChangeWire, InvocationWire, OutputWire, change_in, change_out, deferred_in, deferred_out, invocation_in,
+    invocation_out, output_in, output_out,
 };
 use op::{OpWire, op_in, op_out};
 pub(crate) use value::fingerprint_bytes;
 use value::{ValueWire, value_in, value_out};
 
-/// Raised with each change of the form.
+/// Raised with each change of the form but new members at the end that have a default.
 const FORMAT: u32 = 8;
 /// How deep the parts of a plan stand in each other, with room to spare; values are bytes here, and have a limit of their
 /// own. Without it a damaged plan could overflow the stack.
@@ -73,6 +73,10 @@ struct PlanWire {
     given: Vec<(String, ValueWire)>,
     #[serde(default)]
     module_outputs: Vec<(String, Vec<String>)>,
+    #[serde(default)]
+    allow_deferral: bool,
+    #[serde(default)]
+    deferred: Vec<(u8, ChangeWire)>,
 }
 
 #[derive(Serialize, Deserialize)]
@@ -128,6 +132,7 @@ fn write(plan: &Plan, terraform_version: &str) -> Result<Vec<u8>, Diags> {
         format: FORMAT,
         mode: code(&MODES, &plan.options.mode),
         refresh: plan.options.refresh,
+        allow_deferral: plan.options.allow_deferral,
         replace: plan.options.replace.iter().map(ToString::to_string).collect(),
         parallelism: plan.options.parallelism,
         workspace: plan.options.workspace.clone(),
@@ -155,6 +160,7 @@ fn write(plan: &Plan, terraform_version: &str) -> Result<Vec<u8>, Diags> {
         previous_state: ashlar_state::write(&plan.previous_state, terraform_version)?,
         prior_state: ashlar_state::write(&plan.prior_state, terraform_version)?,
         changes: plan.changes.iter().map(change_out).collect::<Result<_, _>>()?,
+        deferred: plan.deferred.iter().map(deferred_out).collect::<Result<_, _>>()?,
         drift: plan.drift.iter().map(change_out).collect::<Result<_, _>>()?,
         outputs: plan
             .outputs
@@ -278,6 +284,7 @@ pub fn decode(bytes: &[u8]) -> Result<Plan, Diags> {
         options: Options {
             mode: decode_code(&MODES, wire.mode)?,
             refresh: wire.refresh,
+            allow_deferral: wire.allow_deferral,
             replace: wire
                 .replace
                 .iter()
@@ -315,6 +322,7 @@ pub fn decode(bytes: &[u8]) -> Result<Plan, Diags> {
         previous_state: ashlar_state::read(&wire.previous_state)?,
         prior_state: ashlar_state::read(&wire.prior_state)?,
         changes: wire.changes.iter().map(change_in).collect::<Result<_, _>>()?,
+        deferred: wire.deferred.iter().map(deferred_in).collect::<Result<_, _>>()?,
         drift: wire.drift.iter().map(change_in).collect::<Result<_, _>>()?,
         outputs,
         checks,

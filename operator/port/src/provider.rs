@@ -342,8 +342,9 @@ pub trait Provider: Send + Sync {
     /// Checks a provider configuration, which may hold unknown values.
     async fn validate_provider(&self, config: &Value) -> Vec<ProviderDiag>;
 
-    /// Configures it; may hold unknown values only while planning.
-    async fn configure(&self, config: &Value) -> Vec<ProviderDiag>;
+    /// Configures it; may hold unknown values only while planning. Where deferral is allowed it may put off all that it is
+    /// asked later.
+    async fn configure(&self, config: &Value, deferral_allowed: bool) -> Vec<ProviderDiag>;
 
     /// Checks a resource configuration, which may hold unknown values.
     async fn validate_resource(&self, kind: &str, config: &Value) -> Vec<ProviderDiag>;
@@ -354,8 +355,8 @@ pub trait Provider: Send + Sync {
     /// Checks the configuration of an ephemeral resource, which may hold unknown values.
     async fn validate_ephemeral(&self, kind: &str, config: &Value) -> Vec<ProviderDiag>;
 
-    /// Opens an ephemeral resource, whose configuration is wholly known. It may not be put off.
-    async fn open_ephemeral(&self, kind: &str, config: &Value) -> Answer<Opened>;
+    /// Opens an ephemeral resource, whose configuration is wholly known.
+    async fn open_ephemeral(&self, kind: &str, config: &Value, deferral_allowed: bool) -> Answer<Opened>;
 
     /// Renews an open ephemeral resource.
     async fn renew_ephemeral(&self, kind: &str, private: &[u8]) -> Answer<Renewed>;
@@ -457,8 +458,9 @@ pub trait Providers: Send + Sync {
         &self,
         provider: &ashlar_addr::Provider,
         config: &Value,
+        deferral_allowed: bool,
     ) -> Option<(Arc<dyn Provider>, Vec<ProviderDiag>)> {
-        let _ = (provider, config);
+        let _ = (provider, config, deferral_allowed);
         None
     }
 }

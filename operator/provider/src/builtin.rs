@@ -185,7 +185,7 @@ impl Provider for Builtin {
         Vec::new()
     }
 
-    async fn configure(&self, _config: &Value) -> Vec<ProviderDiag> {
+    async fn configure(&self, _config: &Value, _: bool) -> Vec<ProviderDiag> {
         Vec::new()
     }
 
@@ -208,7 +208,7 @@ impl Provider for Builtin {
         unknown_kind(kind).into_iter().collect()
     }
 
-    async fn open_ephemeral(&self, kind: &str, _config: &Value) -> Answer<Opened> {
+    async fn open_ephemeral(&self, kind: &str, _config: &Value, _: bool) -> Answer<Opened> {
         Answer {
             value: Opened {
                 result: None,

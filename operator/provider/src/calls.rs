@@ -55,13 +55,17 @@ impl Plugin {
         Ok(response.diagnostics)
     }
 
-    pub(crate) async fn try_configure(&self, config: &Value) -> Result<Vec<Diagnostic>, Failed> {
+    pub(crate) async fn try_configure(
+        &self,
+        config: &Value,
+        deferral_allowed: bool,
+    ) -> Result<Vec<Diagnostic>, Failed> {
         const CALL: &str = "ConfigureProvider";
         let known = self.known().await.map_err(in_the_way)?;
         let request = tfplugin::configure_provider::Request {
             terraform_version: self.terraform_version.clone(),
             config: wire::encode(config, &known.provider).map_err(|error| self.unwritable(CALL, &error))?,
-            client_capabilities: capabilities(false),
+            client_capabilities: capabilities(deferral_allowed),
         };
         let response = self.answer(CALL, self.client.configure(request).await)?;
         Ok(response.diagnostics)

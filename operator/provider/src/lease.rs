@@ -33,11 +33,16 @@ use crate::{
 };
 
 /// The digest of a configuration; nothing if it cannot be had again, or is not to be kept.
-pub(crate) fn config_digest(schema: &ProviderSchema, config: &Value) -> Option<[u8; 32]> {
+pub(crate) fn config_digest(
+    schema: &ProviderSchema,
+    config: &Value,
+    deferral_allowed: bool,
+) -> Option<[u8; 32]> {
     if !config.is_wholly_known() || has_write_only(&schema.provider.block) {
         return None;
     }
-    sent_digest(schema, config)
+    let sent = sent_digest(schema, config)?;
+    Some(digest_of([&sent[..], &[u8::from(deferral_allowed)]]))
 }
 
 /// The digest of a configuration as it is sent, with what is not known in it.
@@ -146,7 +151,9 @@ impl Drop for Lease {
         if !*self.has_left.get_mut() {
             // The run was dropped; the process ends with its last holder.
             self.pool.counts.left();
-            self.pool.counts.ended(self.fault().unwrap_or(Ended::Stopped));
+            self.pool
+                .counts
+                .ended(&self.kept_as().0, self.fault().unwrap_or(Ended::Stopped));
         }
     }
 }
@@ -276,10 +283,12 @@ impl Provider for Lease {
         told
     }
 
-    async fn configure(&self, config: &Value) -> Vec<ProviderDiag> {
-        let told = watched!(self, configure(config), Ended::Unkept);
+    async fn configure(&self, config: &Value, deferral_allowed: bool) -> Vec<ProviderDiag> {
+        let told = watched!(self, configure(config, deferral_allowed), Ended::Unkept);
         let schema = self.plugin.schema().await;
-        let digest = schema.ok().and_then(|schema| config_digest(&schema, config));
+        let digest = schema
+            .ok()
+            .and_then(|schema| config_digest(&schema, config, deferral_allowed));
         if digest.is_none() {
             self.spoil(Ended::Unkept);
         }
@@ -304,8 +313,8 @@ impl Provider for Lease {
         watched!(self, validate_ephemeral(kind, config))
     }
 
-    async fn open_ephemeral(&self, kind: &str, config: &Value) -> Answer<Opened> {
-        let answer = watched!(self, open_ephemeral(kind, config));
+    async fn open_ephemeral(&self, kind: &str, config: &Value, deferral_allowed: bool) -> Answer<Opened> {
+        let answer = watched!(self, open_ephemeral(kind, config, deferral_allowed));
         if !answer.has_errors() {
             self.open.fetch_add(1, Ordering::SeqCst);
         }
@@ -397,7 +406,7 @@ impl Provider for Lease {
         self.pool.counts.left();
         match self.fault() {
             Some(why) => {
-                self.pool.counts.ended(why);
+                self.pool.counts.ended(&self.kept_as().0, why);
                 self.plugin.close().await;
             }
             None => {

@@ -328,7 +328,7 @@ impl Provider for Plugin {
         remarks(self.try_validate_provider(config).await)
     }
 
-    async fn configure(&self, config: &Value) -> Vec<ProviderDiag> {
+    async fn configure(&self, config: &Value, deferral_allowed: bool) -> Vec<ProviderDiag> {
         if let Some(attached) = self.attached.as_ref().filter(|one| one.sidecar.takes_turns) {
             let known = match self.known().await {
                 Ok(known) => known,
@@ -345,7 +345,7 @@ impl Provider for Plugin {
                 return vec![fault::unasked("Sidecar has another configuration", detail)];
             }
         }
-        remarks(self.try_configure(config).await)
+        remarks(self.try_configure(config, deferral_allowed).await)
     }
 
     async fn validate_resource(&self, kind: &str, config: &Value) -> Vec<ProviderDiag> {
@@ -360,14 +360,14 @@ impl Provider for Plugin {
         remarks(self.try_validate_ephemeral(kind, config).await)
     }
 
-    async fn open_ephemeral(&self, kind: &str, config: &Value) -> Answer<Opened> {
+    async fn open_ephemeral(&self, kind: &str, config: &Value, deferral_allowed: bool) -> Answer<Opened> {
         let nothing = Opened {
             result: None,
             private: Vec::new(),
             renew_at: None,
             deferred: None,
         };
-        self.try_open_ephemeral(kind, config)
+        self.try_open_ephemeral(kind, config, deferral_allowed)
             .await
             .unwrap_or_else(failed_with(nothing))
     }

@@ -171,6 +171,12 @@ impl Plugins {
         }
     }
 
+    fn count_failed_start(&self) {
+        if let Some(warm) = &self.warm {
+            warm.pool.counts.failed_to_start();
+        }
+    }
+
     fn voice(&self) -> Voice {
         Voice::new(self.options.launch.redact.clone(), self.options.secrets.clone())
     }
@@ -253,11 +259,13 @@ impl Plugins {
             options.launch.writable.clear();
             options.launch.working_folder = options.launch.scratch.clone();
         }
-        let plugin = Plugin::start(provider, &binary.path, &options, None).await?;
+        let plugin = Plugin::start(provider, &binary.path, &options, None).await;
+        let plugin = plugin.inspect_err(|_| self.count_failed_start())?;
         let told = plugin.ask_schema().await;
         let (known, packed) = match told {
             Ok(told) => told,
             Err(failed) => {
+                self.count_failed_start();
                 plugin.close().await;
                 return Err(as_diags(failed));
             }
@@ -316,13 +324,16 @@ impl Providers for Plugins {
             return Ok(Arc::new(plugin));
         };
         let voice = self.voice();
-        let plugin = Plugin::start(provider, &binary.path, &voice.of(&self.options), known).await?;
-        plugin.known().await.map_err(as_diags)?;
-        warm.pool.counts.started();
+        let plugin = Plugin::start(provider, &binary.path, &voice.of(&self.options), known).await;
+        let plugin = plugin.inspect_err(|_| self.count_failed_start())?;
+        let known = plugin.known().await.inspect_err(|_| self.count_failed_start());
+        known.map_err(as_diags)?;
+        let key = warm.key(provider, binary, None);
+        warm.pool.counts.started(&key);
         let idle = Idle {
             plugin: Arc::new(plugin),
             voice,
-            key: warm.key(provider, binary, None),
+            key,
             remarks: Vec::new(),
             started: Instant::now(),
             anchor: warm.anchor.clone(),
@@ -342,12 +353,13 @@ impl Providers for Plugins {
         &self,
         provider: &ashlar_addr::Provider,
         config: &Value,
+        deferral_allowed: bool,
     ) -> Option<(Arc<dyn Provider>, Vec<ProviderDiag>)> {
         if provider.is_builtin() || self.warm.is_none() {
             return None;
         }
         let schema = self.schema(provider).await.ok()?;
-        let digest = config_digest(&schema, config)?;
+        let digest = config_digest(&schema, config, deferral_allowed)?;
         self.taken(provider, Some(digest))
     }
 }

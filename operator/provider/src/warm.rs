@@ -238,7 +238,7 @@ impl WarmPool {
         let kept = std::mem::take(&mut *self.kept());
         self.counts.idle(0);
         let ends = kept.into_iter().map(|one| async move {
-            self.counts.ended(Ended::Shutdown);
+            self.counts.ended(&one.idle.key, Ended::Shutdown);
             end(one.idle).await;
         });
         let mut ends: Vec<_> = ends.map(Box::pin).collect();
@@ -298,7 +298,7 @@ impl WarmPool {
         drop(kept);
         for one in gone {
             if let Some(why) = doomed.get(&one.id) {
-                self.counts.ended(*why);
+                self.counts.ended(&one.idle.key, *why);
                 tracing::debug!(provider = %one.idle.plugin.name, why = why.as_str(), "an idle provider is ended");
             }
             // Should the runtime be gone, it is dropped, and thereby killed.

@@ -1,16 +1,27 @@
 //! What became of providers that may outlive a run, as counters that only grow and gauges that tell of now.
 
 use std::{
+    collections::VecDeque,
     fmt::Write as _,
     sync::atomic::{AtomicU64, AtomicUsize, Ordering::Relaxed},
+    sync::{Arc, Mutex, MutexGuard, PoisonError},
 };
 
-use crate::warm_rules::Ended;
+use crate::{warm::Key, warm_rules::Ended};
+
+/// How many lost processes are remembered until their successors start; the workspace of one may never run again.
+const REMEMBERED: usize = 1024;
+
+/// Tenant and program of each process that was lost to a fault and has no successor yet.
+type Lost = VecDeque<(Arc<str>, [u8; 32])>;
 
 /// Counters and gauges of a pool.
 #[derive(Debug, Default)]
 pub struct WarmCounts {
     started: AtomicU64,
+    restarted: AtomicU64,
+    failed_starts: AtomicU64,
+    lost: Mutex<Lost>,
     reused: AtomicU64,
     ended: [AtomicU64; Ended::ALL.len()],
     idle: AtomicUsize,
@@ -19,15 +30,35 @@ pub struct WarmCounts {
 }
 
 impl WarmCounts {
-    pub(crate) fn started(&self) {
+    fn lost(&self) -> MutexGuard<'_, Lost> {
+        self.lost.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    pub(crate) fn failed_to_start(&self) {
+        self.failed_starts.fetch_add(1, Relaxed);
+    }
+
+    pub(crate) fn started(&self, key: &Key) {
         self.started.fetch_add(1, Relaxed);
+        let mut lost = self.lost();
+        let before = lost
+            .iter()
+            .position(|(tenant, program)| (tenant, program) == (&key.tenant, &key.program));
+        if before.and_then(|at| lost.remove(at)).is_some() {
+            self.restarted.fetch_add(1, Relaxed);
+        }
     }
 
     pub(crate) fn reused(&self) {
         self.reused.fetch_add(1, Relaxed);
     }
 
-    pub(crate) fn ended(&self, why: Ended) {
+    pub(crate) fn ended(&self, key: &Key, why: Ended) {
+        if matches!(why, Ended::Crashed | Ended::Failed | Ended::ApplyError) {
+            let mut lost = self.lost();
+            lost.push_front((key.tenant.clone(), key.program));
+            lost.truncate(REMEMBERED);
+        }
         let counter = Ended::ALL.iter().zip(&self.ended).find(|(one, _)| **one == why);
         if let Some((_, counter)) = counter {
             counter.fetch_add(1, Relaxed);
@@ -98,6 +129,18 @@ impl WarmCounts {
             "Times that a provider process served another run.",
             plain(self.all_reused()),
         );
+        family(
+            "restarted_total",
+            "counter",
+            "Provider processes started in place of one that crashed or failed a call.",
+            plain(self.restarted.load(Relaxed)),
+        );
+        family(
+            "start_failures_total",
+            "counter",
+            "Provider processes that did not get as far as telling their schema.",
+            plain(self.failed_starts.load(Relaxed)),
+        );
         let ended = Ended::ALL.iter();
         family(
             "ended_total",
@@ -132,13 +175,25 @@ mod tests {
     #[test]
     fn the_text_form_has_each_reason() {
         let counts = WarmCounts::default();
-        counts.started();
-        counts.ended(Ended::Crashed);
+        let key = |tenant: &str| Key {
+            tenant: tenant.into(),
+            place: [0; 32],
+            program: [0; 32],
+            config: None,
+        };
+        counts.ended(&key("a"), Ended::Crashed);
+        counts.ended(&key("b"), Ended::Idle);
+        for tenant in ["b", "a", "a"] {
+            counts.started(&key(tenant));
+        }
+        counts.failed_to_start();
         counts.taken();
         counts.idle(3);
         let text = counts.exposition();
         for line in [
-            "ashlar_provider_started_total 1",
+            "ashlar_provider_started_total 3",
+            "ashlar_provider_restarted_total 1",
+            "ashlar_provider_start_failures_total 1",
             "ashlar_provider_reused_total 0",
             "ashlar_provider_ended_total{reason=\"crashed\"} 1",
             "ashlar_provider_ended_total{reason=\"shutdown\"} 0",

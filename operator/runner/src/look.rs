@@ -77,6 +77,7 @@ impl Looked {
             invoke: &[],
             refused: &BTreeMap::new(),
             selection: &Selection::whole(),
+            applying: false,
         };
         build(&sight, until)
     }

@@ -344,6 +344,7 @@ fn instance_to_wire<'a>(
 ) -> Option<Instance<'a>> {
     let index_key = match key {
         InstanceKey::None => None,
+        InstanceKey::Wildcard => return None,
         InstanceKey::Int(at) => Some(serde_json::to_vec(at).ok()?),
         InstanceKey::String(name) => Some(serde_json::to_vec(&**name).ok()?),
     };

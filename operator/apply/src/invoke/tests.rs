@@ -71,7 +71,7 @@ impl Provider for Fire {
         Vec::new()
     }
 
-    async fn configure(&self, _: &Value) -> Vec<ProviderDiag> {
+    async fn configure(&self, _: &Value, _: bool) -> Vec<ProviderDiag> {
         Vec::new()
     }
 
@@ -87,7 +87,7 @@ impl Provider for Fire {
         unreachable!()
     }
 
-    async fn open_ephemeral(&self, _: &str, _: &Value) -> Answer<Opened> {
+    async fn open_ephemeral(&self, _: &str, _: &Value, _: bool) -> Answer<Opened> {
         unreachable!()
     }
 
@@ -208,6 +208,7 @@ fn check(answer: Vec<ProviderDiag>, target: &str, trigger: Option<Trigger>, told
         timestamp: String::new(),
         errored: false,
         generated: BTreeMap::new(),
+        deferred: Vec::new(),
         module_outputs: BTreeMap::new(),
         invocations: vec![invocation],
     };

@@ -45,6 +45,7 @@ impl<'a> Run<'a> {
             invoke: &plan.options.invoke,
             refused: &BTreeMap::new(),
             selection,
+            applying: true,
         };
         let graph = build(&sight, None);
         let all = (!selection.is_whole()).then(|| build_whole(&sight));

@@ -26,7 +26,7 @@ impl<'a> Run<'a> {
         let (tree, values) = (self.engine.tree, &self.engine.values);
         match &step.op {
             Op::Configure(provider) => self.engine.configure(provider, false).await,
-            Op::Call(module) => parts::call(tree, values, module),
+            Op::Call(module) => parts::call(tree, values, module, false),
             Op::Variable(module, name) => parts::variable(tree, values, module, name),
             Op::Validate(module, name) => {
                 parts::validation(tree, values, module, name, &BTreeMap::new(), |address, check| {
@@ -187,8 +187,7 @@ impl<'a> Run<'a> {
         if let Some(found) = lock(&self.expansions).get(resource) {
             return Ok(found.clone());
         }
-        let scope = module.scope();
-        let expansion = Arc::new(expand_resource(config, &scope)?);
+        let expansion = Arc::new(expand_resource(config, module, false)?);
         lock(&self.expansions).insert(resource.clone(), expansion.clone());
         Ok(expansion)
     }

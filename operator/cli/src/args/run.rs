@@ -31,6 +31,10 @@ pub(crate) struct Choices {
     /// Invoke this action and do nothing else.
     #[arg(long, value_name = "ADDRESS")]
     pub(crate) invoke: Option<ActionInstance>,
+    /// Leave to a later plan what cannot be planned yet (an unknown count or for_each, what a provider puts off), with all that
+    /// depends on it.
+    #[arg(long, conflicts_with = "invoke")]
+    pub(crate) allow_deferral: bool,
     #[command(flatten)]
     pub(crate) limits: Limits,
     /// Is it `refresh`, which needs no configuration?
@@ -57,6 +61,7 @@ impl Choices {
             refresh_only: false,
             replace: Vec::new(),
             invoke: None,
+            allow_deferral: false,
             limits,
             is_refresh: false,
         }
@@ -69,6 +74,7 @@ impl Choices {
             refresh,
             replace,
             invoke,
+            allow_deferral: _,
             limits: _,
             is_refresh: _,
         } = self;
@@ -103,7 +109,7 @@ pub(crate) struct PlanArgs {
     #[arg(long)]
     pub(crate) destroy: bool,
     /// Write the configuration of imported objects that nothing declares into this new file.
-    #[arg(long, value_name = "FILE")]
+    #[arg(long, value_name = "FILE", conflicts_with = "allow_deferral")]
     pub(crate) generate_config_out: Option<PathBuf>,
     /// End with status 2 if there are changes.
     #[arg(long)]
@@ -151,6 +157,9 @@ pub(crate) struct RefreshArgs {
     basics: Basics,
     #[command(flatten)]
     limits: Limits,
+    /// Leave unread what cannot be read yet.
+    #[arg(long)]
+    allow_deferral: bool,
     /// Tell all as JSON, an object a line, in the form of Terraform's machine-readable UI. Nobody is asked then.
     #[arg(long)]
     pub(crate) json: bool,
@@ -159,12 +168,18 @@ pub(crate) struct RefreshArgs {
 impl RefreshArgs {
     /// As the refresh-only run that it is, which nobody is asked about.
     pub(crate) fn into_apply(self) -> ApplyArgs {
-        let Self { basics, limits, json } = self;
+        let Self {
+            basics,
+            limits,
+            allow_deferral,
+            json,
+        } = self;
         ApplyArgs {
             basics,
             choices: Choices {
                 refresh_only: true,
                 is_refresh: true,
+                allow_deferral,
                 ..Choices::within(limits)
             },
             json,

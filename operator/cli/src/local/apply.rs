@@ -129,6 +129,12 @@ async fn perform(args: &ApplyArgs, destroy: bool, printer: &Printer) -> anyhow::
             printer.note(note);
         }
         tell_end(printer, outcome.counts, destroy, end, state);
+        if !ready.plan.deferred.is_empty() {
+            let count = ready.plan.deferred.len();
+            printer.note(&format!(
+                "\nThe plan was partial ({count} deferred). Apply again with --allow-deferral to go on."
+            ));
+        }
     }
     Ok(if failed || outcome.interrupted {
         ExitCode::FAILURE

@@ -202,6 +202,7 @@ impl<'a> Session<'a> {
                 parallelism: basics.parallelism,
                 workspace: self.workspace.clone(),
                 dialect,
+                allow_deferral: choices.allow_deferral,
                 invoke: choices.invoke.iter().cloned().collect(),
                 selection: Selection {
                     targets: choices.limits.targets.clone(),

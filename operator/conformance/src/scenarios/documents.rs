@@ -99,7 +99,16 @@ struct Rig {
 
 impl Rig {
     async fn run_one(&self, folder: &Path, settings: &Settings) -> anyhow::Result<Result<(), Miss>> {
-        let scenario = super::read_scenario(folder)?;
+        let mut scenario = super::read_scenario(folder)?;
+        // The peer is a stable build, which cannot defer: here neither side does.
+        let steps = scenario
+            .get_mut("steps")
+            .and_then(Json::as_array_mut)
+            .into_iter()
+            .flatten();
+        for options in steps.filter_map(|step| step.get_mut("options")?.as_object_mut()) {
+            options.remove("allow_deferral");
+        }
         let steps = scenario["steps"]
             .as_array()
             .context("scenario.yaml has no steps")?;

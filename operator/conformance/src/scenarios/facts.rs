@@ -207,6 +207,11 @@ pub(super) fn plan(shown: &Json) -> Vec<(&'static str, Json)> {
         });
         facts.push(("action_invocations", invocations));
     }
+    let mut deferred = shown["deferred_changes"].clone();
+    if deferred.is_array() {
+        sort_by_text(&mut deferred, Json::to_string);
+        facts.push(("deferred_changes", deferred));
+    }
     for name in ["applyable", "complete", "errored"] {
         if !shown[name].is_null() {
             facts.push((name, shown[name].clone()));

@@ -108,6 +108,7 @@ impl Bench {
                     .unwrap_or(10),
                 workspace,
                 dialect: Dialect::Terraform,
+                allow_deferral: options["allow_deferral"] == true,
                 invoke: strings(&options["invoke"])
                     .iter()
                     .map(|text| text.parse())

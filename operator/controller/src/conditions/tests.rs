@@ -22,6 +22,9 @@ fn status(standing: Standing) -> WorkspaceStatus {
         basis: Basis::default(),
         partial: false,
         invokes: Vec::new(),
+        replaced: Vec::new(),
+        deferred: Vec::new(),
+        deferred_again: false,
     };
     WorkspaceStatus {
         plan: Some(plan),

@@ -43,6 +43,7 @@ pub(crate) fn pending() -> Seen {
             begun: None,
             partial: false,
             invokes: false,
+            defers: false,
         }),
         last_applied: None,
         failure: None,
@@ -527,4 +528,23 @@ fn after_actions_were_invoked_the_rest_is_planned() {
         refused: None,
     });
     check(&[&invoking, &standing(Standing::Pending)], waits);
+}
+
+#[test]
+fn what_is_deferred_is_never_at_rest_and_each_round_passes_the_gate() {
+    let defers = |seen: &mut Seen| seen.plan.as_mut().unwrap().defers = true;
+    let due = |seen: &mut Seen| seen.due = Some(seen.now);
+    let suspended = |seen: &mut Seen| seen.suspended = true;
+    for done in [Standing::Empty, Standing::Applied] {
+        check(&[&defers, &standing(done)], Decision::Rest(Rest::Deferred));
+        check(
+            &[&defers, &standing(done), &due],
+            plan(PlanKind::Apply, Cause::Deferred),
+        );
+        check(
+            &[&defers, &standing(done), &suspended],
+            Decision::Rest(Rest::Suspended { current: false }),
+        );
+    }
+    check(&[&defers, &due], waiting(None));
 }

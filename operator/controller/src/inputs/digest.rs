@@ -28,6 +28,9 @@ pub(super) fn digest(
     if !plan.invoke.is_empty() {
         settings = format!("{settings} invoke {:?}", plan.invoke);
     }
+    if plan.allow_deferral {
+        settings.push_str(" deferral");
+    }
     let mut parts: Vec<(&[u8], &[u8])> = Vec::new();
     parts.push((b"workspace", spec.terraform_workspace.as_bytes()));
     let dialect = format!("{:?}", spec.dialect);

@@ -82,6 +82,7 @@ pub(super) fn plan_seen(status: &WorkspaceStatus) -> Option<PlanSeen> {
         serial: u64::try_from(plan.basis.serial).unwrap_or(0),
         begun: plan.basis.begun_plan.clone(),
         partial: plan.partial,
+        defers: !plan.deferred.is_empty(),
         invokes: !plan.invokes.is_empty(),
     })
 }
@@ -124,6 +125,10 @@ pub(super) fn note_settled(
 /// that was cut off with the operator.
 pub(super) fn note_spent(status: &mut WorkspaceStatus, begun: Option<&String>) {
     let of_begun = status.plan.as_ref().filter(|plan| Some(&plan.digest) == begun);
+    if let Some(plan) = of_begun {
+        // Else each plan would replace them, and so would each new try while anything else fails.
+        status.replaced.clone_from(&plan.replaced);
+    }
     if let Some(invokes) = of_begun
         .map(|plan| plan.invokes.clone())
         .filter(|invokes| !invokes.is_empty())

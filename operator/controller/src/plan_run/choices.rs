@@ -9,22 +9,31 @@ use ashlar_value::Dialect;
 
 /// What a plan is asked for.
 #[derive(Clone, Copy)]
-pub(super) struct Asked {
+pub(super) struct Asked<'a> {
     pub(super) kind: PlanKind,
     /// Is it not limited? An object that goes takes everything along.
     pub(super) whole: bool,
     /// Are the actions of the list that is set now still to be invoked?
     pub(super) invokes: bool,
+    /// The entries of `replace` that are done with.
+    pub(super) replaced: &'a [String],
 }
 
 /// The person's choices. Where actions are invoked, nothing else is done.
 pub(super) fn options(
     settings: &PlanSettings,
-    Asked { kind, whole, invokes }: Asked,
+    Asked {
+        kind,
+        whole,
+        invokes,
+        replaced,
+    }: Asked<'_>,
     workspace: &str,
     dialect: Dialect,
 ) -> Result<Options, Diag> {
-    let replace = addresses("replace", "resource instance", &settings.replace)?;
+    let mut replace = settings.replace.clone();
+    replace.retain(|entry| !replaced.contains(entry));
+    let replace = addresses("replace", "resource instance", &replace)?;
     let selection = Selection {
         targets: addresses("targets", "module, resource or instance", &settings.targets)?,
         excludes: addresses("exclude", "module, resource or instance", &settings.exclude)?,
@@ -40,6 +49,7 @@ pub(super) fn options(
             dialect,
             invoke,
             selection: Selection::whole(),
+            allow_deferral: false,
         });
     }
     Ok(Options {
@@ -58,6 +68,7 @@ pub(super) fn options(
         dialect,
         invoke: Vec::new(),
         selection: if whole { Selection::whole() } else { selection },
+        allow_deferral: settings.allow_deferral,
     })
 }
 
@@ -80,6 +91,7 @@ mod tests {
             kind,
             whole,
             invokes: !whole,
+            replaced: &[],
         };
         options(settings, asked, "default", Dialect::Terraform)
     }
@@ -99,6 +111,7 @@ mod tests {
             kind: PlanKind::Apply,
             whole: false,
             invokes: false,
+            replaced: &[],
         };
         let after = options(&settings, after, "default", Dialect::Terraform).unwrap();
         assert_eq!((after.mode, after.replace.len()), (Mode::Normal, 1));

@@ -1,11 +1,14 @@
 //! A plan as the workspace's status shows it: the counts, and the first of its changes without their values. Pure but for the time
 //! of its making.
 
-use ashlar_api::{Basis, ChangeStatus, PlanKind, PlanStatus, PlanSummary, Standing};
+use ashlar_api::{
+    Basis, ChangeStatus, DeferredStatus, PlanKind, PlanSettings, PlanStatus, PlanSummary, Standing,
+};
 use ashlar_diag::Diag;
 use ashlar_plan::{Action, Plan, Schemas, Summary, show::redacted_changes};
 use jiff::Timestamp;
 
+use super::choices::Asked;
 use crate::conditions::seconds;
 
 /// How many changes the status shows, and how much of each.
@@ -19,10 +22,10 @@ const NAMED: usize = 10;
 pub(super) fn plan_status(
     plan: &Plan,
     schemas: &Schemas,
-    kind: PlanKind,
+    Asked { kind, replaced, .. }: Asked<'_>,
     digest: String,
     basis: Basis,
-    invoke: &[String],
+    settings: &PlanSettings,
     warnings: Vec<String>,
 ) -> PlanStatus {
     let changes = redacted_changes(plan, schemas);
@@ -46,6 +49,7 @@ pub(super) fn plan_status(
             imports: count(summary.imports),
             forgets: count(summary.forgets),
             actions: count(summary.actions),
+            deferred: count(summary.deferred),
             outputs: count(summary.outputs),
             drift: count(summary.drift),
             text: short(&summary, plan.vanished().len(), kind),
@@ -63,6 +67,16 @@ pub(super) fn plan_status(
                 paths: change.paths.into_iter().take(PATHS_SHOWN).map(clip).collect(),
             })
             .collect(),
+        deferred: plan
+            .deferred
+            .iter()
+            .take(SHOWN)
+            .map(|deferred| DeferredStatus {
+                address: clip(deferred.change.address.to_string()),
+                reason: deferred.reason.as_str().to_owned(),
+            })
+            .collect(),
+        deferred_again: false,
         warnings,
         basis,
         partial: !plan.options.selection.is_whole(),
@@ -70,9 +84,24 @@ pub(super) fn plan_status(
         invokes: if plan.options.invoke.is_empty() {
             Vec::new()
         } else {
-            invoke.to_vec()
+            settings.invoke.clone()
         },
+        replaced: settings
+            .replace
+            .iter()
+            .filter(|entry| replaced.contains(entry) || makes_anew(plan, entry))
+            .cloned()
+            .collect(),
     }
+}
+
+/// Does the plan give the instance of this address a new object?
+fn makes_anew(plan: &Plan, address: &str) -> bool {
+    let Ok(address) = address.parse() else {
+        return false;
+    };
+    let mut own = plan.changes.iter().filter(|change| change.address == address);
+    own.any(|change| change.action == Action::Create || change.action.is_replace())
 }
 
 /// What is told where approving drops objects from the state.
@@ -110,6 +139,7 @@ fn short(summary: &Summary, vanished: usize, kind: PlanKind) -> String {
         (summary.forgets, "forgotten"),
         (summary.actions, "invoked"),
         (vanished, "not found"),
+        (summary.deferred, "deferred"),
     ];
     let more = more
         .into_iter()

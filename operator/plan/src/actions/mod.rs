@@ -21,10 +21,11 @@ pub(crate) use request::{needs_of_requests, request, undeclared};
 pub(crate) use trigger::trigger;
 
 use crate::{
-    engine::Engine,
+    engine::{Engine, lock},
     expand::expand,
+    node::Node,
     parts::in_each,
-    values::{ModuleValues, Repetition},
+    values::{Expansion, ModuleValues, Repetition},
 };
 
 /// Finds out which instances an action has in each instance of its module, and what they are configured with.
@@ -34,7 +35,19 @@ pub fn evaluate(engine: &Engine<'_>, action: &ConfigAction) -> Result<Diags, Dia
     };
     let schema = schema(engine, action, config)?;
     in_each(&*engine.values.instances(&action.module), |module| {
-        let expansion = match expand(config.count.as_ref(), config.for_each.as_ref(), &module.scope()) {
+        let expansion = match expand(
+            config.count.as_ref(),
+            config.for_each.as_ref(),
+            module,
+            engine.defers,
+        ) {
+            Ok(Expansion::Unknown) => {
+                // In a placeholder nothing triggers it.
+                if !module.address.is_placeholder() {
+                    lock(&engine.deferrals).defer_node(&Node::Action(action.clone()));
+                }
+                return Diags::new();
+            }
             Ok(expansion) => expansion,
             Err(diags) => return diags,
         };

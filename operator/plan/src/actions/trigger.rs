@@ -16,6 +16,8 @@ use crate::{
     engine::{lock, unmarked},
     instance::refresh::deferred_fault,
     model::{Action, Invocation, Mode, Trigger},
+    needs::condition_nodes,
+    node::Node,
     static_traversal::static_traversal,
     values::{ModuleValues, Repetition},
     walk::{PlanWalk, gather},
@@ -46,6 +48,10 @@ pub(crate) async fn trigger(
         let expansion = lock(&walk.found).expanded.get(&address).cloned();
         let Some(expansion) = expansion else { continue };
         for key in expansion.keys() {
+            // The plan that makes the change triggers its actions.
+            if walk.engine.is_deferred(&address.instance(key.clone())) {
+                continue;
+            }
             let entry = named(expr, &module, &Repetition::of_key(&key)).map(|action| Entry {
                 module: module.clone(),
                 resource: address.instance(key.clone()),
@@ -108,6 +114,9 @@ impl Entry<'_, '_> {
         let Some(change) = self.change(walk) else {
             return Ok(Diags::new());
         };
+        if self.needs_deferred(walk) {
+            return self.refuse_deferred(change);
+        }
         let instances = self.module.action(&self.action.kind, &self.action.name);
         let Some(config) = instances.and_then(|instances| instances.get(&self.action.key)) else {
             let detail = format!("There is no {}: the action has no such instance.", self.action);
@@ -168,6 +177,38 @@ impl Entry<'_, '_> {
         });
         lock(&walk.found).invocations.extend(planned);
         Ok(diags)
+    }
+
+    /// Does the action, or the condition, need what is deferred?
+    fn needs_deferred(&self, walk: &PlanWalk<'_, '_>) -> bool {
+        let deferrals = lock(&walk.engine.deferrals);
+        if deferrals.is_empty() {
+            return false;
+        }
+        let action = self.action.config();
+        let conditions = self.trigger.condition.iter();
+        let mut read = conditions.flat_map(|condition| condition_nodes(&action.module, condition));
+        read.any(|node| deferrals.touches(&node)) || deferrals.covers(&Node::Action(action.clone()))
+    }
+
+    /// A change must not be made without its actions: no later plan would trigger them.
+    fn refuse_deferred(&self, change: Action) -> Result<Diags, Diags> {
+        if !self
+            .trigger
+            .events
+            .iter()
+            .any(|event| is_triggered(*event, change))
+        {
+            return Ok(Diags::new());
+        }
+        let detail = format!(
+            "{} cannot be planned yet, but {}, which triggers it, is not deferred. Apply first what the action and its condition \
+             depend on (--target, or spec.plan.targets).",
+            self.action, self.resource
+        );
+        Err(Diag::error("Invalid action deferral", detail)
+            .at(self.expr.span)
+            .into())
     }
 
     /// What happens to the current object of the instance.

@@ -75,6 +75,7 @@ impl<'a> PlanWalk<'_, 'a> {
         let targets = imports::targets(self.engine, resource, &provider_config, |_| false)?;
         let mut diags = Diags::new();
         for (address, of) in targets
+            .known
             .iter()
             .filter(|(address, _)| self.options.selection.takes(address))
         {

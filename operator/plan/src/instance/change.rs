@@ -12,10 +12,7 @@ use ashlar_port::{Answer, PlanRequest, Planned, Provider};
 use ashlar_state::Status;
 use ashlar_value::{Data, Mark, Marks, Path, Value, ops};
 
-use super::{
-    Instance, Live,
-    refresh::{deferred_fault, unknown_identity},
-};
+use super::{Instance, Live, refresh::unknown_identity};
 use crate::{
     engine::unmarked,
     model::{Action, Change, Reason},
@@ -87,10 +84,10 @@ impl Instance<'_, '_> {
                 usable.and_then(|prior| prior.identity.as_ref()),
             )
             .await?;
-        let mut planned = self.judge(answer, &mut diags)?;
+        let mut planned = self.judge(provider, answer, &mut diags)?;
         let mut state = self.state_of(&planned)?;
         let problems = assert_plan_valid(&self.schema.block, &prior_plain, &config_plain, &state);
-        if !problems.is_empty() && !planned.legacy_type_system {
+        if !problems.is_empty() && !planned.legacy_type_system && planned.deferred.is_none() {
             return Err(self.invalid_plan(&problems));
         }
         if planned.legacy_type_system {
@@ -128,7 +125,7 @@ impl Instance<'_, '_> {
                 )
                 .await?;
             let mut remarks = Diags::new();
-            planned = self.judge(answer, &mut remarks)?;
+            planned = self.judge(provider, answer, &mut remarks)?;
             state = self.state_of(&planned)?;
             state = marked(state, &config_marks);
         } else {
@@ -207,7 +204,7 @@ impl Instance<'_, '_> {
                 config,
                 private,
                 identity,
-                deferral_allowed: false,
+                deferral_allowed: self.engine.defers,
                 meta: meta.as_ref(),
             })
             .await;
@@ -215,12 +212,23 @@ impl Instance<'_, '_> {
     }
 
     /// Adds the remarks; refuses what is no plan at all.
-    fn judge(&self, answer: Answer<Planned>, diags: &mut Diags) -> Result<Planned, Diags> {
+    fn judge(
+        &self,
+        provider: &dyn Provider,
+        answer: Answer<Planned>,
+        diags: &mut Diags,
+    ) -> Result<Planned, Diags> {
         self.add(diags, answer.diags)?;
-        if answer.value.deferred.is_some() {
-            return Err(deferred_fault(&self.address));
+        let mut planned = answer.value;
+        if self
+            .engine
+            .note_deferred(provider, &self.address, planned.deferred)?
+        {
+            // Who puts it off owes no plan.
+            let given = planned.state.filter(|state| !state.is_null());
+            planned.state = given.or_else(|| Some(Value::unknown(self.schema.block.ty())));
         }
-        Ok(answer.value)
+        Ok(planned)
     }
 
     fn state_of(&self, planned: &Planned) -> Result<Value, Diags> {

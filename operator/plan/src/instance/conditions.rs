@@ -35,7 +35,7 @@ pub fn check_postconditions(instance: &Instance<'_, '_>, value: &Value) -> (Chec
 /// only not known.
 pub fn is_absent(key: &InstanceKey, last: Option<&InstanceKey>) -> bool {
     match key {
-        InstanceKey::None => false,
+        InstanceKey::None | InstanceKey::Wildcard => false,
         InstanceKey::Int(_) => last.is_none_or(|last| last < key),
         InstanceKey::String(_) => true,
     }

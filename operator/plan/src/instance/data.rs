@@ -13,7 +13,6 @@ use ashlar_value::{Mark, Marks, Path, Value};
 use super::{
     Instance, Live,
     conditions::{check_postconditions, check_preconditions},
-    refresh::deferred_fault,
 };
 use crate::{
     asserts::tolerated,
@@ -80,7 +79,14 @@ impl Instance<'_, '_> {
             return Err(diags);
         }
         let known = plain.is_wholly_known();
-        if !known || pending {
+        let asked = if !known || pending || self.engine.is_deferred(&self.address) {
+            None
+        } else {
+            self.ask_data(&*provider, &plain, &marks, &mut diags)
+                .await
+                .transpose()
+        };
+        let Some(asked) = asked else {
             let reason = if known {
                 Reason::ReadBecauseDependencyPending
             } else {
@@ -102,8 +108,7 @@ impl Instance<'_, '_> {
                 failed: None,
                 diags,
             });
-        }
-        let asked = self.ask_data(&*provider, &plain, &marks, &mut diags).await;
+        };
         let nested = self.config.check.is_some();
         let mut failed = None;
         let value = match asked {
@@ -150,23 +155,27 @@ impl Instance<'_, '_> {
         if !self.config.has_conditions() {
             return None;
         }
+        if self.engine.is_deferred(&self.address) {
+            return Some(preconditions.and(self.undecided()));
+        }
         let (found, remarks) = check_postconditions(self, value);
         diags.extend(remarks);
         Some(preconditions.and(found))
     }
 
+    /// What the provider reads; nothing if it defers that.
     async fn ask_data(
         &self,
         provider: &dyn Provider,
         config: &Value,
         marks: &[(Path, Marks)],
         diags: &mut Diags,
-    ) -> Result<Value, Diags> {
+    ) -> Result<Option<Value>, Diags> {
         let meta = self.engine.meta(&self.address.resource)?;
         let request = ReadDataRequest {
             kind: &self.address.resource.resource.kind,
             config,
-            deferral_allowed: false,
+            deferral_allowed: self.engine.defers,
             meta: meta.as_ref(),
         };
         let answer = {
@@ -185,8 +194,8 @@ impl Instance<'_, '_> {
             return Err(std::mem::take(diags));
         }
         let (value, deferred) = answer.value;
-        if deferred.is_some() {
-            return Err(deferred_fault(&self.address));
+        if self.engine.note_deferred(provider, &self.address, deferred)? {
+            return Ok(None);
         }
         let invalid = |what: String| -> Diags {
             let detail = format!(
@@ -204,27 +213,20 @@ impl Instance<'_, '_> {
         if !value.is_wholly_known() {
             return Err(invalid("values that are not known".to_owned()));
         }
-        Ok(value)
+        Ok(Some(value))
     }
 
     fn put_off(&self, after: Value, reason: Reason) -> Change {
+        let before = Value::null(self.schema.block.ty());
         Change {
-            address: self.address.clone(),
-            deposed: None,
-            previous_address: None,
-            importing: None,
-            provider: self.provider.clone(),
-            action: Action::Read,
             reason: Some(reason),
-            before: Value::null(self.schema.block.ty()),
-            after,
-            replace_paths: Vec::<Path>::new(),
-            private: Arc::default(),
-            before_identity: None,
-            after_identity: None,
-            depose_as: None,
-            dependencies: Arc::default(),
-            create_before_destroy: false,
+            ..Change::bare(
+                self.address.clone(),
+                self.provider.clone(),
+                Action::Read,
+                before,
+                after,
+            )
         }
     }
 }

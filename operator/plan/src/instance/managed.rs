@@ -85,26 +85,23 @@ impl Instance<'_, '_> {
         }
         let mut imported_as = None;
         if let Some(of) = importing {
-            let live = match found {
-                Some(live) => live,
-                None => {
-                    let (imported, remarks) = self.take_in(provider, of).await?;
-                    diags.extend(remarks);
-                    match self.read_imported(provider, &imported).await {
-                        Ok((live, remarks)) => {
-                            diags.extend(remarks);
-                            live.ok_or_else(|| self.not_there())?
-                        }
-                        // What was taken in is lost again, and that is told.
-                        Err(faults) => {
-                            diags.extend(faults);
-                            return Ok(Outcome::unplanned(Some(imported), None, None, diags));
-                        }
+            previous = found;
+            if previous.is_none()
+                && let Some(imported) = self.take_in(provider, of, &mut diags).await?
+            {
+                match self.read_imported(provider, &imported).await {
+                    Ok((live, remarks)) => {
+                        diags.extend(remarks);
+                        previous = Some(live.ok_or_else(|| self.not_there())?);
+                    }
+                    // What was taken in is lost again, and that is told.
+                    Err(faults) => {
+                        diags.extend(faults);
+                        return Ok(Outcome::unplanned(Some(imported), None, None, diags));
                     }
                 }
-            };
-            imported_as.clone_from(&live.identity);
-            previous = Some(live);
+            }
+            imported_as = previous.as_ref().and_then(|live| live.identity.clone());
         }
         let mut refreshed = previous.clone();
         let mut gone = None;
@@ -200,6 +197,19 @@ impl Instance<'_, '_> {
             // It is the reason told whatever else asks for the replacement, and even if there is nothing to replace.
             change.reason = Some(Reason::ReplaceByTriggers);
         }
+        if self.engine.is_deferred(&self.address) {
+            // Nothing is asked of a preview, and what it would take in stays outside of the state.
+            change.importing = importing.cloned();
+            return Ok(Outcome {
+                previous: previous.filter(|_| !fresh),
+                refreshed,
+                value: change.after.clone(),
+                change: Some(change),
+                check: (self.config.has_conditions()).then(|| preconditions.and(self.undecided())),
+                failed: false,
+                diags,
+            });
+        }
         let fate = if change.action.destroys() {
             Fate::Destroyed
         } else {
@@ -253,7 +263,7 @@ impl Instance<'_, '_> {
     }
 
     /// What is known of postconditions that nobody came to ask.
-    fn undecided(&self) -> Check {
+    pub(super) fn undecided(&self) -> Check {
         let is_open = !self.config.lifecycle.postconditions.is_empty();
         Check::of(if is_open {
             CheckStatus::Unknown

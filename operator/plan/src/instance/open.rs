@@ -9,9 +9,11 @@ use ashlar_port::Activity;
 use ashlar_syntax::Body;
 use ashlar_value::{Marks, Value};
 
-use super::{Instance, conditions, refresh::deferred_fault};
+use super::{Instance, conditions};
 use crate::{
+    engine::lock,
     model::{Check, CheckStatus},
+    node::Node,
     objchange::{Problem, assert_plan_valid, planned_data_resource},
     provider_diags::place_all,
 };
@@ -72,9 +74,12 @@ impl<'a> Instance<'_, 'a> {
             return Err(std::mem::take(diags));
         }
         let (plain, marks) = config.unmark_deep_with_paths();
-        if !plain.is_wholly_known() {
+        let unopened = || {
             let value = planned_data_resource(&self.schema.block, &plain);
-            return Ok((value.mark_paths(&marks), false));
+            (value.mark_paths(&marks), false)
+        };
+        if !plain.is_wholly_known() {
+            return Ok(unopened());
         }
         let kind = &*self.address.resource.resource.kind;
         let answer = {
@@ -85,7 +90,7 @@ impl<'a> Instance<'_, 'a> {
                 return Err(std::mem::take(diags));
             }
             let watch = self.engine.watch(&self.address, None, Activity::Open, None);
-            let answer = provider.open_ephemeral(kind, &plain).await;
+            let answer = provider.open_ephemeral(kind, &plain, self.engine.defers).await;
             if !answer.has_errors() {
                 watch.completed(None);
             }
@@ -96,8 +101,13 @@ impl<'a> Instance<'_, 'a> {
         if failed {
             return Err(std::mem::take(diags));
         }
-        if answer.value.deferred.is_some() {
-            return Err(deferred_fault(&self.address));
+        if self
+            .engine
+            .note_deferred(&*provider, &self.address, answer.value.deferred)?
+        {
+            // Apply opens all instances or none, and all that needs any of them waits.
+            lock(&self.engine.deferrals).defer_node(&Node::Resource(self.address.resource.config()));
+            return Ok(unopened());
         }
         // Whatever is wrong with what it gave, it is open.
         let ephemerals = &self.engine.ephemerals;

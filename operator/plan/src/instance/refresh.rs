@@ -10,7 +10,7 @@ use ashlar_value::{Value, schema::Schema};
 
 use super::Live;
 use crate::{
-    engine::Engine,
+    engine::{Engine, lock},
     objchange::{mark_sensitive, non_null_write_only, normalize_null_blocks},
     provider_diags::place_in,
     watch::known_by,
@@ -26,6 +26,9 @@ pub async fn refresh(
     object: &Live,
     body: Option<&Body>,
 ) -> Result<(Live, Diags), Diags> {
+    if lock(&engine.deferrals).is_unread(address) {
+        return Ok((object.clone(), Diags::new()));
+    }
     let (current, marks) = object.value.clone().unmark_deep_with_paths();
     let meta = engine.meta(&address.resource)?;
     let request = ReadRequest {
@@ -33,7 +36,7 @@ pub async fn refresh(
         current: &current,
         private: &object.private,
         identity: object.identity.as_ref(),
-        deferral_allowed: false,
+        deferral_allowed: engine.defers,
         meta: meta.as_ref(),
     };
     let answer = {
@@ -57,8 +60,9 @@ pub async fn refresh(
         );
         Diag::error("Provider produced invalid object", detail).into()
     };
-    if answer.value.deferred.is_some() {
-        return Err(deferred_fault(address));
+    if engine.note_deferred(provider, address, answer.value.deferred)? {
+        // Whatever it answered with, it has not looked.
+        return Ok((object.clone(), diags));
     }
     let Some(state) = answer.value.state else {
         return Err(invalid("no object at all"));

@@ -9,11 +9,7 @@ use ashlar_port::{PlanRequest, Provider};
 use ashlar_state::Object;
 use ashlar_value::{Dialect, Value, schema::Schema};
 
-use super::{
-    Live,
-    refresh::{deferred_fault, refresh},
-    stored::read_stored,
-};
+use super::{Live, refresh::refresh, stored::read_stored};
 use crate::{
     engine::{Engine, unmarked},
     model::{Action, Change, Options, Reason},
@@ -120,7 +116,7 @@ impl Removal<'_, '_> {
                 config: &null,
                 private: &object.private,
                 identity: object.identity.as_ref(),
-                deferral_allowed: false,
+                deferral_allowed: self.engine.defers,
                 meta: meta.as_ref(),
             };
             let answer = {
@@ -133,8 +129,11 @@ impl Removal<'_, '_> {
             if diags.has_errors() {
                 return Err(std::mem::take(diags));
             }
-            if answer.value.deferred.is_some() {
-                return Err(deferred_fault(&self.address));
+            if self
+                .engine
+                .note_deferred(provider, &self.address, answer.value.deferred)?
+            {
+                return Ok(self.going(Action::Delete, object));
             }
             if !answer.value.state.as_ref().is_some_and(Value::is_null) {
                 let detail = format!(

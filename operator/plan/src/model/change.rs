@@ -18,6 +18,14 @@ pub enum Importing {
     Identity(Value),
 }
 
+impl Importing {
+    /// Is it known which object it is? Only an import that is deferred may not know.
+    pub(crate) fn is_known(&self) -> bool {
+        let (Self::Id(of) | Self::Identity(of)) = self;
+        of.is_wholly_known()
+    }
+}
+
 /// The change of one object. Values carry their marks.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Change {
@@ -56,6 +64,42 @@ pub struct Change {
 }
 
 impl Change {
+    /// One of the current object, of which no more is told than this.
+    pub(crate) fn bare(
+        address: ResourceInstance,
+        provider: ProviderConfig,
+        action: Action,
+        before: Value,
+        after: Value,
+    ) -> Self {
+        Self {
+            address,
+            deposed: None,
+            previous_address: None,
+            importing: None,
+            provider,
+            action,
+            reason: None,
+            before,
+            after,
+            replace_paths: Vec::new(),
+            private: Arc::default(),
+            before_identity: None,
+            after_identity: None,
+            depose_as: None,
+            dependencies: Arc::default(),
+            create_before_destroy: false,
+        }
+    }
+
+    /// Its object as people are told of it: the instance, with the deposed key if a deposed object is meant.
+    pub fn subject(&self) -> String {
+        match self.deposed {
+            Some(key) => format!("{} (deposed {key})", self.address),
+            None => self.address.to_string(),
+        }
+    }
+
     /// Does it change an object, or what is kept of one?
     pub fn is_effective(&self) -> bool {
         self.action != Action::NoOp || self.previous_address.is_some() || self.importing.is_some()

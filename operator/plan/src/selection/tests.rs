@@ -84,6 +84,7 @@ fn left(targets: &[&str], excludes: &[&str]) -> String {
         selection: &selection,
         invoke: &[],
         refused: &BTreeMap::new(),
+        applying: false,
     };
     let mut found = Vec::new();
     for node in build(&sight, None).nodes() {

@@ -12,6 +12,9 @@ pub(super) fn resource_change(change: &Change, schemas: &Schemas) -> Json {
     let schema = schema_of(change, schemas);
     let mut out = Map::new();
     place(&change.address, &mut out);
+    if change.address.key == InstanceKey::Wildcard {
+        out.insert("index_unknown".to_owned(), true.into());
+    }
     if let Some(previous) = &change.previous_address {
         out.insert("previous_address".to_owned(), previous.to_string().into());
     }
@@ -49,6 +52,7 @@ pub(super) fn resource_change(change: &Change, schemas: &Schemas) -> Json {
         inner.insert("replace_paths".to_owned(), paths);
     }
     let importing = change.importing.as_ref().map(|importing| match importing {
+        _ if !importing.is_known() => json!({ "unknown": true }),
         Importing::Id(id) => json!({ "id": tree::known(id) }),
         Importing::Identity(identity) => json!({ "identity": tree::known(identity) }),
     });
@@ -87,7 +91,7 @@ pub(super) fn place(address: &ResourceInstance, out: &mut Map<String, Json>) {
 
 pub(super) fn index(key: &InstanceKey) -> Option<Json> {
     match key {
-        InstanceKey::None => None,
+        InstanceKey::None | InstanceKey::Wildcard => None,
         InstanceKey::Int(at) => Some((*at).into()),
         InstanceKey::String(key) => Some((**key).into()),
     }

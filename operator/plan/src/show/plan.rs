@@ -45,6 +45,10 @@ pub fn plan_json(plan: &Plan, schemas: &Schemas) -> Json {
         let value = tree::known(value).unwrap_or(Json::Null);
         (name.to_string(), json!({ "value": value }))
     });
+    let deferred = plan.deferred.iter().map(|deferred| {
+        let change = change::resource_change(&deferred.change, schemas);
+        json!({ "reason": deferred.reason.as_str(), "resource_change": change })
+    });
     let mut out = json!({
         "format_version": "1.2",
         "terraform_version": TERRAFORM_VERSION,
@@ -57,6 +61,7 @@ pub fn plan_json(plan: &Plan, schemas: &Schemas) -> Json {
     let lists = [
         ("variables", variables.collect::<Map<_, _>>().into()),
         ("resource_changes", changes.into()),
+        ("deferred_changes", deferred.collect()),
         ("resource_drift", drift.into()),
         ("output_changes", outputs.into()),
         ("checks", checks::of_plan(&plan.checks)),

@@ -42,10 +42,7 @@ fn redact(change: &Change, schemas: &Schemas) -> RedactedChange {
         .map(|schema| changed_attributes(change, schema))
         .unwrap_or_default();
     RedactedChange {
-        address: match change.deposed {
-            Some(key) => format!("{} (deposed {key})", change.address),
-            None => change.address.to_string(),
-        },
+        address: change.subject(),
         action: change.action,
         reason: change.reason,
         moved_from: change.previous_address.as_ref().map(ToString::to_string),

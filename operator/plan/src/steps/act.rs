@@ -30,7 +30,10 @@ pub(super) fn acts<'a>(facts: &Facts<'a>) -> Vec<Act<'a>> {
     let mut acts = Vec::new();
     for (at, change) in facts.changes.iter().enumerate() {
         let mut add = |op, part| acts.push(Act { op, part, change, at });
+        let is_unfinished = facts.unfinished.contains(&change.address);
         match change.action {
+            Action::NoOp if is_unfinished => {}
+            Action::CreateThenDelete if is_unfinished => add(Op::Write(at), Part::Make),
             // Its conditions look at what others come to.
             Action::NoOp if facts.mode == Mode::Normal && change.is_visited(facts.sight.tree) => {
                 add(Op::Assert(at), Part::Make);

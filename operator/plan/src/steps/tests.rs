@@ -132,8 +132,10 @@ impl Case {
             invoke: &[],
             refused: &BTreeMap::new(),
             selection: &Selection::default(),
+            applying: false,
         };
         let facts = Facts {
+            unfinished: &Default::default(),
             sight: &sight,
             changes: &changes,
             invocations: &self.invocations,

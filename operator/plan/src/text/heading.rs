@@ -120,7 +120,7 @@ fn why(change: &Change, reason: Reason) -> Option<String> {
         ),
         Reason::DeleteBecauseEnabledFalse => "because enabled is false".to_owned(),
         Reason::DeleteBecauseWrongRepetition => match key {
-            InstanceKey::None => "because resource uses count or for_each".to_owned(),
+            InstanceKey::None | InstanceKey::Wildcard => "because resource uses count or for_each".to_owned(),
             InstanceKey::Int(_) => "because resource does not use count".to_owned(),
             InstanceKey::String(_) => "because resource does not use for_each".to_owned(),
         },

@@ -72,6 +72,7 @@ pub fn render(plan: &Plan, schemas: &Schemas, style: Style) -> String {
     let drift_shown = drift(plan, schemas, is_empty, ink, &mut out);
     if is_empty {
         nothing_to_do(plan, drift_shown, ink, &mut out);
+        deferred(plan, ink, &mut out);
         return out;
     }
     let acting: Vec<Action> = changes
@@ -107,7 +108,24 @@ pub fn render(plan: &Plan, schemas: &Schemas, style: Style) -> String {
             );
         }
     }
+    deferred(plan, ink, &mut out);
     out
+}
+
+/// What is left to a later plan, a line each: a difference would look like something that is approved with this one.
+fn deferred(plan: &Plan, ink: Ink, out: &mut String) {
+    if plan.deferred.is_empty() {
+        return;
+    }
+    let _ = writeln!(
+        out,
+        "\n{} {}\n",
+        ink.bold_cyan("Note:"),
+        ink.bold("This is a partial plan. The following is left to a later one:")
+    );
+    for deferred in &plan.deferred {
+        let _ = writeln!(out, "  # {deferred}");
+    }
 }
 
 /// Final outputs as `name = value`, under a heading; sensitive ones are hidden. Empty if there are none.
@@ -214,6 +232,10 @@ fn nothing_to_do(plan: &Plan, drift_shown: bool, ink: Ink, out: &mut String) {
         return;
     }
     if refresh_only && drift_shown {
+        return;
+    }
+    if !plan.deferred.is_empty() {
+        let _ = writeln!(out, "\n{}", ink.bold("No changes can be made yet."));
         return;
     }
     let (what, more) = match plan.options.mode {

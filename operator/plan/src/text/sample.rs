@@ -169,6 +169,7 @@ pub(crate) fn plan(changes: Vec<Change>) -> Plan {
         errored: false,
         invocations: Vec::new(),
         generated: Default::default(),
+        deferred: Vec::new(),
         module_outputs: Default::default(),
     }
 }

@@ -16,6 +16,8 @@ pub enum Expansion {
     Count(i64),
     /// By key, with `each.value`.
     ForEach(BTreeMap<Arc<str>, Value>),
+    /// Not known yet: one placeholder stands for all. Only while planning, and where deferral is allowed.
+    Unknown,
 }
 
 impl Expansion {
@@ -24,6 +26,7 @@ impl Expansion {
         match self {
             Expansion::Single | Expansion::Switched(true) => vec![InstanceKey::None],
             Expansion::Switched(false) => Vec::new(),
+            Expansion::Unknown => vec![InstanceKey::Wildcard],
             Expansion::Count(count) => (0..*count).map(InstanceKey::Int).collect(),
             Expansion::ForEach(each) => each.keys().map(|key| InstanceKey::String(key.clone())).collect(),
         }
@@ -50,6 +53,7 @@ impl Expansion {
                 count_index: None,
                 each: each.get(key).map(|value| (Value::string(key), value.clone())),
             },
+            (Expansion::Unknown, key) => Repetition::of_key(key),
             _ => Repetition::default(),
         }
     }
@@ -69,6 +73,10 @@ impl Repetition {
     pub fn of_key(key: &InstanceKey) -> Self {
         match key {
             InstanceKey::None => Self::default(),
+            InstanceKey::Wildcard => Self {
+                count_index: Some(Value::unknown(Type::Number)),
+                each: Some((Value::unknown(Type::String), Value::dynamic())),
+            },
             InstanceKey::Int(index) => Self {
                 count_index: Some(Value::number(*index)),
                 each: None,
@@ -86,6 +94,7 @@ impl Repetition {
 pub fn combine(expansion: &Expansion, mut instances: BTreeMap<InstanceKey, Value>) -> Value {
     match expansion {
         Expansion::Switched(false) => Value::null(Type::Dynamic),
+        Expansion::Unknown => Value::dynamic(),
         Expansion::Single | Expansion::Switched(true) => instances
             .remove(&InstanceKey::None)
             .unwrap_or_else(Value::dynamic),

@@ -52,7 +52,7 @@ impl FinalValues {
             let (last, _) = instances.values.last_key_value()?;
             let values = &instances.values;
             instances.seen = Some(match last {
-                InstanceKey::None => values.get(last)?.clone(),
+                InstanceKey::None | InstanceKey::Wildcard => values.get(last)?.clone(),
                 InstanceKey::Int(last) => combine(&Expansion::Count(last.saturating_add(1)), values.clone()),
                 InstanceKey::String(_) => {
                     let of = |(key, value): (&InstanceKey, &Value)| match key {

@@ -10,9 +10,10 @@ use ashlar_diag::Diags;
 use ashlar_state::State;
 use ashlar_value::Value;
 
+use crate::deferral::Deferrals;
 use crate::generate::Generated;
 use crate::instance::Live;
-use crate::model::{Action, Change, Check, Invocation, OutputChange};
+use crate::model::{Action, Change, Check, DeferredChange, Invocation, OutputChange};
 use crate::node::Node;
 use crate::values::Expansion;
 
@@ -28,7 +29,15 @@ pub(crate) struct Found {
     pub(crate) by_resource: HashMap<AbsResource, OfResource>,
     /// The resources of which anything is to be done, with the instances of their module where it is.
     pub(crate) pending: HashMap<ConfigResource, BTreeSet<ModuleInstance>>,
+    /// Those of them for which a data source is read only while applying.
+    pub(crate) awaited: HashSet<ConfigResource>,
     pub(crate) drift: Vec<Change>,
+    /// What is left to a later plan.
+    pub(crate) deferrals: Deferrals,
+    /// The changes of that, once they are taken out of `changes`.
+    pub(crate) deferred: Vec<DeferredChange>,
+    /// Instances among `changes` of which a part is left: the destruction of what they replace, or all but their move.
+    pub(crate) unfinished: HashSet<ResourceInstance>,
     /// Which instances each resource has.
     pub(crate) expanded: HashMap<AbsResource, Expansion>,
     /// Where objects were before they moved.

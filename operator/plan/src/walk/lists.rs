@@ -73,7 +73,7 @@ impl<'a> PlanWalk<'_, 'a> {
         address: &AbsResource,
         config: &ResourceConfig,
     ) -> Result<Diags, Diags> {
-        let expansion = expand_resource(config, &module.scope())?;
+        let expansion = expand_resource(config, module, false)?;
         let keys = expansion.keys();
         let visits = keys.iter().map(|key| {
             self.list_instance(

@@ -10,7 +10,7 @@ use super::{PlanWalk, gather};
 use crate::engine::lock;
 use crate::instance::removal::{Removal, kept};
 use crate::instance::stored::to_object;
-use crate::model::{Mode, Reason};
+use crate::model::{DeferredReason, Mode, Reason};
 use crate::prevent::Fate;
 use crate::values::Expansion;
 
@@ -21,6 +21,8 @@ pub(crate) enum Wanted<'c> {
     Nothing,
     /// It is there, but its module has no such instance.
     Module(&'c ResourceConfig),
+    /// It is not known yet which instances, of itself or of its module: its objects are only read.
+    Undecided(&'c ResourceConfig),
     /// These instances.
     Instances(&'c ResourceConfig, &'c Expansion),
 }
@@ -29,7 +31,7 @@ impl<'c> Wanted<'c> {
     pub(super) fn config(self) -> Option<&'c ResourceConfig> {
         match self {
             Wanted::Nothing => None,
-            Wanted::Module(config) | Wanted::Instances(config, _) => Some(config),
+            Wanted::Module(config) | Wanted::Undecided(config) | Wanted::Instances(config, _) => Some(config),
         }
     }
 
@@ -37,11 +39,15 @@ impl<'c> Wanted<'c> {
         matches!(self, Wanted::Instances(_, expansion) if expansion.contains(key))
     }
 
+    fn is_undecided(self) -> bool {
+        matches!(self, Wanted::Undecided(_))
+    }
+
     /// Why an instance goes.
     pub(super) fn reason(self, key: &InstanceKey) -> Reason {
         let expansion = match self {
             Wanted::Nothing => return Reason::DeleteBecauseNoResourceConfig,
-            Wanted::Module(_) => return Reason::DeleteBecauseNoModule,
+            Wanted::Module(_) | Wanted::Undecided(_) => return Reason::DeleteBecauseNoModule,
             Wanted::Instances(_, expansion) => expansion,
         };
         match (expansion, key) {
@@ -70,11 +76,14 @@ impl PlanWalk<'_, '_> {
         let mut removals = Vec::new();
         for (key, instance) in &state.instances {
             let one = address.instance(key.clone());
+            if wanted.is_undecided() && self.options.mode != Mode::RefreshOnly {
+                lock(&self.engine.deferrals).defer(&one, DeferredReason::InstanceCountUnknown);
+            }
             let is_taken = match wanted {
                 Wanted::Nothing => self.options.selection.takes_alone(&one),
                 // As with Terraform: where the module's instance is gone, all in it goes.
                 Wanted::Module(_) => true,
-                Wanted::Instances(..) => self.options.selection.takes(&one),
+                Wanted::Undecided(_) | Wanted::Instances(..) => self.options.selection.takes(&one),
             };
             let orphan = is_taken && !wanted.contains(key);
             if let (Some(object), true) = (&instance.current, orphan) {
@@ -157,9 +166,8 @@ impl PlanWalk<'_, '_> {
         object: &Object,
         wanted: Wanted<'_>,
     ) -> Result<Diags, Diags> {
-        let done = removal
-            .plan(object, self.options, self.options.mode != Mode::RefreshOnly)
-            .await?;
+        let plans = self.options.mode != Mode::RefreshOnly && !wanted.is_undecided();
+        let done = removal.plan(object, self.options, plans).await?;
         let refreshed = done
             .refreshed
             .as_ref()
@@ -177,7 +185,7 @@ impl PlanWalk<'_, '_> {
             found.note_drift(&address, &provider, &done.previous, done.refreshed.as_ref());
         }
         if let Some(mut change) = done.change {
-            let fate = if change.action.destroys() {
+            let fate = if change.action.destroys() && !self.engine.is_deferred(&address) {
                 Fate::Destroyed
             } else {
                 Fate::Kept

@@ -1,14 +1,17 @@
 //! The stored form of what changes: objects, outputs, and what is invoked.
 
+use ashlar_addr::ResourceInstance;
 use ashlar_config::TriggerEvent;
 use ashlar_diag::Diags;
 use serde::{Deserialize, Serialize};
 
 use super::{
-    code, decode_code, parse,
+    code, damaged, decode_code, parse,
     value::{PathWire, ValueWire, path_in, path_out, value_in, value_out},
 };
-use crate::model::{Action, Change, Importing, Invocation, OutputChange, Reason, Trigger};
+use crate::model::{
+    Action, Change, DeferredChange, DeferredReason, Importing, Invocation, OutputChange, Reason, Trigger,
+};
 
 #[derive(Serialize, Deserialize)]
 pub(super) struct ChangeWire {
@@ -131,8 +134,27 @@ pub(super) fn change_out(change: &Change) -> Result<ChangeWire, Diags> {
 }
 
 pub(super) fn change_in(wire: &ChangeWire) -> Result<Change, Diags> {
+    change_at(parse(&wire.address)?, wire)
+}
+
+pub(super) fn deferred_out(deferred: &DeferredChange) -> Result<(u8, ChangeWire), Diags> {
+    Ok((
+        code(&DeferredReason::ALL, &deferred.reason),
+        change_out(&deferred.change)?,
+    ))
+}
+
+pub(super) fn deferred_in((reason, wire): &(u8, ChangeWire)) -> Result<DeferredChange, Diags> {
+    let address = ResourceInstance::parse_with_wildcards(&wire.address);
+    Ok(DeferredChange {
+        reason: decode_code(&DeferredReason::ALL, *reason)?,
+        change: change_at(address.map_err(|fault| damaged(&fault.to_string()))?, wire)?,
+    })
+}
+
+fn change_at(address: ResourceInstance, wire: &ChangeWire) -> Result<Change, Diags> {
     Ok(Change {
-        address: parse(&wire.address)?,
+        address,
         deposed: wire.deposed.map(ashlar_addr::DeposedKey),
         previous_address: wire.previous_address.as_deref().map(parse).transpose()?,
         importing: match &wire.importing {

@@ -34,6 +34,7 @@ impl Plugin {
         &self,
         kind: &str,
         config: &Value,
+        deferral_allowed: bool,
     ) -> Result<Answer<Opened>, Failed> {
         const CALL: &str = "OpenEphemeralResource";
         let known = self.known().await.map_err(in_the_way)?;
@@ -45,7 +46,7 @@ impl Plugin {
         let request = tfplugin::open_ephemeral_resource::Request {
             type_name: kind.to_owned(),
             config: wire::encode(config, &ty).map_err(|error| self.unwritable(CALL, &error))?,
-            client_capabilities: capabilities(false),
+            client_capabilities: capabilities(deferral_allowed),
         };
         let response = self.answer(CALL, self.client.open_ephemeral(request).await)?;
         let mut diags = wire::diags(response.diagnostics);

@@ -53,7 +53,7 @@ async fn both_ways(script: Script) {
     let provider = bench.started().await;
     let schema = provider.schema().await.unwrap();
     let settings = config(&schema.provider.block, &[("token", text("t"))]);
-    none(provider.configure(&settings).await);
+    none(provider.configure(&settings, false).await);
     let ty = schema.resources.get(THING).unwrap().block.ty();
     let given = [
         ("name", text("a\u{e9}")),
@@ -159,7 +159,7 @@ async fn ephemeral_resources_are_opened_renewed_and_closed() {
             &schema.ephemeral_resources.get("model_key").unwrap().block,
             &[("name", text("a"))],
         );
-        let opened = clean(provider.open_ephemeral("model_key", &key).await);
+        let opened = clean(provider.open_ephemeral("model_key", &key, false).await);
         assert_eq!(opened.result.unwrap().attr("token"), Some(text("opened")));
         assert_eq!(opened.renew_at, Some(4_000_000_000_000));
         assert_eq!(bench.heard.lock().unwrap().len(), 1, "it is told to who redacts");

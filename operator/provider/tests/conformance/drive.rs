@@ -51,11 +51,11 @@ pub(crate) async fn drive(call: &str, provider: &dyn Provider) -> Vec<ProviderDi
         // Asked when the schema was.
         "GetProviderSchema" | "GetResourceIdentitySchemas" => Vec::new(),
         "ValidateProviderConfig" => provider.validate_provider(&settings).await,
-        "ConfigureProvider" => provider.configure(&settings).await,
+        "ConfigureProvider" => provider.configure(&settings, false).await,
         "ValidateResourceConfig" => provider.validate_resource(THING, &object).await,
         "ValidateDataResourceConfig" => provider.validate_data("model_data", &data).await,
         "ValidateEphemeralResourceConfig" => provider.validate_ephemeral("model_key", &key).await,
-        "OpenEphemeralResource" => provider.open_ephemeral("model_key", &key).await.diags,
+        "OpenEphemeralResource" => provider.open_ephemeral("model_key", &key, false).await.diags,
         "RenewEphemeralResource" => provider.renew_ephemeral("model_key", b"k").await.diags,
         "CloseEphemeralResource" => provider.close_ephemeral("model_key", b"k").await,
         "ValidateActionConfig" => provider.validate_action("model_fire", &fire).await,

@@ -34,14 +34,14 @@ async fn settings(bench: &Bench, run: &Plugins, region: &str) -> Value {
 /// What the engine does: one that has the configuration, or a new one that is given it. Tells whether it was there.
 async fn provider(bench: &Bench, run: &Plugins, role: &str, region: &str) -> (Arc<dyn Provider>, bool) {
     let settings = settings(bench, run, region).await;
-    if let Some((provider, _)) = run.configured(bench.address(), &settings).await {
+    if let Some((provider, _)) = run.configured(bench.address(), &settings, false).await {
         provider.stands_for(role);
         return (provider, true);
     }
     let provider = run.start(bench.address()).await.unwrap();
     provider.stands_for(role);
     provider.validate_provider(&settings).await;
-    provider.configure(&settings).await;
+    provider.configure(&settings, false).await;
     (provider, false)
 }
 
@@ -64,7 +64,7 @@ async fn one_that_failed_a_call_serves_nobody_again() {
             let is_closing = rpc.six == "CloseEphemeralResource";
             let next = run(&bench, &pool);
             let settings = settings(&bench, &next, "north").await;
-            let again = next.configured(bench.address(), &settings).await;
+            let again = next.configured(bench.address(), &settings, false).await;
             assert_eq!(again.is_some(), is_kept && !is_closing, "{fault} {}", rpc.six);
             if let Some((again, _)) = again {
                 again.close().await;

@@ -208,7 +208,7 @@ async fn ephemeral(provider: &dyn Provider) {
     let given = [("name", text("k")), ("renew_ms", Value::number(60_000_i64))];
     let key = config(&schema.ephemeral_resources.get("kiln_key").unwrap().block, &given);
     none(provider.validate_ephemeral("kiln_key", &key).await);
-    let opened = clean(provider.open_ephemeral("kiln_key", &key).await);
+    let opened = clean(provider.open_ephemeral("kiln_key", &key, false).await);
     assert_eq!(opened.result.unwrap().attr("token"), Some(text("token-k")));
     let renewed = clean(provider.renew_ephemeral("kiln_key", &opened.private).await);
     assert!(renewed.renew_at >= opened.renew_at);

@@ -26,7 +26,7 @@ async fn ephemeral_resources_over_both_protocols() {
         &[("length", Value::number(12_i64))],
     );
     none(five.validate_ephemeral(kind, &wanted).await);
-    let opened = clean(five.open_ephemeral(kind, &wanted).await);
+    let opened = clean(five.open_ephemeral(kind, &wanted, false).await);
     let result = opened.result.unwrap().attr("result").unwrap();
     assert_eq!(result.as_str().unwrap().len(), 12);
     assert_eq!(opened.renew_at, None);
@@ -44,7 +44,7 @@ async fn ephemeral_resources_over_both_protocols() {
         ];
         config(block, &given)
     };
-    let opened = clean(six.open_ephemeral(kind, &of("close")).await);
+    let opened = clean(six.open_ephemeral(kind, &of("close"), false).await);
     assert_eq!(*heard.lock().unwrap(), [text("token-k")]);
     // In this century, in milliseconds.
     assert!((1_700_000_000_000..4_100_000_000_000).contains(&opened.renew_at.unwrap()));
@@ -53,7 +53,7 @@ async fn ephemeral_resources_over_both_protocols() {
     assert_eq!(renewed.private, opened.private, "what is not given anew stays");
     let told = six.close_ephemeral(kind, &renewed.private).await;
     assert_eq!(told[0].summary, "Cannot close the key");
-    let refused = six.open_ephemeral(kind, &of("open")).await;
+    let refused = six.open_ephemeral(kind, &of("open"), false).await;
     assert_eq!(refused.diags[0].summary, "Cannot open the key");
     for provider in [five, six] {
         provider.close().await;

@@ -209,11 +209,11 @@ async fn a_run_gives_it_one_configuration() {
     fs::create_dir_all(&dir).unwrap();
     let of = |dir: &std::path::Path| config(block, &[("dir", Value::string(dir.to_str().unwrap()))]);
     let first = run.start(&setup.source).await.unwrap();
-    none(first.configure(&of(&dir)).await);
+    none(first.configure(&of(&dir), false).await);
     let second = run.start(&setup.source).await.unwrap();
-    none(second.configure(&of(&dir)).await);
+    none(second.configure(&of(&dir), false).await);
     let third = run.start(&setup.source).await.unwrap();
-    let told = third.configure(&of(&other)).await;
+    let told = third.configure(&of(&other), false).await;
     assert_eq!(told[0].summary, "Sidecar has another configuration");
     serving.abort();
 }

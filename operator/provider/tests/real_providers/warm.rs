@@ -74,7 +74,7 @@ async fn provider(run: &Plugins) -> (Arc<dyn Provider>, bool) {
         .await
         .unwrap_or_else(|diags| panic!("{diags}"));
     let settings = config(&schema.provider.block, &[]);
-    if let Some((provider, remarks)) = run.configured(&address(), &settings).await {
+    if let Some((provider, remarks)) = run.configured(&address(), &settings, false).await {
         none(remarks);
         return (provider, true);
     }
@@ -83,7 +83,7 @@ async fn provider(run: &Plugins) -> (Arc<dyn Provider>, bool) {
         .await
         .unwrap_or_else(|diags| panic!("{diags}"));
     none(provider.validate_provider(&settings).await);
-    none(provider.configure(&settings).await);
+    none(provider.configure(&settings, false).await);
     (provider, false)
 }
 
@@ -199,4 +199,9 @@ async fn what_dies_while_it_serves_nobody_is_not_given_out() {
     assert!(!was_there);
     second.close().await;
     assert_eq!(setup.pool.counts().all_ended(Ended::Crashed), 1);
+    let metrics = setup.pool.counts().exposition();
+    assert!(
+        metrics.contains("\nashlar_provider_restarted_total 1\n"),
+        "{metrics}"
+    );
 }

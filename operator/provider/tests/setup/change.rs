@@ -10,7 +10,7 @@ pub(crate) async fn configure(provider: &dyn Provider) {
     let schema = provider.schema().await.unwrap();
     let settings = config(&schema.provider.block, &[]);
     none(provider.validate_provider(&settings).await);
-    none(provider.configure(&settings).await);
+    none(provider.configure(&settings, false).await);
 }
 
 /// A configuration of a resource type, checked by the provider.

@@ -189,7 +189,7 @@ impl Provider for Fake {
         Vec::new()
     }
 
-    async fn configure(&self, config: &Value) -> Vec<ProviderDiag> {
+    async fn configure(&self, config: &Value, _: bool) -> Vec<ProviderDiag> {
         let key = text(config, "key");
         if !key.is_empty() {
             self.0.note(format!("configure {key}"));
@@ -209,7 +209,7 @@ impl Provider for Fake {
         Vec::new()
     }
 
-    async fn open_ephemeral(&self, _: &str, config: &Value) -> Answer<Opened> {
+    async fn open_ephemeral(&self, _: &str, config: &Value, _: bool) -> Answer<Opened> {
         let (name, how) = (text(config, "name"), text(config, "how"));
         self.0.note(format!("open {name}"));
         let result = if how == "misfits" {

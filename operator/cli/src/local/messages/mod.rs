@@ -66,7 +66,7 @@ fn outputs_message(outputs: Map<String, Json>) -> Message {
 
 fn key(key: &InstanceKey) -> Json {
     match key {
-        InstanceKey::None => Json::Null,
+        InstanceKey::None | InstanceKey::Wildcard => Json::Null,
         InstanceKey::Int(at) => (*at).into(),
         InstanceKey::String(key) => (**key).into(),
     }

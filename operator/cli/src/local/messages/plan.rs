@@ -51,6 +51,10 @@ pub(crate) fn of_plan(plan: &Plan) -> Vec<Message> {
         let text = format!("planned action invocation: {}", invocation.action);
         message(text, "planned_action_invocation", json!({ "invocation": told }))
     }));
+    all.extend(plan.deferred.iter().map(|deferred| {
+        let told = json!({ "change": change(&deferred.change, plan), "reason": deferred.reason.as_str() });
+        message(deferred.to_string(), "deferred_change", told)
+    }));
     let counts = Counts::of(plan);
     let told = json!({
         "add": counts.add, "change": counts.change, "import": counts.import, "remove": counts.destroy,

@@ -1,0 +1,77 @@
+//! Providers come from where the chart's values say, with the credentials of the chart's Secret.
+
+use std::{fs, io};
+
+use anyhow::{Context, Result};
+use ashlar_e2e::{Bench, Hosts, Namespace, Operator};
+use serde_json::json;
+use zip::{CompressionMethod, ZipWriter, write::SimpleFileOptions};
+
+use crate::kiln;
+
+const KILN: &str = "forge.test/studio/kiln";
+
+/// Lays the test provider out as a network mirror serves it.
+fn publish(bench: &Bench, hosts: &Hosts) -> Result<()> {
+    let mut path = bench.mirror.join(KILN);
+    let mut descend = || -> Result<String> {
+        let entry = fs::read_dir(&path)?
+            .next()
+            .context("an empty folder in the mirror")??;
+        path = entry.path();
+        Ok(entry.file_name().to_string_lossy().into_owned())
+    };
+    let (version, platform, program) = (descend()?, descend()?, descend()?);
+    let index = json!({"versions": {&version: {}}});
+    hosts.write(&format!("mirror/{KILN}/index.json"), &index.to_string())?;
+    let archives = json!({"archives": {platform: {"url": "kiln.zip"}}});
+    hosts.write(&format!("mirror/{KILN}/{version}.json"), &archives.to_string())?;
+    let mut zip = ZipWriter::new(fs::File::create(hosts.path(&format!("mirror/{KILN}/kiln.zip")))?);
+    let stored = SimpleFileOptions::default().compression_method(CompressionMethod::Stored);
+    zip.start_file(program, stored.unix_permissions(0o755))?;
+    io::copy(&mut fs::File::open(path)?, &mut zip)?;
+    zip.finish()?;
+    Ok(())
+}
+
+#[test]
+fn a_private_mirror_serves_once_the_secret_has_its_token() -> Result<()> {
+    let bench = Bench::open()?;
+    let hosts = Hosts::start(&bench)?;
+    publish(&bench, &hosts)?;
+    let host = hosts.address("modules");
+    hosts.write("module-token", "right-token")?;
+    // No kubelet runs here: a folder stands for the mounted Secret.
+    let give = |token: &str| {
+        hosts.write(
+            "secret/terraformrc",
+            &format!("credentials \"{host}\" {{ token = \"{token}\" }}\n"),
+        )
+    };
+    give("a-wrong-token")?;
+    hosts.write("secret/ca.crt", &hosts.text("ca.crt")?)?;
+    let values = [
+        "providerMirrors=null".to_owned(),
+        format!("providers.installation[0].network_mirror.url=https://{host}/mirror/"),
+    ];
+    let namespace = Namespace::with_values(&bench, "installation", &values)?;
+    let secret = hosts.path("secret");
+    let operator = Operator::start(&namespace, &["--provider-secret-dir", &secret.to_string_lossy()])?;
+    let module = "resource \"kiln_pot\" \"a\" { name = \"a\" }\n";
+    namespace.apply(&kiln::workspace(
+        &namespace,
+        module,
+        json!({"approval": {"policy": "Auto"}}),
+    ))?;
+    let refused = namespace.wait_for(kiln::NAME, "Planned", "False")?["status"].to_string();
+    assert!(
+        refused.contains(host) && !refused.contains("wrong-token"),
+        "{refused}"
+    );
+
+    give("right-token")?;
+    namespace.wait_for(kiln::NAME, "Ready", "True")?;
+    assert_eq!(namespace.world.pots()?.len(), 1);
+    assert!(!fs::read_to_string(operator.log())?.contains("right-token"));
+    Ok(())
+}

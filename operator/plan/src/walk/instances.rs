@@ -1,0 +1,173 @@
+//! One instance that the configuration wants, in the planning walk: it is planned, and what that gave is kept.
+
+use std::sync::Arc;
+
+use ashlar_addr::{AbsResource, ConfigResource, InstanceKey, ResourceInstance};
+use ashlar_config::{ResourceConfig, self_references};
+use ashlar_diag::Diags;
+use ashlar_value::Value;
+
+use super::PlanWalk;
+use crate::{
+    asserts,
+    engine::lock,
+    imports,
+    instance::{Instance, Live, conditions, managed::Outcome, stored::to_object},
+    model::{Check, CheckStatus},
+    node::Node,
+    triggers,
+    values::{Expansion, ModuleValues},
+};
+
+impl<'a> PlanWalk<'_, 'a> {
+    /// One instance with all that planning it needs.
+    pub(super) fn instance<'i>(
+        &'i self,
+        module: &Arc<ModuleValues<'a>>,
+        address: ResourceInstance,
+        config: &'i ResourceConfig,
+        expansion: &Expansion,
+    ) -> Result<Instance<'i, 'a>, Diags> {
+        let (resource, declared) = (&address.resource, address.resource.config());
+        let schema = self
+            .engine
+            .resource_schema(&config.provider_config.provider, &resource.resource)
+            .map_err(|diags| diags.map(|diag| diag.or_at(config.header)))?;
+        let own = self_references(&resource.resource, config, schema);
+        if own.has_errors() {
+            return Err(own);
+        }
+        let repetition = expansion.repetition(&address.key);
+        let provider = self.engine.provider_of(config, module, &address, &repetition)?;
+        Ok(Instance {
+            engine: self.engine,
+            address,
+            module: module.clone(),
+            config,
+            provider,
+            schema,
+            repetition,
+            dependencies: self.order.dependencies(&declared),
+            create_before_destroy: self.order.is_created_first(&declared),
+        })
+    }
+
+    pub(super) async fn visit_instance(
+        &self,
+        module: &Arc<ModuleValues<'a>>,
+        resource: &AbsResource,
+        config: &ResourceConfig,
+        expansion: &Expansion,
+        imports: &imports::Targets,
+        key: &InstanceKey,
+    ) -> Result<(Value, Diags), Diags> {
+        let address = resource.instance(key.clone());
+        let declared = resource.config();
+        let instance = self.instance(module, address.clone(), config, expansion)?;
+        if resource.resource.mode == ashlar_addr::Mode::Data {
+            return self.visit_data(&declared, &instance).await;
+        }
+        let triggered = triggers::is_triggered(self, &instance);
+        let absent = {
+            let found = lock(&self.found);
+            let kept = found.refreshed.resources.get(resource);
+            let last = kept.and_then(|kept| kept.instances.last_key_value());
+            conditions::is_absent(key, last.map(|(last, _)| last))
+        };
+        let stored = self.state.current(&address).map(|object| &**object);
+        let importing = imports
+            .of(&address)
+            .filter(|_| self.state.instance(&address).is_none());
+        let outcome = instance
+            .plan_managed(stored, importing.as_ref(), None, self.options, triggered, absent)
+            .await?;
+        self.keep(&instance, outcome)
+    }
+
+    /// Keeps what planning one managed instance gave.
+    pub(crate) fn keep(
+        &self,
+        instance: &Instance<'_, '_>,
+        outcome: Outcome,
+    ) -> Result<(Value, Diags), Diags> {
+        let address = &instance.address;
+        self.record_state(instance, outcome.previous.as_ref(), outcome.refreshed.as_ref())?;
+        let mut found = lock(&self.found);
+        if let Some(check) = outcome.check {
+            found.checks.insert(address.to_string(), check);
+        }
+        if let Some(mut change) = outcome.change {
+            change.previous_address = self.moves.from.get(address).cloned();
+            found.add(change);
+        }
+        drop(found);
+        if outcome.failed {
+            Err(outcome.diags)
+        } else {
+            Ok((outcome.value, outcome.diags))
+        }
+    }
+
+    async fn visit_data(
+        &self,
+        resource: &ConfigResource,
+        instance: &Instance<'_, '_>,
+    ) -> Result<(Value, Diags), Diags> {
+        let pending = self.pending_changes(resource, &instance.address.resource.module, instance.config);
+        let outcome = instance.read_data(!pending.is_empty()).await?;
+        let object = outcome
+            .read
+            .as_ref()
+            .map(|live| to_object(live, instance.schema))
+            .transpose()?;
+        let mut found = lock(&self.found);
+        if !self.engine.is_deferred(&instance.address) {
+            // Nothing is made from what a check reads.
+            if instance.config.check.is_none() {
+                found.awaited.extend(pending);
+            }
+            found
+                .refreshed
+                .set(&instance.address, None, &instance.provider, object);
+        }
+        if let Some(check) = outcome.check {
+            found.checks.insert(instance.address.to_string(), check);
+        }
+        if let Some(name) = &instance.config.check {
+            let of_check = asserts::address(&instance.module, name);
+            let node = Node::Check(resource.module.clone(), name.clone());
+            // One that is left out is told of all the same where its data source is not.
+            let unknown = (!self.graph.contains(&node)).then(|| Check::of(CheckStatus::Unknown));
+            if let Some(check) = outcome.failed.or(unknown) {
+                found.checks.insert(of_check, check);
+            }
+        }
+        if let Some(change) = outcome.change {
+            found.add(change);
+        }
+        drop(found);
+        if outcome.diags.has_errors() {
+            Err(outcome.diags)
+        } else {
+            Ok((outcome.value, outcome.diags))
+        }
+    }
+
+    fn record_state(
+        &self,
+        instance: &Instance<'_, '_>,
+        previous: Option<&Live>,
+        refreshed: Option<&Live>,
+    ) -> Result<(), Diags> {
+        let Some(previous) = previous else { return Ok(()) };
+        let after = refreshed
+            .map(|live| to_object(live, instance.schema))
+            .transpose()?;
+        let mut found = lock(&self.found);
+        found
+            .refreshed
+            .set(&instance.address, None, &instance.provider, after);
+        found.note_drift(&instance.address, &instance.provider, previous, refreshed);
+        Ok(())
+    }
+}
