@@ -114,6 +114,7 @@ fn measured(args: &Args, ashlar: &Path, example: &Path, tools: &Tools, scratch: 
 /// What the example told, as tables.
 fn section(told: &str, peer: Duration) -> Result<String> {
     let (mut first, mut warm, mut started, mut rows) = (None, Vec::new(), None, String::new());
+    let mut memory = Vec::new();
     for line in told.lines() {
         match line.split(' ').collect::<Vec<_>>()[..] {
             ["first", took] => first = took.parse::<f64>().ok(),
@@ -133,6 +134,9 @@ fn section(told: &str, peer: Duration) -> Result<String> {
                     _ => (at, took),
                 };
                 let resident = resident.parse::<f64>()? / 1e6;
+                if kind == "row" {
+                    memory.push((at, resident));
+                }
                 // Writing to a String cannot fail.
                 let _ = writeln!(
                     rows,
@@ -154,10 +158,25 @@ fn section(told: &str, peer: Duration) -> Result<String> {
          | Ashlar, from then on | {median:.1} ms | {started} | {:.1} |\n\
          | Terraform | {peer:.1} ms | all | 1 |\n\n\
          | plans so far | the last one, ms | own resident memory | descriptors | providers that run | files of providers |\n\
-         |---:|---:|---:|---:|---:|---:|\n{rows}",
+         |---:|---:|---:|---:|---:|---:|\n{rows}\n{}",
         peer / first,
-        peer / median
+        peer / median,
+        graph(&memory)
     ))
+}
+
+/// Megabytes by the number of plans, as a Mermaid chart whose axis begins at nought.
+fn graph(memory: &[(&str, f64)]) -> String {
+    let (plans, sizes): (Vec<&str>, Vec<String>) = memory
+        .iter()
+        .map(|(at, size)| (*at, format!("{size:.1}")))
+        .unzip();
+    let top = memory.iter().map(|(_, size)| size * 1.5).fold(1.0, f64::max);
+    format!(
+        "```mermaid\nxychart-beta\n  x-axis \"plans\" [{}]\n  y-axis \"resident MB\" 0 --> {top:.0}\n  line [{}]\n```\n",
+        plans.join(", "),
+        sizes.join(", ")
+    )
 }
 
 #[cfg(test)]
@@ -174,6 +193,7 @@ mod tests {
         );
         assert!(text.contains("| 50 | 2.5 | 1.0 MB | 20 | 4 | 9 |"), "{text}");
         assert!(text.contains("| all ended | - | 0.9 MB | 12 | 0 | 0 |"), "{text}");
+        assert!(text.contains("line [1.0]"), "{text}");
         assert!(section("first 1\n", Duration::ZERO).is_err());
         assert!(section("nonsense\n", Duration::ZERO).is_err());
     }
