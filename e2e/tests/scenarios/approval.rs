@@ -148,19 +148,27 @@ resource "kiln_pot" "only" {
     namespace.wait_for(kiln::NAME, "Ready", "True")?;
     assert_eq!(namespace.world.pots()?, ["pot-only-1"]);
 
-    // The very same change is wanted again, while the old approval still stands in the object.
-    namespace.world.break_pot("pot-only-1")?;
-    namespace.request(kiln::NAME, "again")?;
-    let second = namespace.pending(kiln::NAME, &first)?;
-    let workspace = namespace.workspace(kiln::NAME)?;
-    assert_eq!(workspace["spec"]["approval"]["approvedPlan"], first.as_str());
-    assert_eq!(workspace["status"]["plan"]["summary"]["text"], "+1 ~0 -0");
-    assert_eq!(condition(&workspace, "Ready").as_deref(), Some("False"));
-    assert_eq!(namespace.world.count("start", "create", "only")?, 1);
+    // The very same change is wanted again, while the old approval still stands in the object. Twice: only then is all else of two
+    // plans the same, as the first of all missed no object.
+    let mut spent = first;
+    for made in 1..=2 {
+        namespace.world.break_pot(&format!("pot-only-{made}"))?;
+        namespace.request(kiln::NAME, &format!("again-{made}"))?;
+        let next = namespace.pending(kiln::NAME, &spent)?;
+        let workspace = namespace.workspace(kiln::NAME)?;
+        assert_eq!(workspace["spec"]["approval"]["approvedPlan"], spent.as_str());
+        assert_eq!(
+            workspace["status"]["plan"]["summary"]["text"],
+            "+1 ~0 -0, 1 not found"
+        );
+        assert_eq!(condition(&workspace, "Ready").as_deref(), Some("False"));
+        assert_eq!(namespace.world.count("start", "create", "only")?, made);
 
-    namespace.approve(kiln::NAME, &second)?;
-    namespace.wait_for(kiln::NAME, "Ready", "True")?;
-    assert_eq!(namespace.world.pots()?, ["pot-only-2"]);
+        namespace.approve(kiln::NAME, &next)?;
+        namespace.wait_for(kiln::NAME, "Ready", "True")?;
+        assert_eq!(namespace.world.pots()?, [format!("pot-only-{}", made + 1)]);
+        spent = next;
+    }
     Ok(())
 }
 
