@@ -171,9 +171,11 @@ impl WarmPool {
     }
 
     /// One that serves nobody and fits: what was used last, as the least of it was paged out.
-    pub(crate) fn take(&self, key: &Key) -> Option<Idle> {
+    pub(crate) fn take(self: &Arc<Self>, key: &Key) -> Option<Idle> {
+        // Counted before another is started in its place.
+        self.end_where(Ended::Crashed, |one| one.plugin.has_ended());
         let mut kept = self.kept();
-        let fits = |one: &Kept| one.idle.key == *key && !one.idle.plugin.has_ended();
+        let fits = |one: &Kept| one.idle.key == *key;
         let at = kept.iter().rposition(fits)?;
         let taken = kept.remove(at);
         self.counts.idle(kept.len());
