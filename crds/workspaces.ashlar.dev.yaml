@@ -219,7 +219,7 @@ spec:
                     refresh: true
                   description: "How plans are made."
                   properties:
-                    allow_deferral:
+                    allowDeferral:
                       description: "Leave to a later plan what cannot be planned yet, with all that depends on it: instances whose count or for_each is not known, and what a provider puts off. The next plan is made as soon as this one is applied, and passes the gate by itself."
                       type: boolean
                     exclude:

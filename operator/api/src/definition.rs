@@ -139,10 +139,11 @@ mod tests {
     }
 
     #[test]
-    fn every_field_is_documented() {
+    fn every_field_is_documented_and_in_camel_case() {
         fn walk(schema: &Json, path: &str, missing: &mut Vec<String>) {
             for (name, field) in schema["properties"].as_object().into_iter().flatten() {
                 let path = format!("{path}.{name}");
+                assert!(!name.contains('_'), "{path}");
                 // Kubernetes' own texts, and counts whose names say all.
                 if field["description"].is_null() && !path.starts_with(".status.plan.summary") {
                     missing.push(path.clone());

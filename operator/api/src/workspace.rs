@@ -250,6 +250,7 @@ pub struct StateSettings {
 /// How plans are made.
 #[derive(KubeSchema, Clone, Debug, Deserialize, Serialize, PartialEq)]
 #[x_kube(validation = Rule::new("(has(self.targets) ? size(self.targets) : 0) == 0 || (has(self.exclude) ? size(self.exclude) : 0) == 0").message("only one of targets and exclude can be set"))]
+#[serde(rename_all = "camelCase")]
 pub struct PlanSettings {
     /// Provider calls at once.
     #[serde(default = "default_parallelism")]

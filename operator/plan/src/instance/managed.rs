@@ -13,6 +13,7 @@ use super::{
 };
 use crate::{
     model::{Action, Change, Check, CheckStatus, Importing, Mode, Options, Reason},
+    objchange::planned_data_resource,
     prevent::Fate,
 };
 
@@ -203,7 +204,7 @@ impl Instance<'_, '_> {
             return Ok(Outcome {
                 previous: previous.filter(|_| !fresh),
                 refreshed,
-                value: change.after.clone(),
+                value: self.seen_of_preview(&change.after),
                 change: Some(change),
                 check: (self.config.has_conditions()).then(|| preconditions.and(self.undecided())),
                 failed: false,
@@ -260,6 +261,16 @@ impl Instance<'_, '_> {
             failed: diags.has_errors(),
             diags,
         })
+    }
+
+    /// What references see of a deferred change. A provider that defers may only hand back what was proposed, in which all that it
+    /// would compute is null: that is not known, rather.
+    fn seen_of_preview(&self, after: &Value) -> Value {
+        let (plain, marks) = after.clone().unmark_deep_with_paths();
+        if !plain.is_known() {
+            return after.clone();
+        }
+        planned_data_resource(&self.schema.block, &plain).mark_paths(&marks)
     }
 
     /// What is known of postconditions that nobody came to ask.
