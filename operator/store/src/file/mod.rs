@@ -179,8 +179,14 @@ impl FileStore {
         self.with_inner(|inner| {
             let since = jiff::Timestamp::now().as_second();
             let kept = inner.paths.backup.file_stem().unwrap_or_default().to_owned();
-            let name = format!("{}.{since}.backup", kept.to_string_lossy());
-            inner.paths.backup.set_file_name(name);
+            // A script makes several changes within a second.
+            for second in since.. {
+                let name = format!("{}.{since}.backup", kept.to_string_lossy());
+                inner.paths.backup.set_file_name(name);
+                if !inner.paths.backup.exists() {
+                    break;
+                }
+            }
             Ok(())
         })
         .await

@@ -234,3 +234,22 @@ async fn a_damaged_state_is_an_error_and_stays() {
     assert!(FileStore::open(folder.path(), APPLY).await.is_err());
     assert_eq!(fs::read(folder.path().join(STATE)).unwrap(), b"{");
 }
+
+#[tokio::test]
+async fn each_change_by_hand_keeps_a_backup_of_its_own() {
+    let folder = tempfile::tempdir().unwrap();
+    for serial in 1..=4 {
+        let (store, _) = FileStore::open(folder.path(), APPLY).await.unwrap();
+        store.keep_backup().await.unwrap();
+        store.save(state(serial), 0).await.unwrap();
+    }
+    let files = fs::read_dir(folder.path())
+        .unwrap()
+        .map(|file| file.unwrap().path());
+    assert_eq!(
+        files
+            .filter(|file| file.extension().is_some_and(|end| end == "backup"))
+            .count(),
+        3
+    );
+}
