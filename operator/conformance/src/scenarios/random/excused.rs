@@ -67,12 +67,15 @@ pub(super) fn without_forgotten(expected: &mut [Json], got: &[Json]) {
             .and_then(Json::as_array_mut)
             .into_iter()
             .flatten();
-        let ours = got["state"]["resources"].as_array().into_iter().flatten();
-        for (theirs, ours) in theirs.zip(ours) {
+        for theirs in theirs {
+            let ours = twin(
+                &got["state"]["resources"],
+                theirs,
+                &["/module", "/mode", "/type", "/name"],
+            );
             let theirs = theirs.get_mut("instances").and_then(Json::as_array_mut);
-            let theirs = theirs.into_iter().flatten();
-            let ours = ours["instances"].as_array().into_iter().flatten();
-            for (theirs, ours) in theirs.zip(ours) {
+            for theirs in theirs.into_iter().flatten() {
+                let ours = twin(&ours["instances"], theirs, &["/index_key", "/attributes/id"]);
                 if theirs["identity"].is_null() && !ours["identity"].is_null() {
                     for field in ["identity", "identity_schema_version"] {
                         theirs[field] = ours[field].clone();
@@ -147,6 +150,17 @@ pub(super) fn without_spellings(expected: &mut [Json], got: &[Json]) {
         let resources = expected["state"]["resources"].as_array().into_iter().flatten();
         has_data = resources.into_iter().any(|resource| resource["mode"] == "data");
     }
+}
+
+/// The member of a list that is the same as `one` in these places; null if there is none. The two sides have orders of their own.
+fn twin<'a>(list: &'a Json, one: &Json, places: &[&str]) -> &'a Json {
+    let mut all = list.as_array().into_iter().flatten();
+    let found = all.find(|other| {
+        places
+            .iter()
+            .all(|place| one.pointer(place) == other.pointer(place))
+    });
+    found.unwrap_or(&Json::Null)
 }
 
 /// Does one list tell all that the other does?
