@@ -51,6 +51,8 @@ fn each_round_waits_for_its_own_approval() -> Result<()> {
     }
     namespace.wait_for(kiln::NAME, "Ready", "True")?;
     assert_eq!(namespace.world.count("start", "create", "")?, 3);
+    // No process that applied a round has planned the next: three applies, the plans' two, and the one that deferred.
+    assert!(namespace.world.count("start", "configure", "")? >= 6);
     Ok(())
 }
 

@@ -115,7 +115,7 @@ fn a_replacement_that_is_asked_for_is_made_once() -> Result<()> {
         (json!([a]), ["pot-a-2", "pot-b-1"]),
         (json!([a, b]), ["pot-a-2", "pot-b-2"]),
         (json!([b]), ["pot-a-2", "pot-b-2"]),
-        (json!([a, b]), ["pot-a-3", "pot-b-2"]),
+        (json!([a, b, "kiln_pot.typo"]), ["pot-a-3", "pot-b-2"]),
     ];
     // Another size each time, so that each step is planned and applied.
     for (size, (replace, pots)) in (1..).zip(steps) {
@@ -129,5 +129,7 @@ fn a_replacement_that_is_asked_for_is_made_once() -> Result<()> {
         done(&namespace, "the plan is applied")?;
         assert_eq!(namespace.world.pots()?, pots, "step {size}");
     }
+    let warnings = &namespace.workspace(kiln::NAME)?["status"]["plan"]["warnings"];
+    assert!(warnings.to_string().contains("kiln_pot.typo"), "{warnings}");
     Ok(())
 }

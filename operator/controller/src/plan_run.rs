@@ -19,7 +19,7 @@ pub(crate) use self::ready::Material;
 use self::{
     choices::{Asked, options},
     ready::{Unready, prepare},
-    told::{not_found, plan_status},
+    told::{not_found, plan_status, unmatched},
 };
 use crate::{
     ended::{Ended, Fault, INVALID, Outcome, PLAN_FAILED},
@@ -270,6 +270,7 @@ async fn attempt(
     }
     let mut remarks = held.recovered.warnings.clone();
     remarks.extend(not_found(&plan));
+    remarks.extend(unmatched(&plan));
     remarks.extend(diags);
     let status = plan_status(
         &plan,

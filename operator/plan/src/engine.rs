@@ -54,8 +54,7 @@ pub struct Engine<'a> {
     pub(crate) defers: bool,
     /// What it has left so far.
     pub(crate) deferrals: Mutex<Deferrals>,
-    /// What providers are told of that when they are configured: the same in all walks of a plan and its apply, so that one
-    /// process can serve them all.
+    /// What providers are told of that when they are configured: the same in all walks of a plan and its apply.
     allow_deferral: bool,
     providers: &'a dyn Providers,
     /// All that were started, to be stopped and ended.
@@ -225,7 +224,10 @@ impl<'a> Engine<'a> {
             return Err(diags);
         }
         let (value, marks) = value.unmark_deep();
-        let is_passing = marks.contains(Mark::Ephemeral);
+        // The next round is to see what this apply makes, and a process may remember what it saw before: Kubernetes' provider does,
+        // of the kinds that a cluster has.
+        let ends_round = self.allow_deferral && !unknown_allowed;
+        let is_passing = marks.contains(Mark::Ephemeral) || ends_round;
         // A variable without a value is none that will be known later: it was given where nobody can read it any more.
         let lacking = self.values.lacking();
         if !(value.is_wholly_known() || unknown_allowed && lacking.is_empty()) {

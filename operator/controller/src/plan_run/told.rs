@@ -104,6 +104,16 @@ fn makes_anew(plan: &Plan, address: &str) -> bool {
     own.any(|change| change.action == Action::Create || change.action.is_replace())
 }
 
+/// What is told of entries of `spec.plan.replace` that name nothing. A partial plan cannot tell.
+pub(super) fn unmatched(plan: &Plan) -> impl Iterator<Item = Diag> {
+    let asked = plan.options.replace.iter().filter(|_| plan.is_complete());
+    let unmatched = asked.filter(|address| !plan.changes.iter().any(|change| change.address == **address));
+    unmatched.map(|address| {
+        let detail = format!("spec.plan.replace names {address}, and the module has no such instance.");
+        Diag::warning("Nothing to replace", detail)
+    })
+}
+
 /// What is told where approving drops objects from the state.
 pub(super) fn not_found(plan: &Plan) -> Option<Diag> {
     let vanished = plan.vanished();
