@@ -181,7 +181,7 @@ impl FileStore {
             let kept = inner.paths.backup.file_stem().unwrap_or_default().to_owned();
             // A script makes several changes within a second.
             for second in since.. {
-                let name = format!("{}.{since}.backup", kept.to_string_lossy());
+                let name = format!("{}.{second}.backup", kept.to_string_lossy());
                 inner.paths.backup.set_file_name(name);
                 if !inner.paths.backup.exists() {
                     break;
