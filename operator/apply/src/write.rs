@@ -93,6 +93,7 @@ impl Run<'_> {
             change: actual,
             config,
             diags: remarks,
+            watched: _,
         } = planned;
         diags.extend(remarks);
         if !config.is_wholly_known() {

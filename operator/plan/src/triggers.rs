@@ -12,7 +12,7 @@ use ashlar_value::{Number, Type, Value, ops};
 use crate::{
     engine::lock,
     instance::Instance,
-    model::{Action, Change, Mode},
+    model::{Action, Mode},
     static_traversal::static_traversal,
     values::Expansion,
     walk::PlanWalk,
@@ -100,12 +100,10 @@ fn fires(walk: &PlanWalk<'_, '_>, instance: &Instance<'_, '_>, expr: &Expr) -> R
     if faults.has_errors() {
         return Err(faults);
     }
-    Ok(differs(change, reference.remaining))
-}
-
-/// Is what the steps lead to another after the change, marks included? What is missing on both sides is not.
-fn differs(change: &Change, steps: &[Step]) -> bool {
-    follow(&change.before, steps) != follow(&change.after, steps)
+    // Marks count; what is missing on both sides is the same.
+    let after = found.watched.get(&change.address).unwrap_or(&change.after);
+    let steps = reference.remaining;
+    Ok(steps.is_empty() || follow(&change.before, steps) != follow(after, steps))
 }
 
 /// The value that the steps lead to; `None` if they lead nowhere. A name leads to an attribute only, never to an element of

@@ -29,6 +29,9 @@ pub struct PlannedInstance {
     pub change: Change,
     /// The configuration the provider was given, unmarked.
     pub config: Value,
+    /// Of a replacement, the new object as `replace_triggered_by` compares it: with the marks of its configuration alone. Terraform
+    /// drops those of the schema there, so a trigger on a sensitive attribute fires although its value stays.
+    pub watched: Option<Value>,
     /// Warnings.
     pub diags: Diags,
 }
@@ -97,11 +100,7 @@ impl Instance<'_, '_> {
         let replace_paths = required_replaces(&prior_plain, &state, &write_only, &planned.requires_replace)
             .map_err(|problems| self.invalid_plan(&problems))?;
         let marked = |state: Value, marks: &[(Path, Marks)]| {
-            let kept: Vec<(Path, Marks)> = marks
-                .iter()
-                .map(|(path, marks)| (path.clone(), marks.without(Mark::Ephemeral)))
-                .collect();
-            mark_sensitive(&self.schema.block, state.mark_paths(&kept))
+            mark_sensitive(&self.schema.block, state.mark_paths(&lasting(marks)))
         };
         let (mut action, mut reason) = self.choose(&prior_plain, &state, !replace_paths.is_empty(), settled);
         // Only an object that is made can have an identity that nobody knows yet.
@@ -109,6 +108,7 @@ impl Instance<'_, '_> {
         if !action.is_replace() && action != Action::Create && !planned.identity.iter().all(known) {
             return Err(unknown_identity(&self.address).into());
         }
+        let mut watched = None;
         if action.is_replace() {
             // The new object starts from nothing: plan it so, with what the first answer handed on.
             let (config_plain, config_marks) = original.clone().unmark_deep_with_paths();
@@ -127,6 +127,7 @@ impl Instance<'_, '_> {
             let mut remarks = Diags::new();
             planned = self.judge(provider, answer, &mut remarks)?;
             state = self.state_of(&planned)?;
+            watched = Some(state.clone().mark_paths(&lasting(&config_marks)));
             state = marked(state, &config_marks);
         } else {
             state = marked(state, &config_marks);
@@ -168,6 +169,7 @@ impl Instance<'_, '_> {
         Ok(PlannedInstance {
             change,
             config: unmarked(&original),
+            watched,
             diags,
         })
     }
@@ -313,6 +315,14 @@ impl Instance<'_, '_> {
         );
         Diag::error("Provider produced invalid plan", detail).into()
     }
+}
+
+/// The marks that a plan keeps.
+fn lasting(marks: &[(Path, Marks)]) -> Vec<(Path, Marks)> {
+    marks
+        .iter()
+        .map(|(path, marks)| (path.clone(), marks.without(Mark::Ephemeral)))
+        .collect()
 }
 
 /// The paths whose changes are not followed; `None` for all of them.

@@ -35,8 +35,22 @@ pub struct DataOutcome {
     pub check: Option<Check>,
     /// What the check around it comes to, if it could not be read.
     pub failed: Option<Check>,
-    /// Warnings, and errors of conditions that forbid to go on.
+    /// Warnings, and errors that forbid to go on.
     pub diags: Diags,
+}
+
+impl DataOutcome {
+    /// Something is wrong. What was found of its conditions is told all the same.
+    fn unread(check: Option<Check>, diags: Diags) -> Self {
+        Self {
+            read: None,
+            change: None,
+            value: Value::dynamic(),
+            check,
+            failed: None,
+            diags,
+        }
+    }
 }
 
 impl Instance<'_, '_> {
@@ -46,14 +60,7 @@ impl Instance<'_, '_> {
         let provider = self.engine.provider(&self.provider)?;
         let (preconditions, mut diags) = check_preconditions(self);
         if diags.has_errors() {
-            return Ok(DataOutcome {
-                read: None,
-                change: None,
-                value: Value::dynamic(),
-                check: Some(preconditions),
-                failed: None,
-                diags,
-            });
+            return Ok(DataOutcome::unread(Some(preconditions), diags));
         }
         let scope = self.module.instance_scope(self.repetition.clone(), None);
         let (config, remarks) = decode_block(&self.config.body, &self.schema.block, &scope);
@@ -68,16 +75,6 @@ impl Instance<'_, '_> {
             return Err(diags);
         }
         let (plain, marks) = config.clone().unmark_deep_with_paths();
-        let kind = &*self.address.resource.resource.kind;
-        let remarks = {
-            let _permit = self.engine.permit().await;
-            provider.validate_data(kind, &plain).await
-        };
-        diags.extend(place_all(remarks, &self.config.body, &self.address));
-        if diags.has_errors() {
-            self.engine.refuse(&self.config.body, &self.schema.block);
-            return Err(diags);
-        }
         let known = plain.is_wholly_known();
         let asked = if !known || pending || self.engine.is_deferred(&self.address) {
             None
@@ -119,7 +116,10 @@ impl Instance<'_, '_> {
                 diags.extend(told);
                 planned_data_resource(&self.schema.block, &plain)
             }
-            Err(faults) => return Err(faults),
+            Err(faults) => {
+                let check = (self.config.has_conditions()).then(|| preconditions.and(self.undecided()));
+                return Ok(DataOutcome::unread(check, faults));
+            }
         };
         let value = mark_sensitive(&self.schema.block, value.mark_paths(&marks));
         // It is read once more when all else is done.
@@ -171,9 +171,20 @@ impl Instance<'_, '_> {
         marks: &[(Path, Marks)],
         diags: &mut Diags,
     ) -> Result<Option<Value>, Diags> {
+        // Only now, as in Terraform: what is read while applying is not validated while planning.
+        let kind = &*self.address.resource.resource.kind;
+        let remarks = {
+            let _permit = self.engine.permit().await;
+            provider.validate_data(kind, config).await
+        };
+        diags.extend(place_all(remarks, &self.config.body, &self.address));
+        if diags.has_errors() {
+            self.engine.refuse(&self.config.body, &self.schema.block);
+            return Err(std::mem::take(diags));
+        }
         let meta = self.engine.meta(&self.address.resource)?;
         let request = ReadDataRequest {
-            kind: &self.address.resource.resource.kind,
+            kind,
             config,
             deferral_allowed: self.engine.defers,
             meta: meta.as_ref(),

@@ -27,6 +27,8 @@ pub struct Outcome {
     pub change: Option<Change>,
     /// What references to this instance see.
     pub value: Value,
+    /// What triggers see, if that is not the planned object.
+    pub watched: Option<Value>,
     /// The result of its conditions, if it has any.
     pub check: Option<Check>,
     /// Is there an error among the diagnostics? The change is told all the same.
@@ -47,6 +49,7 @@ impl Outcome {
             previous,
             refreshed,
             change: None,
+            watched: None,
             value: Value::dynamic(),
             check,
             failed: true,
@@ -152,6 +155,7 @@ impl Instance<'_, '_> {
                 previous,
                 refreshed,
                 change: None,
+                watched: None,
                 value,
                 check,
                 failed: diags.has_errors(),
@@ -206,6 +210,7 @@ impl Instance<'_, '_> {
                 refreshed,
                 value: self.seen_of_preview(&change.after),
                 change: Some(change),
+                watched: planned.watched,
                 check: (self.config.has_conditions()).then(|| preconditions.and(self.undecided())),
                 failed: false,
                 diags,
@@ -256,6 +261,7 @@ impl Instance<'_, '_> {
             previous,
             refreshed,
             change: Some(change),
+            watched: planned.watched,
             value,
             check,
             failed: diags.has_errors(),

@@ -31,6 +31,8 @@ pub(crate) struct Found {
     pub(crate) pending: HashMap<ConfigResource, BTreeSet<ModuleInstance>>,
     /// Those of them for which a data source is read only while applying.
     pub(crate) awaited: HashSet<ConfigResource>,
+    /// New objects of replacements as triggers see them.
+    pub(crate) watched: HashMap<ResourceInstance, Value>,
     pub(crate) drift: Vec<Change>,
     /// What is left to a later plan.
     pub(crate) deferrals: Deferrals,

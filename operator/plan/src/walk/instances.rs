@@ -96,6 +96,9 @@ impl<'a> PlanWalk<'_, 'a> {
         if let Some(check) = outcome.check {
             found.checks.insert(address.to_string(), check);
         }
+        found
+            .watched
+            .extend(outcome.watched.map(|value| (address.clone(), value)));
         if let Some(mut change) = outcome.change {
             change.previous_address = self.moves.from.get(address).cloned();
             found.add(change);
@@ -121,7 +124,8 @@ impl<'a> PlanWalk<'_, 'a> {
             .map(|live| to_object(live, instance.schema))
             .transpose()?;
         let mut found = lock(&self.found);
-        if !self.engine.is_deferred(&instance.address) {
+        let is_unread = outcome.diags.has_errors() && object.is_none() && outcome.change.is_none();
+        if !is_unread && !self.engine.is_deferred(&instance.address) {
             // Nothing is made from what a check reads.
             if instance.config.check.is_none() {
                 found.awaited.extend(pending);
