@@ -72,7 +72,11 @@ pub fn main(arguments: Vec<OsString>) -> ExitCode {
     if cli.command.is_for_programs() {
         printer = printer.for_programs();
     }
-    let runtime = match tokio::runtime::Builder::new_multi_thread().enable_all().build() {
+    let runtime = match tokio::runtime::Builder::new_multi_thread()
+        .thread_stack_size(ashlar_runner::THREAD_STACK)
+        .enable_all()
+        .build()
+    {
         Ok(runtime) => runtime,
         Err(error) => {
             printer.error(&format!("The async runtime could not be started: {error}."));

@@ -63,7 +63,10 @@ where
     let tools = ashlar_xtask::tools::build(&[ashlar_xtask::tools::Group::Providers])?;
     let scratch = tempfile::Builder::new().prefix("ashlar-").tempdir()?;
     let settings = settings(tools.path("ASHLAR_PLUGIN_MIRROR")?, scratch.path())?;
-    let runtime = tokio::runtime::Builder::new_multi_thread().enable_all().build()?;
+    let runtime = tokio::runtime::Builder::new_multi_thread()
+        .thread_stack_size(ashlar_runner::THREAD_STACK)
+        .enable_all()
+        .build()?;
     let outcomes = runtime.block_on(run_all(found, settings, run_one));
     for (id, outcome) in outcomes {
         let group = id.split('/').next().unwrap_or(&id).to_owned();

@@ -39,3 +39,7 @@ pub use query::{QueryOutcome, QueryRequest, query, read_queries};
 pub use settings::{Settings, Warm};
 pub use stop::until_stopped;
 pub use validate::{Validated, validate};
+
+/// Stack of a thread that runs plans and applies, in bytes. The deepest expression that the parser takes needs about all of
+/// tokio's default of 2 MiB in a build without optimization.
+pub const THREAD_STACK: usize = 8 << 20;
