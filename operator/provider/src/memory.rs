@@ -100,7 +100,10 @@ mod tests {
         assert!(!is_short(&text.replace("99", "100")));
         assert!(!is_short(""));
         assert!(is_full(91, 100) && !is_full(90, 100) && !is_full(1 << 40, u64::MAX));
-        assert!(held(std::process::id()).unwrap() > 1 << 20);
+        // An optimized test program holds less than this by itself.
+        let taken = std::hint::black_box(vec![1_u8; 4 << 20]);
+        assert!(held(std::process::id()).unwrap() > 2 << 20);
+        drop(taken);
     }
 
     #[test]
