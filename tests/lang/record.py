@@ -33,7 +33,7 @@ def tool(variable, pattern):
     return found or sys.exit(f"{variable} is not set, and there is no {TOOLS}/{pattern}: run cargo xtask tools")
 
 
-TERRAFORM = tool("TERRAFORM", "terraform-*/terraform")
+TERRAFORM = tool("TERRAFORM", "terraform-*/prefix/bin/terraform")
 MIRROR = tool("ASHLAR_PLUGIN_MIRROR", "mirror-*/plugins")
 
 

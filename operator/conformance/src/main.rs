@@ -11,8 +11,10 @@
 mod chance;
 mod corpus;
 mod expressions;
+mod functions;
 mod lang;
 mod modules;
+mod reference;
 mod report;
 mod scenarios;
 mod syntax;
@@ -59,6 +61,10 @@ enum Suite {
     Corpus(corpus::Args),
     /// Repositories of modules: every folder loaded, by us and by Terraform side by side.
     Modules(modules::Args),
+    /// Signatures and examples of the built-in functions, checked against Terraform.
+    Functions(functions::Args),
+    /// Print the generated reference pages as JSON.
+    Reference,
 }
 
 #[derive(clap::Args)]
@@ -102,6 +108,8 @@ fn main() -> ExitCode {
 
 fn run(suite: Suite) -> anyhow::Result<ExitCode> {
     let args = match &suite {
+        Suite::Functions(args) => return functions::run(args).map(|()| ExitCode::SUCCESS),
+        Suite::Reference => return reference::print(),
         Suite::Corpus(args) => return corpus::run(args),
         Suite::Modules(args) => return modules::run(args),
         Suite::Random(args) => return scenarios::run_random(args),
@@ -124,7 +132,13 @@ fn run(suite: Suite) -> anyhow::Result<ExitCode> {
         Suite::Real(args) => scenarios::run_real(&args.cases, &mut report)?,
         Suite::Lang(args) => lang::run(&args.cases, &mut report)?,
         Suite::Validate(args) => validate::run(&args.run.cases, args.dialect, &mut report)?,
-        Suite::Corpus(_) | Suite::Modules(_) | Suite::Random(_) | Suite::Record(_) | Suite::ShowJson(_) => {}
+        Suite::Corpus(_)
+        | Suite::Functions(_)
+        | Suite::Reference
+        | Suite::Modules(_)
+        | Suite::Random(_)
+        | Suite::Record(_)
+        | Suite::ShowJson(_) => {}
     }
     Ok(report.finish())
 }

@@ -7,6 +7,10 @@ use anyhow::{Context, Result};
 use ashlar_xtask::layout;
 use serde_json::Value;
 
+/// Cargo resolves features from the selected packages. Commands that all use this selection, and filter by target
+/// instead, share one build of each dependency.
+const WORKSPACE: &str = "--workspace --all-features";
+
 /// A cargo command in the root of the tree. Its own lines on standard error are the progress that a user sees.
 pub(crate) fn cargo(line: &str) -> Command {
     let mut command = Command::new(std::env::var_os("CARGO").unwrap_or_else(|| "cargo".into()));
@@ -38,21 +42,31 @@ pub(crate) enum Profile {
 
 /// Builds the product's program and returns its path.
 pub(crate) fn build_ashlar(profile: Profile) -> Result<PathBuf> {
-    let profile = match profile {
-        Profile::Dev => "dev",
-        Profile::Release => "release",
-    };
-    let line = "build --package ashlar-cli --bin ashlar --message-format json-render-diagnostics --profile";
-    let output = cargo(line)
-        .arg(profile)
-        .stderr(Stdio::inherit())
-        .output()
-        .context("cannot start cargo")?;
+    match profile {
+        Profile::Dev => build_program("ashlar", WORKSPACE),
+        Profile::Release => build_program("ashlar", "--package ashlar-cli --release"),
+    }
+}
+
+/// Builds `ashlar-conformance` and returns a command that runs it in the root of the tree.
+pub(crate) fn conformance() -> Result<Command> {
+    let mut command = Command::new(build_program("ashlar-conformance", WORKSPACE)?);
+    command.current_dir(layout::root());
+    Ok(command)
+}
+
+fn build_program(name: &str, selection: &str) -> Result<PathBuf> {
+    let output = cargo(&format!(
+        "build {selection} --bin {name} --message-format json-render-diagnostics"
+    ))
+    .stderr(Stdio::inherit())
+    .output()
+    .context("cannot start cargo")?;
     let messages = String::from_utf8_lossy(&output.stdout).into_owned();
     messages
         .lines()
         .filter_map(|line| serde_json::from_str::<Value>(line).ok())
         .find_map(|message| Some(PathBuf::from(message.get("executable")?.as_str()?)))
         .filter(|_| output.status.success())
-        .context("the program `ashlar` does not build")
+        .with_context(|| format!("cannot build `{name}`"))
 }

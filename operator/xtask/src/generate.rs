@@ -10,8 +10,7 @@ use std::process::Command;
 use anyhow::{Context, Result, bail};
 use ashlar_xtask::{layout, process};
 
-use crate::cargo::{Profile, build_ashlar};
-use crate::{language, manual};
+use crate::cargo::{Profile, build_ashlar, conformance};
 
 /// Write the generated files.
 #[derive(clap::Args)]
@@ -97,12 +96,10 @@ fn differences() -> Result<BTreeMap<PathBuf, Option<String>>> {
             }
         }
     }
-    for (file, text) in [
-        (manual::FILE, manual::text()),
-        (language::FILE, language::text()?),
-    ] {
-        if fs::read_to_string(layout::root().join(file)).ok().as_deref() != Some(&text) {
-            differences.insert(file.into(), Some(text));
+    let pages = process::output(conformance()?.arg("reference"))?;
+    for (file, text) in serde_json::from_str::<BTreeMap<PathBuf, String>>(&pages)? {
+        if fs::read_to_string(layout::root().join(&file)).ok().as_deref() != Some(&text) {
+            differences.insert(file, Some(text));
         }
     }
     Ok(differences)

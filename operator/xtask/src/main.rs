@@ -10,8 +10,6 @@ mod control_plane;
 mod e2e;
 mod fuzz;
 mod generate;
-mod language;
-mod manual;
 mod oracle;
 mod quickstart;
 mod step;

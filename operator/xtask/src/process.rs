@@ -17,7 +17,7 @@ const SOURCES: &[(&str, &str)] = &[
     ("go", "install Go 1.26 or newer (go.dev/dl)"),
     (
         "python3",
-        "install Python 3.9 or newer with pip (Debian: apt-get install python3 python3-pip)",
+        "install Python 3.10 or newer with pip (Debian: apt-get install python3 python3-pip)",
     ),
     (
         "cc",

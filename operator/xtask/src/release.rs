@@ -8,7 +8,7 @@ use std::process::Command;
 use anyhow::{Context, Result, bail};
 use serde_json::{Value, json};
 
-use crate::{layout, process};
+use crate::{layout, process, tools};
 
 const NAME: &str = "ashlar";
 
@@ -26,8 +26,13 @@ pub struct Release {
 impl Release {
     /// The helm command that installs the chart with these values (`name=value`), without a Pod.
     pub fn install(&self, values: &[String]) -> Command {
+        self.install_chart("charts/ashlar", values)
+    }
+
+    /// Like [`Self::install`], for the chart directory or package at `chart`.
+    pub fn install_chart(&self, chart: &str, values: &[String]) -> Command {
         let mut helm = Command::new(&self.helm);
-        helm.args(["install", NAME, "charts/ashlar", "--namespace", &self.namespace])
+        helm.args(["install", NAME, chart, "--namespace", &self.namespace])
             .args(["--create-namespace", "--set", "replicaCount=0"])
             .current_dir(layout::root())
             .env("KUBECONFIG", &self.kubeconfig);
@@ -86,7 +91,7 @@ impl Release {
     }
 
     fn kubectl(&self, arguments: &[&str]) -> Result<String> {
-        let mut kubectl = Command::new("kubectl");
+        let mut kubectl = Command::new(tools::kubectl()?);
         kubectl
             .args(["--namespace", &self.namespace])
             .args(arguments)

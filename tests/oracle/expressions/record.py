@@ -215,7 +215,7 @@ def dump(value):
 
 def main():
     decimal.getcontext().prec = 2000
-    found = glob.glob(os.path.expanduser("~/.cache/ashlar/tools/terraform-*/terraform"))
+    found = glob.glob(os.path.expanduser("~/.cache/ashlar/tools/terraform-*/prefix/bin/terraform"))
     terraform = os.environ.get("TERRAFORM") or found[0]
     for line in sys.stdin:
         case = json.loads(line)

@@ -45,6 +45,8 @@ struct Programs {
     etcd: PathBuf,
     api_server: PathBuf,
     controller_manager: PathBuf,
+    /// Absent in older settings files, which use the `kubectl` on PATH.
+    kubectl: Option<PathBuf>,
 }
 
 impl Programs {
@@ -53,6 +55,7 @@ impl Programs {
             etcd: tools.path("ASHLAR_ETCD")?.to_path_buf(),
             api_server: tools.path("ASHLAR_KUBE_APISERVER")?.to_path_buf(),
             controller_manager: tools.path("ASHLAR_KUBE_CONTROLLER_MANAGER")?.to_path_buf(),
+            kubectl: Some(tools.path("ASHLAR_KUBECTL")?.to_path_buf()),
         })
     }
 }
@@ -119,7 +122,6 @@ impl Cluster {
     }
 
     fn lay_out(folder: &Path, tools: &Tools) -> Result<Self> {
-        process::need("kubectl", "reach the control plane")?;
         let [etcd, etcd_peer, api_server, controller_manager] = free_ports()?;
         let ports = Ports {
             etcd,
@@ -230,7 +232,13 @@ impl Cluster {
 
     /// A `kubectl` command as the administrator of this control plane.
     pub fn kubectl(&self) -> Command {
-        let mut command = Command::new("kubectl");
+        let mut command = Command::new(
+            self.settings
+                .programs
+                .kubectl
+                .as_deref()
+                .unwrap_or("kubectl".as_ref()),
+        );
         command.arg("--kubeconfig").arg(self.kubeconfig());
         command
     }

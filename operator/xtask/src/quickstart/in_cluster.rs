@@ -27,7 +27,7 @@ const OUTPUTS: &str = "jsonpath={range .status.outputs[*]}{.name}{\" = \"}{.valu
 const DIGEST: &str = "jsonpath={.status.plan.digest}";
 
 pub(super) fn walk(ashlar: &Path, folder: &Path, approver: Approver) -> Result<()> {
-    let tools = tools::build(&[Group::Kube, Group::Helm, Group::Providers])?;
+    let tools = tools::build(&[Group::Kube, Group::Helm, Group::Quickstart])?;
     let cluster = Cluster::up(&folder.join("control-plane"), &tools)?;
     let outcome = in_cluster(ashlar, &cluster, &tools, folder, approver);
     cluster.destroy()?;

@@ -12,7 +12,7 @@ use super::{Approver, EXAMPLE};
 use crate::step;
 
 pub(super) fn walk(ashlar: &Path, folder: &Path, approver: Approver) -> Result<()> {
-    let tools = tools::build(&[Group::Providers])?;
+    let tools = tools::build(&[Group::Quickstart])?;
     let module = layout::root().join(EXAMPLE).join("main.tf");
     fs::create_dir_all(folder).with_context(|| format!("cannot make {}", folder.display()))?;
     fs::copy(&module, folder.join("main.tf")).with_context(|| format!("cannot copy {}", module.display()))?;

@@ -12,6 +12,9 @@ use anyhow::{Context, Result};
 use super::cache::{self, Key};
 use crate::{layout, process};
 
+/// Omits symbols and debug information.
+const LINK_FLAGS: &str = "-s -w";
+
 /// A Go module and the programs to build from it.
 pub(super) struct Module {
     /// Name of the cache entry.
@@ -20,8 +23,6 @@ pub(super) struct Module {
     pub(super) folder: &'static str,
     /// What the module is, besides its go.mod and go.sum.
     pub(super) sources: Sources,
-    /// Settings of package variables at link time, as `-X` takes them.
-    pub(super) set: &'static [&'static str],
     /// What to build.
     pub(super) programs: &'static [Program],
     /// What to copy beside the programs.
@@ -63,51 +64,12 @@ pub(super) enum Place {
     Mirror(&'static str, &'static [&'static str]),
 }
 
-const KUBE_VERSION: &[&str] = &[
-    // Kubernetes' own build sets these; left alone the server calls itself v0.0.0-master, which clients cannot parse.
-    "k8s.io/component-base/version.gitVersion=v1.35.0",
-    "k8s.io/component-base/version.gitCommit=local",
-    "k8s.io/component-base/version.gitTreeState=clean",
-    "k8s.io/client-go/pkg/version.gitVersion=v1.35.0",
-    "k8s.io/client-go/pkg/version.gitCommit=local",
-    "k8s.io/client-go/pkg/version.gitTreeState=clean",
-];
-
-/// The control plane.
-pub(super) const KUBE: Module = Module {
-    name: "kube",
-    folder: "tools/kube",
+/// etcd. The version on conda-forge, 3.4, is too old for the API server.
+pub(super) const ETCD: Module = Module {
+    name: "etcd",
+    folder: "tools/etcd",
     sources: Sources::Pins,
-    set: KUBE_VERSION,
-    programs: &[
-        plain("kube-apiserver", "k8s.io/kubernetes/cmd/kube-apiserver"),
-        plain(
-            "kube-controller-manager",
-            "k8s.io/kubernetes/cmd/kube-controller-manager",
-        ),
-        plain("etcd", "go.etcd.io/etcd/server/v3"),
-    ],
-    copies: &[],
-};
-
-/// What a node runs besides a container runtime.
-pub(super) const NODE: Module = Module {
-    name: "node",
-    programs: &[
-        plain("kubelet", "k8s.io/kubernetes/cmd/kubelet"),
-        plain("kube-scheduler", "k8s.io/kubernetes/cmd/kube-scheduler"),
-        plain("kube-proxy", "k8s.io/kubernetes/cmd/kube-proxy"),
-    ],
-    ..KUBE
-};
-
-/// The client of the Helm chart.
-pub(super) const HELM: Module = Module {
-    name: "helm",
-    folder: "tools/helm",
-    sources: Sources::Pins,
-    set: &["helm.sh/helm/v3/internal/version.version=v3.22.0"],
-    programs: &[plain("helm", "helm.sh/helm/v3/cmd/helm")],
+    programs: &[plain("etcd", "go.etcd.io/etcd/server/v3")],
     copies: &[],
 };
 
@@ -117,7 +79,6 @@ pub(super) const FLUX: Module = Module {
     name: "flux",
     folder: "tools/flux",
     sources: Sources::Pins,
-    set: &[],
     programs: &[plain("source-controller", "github.com/fluxcd/source-controller")],
     copies: &[Copied {
         module: "github.com/fluxcd/source-controller",
@@ -131,54 +92,7 @@ pub(super) const HOSTS: Module = Module {
     name: "hosts",
     folder: "tools/hosts",
     sources: Sources::Folder,
-    set: &[],
     programs: &[plain("hosts", ".")],
-    copies: &[],
-};
-
-/// Published providers. Versions here only name files: the code is what go.mod pins, and each provider's change log
-/// says which version that is.
-pub(super) const PROVIDERS: Module = Module {
-    name: "providers",
-    folder: "tools/providers",
-    sources: Sources::Pins,
-    set: &[],
-    programs: &[
-        mirror(
-            "github.com/terraform-providers/terraform-provider-random",
-            "registry.terraform.io/hashicorp/random",
-            &["3.9.0"],
-        ),
-        mirror(
-            "github.com/hashicorp/terraform-provider-tls",
-            "registry.terraform.io/hashicorp/tls",
-            &["4.3.0"],
-        ),
-        mirror(
-            "github.com/hashicorp/terraform-provider-time",
-            "registry.terraform.io/hashicorp/time",
-            &["0.14.2"],
-        ),
-        mirror(
-            "github.com/terraform-providers/terraform-provider-local",
-            "registry.terraform.io/hashicorp/local",
-            &["2.9.0"],
-        ),
-    ],
-    copies: &[],
-};
-
-/// Published providers that need a server to talk to.
-pub(super) const CLOUDS: Module = Module {
-    name: "clouds",
-    folder: "tools/clouds",
-    sources: Sources::Pins,
-    set: &[],
-    programs: &[mirror(
-        "github.com/hashicorp/terraform-provider-kubernetes",
-        "registry.terraform.io/hashicorp/kubernetes",
-        &["3.2.1"],
-    )],
     copies: &[],
 };
 
@@ -187,7 +101,6 @@ pub(super) const TEST_PROVIDERS: Module = Module {
     name: "testproviders",
     folder: "tests/providers",
     sources: Sources::Folder,
-    set: &[],
     programs: &[
         mirror(
             "./cmd/terraform-provider-kiln",
@@ -262,11 +175,7 @@ pub(super) fn platform() -> String {
 /// The cache entry of a module, built when it is not there yet.
 pub(super) fn build(module: &Module) -> Result<PathBuf> {
     let folder = layout::root().join(module.folder);
-    let link = module
-        .set
-        .iter()
-        .fold("-s -w".to_string(), |flags, set| format!("{flags} -X {set}"));
-    let mut recipe = format!("{} {link}", platform());
+    let mut recipe = format!("{} {LINK_FLAGS}", platform());
     for program in module.programs {
         for file in program.place.files() {
             recipe += &format!("\n{} {}", program.package, file.display());
@@ -287,7 +196,7 @@ pub(super) fn build(module: &Module) -> Result<PathBuf> {
         module
             .programs
             .iter()
-            .try_for_each(|program| compile(module, program, &folder, &link, draft))?;
+            .try_for_each(|program| compile(module, program, &folder, draft))?;
         module
             .copies
             .iter()
@@ -312,7 +221,7 @@ fn copy(copied: &Copied, folder: &Path, draft: &Path) -> Result<()> {
     Ok(())
 }
 
-fn compile(module: &Module, program: &Program, folder: &Path, link: &str, draft: &Path) -> Result<()> {
+fn compile(module: &Module, program: &Program, folder: &Path, draft: &Path) -> Result<()> {
     let files = program.place.files();
     let [first, rest @ ..] = files.as_slice() else {
         return Ok(());
@@ -326,9 +235,14 @@ fn compile(module: &Module, program: &Program, folder: &Path, link: &str, draft:
     let target = draft.join(first);
     // Neither the commit nor the folder of the build may change the program: it is kept by the hash of its sources.
     let mut command = Command::new(go);
-    command
-        .current_dir(folder)
-        .args(["build", "-trimpath", "-buildvcs=false", "-ldflags", link, "-o"]);
+    command.current_dir(folder).args([
+        "build",
+        "-trimpath",
+        "-buildvcs=false",
+        "-ldflags",
+        LINK_FLAGS,
+        "-o",
+    ]);
     command.arg(&target).arg(program.package);
     process::logged(
         &label,

@@ -15,10 +15,7 @@ const OPENTOFU_HOST: &str = "registry.opentofu.org";
 
 /// Joins the entries. Returns the mirror's folder and the configuration file beside it.
 pub(super) fn join(entries: &[PathBuf]) -> Result<(PathBuf, PathBuf)> {
-    let names: Vec<_> = entries
-        .iter()
-        .map(|entry| entry.file_name().unwrap_or_default().to_string_lossy())
-        .collect();
+    let names: Vec<_> = entries.iter().map(|entry| entry.to_string_lossy()).collect();
     let key = Key::new(&names.join("\n")).finish();
     let entry = cache::entry("mirror", &key, |draft| {
         let plugins = draft.join("plugins");

@@ -1,15 +1,16 @@
-//! The pinned tools that tests need and the product does not: built once, kept in the cache folder, found by hash.
+//! The pinned tools that tests need and the product does not: installed or built once, kept in the cache folder, found by hash.
 //!
 //! A second call finds everything in place and starts no process. Nothing is taken from PATH in place of a pinned tool.
 
 mod cache;
-mod clouds;
+mod conda;
 mod fuzz;
 mod go;
 mod mirror;
-mod terraform;
+mod python;
 
 use std::collections::BTreeMap;
+use std::env;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
@@ -19,14 +20,14 @@ use clap::ValueEnum;
 /// Tools that are built together.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, ValueEnum)]
 pub enum Group {
-    /// random, tls, time, local, and the test providers kiln, kilnv5 and snoop, in one plugin mirror.
+    /// random, tls, time, local, archive, external, and the test providers kiln, kilnv5 and snoop, in one plugin mirror.
     #[value(alias = "testproviders")]
     Providers,
-    /// kube-apiserver, kube-controller-manager and etcd.
+    /// kube-apiserver, kube-controller-manager, etcd and kubectl.
     Kube,
     /// helm.
     Helm,
-    /// Terraform, to compare with.
+    /// Terraform and OpenTofu, to compare with.
     Terraform,
     /// Flux's source-controller, with the definitions of its kinds.
     Flux,
@@ -39,6 +40,8 @@ pub enum Group {
     Fuzz,
     /// kubelet, kube-scheduler and kube-proxy; built only when named.
     Node,
+    /// A plugin mirror with only the providers of the quickstart. It does not need Go.
+    Quickstart,
 }
 
 impl Group {
@@ -55,25 +58,34 @@ impl Group {
     fn build(self, files: &mut BTreeMap<&'static str, PathBuf>) -> Result<()> {
         match self {
             Group::Providers => {
-                let entries = [go::build(&go::PROVIDERS)?, go::build(&go::TEST_PROVIDERS)?];
-                let (plugins, settings) = mirror::join(&entries)?;
+                let (plugins, settings) = mirror::join(&offline_providers()?)?;
                 files.insert("ASHLAR_PLUGIN_MIRROR", plugins);
                 files.insert("ASHLAR_TERRAFORM_CONFIG", settings);
             }
+            Group::Quickstart => {
+                // The mirror of `Providers` is a superset, so it takes precedence.
+                files
+                    .entry("ASHLAR_PLUGIN_MIRROR")
+                    .or_insert(conda::QUICKSTART_PROVIDERS.plugins()?);
+            }
             Group::Kube => {
-                let entry = go::build(&go::KUBE)?;
-                files.insert("ASHLAR_KUBE_APISERVER", entry.join("kube-apiserver"));
+                files.insert("ASHLAR_KUBECTL", kubectl()?);
+                files.insert(
+                    "ASHLAR_KUBE_APISERVER",
+                    conda::KUBE_SERVER.program("kube-apiserver")?,
+                );
                 files.insert(
                     "ASHLAR_KUBE_CONTROLLER_MANAGER",
-                    entry.join("kube-controller-manager"),
+                    conda::KUBE_SERVER.program("kube-controller-manager")?,
                 );
-                files.insert("ASHLAR_ETCD", entry.join("etcd"));
+                files.insert("ASHLAR_ETCD", go::build(&go::ETCD)?.join("etcd"));
             }
             Group::Helm => {
-                files.insert("ASHLAR_HELM", go::build(&go::HELM)?.join("helm"));
+                files.insert("ASHLAR_HELM", conda::HELM.program("helm")?);
             }
             Group::Terraform => {
-                files.insert("ASHLAR_TERRAFORM", terraform::build()?.join("terraform"));
+                files.insert("ASHLAR_TERRAFORM", conda::TERRAFORM.program("terraform")?);
+                files.insert("ASHLAR_TOFU", conda::TERRAFORM.program("tofu")?);
             }
             Group::Flux => {
                 let entry = go::build(&go::FLUX)?;
@@ -84,28 +96,41 @@ impl Group {
                 files.insert("ASHLAR_HOSTS", go::build(&go::HOSTS)?.join("hosts"));
             }
             Group::Clouds => {
-                let providers = [
-                    go::build(&go::PROVIDERS)?,
-                    go::build(&go::CLOUDS)?,
-                    clouds::aws()?,
-                ];
+                let mut providers = offline_providers()?;
+                providers.push(conda::CLOUD_PROVIDERS.plugins()?);
                 let (plugins, settings) = mirror::join(&providers)?;
                 files.insert("ASHLAR_CLOUD_MIRROR", plugins);
                 files.insert("ASHLAR_CLOUD_TERRAFORM_CONFIG", settings);
-                files.insert("ASHLAR_MOTO", clouds::moto()?);
+                files.insert("ASHLAR_MOTO", python::install("moto", &[python::MOTO])?);
             }
             Group::Fuzz => {
                 files.insert("ASHLAR_CARGO_FUZZ", fuzz::build()?.join("bin/cargo-fuzz"));
             }
             Group::Node => {
-                let entry = go::build(&go::NODE)?;
-                files.insert("ASHLAR_KUBELET", entry.join("kubelet"));
-                files.insert("ASHLAR_KUBE_SCHEDULER", entry.join("kube-scheduler"));
-                files.insert("ASHLAR_KUBE_PROXY", entry.join("kube-proxy"));
+                files.insert("ASHLAR_KUBELET", conda::KUBE_NODE.program("kubelet")?);
+                files.insert(
+                    "ASHLAR_KUBE_SCHEDULER",
+                    conda::KUBE_SERVER.program("kube-scheduler")?,
+                );
+                files.insert("ASHLAR_KUBE_PROXY", conda::KUBE_NODE.program("kube-proxy")?);
             }
         }
         Ok(())
     }
+}
+
+/// Mirrors of the providers that need no server.
+fn offline_providers() -> Result<Vec<PathBuf>> {
+    Ok(vec![
+        conda::QUICKSTART_PROVIDERS.plugins()?,
+        conda::UTILITY_PROVIDERS.plugins()?,
+        go::build(&go::TEST_PROVIDERS)?,
+    ])
+}
+
+/// Returns the path of the pinned `kubectl`, installing it if necessary.
+pub fn kubectl() -> Result<PathBuf> {
+    conda::KUBECTL.program("kubectl")
 }
 
 /// Paths of built tools by the environment variable that names them.
@@ -126,8 +151,16 @@ impl Tools {
         self.0.iter().map(|(name, path)| (*name, path.as_path()))
     }
 
-    /// Hands all variables to a command.
+    /// Sets all variables on a command, and puts the pinned `kubectl` first on its PATH.
     pub fn set<'a>(&self, command: &'a mut Command) -> &'a mut Command {
+        if let Some(bin) = self.0.get("ASHLAR_KUBECTL").and_then(|kubectl| kubectl.parent()) {
+            let mut path = bin.as_os_str().to_owned();
+            if let Some(inherited) = env::var_os("PATH") {
+                path.push(":");
+                path.push(inherited);
+            }
+            command.env("PATH", path);
+        }
         command.envs(self.variables())
     }
 }

@@ -23,7 +23,7 @@ const HEAD: &str = "\
 # The language
 
 <!-- Written by `cargo xtask gen` from the decoders' own forms, the records in tests/oracle/blocks and
-operator/xtask/src/language/table.rs. Do not edit. -->
+operator/conformance/src/reference/language/table.rs. Do not edit. -->
 
 Every block of the language and what it holds: where it is read, where it is checked beyond its form, and where the engine acts by
 it. Files are seen from `operator/`. *The reader* checks what no other file is named for. A block that is read and checked, but
