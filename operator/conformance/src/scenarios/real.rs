@@ -35,13 +35,16 @@ pub(crate) fn run(cases: &Path, report: &mut Report) -> anyhow::Result<()> {
             settings: tools.path("ASHLAR_CLOUD_TERRAFORM_CONFIG")?.to_owned(),
         },
         settings: super::settings(tools.path("ASHLAR_CLOUD_MIRROR")?, scratch.path())?,
+        runtime: tokio::runtime::Builder::new_multi_thread()
+            .thread_stack_size(ashlar_runner::THREAD_STACK)
+            .enable_all()
+            .build()?,
     };
-    let runtime = tokio::runtime::Builder::new_multi_thread().enable_all().build()?;
     for (id, folder) in found {
         let group = id.split('/').next().unwrap_or(&id).to_owned();
         let sides = ["ours", "theirs"].map(|name| servers.side(&group, name));
         let outcome = match sides {
-            [Ok(ours), Ok(theirs)] => runtime.block_on(rig.run_one(&group, &folder, &ours, &theirs)),
+            [Ok(ours), Ok(theirs)] => rig.run_one(&group, &folder, &ours, &theirs),
             [Err(error), _] | [_, Err(error)] => Err(error),
         };
         let outcome = outcome.unwrap_or_else(|error| Err(Miss::new("a run", format!("{error:#}"))));
@@ -59,6 +62,7 @@ type Words = Vec<(&'static str, String)>;
 struct Rig {
     peer: Peer,
     settings: Settings,
+    runtime: tokio::runtime::Runtime,
 }
 
 /// Where one of the two works.
@@ -100,7 +104,7 @@ impl Side {
 }
 
 impl Rig {
-    async fn run_one(
+    fn run_one(
         &self,
         group: &str,
         folder: &Path,
@@ -116,7 +120,7 @@ impl Rig {
             // What the servers must know before.
             let side = Side::new(&self.settings, &theirs.words)?;
             let step = side.step("before", "apply", Some(&std::fs::read_to_string(before)?));
-            let done = tokio::task::block_in_place(|| self.peer.run(&side.bench, &step, true))?;
+            let done = self.peer.run(&side.bench, &step, true)?;
             if let Err(miss) = succeeded(&done) {
                 return Ok(Err(miss));
             }
@@ -153,11 +157,21 @@ impl Rig {
             } else {
                 (&ours, &theirs)
             };
-            let got = one.bench.run(&one.step(name, action, text)).await?;
-            let got = got.map_err(|what| anyhow::anyhow!(what))?;
             let step = other.step(name, action, text);
             let is_first = name == "create" || name == "taken over";
-            let expected = tokio::task::block_in_place(|| self.peer.run(&other.bench, &step, is_first))?;
+            // The sides share nothing and spend much of their time polling, so they run concurrently.
+            let (got, expected) = std::thread::scope(|scope| {
+                let peer = scope.spawn(|| self.peer.run(&other.bench, &step, is_first));
+                (
+                    self.runtime
+                        .block_on(one.bench.run(&one.step(name, action, text))),
+                    peer.join(),
+                )
+            });
+            let got = got?.map_err(anyhow::Error::msg)?;
+            let expected = expected
+                .ok()
+                .context("the thread that runs Terraform panicked")??;
             let mut got = one.facts(&self.settings, got)?;
             let mut expected = other.facts(&self.settings, expected)?;
             unknown.add(&expected);

@@ -1,25 +1,30 @@
 terraform {
   required_providers {
-    aws = { source = "hashicorp/aws" }
+    aws = { source = "hashicorp/aws", version = "~> 6.0" }
   }
 }
 
 provider "aws" {
-  region                      = "eu-west-1"
-  access_key                  = "any"
-  secret_key                  = "any"
-  skip_credentials_validation = true
-  skip_metadata_api_check     = true
-  skip_requesting_account_id  = true
-  s3_force_path_style         = true
+  region                  = "eu-west-1"
+  access_key              = "any"
+  secret_key              = "any"
+  skip_metadata_api_check = true
+  s3_use_path_style       = true
+  max_retries             = 1
+
+  # Every request goes to the mock, including those for ACCOUNT.HOST that read bucket tags.
+  http_proxy  = "@AWS@"
+  https_proxy = "@AWS@"
+  no_proxy    = "localhost"
 
   endpoints {
-    s3       = "@AWS@"
-    dynamodb = "@AWS@"
-    iam      = "@AWS@"
-    sqs      = "@AWS@"
-    sts      = "@AWS@"
-    ec2      = "@AWS@"
+    s3        = "@AWS@"
+    dynamodb  = "@AWS@"
+    iam       = "@AWS@"
+    s3control = "@AWS@"
+    sns       = "@AWS@"
+    sts       = "@AWS@"
+    ec2       = "@AWS@"
   }
 }
 
@@ -27,14 +32,18 @@ resource "aws_s3_bucket" "files" {
   bucket        = "files"
   force_destroy = true
   tags          = { round = "2" }
+}
 
-  versioning {
-    enabled = true
+resource "aws_s3_bucket_versioning" "files" {
+  bucket = aws_s3_bucket.files.id
+
+  versioning_configuration {
+    status = "Enabled"
   }
 }
 
-resource "aws_s3_bucket_object" "hello" {
-  bucket  = aws_s3_bucket.files.id
+resource "aws_s3_object" "hello" {
+  bucket  = aws_s3_bucket_versioning.files.bucket
   key     = "hello.txt"
   content = "bye"
 }
@@ -79,9 +88,9 @@ resource "aws_iam_role_policy" "reader" {
   policy = data.aws_iam_policy_document.read.json
 }
 
-resource "aws_sqs_queue" "jobs" {
-  name                       = "jobs"
-  visibility_timeout_seconds = 90
+resource "aws_sns_topic" "jobs" {
+  name         = "jobs"
+  display_name = "Batch jobs"
 }
 
 resource "aws_vpc" "main" {
