@@ -1,15 +1,15 @@
 //! Calling cargo for the tree this tool was built from.
 
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 
-use anyhow::{Context, Result};
-use ashlar_xtask::layout;
+use anyhow::{Context, Result, ensure};
+use ashlar_xtask::{layout, process};
 use serde_json::Value;
 
 /// Cargo resolves features from the selected packages. Commands that all use this selection, and filter by target
 /// instead, share one build of each dependency.
-const WORKSPACE: &str = "--workspace --all-features";
+pub(crate) const WORKSPACE: &str = "--workspace --all-features";
 
 /// A cargo command in the root of the tree. Its own lines on standard error are the progress that a user sees.
 pub(crate) fn cargo(line: &str) -> Command {
@@ -31,33 +31,56 @@ fn is_about_this_tool(name: &str) -> bool {
     names.contains(&name) || prefixes.iter().any(|prefix| name.starts_with(prefix))
 }
 
-/// How a program is built.
-#[derive(Clone, Copy)]
+/// A Cargo profile.
+#[derive(Clone, Copy, clap::ValueEnum)]
 pub(crate) enum Profile {
-    /// Soon.
+    /// Unoptimized, for tests.
     Dev,
-    /// As it is delivered.
+    /// Optimized but quick to build, for benchmarks.
+    Optimized,
+    /// Fully optimized, for releases.
     Release,
 }
 
 /// Builds the product's program and returns its path.
 pub(crate) fn build_ashlar(profile: Profile) -> Result<PathBuf> {
-    match profile {
-        Profile::Dev => build_program("ashlar", WORKSPACE),
-        Profile::Release => build_program("ashlar", "--package ashlar-cli --release"),
-    }
+    build("--bin ashlar", profile)
+}
+
+/// Resolves the value of an `--ashlar` option, a path or a name on PATH. Builds the binary if there is no value.
+pub(crate) fn ashlar_or_build(prebuilt: Option<&Path>, profile: Profile) -> Result<PathBuf> {
+    let Some(program) = prebuilt else {
+        return build_ashlar(profile);
+    };
+    let name = program
+        .to_str()
+        .filter(|name| !program.is_file() && !name.contains('/'));
+    let program = name.and_then(process::find).unwrap_or_else(|| program.to_owned());
+    ensure!(
+        program.is_file(),
+        "--ashlar {}: no such file; omit the option to build the binary",
+        program.display()
+    );
+    Ok(std::path::absolute(program)?)
 }
 
 /// Builds `ashlar-conformance` and returns a command that runs it in the root of the tree.
 pub(crate) fn conformance() -> Result<Command> {
-    let mut command = Command::new(build_program("ashlar-conformance", WORKSPACE)?);
+    let mut command = Command::new(build("--bin ashlar-conformance", Profile::Dev)?);
     command.current_dir(layout::root());
     Ok(command)
 }
 
-fn build_program(name: &str, selection: &str) -> Result<PathBuf> {
+/// Builds one executable target, such as `--bin NAME`, and returns its path.
+pub(crate) fn build(target: &str, profile: Profile) -> Result<PathBuf> {
+    let options = match profile {
+        Profile::Dev => WORKSPACE,
+        Profile::Optimized => "--workspace --profile optimized",
+        // The selection of `cargo install`: development tools must not add features to a release.
+        Profile::Release => "--package ashlar-cli --locked --release",
+    };
     let output = cargo(&format!(
-        "build {selection} --bin {name} --message-format json-render-diagnostics"
+        "build {options} {target} --message-format json-render-diagnostics"
     ))
     .stderr(Stdio::inherit())
     .output()
@@ -68,5 +91,5 @@ fn build_program(name: &str, selection: &str) -> Result<PathBuf> {
         .filter_map(|line| serde_json::from_str::<Value>(line).ok())
         .find_map(|message| Some(PathBuf::from(message.get("executable")?.as_str()?)))
         .filter(|_| output.status.success())
-        .with_context(|| format!("cannot build `{name}`"))
+        .with_context(|| format!("cannot build `{target}`"))
 }

@@ -1,11 +1,14 @@
-//! `cargo xtask check`: what must hold before a change is handed in. Of outside components it takes only the test providers
-//! (tests of the plugin protocol build them with Go).
+//! `cargo xtask check`: what must hold before a change is handed in. Of outside components it takes only providers and
+//! Terraform, which the tests install on first use.
+
+use std::process::Command;
 
 use anyhow::{Result, bail};
-use ashlar_xtask::process;
+use ashlar_xtask::{layout, process};
 
-use crate::cargo::cargo;
-use crate::step::{self, Count, Step};
+use crate::cargo::{WORKSPACE, cargo};
+use crate::step::{self, Count, Skipped, Step};
+use crate::targets::Suite;
 use crate::{generate, tidy};
 
 /// Format, house rules, lints, generated files, dependencies, unit tests.
@@ -23,32 +26,56 @@ pub(crate) fn steps() -> Vec<Step> {
         Step::new("tidy", || tidy::check().map(|()| None)),
         Step::command(
             "lints",
-            cargo("clippy --workspace --all-targets --all-features --keep-going -- -D warnings"),
+            cargo(&format!(
+                "clippy {WORKSPACE} --all-targets --keep-going -- -D warnings"
+            )),
         ),
+        Step::new("dependencies", || {
+            step::stream(deny("licenses bans sources")?).map(|()| None)
+        }),
+        Step::new("advisories", advisories),
+        // Before `generated files`: building all targets together keeps every core busy.
+        Step::new("unit tests", || {
+            let mut command = Suite::Unit.command()?;
+            command.arg("--quiet");
+            step::counted(command).map(Some)
+        }),
         Step::new("generated files", || generate::check().map(|()| None)),
     ];
-    if process::find("cargo-deny").is_some() {
-        let line = "deny --log-level warn check --hide-inclusion-graph licenses bans sources";
-        steps.push(Step::command("dependencies", cargo(line)));
-        steps.push(Step::new("advisories", advisories));
-    } else {
-        eprintln!("deny.toml is not checked: cargo-deny is not on PATH (cargo install cargo-deny)");
+    if has_doctests() {
+        steps.push(Step::command(
+            "documentation tests",
+            cargo(&format!("test {WORKSPACE} --doc")),
+        ));
     }
-    steps.push(Step::tests(
-        "unit tests",
-        cargo("test --workspace --exclude ashlar-e2e --no-fail-fast -- --quiet"),
-    ));
     steps
 }
 
-/// Known vulnerabilities in dependencies. Their list is fetched; where it cannot be reached, that is said, and no fault
-/// of the tree.
+/// Whether a documentation comment may contain a code block. rustdoc processes every crate even if none does.
+fn has_doctests() -> bool {
+    let mut grep = Command::new("git");
+    grep.args(["grep", "--untracked", "-qE", "^ *//[/!] *```", "--", "*.rs"]);
+    !grep
+        .current_dir(layout::root())
+        .status()
+        .is_ok_and(|status| status.code() == Some(1))
+}
+
+fn deny(checks: &str) -> Result<Command> {
+    if process::find("cargo-deny").is_none() {
+        bail!(Skipped("cargo-deny is not on PATH (cargo install cargo-deny)"));
+    }
+    Ok(cargo(&format!(
+        "deny --log-level warn check --hide-inclusion-graph {checks}"
+    )))
+}
+
+/// Checks dependencies for known vulnerabilities. Skipped if the database is unreachable.
 fn advisories() -> Result<Option<Count>> {
-    let output = cargo("deny check --hide-inclusion-graph advisories").output()?;
+    let output = deny("advisories")?.output()?;
     let text = String::from_utf8_lossy(&output.stderr);
     if text.contains("failed to fetch advisory database") {
-        eprintln!("advisories are not checked: their database cannot be reached");
-        return Ok(None);
+        bail!(Skipped("the advisory database is unreachable"));
     }
     eprint!("{text}");
     if !output.status.success() {

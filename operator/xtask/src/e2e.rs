@@ -10,8 +10,9 @@ use ashlar_xtask::cluster::Cluster;
 use ashlar_xtask::tools::{self, Group, Tools};
 use ashlar_xtask::{layout, process};
 
-use crate::cargo::{Profile, build_ashlar, cargo};
+use crate::cargo::{Profile, ashlar_or_build};
 use crate::step::{self, Count};
+use crate::targets::Suite;
 
 /// Run the end to end tests.
 #[derive(clap::Args)]
@@ -21,22 +22,29 @@ pub(crate) struct Args {
     /// Use the control plane of this folder, started when it does not run, and leave it running.
     #[arg(long)]
     dir: Option<PathBuf>,
+    /// Test this binary instead of building one.
+    #[arg(long, value_name = "PROGRAM")]
+    ashlar: Option<PathBuf>,
 }
+
+/// Scenarios mostly wait for leases and polling intervals, so more of them run than a small machine has cores.
+const TEST_THREADS: &str = "6";
 
 pub(crate) fn run(args: &Args) -> Result<()> {
     let name = args.name.as_deref();
+    let ashlar = args.ashlar.as_deref();
     match &args.dir {
         Some(folder) => {
-            let bench = Bench::build()?;
+            let bench = Bench::build(ashlar)?;
             bench.tests(name, &Cluster::up(folder, &bench.tools)?).map(drop)
         }
-        None => fresh(name).map(drop),
+        None => fresh(name, ashlar).map(drop),
     }
 }
 
 /// Runs the tests against a control plane of their own.
-pub(crate) fn fresh(name: Option<&str>) -> Result<Count> {
-    let bench = Bench::build()?;
+pub(crate) fn fresh(name: Option<&str>, ashlar: Option<&Path>) -> Result<Count> {
+    let bench = Bench::build(ashlar)?;
     on_fresh(&bench.tools, |cluster| bench.tests(name, cluster))
 }
 
@@ -44,8 +52,7 @@ pub(crate) fn fresh(name: Option<&str>) -> Result<Count> {
 pub(crate) fn stores() -> Result<Count> {
     let tools = tools::build(&[Group::Kube])?;
     on_fresh(&tools, |cluster| {
-        let line = "test --package ashlar-store --features real-cluster --test real_cluster --no-fail-fast";
-        let mut command = cargo(line);
+        let mut command = Suite::Stores.command()?;
         command.env("KUBECONFIG", cluster.kubeconfig());
         step::counted(command)
     })
@@ -69,15 +76,18 @@ struct Bench {
 }
 
 impl Bench {
-    fn build() -> Result<Self> {
+    fn build(ashlar: Option<&Path>) -> Result<Self> {
         Ok(Self {
-            ashlar: build_ashlar(Profile::Dev)?,
+            ashlar: ashlar_or_build(ashlar, Profile::Dev)?,
             tools: tools::build(&Group::DEFAULT)?,
         })
     }
 
     fn tests(&self, name: Option<&str>, cluster: &Cluster) -> Result<Count> {
-        let mut command = cargo("test --package ashlar-e2e --no-fail-fast -- --test-threads 4");
+        let mut command = Suite::EndToEnd.command()?;
+        if std::env::var_os("RUST_TEST_THREADS").is_none() {
+            command.args(["--test-threads", TEST_THREADS]);
+        }
         command
             .args(name)
             .env("KUBECONFIG", cluster.kubeconfig())

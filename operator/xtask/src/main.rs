@@ -7,12 +7,15 @@ mod bench;
 mod cargo;
 mod check;
 mod control_plane;
+mod dist;
 mod e2e;
 mod fuzz;
 mod generate;
+mod lint;
 mod oracle;
 mod quickstart;
 mod step;
+mod targets;
 mod test;
 mod tidy;
 mod tool_paths;
@@ -34,9 +37,11 @@ enum Task {
     Bench(bench::Args),
     Check(check::Args),
     Cluster(control_plane::Args),
+    Dist(dist::Args),
     E2e(e2e::Args),
     Fuzz(fuzz::Args),
     Gen(generate::Args),
+    Lint(lint::Args),
     Oracle(oracle::Args),
     Quickstart(quickstart::Args),
     Test(test::Args),
@@ -49,9 +54,11 @@ fn main() -> ExitCode {
         Task::Bench(args) => bench::run(&args),
         Task::Check(args) => check::run(&args),
         Task::Cluster(args) => control_plane::run(&args),
+        Task::Dist(args) => dist::run(&args),
         Task::E2e(args) => e2e::run(&args),
         Task::Fuzz(args) => fuzz::run(&args),
         Task::Gen(args) => generate::run(&args),
+        Task::Lint(args) => lint::run(&args),
         Task::Oracle(args) => oracle::run(&args),
         Task::Quickstart(args) => quickstart::run(&args),
         Task::Test(args) => test::run(&args),

@@ -19,10 +19,7 @@ const SOURCES: &[(&str, &str)] = &[
         "python3",
         "install Python 3.10 or newer with pip (Debian: apt-get install python3 python3-pip)",
     ),
-    (
-        "cc",
-        "install a C compiler (Debian: apt-get install gcc libc6-dev)",
-    ),
+    ("gofmt", "install Go 1.26 or newer (go.dev/dl)"),
     ("openssl", "install OpenSSL 3 (Debian: apt-get install openssl)"),
     (
         "kubectl",

@@ -7,12 +7,13 @@ mod in_cluster;
 mod local;
 
 use std::io::IsTerminal as _;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 
 use anyhow::Result;
 use ashlar_xtask::{layout, process};
 
-use crate::cargo::{Profile, build_ashlar};
+use crate::cargo::{Profile, ashlar_or_build};
+use crate::dist;
 
 /// Walk through examples/quickstart.
 #[derive(clap::Args)]
@@ -26,6 +27,36 @@ pub(crate) struct Args {
     /// Use this program instead of building one.
     #[arg(long, value_name = "PROGRAM")]
     ashlar: Option<PathBuf>,
+    /// Use the binary, chart and example of this archive from `cargo xtask dist`.
+    #[arg(long, value_name = "FILE", conflicts_with = "ashlar")]
+    archive: Option<PathBuf>,
+}
+
+/// The files that the quickstart uses, from the checkout or from a release archive.
+struct Installation {
+    ashlar: PathBuf,
+    /// The directory that `chart` and [`EXAMPLE`] are relative to.
+    root: PathBuf,
+    chart: &'static str,
+}
+
+impl Installation {
+    fn prepare(args: &Args, scratch: &Path) -> Result<Self> {
+        let Some(archive) = &args.archive else {
+            return Ok(Self {
+                ashlar: ashlar_or_build(args.ashlar.as_deref(), Profile::Dev)?,
+                root: layout::root().to_owned(),
+                chart: "charts/ashlar",
+            });
+        };
+        let root = scratch.join("release");
+        dist::unpack(archive, &root)?;
+        Ok(Self {
+            ashlar: root.join("ashlar"),
+            root,
+            chart: dist::CHART,
+        })
+    }
 }
 
 const EXAMPLE: &str = "examples/quickstart";
@@ -49,28 +80,27 @@ pub(crate) fn run(args: &Args) -> Result<()> {
 }
 
 /// The walk as a test: nobody is asked.
-pub(crate) fn test(cluster: bool) -> Result<()> {
+pub(crate) fn test(archive: PathBuf, cluster: bool) -> Result<()> {
     let args = Args {
         cluster,
         keep: false,
         ashlar: None,
+        archive: Some(archive),
     };
     walk(&args, Approver::Digest)
 }
 
 fn walk(args: &Args, approver: Approver) -> Result<()> {
-    let ashlar = match &args.ashlar {
-        Some(program) => std::path::absolute(program)?,
-        None => build_ashlar(Profile::Dev)?,
-    };
     let scratch = layout::cache()?
         .join("quickstart")
         .join(std::process::id().to_string());
-    let outcome = if args.cluster {
-        in_cluster::walk(&ashlar, &scratch, approver)
+    let walk = if args.cluster {
+        in_cluster::walk
     } else {
-        local::walk(&ashlar, &scratch, approver)
+        local::walk
     };
+    let outcome = Installation::prepare(args, &scratch)
+        .and_then(|installation| walk(&installation, &scratch, approver));
     if args.keep {
         println!("\nAll of it lies in {}", scratch.display());
     } else {

@@ -10,11 +10,12 @@ use std::time::{Duration, Instant};
 use anyhow::{Context, Result, bail};
 use ashlar_xtask::process;
 
-/// Tests that passed and failed.
+/// Tests that passed, failed and did not run.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(crate) struct Count {
     pub(crate) passed: u64,
     pub(crate) failed: u64,
+    pub(crate) skipped: u64,
 }
 
 impl Count {
@@ -26,10 +27,12 @@ impl Count {
             .and_then(|rest| rest.split_once(". "))
             .map_or(line, |(_, c)| c);
         let (passed, rest) = counts.split_once(" passed")?;
-        let failed = rest.trim_start_matches([',', ';', ' ']).split_once(" failed")?.0;
+        let (failed, rest) = rest.trim_start_matches([',', ';', ' ']).split_once(" failed")?;
+        let ignored = rest.trim_start_matches([';', ' ']).split_once(" ignored");
         Some(Self {
             passed: passed.parse().ok()?,
             failed: failed.parse().ok()?,
+            skipped: ignored.map_or(Some(0), |(count, _)| count.parse().ok())?,
         })
     }
 }
@@ -53,12 +56,19 @@ impl Step {
     pub(crate) fn command(name: &str, command: Command) -> Self {
         Self::new(name, move || stream(command).map(|_| None))
     }
+}
 
-    /// A step that is one command and must count its tests.
-    pub(crate) fn tests(name: &str, command: Command) -> Self {
-        Self::new(name, move || counted(command).map(Some))
+/// The error of a step that cannot run on this machine, with the reason. It does not fail the run.
+#[derive(Debug)]
+pub(crate) struct Skipped(pub(crate) &'static str);
+
+impl std::fmt::Display for Skipped {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        write!(f, "skipped: {}", self.0)
     }
 }
+
+impl std::error::Error for Skipped {}
 
 /// A run of tests failed after counting some: the step is failed, the counts are kept.
 #[derive(Debug)]
@@ -81,10 +91,18 @@ pub(crate) fn counted(command: Command) -> Result<Count> {
             let sum = total.get_or_insert_default();
             sum.passed += count.passed;
             sum.failed += count.failed;
+            sum.skipped += count.skipped;
         }
     })?;
     match total {
-        Some(Count { passed: 0, failed: 0 }) | None if success => bail!("{shown} ran no test"),
+        Some(Count {
+            passed: 0, failed: 0, ..
+        })
+        | None
+            if success =>
+        {
+            bail!("{shown} ran no test")
+        }
         Some(count) if success && count.failed == 0 => Ok(count),
         Some(count) => Err(TestsFailed(count, format!("{shown} failed")).into()),
         None => bail!("{shown} failed"),
@@ -131,6 +149,7 @@ struct Outcome {
     name: String,
     tests: Option<Count>,
     fault: Option<String>,
+    skipped: Option<Skipped>,
     time: Duration,
 }
 
@@ -143,7 +162,10 @@ pub(crate) fn run_all(steps: Vec<Step>) -> Result<()> {
     if failed > 0 {
         eprintln!("{failed} of {} steps failed", outcomes.len());
     }
-    println!("{} passed, {} failed", sum.passed, sum.failed);
+    println!(
+        "{} passed, {} failed, {} skipped",
+        sum.passed, sum.failed, sum.skipped
+    );
     if failed > 0 {
         std::process::exit(1);
     }
@@ -153,51 +175,68 @@ pub(crate) fn run_all(steps: Vec<Step>) -> Result<()> {
 fn run_one(step: Step) -> Outcome {
     eprintln!("== {}", step.name);
     let start = Instant::now();
-    let (tests, fault) = match (step.work)() {
-        Ok(tests) => (tests, None),
-        Err(error) => {
-            eprintln!("error: {error:#}");
-            (
-                error.downcast_ref::<TestsFailed>().map(|failed| failed.0),
-                Some(format!("{error:#}")),
-            )
-        }
-    };
-    Outcome {
+    let result = (step.work)();
+    let mut outcome = Outcome {
         name: step.name,
-        tests,
-        fault,
+        tests: None,
+        fault: None,
+        skipped: None,
         time: start.elapsed(),
+    };
+    match result.map_err(anyhow::Error::downcast::<Skipped>) {
+        Ok(tests) => outcome.tests = tests,
+        Err(Ok(skipped)) => {
+            eprintln!("{skipped}");
+            outcome.skipped = Some(skipped);
+        }
+        Err(Err(error)) => {
+            eprintln!("error: {error:#}");
+            outcome.tests = error.downcast_ref::<TestsFailed>().map(|failed| failed.0);
+            outcome.fault = Some(format!("{error:#}"));
+        }
     }
+    outcome
 }
 
 /// The table, and the sum of all tests. A step that counts none is one test itself.
 fn report(outcomes: &[Outcome]) -> (String, Count) {
     let mut table = format!(
-        "\n{:<28} {:<7} {:>7} {:>7} {:>9}\n",
-        "step", "result", "passed", "failed", "time"
+        "\n{:<42} {:<7} {:>7} {:>7} {:>7} {:>9}\n",
+        "step", "result", "passed", "failed", "skipped", "time"
     );
     let mut sum = Count::default();
     for outcome in outcomes {
         let mut tests = outcome.tests.unwrap_or(Count {
-            passed: u64::from(outcome.fault.is_none()),
+            passed: u64::from(outcome.fault.is_none() && outcome.skipped.is_none()),
             failed: 0,
+            skipped: u64::from(outcome.skipped.is_some()),
         });
         if outcome.fault.is_some() && tests.failed == 0 {
             tests.failed = 1;
         }
         sum.passed += tests.passed;
         sum.failed += tests.failed;
-        let result = if outcome.fault.is_some() { "FAILED" } else { "ok" };
+        sum.skipped += tests.skipped;
+        let result = if outcome.fault.is_some() {
+            "FAILED"
+        } else if outcome.skipped.is_some() {
+            "skipped"
+        } else {
+            "ok"
+        };
         table += &format!(
-            "{:<28} {result:<7} {:>7} {:>7} {:>7.1} s\n",
+            "{:<42} {result:<7} {:>7} {:>7} {:>7} {:>7.1} s\n",
             outcome.name,
             tests.passed,
             tests.failed,
+            tests.skipped,
             outcome.time.as_secs_f64()
         );
     }
     for outcome in outcomes {
+        if let Some(skipped) = &outcome.skipped {
+            table += &format!("\n{}: {skipped}\n", outcome.name);
+        }
         if let Some(fault) = &outcome.fault {
             table += &format!(
                 "\n{}: {}\n",
@@ -215,16 +254,26 @@ mod tests {
 
     #[test]
     fn both_forms_of_counts_are_read() {
-        let check =
-            |line, passed, failed| assert_eq!(Count::in_line(line), Some(Count { passed, failed }), "{line}");
+        let check = |line, passed, failed, skipped| {
+            assert_eq!(
+                Count::in_line(line),
+                Some(Count {
+                    passed,
+                    failed,
+                    skipped
+                }),
+                "{line}"
+            )
+        };
         check(
             "test result: ok. 12 passed; 0 failed; 1 ignored; 0 measured; 0 filtered out; finished in 0.1s",
             12,
             0,
+            1,
         );
-        check("test result: FAILED. 3 passed; 2 failed; 0 ignored", 3, 2);
-        check("4711 passed, 3 failed", 4711, 3);
-        check("4711 passed, 3 failed, 5 pending", 4711, 3);
+        check("test result: FAILED. 3 passed; 2 failed; 0 ignored", 3, 2, 0);
+        check("4711 passed, 3 failed", 4711, 3, 0);
+        check("4711 passed, 3 failed, 5 pending", 4711, 3, 0);
         for line in [
             "running 3 tests",
             "all passed, none failed",
@@ -241,23 +290,61 @@ mod tests {
             name: "s".into(),
             tests,
             fault: fault.map(str::to_string),
+            skipped: None,
             time: Duration::ZERO,
         };
         let sum = |outcomes: &[Outcome]| report(outcomes).1;
-        assert_eq!(sum(&[outcome(None, None)]), Count { passed: 1, failed: 0 });
-        assert_eq!(sum(&[outcome(None, Some("x"))]), Count { passed: 0, failed: 1 });
-        let (five, two) = (Count { passed: 5, failed: 0 }, Count { passed: 5, failed: 2 });
+        assert_eq!(
+            sum(&[outcome(None, None)]),
+            Count {
+                passed: 1,
+                failed: 0,
+                skipped: 0
+            }
+        );
+        assert_eq!(
+            sum(&[outcome(None, Some("x"))]),
+            Count {
+                passed: 0,
+                failed: 1,
+                skipped: 0
+            }
+        );
+        let (five, two) = (
+            Count {
+                passed: 5,
+                failed: 0,
+                skipped: 0,
+            },
+            Count {
+                passed: 5,
+                failed: 2,
+                skipped: 0,
+            },
+        );
         assert_eq!(
             sum(&[outcome(Some(five), Some("x"))]),
-            Count { passed: 5, failed: 1 }
+            Count {
+                passed: 5,
+                failed: 1,
+                skipped: 0
+            }
         );
         assert_eq!(
             sum(&[outcome(Some(two), Some("x")), outcome(Some(five), None)]),
             Count {
                 passed: 10,
-                failed: 2
+                failed: 2,
+                skipped: 0
             }
         );
+    }
+
+    #[test]
+    fn a_skipped_step_neither_passes_nor_fails() {
+        let (table, sum) = report(&[run_one(Step::new("node", || bail!(Skipped("needs root"))))]);
+        assert_eq!((sum.passed, sum.failed, sum.skipped), (0, 0, 1));
+        assert!(table.contains("node: skipped: needs root"), "{table}");
     }
 
     #[test]
@@ -269,7 +356,11 @@ mod tests {
         };
         assert_eq!(
             run("echo '2 passed, 0 failed'").unwrap(),
-            Count { passed: 2, failed: 0 }
+            Count {
+                passed: 2,
+                failed: 0,
+                skipped: 0
+            }
         );
         for script in ["true", "echo 'test result: ok. 0 passed; 0 failed; 0 ignored'"] {
             assert!(

@@ -1,14 +1,18 @@
 //! `cargo xtask test`: everything the project can say about itself, in one run. This is what continuous integration
-//! runs; its last line is `N passed, N failed`.
+//! runs; its last line is `N passed, N failed, N skipped`.
 //!
 //! Every step is run, whatever became of the ones before, and any failure fails the run.
+
+use std::process::Command;
+use std::rc::Rc;
 
 use anyhow::Result;
 use ashlar_xtask::tools::{self, Group};
 
-use crate::cargo::cargo;
+use crate::cargo::{self, Profile, build_ashlar};
 use crate::step::{self, Count, Step};
-use crate::{check, e2e, quickstart};
+use crate::targets::Suite;
+use crate::{check, dist, e2e, lint, quickstart};
 
 /// Run all checks and tests, end to end ones included.
 #[derive(clap::Args)]
@@ -32,33 +36,50 @@ const ORACLES: [(&str, &str); 9] = [
 
 pub(crate) fn run(Args {}: &Args) -> Result<()> {
     let mut steps = vec![Step::new("tools", || tools::build(&Group::DEFAULT).map(|_| None))];
+    steps.extend(lint::steps());
     steps.extend(check::steps());
-    steps.extend(ORACLES.map(conformance));
-    let providers = "test --package ashlar-provider --features real-providers --no-fail-fast --test real_providers --test programs";
-    steps.push(Step::new("real providers", || with_plugins(providers).map(Some)));
-    let beside = "run --package ashlar-conformance -- real tests/real";
-    steps.push(Step::new("real providers beside Terraform", || {
-        step::counted(cargo(beside)).map(Some)
+    steps.extend(ORACLES.map(|(kind, cases)| {
+        let arguments = format!("{kind} {cases} --pending tests/oracle/pending.txt");
+        Step::new(&format!("conformance {kind}"), move || conformance(&arguments))
     }));
-    steps.push(Step::new("stores on a cluster", || e2e::stores().map(Some)));
-    steps.push(Step::new("end to end", || e2e::fresh(None).map(Some)));
-    steps.push(Step::new("quickstart", || quickstart::test(false).map(|()| None)));
-    steps.push(Step::new("quickstart in a cluster", || {
-        quickstart::test(true).map(|()| None)
-    }));
+    steps.extend([
+        Step::new("real providers", || with_plugins(Suite::Providers.command()?)),
+        Step::new("real providers beside Terraform", || {
+            conformance("real tests/real")
+        }),
+        Step::new("stores on a cluster", || e2e::stores().map(Some)),
+        Step::new("end to end", || e2e::fresh(None, None).map(Some)),
+    ]);
+    steps.extend(release_steps()?);
     step::run_all(steps)
 }
 
-fn conformance((kind, cases): (&str, &str)) -> Step {
-    let line =
-        format!("run --package ashlar-conformance -- {kind} {cases} --pending tests/oracle/pending.txt");
-    let name = format!("conformance {kind}");
-    Step::new(&name, move || with_plugins(&line).map(Some))
+/// Builds a release archive from the debug binary, and runs both quickstarts from it outside the checkout.
+fn release_steps() -> Result<[Step; 3]> {
+    // The directory is removed when the last step that uses it ends.
+    let out = Rc::new(tempfile::tempdir()?);
+    let from_archive = |name, cluster| {
+        let out = Rc::clone(&out);
+        Step::new(name, move || {
+            quickstart::test(out.path().join(dist::archive_name()), cluster).map(|()| None)
+        })
+    };
+    let local = from_archive("quickstart", false);
+    let in_cluster = from_archive("quickstart in a cluster", true);
+    let archive = Step::new("release archive", move || {
+        dist::build(&build_ashlar(Profile::Dev)?, out.path()).map(|_| None)
+    });
+    Ok([archive, local, in_cluster])
+}
+
+fn conformance(arguments: &str) -> Result<Option<Count>> {
+    let mut command = cargo::conformance()?;
+    command.args(arguments.split_whitespace());
+    with_plugins(command)
 }
 
 /// Runs a test command that finds the plugins.
-fn with_plugins(line: &str) -> Result<Count> {
-    let mut command = cargo(line);
+fn with_plugins(mut command: Command) -> Result<Option<Count>> {
     tools::build(&[Group::Providers])?.set(&mut command);
-    step::counted(command)
+    step::counted(command).map(Some)
 }

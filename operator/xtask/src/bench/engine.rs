@@ -15,7 +15,7 @@ use super::backend::Backend;
 use super::layers;
 use super::measure::{self, Cost};
 use super::table::{self, Row};
-use crate::cargo::{Profile, build_ashlar};
+use crate::cargo::{Profile, ashlar_or_build};
 
 /// Terraform takes many minutes to apply more; its plan without changes then starts from the state that we made.
 const LARGEST_PEER_APPLY: usize = 1000;
@@ -42,10 +42,7 @@ pub(crate) struct Args {
 
 pub(super) fn run(args: &Args) -> Result<()> {
     let bench = Bench {
-        ashlar: match &args.ashlar {
-            Some(program) => std::path::absolute(program)?,
-            None => build_ashlar(Profile::Release)?,
-        },
+        ashlar: ashlar_or_build(args.ashlar.as_deref(), Profile::Optimized)?,
         terraform: tools::build(&[Group::Terraform])?
             .path("ASHLAR_TERRAFORM")?
             .to_path_buf(),

@@ -16,7 +16,7 @@ use ashlar_xtask::{layout, process};
 use super::eval_rows::{ROWS, Row, START_UP};
 use super::measure::{self, Cost};
 use super::table;
-use crate::cargo::{Profile, build_ashlar};
+use crate::cargo::{Profile, ashlar_or_build};
 
 /// Expressions, beside Terraform.
 #[derive(clap::Args)]
@@ -37,10 +37,7 @@ pub(crate) struct Args {
 
 pub(super) fn run(args: &Args) -> Result<()> {
     let bench = Bench {
-        ashlar: match &args.ashlar {
-            Some(program) => std::path::absolute(program)?,
-            None => build_ashlar(Profile::Release)?,
-        },
+        ashlar: ashlar_or_build(args.ashlar.as_deref(), Profile::Optimized)?,
         terraform: tools::build(&[Group::Terraform])?
             .path("ASHLAR_TERRAFORM")?
             .to_path_buf(),

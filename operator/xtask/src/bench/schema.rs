@@ -15,7 +15,7 @@ use ashlar_xtask::{layout, process};
 
 use super::measure::{self, Cost};
 use super::table;
-use crate::cargo::{Profile, build_ashlar};
+use crate::cargo::{Profile, ashlar_or_build};
 
 /// The schema of a large provider, beside Terraform.
 #[derive(clap::Args)]
@@ -55,10 +55,7 @@ fn folder(at: &Path, config: &str, object: &str) -> Result<()> {
 }
 
 pub(super) fn run(args: &Args) -> Result<()> {
-    let ashlar = match &args.ashlar {
-        Some(program) => std::path::absolute(program)?,
-        None => build_ashlar(Profile::Release)?,
-    };
+    let ashlar = ashlar_or_build(args.ashlar.as_deref(), Profile::Optimized)?;
     let tools = tools::build(&[Group::Terraform, Group::Providers, Group::Clouds])?;
     let scratch = layout::cache()?
         .join("bench")

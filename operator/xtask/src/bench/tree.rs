@@ -13,7 +13,7 @@ use ashlar_xtask::{layout, process};
 
 use super::measure::{self, Cost};
 use super::{table, tree_config};
-use crate::cargo::{Profile, build_ashlar};
+use crate::cargo::{Profile, ashlar_or_build};
 
 /// A tree of modules, validated beside Terraform.
 #[derive(clap::Args)]
@@ -33,10 +33,7 @@ pub(crate) struct Args {
 type Costs = (Vec<Cost>, Vec<u64>);
 
 pub(super) fn run(args: &Args) -> Result<()> {
-    let ashlar = match &args.ashlar {
-        Some(program) => std::path::absolute(program)?,
-        None => build_ashlar(Profile::Release)?,
-    };
+    let ashlar = ashlar_or_build(args.ashlar.as_deref(), Profile::Optimized)?;
     let tools = tools::build(&[Group::Terraform, Group::Providers])?;
     let scratch = layout::cache()?
         .join("bench")

@@ -3,16 +3,16 @@
 
 use std::fmt::Write as _;
 use std::fs;
-use std::path::{Path, PathBuf};
+use std::path::Path;
 use std::process::Command;
 use std::time::Duration;
 
 use anyhow::{Context, Result, bail};
+use ashlar_xtask::process;
 use ashlar_xtask::tools::{self, Group, Tools};
-use ashlar_xtask::{layout, process};
 
 use super::{measure, table};
-use crate::cargo::{Profile, build_ashlar, cargo};
+use crate::cargo::{Profile, build, build_ashlar};
 
 /// Plans with providers that outlive them, beside Terraform.
 #[derive(clap::Args)]
@@ -47,9 +47,13 @@ resource "tls_private_key" "key" {
 "#;
 
 pub(super) fn run(args: &Args) -> Result<()> {
-    let profile = if args.dev { Profile::Dev } else { Profile::Release };
+    let profile = if args.dev {
+        Profile::Dev
+    } else {
+        Profile::Optimized
+    };
     let ashlar = build_ashlar(profile)?;
-    let example = build_example(args.dev)?;
+    let example = build("--example warm", profile)?;
     let tools = tools::build(&[Group::Terraform, Group::Providers])?;
     // Short: sockets lie below.
     let scratch = std::env::temp_dir().join(format!("w{}", std::process::id()));
@@ -57,19 +61,6 @@ pub(super) fn run(args: &Args) -> Result<()> {
     let section = measured(args, &ashlar, &example, &tools, &scratch);
     process::remove_folder(&scratch)?;
     table::publish("warm", &format!("{machine}\n\n{}", section?), args.write)
-}
-
-fn build_example(dev: bool) -> Result<PathBuf> {
-    let mut command = cargo("build --quiet --package ashlar-runner --example warm");
-    if !dev {
-        command.arg("--release");
-    }
-    process::output(&mut command)?;
-    let target =
-        std::env::var_os("CARGO_TARGET_DIR").map_or_else(|| layout::root().join("target"), PathBuf::from);
-    Ok(target
-        .join(if dev { "debug" } else { "release" })
-        .join("examples/warm"))
 }
 
 fn measured(args: &Args, ashlar: &Path, example: &Path, tools: &Tools, scratch: &Path) -> Result<String> {

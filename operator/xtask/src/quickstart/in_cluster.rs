@@ -13,9 +13,9 @@ use std::time::{Duration, Instant};
 use anyhow::{Context, Result, bail};
 use ashlar_xtask::cluster::Cluster;
 use ashlar_xtask::tools::{self, Group, Tools};
-use ashlar_xtask::{layout, process, release::Release};
+use ashlar_xtask::{process, release::Release};
 
-use super::{Approver, EXAMPLE};
+use super::{Approver, EXAMPLE, Installation};
 use crate::step;
 
 const NAME: &str = "quickstart";
@@ -26,36 +26,43 @@ const CHANGES: &str = "jsonpath={.status.plan.summary.text}{\"\\n\"}\
 const OUTPUTS: &str = "jsonpath={range .status.outputs[*]}{.name}{\" = \"}{.value}{\"\\n\"}{end}";
 const DIGEST: &str = "jsonpath={.status.plan.digest}";
 
-pub(super) fn walk(ashlar: &Path, folder: &Path, approver: Approver) -> Result<()> {
+pub(super) fn walk(installation: &Installation, folder: &Path, approver: Approver) -> Result<()> {
     let tools = tools::build(&[Group::Kube, Group::Helm, Group::Quickstart])?;
     let cluster = Cluster::up(&folder.join("control-plane"), &tools)?;
-    let outcome = in_cluster(ashlar, &cluster, &tools, folder, approver);
+    let outcome = in_cluster(installation, &cluster, &tools, folder, approver);
     cluster.destroy()?;
     outcome
 }
 
 fn in_cluster(
-    ashlar: &Path,
+    installation: &Installation,
     cluster: &Cluster,
     tools: &Tools,
     folder: &Path,
     approver: Approver,
 ) -> Result<()> {
-    let kubectl = Kubectl { cluster };
+    let kubectl = Kubectl {
+        cluster,
+        directory: &installation.root,
+    };
     let release = Release {
         helm: tools.path("ASHLAR_HELM")?.to_owned(),
         kubeconfig: cluster.kubeconfig(),
         namespace: "ashlar-system".to_owned(),
     };
     let mirror = tools.path("ASHLAR_PLUGIN_MIRROR")?;
-    let helm = release.install(&[format!("providerMirrors={{{}}}", mirror.display())]);
+    let mut helm = release.install_chart(
+        installation.chart,
+        &[format!("providerMirrors={{{}}}", mirror.display())],
+    );
+    helm.current_dir(&installation.root);
     println!("\n$ {}", process::show(&helm));
     step::text(helm)?;
     kubectl.show(&["wait", "--for=condition=Established", "crd/workspaces.ashlar.dev"])?;
     println!(
         "\nNo node runs here: the operator is started by hand, with the Deployment's flags and ServiceAccount."
     );
-    let mut operator = Operator::start(ashlar, &release, folder)?;
+    let mut operator = Operator::start(&installation.ashlar, &release, folder)?;
     let outcome = by_kubectl(&kubectl, &mut operator, approver);
     let ended = operator.stop();
     if outcome.is_err() {
@@ -105,12 +112,13 @@ fn ask() -> Result<()> {
 
 struct Kubectl<'a> {
     cluster: &'a Cluster,
+    directory: &'a Path,
 }
 
 impl Kubectl<'_> {
     fn command(&self, words: &[&str]) -> Command {
         let mut command = self.cluster.kubectl();
-        command.current_dir(layout::root()).args(words);
+        command.current_dir(self.directory).args(words);
         command
     }
 
@@ -180,6 +188,7 @@ impl Operator {
         let mut command = release.operator(ashlar, folder)?;
         command
             .args(["--log-format", "text"])
+            .current_dir(folder)
             .stdin(Stdio::null())
             .stdout(file.try_clone()?)
             .stderr(file);

@@ -5,19 +5,19 @@ use std::path::Path;
 use std::process::Command;
 
 use anyhow::{Context, Result, bail};
+use ashlar_xtask::process;
 use ashlar_xtask::tools::{self, Group, Tools};
-use ashlar_xtask::{layout, process};
 
-use super::{Approver, EXAMPLE};
+use super::{Approver, EXAMPLE, Installation};
 use crate::step;
 
-pub(super) fn walk(ashlar: &Path, folder: &Path, approver: Approver) -> Result<()> {
+pub(super) fn walk(installation: &Installation, folder: &Path, approver: Approver) -> Result<()> {
     let tools = tools::build(&[Group::Quickstart])?;
-    let module = layout::root().join(EXAMPLE).join("main.tf");
+    let module = installation.root.join(EXAMPLE).join("main.tf");
     fs::create_dir_all(folder).with_context(|| format!("cannot make {}", folder.display()))?;
     fs::copy(&module, folder.join("main.tf")).with_context(|| format!("cannot copy {}", module.display()))?;
     let walk = Walk {
-        ashlar,
+        ashlar: &installation.ashlar,
         folder,
         tools: &tools,
     };

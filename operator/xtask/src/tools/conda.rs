@@ -1,7 +1,7 @@
 //! Prebuilt programs from conda-forge, at pinned versions.
 //!
-//! `micromamba` installs them if it is on PATH, and py-rattler from PyPI otherwise. The programs need only the system's
-//! C library, so their dependencies are not installed and a prefix still works after it is renamed.
+//! `micromamba` installs them if it is on PATH, and py-rattler from PyPI otherwise. The programs need only system
+//! libraries, so their dependencies are not installed and a prefix still works after it is renamed.
 
 use std::path::{Path, PathBuf};
 use std::process::Command;
@@ -33,10 +33,11 @@ pub(super) const QUICKSTART_PROVIDERS: Packages = Packages::new(
         "terraform-provider-tls==4.3.0",
     ],
 );
+/// The upgrade fixtures record the hash of `archive`, so its build is pinned too.
 pub(super) const UTILITY_PROVIDERS: Packages = Packages::new(
     "utility-providers",
     &[
-        "terraform-provider-archive==2.8.0",
+        "terraform-provider-archive==2.8.0[build_number=0]",
         "terraform-provider-external==2.4.0",
     ],
 );
@@ -47,6 +48,7 @@ pub(super) const CLOUD_PROVIDERS: Packages = Packages::new(
         "terraform-provider-kubernetes==3.1.0",
     ],
 );
+pub(super) const LINTERS: Packages = Packages::new("linters", &["ruff==0.16.9", "shellcheck==0.11.0"]);
 
 impl Packages {
     const fn new(name: &'static str, specs: &'static [&'static str]) -> Self {

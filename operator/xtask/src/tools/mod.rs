@@ -42,6 +42,8 @@ pub enum Group {
     Node,
     /// A plugin mirror with only the providers of the quickstart. It does not need Go.
     Quickstart,
+    /// ruff, mypy and shellcheck.
+    Linters,
 }
 
 impl Group {
@@ -102,6 +104,15 @@ impl Group {
                 files.insert("ASHLAR_CLOUD_MIRROR", plugins);
                 files.insert("ASHLAR_CLOUD_TERRAFORM_CONFIG", settings);
                 files.insert("ASHLAR_MOTO", python::install("moto", &[python::MOTO])?);
+            }
+            Group::Linters => {
+                files.insert("ASHLAR_RUFF", conda::LINTERS.program("ruff")?);
+                files.insert("ASHLAR_SHELLCHECK", conda::LINTERS.program("shellcheck")?);
+                // mypy reads the annotations of the libraries that the scripts import.
+                files.insert(
+                    "ASHLAR_MYPY",
+                    python::install("mypy", &[python::MYPY, python::RATTLER])?,
+                );
             }
             Group::Fuzz => {
                 files.insert("ASHLAR_CARGO_FUZZ", fuzz::build()?.join("bin/cargo-fuzz"));

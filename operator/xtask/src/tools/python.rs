@@ -10,6 +10,8 @@ use crate::process;
 
 /// A mock of the AWS API.
 pub(super) const MOTO: &str = "moto[server]==5.2.5";
+/// A type checker.
+pub(super) const MYPY: &str = "mypy==2.5.0";
 /// An installer for conda packages.
 pub(super) const RATTLER: &str = "py-rattler==0.30.0";
 

@@ -1,0 +1,130 @@
+//! `cargo xtask dist`: builds the release archive. The quickstart unpacks and verifies one with [`unpack`].
+
+mod checksums;
+
+use std::env::consts::{ARCH, OS};
+use std::fs;
+use std::path::{Path, PathBuf};
+use std::process::Command;
+
+use anyhow::{Context, Result, ensure};
+use ashlar_xtask::tools::{self, Group};
+use ashlar_xtask::{layout, process};
+
+use crate::cargo::{Profile, ashlar_or_build};
+
+/// Build the release archive: binary, packaged chart, CRDs, quickstart example, licence and checksums.
+#[derive(clap::Args)]
+pub(crate) struct Args {
+    /// Cargo profile of the binary.
+    #[arg(long, value_enum, default_value = "release", conflicts_with = "ashlar")]
+    profile: Profile,
+    /// Package this binary instead of building one.
+    #[arg(long, value_name = "PROGRAM")]
+    ashlar: Option<PathBuf>,
+    /// Output directory [default: target/dist].
+    #[arg(long, value_name = "DIRECTORY")]
+    out: Option<PathBuf>,
+}
+
+const VERSION: &str = env!("CARGO_PKG_VERSION");
+/// File name of the packaged chart in the archive.
+pub(crate) const CHART: &str = concat!("ashlar-", env!("CARGO_PKG_VERSION"), ".tgz");
+/// Only tracked files below these paths are packaged, so a state file left in an example is never released.
+const SOURCES: [&str; 5] = ["LICENSE", "README.md", "crds", "docs", "examples/quickstart"];
+const CHECKSUMS: &str = "SHA256SUMS";
+
+pub(crate) fn run(args: &Args) -> Result<()> {
+    let ashlar = ashlar_or_build(args.ashlar.as_deref(), args.profile)?;
+    let out = args
+        .out
+        .clone()
+        .unwrap_or_else(|| layout::root().join("target/dist"));
+    println!("{}", build(&ashlar, &out)?.display());
+    Ok(())
+}
+
+/// File name of the archive for this platform.
+pub(crate) fn archive_name() -> String {
+    format!("ashlar-{VERSION}-{OS}-{ARCH}.tar.gz")
+}
+
+/// Writes the archive and its `.sha256` file to the directory `out`, and returns the path of the archive.
+pub(crate) fn build(ashlar: &Path, out: &Path) -> Result<PathBuf> {
+    let version = process::output(Command::new(ashlar).arg("--version"))?;
+    ensure!(
+        version.split_whitespace().take(2).eq(["ashlar", VERSION]),
+        "{} is not ashlar {VERSION}: its version is {:?}; omit --ashlar to build the binary",
+        ashlar.display(),
+        version.lines().next().unwrap_or_default()
+    );
+    let out = std::path::absolute(out)?;
+    fs::create_dir_all(&out).with_context(|| format!("cannot create {}", out.display()))?;
+    let staging = tempfile::tempdir_in(&out)?;
+    let file = archive_name();
+    let name = file.trim_end_matches(".tar.gz");
+    stage(ashlar, &staging.path().join(name))?;
+
+    let mut tar = Command::new(process::need("tar", "create the release archive")?);
+    tar.args(["--owner=0", "--group=0", "--numeric-owner", "-czf", &file, name]);
+    process::output(tar.current_dir(staging.path()))?;
+    let archive = out.join(&file);
+    fs::rename(staging.path().join(&file), &archive)
+        .with_context(|| format!("cannot write {}", archive.display()))?;
+    checksums::write(&out, &format!("{file}.sha256"), &[&file])?;
+    Ok(archive)
+}
+
+/// Fills `directory` with the content of the archive.
+fn stage(ashlar: &Path, directory: &Path) -> Result<()> {
+    let mut git = Command::new(process::need("git", "list the files to package")?);
+    let tracked = process::output(
+        git.current_dir(layout::root())
+            .args(["ls-files", "-z"])
+            .args(SOURCES),
+    )?;
+    let mut files: Vec<&str> = tracked.split_terminator('\0').collect();
+    for file in &files {
+        copy(&layout::root().join(file), &directory.join(file))?;
+    }
+    copy(ashlar, &directory.join("ashlar"))?;
+    let mut helm = Command::new(tools::build(&[Group::Helm])?.path("ASHLAR_HELM")?);
+    helm.args([
+        "package",
+        "charts/ashlar",
+        "--version",
+        VERSION,
+        "--app-version",
+        VERSION,
+    ]);
+    process::output(
+        helm.arg("--destination")
+            .arg(directory)
+            .current_dir(layout::root()),
+    )?;
+    files.extend(["ashlar", CHART]);
+    checksums::write(directory, CHECKSUMS, &files)
+}
+
+fn copy(from: &Path, to: &Path) -> Result<()> {
+    if let Some(parent) = to.parent() {
+        fs::create_dir_all(parent)?;
+    }
+    fs::copy(from, to).with_context(|| format!("cannot copy {} to {}", from.display(), to.display()))?;
+    Ok(())
+}
+
+/// Extracts the content of `archive` into `directory` and verifies its checksums.
+pub(crate) fn unpack(archive: &Path, directory: &Path) -> Result<()> {
+    fs::create_dir_all(directory).with_context(|| format!("cannot create {}", directory.display()))?;
+    let mut tar = Command::new(process::need("tar", "extract the release archive")?);
+    tar.args(["--strip-components=1", "-xzf"])
+        .arg(std::path::absolute(archive)?);
+    process::output(tar.current_dir(directory))?;
+    checksums::verify(directory, CHECKSUMS).with_context(|| {
+        format!(
+            "{} is not a valid release archive; `cargo xtask dist` builds one",
+            archive.display()
+        )
+    })
+}
