@@ -56,14 +56,12 @@ sources:
     # Time for one fetch.
     timeoutSeconds: 300
 
-# Start no provider that the kernel cannot fence in. Without a fence a provider reads what the operator can read: its token,
-# and with that every Secret it has a right to. The fence is Landlock: from Linux 5.13 it keeps a provider to its own files;
-# from 6.2 also from cutting short those of others; from 6.12 also from signalling the operator and other providers.
+# Require the Landlock sandbox. If true, plans that start a provider fail on nodes without Landlock. If false, providers on those
+# nodes can read the operator's token, and with it every Secret that the operator can read. See docs/installation.md.
 requireFence: true
 
-# Let Workspaces run programs of the operator's image by local-exec provisioners, in its container, within the fence of providers;
-# where the kernel cannot build it none runs. Whoever may write a Workspace then runs any program there is, with the network of
-# the operator.
+# Allow local-exec provisioners. They run in the provider sandbox, with the operator's network access, and need an image with a
+# shell (the Dockerfile's `shell` target). This value does not restrict providers that run programs, such as hashicorp/external.
 allowLocalExec: false
 
 # Providers that run elsewhere and are reached by socket, instead of being started: a member for each provider's address, as
@@ -81,8 +79,11 @@ extraContainers: []
 providerMirrors: []
 
 providers:
-  # How else providers are installed, as provider_installation in Terraform's CLI configuration says it: a list of methods, or the text of
-  # such a file. Nothing is fetched as long as this is empty and the Secret has none of it. See docs/providers.md.
+  # Download providers from their registries when no provider source is configured: no providerMirrors, sidecars or installation
+  # methods. Set to false to never download a provider.
+  downloads: true
+  # Installation methods, as in the provider_installation block of Terraform's CLI configuration: a list of methods, or the text
+  # of such a file. See docs/providers.md.
   #   installation:
   #     - network_mirror: {url: "https://mirror.example.com/providers/", include: ["example.com/*/*"]}
   #     - direct: {exclude: ["example.com/*/*"]}
@@ -140,6 +141,28 @@ metrics:
   # Port of the Pod that serves metrics at /metrics, in Prometheus' text form; 0: none.
   port: 0
 
+health:
+  # Container port that serves /healthz and /readyz. It may equal metrics.port. Set to 0 to disable the endpoints and their probes.
+  port: 9440
+
+# Probes of the operator container. An httpGet without a port uses health.port. Set a probe to null to remove it.
+startupProbe:
+  httpGet: {path: /healthz}
+  periodSeconds: 2
+  timeoutSeconds: 5
+  failureThreshold: 150
+# A restart interrupts running applies, so this probe tolerates two minutes of failures.
+livenessProbe:
+  httpGet: {path: /healthz}
+  periodSeconds: 20
+  timeoutSeconds: 10
+  failureThreshold: 6
+# The operator is ready once its settings are valid and it has listed the Workspaces.
+readinessProbe:
+  httpGet: {path: /readyz}
+  periodSeconds: 5
+  timeoutSeconds: 5
+
 # Where packed providers are unpacked, fetched ones kept, and what is known of them. Programs are started from here.
 cache:
   # Name of a PersistentVolumeClaim; an emptyDir when empty. Replicas may share one.
@@ -147,8 +170,12 @@ cache:
   # Of the emptyDir: providers.limits.cacheMiB, four times packageMiB for what is being fetched, and 512 MiB for what is known of providers
   # (their schemas and checksums).
   sizeLimit: 5632Mi
+# The private working directories of runs.
 work:
+  # Size limit of the emptyDir that holds them.
   sizeLimit: 3Gi
+  # Maximum total size of the files that one plan writes, such as archive_file outputs. They are stored with the plan.
+  planFilesMiB: 64
 
 log:
   # What is logged, as RUST_LOG: error, warn, info, debug, or by module.
@@ -171,6 +198,21 @@ resources:
     cpu: 100m
     memory: 256Mi
 
+# Security context of the Pod. Set a field to null to remove it: on OpenShift, runAsUser, runAsGroup and fsGroup.
+podSecurityContext:
+  runAsNonRoot: true
+  runAsUser: 65532
+  runAsGroup: 65532
+  fsGroup: 65532
+  seccompProfile: {type: RuntimeDefault}
+# Security context of the operator container. providers.uid overrides the user and group, and adds the capabilities that it needs.
+securityContext:
+  allowPrivilegeEscalation: false
+  readOnlyRootFilesystem: true
+  capabilities: {drop: [ALL]}
+
+# Entries for the Pod's /etc/hosts, such as [{ip: 10.0.0.5, hostnames: [registry.example.com]}].
+hostAliases: []
 podAnnotations: {}
 podLabels: {}
 nodeSelector: {}

@@ -1,3 +1,5 @@
+{{- $values := include "ashlar.values" . | fromJson -}}
+{{- $healthPort := int $values.health.port -}}
 apiVersion: apps/v1
 kind: Deployment
 metadata:
@@ -20,6 +22,13 @@ spec:
   # Whoever is new would configure the sidecar that whoever is old still works with.
   strategy:
     type: Recreate
+  {{- else }}
+  # An old Pod stops only after its replacement is ready.
+  strategy:
+    type: RollingUpdate
+    rollingUpdate:
+      maxSurge: 25%
+      maxUnavailable: 0
   {{- end }}
   selector:
     matchLabels:
@@ -50,13 +59,14 @@ spec:
       {{- with .Values.priorityClassName }}
       priorityClassName: {{ . }}
       {{- end }}
+      {{- with .Values.hostAliases }}
+      hostAliases:
+        {{- toYaml . | nindent 8 }}
+      {{- end }}
+      {{- with $values.podSecurityContext }}
       securityContext:
-        runAsNonRoot: true
-        runAsUser: 65532
-        runAsGroup: 65532
-        fsGroup: 65532
-        seccompProfile:
-          type: RuntimeDefault
+        {{- toYaml . | nindent 8 }}
+      {{- end }}
       containers:
         - name: operator
           image: {{ include "ashlar.image" . }}
@@ -85,6 +95,8 @@ spec:
             - name: ASHLAR_PLUGIN_MIRROR
               value: {{ join ":" . | quote }}
             {{- end }}
+            - name: ASHLAR_PROVIDER_DOWNLOADS
+              value: {{ $values.providers.downloads | quote }}
             {{- with .Values.providers.installation }}
             - name: ASHLAR_PROVIDER_INSTALLATION
               value: {{ ternary . (toJson .) (kindIs "string" .) | quote }}
@@ -132,6 +144,8 @@ spec:
               value: /cache
             - name: ASHLAR_WORK_DIR
               value: /work
+            - name: ASHLAR_PLAN_FILES_MIB
+              value: {{ int64 $values.work.planFilesMiB | quote }}
             - name: ASHLAR_CONCURRENCY_PLAN
               value: {{ .Values.concurrency.plan | quote }}
             - name: ASHLAR_CONCURRENCY_APPLY
@@ -182,6 +196,10 @@ spec:
             - name: ASHLAR_METRICS_ADDRESS
               value: {{ printf "0.0.0.0:%d" (int .Values.metrics.port) | quote }}
             {{- end }}
+            {{- if $healthPort }}
+            - name: ASHLAR_HEALTH_ADDRESS
+              value: {{ printf "[::]:%d" $healthPort | quote }}
+            {{- end }}
             - name: ASHLAR_REQUIRE_FENCE
               value: {{ .Values.requireFence | quote }}
             - name: ASHLAR_ALLOW_LOCAL_EXEC
@@ -191,25 +209,22 @@ spec:
             {{- with .Values.extraEnv }}
             {{- toYaml . | nindent 12 }}
             {{- end }}
-          {{- if .Values.metrics.port }}
+          {{- if or .Values.metrics.port $healthPort }}
           ports:
+            {{- if .Values.metrics.port }}
             - name: metrics
               containerPort: {{ int .Values.metrics.port }}
+            {{- end }}
+            {{- if and $healthPort (ne $healthPort (int .Values.metrics.port)) }}
+            - name: health
+              containerPort: {{ $healthPort }}
+            {{- end }}
+          {{- end }}
+          {{- with include "ashlar.probes" $values | trim }}
+          {{- . | nindent 10 }}
           {{- end }}
           securityContext:
-            {{- if .Values.providers.uid }}
-            # Nobody else can start programs as another user.
-            runAsNonRoot: false
-            runAsUser: 0
-            runAsGroup: 0
-            {{- end }}
-            allowPrivilegeEscalation: false
-            readOnlyRootFilesystem: true
-            capabilities:
-              drop: [ALL]
-              {{- if .Values.providers.uid }}
-              add: [CHOWN, DAC_OVERRIDE, KILL, SETGID, SETUID]
-              {{- end }}
+            {{- include "ashlar.securityContext" $values | nindent 12 }}
           {{- with .Values.resources }}
           resources:
             {{- toYaml . | nindent 12 }}

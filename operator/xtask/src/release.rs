@@ -64,6 +64,8 @@ impl Release {
             };
         }
         command
+            // Operators on one host cannot share the Pod's fixed port.
+            .env("ASHLAR_HEALTH_ADDRESS", "127.0.0.1:0")
             .env("ASHLAR_CACHE_DIR", folder.join("c"))
             .env("ASHLAR_SOURCE_CACHE_DIR", folder.join("s"))
             .env("ASHLAR_WORK_DIR", folder.join("w"))
