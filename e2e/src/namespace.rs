@@ -160,6 +160,22 @@ impl Namespace {
         })
     }
 
+    /// Waits until Ready has this reason at the current generation.
+    pub fn wait_reason(&self, name: &str, wanted: &str) -> Result<Value> {
+        self.wait(name, &format!("Ready has the reason {wanted}"), |workspace| {
+            let found = condition(workspace, "Ready").and(reason(workspace, "Ready"))?;
+            (found == wanted).then(|| workspace.clone())
+        })
+    }
+
+    /// Creates or updates a Workspace with this spec.
+    pub fn apply_workspace(&self, name: &str, spec: &Value) -> Result<()> {
+        let manifest = serde_json::json!({
+            "apiVersion": "ashlar.dev/v1alpha1", "kind": "Workspace", "metadata": {"name": name}, "spec": spec,
+        });
+        self.apply(&manifest.to_string())
+    }
+
     /// Waits until a Workspace is gone.
     pub fn wait_gone(&self, name: &str) -> Result<()> {
         let end = Instant::now() + PATIENCE;
@@ -204,4 +220,22 @@ pub fn condition(workspace: &Value, kind: &str) -> Option<String> {
 /// The reason of a condition.
 pub fn reason(workspace: &Value, kind: &str) -> Option<String> {
     find(workspace, kind)?["reason"].as_str().map(str::to_owned)
+}
+
+/// The message of a condition; empty if there is no such condition.
+pub fn message<'a>(workspace: &'a Value, kind: &str) -> &'a str {
+    find(workspace, kind)
+        .and_then(|found| found["message"].as_str())
+        .unwrap_or_default()
+}
+
+/// The value of an output in the status.
+pub fn output(workspace: &Value, name: &str) -> Result<Value> {
+    let mut outputs = workspace["status"]["outputs"].as_array().into_iter().flatten();
+    let value = outputs
+        .find(|output| output["name"] == name)
+        .and_then(|output| output["value"].as_str());
+    Ok(serde_json::from_str(
+        value.with_context(|| format!("the status has no output {name}"))?,
+    )?)
 }

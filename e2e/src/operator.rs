@@ -4,6 +4,7 @@ use std::{
     fs::File,
     path::PathBuf,
     process::{Child, ExitStatus, Stdio},
+    sync::Arc,
     thread::sleep,
     time::{Duration, Instant},
 };
@@ -21,7 +22,7 @@ const FAREWELL: Duration = Duration::from_secs(60);
 /// A running operator, as the Deployment in its namespace would have it.
 pub struct Operator {
     child: Child,
-    folder: TempDir,
+    folder: Arc<TempDir>,
 }
 
 impl Operator {
@@ -29,6 +30,19 @@ impl Operator {
     pub fn start(namespace: &Namespace, arguments: &[&str]) -> Result<Self> {
         // Short: sockets lie below.
         let folder = tempfile::Builder::new().prefix("a").tempdir_in("/tmp")?;
+        Self::start_in(Arc::new(folder), namespace, arguments)
+    }
+
+    /// Stops the operator and starts another with empty volumes at the same paths, like a new Pod.
+    pub fn restart(self, namespace: &Namespace, arguments: &[&str]) -> Result<Self> {
+        let directory = self.folder.clone();
+        self.stop()?;
+        std::fs::remove_dir_all(directory.path())?;
+        std::fs::create_dir(directory.path())?;
+        Self::start_in(directory, namespace, arguments)
+    }
+
+    fn start_in(folder: Arc<TempDir>, namespace: &Namespace, arguments: &[&str]) -> Result<Self> {
         let mut command = namespace
             .release()
             .operator(&namespace.bench.ashlar, folder.path())?;

@@ -20,3 +20,4 @@ mod sources;
 mod states;
 mod views;
 mod warm;
+mod workdir;

@@ -47,7 +47,7 @@ impl Source {
 
 /// Files in the object itself.
 #[derive(KubeSchema, Clone, Debug, Default, Deserialize, Serialize, PartialEq)]
-#[x_kube(validation = Rule::new("self.files.all(name, name.matches('^[A-Za-z0-9_-][A-Za-z0-9_.-]*(/[A-Za-z0-9_-][A-Za-z0-9_.-]*)*$'))").message("names of files are relative paths of letters, digits, '.', '_' and '-'; no part begins with a dot"))]
+#[x_kube(validation = Rule::new("self.files.all(name, name.matches('^[.]?[A-Za-z0-9_-][A-Za-z0-9_.-]*(/[.]?[A-Za-z0-9_-][A-Za-z0-9_.-]*)*$'))").message("names of files are relative paths of letters, digits, '.', '_' and '-'; no part is '.' or begins with '..'"))]
 pub struct Inline {
     /// Text by file name. Files ending in .tf or .tf.json beside the root form the root module; others can be read by
     /// functions such as file() and templatefile().

@@ -31,6 +31,7 @@ use crate::{
     plan_run::write_outputs,
     valued::Valued,
     values,
+    workdir::{Snapshot, format_1_name},
 };
 
 /// When a run that was told to stop is broken off, with whatever could not be stored: long after the store has given up.
@@ -142,17 +143,25 @@ async fn attempt(
         Ok(None) => return superseded("It is no longer stored."),
         Err(diags) => return superseded(&plain(&diags)),
     };
-    let read = Kept::decode(&bytes).and_then(|kept| {
+    let read = Kept::decode(&bytes).and_then(|mut kept| {
+        let written = kept.written.take();
         let (stored, package) = kept.open();
-        Ok((wire::decode(&stored)?, stored, package))
+        Ok((wire::decode(&stored)?, stored, package, written))
     });
-    let (plan, stored, package) = match read {
+    let (plan, stored, package, written) = match read {
         Ok(read) => read,
         Err(diags) => return superseded(&plain(&diags)),
     };
+    drop(bytes);
+    let workdir_name = match written {
+        Some(_) => job.workdir_name(),
+        None => format_1_name(&job.place.uid, &package),
+    };
+    let written = written.unwrap_or_default();
     let naming = Naming {
         workspace_uid: &job.place.uid,
         package: &package,
+        written: &written,
         begun: recovered.begun.as_deref(),
         spent: &job.spent,
         key: plans.keys().hash_key(),
@@ -185,15 +194,11 @@ async fn attempt(
         .into_iter()
         .map(|(name, value)| (name.into(), value.into()))
         .collect();
-    let held_folders = package.held();
-    let folder = match job.lay_out(package).await {
-        Ok(folder) => folder,
-        Err(error) => {
-            let message = format!("The module's files could not be laid out: {error}.");
-            return job.failed(Some(recovered), APPLY_FAILED, message);
-        }
+    let workdir = match job.workdir(&workdir_name, &Snapshot::of(&package).with(written)) {
+        Ok(workdir) => workdir,
+        Err(message) => return job.failed(Some(recovered), APPLY_FAILED, message),
     };
-    let settings = match job.settings(&folder) {
+    let settings = match job.settings(&workdir) {
         Ok(settings) if sidecars.is_some() => settings.of_one_run(),
         Ok(settings) => settings,
         Err(diags) => return job.failed(Some(recovered), APPLY_FAILED, plain(&diags)),
@@ -209,9 +214,9 @@ async fn attempt(
         inputs: given,
         sources: Sources::new(),
         env,
-        folder: folder.root().to_owned(),
-        confines: Some(folder.path().to_owned()),
-        held: held_folders,
+        folder: workdir.root(&package),
+        confines: Some(workdir.path().to_owned()),
+        held: package.held(),
         store: &held.store,
         stop: &job.tracked.stop,
         patience: job.context.patience,

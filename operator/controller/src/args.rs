@@ -185,6 +185,9 @@ pub struct ProcessArgs {
     /// Largest file that they may write, in MiB.
     #[arg(long, env = "ASHLAR_PROVIDER_FILE_MIB", default_value_t = 0)]
     pub provider_file_mib: u32,
+    /// Maximum total size, in MiB, of the files that a plan writes to its working directory. They are stored with the plan.
+    #[arg(long, env = "ASHLAR_PLAN_FILES_MIB", default_value_t = 64, value_parser = clap::value_parser!(u32).range(1..=256))]
+    pub plan_files_mib: u32,
     /// Most processes and threads of all of them together; it bounds them only if they have a user of their own.
     #[arg(long, env = "ASHLAR_PROVIDER_PROCESSES", default_value_t = 0)]
     pub provider_processes: u32,

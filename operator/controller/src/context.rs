@@ -25,11 +25,11 @@ use tokio::sync::Semaphore;
 use crate::{
     decide::LockSeen,
     flux::Kinds,
-    folders::{Folder, Folders},
     index::Index,
     message::cut,
     polls::Polls,
     registry::{Registry, Sight},
+    workdir::{Workdir, Workdirs},
 };
 
 /// Shared by all passes and runs.
@@ -40,8 +40,9 @@ pub(crate) struct Context {
     pub(crate) settings: Settings,
     /// How long providers have to end what they do when a run is stopped.
     pub(crate) patience: Patience,
-    /// The files of runs.
-    pub(crate) folders: Folders,
+    pub(crate) workdirs: Arc<Workdirs>,
+    /// Maximum size in bytes of the files that one plan writes.
+    pub(crate) plan_files_limit: u64,
     /// Providers that run elsewhere, as the operator's owner offers them.
     pub(crate) sidecars: BTreeMap<Provider, Sidecar>,
     /// Providers that outlive runs, unless each run is to start its own.
@@ -77,18 +78,21 @@ impl Context {
         &self,
         namespace: &str,
         uid: &str,
-        folder: Arc<Folder>,
+        workdir: Arc<Workdir>,
         sidecars: BTreeMap<Provider, Sidecar>,
     ) -> Settings {
         let states = SecretStates::OfNamespace(self.client.clone(), namespace.to_owned());
+        let mut writable = self.settings.writable.clone();
+        writable.push(workdir.path().to_owned());
         let warm = self.warm.as_ref().map(|pool| Warm {
             pool: pool.clone(),
             tenant: format!("{namespace}/{uid}").into(),
-            anchor: folder,
+            anchor: workdir,
         });
         Settings {
             states: Some(Arc::new(states)),
             warm,
+            writable,
             ..self.with_sidecars(sidecars)
         }
     }

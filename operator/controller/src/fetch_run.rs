@@ -18,7 +18,7 @@ use crate::{
     ended::{Ended, Outcome},
     fetchable::{Fetchable, is_outside},
     flux::Artifact,
-    inputs::canonical,
+    inputs::{canonical, no_configuration},
     job::{Job, plain},
     package::{Package, folders_that_count, hangs_on_values, read, read_value_files},
     source::{Fetched, Order, Values, Wanted},
@@ -115,7 +115,9 @@ pub(crate) async fn package(job: &Job, order: &Order) -> Result<Package, String>
     };
     let Taken { package, .. } = take(job, base, order).await?;
     let keys = job.context.key.workspace(&job.place.uid);
-    if digest != fetched.digest || config_digest(&package, &keys) != fetched.config_digest {
+    let same_files = config_digest(&package, &keys) == fetched.config_digest
+        || keys.keyed_hash(&canonical(package.parts_without_modes())) == fetched.config_digest;
+    if digest != fetched.digest || !same_files {
         return Err(format!(
             "Revision {} of the source, or a module that it calls, has other files now than when it was fetched first.",
             fetched.revision
@@ -237,11 +239,13 @@ fn pick(base: &Base, order: &Order, fetcher: Fetcher, deadline: Instant) -> Resu
     if held.contains(".") {
         held.clear();
     }
-    files.extend(read(&places, &folders)?);
+    let fetched = read(&places, &folders)?;
+    files.extend(fetched.files);
     let called = tree.members.into_iter().filter(|(path, _)| !path.is_root());
     let package = Package {
         root: order.path.clone(),
         files,
+        executables: fetched.executables,
         held,
         modules: Some(Laid {
             folders: called.map(|(path, member)| (path, member.folder)).collect(),
@@ -292,8 +296,8 @@ fn root_files(base: &Base, order: &Order) -> Result<Files, String> {
         .map_err(|error| format!("The folder {path} of the source cannot be read: {error}."))?;
     if files.is_empty() {
         return Err(format!(
-            "The folder {path} of the source holds no configuration in revision {}: no file in it ends in .tf or .tf.json. \
-             spec.source.path names another one.",
+            "{} Check spec.source.path ({path:?}) in revision {}.",
+            no_configuration(*dialect),
             content.revision
         ));
     }

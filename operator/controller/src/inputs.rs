@@ -24,7 +24,7 @@ use crate::{
     decide::{InputFault, SourceSeen},
     index::Reference,
     message::Secrets,
-    package::Package,
+    package::{Package, value_file},
     source::{self, Order, Values},
     valued::{Missing, Valued, valued},
     values::Given,
@@ -195,13 +195,14 @@ fn assemble(
 }
 
 fn bundle(spec: &WorkspaceSpec, found: &Found<'_>) -> Result<Package, InputFault> {
+    let dialect = dialect(spec.dialect);
     let mut bundle = BTreeMap::new();
     if let Some(inline) = &spec.source.inline {
         bundle.extend(
             inline
                 .files
                 .iter()
-                .map(|(name, text)| (name.clone(), text.0.clone())),
+                .map(|(name, text)| (name.clone(), Arc::from(text.0.as_bytes()))),
         );
     }
     if let Some(map) = &spec.source.config_map_ref {
@@ -210,20 +211,31 @@ fn bundle(spec: &WorkspaceSpec, found: &Found<'_>) -> Result<Package, InputFault
             .into_iter()
             .flatten()
         {
-            bundle.insert(key.clone(), text_of(InputKind::ConfigMap, &map.name, key, bytes)?);
+            // Only files that are parsed have to be text.
+            if is_root_file(key, dialect) || value_file(key).is_some() {
+                text_of(InputKind::ConfigMap, &map.name, key, bytes)?;
+            }
+            bundle.insert(key.clone(), Arc::from(bytes.as_slice()));
         }
     }
-    if !bundle.keys().any(|name| is_root_file(name, Dialect::OpenTofu)) {
-        return Err(InputFault::Invalid(
-            "The source holds no configuration: no file beside the root ends in .tf or .tf.json.".to_owned(),
-        ));
+    if !bundle.keys().any(|name| is_root_file(name, dialect)) {
+        return Err(InputFault::Invalid(no_configuration(dialect)));
     }
     if let Some(name) = bundle.keys().find(|name| !is_inside(name)) {
         return Err(InputFault::Invalid(format!(
             "The source holds a file {name:?}, whose name leads out of it."
         )));
     }
-    Ok(Package::of_texts(bundle))
+    Ok(Package::of_files(bundle))
+}
+
+/// The error for a root module without configuration files. Planning it as an empty module would destroy every resource.
+pub(crate) fn no_configuration(dialect: Dialect) -> String {
+    let expected = match dialect {
+        Dialect::Terraform => ".tf or .tf.json file. To use .tofu files, set spec.dialect to OpenTofu",
+        Dialect::OpenTofu => ".tf, .tf.json, .tofu or .tofu.json file",
+    };
+    format!("No configuration files: the root module directory has no {expected}.")
 }
 
 /// Is it a path that stays below where it begins?
@@ -293,6 +305,21 @@ mod tests {
             one.digest,
             assembled(from_secret(), Some("hunter23")).unwrap().digest
         );
+    }
+
+    #[test]
+    fn a_source_needs_a_root_file_of_the_selected_dialect() {
+        for (name, dialect, valid) in [
+            ("main.tofu", "Terraform", false),
+            ("main.tofu.json", "Terraform", false),
+            (".main.tf", "Terraform", false),
+            ("m/main.tf", "OpenTofu", false),
+            ("main.tofu", "OpenTofu", true),
+            ("main.tf.json", "Terraform", true),
+        ] {
+            let spec = json!({"dialect": dialect, "source": {"inline": {"files": {name: ""}}}});
+            assert_eq!(assembled(spec, None).is_ok(), valid, "{name} {dialect}");
+        }
     }
 
     #[test]

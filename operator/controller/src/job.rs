@@ -20,14 +20,13 @@ use crate::{
     beside::beside,
     context::Context,
     ended::{Answers, Ended, Fault, INTERRUPTED, LOCK_FAILED, Outcome},
-    folders::Folder,
     inputs::{GatherError, gather_rest},
     message::{Secrets, errors, warnings},
     observe::{Place, state_status, uncertain},
     outputs::reason,
-    package::Package,
     registry::Tracked,
     valued::Valued,
+    workdir::{Snapshot, Workdir},
 };
 
 /// A run about to begin.
@@ -175,47 +174,27 @@ impl Job {
         })
     }
 
-    /// The folder of this run, with all of its files in it.
-    pub(crate) async fn lay_out(&self, package: Package) -> std::io::Result<RunFolder> {
-        let (context, uid) = (self.context.clone(), self.place.uid.clone());
-        let made = tokio::task::spawn_blocking(move || {
-            let folder = context.folders.lay_out(&uid, &package)?;
-            let root = folder.root(&package.root);
-            Ok(RunFolder { folder, root })
-        });
-        made.await
-            .unwrap_or_else(|error| Err(std::io::Error::other(error)))
+    /// The name of the working directory, which is the same for every run of the Workspace.
+    pub(crate) fn workdir_name(&self) -> PathBuf {
+        Path::new(&self.place.namespace).join(&self.place.name)
+    }
+
+    /// Prepares the working directory `name` with these files. The error is a message for the status.
+    pub(crate) fn workdir(&self, name: &Path, files: &Snapshot) -> Result<Arc<Workdir>, String> {
+        tokio::task::block_in_place(|| self.context.workdirs.prepare(name, &self.place.uid, files))
+            .map_err(|error| format!("Failed to prepare the working directory: {error}."))
     }
 
     /// The settings of a run in this folder. A sidecar that is not offered is a fault, also where the other inputs are gone: started here,
     /// the provider could take another identity.
-    pub(crate) fn settings(&self, folder: &RunFolder) -> Result<Settings, Diags> {
+    pub(crate) fn settings(&self, workdir: &Arc<Workdir>) -> Result<Settings, Diags> {
         let place = &self.place;
         let sidecars = beside(&self.context.sidecars, &place.namespace, &self.spec);
         let sidecars =
             sidecars.map_err(|fault| Diag::error("A sidecar is not offered", fault.message().to_owned()))?;
-        let folder = folder.folder.clone();
         Ok(self
             .context
-            .settings_for(&place.namespace, &place.uid, folder, sidecars))
-    }
-}
-
-/// The files of a run. Providers that outlive it may hold on to them.
-pub(crate) struct RunFolder {
-    folder: Arc<Folder>,
-    root: PathBuf,
-}
-
-impl RunFolder {
-    /// All that the run may read.
-    pub(crate) fn path(&self) -> &Path {
-        self.folder.path()
-    }
-
-    /// The root module's folder in it.
-    pub(crate) fn root(&self) -> &Path {
-        &self.root
+            .settings_for(&place.namespace, &place.uid, workdir.clone(), sidecars))
     }
 }
 

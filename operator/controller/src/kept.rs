@@ -10,7 +10,7 @@ use ashlar_plan::{Plan, digest};
 use serde::{Deserialize, Serialize};
 use serde_bytes::ByteBuf;
 
-use crate::{inputs::canonical, package::Package};
+use crate::{inputs::canonical, package::Package, workdir::Changes};
 
 /// What is sealed away under a plan's digest.
 #[derive(Serialize, Deserialize)]
@@ -29,6 +29,12 @@ pub(crate) struct Kept {
     /// Files that have the content of another one: packages that are called several times lie in several places.
     #[serde(default)]
     same: BTreeMap<String, String>,
+    /// The paths of the executable files. Absent in format 1.
+    #[serde(default)]
+    executables: BTreeSet<String>,
+    /// What planning wrote to the working directory. Absent in format 1.
+    #[serde(default)]
+    pub(crate) written: Option<Changes>,
 }
 
 fn top() -> String {
@@ -36,7 +42,7 @@ fn top() -> String {
 }
 
 impl Kept {
-    pub(crate) fn new(plan: Vec<u8>, package: Package) -> Self {
+    pub(crate) fn new(plan: Vec<u8>, package: Package, written: Changes) -> Self {
         let (mut files, mut same) = (BTreeMap::new(), BTreeMap::new());
         let mut firsts = HashMap::<Arc<[u8]>, String>::new();
         for (path, bytes) in package.files {
@@ -56,6 +62,8 @@ impl Kept {
             root: package.root,
             held: package.held,
             same,
+            executables: package.executables,
+            written: Some(written),
         }
     }
 
@@ -73,6 +81,7 @@ impl Kept {
         let package = Package {
             root: self.root,
             files,
+            executables: self.executables,
             held: self.held,
             // The plan says where they are.
             modules: None,
@@ -98,6 +107,8 @@ pub(crate) struct Naming<'a> {
     pub(crate) workspace_uid: &'a str,
     /// All that functions and providers could read: what a provider read stands nowhere in the plan.
     pub(crate) package: &'a Package,
+    /// What planning wrote to the working directory, for providers to read during apply.
+    pub(crate) written: &'a Changes,
     /// The plan whose apply began last, by the state.
     pub(crate) begun: Option<&'a str>,
     /// Digests that must not come again, by the status: their approvals are spent.
@@ -109,7 +120,13 @@ pub(crate) struct Naming<'a> {
 /// approval may still stand in the object.
 pub(crate) fn name(plan: &Plan, naming: &Naming<'_>) -> String {
     let files = digest::keyed_bytes(naming.key, &canonical(naming.package.parts()));
-    let identity = format!("{} {files}", naming.workspace_uid);
+    let mut identity = format!("{} {files}", naming.workspace_uid);
+    if !naming.written.is_empty() {
+        identity = format!(
+            "{identity} {}",
+            digest::keyed_bytes(naming.key, &naming.written.fingerprint())
+        );
+    }
     let seeded = |last_begun: Option<&str>| {
         let seed = digest::Seed {
             workspace_uid: &identity,
@@ -140,10 +157,11 @@ mod tests {
             files: ["a/b/x.zip", "a/b/y.zip"]
                 .map(|path| (path.to_owned(), vec![7; 5000].into()))
                 .into(),
+            executables: ["a/b/y.zip".to_owned()].into(),
             held: ["a/b".to_owned()].into(),
             modules: None,
         };
-        let kept = Kept::new(vec![1, 2, 255], package.clone());
+        let kept = Kept::new(vec![1, 2, 255], package.clone(), Changes::default());
         let encoded = kept.encode().unwrap();
         assert!(encoded.len() < 6000, "one content is kept once");
         let read = Kept::decode(&encoded).unwrap();

@@ -18,7 +18,6 @@ mod ended;
 mod fetch_run;
 mod fetchable;
 mod flux;
-mod folders;
 mod index;
 mod inputs;
 mod installing;
@@ -39,6 +38,7 @@ mod seal;
 mod source;
 mod valued;
 mod values;
+mod workdir;
 
 pub use args::{LogFormat, OperatorArgs};
 pub use operator::run;

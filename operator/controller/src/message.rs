@@ -6,6 +6,9 @@ use ashlar_provider::Redactor;
 /// Longest text, in bytes.
 const LONGEST: usize = 1000;
 
+const SANDBOX_HINT: &str =
+    "(Providers run in a sandbox. Use a path inside the source, for example below path.module.)";
+
 /// What must not be shown.
 #[derive(Clone, Default)]
 pub(crate) struct Secrets {
@@ -109,7 +112,19 @@ fn tell(diag: &Diag, sources: &Sources) -> String {
     } else {
         format!(": {}", diag.detail.trim_end())
     };
-    format!("{}{about}{detail}", diag.summary)
+    let text = format!("{}{about}{detail}", diag.summary);
+    if is_file_access_error(&text) {
+        format!("{text} {SANDBOX_HINT}")
+    } else {
+        text
+    }
+}
+
+/// Recognizes Go's text for EACCES and EROFS on a path. Providers do not know that a sandbox is the cause.
+fn is_file_access_error(text: &str) -> bool {
+    let errors = [": permission denied", ": read-only file system"];
+    let mut before = errors.iter().filter_map(|error| text.split_once(error));
+    before.any(|(before, _)| before.rsplit(' ').next().is_some_and(|path| path.contains('/')))
 }
 
 /// Cut to what a condition may hold.

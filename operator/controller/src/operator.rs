@@ -41,7 +41,6 @@ use crate::{
     args::{OperatorArgs, ProcessArgs},
     context::{Context, Pokes},
     flux::{self, Kinds},
-    folders::Folders,
     index::{Index, Reference},
     installing,
     message::{Secrets, errors},
@@ -49,6 +48,7 @@ use crate::{
     pass::{on_error, pass},
     polls::Polls,
     registry::{Registry, Sight},
+    workdir::{self, Workdirs},
 };
 
 /// Passes at once: they are short, but each waits for the API server a few times.
@@ -96,7 +96,8 @@ pub async fn run(args: OperatorArgs) -> anyhow::Result<()> {
             ask_after_ms: u64::from(args.provider_grace) * 500,
             end_after_ms: Some(u64::from(args.provider_grace) * 1000),
         },
-        folders: Folders::new(run_folder),
+        workdirs: Workdirs::new(run_folder, args.processes.bounds().user),
+        plan_files_limit: u64::from(args.processes.plan_files_mib) << 20,
         sidecars: Sidecar::offered(&args.sidecars)
             .map_err(|why| anyhow!("the sidecars that are offered (--sidecars) cannot be used: {why}"))?,
         warm: args.warm.limits().map(WarmPool::new),
@@ -309,11 +310,7 @@ fn settings(args: &OperatorArgs) -> anyhow::Result<(Settings, PathBuf, File)> {
     })?;
     // What a process that was killed left there, which nobody else removes.
     for left in ["run", "p"] {
-        let left = work.join(left);
-        if left.exists() {
-            std::fs::remove_dir_all(&left)
-                .with_context(|| format!("the folder {} cannot be emptied", left.display()))?;
-        }
+        workdir::remove(&work.join(left));
     }
     let run_folder = make(&work.join("run"))?;
     let settings = Settings {

@@ -9,6 +9,7 @@
 use std::{
     collections::{BTreeMap, BTreeSet, HashSet},
     fs,
+    os::unix::fs::PermissionsExt,
     path::{Path, PathBuf},
     sync::Arc,
 };
@@ -31,6 +32,8 @@ pub(crate) struct Package {
     /// The root module's folder; `.` for the package's own.
     pub(crate) root: String,
     pub(crate) files: BTreeMap<String, Arc<[u8]>>,
+    /// The paths of the executable files.
+    pub(crate) executables: BTreeSet<String>,
     /// The folders of the source that the files are of, of which nothing is left out; empty if that holds for the whole.
     pub(crate) held: BTreeSet<String>,
     /// Where each called module was found, as the root module sees it, once that is known; else they are where their sources
@@ -53,16 +56,22 @@ fn may_call_modules(text: &[u8]) -> bool {
 
 impl Package {
     /// Files that an object holds, the root module's at the top.
-    pub(crate) fn of_texts(texts: BTreeMap<String, String>) -> Self {
+    pub(crate) fn of_files(files: BTreeMap<String, Arc<[u8]>>) -> Self {
         Self {
             root: ".".to_owned(),
-            files: texts
+            files,
+            ..Self::default()
+        }
+    }
+
+    #[cfg(test)]
+    pub(crate) fn of_texts(texts: BTreeMap<String, String>) -> Self {
+        Self::of_files(
+            texts
                 .into_iter()
                 .map(|(name, text)| (name, text.into_bytes().into()))
                 .collect(),
-            held: BTreeSet::new(),
-            modules: None,
-        }
+        )
     }
 
     /// The same for a run.
@@ -123,13 +132,22 @@ impl Package {
 
     /// What tells it from any other, as pairs.
     pub(crate) fn parts(&self) -> impl Iterator<Item = (&[u8], &[u8])> {
+        let executables = self
+            .executables
+            .iter()
+            .map(|path| (&b"\0executable"[..], path.as_bytes()));
+        self.parts_without_modes().chain(executables)
+    }
+
+    /// The parts that digests of format 1 cover.
+    pub(crate) fn parts_without_modes(&self) -> impl Iterator<Item = (&[u8], &[u8])> {
         let files = self.files.iter().map(|(path, bytes)| (path.as_bytes(), &**bytes));
         std::iter::once((&b"root"[..], self.root.as_bytes())).chain(files)
     }
 }
 
 /// The place of a file of values in the order in which they are read, if it is one that is read without being named.
-fn value_file(name: &str) -> Option<u8> {
+pub(crate) fn value_file(name: &str) -> Option<u8> {
     match name {
         "terraform.tfvars" => Some(0),
         "terraform.tfvars.json" => Some(1),
@@ -245,13 +263,11 @@ pub(crate) struct Place {
 }
 
 /// Reads all files below these folders; the error says what is wrong with them.
-pub(crate) fn read(
-    places: &[Place],
-    folders: &BTreeSet<String>,
-) -> Result<BTreeMap<String, Arc<[u8]>>, String> {
+pub(crate) fn read(places: &[Place], folders: &BTreeSet<String>) -> Result<Package, String> {
     let mut reading = Reading {
         places,
         files: BTreeMap::new(),
+        executables: BTreeSet::new(),
         contents: HashSet::new(),
         bytes: 0,
         laid_out: 0,
@@ -271,7 +287,10 @@ pub(crate) fn read(
             }
         }
     }
-    Ok(reading.files)
+    Ok(Package {
+        executables: reading.executables,
+        ..Package::of_files(reading.files)
+    })
 }
 
 /// The path of `folder` in `outer`, if it lies there.
@@ -295,6 +314,7 @@ fn too_large() -> String {
 struct Reading<'a> {
     places: &'a [Place],
     files: BTreeMap<String, Arc<[u8]>>,
+    executables: BTreeSet<String>,
     /// One of each: a package that is called several times lies in several places.
     contents: HashSet<Arc<[u8]>>,
     /// How much they take together, and how much all files do.
@@ -323,7 +343,8 @@ impl Reading<'_> {
                 }
             } else if kind.is_file() && !self.files.contains_key(&path) {
                 // Before it is read: it may be larger than what there is room for.
-                let length = entry.metadata().map_err(unreadable)?.len();
+                let metadata = entry.metadata().map_err(unreadable)?;
+                let length = metadata.len();
                 self.laid_out += length;
                 if length > LARGEST || self.laid_out > LARGEST * COPIES {
                     return Err(too_large());
@@ -340,6 +361,9 @@ impl Reading<'_> {
                 };
                 if self.bytes > LARGEST {
                     return Err(too_large());
+                }
+                if metadata.permissions().mode() & 0o100 != 0 {
+                    self.executables.insert(path.clone());
                 }
                 self.files.insert(path, bytes);
             }

@@ -7,7 +7,7 @@ mod told;
 use std::collections::BTreeSet;
 
 use ashlar_api::{Basis, PlanKind, Workspace};
-use ashlar_diag::{Diags, Sources};
+use ashlar_diag::{Diag, Diags, Sources};
 use ashlar_plan::Plan;
 use ashlar_port::{Record, RunStore, Subject};
 use ashlar_runner::{PlanOutcome, PlanRequest, until_stopped};
@@ -27,6 +27,7 @@ use crate::{
     kept::{Kept, Naming, name},
     message::{Secrets, errors, is_invalid, warnings},
     outputs,
+    workdir::{Changes, Snapshot},
 };
 
 /// The summary of a provider's configuration that is not fit.
@@ -166,15 +167,13 @@ async fn attempt(
     };
     // What was not looked at is not settled.
     let reads_all = options.refresh && options.selection.is_whole();
-    let package = ready.package.clone();
-    let folder = match job.lay_out(ready.package).await {
-        Ok(folder) => folder,
-        Err(error) => {
-            let message = format!("The module's files could not be laid out: {error}.");
-            return job.failed(Some(&held.recovered), PLAN_FAILED, message);
-        }
+    let package = ready.package;
+    let source_files = Snapshot::of(&package);
+    let workdir = match job.workdir(&job.workdir_name(), &source_files) {
+        Ok(workdir) => workdir,
+        Err(message) => return job.failed(Some(&held.recovered), PLAN_FAILED, message),
     };
-    let settings = match job.settings(&folder) {
+    let settings = match job.settings(&workdir) {
         Ok(settings) => settings,
         Err(diags) => return faulty(&diags, &Sources::new(), &secrets, &held.recovered),
     };
@@ -187,8 +186,8 @@ async fn attempt(
         env: ready.env,
         options,
         state: held.recovered.state.clone(),
-        folder: folder.root().to_owned(),
-        confines: Some(folder.path().to_owned()),
+        folder: workdir.root(&package),
+        confines: Some(workdir.path().to_owned()),
         held: package.held(),
         upgrade: false,
         generate: None,
@@ -200,10 +199,21 @@ async fn attempt(
         diags,
         redact,
     } = ashlar_runner::plan(&settings, request, &*job.tracked).await;
-    drop(folder);
     let secrets = secrets.of_run(redact);
     let Some((plan, bytes)) = plan.filter(|_| !diags.has_errors()) else {
         return faulty(&diags, &sources, &secrets, &held.recovered);
+    };
+    let wants_approval = plan.wants_approval();
+    let written = match wants_approval.then(|| workdir.changes(&source_files, job.context.plan_files_limit)) {
+        None => Changes::default(),
+        Some(Ok(written)) => written,
+        Some(Err(error)) => {
+            let diag = Diag::error(
+                "Failed to store the files written during plan",
+                format!("{error}."),
+            );
+            return faulty(&diag.into(), &sources, &secrets, &held.recovered);
+        }
     };
     let settled = if reads_all {
         settle_read(held, &plan).await
@@ -234,14 +244,14 @@ async fn attempt(
     let naming = Naming {
         workspace_uid: &job.place.uid,
         package: &package,
+        written: &written,
         begun: held.recovered.begun.as_deref(),
         spent: &job.spent,
         key: plans.keys().hash_key(),
     };
     let digest = name(&plan, &naming);
-    let wants_approval = plan.wants_approval();
     if wants_approval {
-        let saved = match Kept::new(bytes, package).encode() {
+        let saved = match Kept::new(bytes, package, written).encode() {
             Ok(bytes) => plans.save(&digest, &bytes).await,
             Err(diags) => Err(diags),
         };

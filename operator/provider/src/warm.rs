@@ -7,6 +7,7 @@
 use std::{
     any::Any,
     collections::BTreeMap,
+    os::unix::fs::MetadataExt,
     sync::{
         Arc, Mutex, MutexGuard, PoisonError,
         atomic::{AtomicBool, AtomicU64, Ordering},
@@ -66,6 +67,12 @@ pub(crate) fn place_of(options: &PluginOptions) -> [u8; 32] {
         launch.launcher.program.as_os_str().as_encoded_bytes().to_vec(),
         launch.working_folder.as_os_str().as_encoded_bytes().to_vec(),
     ];
+    // A process and its sandbox rules refer to the directory itself, not to a new one at the same path.
+    let inode = launch
+        .working_folder
+        .metadata()
+        .map_or(0, |metadata| metadata.ino());
+    parts.push(inode.to_be_bytes().into());
     for (name, paths) in [("read", &launch.readable), ("write", &launch.writable)] {
         parts.push(format!("{name} {}", paths.len()).into());
         parts.extend(

@@ -4,8 +4,8 @@
 //! links before it is read, so neither `..` nor a link leads out. Locally files are read as Terraform does, relative to the working folder.
 
 use std::{
+    fs::File,
     io::Read,
-    os::unix::fs::OpenOptionsExt,
     path::{Component, Path, PathBuf},
     sync::{
         Arc,
@@ -17,10 +17,13 @@ use ashlar_addr::Provider;
 use ashlar_funcs::{Caps, CapsError, FileKind, FuncError, NoCaps};
 use ashlar_value::Value;
 
-use crate::functions::ProviderFunctions;
+use crate::{
+    beneath::{entry_names, open_beneath},
+    functions::ProviderFunctions,
+};
 
 /// Largest file a function reads in a confined run, in bytes.
-const LARGEST: u64 = 16 << 20;
+const LARGEST: u64 = 64 << 20;
 
 /// How many bytes of texts and collections a confined run may make, one after the other.
 const MOST: usize = 512 << 20;
@@ -58,6 +61,19 @@ impl Files {
         };
         let inner = plain(inner);
         self.held.is_empty() || self.held.iter().any(|folder| inner.starts_with(folder))
+    }
+
+    /// Opens a file or directory. In a confined run, a link that appears after `resolve` has checked the path is an error.
+    fn open(&self, path: &str) -> Result<File, CapsError> {
+        let resolved = self.resolve(path)?;
+        let Some(confines) = &self.confines else {
+            return File::open(resolved).map_err(failed);
+        };
+        let top = confines.canonicalize().map_err(failed)?;
+        let inner = resolved.strip_prefix(&top).map_err(|_| CapsError::Absent)?;
+        File::open(&top)
+            .and_then(|top| open_beneath(&top, inner))
+            .map_err(failed)
     }
 
     fn resolve(&self, path: &str) -> Result<PathBuf, CapsError> {
@@ -186,13 +202,7 @@ impl Caps for Files {
     }
 
     fn read_file(&self, path: &str) -> Result<Vec<u8>, CapsError> {
-        let mut options = std::fs::OpenOptions::new();
-        options.read(true);
-        if self.confines.is_some() {
-            // Opening a pipe must not wait for somebody to write.
-            options.custom_flags(rustix::fs::OFlags::NONBLOCK.bits().cast_signed());
-        }
-        let file = options.open(self.resolve(path)?).map_err(failed)?;
+        let file = self.open(path)?;
         if self.confines.is_some() && !file.metadata().map_err(failed)?.is_file() {
             return Err(CapsError::Failed("it is no regular file".to_owned()));
         }
@@ -220,9 +230,10 @@ impl Caps for Files {
 
     fn list_dir(&self, path: &str) -> Result<Vec<(String, FileKind)>, CapsError> {
         let mut found = Vec::new();
-        for entry in std::fs::read_dir(self.resolve(path)?).map_err(failed)? {
-            let entry = entry.map_err(failed)?;
-            let Ok(name) = entry.file_name().into_string() else {
+        // The trailing dot makes anything but a directory fail at once, including a named pipe.
+        let directory = self.open(&Path::new(path).join(".").to_string_lossy())?;
+        for name in entry_names(&directory).map_err(failed)? {
+            let Ok(name) = name.map_err(failed)?.into_string() else {
                 continue;
             };
             // A link counts as what it leads to; one that leads out of a confined bundle is left out.

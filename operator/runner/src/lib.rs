@@ -4,6 +4,7 @@
 //! and plans are kept, who may approve, and what is shown are the caller's business.
 
 mod apply;
+mod beneath;
 mod files;
 mod functions;
 mod inspect;
@@ -25,6 +26,7 @@ mod validate;
 
 pub use apply::{ApplyOutcome, ApplyRequest, apply, check_given, planned_inputs};
 pub use ashlar_apply::{Counts, Kept, Patience};
+pub use beneath::{entry_names, open_beneath};
 pub use files::Files;
 pub use functions::ProviderFunctions;
 pub use inspect::{schemas_of_plan, schemas_of_state};

@@ -14,6 +14,7 @@ use std::{
 use ashlar_addr::{Provider, Version};
 use ashlar_diag::{Diag, Diags, Sources};
 use ashlar_eval::{Shape, evaluate_constant};
+use ashlar_funcs::{Caps, CapsError};
 use ashlar_syntax::{Block, parse_file};
 use ashlar_value::Value;
 
@@ -44,6 +45,18 @@ impl LockFile {
             Err(error) if error.kind() == std::io::ErrorKind::NotFound => Ok(Self::default()),
             Err(error) => {
                 let detail = format!("The file {} could not be read: {error}.", path.display());
+                Err(Diag::error("Failed to read dependency lock file", detail).into())
+            }
+        }
+    }
+
+    /// Reads the root module's lock file through `files`, which does not follow links out of the working directory.
+    pub(crate) fn read_confined(files: &dyn Caps, sources: &mut Sources) -> Result<Self, Diags> {
+        match files.read_file(NAME) {
+            Ok(bytes) => Self::parse(String::from_utf8_lossy(&bytes).into_owned(), sources),
+            Err(CapsError::Absent) => Ok(Self::default()),
+            Err(CapsError::Refused(why) | CapsError::Failed(why)) => {
+                let detail = format!("The file {NAME} could not be read: {why}.");
                 Err(Diag::error("Failed to read dependency lock file", detail).into())
             }
         }

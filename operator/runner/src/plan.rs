@@ -235,7 +235,10 @@ async fn attempt(
     let is_kept = request.confines.is_none();
     let mut locks = LockFile::default();
     if !request.upgrade {
-        locks = diags.take(LockFile::read(&request.folder, sources))?;
+        locks = diags.take(match request.confines {
+            Some(_) => LockFile::read_confined(&caps, sources),
+            None => LockFile::read(&request.folder, sources),
+        })?;
     }
     let chosen = diags.take(choose(settings, &tree, sources, &request.state, locks.clone()).await)?;
     if is_kept && chosen.locks != locks {

@@ -37,8 +37,7 @@ fn files_of_values_beside_the_root_module_are_found_in_their_order() {
     let package = Package {
         root: "prod".to_owned(),
         files: names.map(|name| (name.to_owned(), Arc::default())).into(),
-        held: BTreeSet::new(),
-        modules: None,
+        ..Package::default()
     };
     let found: Vec<_> = package.value_files().into_iter().map(|(name, _)| name).collect();
     let want = [
@@ -137,6 +136,7 @@ fn files_are_read_below_the_folders_and_once() {
             &places,
             &folders.iter().map(|folder| (*folder).to_owned()).collect(),
         )
+        .map(|package| package.files)
     };
     let names = |folders: &[&str]| take(folders).unwrap().into_keys().collect::<Vec<_>>();
     assert_eq!(names(&["a/b"]), ["a/b/t"]);
@@ -161,6 +161,7 @@ fn files_are_read_below_the_folders_and_once() {
     let package = Package {
         root: "a".to_owned(),
         files: take(&["a"]).unwrap(),
+        executables: BTreeSet::new(),
         held: BTreeSet::new(),
         modules: Some(Laid {
             folders: [(Module::root().child("m"), ".terraform/modules/m/sub".into())].into(),

@@ -101,14 +101,22 @@ pub(super) async fn prepare(job: &Job, from: Material, plans: &PlanStore) -> Res
                 caps: Some(Arc::new(EarlyFiles::of(&package))),
                 dialect,
             };
-            let (_, _, diags) = load_module(&files, dialect, early, &mut library, &mut sources);
+            let (tree, _, diags) = load_module(&files, dialect, early, &mut library, &mut sources);
             if diags.has_errors() {
                 return Err(Unready::lasting(diags, sources));
             }
+            // Modules are loaded from memory, never from the working directory, which providers can modify.
+            let laid = package.modules.clone().unwrap_or_else(|| {
+                let called = tree.members.into_iter().filter(|(path, _)| !path.is_root());
+                Laid {
+                    folders: called.map(|(path, member)| (path, member.folder)).collect(),
+                    ..Laid::default()
+                }
+            });
             match given {
                 Ok(given) => Ok(Ready {
                     files,
-                    modules: package.modules.clone().map_or(Modules::Beside, Modules::Kept),
+                    modules: Modules::Kept(laid),
                     inputs: given,
                     dialect,
                     env: os(inputs.env),
