@@ -64,7 +64,7 @@ spec:
                       rule: "self.policy != 'Auto' || !has(self.approvedPlan)"
                 deletionPolicy:
                   default: Retain
-                  description: "What becomes of the objects when the Workspace is deleted."
+                  description: "Whether deleting the Workspace destroys its resources. The modes PlanOnly and Observe always retain them."
                   enum:
                     - Retain
                     - Destroy
@@ -388,8 +388,8 @@ spec:
                         - files
                       type: object
                       x-kubernetes-validations:
-                        - message: "names of files are relative paths of letters, digits, '.', '_' and '-'; no part begins with a dot"
-                          rule: "self.files.all(name, name.matches('^[A-Za-z0-9_-][A-Za-z0-9_.-]*(/[A-Za-z0-9_-][A-Za-z0-9_.-]*)*$'))"
+                        - message: "names of files are relative paths of letters, digits, '.', '_' and '-'; no part is '.' or begins with '..'"
+                          rule: "self.files.all(name, name.matches('^[.]?[A-Za-z0-9_-][A-Za-z0-9_.-]*(/[.]?[A-Za-z0-9_-][A-Za-z0-9_.-]*)*$'))"
                     oci:
                       description: "An artifact in an OCI registry, which the operator fetches itself."
                       properties:
@@ -486,11 +486,14 @@ spec:
                 state:
                   description: "How state is kept."
                   properties:
+                    ignoreExternal:
+                      description: "Allows the first apply to start from an empty state despite evidence of a state elsewhere: a backend or cloud block, a state file in the source, or another state Secret for this name. Set it only if the resources do not exist yet."
+                      type: boolean
                     secretSuffix:
                       description: "The last part of the state Secret's name, tfstate-WORKSPACE-SUFFIX, as in Terraform's kubernetes backend; give the suffix of an existing state to adopt it. Derived from the object's name by default. Cannot be changed."
                       maxLength: 63
                       minLength: 1
-                      pattern: "^[a-z0-9]([-a-z0-9]*[a-z0-9])?$"
+                      pattern: "^[a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*$"
                       type: string
                   type: object
                 suspend:

@@ -71,6 +71,13 @@ impl Bench {
         Ok(())
     }
 
+    /// The `ashlar` CLI, as the administrator.
+    pub fn cli(&self) -> Command {
+        let mut command = Command::new(&self.ashlar);
+        command.env("KUBECONFIG", &self.kubeconfig);
+        command
+    }
+
     /// Terraform itself, as the administrator, with the same provider packages and no others.
     pub fn terraform(&self) -> Command {
         let mut command = Command::new(&self.terraform);

@@ -1,10 +1,10 @@
 //! The state is Terraform's own: real Terraform takes it over, and Ashlar takes over from real Terraform.
 
-use std::fs;
-
-use anyhow::{Result, bail};
+use anyhow::Result;
 use ashlar_e2e::{Bench, Namespace, Operator, reason};
 use serde_json::{Value, json};
+
+use crate::terraform::Terraform;
 
 const MODULE: &str = r#"
 terraform {
@@ -48,47 +48,6 @@ output "doors" {
 }
 "#;
 
-/// Runs real Terraform in a folder with the module and a state in the namespace.
-struct Terraform<'a> {
-    namespace: &'a Namespace,
-    folder: tempfile::TempDir,
-}
-
-impl<'a> Terraform<'a> {
-    fn new(namespace: &'a Namespace, suffix: &str) -> Result<Self> {
-        let folder = tempfile::tempdir()?;
-        fs::write(folder.path().join("main.tf"), MODULE)?;
-        let backend = format!(
-            "terraform {{\n  backend \"kubernetes\" {{\n    secret_suffix = \"{suffix}\"\n    namespace     = \"{}\"\n  }}\n}}\n",
-            namespace.name
-        );
-        fs::write(folder.path().join("backend.tf"), backend)?;
-        let terraform = Self { namespace, folder };
-        terraform.run(&["init"])?;
-        Ok(terraform)
-    }
-
-    fn run(&self, arguments: &[&str]) -> Result<String> {
-        let mut command = self.namespace.bench.terraform();
-        let output = command
-            .args(arguments)
-            .arg("-no-color")
-            .env("TF_INPUT", "0")
-            .current_dir(self.folder.path())
-            .output()?;
-        let text = String::from_utf8_lossy(&output.stdout).into_owned();
-        if !output.status.success() {
-            let error = String::from_utf8_lossy(&output.stderr);
-            bail!(
-                "terraform {} ended with {}:\n{text}\n{error}",
-                arguments.join(" "),
-                output.status
-            );
-        }
-        Ok(text)
-    }
-}
-
 fn workspace(suffix: &str) -> String {
     json!({
         "apiVersion": "ashlar.dev/v1alpha1",
@@ -110,7 +69,7 @@ fn terraform_takes_over_what_ashlar_made() -> Result<()> {
     let made = namespace.wait_for("ours", "Ready", "True")?;
     assert!(operator.stop()?.success());
 
-    let terraform = Terraform::new(&namespace, "ours")?;
+    let terraform = Terraform::new(&namespace, "ours", MODULE)?;
     // 2 would mean changes.
     let plan = terraform.run(&["plan", "-detailed-exitcode"])?;
     assert!(plan.contains("No changes."), "{plan}");
@@ -135,7 +94,7 @@ fn terraform_takes_over_what_ashlar_made() -> Result<()> {
 fn ashlar_takes_over_what_terraform_made() -> Result<()> {
     let bench = Bench::open()?;
     let namespace = Namespace::new(&bench, "takeover")?;
-    let terraform = Terraform::new(&namespace, "theirs")?;
+    let terraform = Terraform::new(&namespace, "theirs", MODULE)?;
     terraform.run(&["apply", "-auto-approve"])?;
     let outputs: Value = serde_json::from_str(&terraform.run(&["output", "-json"])?)?;
     let state = namespace.get("secret", "tfstate-default-theirs")?;

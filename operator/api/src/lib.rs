@@ -45,3 +45,5 @@ pub const UPGRADE_MODULES: &str = "ashlar.dev/upgradeModules";
 pub const SETTLED: &str = "ashlar.dev/settled";
 /// The lineage of a state that is gone, by which a person says that it is to be begun anew.
 pub const STATE_LOST: &str = "ashlar.dev/state-lost";
+/// Adopts a stored state that has another lineage or an older serial. The value is the token in the `StateConflict` message.
+pub const ACCEPT_STATE: &str = "ashlar.dev/accept-state";

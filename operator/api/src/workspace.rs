@@ -112,7 +112,7 @@ pub struct WorkspaceSpec {
     /// Start nothing. A running apply is not interrupted.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub suspend: bool,
-    /// What becomes of the objects when the Workspace is deleted.
+    /// Whether deleting the Workspace destroys its resources. The modes PlanOnly and Observe always retain them.
     #[serde(default)]
     pub deletion_policy: DeletionPolicy,
     /// Where the root module's outputs are written.
@@ -182,6 +182,13 @@ pub enum Mode {
     Destroy,
 }
 
+impl Mode {
+    /// Whether a Workspace in this mode may create, update or destroy resources, including when it is deleted.
+    pub fn changes_infrastructure(self) -> bool {
+        matches!(self, Self::Manage | Self::Destroy)
+    }
+}
+
 /// Who lets a plan pass.
 #[derive(KubeSchema, Clone, Debug, Default, Deserialize, Serialize, PartialEq)]
 #[serde(rename_all = "camelCase")]
@@ -242,9 +249,13 @@ pub struct StateSettings {
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schemars(
         length(min = 1, max = 63),
-        regex(pattern = r"^[a-z0-9]([-a-z0-9]*[a-z0-9])?$")
+        regex(pattern = r"^[a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*$")
     )]
     pub secret_suffix: Option<String>,
+    /// Allows the first apply to start from an empty state despite evidence of a state elsewhere: a backend or cloud block, a
+    /// state file in the source, or another state Secret for this name. Set it only if the resources do not exist yet.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub ignore_external: bool,
 }
 
 /// How plans are made.

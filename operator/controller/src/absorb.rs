@@ -13,6 +13,7 @@ use crate::{
     conditions::seconds,
     ended::{Answers, Ended, Fault, Outcome, PLAN_FAILED},
     message::cut,
+    state_conflict::{divergence, expected},
 };
 
 /// The longest wait after a failure.
@@ -51,7 +52,10 @@ pub(crate) fn absorb(
     if let Some(requested) = answers.requested_at.as_ref().filter(|_| is_answer(outcome)) {
         status.last_handled_reconcile_at = Some(requested.clone());
     }
-    if let Some(state) = state {
+    // A result never hides a conflict, and never replaces a newer state that another replica has reported.
+    if let Some(state) = state
+        && expected(status).is_none_or(|known| divergence(known, state).is_none())
+    {
         status.state = Some(state.clone());
     }
     let left = match uncertain {

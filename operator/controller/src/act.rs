@@ -22,6 +22,7 @@ use crate::{
     plan_run,
     registry::{Ticket, Tracked},
     release::release,
+    state_conflict,
 };
 
 /// What became of it.
@@ -65,7 +66,7 @@ pub(crate) async fn act(
         }
         Decision::Release { forget } => {
             // What cannot be read is left as it is.
-            let readable = observed.seen.obstacle.is_none();
+            let readable = observed.seen.is_reliable();
             if let Some(place) = observed.place.clone().filter(|_| readable)
                 && let Err(why) = release(
                     &passing_job(context, place, &observed.workspace),
@@ -161,7 +162,7 @@ pub(crate) fn next_look(seen: &Seen, decision: &Decision, Times { interval, retr
         Decision::Wait(Wait::Lock(lock)) => until(lock.until),
         Decision::Wait(Wait::Failure { until: time, .. }) => until(*time),
         Decision::Wait(Wait::Obstacle(_)) if seen.deleting => Duration::from_secs(5),
-        Decision::Wait(Wait::Obstacle(_)) => retry,
+        Decision::Wait(Wait::Obstacle(_) | Wait::Conflict(_)) => retry,
         Decision::Rest(Rest::InSync | Rest::Deferred | Rest::Destroyed | Rest::PlanOnly | Rest::Observed) => {
             seen.due.map_or(interval, until)
         }
@@ -203,6 +204,7 @@ fn start<F>(
     let poke = poker(context, &observed.workspace);
     let spec = observed.workspace.spec.clone();
     let timeout = times(&observed.workspace).timeout;
+    let expected_state = state_conflict::expected(&observed.status).cloned();
     let spent = observed.status.spent_plans.clone();
     let workspace = ObjectRef::from_obj(&observed.workspace);
     let ticket = Ticket {
@@ -223,6 +225,7 @@ fn start<F>(
             inputs,
             timeout,
             spent,
+            expected_state,
         })
     });
 }
@@ -246,6 +249,7 @@ fn passing_job(context: &Arc<Context>, place: Place, workspace: &Workspace) -> J
         inputs: String::new(),
         timeout: Duration::from_secs(60),
         spent: Vec::new(),
+        expected_state: None,
     }
 }
 

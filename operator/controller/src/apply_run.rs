@@ -22,6 +22,7 @@ use crate::{
     beside::beside,
     decide::{Decision, decide_at_its_turn},
     ended::{APPLY_FAILED, Ended, Fault, INTERRUPTED, Outcome, SETTLE_FAILED},
+    external_state,
     inputs::Inputs,
     job::{Held, Job, apart, plain},
     kept::{Kept, Naming, name},
@@ -54,7 +55,8 @@ pub(crate) async fn run(job: Job, digest: String) -> Ended {
     };
     held.finish().await;
     let Outcome::Applied { outputs, counts, .. } = ended.outcome else {
-        return ended;
+        // After a failed save, the serial in memory is ahead of the stored one, which would look like a rollback.
+        return Ended { state: None, ..ended };
     };
     // What was left is read back, not computed: the next decision compares with just this.
     match peek(&job.context.client, &job.place.slot).await {
@@ -171,6 +173,10 @@ async fn attempt(
     }
     if job.spec.approval.policy == ApprovalPolicy::Auto && !recovered.uncertain.is_empty() {
         return superseded("An earlier run left changes whose outcome is not known.");
+    }
+    // The plan may have been created in PlanOnly mode, which skips this check.
+    if let Err(fault) = external_state::check(job, recovered, &package).await {
+        return job.end(Some(recovered), Outcome::Failed(fault));
     }
     let (env, secrets, given) = match inputs {
         Some(Inputs {

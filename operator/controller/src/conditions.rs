@@ -9,8 +9,9 @@ use k8s_openapi::apimachinery::pkg::apis::meta::v1::{Condition, Time};
 
 use crate::{
     decide::{Cause, Decision, Gate, InputFault, Rest, Seen, Stage, Wait},
-    ended::{INVALID, SOURCE_FAILED},
+    ended::{INVALID, SOURCE_FAILED, STATE_CONFLICT, STATE_ELSEWHERE},
     message::cut,
+    state_conflict::Divergence,
 };
 
 const READY: &str = "Ready";
@@ -133,11 +134,11 @@ impl Writer {
         self.set(RECONCILING, "True", "ProgressingWithRetry", message);
     }
 
-    fn stalled(&mut self, message: &str) {
+    fn stalled(&mut self, reason: &str, message: &str) {
         self.clear(RECONCILING);
         self.clear(AWAITING);
-        self.set(READY, "False", INVALID, message);
-        self.set(STALLED, "True", INVALID, message);
+        self.set(READY, "False", reason, message);
+        self.set(STALLED, "True", reason, message);
     }
 
     fn settled(&mut self, ready: &str, reason: &str, message: &str) {
@@ -212,14 +213,20 @@ impl Writer {
                     &format!("{what}. It is gone on with as soon as it is there."),
                 );
             }
-            Wait::Inputs(InputFault::Invalid(what)) => self.stalled(what),
+            Wait::Inputs(InputFault::Invalid(what)) => self.stalled(INVALID, what),
             Wait::Inputs(InputFault::Source { reason, message }) => self.retrying(reason, message),
             Wait::Obstacle(what) => self.retrying("Unreadable", what),
+            Wait::Conflict(conflict) => match conflict.divergence {
+                Divergence::Missing => self.retrying("Unreadable", &conflict.message),
+                Divergence::OtherLineage | Divergence::OlderSerial => {
+                    self.stalled(STATE_CONFLICT, &conflict.message)
+                }
+            },
             Wait::Failure { invalid, .. } => {
                 let failure = status.last_failure.as_ref();
                 let message = failure.map(|failure| failure.message.clone()).unwrap_or_default();
                 if *invalid {
-                    self.stalled(&message);
+                    self.stalled(failure.map_or(INVALID, |failure| &failure.reason), &message);
                 } else {
                     self.retrying(failure.map_or("Failed", |failure| &failure.reason), &message);
                 }
@@ -300,7 +307,10 @@ impl Writer {
     fn facts(&mut self, status: &WorkspaceStatus, decision: &Decision) {
         let failure = status.last_failure.as_ref();
         let failed = |reasons: &[&str]| failure.filter(|failure| reasons.contains(&failure.reason.as_str()));
-        match (&status.plan, failed(&["PlanFailed", SOURCE_FAILED, INVALID])) {
+        match (
+            &status.plan,
+            failed(&["PlanFailed", SOURCE_FAILED, INVALID, STATE_ELSEWHERE]),
+        ) {
             (_, Some(failure)) => self.set(PLANNED, "False", &failure.reason, &failure.message),
             (Some(plan), None) => match plan.standing {
                 Standing::Pending => {
@@ -433,7 +443,9 @@ fn approval(
         | Decision::Watch(Stage::Fetch)
         | Decision::Stop(Stage::Fetch | Stage::Plan)
         | Decision::Rest(Rest::Gone | Rest::Suspended { .. } | Rest::Draining)
-        | Decision::Wait(Wait::Inputs(_) | Wait::Obstacle(_) | Wait::Failure { .. } | Wait::Lock(_))
+        | Decision::Wait(
+            Wait::Inputs(_) | Wait::Obstacle(_) | Wait::Conflict(_) | Wait::Failure { .. } | Wait::Lock(_),
+        )
         | Decision::AddFinalizer
         | Decision::Settle(_)
         | Decision::Release { .. } => status.approval.clone(),

@@ -6,6 +6,8 @@
 use ashlar_api::{DeletionPolicy, Mode, PlanKind, Standing};
 use jiff::Timestamp;
 
+use crate::state_conflict::Conflict;
+
 /// What was seen of one workspace.
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) struct Seen {
@@ -30,6 +32,8 @@ pub(crate) struct Seen {
     pub(crate) state: StateSeen,
     /// Why state or inputs could not be read, if so: what stands there in their place says nothing then.
     pub(crate) obstacle: Option<String>,
+    /// Set if the stored state does not continue the one in the status.
+    pub(crate) conflict: Option<Conflict>,
     /// The newest plan, as the status keeps it.
     pub(crate) plan: Option<PlanSeen>,
     /// The plan applied last, from which a destroy can be planned when inputs are gone.
@@ -226,6 +230,8 @@ pub(crate) enum Wait {
     Inputs(InputFault),
     /// For state or inputs to become readable.
     Obstacle(String),
+    /// For a user to restore the previous state or accept the stored one.
+    Conflict(Conflict),
     /// For other inputs, or for the time to try again.
     Failure { invalid: bool, until: Timestamp },
     /// For whoever holds the lock.
@@ -269,11 +275,19 @@ impl Decision {
     }
 }
 
+impl Seen {
+    /// Whether the state and the inputs were read, and the state is the expected one.
+    pub(crate) fn is_reliable(&self) -> bool {
+        self.obstacle.is_none() && self.conflict.is_none()
+    }
+}
+
 /// Decides.
 pub(crate) fn decide(seen: &Seen) -> Decision {
     if let Some(run) = seen.run {
         // For an object that goes, nothing more should come into being.
-        let unwanted = seen.deleting && run.kind != PlanKind::Destroy;
+        let unwanted =
+            seen.deleting && (run.kind != PlanKind::Destroy || !seen.mode.changes_infrastructure());
         return if unwanted || seen.draining {
             Decision::Stop(run.stage)
         } else {
@@ -286,15 +300,17 @@ pub(crate) fn decide(seen: &Seen) -> Decision {
     if seen.draining {
         return Decision::Rest(Rest::Draining);
     }
-    let vacant = seen.obstacle.is_none() && seen.state.things == 0 && seen.state.uncertain.is_empty();
+    let vacant = seen.is_reliable() && seen.state.things == 0 && seen.state.uncertain.is_empty();
     // Whoever asks for the destruction of what is another workspace's does not get it.
-    let retain = seen.deletion == DeletionPolicy::Retain || seen.state.foreign;
+    let foreign = seen.state.foreign && seen.conflict.is_none();
+    let read_only = !seen.mode.changes_infrastructure();
+    let retain = seen.deletion == DeletionPolicy::Retain || foreign || read_only;
     if seen.deleting && (retain || vacant) {
         return match &seen.lock {
             // Another replica may be at it still, and write what we would take for nothing.
             Some(lock) if lock.replica && lock.until > seen.now => Decision::Wait(Wait::Lock(lock.clone())),
             _ => Decision::Release {
-                forget: vacant && !seen.state.foreign,
+                forget: vacant && !foreign && (!read_only || seen.state.lineage.is_empty()),
             },
         };
     }
@@ -314,6 +330,9 @@ pub(crate) fn decide(seen: &Seen) -> Decision {
     }
     if let Some(obstacle) = &seen.obstacle {
         return Decision::Wait(Wait::Obstacle(obstacle.clone()));
+    }
+    if let Some(conflict) = &seen.conflict {
+        return Decision::Wait(Wait::Conflict(conflict.clone()));
     }
     let settled: Vec<String> = seen
         .state
@@ -394,11 +413,20 @@ pub(crate) fn decide(seen: &Seen) -> Decision {
                 from,
             },
         ),
+        // A plan from a read-only mode did not take ownership of the state.
+        Standing::Empty if foreign && !read_only => locked(
+            seen,
+            Decision::Plan {
+                kind,
+                cause: Cause::ModeChanged,
+                from,
+            },
+        ),
         Standing::Empty | Standing::Applied if plan.defers => again(Rest::Deferred),
         Standing::Empty | Standing::Applied if kind == PlanKind::Destroy => again(Rest::Destroyed),
         Standing::Empty | Standing::Applied if kind == PlanKind::Refresh => again(Rest::Observed),
         Standing::Empty | Standing::Applied => again(Rest::InSync),
-        Standing::Pending if seen.mode == Mode::PlanOnly && !seen.deleting => again(Rest::PlanOnly),
+        Standing::Pending if seen.mode == Mode::PlanOnly => again(Rest::PlanOnly),
         Standing::Pending => gate(seen, plan),
     }
 }
@@ -456,7 +484,7 @@ fn is_current(seen: &Seen, kind: PlanKind) -> bool {
         .as_ref()
         .is_some_and(|plan| matches!(plan.standing, Standing::Empty | Standing::Applied) && !plan.defers);
     let inputs = seen.inputs.as_ref();
-    done && seen.obstacle.is_none()
+    done && seen.is_reliable()
         && seen.failure.is_none()
         && inputs.is_ok_and(|inputs| stale(seen, kind, inputs).is_none())
 }

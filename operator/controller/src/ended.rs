@@ -91,6 +91,10 @@ pub(crate) const INVALID: &str = "InvalidConfiguration";
 pub(crate) const SOURCE_FAILED: &str = "SourceFailed";
 /// The source has nothing to fetch yet.
 pub(crate) const SOURCE_NOT_READY: &str = "SourceNotReady";
+/// The Workspace has no state, and there is evidence of one elsewhere.
+pub(crate) const STATE_ELSEWHERE: &str = "StateElsewhere";
+/// The stored state has another lineage or an older serial than the Workspace last saw.
+pub(crate) const STATE_CONFLICT: &str = "StateConflict";
 pub(crate) const PLAN_FAILED: &str = "PlanFailed";
 pub(crate) const APPLY_FAILED: &str = "ApplyFailed";
 pub(crate) const INTERRUPTED: &str = "Interrupted";

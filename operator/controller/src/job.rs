@@ -7,7 +7,7 @@ use std::{
     time::Duration,
 };
 
-use ashlar_api::WorkspaceSpec;
+use ashlar_api::{StateStatus, WorkspaceSpec};
 use ashlar_diag::{Diag, Diags};
 use ashlar_runner::{Settings, until_stopped};
 use ashlar_store::{
@@ -22,9 +22,10 @@ use crate::{
     ended::{Answers, Ended, Fault, INTERRUPTED, LOCK_FAILED, Outcome},
     inputs::{GatherError, gather_rest},
     message::{Secrets, errors, warnings},
-    observe::{Place, state_status, uncertain},
+    observe::{Place, state_identity, state_status, uncertain},
     outputs::reason,
     registry::Tracked,
+    state_conflict::divergence,
     valued::Valued,
     workdir::{Snapshot, Workdir},
 };
@@ -40,6 +41,8 @@ pub(crate) struct Job {
     pub(crate) timeout: Duration,
     /// Plans whose approvals are spent.
     pub(crate) spent: Vec<String>,
+    /// The state that the stored one must continue.
+    pub(crate) expected_state: Option<StateStatus>,
 }
 
 /// The lock is held, and the state read.
@@ -84,6 +87,11 @@ impl Job {
             uid: self.place.uid.clone(),
         };
         match KubeStore::open(&context.client, &lock, Some(owner)).await {
+            // The state was replaced while the run waited. The next reconcile reports the conflict.
+            Ok((_, recovered)) if self.diverges(&recovered) => {
+                give_back(lock).await;
+                Err(self.end(None, Outcome::Overtaken))
+            }
             Ok((store, recovered)) => {
                 if !recovered.warnings.is_empty() {
                     let told = warnings(&recovered.warnings, &Default::default(), &Secrets::default());
@@ -107,6 +115,13 @@ impl Job {
                 Err(self.lock_failed(&diags))
             }
         }
+    }
+
+    fn diverges(&self, recovered: &Recovered) -> bool {
+        let expected = self.expected_state.as_ref();
+        expected
+            .and_then(|expected| divergence(expected, &state_identity(recovered)))
+            .is_some()
     }
 
     pub(crate) fn end(&self, recovered: Option<&Recovered>, outcome: Outcome) -> Ended {

@@ -8,8 +8,8 @@ use std::{
 };
 
 use ashlar_api::{
-    ApprovalPolicy, FINALIZER, FLUX_REQUESTED_AT, REQUESTED_AT, SETTLED, STATE_LOST, Workspace,
-    WorkspaceSpec, WorkspaceStatus, parse_duration,
+    ApprovalPolicy, FINALIZER, FLUX_REQUESTED_AT, REQUESTED_AT, SETTLED, Workspace, WorkspaceSpec,
+    WorkspaceStatus, parse_duration,
 };
 use ashlar_store::{
     Recovered,
@@ -20,19 +20,22 @@ use k8s_openapi::apimachinery::pkg::apis::meta::v1::OwnerReference;
 use kube::{Api, Resource, ResourceExt};
 use sha2::{Digest, Sha256};
 
-pub(crate) use self::status::{address_of, state_seen, state_status, uncertain};
+pub(crate) use self::status::{address_of, state_identity, state_seen, state_status, uncertain};
 use self::status::{failure_seen, note_settled, note_spent, plan_seen, show_state};
 use crate::{
     absorb::{Times, absorb},
+    conditions::seconds,
     context::Context,
     decide::{Gate, InputFault, Seen, Stage, StateSeen},
-    ended::{Answers, Ended, Outcome},
+    ended::{Answers, Ended, Outcome, STATE_ELSEWHERE},
+    external_state,
     index::Object,
     inputs::{GatherError, Inputs, gather, references},
     message::{Secrets, errors},
     outputs::reason,
     registry::{Sight, Tracked},
     source::Order,
+    state_conflict,
 };
 
 /// Who a workspace is, and where its things are kept.
@@ -108,7 +111,6 @@ async fn look(context: &Context, workspace: Workspace, sight: Sight) -> Observed
             context.polls.done(&uid, now);
         }
     }
-    context.index.set(&namespace, &name, looked_at(&namespace, spec));
     let slot = Slot::new(
         &namespace,
         &spec.terraform_workspace,
@@ -122,6 +124,21 @@ async fn look(context: &Context, workspace: Workspace, sight: Sight) -> Observed
         owner: workspace.owner_ref(&()).unwrap_or_default(),
         slot: slot.clone(),
     });
+    let mut watched = looked_at(&namespace, spec);
+    // Restoring or migrating the state can resolve what a stalled Workspace waits for.
+    if let Ok(slot) = &slot
+        && status
+            .conditions
+            .iter()
+            .any(|condition| condition.type_ == "Stalled")
+    {
+        watched.insert(Object {
+            kind: "Secret",
+            namespace: namespace.clone(),
+            name: slot.secret(),
+        });
+    }
+    context.index.set(&namespace, &name, watched);
     let finalizer = workspace
         .finalizers()
         .iter()
@@ -132,7 +149,7 @@ async fn look(context: &Context, workspace: Workspace, sight: Sight) -> Observed
     let mut inputs = None;
     let (mut source, mut order) = (None, None);
     let mut state = StateSeen::default();
-    let mut obstacle = None;
+    let (mut obstacle, mut conflict) = (None, None);
     let mut looked = false;
     let input_result = match (&place, look) {
         (None, _) => {
@@ -149,17 +166,30 @@ async fn look(context: &Context, workspace: Workspace, sight: Sight) -> Observed
             match peeked {
                 Ok(recovered) => {
                     looked = true;
-                    obstacle = other_owner(context, place, &recovered)
-                        .await
-                        .or_else(|| lost(&status, &recovered, annotation(STATE_LOST)));
+                    obstacle = other_owner(context, place, &recovered).await;
                     state = StateSeen {
                         foreign: is_foreign(&recovered, &uid),
                         ..state_seen(&recovered)
                     };
-                    note_spent(&mut status, recovered.begun.as_ref());
-                    // What is known of a state that is gone is kept until a person lets it go.
                     if obstacle.is_none() {
+                        conflict = state_conflict::conflict(
+                            &status,
+                            &state_identity(&recovered),
+                            workspace.annotations(),
+                        );
+                    }
+                    // The status keeps describing the expected state until the conflict is resolved.
+                    if obstacle.is_none() && conflict.is_none() {
+                        note_spent(&mut status, recovered.begun.as_ref());
                         show_state(&mut status, &place.slot, &recovered);
+                    }
+                    if !external_state::is_checked(spec, &recovered, &status.spent_plans)
+                        && status
+                            .last_failure
+                            .take_if(|failure| failure.reason == STATE_ELSEWHERE)
+                            .is_some()
+                    {
+                        status.next_run_at = Some(seconds(now));
                     }
                 }
                 Err(diags) => obstacle = Some(errors(&diags, &Default::default(), &Secrets::default())),
@@ -208,6 +238,7 @@ async fn look(context: &Context, workspace: Workspace, sight: Sight) -> Observed
         source,
         state,
         obstacle,
+        conflict,
         plan: plan_seen(&status),
         last_applied: status.last_applied_plan.clone(),
         failure: failure_seen(&status),
@@ -246,19 +277,6 @@ fn looked_at(namespace: &str, spec: &WorkspaceSpec) -> BTreeSet<Object> {
     let own = references(spec);
     let own = own.iter().map(|reference| reference.object(namespace));
     own.chain(source).collect()
-}
-
-/// A state that is gone: nobody wants all its objects made a second time, least of all without being asked.
-fn lost(status: &WorkspaceStatus, recovered: &Recovered, accepted: Option<String>) -> Option<String> {
-    let known = status.state.as_ref().filter(|state| state.resource_count > 0)?;
-    let gone = recovered.state.lineage.is_empty() && accepted.as_ref() != Some(&known.lineage);
-    gone.then(|| {
-        format!(
-            "The state in Secret {} is gone; it held {} objects. Restore the Secret. If the objects are gone too, set the \
-             annotation {STATE_LOST} to {} to begin anew.",
-            known.secret, known.resource_count, known.lineage
-        )
-    })
 }
 
 /// A state that another workspace, or a command line, applied to, and this workspace never planned on.

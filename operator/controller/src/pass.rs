@@ -2,7 +2,7 @@
 
 use std::{sync::Arc, time::Duration};
 
-use ashlar_api::{InputsStatus, LockStatus, RunStatus, Workspace, WorkspaceStatus};
+use ashlar_api::{DeletionPolicy, InputsStatus, LockStatus, RunStatus, Workspace, WorkspaceStatus};
 use kube::{
     Api, ResourceExt,
     api::PostParams,
@@ -14,7 +14,7 @@ use crate::{
     conditions::{describe, seconds},
     context::Context,
     decide::{Cause, Decision, Rest, Stage, Wait, decide},
-    ended::{Ended, Outcome, SOURCE_FAILED},
+    ended::{Ended, Outcome, SOURCE_FAILED, STATE_CONFLICT},
     message::cut,
     observe::{Observed, observe, times},
     outputs::reason,
@@ -70,6 +70,24 @@ pub(crate) async fn pass(cached: Arc<Workspace>, context: Arc<Context>) -> Resul
     }
     match act(&context, &mut observed, &decision).await? {
         Done::Gone => {
+            let seen = &observed.seen;
+            if seen.deletion == DeletionPolicy::Destroy
+                && !seen.mode.changes_infrastructure()
+                && seen.state.things > 0
+            {
+                let note = format!(
+                    "The resources and the state were retained: deletionPolicy Destroy has no effect in mode {:?}.",
+                    seen.mode
+                );
+                context
+                    .tell(
+                        &observed.workspace,
+                        EventType::Warning,
+                        "ResourcesRetained",
+                        &note,
+                    )
+                    .await;
+            }
             context.forget(&namespace, &name, observed.workspace.uid().as_deref());
             return Ok(Action::await_change());
         }
@@ -225,6 +243,13 @@ async fn announce(
         if let Some((kind, reason, note)) = told {
             context.tell(workspace, kind, reason, &note).await;
         }
+    }
+    if let Decision::Wait(Wait::Conflict(conflict)) = decision
+        && old.conditions != new.conditions
+    {
+        context
+            .tell(workspace, EventType::Warning, STATE_CONFLICT, &conflict.message)
+            .await;
     }
     if let (
         Decision::Wait(Wait::Approval {

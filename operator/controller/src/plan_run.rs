@@ -23,6 +23,7 @@ use self::{
 };
 use crate::{
     ended::{Ended, Fault, INVALID, Outcome, PLAN_FAILED},
+    external_state,
     job::{Held, Job, apart},
     kept::{Kept, Naming, name},
     message::{Secrets, errors, is_invalid, warnings},
@@ -146,6 +147,9 @@ async fn attempt(
             return job.end(Some(&held.recovered), Outcome::Failed(fault));
         }
     };
+    if let Err(fault) = external_state::check(job, &held.recovered, &ready.package).await {
+        return job.end(Some(&held.recovered), Outcome::Failed(fault));
+    }
     let secrets = ready.secrets.clone();
     let chosen = options(
         &job.spec.plan,
@@ -224,13 +228,13 @@ async fn attempt(
         Ok(settled) => settled,
         Err(diags) => return faulty(&diags, &sources, &secrets, &held.recovered),
     };
-    // Whoever plans on a state first has it, until that workspace goes.
-    if let Err(diags) = held.store.claim().await {
+    // The first Workspace that plans to manage a state owns it until that Workspace is deleted.
+    if job.spec.mode.changes_infrastructure()
+        && let Err(diags) = held.store.claim().await
+    {
         return faulty(&diags, &sources, &secrets, &held.recovered);
     }
-    let keeps = asked.whole || job.spec.mode != ashlar_api::Mode::PlanOnly;
-    if keeps
-        && asked.kind != PlanKind::Refresh
+    if job.spec.mode.changes_infrastructure()
         && let Err(diags) = keep_found_out(held, &plan, settled).await
     {
         return faulty(&diags, &sources, &secrets, &held.recovered);

@@ -2,6 +2,7 @@
 
 use super::*;
 
+mod safety;
 mod sources;
 
 const DIGEST: &str = "sha256:aa";
@@ -33,6 +34,7 @@ pub(crate) fn pending() -> Seen {
             foreign: false,
         },
         obstacle: None,
+        conflict: None,
         plan: Some(PlanSeen {
             digest: DIGEST.to_owned(),
             kind: PlanKind::Apply,
@@ -328,13 +330,6 @@ fn deletion_keeps_or_destroys() {
     check(
         &[&destroying, &suspended],
         Decision::Rest(Rest::Suspended { current: false }),
-    );
-    // Only what is planned to be destroyed is, under whatever mode.
-    check(
-        &[&destroying, &approve, &|seen: &mut Seen| {
-            seen.mode = Mode::PlanOnly
-        }],
-        apply(),
     );
     let replan = |seen: &mut Seen| seen.plan.as_mut().unwrap().kind = PlanKind::Apply;
     check(

@@ -6,7 +6,7 @@ use ashlar_value::Dialect;
 
 use crate::{
     decide::{Failure, PlanSeen, StateSeen},
-    ended::{INVALID, SOURCE_FAILED},
+    ended::{INVALID, SOURCE_FAILED, STATE_ELSEWHERE},
 };
 
 pub(crate) fn state_seen(recovered: &Recovered) -> StateSeen {
@@ -38,15 +38,22 @@ pub(crate) fn address_of(intent: &ashlar_port::Intent) -> String {
 
 /// The state as the status shows it.
 pub(crate) fn state_status(slot: &Slot, recovered: &Recovered) -> StateStatus {
-    let count = |number: usize| i64::try_from(number).unwrap_or(i64::MAX);
     let bytes =
         ashlar_state::write(&recovered.state, Dialect::default().version()).map_or(0, |bytes| bytes.len());
     StateStatus {
         secret: slot.secret(),
+        bytes: i64::try_from(bytes).unwrap_or(i64::MAX),
+        ..state_identity(recovered)
+    }
+}
+
+/// The lineage, serial and resource count, without the cost of encoding the state.
+pub(crate) fn state_identity(recovered: &Recovered) -> StateStatus {
+    StateStatus {
         lineage: recovered.state.lineage.clone(),
         serial: i64::try_from(recovered.state.serial).unwrap_or(i64::MAX),
-        resource_count: count(recovered.state.objects().count()),
-        bytes: count(bytes),
+        resource_count: i64::try_from(recovered.state.objects().count()).unwrap_or(i64::MAX),
+        ..StateStatus::default()
     }
 }
 
@@ -91,7 +98,7 @@ pub(super) fn failure_seen(status: &WorkspaceStatus) -> Option<Failure> {
     let failure = status.last_failure.as_ref()?;
     Some(Failure {
         inputs: failure.inputs.clone(),
-        invalid: failure.reason == INVALID,
+        invalid: failure.reason == INVALID || failure.reason == STATE_ELSEWHERE,
         unfetched: failure.reason == SOURCE_FAILED,
         until: status.next_run_at.as_ref()?.0,
     })

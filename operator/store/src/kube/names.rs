@@ -74,12 +74,11 @@ impl Slot {
         }
         if slot
             .secret()
-            .rsplit('-')
-            .next()
-            .is_some_and(|last| last.bytes().all(|byte| byte.is_ascii_digit()))
+            .rsplit_once("-part-")
+            .is_some_and(|(_, last)| last.bytes().all(|byte| byte.is_ascii_digit()))
         {
             return Err(invalid(
-                "a name that ends in a number is taken for a part of another state by Terraform",
+                "Terraform reserves names that end in -part-NUMBER for the parts of a large state",
             ));
         }
         Ok(slot)
@@ -88,6 +87,16 @@ impl Slot {
     /// The namespace of all its objects.
     pub fn namespace(&self) -> &str {
         &self.namespace
+    }
+
+    /// The name of the Terraform workspace.
+    pub fn workspace(&self) -> &str {
+        &self.workspace
+    }
+
+    /// The backend's `secret_suffix`.
+    pub fn suffix(&self) -> &str {
+        &self.suffix
     }
 
     /// The Secret with the state.
@@ -251,8 +260,8 @@ mod tests {
     #[test]
     fn what_terraform_could_not_find_again_is_refused() {
         for (workspace, suffix) in [
-            ("a", "b-1"),
-            ("a", "7"),
+            ("a", "b-part-1"),
+            ("a", "part-7"),
             ("A", "b"),
             ("a", "b_c"),
             ("a", ""),
@@ -262,5 +271,6 @@ mod tests {
         }
         assert!(slot(&"a".repeat(64), "b").is_err());
         assert!(slot("a", "b-1x").is_ok());
+        assert!(slot("a", "us-east-1").is_ok(), "OpenTofu writes such states");
     }
 }

@@ -1,0 +1,231 @@
+//! Looks for evidence that a Workspace without state has its resources recorded somewhere else.
+//!
+//! Applying against an empty state would then create every resource a second time.
+
+use ashlar_api::{Mode, WorkspaceSpec};
+use ashlar_config::{Module, read_root};
+use ashlar_diag::Sources;
+use ashlar_eval::evaluate_constant;
+use ashlar_runner::bounded;
+use ashlar_store::{
+    Recovered,
+    kube::{Slot, related_suffixes},
+};
+use ashlar_value::Dialect;
+
+use crate::{
+    ended::{Fault, PLAN_FAILED, STATE_ELSEWHERE},
+    inputs::dialect,
+    job::{Job, plain},
+    package::{Package, prefix},
+};
+
+/// Whether the check applies: the Workspace has no resources, has never started an apply, and could start one.
+pub(crate) fn is_checked(spec: &WorkspaceSpec, recovered: &Recovered, started_applies: &[String]) -> bool {
+    let ignored = spec.state.as_ref().is_some_and(|state| state.ignore_external);
+    let is_new = recovered.state.objects().next().is_none()
+        && recovered.state.outputs.is_empty()
+        && started_applies.is_empty();
+    is_new && !ignored && spec.mode != Mode::PlanOnly
+}
+
+/// Fails if the run would ignore a state that is stored elsewhere.
+pub(crate) async fn check(job: &Job, recovered: &Recovered, package: &Package) -> Result<(), Fault> {
+    if !is_checked(&job.spec, recovered, &job.spent) {
+        return Ok(());
+    }
+    let slot = &job.place.slot;
+    let evidence = match in_secrets(job).await? {
+        Some(evidence) => Some(evidence),
+        None => bounded(|| in_source(package, dialect(job.spec.dialect), slot)),
+    };
+    let Some(evidence) = evidence else { return Ok(()) };
+    Err(Fault {
+        reason: STATE_ELSEWHERE,
+        invalid: true,
+        interrupted: false,
+        message: format!(
+            "This Workspace has no state, but {evidence}. If no resources exist yet, set spec.state.ignoreExternal to true. Until \
+             then nothing is applied, because existing resources would be created again."
+        ),
+    })
+}
+
+async fn in_secrets(job: &Job) -> Result<Option<String>, Fault> {
+    // An explicit suffix is the user's choice among the states of the namespace.
+    if job
+        .spec
+        .state
+        .as_ref()
+        .is_some_and(|state| state.secret_suffix.is_some())
+    {
+        return Ok(None);
+    }
+    let slot = &job.place.slot;
+    let suffixes = related_suffixes(&job.context.client, slot, &job.place.name)
+        .await
+        .map_err(|diags| Fault {
+            reason: PLAN_FAILED,
+            invalid: false,
+            interrupted: false,
+            message: plain(&diags),
+        })?;
+    Ok(suffixes.first().map(|suffix| {
+        format!(
+            "Secret tfstate-{}-{suffix} holds a state for this name. {}",
+            slot.workspace(),
+            adoption(suffix)
+        )
+    }))
+}
+
+fn adoption(suffix: &str) -> String {
+    format!(
+        "To adopt that state, delete this Workspace and create it again with spec.state.secretSuffix: {suffix:?}"
+    )
+}
+
+fn migration(slot: &Slot) -> String {
+    format!(
+        "To migrate that state, export it with `terraform state pull > FILE` and run `ashlar state push --namespace {} --workspace {} \
+         --suffix {} FILE`",
+        slot.namespace(),
+        slot.workspace(),
+        slot.suffix()
+    )
+}
+
+/// Describes a state file or a backend in the root module, and how to take it over.
+fn in_source(package: &Package, dialect: Dialect, slot: &Slot) -> Option<String> {
+    let state_file = match slot.workspace() {
+        "default" => format!("{}terraform.tfstate", prefix(&package.root)),
+        name => format!(
+            "{}terraform.tfstate.d/{name}/terraform.tfstate",
+            prefix(&package.root)
+        ),
+    };
+    let is_empty = |bytes: &[u8]| {
+        bytes.is_empty() || ashlar_state::read(bytes).is_ok_and(|state| state.objects().next().is_none())
+    };
+    if package
+        .files
+        .get(&state_file)
+        .is_some_and(|bytes| !is_empty(bytes))
+    {
+        return Some(format!(
+            "the source contains the state file {state_file:?}. {}",
+            migration(slot)
+        ));
+    }
+    let mut sources = Sources::new();
+    // Only the OpenTofu loader retains the arguments of a backend. The run itself reports errors in these files.
+    let (root, _) = read_root(&package.module_files(dialect), Dialect::OpenTofu, &mut sources);
+    let (kind, span) = root
+        .cloud
+        .map(|span| ("cloud", span))
+        .or(root.backend.map(|span| ("backend", span)))?;
+    // A local backend without arguments is the same as no backend block.
+    if root.local_backend.is_some() && root.backend_arguments.is_empty() {
+        return None;
+    }
+    let remedy = match suffix_in_namespace(&root, slot.namespace()) {
+        Some(suffix) if suffix == slot.suffix() => return None,
+        Some(suffix) => adoption(&suffix),
+        None => migration(slot),
+    };
+    let place = sources
+        .place(span)
+        .map(|place| format!(" in {} line {}", place.file, place.start.line));
+    Some(format!(
+        "the {kind} block{} stores state elsewhere. {remedy}",
+        place.unwrap_or_default()
+    ))
+}
+
+/// The `secret_suffix` of a kubernetes backend that names this namespace and no particular cluster.
+fn suffix_in_namespace(root: &Module, namespace: &str) -> Option<String> {
+    let argument = |name: &str| {
+        root.backend_arguments
+            .iter()
+            .find(|argument| &*argument.name.name == name)
+    };
+    let text = |name: &str| {
+        evaluate_constant(&argument(name)?.expr)
+            .0
+            .as_str()
+            .map(ToString::to_string)
+    };
+    let names_cluster = ["host", "config_context", "config_context_cluster"]
+        .into_iter()
+        .any(|name| argument(name).is_some());
+    if root.cloud.is_some() || names_cluster || text("namespace")? != namespace {
+        return None;
+    }
+    text("secret_suffix")
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn evidence(name: &str, text: &str) -> String {
+        let package =
+            Package::of_texts([("main.tf".into(), String::new()), (name.into(), text.into())].into());
+        let slot = Slot::new("team", "default", "app", Default::default()).unwrap();
+        in_source(&package, Dialect::Terraform, &slot).unwrap_or_else(|| "no evidence".to_owned())
+    }
+
+    #[test]
+    fn a_backend_is_evidence_unless_it_names_the_workspaces_own_state() {
+        let kubernetes = r#"backend "kubernetes""#;
+        for (block, body, want) in [
+            (r#"backend "s3""#, "", "backend block in b.tf line 2"),
+            ("cloud", "", "cloud block"),
+            (r#"backend "local""#, "", "no evidence"),
+            (r#"backend "local""#, "path = '../x'", "state push"),
+            (kubernetes, "", "state push"),
+            (
+                kubernetes,
+                "secret_suffix = 'app'\nnamespace = 'team'",
+                "no evidence",
+            ),
+            (
+                kubernetes,
+                "secret_suffix = 'old'\nnamespace = 'team'",
+                "secretSuffix: \"old\"",
+            ),
+            (
+                kubernetes,
+                "secret_suffix = 'app'\nnamespace = 'other'",
+                "state push",
+            ),
+            (
+                kubernetes,
+                "secret_suffix = 'app'\nnamespace = 'team'\nhost = 'h'",
+                "state push",
+            ),
+        ] {
+            let got = evidence(
+                "b.tf",
+                &format!("terraform {{\n{block} {{\n{body}\n}}\n}}\n").replace('\'', "\""),
+            );
+            assert!(got.contains(want), "{block} {body}: {got}");
+        }
+    }
+
+    #[test]
+    fn only_files_of_the_root_module_are_evidence() {
+        let backend = r#"{"terraform": {"backend": {"gcs": {}}}}"#;
+        for (name, text, want) in [
+            ("b.tf.json", backend, "backend block"),
+            ("override.tf.json", backend, "backend block"),
+            ("m/b.tf.json", backend, "no evidence"),
+            ("terraform.tfstate", r#"{"encrypted_data": "x"}"#, "state file"),
+            ("terraform.tfstate", "", "no evidence"),
+            ("m/terraform.tfstate", "x", "no evidence"),
+        ] {
+            let got = evidence(name, text);
+            assert!(got.contains(want), "{name}: {got}");
+        }
+    }
+}
