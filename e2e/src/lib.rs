@@ -15,7 +15,7 @@ mod world;
 pub use bench::Bench;
 pub use flux::{Flux, KINDS as FLUX_KINDS};
 pub use hosts::Hosts;
-pub use namespace::{Namespace, condition, message, output, reason};
+pub use namespace::{Namespace, condition, eventually, message, output, reason};
 pub use operator::Operator;
 pub use sidecar::Sidecar;
 pub use world::World;

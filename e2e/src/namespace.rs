@@ -239,3 +239,15 @@ pub fn output(workspace: &Value, name: &str) -> Result<Value> {
         value.with_context(|| format!("the status has no output {name}"))?,
     )?)
 }
+
+/// Polls until `reached` returns true. `what` describes the expected result for the timeout error.
+pub fn eventually(what: &str, reached: impl Fn() -> Result<bool>) -> Result<()> {
+    let end = Instant::now() + PATIENCE;
+    while !reached()? {
+        if Instant::now() > end {
+            bail!("timed out waiting until {what}");
+        }
+        sleep(PAUSE);
+    }
+    Ok(())
+}

@@ -14,6 +14,7 @@ mod kiln;
 mod lifecycle;
 mod limited;
 mod replicas;
+mod reporting;
 mod rights;
 mod sidecars;
 mod sources;

@@ -1,7 +1,9 @@
 //! Two operators look after the same workspaces: each run is made once.
 
+use std::{thread::sleep, time::Duration};
+
 use anyhow::Result;
-use ashlar_e2e::{Bench, Namespace, Operator};
+use ashlar_e2e::{Bench, Namespace, Operator, eventually};
 use serde_json::{Value, json};
 
 use crate::kiln;
@@ -39,5 +41,45 @@ fn two_operators_make_one_run() -> Result<()> {
     assert_eq!(applied.len(), 1, "{applied:#?}");
     let leases = namespace.kubectl(&["get", "leases", "-o", "name"])?;
     assert_eq!(leases.matches("ashlar-replica-").count(), 2, "{leases}");
+    Ok(())
+}
+
+#[test]
+fn replicas_do_not_overwrite_each_others_status() -> Result<()> {
+    let namespace = Namespace::new(&Bench::open()?, "quiet")?;
+    let _one = Operator::start(&namespace, &["--replica-id", "one", "--allow-local-exec"])?;
+    let _two = Operator::start(&namespace, &["--replica-id", "two", "--allow-local-exec"])?;
+    // Longer than a replica remembers a lock.
+    let is_quiet = || {
+        let before = namespace.workspace(kiln::NAME)?;
+        sleep(Duration::from_secs(7));
+        Ok(before == namespace.workspace(kiln::NAME)?)
+    };
+    let module = r#"
+resource "terraform_data" "slow" {
+  provisioner "local-exec" { command = "cd $KILN_DIR; touch started; until test -e finish; do sleep 1; done" }
+}
+"#;
+    namespace.apply(&kiln::workspace(
+        &namespace,
+        module,
+        json!({"approval": {"policy": "Auto"}}),
+    ))?;
+    eventually("the apply runs", || {
+        Ok(namespace.world.path().join("started").exists())
+    })?;
+    // One replica now sees a running apply, the other a suspended Workspace.
+    namespace.patch(kiln::NAME, &json!({"spec": {"suspend": true}}))?;
+    eventually("nothing is written during the apply", is_quiet)?;
+    namespace.wait_reason(kiln::NAME, "Applying")?;
+
+    std::fs::write(namespace.world.path().join("finish"), "")?;
+    namespace.wait_for(kiln::NAME, "Ready", "True")?;
+    namespace.patch(kiln::NAME, &json!({"spec": {"suspend": false}}))?;
+    eventually("nothing is written to the idle Workspace", is_quiet)?;
+    assert_eq!(
+        namespace.wait_for(kiln::NAME, "Ready", "True")?["status"]["lock"],
+        Value::Null
+    );
     Ok(())
 }

@@ -1,8 +1,9 @@
 //! The arguments of `ashlar run`.
 
-use std::{net::SocketAddr, num::NonZeroU32, path::PathBuf, time::Duration};
+use std::{collections::BTreeMap, net::SocketAddr, num::NonZeroU32, path::PathBuf, time::Duration};
 
-use ashlar_provider::{Bounds, CgroupLimits, WarmLimits};
+use ashlar_addr::Provider;
+use ashlar_provider::{Bounds, CgroupLimits, Sidecar, WarmLimits};
 use ashlar_sources::Limits;
 
 /// How logs are written.
@@ -69,6 +70,9 @@ pub struct OperatorArgs {
     /// Address that metrics are served on, in Prometheus' text form, as 0.0.0.0:8080; none are served by default.
     #[arg(long, env = "ASHLAR_METRICS_ADDRESS")]
     pub metrics_address: Option<SocketAddr>,
+    /// Address that serves the liveness probe (/healthz) and the readiness probe (/readyz), such as 0.0.0.0:9440. Disabled by default.
+    #[arg(long, env = "ASHLAR_HEALTH_ADDRESS")]
+    pub health_address: Option<SocketAddr>,
     /// How providers are installed.
     #[command(flatten)]
     pub providers: ProviderArgs,
@@ -128,10 +132,13 @@ pub struct SourceArgs {
 #[derive(clap::Args, Clone, Debug)]
 pub struct ProviderArgs {
     /// What `provider_installation` says in Terraform's CLI configuration: the text of such a file, or in JSON a list of methods,
-    /// [{"network_mirror": {"url": "https://…"}}, {"direct": {}}]. The folders of --mirror go before them. Without it providers come from
-    /// those folders alone, and no network is used for them.
+    /// [{"network_mirror": {"url": "https://…"}}, {"direct": {}}]. The folders of --mirror go before them.
+    /// If no method, mirror or sidecar is configured, providers are downloaded from their registries.
     #[arg(long, env = "ASHLAR_PROVIDER_INSTALLATION")]
     pub provider_installation: Option<String>,
+    /// Allow provider downloads. If false, only filesystem mirrors and sidecars are used.
+    #[arg(long, env = "ASHLAR_PROVIDER_DOWNLOADS", default_value_t = true, action = clap::ArgAction::Set)]
+    pub provider_downloads: bool,
     /// Folder that a Secret is mounted at: with a CLI configuration (terraformrc or terraformrc.json), accounts of OCI registries
     /// (.dockerconfigjson), and certificate authorities to trust (ca.crt); each may be left out.
     #[arg(long, env = "ASHLAR_PROVIDER_SECRET_DIR")]
@@ -150,6 +157,12 @@ pub struct ProviderArgs {
     /// Time for the download of one package, in seconds.
     #[arg(long, env = "ASHLAR_PROVIDER_TIMEOUT", default_value_t = 600, value_parser = clap::value_parser!(u32).range(1..))]
     pub provider_timeout: u32,
+}
+
+impl OperatorArgs {
+    pub(crate) fn offered_sidecars(&self) -> anyhow::Result<BTreeMap<Provider, Sidecar>> {
+        Sidecar::offered(&self.sidecars).map_err(|why| anyhow::anyhow!("invalid --sidecars: {why}"))
+    }
 }
 
 impl SourceArgs {

@@ -83,6 +83,18 @@ pub(crate) fn describe(
     status.approval = approval(status, seen, decision, cause);
 }
 
+/// The conditions of a Workspace that cannot be reconciled until it is edited.
+pub(crate) fn stall(before: &[Condition], message: &str, generation: i64, now: Timestamp) -> Vec<Condition> {
+    let mut writer = Writer {
+        before: before.to_vec(),
+        conditions: before.to_vec(),
+        generation,
+        now,
+    };
+    writer.stalled(INVALID, message);
+    writer.conditions
+}
+
 struct Writer {
     /// As they were, for the times of their last change.
     before: Vec<Condition>,

@@ -13,20 +13,15 @@ use ashlar_runner::{Patience, Settings, Warm};
 use ashlar_sources::Fetcher;
 use ashlar_store::kube::{OperatorKey, Presence, SecretStates};
 use futures::channel::mpsc::UnboundedSender;
-use kube::{
-    Client, Resource, ResourceExt,
-    runtime::{
-        events::{Event, EventType, Recorder},
-        reflector::ObjectRef,
-    },
-};
+use jiff::Timestamp;
+use kube::{Client, runtime::reflector::ObjectRef};
 use tokio::sync::Semaphore;
 
 use crate::{
     decide::LockSeen,
+    events::Events,
     flux::Kinds,
     index::Index,
-    message::cut,
     polls::Polls,
     registry::{Registry, Sight},
     workdir::{Workdir, Workdirs},
@@ -66,7 +61,9 @@ pub(crate) struct Context {
     pub(crate) apply_permits: Arc<Semaphore>,
     /// Locks that others were found to hold, by the workspace's uid, until it is time to ask again.
     pub(crate) locks: Mutex<BTreeMap<String, (LockSeen, LockStatus)>>,
-    pub(crate) recorder: Recorder,
+    /// The retry time that each Workspace had when this process first saw it, by UID.
+    pub(crate) inherited_retries: Mutex<BTreeMap<String, Option<Timestamp>>>,
+    pub(crate) events: Events,
     pub(crate) pokes: Pokes,
     pub(crate) draining: AtomicBool,
 }
@@ -152,6 +149,11 @@ impl Context {
         }
         self.note_lock(uid, None);
         self.polls.forget(uid);
+        self.events.forget(uid);
+        self.inherited_retries
+            .lock()
+            .unwrap_or_else(PoisonError::into_inner)
+            .remove(uid);
         match self.registry.look(uid) {
             Sight::None => {}
             // Someone took the finalizer away.
@@ -160,22 +162,12 @@ impl Context {
         }
     }
 
-    /// Tells what happened, for `kubectl describe`. Never with a value in it.
-    pub(crate) async fn tell(&self, workspace: &Workspace, type_: EventType, reason: &str, note: &str) {
-        let (namespace, name) = (workspace.namespace().unwrap_or_default(), workspace.name_any());
-        match type_ {
-            EventType::Normal => tracing::info!(namespace, name, reason, "{note}"),
-            EventType::Warning => tracing::warn!(namespace, name, reason, "{note}"),
-        }
-        let event = Event {
-            type_,
-            reason: reason.to_owned(),
-            note: Some(cut(note)),
-            action: reason.to_owned(),
-            secondary: None,
-        };
-        if let Err(error) = self.recorder.publish(&event, &workspace.object_ref(&())).await {
-            tracing::debug!(%error, workspace = workspace.name_any(), "an event could not be published");
-        }
+    /// Whether the retry at `retry_at` was scheduled before this process first saw the Workspace.
+    pub(crate) fn is_inherited(&self, uid: &str, retry_at: Option<Timestamp>) -> bool {
+        let mut first_seen = self
+            .inherited_retries
+            .lock()
+            .unwrap_or_else(PoisonError::into_inner);
+        *first_seen.entry(uid.to_owned()).or_insert(retry_at) == retry_at
     }
 }

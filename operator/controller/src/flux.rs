@@ -12,13 +12,15 @@ use ashlar_api::{SourceKind, SourceRef, Workspace};
 use futures::StreamExt;
 use kube::{
     Api, Client, ResourceExt,
-    core::{ApiResource, DynamicObject, PartialObjectMeta},
+    core::{ApiResource, DynamicObject},
     discovery,
     error::DiscoveryError,
     runtime::{WatchStreamExt, reflector::ObjectRef, watcher},
 };
 
-use crate::{context::Context, decide::InputFault, ended::SOURCE_NOT_READY, index::Object};
+use crate::{
+    context::Context, decide::InputFault, ended::SOURCE_NOT_READY, identity::Identity, index::Object,
+};
 
 const GROUP: &str = "source.toolkit.fluxcd.io";
 /// How often kinds that are not there are asked for again.
@@ -172,7 +174,7 @@ async fn watch_kind(
     kind: SourceKind,
     resource: &ApiResource,
 ) {
-    type Meta = PartialObjectMeta<DynamicObject>;
+    type Meta = Identity<DynamicObject>;
     let api: Api<Meta> = match namespace {
         Some(namespace) => Api::namespaced_with(watching.clone(), namespace, resource),
         None => Api::all_with(watching.clone(), resource),

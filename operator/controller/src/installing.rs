@@ -1,6 +1,6 @@
 //! Where the providers of all workspaces come from: as whoever runs the operator says it, and nobody else.
 //!
-//! Without a word of it they come from the mirrors' folders alone, and no network is used. What is fetched goes through the same guards
+//! If no source is configured, they come from their registries. What is fetched goes through the same guards
 //! as sources do. Tokens are read anew each time they are shown, so that a Secret may change; all else is read once.
 
 use std::{
@@ -39,6 +39,9 @@ pub(crate) fn installer(args: &OperatorArgs, cache: PathBuf) -> anyhow::Result<I
             .and(in_folder(folder)?)
             .context("the installation of providers is given twice")?;
     }
+    let has_source =
+        config.installation.is_some() || !args.mirrors.is_empty() || !args.offered_sidecars()?.is_empty();
+    let registries = (!has_source).then(|| Method::of(Location::Direct));
     let said = config.installation.take().unwrap_or_default();
     let folders = args
         .mirrors
@@ -47,7 +50,11 @@ pub(crate) fn installer(args: &OperatorArgs, cache: PathBuf) -> anyhow::Result<I
         .map(Location::Filesystem)
         .map(Method::of);
     let installation = Installation {
-        methods: folders.chain(said.methods).collect(),
+        methods: folders
+            .chain(said.methods)
+            .chain(registries)
+            .filter(|method| own.provider_downloads || !method.location.is_remote())
+            .collect(),
         overrides: said.overrides,
     };
     let client = if installation.is_remote() {
@@ -189,10 +196,25 @@ mod tests {
     }
 
     #[test]
-    fn without_a_word_folders_alone_are_used() {
-        assert_eq!(places(&[]), Ok(vec![]));
+    fn registries_are_used_only_if_no_source_is_configured() {
+        let registry = Ok(vec!["the registry registry.terraform.io".to_owned()]);
+        assert_eq!(places(&[]), registry);
+        assert_eq!(places(&["--provider-installation", " "]), registry);
         assert_eq!(places(&["--mirror", "/m"]), Ok(vec!["the folder /m".to_owned()]));
-        assert_eq!(places(&["--provider-installation", " "]), Ok(vec![]));
+        let sidecars =
+            r#"{"hashicorp/tls": {"network": "unix", "address": "/s", "protocol": 5, "version": "4.0.0"}}"#;
+        for offline in [
+            &["--sidecars", sidecars][..],
+            &["--provider-installation", "[]"],
+            &["--provider-downloads=false"],
+            &[
+                "--provider-downloads=false",
+                "--provider-installation",
+                r#"[{"direct": {}}]"#,
+            ],
+        ] {
+            assert_eq!(places(offline), Ok(vec![]), "{offline:?}");
+        }
     }
 
     #[test]

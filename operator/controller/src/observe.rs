@@ -27,8 +27,9 @@ use crate::{
     conditions::seconds,
     context::Context,
     decide::{Gate, InputFault, Seen, Stage, StateSeen},
-    ended::{Answers, Ended, Outcome, STATE_ELSEWHERE},
+    ended::{Answers, Ended, INVALID, Outcome, PLAN_FAILED, STATE_ELSEWHERE},
     external_state,
+    identity::Identity,
     index::Object,
     inputs::{GatherError, Inputs, gather, references},
     message::{Secrets, errors},
@@ -221,6 +222,16 @@ async fn look(context: &Context, workspace: Workspace, sight: Sight) -> Observed
         .flat_map(|run| run.uncertain.iter().map(|change| change.address.clone()))
         .collect();
     let settled = note_settled(&mut status, annotation(SETTLED), &told, looked);
+    let failure = failure_seen(&status);
+    // A restart may have brought the setting that a failed plan lacked, so it is retried once without its backoff.
+    let retry_now = context.is_inherited(&uid, failure.as_ref().map(|failure| failure.until))
+        && status
+            .last_failure
+            .as_ref()
+            .is_some_and(|last| [PLAN_FAILED, INVALID].contains(&&*last.reason))
+        && failure
+            .as_ref()
+            .is_some_and(|failure| input_result.as_ref() == Ok(&failure.inputs));
     let seen = Seen {
         now,
         deleting,
@@ -241,9 +252,9 @@ async fn look(context: &Context, workspace: Workspace, sight: Sight) -> Observed
         conflict,
         plan: plan_seen(&status),
         last_applied: status.last_applied_plan.clone(),
-        failure: failure_seen(&status),
+        failure,
         due: status.next_run_at.as_ref().map(|time| time.0),
-        requested: requested_at.is_some() && requested_at != status.last_handled_reconcile_at,
+        requested: retry_now || requested_at.is_some() && requested_at != status.last_handled_reconcile_at,
         lock: context.lock_of(&uid).map(|(lock, _)| lock),
         spent: status.spent_plans.clone(),
         settled: settled
@@ -294,8 +305,8 @@ async fn other_owner(context: &Context, place: &Place, recovered: &Recovered) ->
         .owner
         .as_ref()
         .filter(|owner| owner.name != place.name)?;
-    let api: Api<Workspace> = Api::namespaced(context.client.clone(), &place.namespace);
-    match api.get_metadata_opt(&owner.name).await {
+    let api: Api<Identity<Workspace>> = Api::namespaced(context.client.clone(), &place.namespace);
+    match api.get_opt(&owner.name).await {
         Ok(None) => None,
         Ok(Some(_)) => Some(format!(
             "The state in Secret {} is that of Workspace {}. Delete this Workspace, which leaves the state alone, and make it \

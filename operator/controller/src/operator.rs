@@ -4,33 +4,19 @@ use std::{
     collections::BTreeMap,
     fs::File,
     path::{Path, PathBuf},
-    sync::{
-        Arc,
-        atomic::{AtomicBool, Ordering},
-    },
+    sync::{Arc, atomic::AtomicBool},
     time::Duration,
 };
 
 use anyhow::{Context as _, anyhow};
-use ashlar_api::{InputKind, SourceKind, Workspace};
 use ashlar_diag::Diags;
-use ashlar_provider::{Bounds, Fence, Launcher, SchemaCache, Sidecar, WarmPool};
+use ashlar_provider::{Bounds, Fence, Launcher, SchemaCache, WarmPool};
 use ashlar_provisioner::{LocalPrograms, Rules};
 use ashlar_runner::{Patience, Settings};
 use ashlar_sources::{Fetcher, Reach};
 use ashlar_store::kube::{OperatorKey, Presence};
-use futures::{StreamExt, channel::mpsc};
-use k8s_openapi::api::core::v1::{ConfigMap, Secret};
-use kube::{
-    Api, Client, Config, Resource, ResourceExt,
-    core::PartialObjectMeta,
-    runtime::{
-        Controller, WatchStreamExt, controller,
-        events::{Recorder, Reporter},
-        reflector::ObjectRef,
-        watcher,
-    },
-};
+use futures::channel::mpsc;
+use kube::{Client, Config};
 use tokio::{
     signal::unix::{SignalKind, signal},
     sync::{Semaphore, watch},
@@ -40,19 +26,19 @@ use tokio::{
 use crate::{
     args::{OperatorArgs, ProcessArgs},
     context::{Context, Pokes},
-    flux::{self, Kinds},
-    index::{Index, Reference},
+    events::Events,
+    flux::Kinds,
+    http::{self, Readiness},
+    index::Index,
     installing,
     message::{Secrets, errors},
-    metrics,
-    pass::{on_error, pass},
+    pass::pass,
     polls::Polls,
     registry::{Registry, Sight},
+    watches::{control, watch_sources},
     workdir::{self, Workdirs},
 };
 
-/// Passes at once: they are short, but each waits for the API server a few times.
-const PASSES: u16 = 32;
 /// Looks at states at once.
 const LOOKS: usize = 8;
 /// How long the API server may be silent in a call.
@@ -62,6 +48,17 @@ const CALL_LIMIT: Duration = Duration::from_secs(60);
 /// kept, and locks are given back before it returns.
 pub async fn run(args: OperatorArgs) -> anyhow::Result<()> {
     let stopping = stopped()?;
+    // Invalid settings stop the process before it creates anything in the cluster.
+    let (settings, run_folder, _own) = settings(&args)?;
+    let sidecars = args.offered_sidecars()?;
+    let fetcher = fetcher(&args)?;
+    let warm = args.warm.limits().map(WarmPool::new);
+    let readiness = Readiness::new(namespaces(&args));
+    let _servers = http::serve([
+        (args.health_address, http::probes(readiness.clone())),
+        (args.metrics_address, http::metrics(warm.clone())),
+    ])
+    .await?;
     let mut config = Config::infer().await.context("the cluster is not told")?;
     let watching = Client::try_from(config.clone()).context("the cluster cannot be reached")?;
     // A call that is never answered must not hold up a run; a watch may be silent for long.
@@ -81,15 +78,9 @@ pub async fn run(args: OperatorArgs) -> anyhow::Result<()> {
         pokes.insert(namespace.clone(), sender);
         poked.push((namespace, receiver));
     }
-    let (settings, run_folder, _own) = settings(&args)?;
     let context = Arc::new(Context {
-        recorder: Recorder::new(
-            client.clone(),
-            Reporter {
-                controller: "ashlar".to_owned(),
-                instance: Some(presence.id().to_owned()),
-            },
-        ),
+        events: Events::new(client.clone(), presence.id()),
+        inherited_retries: Default::default(),
         settings,
         // A call that is soon at its end is let be; a provider that is asked to stop breaks off in the middle.
         patience: Patience {
@@ -98,15 +89,14 @@ pub async fn run(args: OperatorArgs) -> anyhow::Result<()> {
         },
         workdirs: Workdirs::new(run_folder, args.processes.bounds().user),
         plan_files_limit: u64::from(args.processes.plan_files_mib) << 20,
-        sidecars: Sidecar::offered(&args.sidecars)
-            .map_err(|why| anyhow!("the sidecars that are offered (--sidecars) cannot be used: {why}"))?,
-        warm: args.warm.limits().map(WarmPool::new),
+        sidecars,
+        warm,
         client,
         key,
         presence,
         registry: Arc::new(Registry::default()),
         index: Arc::new(Index::default()),
-        fetcher: fetcher(&args)?,
+        fetcher,
         fetch_permits: Arc::new(Semaphore::new(args.concurrency_fetch.into())),
         polls: Polls::default(),
         kinds: Kinds::default(),
@@ -123,12 +113,8 @@ pub async fn run(args: OperatorArgs) -> anyhow::Result<()> {
     if let Some(warm) = &context.warm {
         beside.spawn(warm.clone().tend());
     }
-    if let Some(address) = args.metrics_address {
-        let listener = metrics::listen(address).await?;
-        beside.spawn(metrics::serve(listener, context.warm.clone()));
-    }
     let sources = watch_sources(&context, &watching, &namespaces(&args));
-    control(&context, &watching, poked, stopping).await;
+    control(&context, &watching, poked, stopping, &readiness).await;
     drop(sources);
     tracing::info!("the operator waits for its runs");
     context.registry.drain().await;
@@ -140,117 +126,6 @@ pub async fn run(args: OperatorArgs) -> anyhow::Result<()> {
     context.presence.clone().leave().await.map_err(told)?;
     tracing::info!("the operator has ended");
     Ok(())
-}
-
-/// Watches and passes, until it is time to end. `watching` is the client of the watches.
-async fn control(
-    context: &Arc<Context>,
-    watching: &Client,
-    poked: Vec<(Option<String>, mpsc::UnboundedReceiver<ObjectRef<Workspace>>)>,
-    stopping: watch::Receiver<bool>,
-) {
-    let mut controllers = Vec::new();
-    for (namespace, poked) in poked {
-        let woken = futures::stream::select(
-            wake::<Secret>(context, watching, namespace.as_deref(), InputKind::Secret),
-            wake::<ConfigMap>(context, watching, namespace.as_deref(), InputKind::ConfigMap),
-        );
-        controllers.push((namespace, futures::stream::select(woken, poked)));
-    }
-    let runs = controllers.into_iter().map(|(namespace, own)| {
-        let (mut stopping, flag) = (stopping.clone(), context.clone());
-        let end = async move {
-            // An error means that the sender is gone: then it is time to end, too.
-            let _ = stopping.wait_for(|stopping| *stopping).await;
-            flag.draining.store(true, Ordering::SeqCst);
-        };
-        Controller::new(
-            api::<Workspace>(watching, namespace.as_deref()),
-            watcher::Config::default(),
-        )
-        .with_config(controller::Config::default().concurrency(PASSES))
-        .reconcile_on(own)
-        .graceful_shutdown_on(end)
-        .run(pass, on_error, context.clone())
-        .for_each(|result| async move {
-            match result {
-                Ok(_)
-                | Err(controller::Error::ObjectNotFound(_) | controller::Error::ReconcilerFailed(..)) => {}
-                Err(error) => tracing::warn!(%error, "a watch failed; it is taken up again"),
-            }
-        })
-    });
-    futures::future::join_all(runs).await;
-}
-
-/// Watches Flux's sources until it is dropped.
-fn watch_sources(context: &Arc<Context>, watching: &Client, namespaces: &[Option<String>]) -> JoinSet<()> {
-    let mut watches = JoinSet::new();
-    for namespace in namespaces {
-        for kind in SourceKind::ALL {
-            watches.spawn(flux::watch(
-                context.clone(),
-                watching.clone(),
-                namespace.clone(),
-                kind,
-            ));
-        }
-    }
-    watches
-}
-
-/// Workspaces to look at because of what became of objects of this kind.
-fn wake<K>(
-    context: &Arc<Context>,
-    watching: &Client,
-    namespace: Option<&str>,
-    kind: InputKind,
-) -> impl futures::Stream<Item = ObjectRef<Workspace>> + Send + 'static
-where
-    K: Resource<DynamicType = ()> + Clone + std::fmt::Debug + serde::de::DeserializeOwned + Send + 'static,
-    K: Resource<Scope = k8s_openapi::NamespaceResourceScope>,
-{
-    let index = context.index.clone();
-    // Names and versions are enough: contents are read by whoever needs them.
-    watcher(
-        api::<PartialObjectMeta<K>>(watching, namespace),
-        watcher::Config::default(),
-    )
-    .default_backoff()
-    .touched_objects()
-    .filter_map(move |event| {
-        let woken = match event {
-            Ok(object) => {
-                let namespace = object.namespace().unwrap_or_default();
-                let reference = Reference {
-                    kind,
-                    name: object.name_any(),
-                };
-                let readers = index.readers(&reference.object(&namespace)).into_iter();
-                Some(
-                    readers
-                        .map(|(namespace, name)| ObjectRef::new(&name).within(&namespace))
-                        .collect::<Vec<_>>(),
-                )
-            }
-            Err(error) => {
-                tracing::warn!(%error, kind = kind.as_str(), "a watch failed; it is taken up again");
-                None
-            }
-        };
-        async move { woken }
-    })
-    .flat_map(futures::stream::iter)
-}
-
-fn api<K>(client: &Client, namespace: Option<&str>) -> Api<K>
-where
-    K: Resource<DynamicType = (), Scope = k8s_openapi::NamespaceResourceScope>,
-{
-    match namespace {
-        Some(namespace) => Api::namespaced(client.clone(), namespace),
-        None => Api::all(client.clone()),
-    }
 }
 
 /// `None` stands for all.
@@ -271,10 +146,8 @@ async fn publish_last(context: &Arc<Context>) {
         let Sight::Ended(_) = context.registry.look(&uid) else {
             continue;
         };
-        let mut workspace = Workspace::new(&reference.name, Default::default());
-        workspace.metadata.namespace.clone_from(&reference.namespace);
         for _ in 0..3 {
-            match pass(Arc::new(workspace.clone()), context.clone()).await {
+            match pass(reference.clone(), context.clone()).await {
                 Ok(_) => break,
                 Err(error) => {
                     tracing::warn!(%error, name = reference.name, "the result of a run is not shown yet")

@@ -3,10 +3,11 @@
 use std::{sync::Arc, time::Duration};
 
 use ashlar_api::{DeletionPolicy, InputsStatus, LockStatus, RunStatus, Workspace, WorkspaceStatus};
+use ashlar_store::kube::lock_holder;
 use kube::{
     Api, ResourceExt,
     api::PostParams,
-    runtime::{controller::Action, events::EventType},
+    runtime::{controller::Action, events::EventType, reflector::ObjectRef},
 };
 
 use crate::{
@@ -15,10 +16,15 @@ use crate::{
     context::Context,
     decide::{Cause, Decision, Rest, Stage, Wait, decide},
     ended::{Ended, Outcome, SOURCE_FAILED, STATE_CONFLICT},
+    identity::Identity,
     message::cut,
     observe::{Observed, observe, times},
     outputs::reason,
+    undecodable::{self, Read},
 };
+
+/// How soon a Workspace is reconciled again while another replica runs it.
+const OTHER_REPLICA_POLL: Duration = Duration::from_secs(5);
 
 /// Why a pass came to no end. It is repeated a little later.
 #[derive(Debug, thiserror::Error)]
@@ -32,17 +38,26 @@ pub(crate) enum PassError {
 }
 
 /// Looks at a workspace and does the one thing that is to be done.
-pub(crate) async fn pass(cached: Arc<Workspace>, context: Arc<Context>) -> Result<Action, PassError> {
-    let (namespace, name) = (cached.namespace().unwrap_or_default(), cached.name_any());
+pub(crate) async fn pass(target: ObjectRef<Workspace>, context: Arc<Context>) -> Result<Action, PassError> {
+    let (namespace, name) = (target.namespace.unwrap_or_default(), target.name);
     let api: Api<Workspace> = Api::namespaced(context.client.clone(), &namespace);
     // Not from the cache: what this process wrote a moment ago may not be there yet.
-    let found = api
-        .get_opt(&name)
+    let found = undecodable::read(&context.client, &namespace, &name)
         .await
         .map_err(|error| PassError::Get(Box::new(error)))?;
-    let Some(workspace) = found else {
-        context.forget(&namespace, &name, cached.uid().as_deref());
-        return Ok(Action::await_change());
+    let workspace = match found {
+        Read::Decoded(workspace) => *workspace,
+        Read::Undecodable(object) => {
+            object
+                .reconcile(&context.client)
+                .await
+                .map_err(|error| PassError::Publish(Box::new(error)))?;
+            return Ok(Action::await_change());
+        }
+        Read::NotFound => {
+            context.forget(&namespace, &name, target.extra.uid.as_deref());
+            return Ok(Action::await_change());
+        }
     };
     let times = times(&workspace);
     let mut observed = observe(&context, workspace).await;
@@ -65,8 +80,8 @@ pub(crate) async fn pass(cached: Arc<Workspace>, context: Arc<Context>) -> Resul
         .and_then(|status| status.state.as_ref());
     let untold = matches!(decision, Decision::Release { .. }) && fresh != observed.status.state.as_ref();
     if (observed.ended.is_some() && decision.starts_run()) || untold {
-        publish(&context, &api, &mut observed, &decision, inputs).await?;
-        return Ok(Action::requeue(Duration::ZERO));
+        let retry = publish(&context, &api, &mut observed, &decision, inputs).await?;
+        return Ok(Action::requeue(retry.unwrap_or_default()));
     }
     match act(&context, &mut observed, &decision).await? {
         Done::Gone => {
@@ -80,7 +95,8 @@ pub(crate) async fn pass(cached: Arc<Workspace>, context: Arc<Context>) -> Resul
                     seen.mode
                 );
                 context
-                    .tell(
+                    .events
+                    .publish(
                         &observed.workspace,
                         EventType::Warning,
                         "ResourcesRetained",
@@ -95,27 +111,36 @@ pub(crate) async fn pass(cached: Arc<Workspace>, context: Arc<Context>) -> Resul
         Done::Blocked(why) => decision = Decision::Wait(Wait::Obstacle(why)),
         Done::Yes => {}
     }
-    publish(&context, &api, &mut observed, &decision, inputs).await?;
-    Ok(Action::requeue(next_look(&observed.seen, &decision, times)))
+    let retry = publish(&context, &api, &mut observed, &decision, inputs).await?;
+    Ok(Action::requeue(
+        retry.unwrap_or_else(|| next_look(&observed.seen, &decision, times)),
+    ))
 }
 
-/// Writes the status, if it differs and is this replica's to write.
+/// Writes the status, if it differs and is this replica's to write. Returns when to try again if the write was postponed.
 async fn publish(
     context: &Context,
     api: &Api<Workspace>,
     observed: &mut Observed,
     decision: &Decision,
     inputs: Option<InputsStatus>,
-) -> Result<(), PassError> {
+) -> Result<Option<Duration>, PassError> {
     if leave_to_others(observed, decision) {
         // That someone else holds the lock is all it brought.
         if let Some(ended) = &observed.ended {
             context.registry.forget(&observed.uid(), ended);
         }
-        return Ok(());
+        return Ok(None);
     }
     let cause = observed.going.as_ref().map(|going| going.cause);
-    let lock = context.lock_of(&observed.uid()).map(|(_, lock)| lock);
+    let lock = match decision {
+        Decision::Wait(Wait::Lock(_)) => context.lock_of(&observed.uid()).map(|(_, lock)| lock),
+        // A fetch does not take the lock, so it learns nothing about it.
+        Decision::Fetch(_) | Decision::Watch(Stage::Fetch) | Decision::Stop(Stage::Fetch) => {
+            observed.status.lock.clone()
+        }
+        _ => None,
+    };
     let generation = observed.workspace.metadata.generation.unwrap_or(0);
     let status = &mut observed.status;
     describe(status, &observed.seen, decision, cause, generation);
@@ -130,6 +155,9 @@ async fn publish(
     show_run(context, observed);
     let old = observed.workspace.status.clone().unwrap_or_default();
     if old != observed.status {
+        if is_run_elsewhere(context, observed).await {
+            return Ok(Some(OTHER_REPLICA_POLL));
+        }
         let mut wanted = observed.workspace.clone();
         wanted.status = Some(observed.status.clone());
         wanted.metadata.managed_fields = None;
@@ -150,7 +178,24 @@ async fn publish(
     if let Some(ended) = &observed.ended {
         context.registry.forget(&observed.uid(), ended);
     }
-    Ok(())
+    Ok(None)
+}
+
+/// Whether another replica holds the lock. It reports on its run, and would undo whatever this one writes. The result of a
+/// finished run is always written, because no other replica has it.
+async fn is_run_elsewhere(context: &Context, observed: &Observed) -> bool {
+    let holds_lock = observed.going.as_ref().is_some_and(|run| run.lock().is_some());
+    let has_result = observed
+        .ended
+        .as_ref()
+        .is_some_and(|ended| !matches!(ended.outcome, Outcome::Busy { .. } | Outcome::Overtaken));
+    let Some(place) = observed.place.as_ref().filter(|_| !holds_lock && !has_result) else {
+        return false;
+    };
+    let holder = lock_holder(&context.client, &place.slot).await.ok().flatten();
+    holder
+        .and_then(|holder| holder.replica)
+        .is_some_and(|replica| replica != context.presence.id())
 }
 
 /// Another replica is at it, or may be: two that report on one workspace would overwrite each other for ever.
@@ -241,14 +286,15 @@ async fn announce(
             }
         };
         if let Some((kind, reason, note)) = told {
-            context.tell(workspace, kind, reason, &note).await;
+            context.events.publish(workspace, kind, reason, &note).await;
         }
     }
     if let Decision::Wait(Wait::Conflict(conflict)) = decision
         && old.conditions != new.conditions
     {
         context
-            .tell(workspace, EventType::Warning, STATE_CONFLICT, &conflict.message)
+            .events
+            .publish(workspace, EventType::Warning, STATE_CONFLICT, &conflict.message)
             .await;
     }
     if let (
@@ -261,13 +307,14 @@ async fn announce(
     {
         let note = format!("The digest {refused} is not that of the plan, {digest}: it was refused.");
         context
-            .tell(workspace, EventType::Warning, "ApprovalRefused", &note)
+            .events
+            .publish(workspace, EventType::Warning, "ApprovalRefused", &note)
             .await;
     }
 }
 
 /// How soon a pass that failed is repeated.
-pub(crate) fn on_error(workspace: Arc<Workspace>, error: &PassError, _: Arc<Context>) -> Action {
+pub(crate) fn on_error(workspace: Arc<Identity<Workspace>>, error: &PassError, _: Arc<Context>) -> Action {
     let conflict = matches!(error, PassError::Publish(error) if matches!(&**error, kube::Error::Api(status) if status.code == 409));
     if conflict {
         return Action::requeue(Duration::from_millis(500));

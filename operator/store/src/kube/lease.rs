@@ -56,6 +56,19 @@ pub async fn lock_exists(client: &Client, slot: &Slot) -> Result<bool, Diags> {
         .map_err(|fault| fault.diags(SUMMARY))
 }
 
+/// The current holder of the lock, unless the lock is free or its Lease has expired.
+pub async fn lock_holder(client: &Client, slot: &Slot) -> Result<Option<Holder>, Diags> {
+    let api: Api<Lease> = Api::namespaced(client.clone(), slot.namespace());
+    let name = slot.lease();
+    let found = call("read", slot.tell("Lease", &name), api.get_opt(&name))
+        .await
+        .map_err(|fault| fault.diags(SUMMARY))?;
+    Ok(match judge(found.as_ref(), "", Timestamp::now()) {
+        Claim::Held(holder) => Some(holder),
+        Claim::Free | Claim::Mine | Claim::RunOut(_) => None,
+    })
+}
+
 /// Asks once for the lock. `stop` is set if the lock is lost later.
 pub async fn acquire(
     client: &Client,

@@ -1,0 +1,95 @@
+//! The operator's HTTP endpoints: the kubelet's probes and Prometheus metrics. They expose no tenant data.
+
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    net::{Ipv4Addr, Ipv6Addr, SocketAddr},
+    sync::{Arc, Mutex, PoisonError},
+};
+
+use anyhow::Context as _;
+use ashlar_provider::WarmPool;
+use axum::{
+    Router,
+    http::{StatusCode, header},
+    routing::get,
+};
+use tokio::{net::TcpListener, task::JoinSet};
+
+/// The namespaces whose Workspaces have not been listed yet; `None` stands for the whole cluster.
+///
+/// A successful list proves that the settings, the CRD and the RBAC rules work. The operator then stays ready, because taking it out
+/// of service would not help during an API server outage.
+pub(crate) struct Readiness(Mutex<BTreeSet<Option<String>>>);
+
+impl Readiness {
+    pub(crate) fn new(namespaces: impl IntoIterator<Item = Option<String>>) -> Arc<Self> {
+        Arc::new(Self(Mutex::new(namespaces.into_iter().collect())))
+    }
+
+    pub(crate) fn listed(&self, namespace: &Option<String>) {
+        self.0
+            .lock()
+            .unwrap_or_else(PoisonError::into_inner)
+            .remove(namespace);
+    }
+
+    fn response(&self) -> (StatusCode, &'static str) {
+        if self.0.lock().unwrap_or_else(PoisonError::into_inner).is_empty() {
+            (StatusCode::OK, "ok")
+        } else {
+            (
+                StatusCode::SERVICE_UNAVAILABLE,
+                "Workspaces have not been listed yet; see the log",
+            )
+        }
+    }
+}
+
+/// `/healthz` and `/readyz`.
+pub(crate) fn probes(readiness: Arc<Readiness>) -> Router {
+    Router::new()
+        .route("/healthz", get(|| async { "ok" }))
+        .route("/readyz", get(move || async move { readiness.response() }))
+}
+
+/// `/metrics`.
+pub(crate) fn metrics(pool: Option<Arc<WarmPool>>) -> Router {
+    let headers = [
+        (header::CONTENT_TYPE, "text/plain; version=0.0.4; charset=utf-8"),
+        (header::CONNECTION, "close"),
+    ];
+    let page = move || async move {
+        (
+            headers,
+            pool.map(|pool| pool.counts().exposition()).unwrap_or_default(),
+        )
+    };
+    Router::new().route("/metrics", get(page))
+}
+
+/// Serves each router that has an address, until the result is dropped. Routers with the same port share the first one's address.
+pub(crate) async fn serve(
+    endpoints: impl IntoIterator<Item = (Option<SocketAddr>, Router)>,
+) -> anyhow::Result<JoinSet<std::io::Result<()>>> {
+    let mut by_port = BTreeMap::new();
+    for (address, router) in endpoints {
+        let Some(address) = address else { continue };
+        let (_, merged) = by_port.entry(address.port()).or_insert((address, Router::new()));
+        *merged = std::mem::take(merged).merge(router);
+    }
+    let mut servers = JoinSet::new();
+    for (address, router) in by_port.into_values() {
+        let listener = match TcpListener::bind(address).await {
+            // The node may have IPv6 disabled.
+            Err(_) if address.ip() == Ipv6Addr::UNSPECIFIED => {
+                TcpListener::bind((Ipv4Addr::UNSPECIFIED, address.port())).await
+            }
+            bound => bound,
+        };
+        let listener = listener.with_context(|| {
+            format!("failed to listen on {address}; check --health-address and --metrics-address")
+        })?;
+        servers.spawn(axum::serve(listener, router).into_future());
+    }
+    Ok(servers)
+}

@@ -1,0 +1,76 @@
+//! The name and version of an object, which is all that a watch decodes.
+//!
+//! A list fails as a whole if one item fails to decode. Users control the spec and even `metadata.managedFields`, so watches skip
+//! both, and each object is decoded on its own when it is reconciled.
+
+use std::{borrow::Cow, marker::PhantomData};
+
+use kube::{Resource, api::ObjectMeta};
+use serde::{Deserialize, Deserializer};
+
+/// An object of kind `K`, reduced to the metadata that the API server validates.
+#[derive(Clone, Debug, Deserialize)]
+#[serde(bound = "")]
+pub(crate) struct Identity<K> {
+    #[serde(deserialize_with = "validated_metadata")]
+    metadata: ObjectMeta,
+    #[serde(skip)]
+    kind: PhantomData<K>,
+}
+
+fn validated_metadata<'de, D: Deserializer<'de>>(deserializer: D) -> Result<ObjectMeta, D::Error> {
+    #[derive(Deserialize)]
+    #[serde(rename_all = "camelCase")]
+    struct Fields {
+        name: Option<String>,
+        namespace: Option<String>,
+        uid: Option<String>,
+        resource_version: Option<String>,
+    }
+    let Fields {
+        name,
+        namespace,
+        uid,
+        resource_version,
+    } = Fields::deserialize(deserializer)?;
+    Ok(ObjectMeta {
+        name,
+        namespace,
+        uid,
+        resource_version,
+        ..ObjectMeta::default()
+    })
+}
+
+impl<K: Resource> Resource for Identity<K> {
+    type DynamicType = K::DynamicType;
+    type Scope = K::Scope;
+
+    fn metadata_api() -> bool {
+        true
+    }
+
+    fn kind(dynamic: &K::DynamicType) -> Cow<'_, str> {
+        K::kind(dynamic)
+    }
+
+    fn group(dynamic: &K::DynamicType) -> Cow<'_, str> {
+        K::group(dynamic)
+    }
+
+    fn version(dynamic: &K::DynamicType) -> Cow<'_, str> {
+        K::version(dynamic)
+    }
+
+    fn plural(dynamic: &K::DynamicType) -> Cow<'_, str> {
+        K::plural(dynamic)
+    }
+
+    fn meta(&self) -> &ObjectMeta {
+        &self.metadata
+    }
+
+    fn meta_mut(&mut self) -> &mut ObjectMeta {
+        &mut self.metadata
+    }
+}
