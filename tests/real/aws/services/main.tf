@@ -28,10 +28,10 @@ provider "aws" {
   }
 }
 
+# No tags: moto ignores the tags of a CreateBucket request.
 resource "aws_s3_bucket" "files" {
   bucket        = "files"
-  force_destroy = true
-  tags          = { round = "1" }
+  force_destroy = false
 }
 
 resource "aws_s3_bucket_versioning" "files" {

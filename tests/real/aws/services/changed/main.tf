@@ -31,7 +31,6 @@ provider "aws" {
 resource "aws_s3_bucket" "files" {
   bucket        = "files"
   force_destroy = true
-  tags          = { round = "2" }
 }
 
 resource "aws_s3_bucket_versioning" "files" {
