@@ -29,7 +29,7 @@ evaluate each of them, and `cargo xtask oracle` asks the real Terraform.
   handles these marks itself. No error shows what a sensitive argument holds.
 - **Dialect.** The language is Terraform's unless the workspace says `spec.dialect: OpenTofu` (on the command line
   `--dialect opentofu`). Functions marked with one of the names exist, or work as described, only there.
-- **In a cluster** functions read files of the workspace's source and nothing else, each of at most 16 MiB, and what a run makes
+- **In a cluster** functions read files of the workspace's source and nothing else, each of at most 64 MiB, and what a run makes
   of texts and collections is limited to 512 MiB.
 ";
 
