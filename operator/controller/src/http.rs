@@ -33,6 +33,14 @@ impl Readiness {
             .remove(namespace);
     }
 
+    pub(crate) fn is_listed(&self, namespace: &Option<String>) -> bool {
+        !self
+            .0
+            .lock()
+            .unwrap_or_else(PoisonError::into_inner)
+            .contains(namespace)
+    }
+
     fn response(&self) -> (StatusCode, &'static str) {
         if self.0.lock().unwrap_or_else(PoisonError::into_inner).is_empty() {
             (StatusCode::OK, "ok")

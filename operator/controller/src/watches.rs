@@ -3,7 +3,7 @@
 use std::sync::{Arc, atomic::Ordering};
 
 use ashlar_api::{InputKind, SourceKind, Workspace};
-use futures::{StreamExt, channel::mpsc};
+use futures::{FutureExt, StreamExt, channel::mpsc};
 use k8s_openapi::api::core::v1::{ConfigMap, Secret};
 use kube::{
     Api, Client, Resource, ResourceExt,
@@ -49,6 +49,17 @@ pub(crate) async fn control(
             // An error means that the sender is gone: then it is time to end, too.
             let _ = stopping.wait_for(|stopping| *stopping).await;
             flag.draining.store(true, Ordering::SeqCst);
+        }
+        .shared();
+        // A graceful shutdown waits for the first list, which may never succeed.
+        let abandoned = {
+            let (end, namespace) = (end.clone(), namespace.clone());
+            async move {
+                end.await;
+                if readiness.is_listed(&namespace) {
+                    std::future::pending::<()>().await;
+                }
+            }
         };
         let (reader, writer) = reflector::store();
         let readiness = readiness.clone();
@@ -71,6 +82,7 @@ pub(crate) async fn control(
                 on_error,
                 context.clone(),
             )
+            .take_until(abandoned)
             .for_each(|result| async move {
                 match result {
                     Ok(_)
