@@ -260,8 +260,9 @@ impl Run<'_> {
     ) -> Result<(), Diags> {
         let fault = |what: String| {
             let detail = format!(
-                "When {} was planned once more for applying, with values that are known now, the provider {} planned \
-                 something else than what was approved: {what}. This is a fault of the provider; tell its developers.",
+                "When {} was planned again with the values known during apply, provider {} returned a change that differs \
+                 from the approved one: {what}. If Ashlar was upgraded after this plan was created, create a \
+                 new plan. Otherwise, report this bug to the provider's developers.",
                 approved.address,
                 approved.provider.provider.for_display()
             );

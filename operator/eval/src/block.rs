@@ -3,6 +3,8 @@
 //! Rules: hcl `hcldec` and `ext/dynblock`, Terraform `configschema/decoder_spec.go`. All references of the block are
 //! resolved first. Without an evaluator (static validation) every argument counts as unknown.
 
+mod as_attribute;
+
 use std::{collections::BTreeMap, sync::Arc};
 
 use ashlar_diag::{Diag, Diags, Span};
@@ -14,7 +16,7 @@ use ashlar_value::{
 
 use crate::{
     Blame, Scope,
-    body::{self, Content, Item, nested_schema},
+    body::{self, Content, Item},
     dynamic::Spec,
     evaluate::{Binding, Eval, Frame, Functions, Root, resolve},
     finder,
@@ -75,6 +77,15 @@ struct Child<'b> {
 
 impl Decoder<'_> {
     pub(crate) fn body(&self, source: &Source<'_>, schema: &schema::Block, diags: &mut Diags) -> Value {
+        Value::object_of(self.fields(source, schema, diags)).with_marks(source.marks)
+    }
+
+    fn fields(
+        &self,
+        source: &Source<'_>,
+        schema: &schema::Block,
+        diags: &mut Diags,
+    ) -> BTreeMap<Arc<str>, Value> {
         let content = body::sort(source.body, schema, source.missing, diags);
         let mut children = self.children(source, &content, diags);
         let mut attrs = BTreeMap::new();
@@ -93,7 +104,7 @@ impl Decoder<'_> {
             let blocks = children.remove(name).unwrap_or_default();
             attrs.insert(name.clone(), self.nested(name, &blocks, nested, &content, diags));
         }
-        Value::object_of(attrs).with_marks(source.marks)
+        attrs
     }
 
     fn attribute(
@@ -142,31 +153,6 @@ impl Decoder<'_> {
         })
     }
 
-    /// An attribute written as blocks.
-    fn blocks_as_attribute(
-        &self,
-        blocks: &[Child<'_>],
-        name: &str,
-        schema: &schema::Block,
-        attribute: &schema::Attribute,
-        diags: &mut Diags,
-    ) -> Value {
-        let Some(inner) = nested_schema(schema, name) else {
-            return Value::null(attribute.ty());
-        };
-        let mut items = Vec::new();
-        let mut counted = true;
-        for block in blocks {
-            items.push(self.body(&block.source, &inner, diags));
-            counted &= !block.uncounted;
-        }
-        if !counted {
-            return Value::unknown(attribute.ty());
-        }
-        let items = Value::list(inner.ty(), items);
-        convert(&items, &attribute.ty()).unwrap_or_else(|_| Value::unknown(attribute.ty()))
-    }
-
     /// Written blocks and what `dynamic` blocks expand to, by type, in source order.
     fn children<'b>(
         &self,
@@ -197,8 +183,8 @@ impl Decoder<'_> {
         };
         let mut faults = Diags::new();
         let each = match &self.eval {
-            Some(eval) if !source.unknown => eval.expr(spec.for_each, &frame, &mut faults),
-            _ => Value::dynamic(),
+            Some(eval) => eval.expr(spec.for_each, &frame, &mut faults),
+            None => Value::dynamic(),
         };
         let failed = faults.has_errors();
         diags.extend(faults);
