@@ -2,7 +2,12 @@
 //!
 //! Keys and plain texts never get into an error.
 
-use ::rsa::{BoxedUint, Pkcs1v15Encrypt, PrivateKey, pkcs1::DecodeRsaPrivateKey, pkcs8::DecodePrivateKey};
+use std::convert::Infallible;
+
+use ::rsa::{
+    BoxedUint, PrivateKey, hazmat::rsa_decrypt_and_check, pkcs1::DecodeRsaPrivateKey,
+    pkcs8::DecodePrivateKey, rand_core::TryCryptoRng, traits::PublicKeyParts,
+};
 
 use crate::encoding::decode_base64;
 
@@ -24,9 +29,30 @@ pub(crate) fn private_key(text: &str) -> Result<PrivateKey, String> {
 }
 
 /// Decrypts PKCS #1 v1.5; the error is a clause for people.
+///
+/// The crate's padded decryption returns pseudorandom bytes for invalid padding (implicit rejection), and those would be
+/// applied as a password. Terraform reports an error, so the padding is checked here.
 pub(crate) fn decrypt(key: &PrivateKey, ciphertext: &[u8]) -> Result<Vec<u8>, &'static str> {
-    key.decrypt(Pkcs1v15Encrypt, ciphertext)
-        .map_err(|_| "the ciphertext cannot be decrypted with this key")
+    decrypt_block(key, ciphertext)
+        .and_then(|block| unpad(&block).map(<[u8]>::to_vec))
+        .ok_or("the ciphertext cannot be decrypted with this key")
+}
+
+/// Returns the padded message, which is as long as the modulus.
+fn decrypt_block(key: &PrivateKey, ciphertext: &[u8]) -> Option<Vec<u8>> {
+    let number = BoxedUint::from_be_slice(ciphertext, key.n_bits_precision()).ok()?;
+    let no_blinding = None::<&mut dyn TryCryptoRng<Error = Infallible>>;
+    let bytes = rsa_decrypt_and_check(key, no_blinding, &number)
+        .ok()?
+        .to_be_bytes();
+    Some(bytes.get(bytes.len().checked_sub(key.size())?..)?.to_vec())
+}
+
+/// RFC 8017, section 7.2.2: the bytes 0 and 2, at least eight nonzero bytes, a zero, then the message.
+fn unpad(block: &[u8]) -> Option<&[u8]> {
+    let mut parts = block.strip_prefix(&[0, 2])?.splitn(2, |byte| *byte == 0);
+    let (padding, message) = (parts.next()?, parts.next()?);
+    (padding.len() >= 8).then_some(message)
 }
 
 /// Label and body of the first PEM block.
