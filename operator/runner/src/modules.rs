@@ -58,12 +58,14 @@ impl Laid {
         let fits = match request.source {
             ModuleSource::Local(_) => beside(request)? == **folder,
             ModuleSource::Registry(_) | ModuleSource::Remote(_) => {
-                let names: Vec<&str> = request.path.0.iter().map(|name| &**name).collect();
-                let installed = format!("{INSTALLED}/{}", names.join("."));
-                let inner = folder.strip_prefix(&installed);
-                let pin = self.packages.get(request.path);
-                inner.is_some_and(|inner| inner.is_empty() || inner.starts_with('/'))
-                    && pin.is_none_or(|pin| is_of(pin, request))
+                let call = request.path.0.join(".");
+                match self.packages.get(request.path) {
+                    // The plan may have been created with any data directory.
+                    Some(pin) => {
+                        is_of(pin, request) && format!("/{folder}/").contains(&format!("/modules/{call}/"))
+                    }
+                    None => Path::new(&**folder).starts_with(format!("{INSTALLED}/{call}")),
+                }
             }
         };
         if fits {

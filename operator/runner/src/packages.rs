@@ -26,7 +26,7 @@ use crate::modules::read_folder;
 /// What each call of a module had for a package, by the call's path with dots.
 pub type Pins = BTreeMap<String, Pin>;
 
-/// Where packages are installed.
+/// Where packages are installed by default.
 pub(crate) const INSTALLED: &str = ".terraform/modules";
 /// The folder beside them that notes, by call, the digest of what was laid. No call has such a name.
 const LAID: &str = ".ashlar";
@@ -42,6 +42,7 @@ pub struct Packages(Arc<Inner>);
 type Opener = dyn Fn() -> Result<(Fetcher, Keyring), Fault> + Send + Sync;
 
 struct Inner {
+    directory: String,
     opener: Box<Opener>,
     opened: OnceLock<Result<(Fetcher, Keyring), Fault>>,
     known: Pins,
@@ -72,7 +73,19 @@ impl Packages {
         known: Pins,
         notice: impl Fn(&str, Option<&Version>, &str) + Send + Sync + 'static,
     ) -> Self {
+        Self::in_directory(INSTALLED, opener, known, notice)
+    }
+
+    /// Like [`Packages::new`], for the `modules` directory of a data directory other than `.terraform`. The path is normalized,
+    /// and either absolute or relative to the root module. It becomes the start of `path.module`.
+    pub fn in_directory(
+        directory: &str,
+        opener: impl Fn() -> Result<(Fetcher, Keyring), Fault> + Send + Sync + 'static,
+        known: Pins,
+        notice: impl Fn(&str, Option<&Version>, &str) + Send + Sync + 'static,
+    ) -> Self {
         Self(Arc::new(Inner {
+            directory: directory.to_owned(),
             opener: Box::new(opener),
             opened: OnceLock::new(),
             known,
@@ -133,14 +146,14 @@ impl Packages {
             let detail = format!("{} (called as {call})", fault.fault.text);
             Diags::from(Diag::error(fault.summary.text(), detail).at(request.span))
         })?;
-        let place = format!("{INSTALLED}/{call}");
+        let place = format!("{}/{call}", inner.directory);
         let unwritable = |error: io::Error| {
             let detail = format!("The package of {call} cannot be laid in {place}: {error}.");
             Diags::from(Diag::error("Failed to download module", detail).at(request.span))
         };
-        let changed = install(&content, &root.join(INSTALLED), &call).map_err(unwritable)?;
+        let changed = install(&content, &root.join(&inner.directory), &call).map_err(unwritable)?;
         if changed {
-            forget_record(&root.join(INSTALLED), &call).map_err(unwritable)?;
+            forget_record(&root.join(&inner.directory), &call).map_err(unwritable)?;
         }
         let folder = match &*pin.folder {
             "" => place.clone(),

@@ -111,7 +111,7 @@ pub(crate) fn without_settled(diags: Diags, dir: &Path, elsewhere: Elsewhere) ->
 }
 
 fn laid(dir: &Path, backend: Option<&LocalBackend>) -> Workspaces {
-    let own = Workspaces::of(dir);
+    let own = Workspaces::of(dir).with_data_dir(&super::data_dir::path());
     let Some(LocalBackend {
         path, workspace_dir, ..
     }) = backend
@@ -135,7 +135,7 @@ pub(crate) fn workspaces(
     let backend = match said(dir)? {
         Said::Local(local) => Some(local),
         Said::Elsewhere(span, sources) if elsewhere == Elsewhere::Refused => {
-            let own = Workspaces::of(dir);
+            let own = laid(dir, None);
             let name = name(&own).unwrap_or_else(|| DEFAULT.to_owned());
             let diag = Diag::error("State is kept elsewhere", refusal(&own.state(&name).path())).at(span);
             return Err(printer.told(&diag.into(), &sources));
@@ -208,7 +208,7 @@ fn uninitialized(dir: &Path, initialized: &Initialized, there: &Workspaces) -> D
         "Terraform keeps the state {kept}: {} says so. By the configuration it lies in {}. With another state than the one that is \
          used all objects would be made a second time, so nothing is done.\n\n{mend}; or, if it lies where the configuration says \
          already, give every command --ignore-backend (or set ASHLAR_IGNORE_BACKEND=1).",
-        dir.join(notes::TERRAFORMS).display(),
+        notes::terraform_record(dir).display(),
         shown(there),
     );
     Diag::error("Terraform was initialized with another backend", detail)

@@ -12,7 +12,7 @@ use ashlar_install::{
 };
 use ashlar_sources::{Client, Limits, Reach};
 
-use super::{cli_config, credentials, session::cache_folder};
+use super::{cli_config, credentials, data_dir, session::cache_folder};
 use crate::{args::Place, printer::Printer};
 
 /// The installer for a folder.
@@ -90,7 +90,7 @@ fn implied(dir: &Path, home: Option<&Path>, data: &[PathBuf]) -> Installation {
         .collect();
     let mut methods = Vec::new();
     // What Terraform's init has put there is as good as what would be fetched.
-    let initialised = dir.join(".terraform/providers");
+    let initialised = dir.join(data_dir::path()).join("providers");
     if initialised.is_dir() {
         methods.push(Method::of(Location::Filesystem(initialised)));
     }

@@ -6,6 +6,7 @@ pub(crate) mod backend;
 mod cli_config;
 pub(crate) mod console;
 pub(crate) mod credentials;
+mod data_dir;
 pub(crate) mod gate;
 pub(crate) mod graph;
 pub(crate) mod graph_text;

@@ -12,7 +12,7 @@ use ashlar_runner::{Packages, Pins};
 use ashlar_sources::{Fetcher, Limits, Reach};
 use serde::{Deserialize, Serialize};
 
-use super::{cli_config, credentials, own_file, session};
+use super::{cli_config, credentials, data_dir, own_file, session};
 use crate::{args::Fetching, printer::Printer};
 
 #[derive(Serialize, Deserialize)]
@@ -52,7 +52,9 @@ impl Fetched {
             let version = version.map_or(String::new(), |version| format!(" {version}"));
             teller.note(&format!("Downloading {package}{version} for {call}..."));
         };
-        let packages = Packages::new(opener, before.clone(), notice);
+        let directory = data_dir::path().join("modules");
+        let directory = directory.to_str().context("TF_DATA_DIR must be valid UTF-8")?;
+        let packages = Packages::in_directory(directory, opener, before.clone(), notice);
         Ok(Self {
             packages,
             path,

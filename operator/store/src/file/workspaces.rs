@@ -15,7 +15,9 @@ use super::{StateFile, disk::DiskError};
 /// The workspace that is always there.
 pub const DEFAULT: &str = "default";
 const FOLDERS: &str = "terraform.tfstate.d";
-const SELECTED: &str = ".terraform/environment";
+const DATA_DIR: &str = ".terraform";
+/// The file in the data directory that names the selected workspace.
+const SELECTED: &str = "environment";
 const SUMMARY: &str = "Error selecting workspace";
 
 /// The workspaces of the root module in a folder.
@@ -26,6 +28,7 @@ pub struct Workspaces {
     state: Option<PathBuf>,
     /// Where the others are.
     folders: PathBuf,
+    data_dir: PathBuf,
 }
 
 impl Workspaces {
@@ -35,7 +38,15 @@ impl Workspaces {
             folder: folder.to_owned(),
             state: None,
             folders: folder.join(FOLDERS),
+            data_dir: folder.join(DATA_DIR),
         }
+    }
+
+    /// Stores the selection in this directory instead of `.terraform`. A relative path starts at the root module.
+    #[must_use]
+    pub fn with_data_dir(mut self, data_dir: &Path) -> Self {
+        self.data_dir = self.folder.join(data_dir);
+        self
     }
 
     /// Those of a folder whose `backend "local"` block says where states lie. Paths are taken from the folder.
@@ -58,7 +69,7 @@ impl Workspaces {
 
     /// The one that is selected in the folder. No file says so for the one that is always there.
     pub fn selected(&self) -> Result<String, Diags> {
-        let path = self.folder.join(SELECTED);
+        let path = self.data_dir.join(SELECTED);
         let text = match fs::read_to_string(&path) {
             Ok(text) => text,
             Err(error) if error.kind() == io::ErrorKind::NotFound => String::new(),
@@ -79,7 +90,7 @@ impl Workspaces {
 
     /// Selects one, whether or not there is anything of it yet.
     pub fn select(&self, name: &str) -> Result<(), Diags> {
-        let path = self.folder.join(SELECTED);
+        let path = self.data_dir.join(SELECTED);
         let folder = path.parent().unwrap_or(&self.folder);
         let written = fs::create_dir_all(folder).and_then(|()| fs::write(&path, name));
         written.map_err(|error| DiskError::new("write", &path, error).diags(SUMMARY))

@@ -9,13 +9,15 @@ use anyhow::Context;
 use ashlar_config::LocalBackend;
 use serde::{Deserialize, Serialize, de::DeserializeOwned};
 
-use crate::local::own_file;
+use crate::local::{data_dir, own_file};
 
 /// Where states lay when one was changed last.
 const OWN: &str = ".ashlar/backend.json";
 
-/// What Terraform was initialized with.
-pub(super) const TERRAFORMS: &str = ".terraform/terraform.tfstate";
+/// The file in which `terraform init` records the backend.
+pub(super) fn terraform_record(dir: &Path) -> PathBuf {
+    dir.join(data_dir::path()).join("terraform.tfstate")
+}
 
 /// What a backend block said; nothing where there was none.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -106,7 +108,7 @@ struct Kept {
 pub(super) fn initialized(dir: &Path) -> anyhow::Result<Option<Initialized>> {
     const MEND: &str =
         "It tells where Terraform keeps the state. `terraform init -reconfigure` makes it anew";
-    let Some(note): Option<Terraforms> = read(&dir.join(TERRAFORMS), MEND)? else {
+    let Some(note): Option<Terraforms> = read(&terraform_record(dir), MEND)? else {
         return Ok(None);
     };
     Ok(match (note.backend, note.state_store) {
@@ -174,7 +176,7 @@ mod tests {
         assert_eq!(initialized(dir).unwrap(), None);
         fs::create_dir(dir.join(".terraform")).unwrap();
         let check = |text: &str, want: Option<Initialized>| {
-            fs::write(dir.join(TERRAFORMS), text).unwrap();
+            fs::write(dir.join(".terraform/terraform.tfstate"), text).unwrap();
             assert_eq!(initialized(dir).unwrap(), want, "{text}");
         };
         let local = |path: Option<&str>| {
@@ -199,7 +201,7 @@ mod tests {
         ] {
             check(text, Some(Initialized::Elsewhere("s3".to_owned())));
         }
-        fs::write(dir.join(TERRAFORMS), "").unwrap();
+        fs::write(dir.join(".terraform/terraform.tfstate"), "").unwrap();
         assert!(initialized(dir).is_err());
     }
 }
