@@ -117,11 +117,12 @@ fn the_operator_is_ready_only_if_it_can_list_workspaces() -> Result<()> {
         ["/healthz", "/readyz", "/metrics"].map(status),
         [200, 503, 404].map(Some)
     );
-    let _operator = operator.restart(
+    let operator = operator.restart(
         &namespace,
         &["--health-address", &address, "--metrics-address", &address],
     )?;
     eventually("the operator is ready", || Ok(status("/readyz") == Some(200)))?;
     assert_eq!(status("/metrics"), Some(200));
+    assert!(std::fs::read_to_string(operator.log())?.contains("Landlock available"));
     Ok(())
 }

@@ -29,7 +29,7 @@ pub fn main(arguments: Vec<OsString>) -> ExitCode {
     // Before anything else, and without a thread: this process is about to become a plugin.
     if arguments.get(1).is_some_and(|word| word == "launch") {
         let error = ashlar_provider::launch::run(arguments.into_iter().skip(2));
-        Printer::new(true).error(&format!("{error}"));
+        Printer::new(true).error(&format!("{:#}", anyhow::Error::new(error)));
         return ExitCode::from(126);
     }
     let words = Words::of(arguments, |name| std::env::var(name).ok());

@@ -6,7 +6,7 @@
 use std::{ffi::OsString, path::PathBuf, process::ExitCode};
 
 use anyhow::{Context as _, bail};
-use ashlar_provider::{Listen, Served, relay};
+use ashlar_provider::{Listen, ProviderLog, Served, relay_with_log};
 use tokio::{
     signal::unix::{SignalKind, signal},
     sync::oneshot,
@@ -18,6 +18,9 @@ pub(crate) struct SidecarArgs {
     /// Where it is reached: unix:PATH or tcp:ADDRESS:PORT.
     #[arg(long, value_parser = clap::value_parser!(Listen))]
     listen: Listen,
+    /// Write the provider's complete log to standard error, for debugging. The log is not redacted and can contain secrets.
+    #[arg(long, env = "ASHLAR_SIDECAR_PROVIDER_LOG")]
+    provider_log: bool,
     /// The provider's program.
     program: PathBuf,
     /// What it is told.
@@ -30,7 +33,12 @@ pub(crate) async fn run(args: &SidecarArgs) -> anyhow::Result<ExitCode> {
     let mut interrupt = signal(SignalKind::interrupt()).context("Signals cannot be received")?;
     let (stop, stopped) = oneshot::channel::<()>();
     let stopped = async { drop(stopped.await) };
-    let serve = relay(&args.listen, &args.program, &args.arguments, stopped);
+    let log = if args.provider_log {
+        ProviderLog::Unredacted
+    } else {
+        ProviderLog::Withheld
+    };
+    let serve = relay_with_log(&args.listen, &args.program, &args.arguments, log, stopped);
     let told = async {
         tokio::select! {
             _ = terminate.recv() => {

@@ -10,7 +10,7 @@ use std::{
 
 use anyhow::{Context as _, anyhow};
 use ashlar_diag::Diags;
-use ashlar_provider::{Bounds, Fence, Launcher, SchemaCache, WarmPool};
+use ashlar_provider::{Bounds, Fence, Launcher, Sandbox, SchemaCache, WarmPool};
 use ashlar_provisioner::{LocalPrograms, Rules};
 use ashlar_runner::{Patience, Settings};
 use ashlar_sources::{Fetcher, Reach};
@@ -50,6 +50,7 @@ pub async fn run(args: OperatorArgs) -> anyhow::Result<()> {
     let stopping = stopped()?;
     // Invalid settings stop the process before it creates anything in the cluster.
     let (settings, run_folder, _own) = settings(&args)?;
+    report_sandbox(&args);
     let sidecars = args.offered_sidecars()?;
     let fetcher = fetcher(&args)?;
     let warm = args.warm.limits().map(WarmPool::new);
@@ -126,6 +127,21 @@ pub async fn run(args: OperatorArgs) -> anyhow::Result<()> {
     context.presence.clone().leave().await.map_err(told)?;
     tracing::info!("the operator has ended");
     Ok(())
+}
+
+/// Logs the sandbox level. A missing sandbox does not stop the operator, because sidecars and the built-in provider need none.
+fn report_sandbox(args: &OperatorArgs) {
+    let sandbox = Sandbox::probe();
+    match sandbox.check_providers() {
+        Ok(()) => tracing::info!(%sandbox, "probed the provider sandbox"),
+        Err(error) if args.require_fence => tracing::error!(%sandbox, "providers cannot start: {error}"),
+        Err(_) => tracing::warn!(%sandbox, "providers run without a complete sandbox"),
+    }
+    if args.allow_local_exec
+        && let Err(error) = sandbox.check_local_exec()
+    {
+        tracing::error!("{error}");
+    }
 }
 
 /// `None` stands for all.

@@ -59,7 +59,7 @@ pub enum MirrorError {
     #[error("the mirror folder {} could not be read", .0.display())]
     Read(PathBuf, #[source] io::Error),
     /// No mirror has it in any version.
-    #[error("provider {provider} is in none of the mirrors ({}); `terraform providers mirror` lays it out in one, which --mirror or ASHLAR_PLUGIN_MIRROR names, and providerMirrors in the chart's values", Folders(.folders))]
+    #[error("provider {provider} is in none of the mirrors ({}). Add it to a mirror with `terraform providers mirror` (chart value providerMirrors, --mirror or ASHLAR_PLUGIN_MIRROR). To let the operator download it, see the chart values providers.downloads and providers.installation", Folders(.folders))]
     Absent {
         /// Which.
         provider: Provider,

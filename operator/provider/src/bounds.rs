@@ -5,12 +5,9 @@
 
 use std::{ffi::OsString, io, num::NonZeroU32};
 
-use rustix::{
-    process::{Gid, Resource, Rlimit, Uid},
-    thread::{set_thread_groups, set_thread_res_gid, set_thread_res_uid},
-};
+use rustix::process::{Resource, Rlimit};
 
-use crate::cgroup::CgroupLimits;
+use crate::{cgroup::CgroupLimits, sandbox::os};
 
 /// What programs are held to; nothing by default.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -110,12 +107,6 @@ impl Bounds {
             };
             rustix::process::setrlimit(resource, limit)?;
         }
-        let Some(user) = self.user else { return Ok(()) };
-        let (user, group) = (Uid::from_raw(user.get()), Gid::from_raw(user.get()));
-        // The groups first: nobody but root gives them up.
-        set_thread_groups(&[])?;
-        set_thread_res_gid(group, group, group)?;
-        set_thread_res_uid(user, user, user)?;
-        Ok(())
+        self.user.map_or(Ok(()), |user| os::switch_user(user.get()))
     }
 }

@@ -135,6 +135,45 @@ pub(crate) fn apply() -> Result<(), FilterError> {
     Ok(())
 }
 
+/// Denies the calls that truncate a file without opening it for writing. Landlock before ABI 3 allows them on any file of the same
+/// user, which includes the working directories of other Workspaces. `ftruncate` and opening for writing still work.
+pub(crate) fn deny_truncation_by_path() -> Result<(), FilterError> {
+    for program in truncation_filters().map_err(FilterError::Make)? {
+        seccompiler::apply_filter(&program).map_err(FilterError::Apply)?;
+    }
+    Ok(())
+}
+
+fn truncation_filters() -> Result<[BpfProgram; 2], BackendError> {
+    let bits = |flags: i32| u64::from(flags.cast_unsigned());
+    // Both access bits together open a file for neither reading nor writing.
+    let neither = libc::O_WRONLY | libc::O_RDWR;
+    let unchecked = |argument| {
+        let modes = [libc::O_RDONLY, neither].into_iter();
+        modes
+            .map(|mode| {
+                rule(
+                    argument,
+                    Is::MaskedEq(bits(neither | libc::O_TRUNC)),
+                    bits(mode | libc::O_TRUNC),
+                )
+            })
+            .collect::<Result<Vec<_>, _>>()
+    };
+    let denied = [
+        (libc::SYS_truncate, Vec::new()),
+        (libc::SYS_openat, unchecked(2)?),
+        #[cfg(target_arch = "x86_64")]
+        (libc::SYS_open, unchecked(1)?),
+    ];
+    // A filter cannot read the flags of openat2. Programs fall back to openat.
+    let absent = [(libc::SYS_openat2, Vec::new())];
+    Ok([
+        compile(denied.into(), EPERM)?,
+        compile(absent.into(), libc::ENOSYS)?,
+    ])
+}
+
 fn refusals() -> Result<BpfProgram, BackendError> {
     let mut rules: BTreeMap<i64, Vec<Rule>> = BTreeMap::new();
     for call in REFUSED.iter().chain(REFUSED_HERE) {
@@ -149,10 +188,15 @@ fn refusals() -> Result<BpfProgram, BackendError> {
         rule(0, Is::MaskedEq(flag), flag)
     });
     rules.insert(libc::SYS_clone, namespaces.collect::<Result<_, _>>()?);
+    compile(rules, EPERM)
+}
+
+/// A filter under which the matching calls fail with `errno`.
+fn compile(rules: BTreeMap<i64, Vec<Rule>>, errno: i32) -> Result<BpfProgram, BackendError> {
     let filter = SeccompFilter::new(
         rules,
         SeccompAction::Allow,
-        SeccompAction::Errno(EPERM.cast_unsigned()),
+        SeccompAction::Errno(errno.cast_unsigned()),
         std::env::consts::ARCH.try_into()?,
     )?;
     filter.try_into()
@@ -191,6 +235,23 @@ fn absences() -> BpfProgram {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn truncation_needs_a_file_that_is_open_for_writing() {
+        use rustix::fs::{Mode, OFlags, open};
+        let file = tempfile::NamedTempFile::new().unwrap();
+        let filtered = std::thread::spawn(move || {
+            deny_truncation_by_path().unwrap();
+            let modes = [
+                OFlags::RDONLY,
+                OFlags::WRONLY | OFlags::RDWR,
+                OFlags::WRONLY,
+                OFlags::RDWR,
+            ];
+            modes.map(|mode| open(file.path(), mode | OFlags::TRUNC, Mode::empty()).is_ok())
+        });
+        assert_eq!(filtered.join().unwrap(), [false, false, true, true]);
+    }
 
     #[test]
     fn no_call_is_named_twice() {

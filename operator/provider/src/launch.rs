@@ -8,22 +8,18 @@
 
 use std::{
     ffi::{OsStr, OsString},
-    io::{self, Write},
+    io,
     os::unix::{ffi::OsStrExt, process::CommandExt},
-    path::{Path, PathBuf},
+    path::PathBuf,
     process::Command,
 };
 
-use landlock::{
-    ABI, Access, AccessFs, CompatLevel, Compatible, PathBeneath, PathFd, Ruleset, RulesetAttr,
-    RulesetCreated, RulesetCreatedAttr, RulesetError, RulesetStatus, Scope,
-};
-use rustix::process::{Pid, Resource, Rlimit, Signal};
+use rustix::process::{Pid, Resource, Rlimit};
 
 use crate::{
     bounds::Bounds,
-    cgroup,
-    filter::{self, FilterError},
+    cgroup, executable,
+    sandbox::{SandboxError, os},
     supervise,
 };
 
@@ -50,6 +46,13 @@ pub enum Fence {
     Required,
 }
 
+impl Fence {
+    /// Whether programs run under a supervisor process, which needs Linux.
+    pub(crate) fn is_supervised(self) -> bool {
+        cfg!(target_os = "linux") && self != Self::Off
+    }
+}
+
 /// Why the plugin did not start. It is printed to the plugin's standard error, which the operator reads.
 #[derive(Debug, thiserror::Error)]
 pub enum LaunchError {
@@ -68,15 +71,20 @@ pub enum LaunchError {
     /// It could not be given a control group.
     #[error("its control group could not be set up")]
     Cgroup(#[source] io::Error),
-    /// The fence could not be built.
-    #[error("the fence could not be built")]
-    Fence(#[source] RulesetError),
-    /// What is asked of the kernel could not be filtered.
-    #[error("calls to the kernel could not be filtered")]
-    Filter(#[source] FilterError),
-    /// The fence is demanded but the kernel has no Landlock.
-    #[error("a fence is demanded, but this kernel has no Landlock")]
+    /// The system lacked the memory or file descriptors for a Landlock ruleset.
+    #[cfg(target_os = "linux")]
+    #[error("failed to set up the Landlock sandbox")]
+    Fence(#[source] landlock::RulesetError),
+    /// The sandbox is required, but the seccomp filter could not be installed.
+    #[cfg(target_os = "linux")]
+    #[error("{}", SandboxError::NoSeccomp)]
+    Filter(#[source] crate::FilterError),
+    /// The sandbox is required, but no Landlock level works.
+    #[error("{}", SandboxError::NoLandlock)]
     NoLandlock,
+    /// The sandbox lacks a feature that this program requires.
+    #[error(transparent)]
+    Sandbox(#[from] SandboxError),
     /// The binary cannot be run.
     #[error("{} cannot be run", .0.display())]
     Exec(PathBuf, #[source] io::Error),
@@ -195,7 +203,8 @@ pub fn run(arguments: impl IntoIterator<Item = OsString>) -> LaunchError {
             command.env(OsStr::from_bytes(own), value).env_remove(&name);
         }
     }
-    let error = command.exec();
+    let search_path = std::env::var_os(for_program("PATH".as_ref())).or_else(|| std::env::var_os("PATH"));
+    let error = executable::explain(&request.binary, search_path.as_deref(), command.exec());
     LaunchError::Exec(request.binary, error)
 }
 
@@ -212,7 +221,7 @@ fn prepare(request: &Request) -> Result<(), LaunchError> {
     }
     // Before the next: with another user the kernel forgets whose death ends this process.
     request.bounds.apply().map_err(LaunchError::Bounds)?;
-    rustix::process::set_parent_process_death_signal(Some(Signal::KILL)).map_err(limit)?;
+    os::exit_with_parent().map_err(LaunchError::Limit)?;
     // The parent may have died before the kernel was asked to watch it.
     let parent = Pid::as_raw(rustix::process::getppid());
     if u32::try_from(parent) != Ok(request.parent) {
@@ -222,143 +231,7 @@ fn prepare(request: &Request) -> Result<(), LaunchError> {
         return Ok(());
     }
     rustix::process::setrlimit(Resource::Core, NO_CORE).map_err(limit)?;
-    let status = build_fence(request).map_err(LaunchError::Fence)?;
-    match (status, request.fence) {
-        (RulesetStatus::NotEnforced, Fence::Required) => return Err(LaunchError::NoLandlock),
-        (RulesetStatus::NotEnforced, _) => {
-            warn("this kernel has no Landlock: the plugin runs without a fence")
-        }
-        _ => {}
-    }
-    // The last, or it would have to let all the above pass.
-    match (filter::apply(), request.fence) {
-        (Ok(()), _) => Ok(()),
-        (Err(error), Fence::Required) => Err(LaunchError::Filter(error)),
-        (Err(_), _) => {
-            warn("this kernel filters no calls: the plugin can do to other processes what its user can");
-            Ok(())
-        }
-    }
-}
-
-/// The operator turns each line of a plugin's standard error into a log entry.
-fn warn(message: &str) {
-    let _ = writeln!(io::stderr(), r#"{{"@level":"warn","@message":"{message}"}}"#);
-}
-
-/// What any program needs to run and to reach a network. Paths that do not exist are passed over.
-const SYSTEM: [&str; 32] = [
-    "/bin",
-    "/sbin",
-    "/lib",
-    "/lib32",
-    "/lib64",
-    "/usr",
-    "/etc/alternatives",
-    "/etc/ca-certificates",
-    "/etc/gai.conf",
-    "/etc/group",
-    "/etc/host.conf",
-    "/etc/hosts",
-    "/etc/ld.so.cache",
-    "/etc/ld.so.conf",
-    "/etc/ld.so.conf.d",
-    "/etc/localtime",
-    "/etc/mime.types",
-    "/etc/nsswitch.conf",
-    "/etc/passwd",
-    "/etc/pki",
-    "/etc/protocols",
-    "/etc/resolv.conf",
-    "/etc/services",
-    "/etc/ssl",
-    "/proc/cpuinfo",
-    "/proc/filesystems",
-    "/proc/meminfo",
-    "/proc/self",
-    "/proc/stat",
-    "/proc/sys",
-    "/sys",
-    "/dev/urandom",
-];
-const DEVICES: [&str; 4] = ["/dev/null", "/dev/zero", "/dev/random", "/dev/full"];
-
-/// The oldest rules that keep a plugin from reading and writing what is not its own.
-const NEEDED: ABI = ABI::V1;
-/// The newest rules we know; older kernels get what they can hold.
-const RULES: ABI = ABI::V6;
-
-fn build_fence(request: &Request) -> Result<RulesetStatus, RulesetError> {
-    let level = match request.fence {
-        Fence::Required => CompatLevel::HardRequirement,
-        Fence::Off | Fence::BestEffort => CompatLevel::BestEffort,
-    };
-    // Newer rules (devices' ioctl, signals and abstract sockets to the outside) are never a reason not to start.
-    let fence = Ruleset::default()
-        .set_compatibility(level)
-        .handle_access(AccessFs::from_all(NEEDED))?
-        .set_compatibility(CompatLevel::BestEffort)
-        .handle_access(AccessFs::from_all(RULES))?
-        // Else it could end who supervises it, and outlive the run.
-        .set_compatibility(if request.is_foreign {
-            level
-        } else {
-            CompatLevel::BestEffort
-        })
-        .scope(Scope::from_all(RULES))?
-        .create()?;
-    let read = AccessFs::from_read(RULES);
-    let system = SYSTEM
-        .iter()
-        .map(Path::new)
-        .chain(request.read.iter().map(PathBuf::as_path));
-    let fence = allow(fence, system, read)?;
-    let own = if request.is_foreign {
-        Vec::new()
-    } else {
-        packages(&request.binary)
-    };
-    let fence = allow(fence, own.iter().map(PathBuf::as_path), read)?;
-    let device = AccessFs::ReadFile | AccessFs::WriteFile;
-    let fence = allow(fence, DEVICES.iter().map(Path::new), device)?;
-    let fence = allow(
-        fence,
-        request.write.iter().map(PathBuf::as_path),
-        AccessFs::from_all(RULES),
-    )?;
-    Ok(fence.restrict_self()?.ruleset)
-}
-
-/// The folder of a plugin, and that of the program itself where mirrors are laid with links. Nobody but the operator's owner lays links:
-/// no package that is unpacked may hold one.
-fn packages(binary: &Path) -> Vec<PathBuf> {
-    let real = binary.canonicalize().ok();
-    let binaries = std::iter::once(binary).chain(real.as_deref());
-    // The whole package, but never the whole system because the binary lies at its root.
-    let opened = binaries.map(|binary| match binary.parent() {
-        Some(folder) if folder.parent().is_some() => folder.to_owned(),
-        _ => binary.to_owned(),
-    });
-    opened.collect()
-}
-
-fn allow<'a>(
-    fence: RulesetCreated,
-    paths: impl Iterator<Item = &'a Path>,
-    access: landlock::BitFlags<AccessFs>,
-) -> Result<RulesetCreated, RulesetError> {
-    paths.into_iter().try_fold(fence, |fence, path| {
-        let Ok(file) = PathFd::new(path) else {
-            return Ok(fence);
-        };
-        // The kernel refuses folder rights on what is no folder.
-        let access = if path.is_dir() {
-            access
-        } else {
-            access & AccessFs::from_file(RULES)
-        };
-        fence.add_rule(PathBeneath::new(file, access))
-    })
+    os::enter(request)
 }
 
 #[cfg(test)]

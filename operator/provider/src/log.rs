@@ -27,6 +27,8 @@ const LINE_COST: u64 = 64;
 const TAIL_LINES: usize = 12;
 /// Longest remembered line.
 const TAIL_WIDTH: usize = 300;
+/// Maximum length of the last line, which can be a launch error with a path and a remedy.
+const LAST_LINE_WIDTH: usize = 1000;
 
 /// The log of one plugin process.
 #[derive(Clone)]
@@ -36,6 +38,7 @@ pub(crate) struct PluginLog {
     panic: Arc<Mutex<VecDeque<String>>>,
     words: Arc<Mutex<Option<String>>>,
     budget: Arc<Mutex<Budget>>,
+    debug_only: bool,
 }
 
 impl PluginLog {
@@ -50,6 +53,16 @@ impl PluginLog {
                 since: Instant::now(),
                 left_out: 0,
             })),
+            debug_only: false,
+        }
+    }
+
+    /// Logs nothing above the debug level. A sidecar's stdio stream can carry output of other runs, whose secrets this
+    /// run's redactor does not know.
+    pub(crate) fn for_sidecar(name: Arc<str>, redact: Redactor) -> Self {
+        Self {
+            debug_only: true,
+            ..Self::new(name, redact)
         }
     }
 
@@ -84,7 +97,7 @@ impl PluginLog {
             None => {
                 let line = (self.redact)(line);
                 self.remember(&line);
-                *lock(&self.words) = Some(line.chars().take(TAIL_WIDTH).collect());
+                *lock(&self.words) = Some(line.chars().take(LAST_LINE_WIDTH).collect());
                 tracing::debug!(target: "ashlar::plugin", provider = %self.name, "{line}");
             }
         }
@@ -102,7 +115,11 @@ impl PluginLog {
             fields.push_str(&format!(" {key}={value:?}"));
         }
         let (provider, module) = (&self.name, text("@module"));
-        match text("@level") {
+        let level = match text("@level") {
+            "error" | "warn" | "info" if self.debug_only => "debug",
+            level => level,
+        };
+        match level {
             "error" => tracing::error!(target: "ashlar::plugin", %provider, module, "{message}{fields}"),
             "warn" => tracing::warn!(target: "ashlar::plugin", %provider, module, "{message}{fields}"),
             "info" => tracing::info!(target: "ashlar::plugin", %provider, module, "{message}{fields}"),
@@ -155,7 +172,7 @@ fn lock<T>(kept: &Mutex<T>) -> std::sync::MutexGuard<'_, T> {
 }
 
 /// Does a crash report begin here?
-fn is_crash(line: &str) -> bool {
+pub(crate) fn is_crash(line: &str) -> bool {
     line.starts_with("panic:") || line.starts_with("fatal error:")
 }
 
@@ -252,7 +269,25 @@ mod tests {
         log.line(r#"{"@level":"error","@message":"no words"}"#);
         assert_eq!(log.last_words().as_deref(), Some("a *** came out"));
         log.line(&"x".repeat(3 * LINE_LIMIT));
-        assert_eq!(log.last_words().map(|words| words.len()), Some(TAIL_WIDTH));
+        assert_eq!(log.last_words().map(|words| words.len()), Some(LAST_LINE_WIDTH));
+    }
+
+    #[test]
+    fn sidecar_output_is_logged_only_at_the_debug_level() {
+        let output = |log: PluginLog, level| {
+            let file = tempfile::NamedTempFile::new().unwrap();
+            let subscriber = tracing_subscriber::fmt()
+                .with_max_level(level)
+                .with_writer(file.reopen().unwrap());
+            tracing::subscriber::with_default(subscriber.finish(), || {
+                log.line(r#"{"@level":"warn","@message":"hunter2"}"#);
+            });
+            std::fs::read_to_string(file.path()).unwrap()
+        };
+        let sidecar = || PluginLog::for_sidecar("test".into(), Arc::new(str::to_owned));
+        assert!(output(log(), tracing::Level::INFO).contains("hunter2"));
+        assert_eq!(output(sidecar(), tracing::Level::INFO), "");
+        assert!(output(sidecar(), tracing::Level::DEBUG).contains("hunter2"));
     }
 
     #[test]

@@ -118,7 +118,7 @@ impl Plugin {
             tokio::time::sleep(pause).await;
             pause = (pause * 2).min(PAUSES.1);
         };
-        let log = PluginLog::new(name.as_str().into(), options.launch.redact.clone());
+        let log = PluginLog::for_sidecar(name.as_str().into(), options.launch.redact.clone());
         let client = Client::new(
             sidecar.generation,
             channel,

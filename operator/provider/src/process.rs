@@ -25,6 +25,7 @@ use tokio::{
 
 use crate::{
     bounds::Bounds,
+    executable,
     handshake::{self, Handshake},
     launch::{Fence, Request, for_program},
     log::{PluginLog, Redactor},
@@ -33,8 +34,8 @@ use crate::{
 
 /// How long a process may live on after it closed its output.
 const GRACE: Duration = Duration::from_secs(2);
-/// Longest path of a folder for sockets: a socket's path may have 107 bytes, its name in there takes up to 24.
-const SOCKET_FOLDER_LIMIT: usize = 83;
+/// Longest path of a folder for sockets: a socket's path may have 107 bytes (103 on macOS), its name in there takes up to 24.
+const SOCKET_FOLDER_LIMIT: usize = if cfg!(target_os = "linux") { 83 } else { 79 };
 
 /// The program that becomes the plugin: `ashlar launch`.
 #[derive(Clone, Debug)]
@@ -153,7 +154,7 @@ impl Process {
     ) -> Result<(Self, Handshake, PluginLog), StartError> {
         let private = PrivateFolder::new(&options.scratch, options.bounds.user)
             .map_err(|source| StartError::Scratch(options.scratch.clone(), source))?;
-        let is_supervised = options.fence != Fence::Off;
+        let is_supervised = options.fence.is_supervised();
         let command = command(binary, certificate, options, &private);
         let running = Running::start(command, is_supervised).await;
         let mut running = running.map_err(StartError::Spawn)?;
@@ -205,11 +206,7 @@ impl Process {
             }
             // Standard output is closed: it ended, or it soon will.
             None => match timeout(GRACE, process.ended()).await {
-                // Most say on standard error why they do not run.
-                Ok(how) => Err(StartError::Ended(match log.last_words() {
-                    Some(words) if !how.contains(&words) => format!("{how}. It said: {words}").into(),
-                    _ => how,
-                })),
+                Ok(how) => Err(StartError::Ended(early_exit(&how, binary, &log).into())),
                 Err(_) => Err(StartError::Nonsense(
                     "it closed its output without a word".to_owned(),
                 )),
@@ -282,6 +279,19 @@ impl Process {
     }
 }
 
+/// Describes an exit before the handshake. Most programs give the reason on standard error.
+fn early_exit(status: &str, binary: &Path, log: &PluginLog) -> String {
+    let mut text = match log.last_words() {
+        Some(words) if !status.contains(&words) => format!("{status}. It said: {words}"),
+        _ => status.to_owned(),
+    };
+    // The launcher may see no error: the C library passes a binary that the kernel rejects to /bin/sh.
+    if let Some(cause) = executable::wrong_platform(binary).filter(|cause| !text.contains(cause)) {
+        text = format!("{} cannot be run: {cause} ({text})", binary.display());
+    }
+    text
+}
+
 /// The first line of the output; `None` if the output ended without one.
 async fn first_line(stdout: &mut BufReader<ChildStdout>) -> io::Result<Option<String>> {
     let mut line = Vec::new();
@@ -292,7 +302,7 @@ async fn first_line(stdout: &mut BufReader<ChildStdout>) -> io::Result<Option<St
 fn command(binary: &Path, certificate: &str, options: &LaunchOptions, private: &PrivateFolder) -> Command {
     let request = Request {
         binary: binary.to_owned(),
-        is_supervised: options.fence != Fence::Off,
+        is_supervised: options.fence.is_supervised(),
         ..Request::default()
     };
     let mut command = launched(request, &options.working_folder, options, private);

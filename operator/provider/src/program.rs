@@ -11,7 +11,7 @@ use tokio::{
 };
 
 use crate::{
-    launch::{Fence, Request, for_program},
+    launch::{Request, for_program},
     process::{LaunchOptions, PrivateFolder, launched},
     running::Running,
 };
@@ -59,7 +59,7 @@ impl Program {
         stop: impl Future<Output = ()> + Send,
     ) -> io::Result<Ending> {
         let private = PrivateFolder::new(&options.scratch, options.bounds.user)?;
-        let fenced = options.fence != Fence::Off;
+        let fenced = options.fence.is_supervised();
         let request = Request {
             binary: self.binary.clone().into(),
             arguments: self.arguments.clone(),

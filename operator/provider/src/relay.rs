@@ -3,6 +3,8 @@
 //! A plugin chooses its own socket and tells of it when it is ready; here connections are taken at a fixed address and handed on
 //! byte by byte. Nothing in between is read, and nothing is encrypted: who may connect is settled by where it listens.
 
+mod exit_report;
+
 use std::{
     ffi::OsString,
     fmt,
@@ -14,16 +16,33 @@ use std::{
     pin::pin,
     process::Stdio,
     str::FromStr,
+    time::Duration,
 };
 
 use tokio::{
     io::{AsyncRead, AsyncReadExt, AsyncWrite, BufReader, copy, split},
     net::{TcpListener, TcpStream, UnixListener, UnixStream},
-    process::Command,
+    process::{Child, ChildStdout, Command},
     task::JoinSet,
 };
 
-use crate::handshake::{self, Address};
+use self::exit_report::ExitReport;
+use crate::{
+    executable,
+    handshake::{self, Address},
+};
+
+/// How long to read standard error after the provider exits. A child process can hold the pipe open indefinitely.
+const DRAIN_TIMEOUT: Duration = Duration::from_secs(2);
+
+/// How a sidecar handles its provider's standard error.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum ProviderLog {
+    /// Discard it. Startup errors and stack traces without values are reported when the provider exits.
+    Withheld,
+    /// Pass it through, including any secrets.
+    Unredacted,
+}
 
 /// Where a provider is to be reached.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -84,26 +103,95 @@ pub async fn relay(
     arguments: &[OsString],
     stop: impl Future<Output = ()>,
 ) -> io::Result<Served> {
+    relay_with_log(listen, program, arguments, ProviderLog::Withheld, stop).await
+}
+
+/// Like [`relay`], with a choice of how the provider's log is handled.
+pub async fn relay_with_log(
+    listen: &Listen,
+    program: &Path,
+    arguments: &[OsString],
+    log: ProviderLog,
+    stop: impl Future<Output = ()>,
+) -> io::Result<Served> {
+    let mut child = spawn(program, arguments, log)?;
+    let stderr = child.stderr.take();
+    let mut has_served = false;
+    let run = async {
+        let (address, stdout) = read_handshake(&mut child).await?;
+        let listener = bind(listen)?;
+        has_served = true;
+        serve(listen, listener, &address, child, stdout, stop).await
+    };
+    let Some(stderr) = stderr else {
+        return run.await;
+    };
+    let mut report = ExitReport::default();
+    let result = {
+        let (mut run, mut read) = (pin!(run), pin!(report.read(stderr)));
+        tokio::select! {
+            () = &mut read => run.await,
+            result = &mut run => {
+                let _ = tokio::time::timeout(DRAIN_TIMEOUT, read).await;
+                result
+            }
+        }
+    };
+    match result {
+        Ok(Served::Ended(status)) => Ok(Served::Ended(status + &report.after_serving())),
+        Err(error) if !has_served => Err(io::Error::new(
+            error.kind(),
+            format!("{error}{}", report.before_serving()),
+        )),
+        other => other,
+    }
+}
+
+fn spawn(program: &Path, arguments: &[OsString], log: ProviderLog) -> io::Result<Child> {
     let mut command = Command::new(program);
     command
         .args(arguments)
         .stdin(Stdio::null())
         .stdout(Stdio::piped())
+        .stderr(match log {
+            ProviderLog::Withheld => Stdio::piped(),
+            ProviderLog::Unredacted => Stdio::inherit(),
+        })
         .env(handshake::COOKIE.0, handshake::COOKIE.1)
         .env(handshake::VERSIONS.0, handshake::VERSIONS.1)
         .env_remove(handshake::CLIENT_CERTIFICATE)
         .kill_on_drop(true);
-    let mut child = command.spawn()?;
+    command
+        .spawn()
+        .map_err(|error| executable::explain(program, std::env::var_os("PATH").as_deref(), error))
+}
+
+async fn read_handshake(child: &mut Child) -> io::Result<(Address, BufReader<ChildStdout>)> {
     let stdout = child.stdout.take().ok_or(io::ErrorKind::BrokenPipe)?;
     let mut stdout = BufReader::new(stdout);
     let mut line = Vec::new();
     let mut head = (&mut stdout).take(handshake::LIMIT);
     tokio::io::AsyncBufReadExt::read_until(&mut head, b'\n', &mut line).await?;
+    if line.is_empty() {
+        return Err(io::Error::other(
+            "the provider exited or closed its output before the plugin handshake",
+        ));
+    }
     let address = address_in(&String::from_utf8_lossy(&line)).map_err(io::Error::other)?;
-    let listener = bind(listen)?;
+    Ok((address, stdout))
+}
+
+async fn serve(
+    listen: &Listen,
+    listener: Listener,
+    address: &Address,
+    mut child: Child,
+    mut stdout: BufReader<ChildStdout>,
+    stop: impl Future<Output = ()>,
+) -> io::Result<Served> {
     let serve = async {
         let mut served = JoinSet::new();
-        take(&listener, &address, MOST, &mut served, stop).await;
+        take(&listener, address, MOST, &mut served, stop).await;
         // Whoever tries from now on is refused, and not left waiting.
         drop(listener);
         if let Listen::Unix(path) = listen {
@@ -162,7 +250,7 @@ async fn take(
 /// A connection that could not be taken, for want of descriptors perhaps: the provider may be in the midst of a change.
 async fn passed_over(error: &io::Error) {
     tracing::warn!(%error, "a connection to the sidecar could not be taken");
-    tokio::time::sleep(std::time::Duration::from_millis(100)).await;
+    tokio::time::sleep(Duration::from_millis(100)).await;
 }
 
 /// Where a plugin listens that was given no certificate, so that it tells none.
@@ -264,7 +352,7 @@ mod tests {
         let mut third = UnixStream::connect(&path).await.unwrap();
         assert_eq!(first.read_u8().await.unwrap(), b'x');
         assert_eq!(second.read_u8().await.unwrap(), b'x');
-        let soon = std::time::Duration::from_millis(50);
+        let soon = Duration::from_millis(50);
         assert!(
             tokio::time::timeout(soon, third.read_u8()).await.is_err(),
             "it has to wait"

@@ -22,6 +22,7 @@ use crate::{
     cgroup::Cgroup,
     descent::children,
     launch::{LaunchError, NO_CORE, Request},
+    sandbox::os,
 };
 
 /// How long is spent on killing what starts others without end.
@@ -48,7 +49,7 @@ fn start(request: Request, before: Vec<OsString>) -> Result<ExitStatus, LaunchEr
     let limit = |error: rustix::io::Errno| LaunchError::Limit(error.into());
     // Ending as the program ended must leave no core of this process behind.
     rustix::process::setrlimit(Resource::Core, NO_CORE).map_err(limit)?;
-    rustix::process::set_child_subreaper(Some(rustix::process::getpid())).map_err(limit)?;
+    os::adopt_orphans().map_err(LaunchError::Limit)?;
     let own = std::env::current_exe().map_err(|error| LaunchError::Exec("ashlar".into(), error))?;
     let cgroup = Arc::new(Cgroup::make(&request.bounds.cgroup).map_err(LaunchError::Cgroup)?);
     // A program that the kernel kills has no last words, so they are said for it.

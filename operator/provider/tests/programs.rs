@@ -9,11 +9,15 @@
 
 #[path = "programs/cgroups.rs"]
 mod cgroups;
+#[path = "programs/exec_errors.rs"]
+mod exec_errors;
 #[expect(dead_code, reason = "other test programs start plugins in theirs")]
 #[path = "setup/folders.rs"]
 mod folders;
 #[path = "setup/nowhere.rs"]
 mod nowhere;
+#[path = "programs/sandbox.rs"]
+mod sandbox;
 
 use std::{
     ffi::OsString,

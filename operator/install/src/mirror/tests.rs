@@ -123,7 +123,9 @@ fn absent() {
         error.starts_with("provider forge.test/studio/other is in none of the mirrors ("),
         "{error}"
     );
-    assert!(error.contains("/missing, "), "{error}");
+    for expected in ["/missing, ", "providers.downloads", "providers.installation"] {
+        assert!(error.contains(expected), "{error}");
+    }
 }
 
 #[test]

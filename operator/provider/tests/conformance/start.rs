@@ -1,6 +1,10 @@
 //! Plugins that do not come up: each is one diagnostic that names the provider and its binary, in time.
 
-use std::time::{Duration, Instant};
+use std::{
+    fs,
+    os::unix::fs::PermissionsExt,
+    time::{Duration, Instant},
+};
 
 use crate::{bench::Bench, harness::cases, model::Script};
 
@@ -11,6 +15,7 @@ cases![
     what_we_do_not_trust,
     what_keeps_us_waiting,
     a_binary_that_is_not_there,
+    a_binary_for_another_platform,
 ];
 
 async fn refused(start: &str, wanted: &[&str]) {
@@ -114,4 +119,17 @@ async fn a_binary_that_is_not_there() {
         error.contains("it ended before it was ready") && error.contains("cannot be run"),
         "{error}"
     );
+}
+
+async fn a_binary_for_another_platform() {
+    let s390x = [b"\x7fELF\x02\x02\x01".as_slice(), &[0; 12], &[22]].concat();
+    for (header, target) in [(s390x.as_slice(), "s390x"), (b"\xcf\xfa\xed\xfe", "macOS")] {
+        let bench = Bench::model(Script::healthy(6));
+        let path = bench.world().join("terraform-provider-foreign");
+        fs::write(&path, header).unwrap();
+        fs::set_permissions(&path, fs::Permissions::from_mode(0o755)).unwrap();
+        let error = bench.of(path).start().await.err().unwrap();
+        let expected = format!("cannot be run: the program was built for {target}");
+        assert!(error.contains(&expected), "{error}");
+    }
 }

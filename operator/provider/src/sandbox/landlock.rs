@@ -1,0 +1,208 @@
+//! Enforces the strongest Landlock ruleset that the kernel accepts.
+//!
+//! The reported ABI version is not reliable: some RHEL 9 kernels report version 6 and reject the signal scope. Each level is
+//! therefore tried in turn. A failed attempt leaves the thread's file access unchanged.
+
+use std::{
+    error::Error,
+    io,
+    path::{Path, PathBuf},
+};
+
+use landlock::{
+    ABI, Access, AccessFs, BitFlags, CompatLevel, Compatible, PathBeneath, PathFd, Ruleset, RulesetAttr,
+    RulesetCreated, RulesetCreatedAttr, RulesetError, Scope,
+};
+
+use super::Level;
+use crate::launch::Request;
+
+/// Paths that every program needs to run and to use the network. Missing paths are skipped.
+const SYSTEM: [&str; 32] = [
+    "/bin",
+    "/sbin",
+    "/lib",
+    "/lib32",
+    "/lib64",
+    "/usr",
+    "/etc/alternatives",
+    "/etc/ca-certificates",
+    "/etc/gai.conf",
+    "/etc/group",
+    "/etc/host.conf",
+    "/etc/hosts",
+    "/etc/ld.so.cache",
+    "/etc/ld.so.conf",
+    "/etc/ld.so.conf.d",
+    "/etc/localtime",
+    "/etc/mime.types",
+    "/etc/nsswitch.conf",
+    "/etc/passwd",
+    "/etc/pki",
+    "/etc/protocols",
+    "/etc/resolv.conf",
+    "/etc/services",
+    "/etc/ssl",
+    "/proc/cpuinfo",
+    "/proc/filesystems",
+    "/proc/meminfo",
+    "/proc/self",
+    "/proc/stat",
+    "/proc/sys",
+    "/sys",
+    "/dev/urandom",
+];
+const DEVICES: [&str; 4] = ["/dev/null", "/dev/zero", "/dev/random", "/dev/full"];
+
+/// Strongest first. ABI 5 adds device ioctls, 3 truncation, and 2 renaming across directories, which ABI 1 always denies.
+const LEVELS: [Level; 7] = [
+    level(5, true, true),
+    level(5, true, false),
+    level(5, false, true),
+    level(5, false, false),
+    level(3, false, false),
+    level(2, false, false),
+    level(1, false, false),
+];
+
+const fn level(file_abi: i32, scopes_signals: bool, scopes_sockets: bool) -> Level {
+    Level {
+        file_abi,
+        scopes_signals,
+        scopes_sockets,
+    }
+}
+
+/// Why a ruleset was not enforced.
+#[derive(Debug, thiserror::Error)]
+pub(super) enum Failure {
+    #[error("not built into the kernel, disabled at boot, or blocked by the container runtime")]
+    Unsupported,
+    #[error("the kernel rejected the ruleset: {0}")]
+    Rejected(io::Error),
+    /// Out of memory or file descriptors. A tenant can cause this, so it must never lead to a weaker sandbox.
+    #[error(transparent)]
+    Exhausted(RulesetError),
+}
+
+impl From<RulesetError> for Failure {
+    fn from(error: RulesetError) -> Self {
+        let code = std::iter::successors(error.source(), |&cause| cause.source())
+            .find_map(|cause| cause.downcast_ref::<io::Error>()?.raw_os_error());
+        match code {
+            Some(libc::ENOMEM | libc::EMFILE | libc::ENFILE) => Self::Exhausted(error),
+            Some(code) => Self::Rejected(io::Error::from_raw_os_error(code)),
+            None => Self::Unsupported,
+        }
+    }
+}
+
+/// Restricts the calling thread and its future children to the paths of the request.
+pub(super) fn restrict(request: &Request) -> Result<Level, Failure> {
+    strongest(|level| Ok(enforce(request, level)?))
+}
+
+fn strongest(attempt: impl Fn(Level) -> Result<(), Failure>) -> Result<Level, Failure> {
+    let mut last = Failure::Unsupported;
+    for level in LEVELS {
+        match attempt(level) {
+            Ok(()) => return Ok(level),
+            Err(failure @ Failure::Exhausted(_)) => return Err(failure),
+            Err(failure) => last = failure,
+        }
+    }
+    Err(last)
+}
+
+fn enforce(request: &Request, level: Level) -> Result<(), RulesetError> {
+    let abi = ABI::from(level.file_abi);
+    let mut ruleset = Ruleset::default()
+        .set_compatibility(CompatLevel::HardRequirement)
+        .handle_access(AccessFs::from_all(abi))?;
+    if level.scopes_signals {
+        ruleset = ruleset.scope(Scope::Signal)?;
+    }
+    if level.scopes_sockets {
+        ruleset = ruleset.scope(Scope::AbstractUnixSocket)?;
+    }
+    let own = if request.is_foreign {
+        Vec::new()
+    } else {
+        packages(&request.binary)
+    };
+    let given = request.read.iter().chain(&own).map(PathBuf::as_path);
+    let readable = SYSTEM.iter().map(Path::new).chain(given);
+    let ruleset = allow(ruleset.create()?, readable, AccessFs::from_read(abi))?;
+    let devices = DEVICES.iter().map(Path::new);
+    let ruleset = allow(ruleset, devices, AccessFs::ReadFile | AccessFs::WriteFile)?;
+    let writable = request.write.iter().map(PathBuf::as_path);
+    allow(ruleset, writable, AccessFs::from_all(abi))?.restrict_self()?;
+    Ok(())
+}
+
+/// The directory of a plugin and, if a mirror uses symbolic links, that of their target. Only an administrator can create such
+/// links, because unpacked packages may not contain any.
+fn packages(binary: &Path) -> Vec<PathBuf> {
+    let real = binary.canonicalize().ok();
+    let binaries = std::iter::once(binary).chain(real.as_deref());
+    // The whole package, but never the whole system if the binary is in the root directory.
+    let opened = binaries.map(|binary| match binary.parent() {
+        Some(folder) if folder.parent().is_some() => folder.to_owned(),
+        _ => binary.to_owned(),
+    });
+    opened.collect()
+}
+
+fn allow<'a>(
+    ruleset: RulesetCreated,
+    paths: impl Iterator<Item = &'a Path>,
+    access: BitFlags<AccessFs>,
+) -> Result<RulesetCreated, RulesetError> {
+    paths.into_iter().try_fold(ruleset, |ruleset, path| {
+        let Ok(file) = PathFd::new(path) else {
+            return Ok(ruleset);
+        };
+        // The kernel rejects directory rights on other file types.
+        let access = if path.is_dir() {
+            access
+        } else {
+            access & AccessFs::from_file(ABI::V5)
+        };
+        ruleset.add_rule(PathBeneath::new(file, access))
+    })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::{Sandbox, SandboxError};
+
+    fn select(accepts: impl Fn(Level) -> bool) -> Option<Level> {
+        let rejected = || Failure::Rejected(io::Error::from_raw_os_error(libc::EINVAL));
+        strongest(|level| accepts(level).then_some(()).ok_or_else(rejected)).ok()
+    }
+
+    #[test]
+    fn a_rejected_signal_scope_disables_only_that_scope_and_local_exec() {
+        let selected = select(|level| !level.scopes_signals).unwrap();
+        assert_eq!(selected, level(5, false, true));
+        let sandbox = Sandbox {
+            landlock: Ok(selected),
+            seccomp: Ok(()),
+        };
+        assert_eq!(sandbox.check_providers(), Ok(()));
+        assert_eq!(sandbox.check_local_exec(), Err(SandboxError::NoSignalScope));
+    }
+
+    #[test]
+    fn older_kernels_get_all_the_file_rules_that_they_support() {
+        for abi in 1..=5 {
+            let selected =
+                select(|level| level.file_abi <= abi && !level.scopes_signals && !level.scopes_sockets);
+            let rights = |abi: i32| AccessFs::from_all(abi.into());
+            assert_eq!(rights(selected.unwrap().file_abi), rights(abi));
+        }
+        assert_eq!(select(|_| true), Some(level(5, true, true)));
+        assert_eq!(select(|_| false), None);
+    }
+}

@@ -1,0 +1,32 @@
+//! Systems other than Linux have no sandbox: providers run with the user's permissions, as they do under Terraform.
+
+use std::io;
+
+use super::Sandbox;
+use crate::launch::{Fence, LaunchError, Request};
+
+const REASON: &str = "supported only on Linux";
+
+pub(super) fn probe() -> Sandbox {
+    Sandbox::unavailable(REASON)
+}
+
+pub(crate) fn enter(request: &Request) -> Result<(), LaunchError> {
+    match request.fence {
+        Fence::Required => Err(LaunchError::NoLandlock),
+        Fence::BestEffort | Fence::Off => Ok(()),
+    }
+}
+
+/// There is no parent-death signal. The parent stops its providers on exit, unless it is killed.
+pub(crate) fn exit_with_parent() -> io::Result<()> {
+    Ok(())
+}
+
+pub(crate) fn adopt_orphans() -> io::Result<()> {
+    Err(io::Error::new(io::ErrorKind::Unsupported, REASON))
+}
+
+pub(crate) fn switch_user(_: u32) -> io::Result<()> {
+    Err(io::Error::new(io::ErrorKind::Unsupported, REASON))
+}
