@@ -14,7 +14,12 @@ use crate::{Bench, World};
 
 /// How long a scenario waits for one thing, on a slow and busy machine.
 const PATIENCE: Duration = Duration::from_secs(180);
-const PAUSE: Duration = Duration::from_millis(300);
+
+/// Sleeps between two polls of a wait that times out at `end`. Each poll starts kubectl, so long waits poll less often.
+fn pause(end: Instant) {
+    let waited = PATIENCE.saturating_sub(end.saturating_duration_since(Instant::now()));
+    sleep((waited / 5).clamp(Duration::from_millis(400), Duration::from_millis(1500)));
+}
 
 /// A namespace, removed when it is dropped.
 pub struct Namespace {
@@ -132,7 +137,7 @@ impl Namespace {
                     workspace["status"]
                 );
             }
-            sleep(PAUSE);
+            pause(end);
         }
     }
 
@@ -186,7 +191,7 @@ impl Namespace {
                     workspace["status"]
                 );
             }
-            sleep(PAUSE);
+            pause(end);
         }
         Ok(())
     }
@@ -247,7 +252,7 @@ pub fn eventually(what: &str, reached: impl Fn() -> Result<bool>) -> Result<()> 
         if Instant::now() > end {
             bail!("timed out waiting until {what}");
         }
-        sleep(PAUSE);
+        pause(end);
     }
     Ok(())
 }

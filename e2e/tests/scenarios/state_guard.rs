@@ -77,6 +77,29 @@ fn a_replaced_or_older_state_stops_the_workspace() -> Result<()> {
 }
 
 #[test]
+fn an_accepted_state_stays_accepted_when_the_plan_refreshes_it() -> Result<()> {
+    let namespace = Namespace::new(&Bench::open()?, "accepted")?;
+    let _operator = Operator::start(&namespace, &[])?;
+    // The Workspace's first plan adds this data source to the other state, which raises its serial.
+    let module = format!("{MODULE}data \"local_file\" \"source\" {{ filename = \"main.tf\" }}\n");
+    namespace.apply_workspace("w", &auto(&module))?;
+    namespace.wait_reason("w", "Applied")?;
+    namespace.kubectl(&["delete", "secret", "tfstate-default-w"])?;
+    Terraform::new(&namespace, "w", MODULE)?.run(&["apply", "-auto-approve"])?;
+    namespace.request("w", "replaced")?;
+    let annotation = namespace.wait("w", "the other state is reported", |workspace| {
+        let message = message(workspace, "Stalled").split_once("It tracks 1 ")?.1;
+        message.rsplit(' ').next().map(str::to_owned)
+    })?;
+    namespace.kubectl(&["annotate", "asw", "w", &annotation])?;
+    assert_eq!(
+        namespace.wait_reason("w", "NoChanges")?["status"]["state"]["resourceCount"],
+        2
+    );
+    Ok(())
+}
+
+#[test]
 fn a_state_elsewhere_is_migrated_adopted_or_overridden() -> Result<()> {
     let bench = Bench::open()?;
     let namespace = Namespace::new(&bench, "elsewhere")?;

@@ -156,7 +156,7 @@ async fn attempt(
     };
     drop(bytes);
     let workdir_name = match written {
-        Some(_) => job.workdir_name(),
+        Some(_) => job.workdir_name(&package, &recovered.state),
         None => format_1_name(&job.place.uid, &package),
     };
     let written = written.unwrap_or_default();

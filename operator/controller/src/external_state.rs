@@ -20,18 +20,20 @@ use crate::{
     package::{Package, prefix},
 };
 
-/// Whether the check applies: the Workspace has no resources, has never started an apply, and could start one.
-pub(crate) fn is_checked(spec: &WorkspaceSpec, recovered: &Recovered, started_applies: &[String]) -> bool {
+/// Whether the check applies: the Workspace has no resources, has never completed an apply, and could start one.
+pub(crate) fn is_checked(spec: &WorkspaceSpec, recovered: &Recovered, has_applied: bool) -> bool {
     let ignored = spec.state.as_ref().is_some_and(|state| state.ignore_external);
-    let is_new = recovered.state.objects().next().is_none()
-        && recovered.state.outputs.is_empty()
-        && started_applies.is_empty();
+    let has_resources = recovered
+        .state
+        .objects()
+        .any(|(address, ..)| address.resource.resource.mode == ashlar_addr::Mode::Managed);
+    let is_new = !has_resources && recovered.state.outputs.is_empty() && !has_applied;
     is_new && !ignored && spec.mode != Mode::PlanOnly
 }
 
 /// Fails if the run would ignore a state that is stored elsewhere.
 pub(crate) async fn check(job: &Job, recovered: &Recovered, package: &Package) -> Result<(), Fault> {
-    if !is_checked(&job.spec, recovered, &job.spent) {
+    if !is_checked(&job.spec, recovered, job.has_applied) {
         return Ok(());
     }
     let slot = &job.place.slot;

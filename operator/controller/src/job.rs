@@ -10,10 +10,12 @@ use std::{
 use ashlar_api::{StateStatus, WorkspaceSpec};
 use ashlar_diag::{Diag, Diags};
 use ashlar_runner::{Settings, until_stopped};
+use ashlar_state::State;
 use ashlar_store::{
     LockInfo, Recovered, StateOwner,
     kube::{Asked, Holder, KubeStore, Lock, acquire},
 };
+use ashlar_value::Dialect;
 use tokio::sync::{OwnedSemaphorePermit, Semaphore};
 
 use crate::{
@@ -24,10 +26,11 @@ use crate::{
     message::{Secrets, errors, warnings},
     observe::{Place, state_identity, state_status, uncertain},
     outputs::reason,
+    package::Package,
     registry::Tracked,
     state_conflict::divergence,
     valued::Valued,
-    workdir::{Snapshot, Workdir},
+    workdir::{Snapshot, Workdir, format_1_name},
 };
 
 /// A run about to begin.
@@ -43,6 +46,8 @@ pub(crate) struct Job {
     pub(crate) spent: Vec<String>,
     /// The state that the stored one must continue.
     pub(crate) expected_state: Option<StateStatus>,
+    /// Whether the Workspace has ever completed an apply.
+    pub(crate) has_applied: bool,
 }
 
 /// The lock is held, and the state read.
@@ -190,7 +195,18 @@ impl Job {
     }
 
     /// The name of the working directory, which is the same for every run of the Workspace.
-    pub(crate) fn workdir_name(&self) -> PathBuf {
+    ///
+    /// A state can contain the directory of a format 1 plan, through `path.cwd` or `abspath`. That name is used until the source
+    /// changes, so that an upgrade alone replaces nothing.
+    pub(crate) fn workdir_name(&self, package: &Package, state: &State) -> PathBuf {
+        let encoded = ashlar_state::write(state, Dialect::default().version()).unwrap_or_default();
+        let text = String::from_utf8_lossy(&encoded);
+        let previous = text
+            .contains(&self.place.uid)
+            .then(|| format_1_name(&self.place.uid, package));
+        if let Some(name) = previous.filter(|name| text.contains(&*name.to_string_lossy())) {
+            return name;
+        }
         Path::new(&self.place.namespace).join(&self.place.name)
     }
 

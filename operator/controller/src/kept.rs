@@ -90,7 +90,8 @@ impl Kept {
     }
 
     pub(crate) fn encode(&self) -> Result<Vec<u8>, Diags> {
-        rmp_serde::to_vec(self)
+        // Named fields let an older build skip the ones that it does not know.
+        rmp_serde::to_vec_named(self)
             .map_err(|error| Diag::error("Failed to store the plan", format!("{error}.")).into())
     }
 

@@ -184,7 +184,7 @@ async fn look(context: &Context, workspace: Workspace, sight: Sight) -> Observed
                         note_spent(&mut status, recovered.begun.as_ref());
                         show_state(&mut status, &place.slot, &recovered);
                     }
-                    if !external_state::is_checked(spec, &recovered, &status.spent_plans)
+                    if !external_state::is_checked(spec, &recovered, status.last_applied_plan.is_some())
                         && status
                             .last_failure
                             .take_if(|failure| failure.reason == STATE_ELSEWHERE)

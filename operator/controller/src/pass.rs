@@ -20,6 +20,7 @@ use crate::{
     message::cut,
     observe::{Observed, observe, times},
     outputs::reason,
+    registry::Sight,
     undecodable::{self, Read},
 };
 
@@ -48,6 +49,13 @@ pub(crate) async fn pass(target: ObjectRef<Workspace>, context: Arc<Context>) ->
     let workspace = match found {
         Read::Decoded(workspace) => *workspace,
         Read::Undecodable(object) => {
+            if object.is_deleted_with_retention() {
+                // This stops a run, whose end triggers the next reconcile.
+                context.forget(&namespace, &name, Some(object.uid()));
+                if matches!(context.registry.look(object.uid()), Sight::Going(_)) {
+                    return Ok(Action::await_change());
+                }
+            }
             object
                 .reconcile(&context.client)
                 .await
@@ -78,7 +86,9 @@ pub(crate) async fn pass(target: ObjectRef<Workspace>, context: Arc<Context>) ->
         .status
         .as_ref()
         .and_then(|status| status.state.as_ref());
-    let untold = matches!(decision, Decision::Release { .. }) && fresh != observed.status.state.as_ref();
+    // A newly accepted state is recorded first too, because the run is compared with it.
+    let untold = (matches!(decision, Decision::Release { .. }) || decision.starts_run())
+        && fresh != observed.status.state.as_ref();
     if (observed.ended.is_some() && decision.starts_run()) || untold {
         let retry = publish(&context, &api, &mut observed, &decision, inputs).await?;
         return Ok(Action::requeue(retry.unwrap_or_default()));
@@ -86,13 +96,14 @@ pub(crate) async fn pass(target: ObjectRef<Workspace>, context: Arc<Context>) ->
     match act(&context, &mut observed, &decision).await? {
         Done::Gone => {
             let seen = &observed.seen;
-            if seen.deletion == DeletionPolicy::Destroy
-                && !seen.mode.changes_infrastructure()
-                && seen.state.things > 0
-            {
+            let is_retained = !seen.mode.changes_infrastructure() || seen.state.foreign;
+            if seen.deletion == DeletionPolicy::Destroy && is_retained && seen.state.things > 0 {
+                let cause = match seen.mode.changes_infrastructure() {
+                    true => "the Workspace does not own the state".to_owned(),
+                    false => format!("spec.mode is {:?}", seen.mode),
+                };
                 let note = format!(
-                    "The resources and the state were retained: deletionPolicy Destroy has no effect in mode {:?}.",
-                    seen.mode
+                    "The resources and the state were retained despite deletionPolicy Destroy, because {cause}."
                 );
                 context
                     .events

@@ -173,7 +173,7 @@ async fn attempt(
     let reads_all = options.refresh && options.selection.is_whole();
     let package = ready.package;
     let source_files = Snapshot::of(&package);
-    let workdir = match job.workdir(&job.workdir_name(), &source_files) {
+    let workdir = match job.workdir(&job.workdir_name(&package, &held.recovered.state), &source_files) {
         Ok(workdir) => workdir,
         Err(message) => return job.failed(Some(&held.recovered), PLAN_FAILED, message),
     };

@@ -29,6 +29,7 @@ pub(crate) struct Undecodable {
 struct Metadata {
     name: String,
     namespace: String,
+    uid: String,
     resource_version: String,
     generation: i64,
     deletion_timestamp: Option<String>,
@@ -40,6 +41,7 @@ struct Metadata {
 #[serde(default, rename_all = "camelCase")]
 struct Spec {
     deletion_policy: String,
+    mode: String,
     variables: Vec<Variable>,
 }
 
@@ -80,6 +82,17 @@ pub(crate) async fn read(client: &Client, namespace: &str, name: &str) -> kube::
 }
 
 impl Undecodable {
+    pub(crate) fn uid(&self) -> &str {
+        &self.metadata.uid
+    }
+
+    /// Whether the Workspace is being deleted and needs no destroy plan.
+    pub(crate) fn is_deleted_with_retention(&self) -> bool {
+        let retains =
+            self.spec.deletion_policy == "Retain" || matches!(&*self.spec.mode, "PlanOnly" | "Observe");
+        retains && self.metadata.deletion_timestamp.is_some()
+    }
+
     /// Sets the Stalled condition, or completes a deletion that retains the resources.
     pub(crate) async fn reconcile(mut self, client: &Client) -> kube::Result<()> {
         let Metadata {
@@ -89,7 +102,7 @@ impl Undecodable {
             generation,
             ..
         } = &self.metadata;
-        if self.metadata.deletion_timestamp.is_some() && self.spec.deletion_policy == "Retain" {
+        if self.is_deleted_with_retention() {
             let others: Vec<_> = self
                 .metadata
                 .finalizers

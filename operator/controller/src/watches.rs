@@ -27,7 +27,7 @@ use crate::{
 /// Maximum number of concurrent reconciles. They are short, but each waits for the API server a few times.
 const PASSES: u16 = 32;
 
-/// Watches and passes, until it is time to end. `watching` is the client of the watches.
+/// Watches and reconciles until `stopping` is set. `watching` is a client without a read timeout.
 pub(crate) async fn control(
     context: &Arc<Context>,
     watching: &Client,
@@ -46,7 +46,7 @@ pub(crate) async fn control(
     let runs = controllers.into_iter().map(|(namespace, own)| {
         let (mut stopping, flag) = (stopping.clone(), context.clone());
         let end = async move {
-            // An error means that the sender is gone: then it is time to end, too.
+            // A dropped sender also means shutdown.
             let _ = stopping.wait_for(|stopping| *stopping).await;
             flag.draining.store(true, Ordering::SeqCst);
         }
@@ -118,7 +118,7 @@ pub(crate) fn watch_sources(
     watches
 }
 
-/// Workspaces to look at because of what became of objects of this kind.
+/// The Workspaces that refer to a changed object of this kind.
 fn wake<K>(
     context: &Arc<Context>,
     watching: &Client,
@@ -130,7 +130,7 @@ where
     K: Resource<Scope = k8s_openapi::NamespaceResourceScope>,
 {
     let index = context.index.clone();
-    // Names and versions are enough: contents are read by whoever needs them.
+    // Contents are read during the reconcile.
     watcher(
         api::<Identity<K>>(watching, namespace),
         watcher::Config::default(),
@@ -153,7 +153,7 @@ where
                 )
             }
             Err(error) => {
-                tracing::warn!(%error, kind = kind.as_str(), "a watch failed; it is taken up again");
+                tracing::warn!(%error, kind = kind.as_str(), "a watch failed; retrying");
                 None
             }
         };
