@@ -1,0 +1,154 @@
+//! Released manifests, CRD fields, flags, environment variables and chart values remain valid.
+
+use std::{fs, path::Path};
+
+use anyhow::{Context, Result, ensure};
+use serde_json::Value;
+
+use crate::{
+    compare::ensure_contains,
+    support::{
+        Build,
+        installation::Installation,
+        interface::{command_line, crd, parse_yaml, render},
+        items, list_files, members, read, temporary_directory, text, write,
+    },
+};
+
+/// The API server accepts each example Workspace and prunes none of its fields.
+pub(crate) fn check_examples(cluster: &Installation, fixture: &Path) -> Result<()> {
+    let mut checked = 0;
+    for path in list_files(&fixture.join("examples"))? {
+        for manifest in parse_yaml(&read(&path)?)?
+            .iter()
+            .filter(|object| object["kind"] == "Workspace")
+        {
+            let stored = cluster.submit(
+                &["create", "--dry-run=server", "--validate=strict", "-o=json"],
+                &manifest.to_string(),
+            )?;
+            ensure_contains(manifest, &serde_json::from_str(&stored)?, &path.to_string_lossy())?;
+            checked += 1;
+        }
+    }
+    ensure!(checked > 0, "the fixture has no example Workspace");
+    Ok(())
+}
+
+pub(crate) fn check_crd(build: &Build, fixture: &Path) -> Result<()> {
+    let definitions = parse_yaml(&crd(build)?)?;
+    for recorded in parse_yaml(&read(&fixture.join("crd.yaml"))?)? {
+        let current = &find_object(&definitions, &recorded)?["spec"];
+        for key in ["names", "scope"] {
+            ensure_contains(&recorded["spec"][key], &current[key], key)?;
+        }
+        for version in items(&recorded["spec"]["versions"]) {
+            let name = text(&version["name"])?;
+            let served = items(&current["versions"])
+                .find(|other| other["name"] == name && other["served"] == true)
+                .with_context(|| format!("{name} is no longer served"))?;
+            ensure_contains(&version["subresources"], &served["subresources"], name)?;
+            check_schema(
+                &version["schema"]["openAPIV3Schema"],
+                &served["schema"]["openAPIV3Schema"],
+                name,
+            )?;
+        }
+    }
+    Ok(())
+}
+
+/// Each field keeps its type, default and enum values, and no field becomes required.
+fn check_schema(recorded: &Value, current: &Value, path: &str) -> Result<()> {
+    ensure!(!current.is_null(), "the CRD no longer has {path}");
+    for (key, value) in members(recorded) {
+        match key.as_str() {
+            "type" | "default" | "enum" | "nullable" | "x-kubernetes-preserve-unknown-fields" => {
+                ensure_contains(value, &current[key], &format!("{path}.{key}"))?;
+            }
+            "items" | "additionalProperties" => check_schema(value, &current[key], &format!("{path}[]"))?,
+            "properties" => {
+                for (name, field) in members(value) {
+                    check_schema(field, &current[key][name], &format!("{path}.{name}"))?;
+                }
+            }
+            _ => {}
+        }
+    }
+    for field in items(&current["required"]) {
+        ensure!(
+            items(&recorded["required"]).any(|other| other == field),
+            "{path} now requires {field}"
+        );
+    }
+    Ok(())
+}
+
+pub(crate) fn check_command_line(build: &Build, fixture: &Path) -> Result<()> {
+    let current = command_line(build)?;
+    let recorded = read(&fixture.join("command-line.txt"))?;
+    let missing: Vec<_> = recorded
+        .lines()
+        .filter(|entry| !current.contains(*entry))
+        .collect();
+    ensure!(missing.is_empty(), "--help no longer lists {missing:#?}");
+    Ok(())
+}
+
+/// The current chart renders everything that the released chart rendered from the same values.
+pub(crate) fn check_chart(build: &Build, fixture: &Path) -> Result<()> {
+    // `helm upgrade --reuse-values` replaces the chart's defaults with the old ones, so newer values are absent.
+    let (chart, reused) = (build.chart(), temporary_directory()?);
+    for path in list_files(&chart)? {
+        write(&reused.path().join(path.strip_prefix(&chart)?), fs::read(&path)?)?;
+    }
+    fs::copy(
+        fixture.join("default-values.yaml"),
+        reused.path().join("values.yaml"),
+    )?;
+    for name in ["default", "all"] {
+        check_rendered(build, &chart, fixture, name).with_context(|| format!("{name}-values.yaml"))?;
+        check_rendered(build, reused.path(), fixture, name)
+            .with_context(|| format!("{name}-values.yaml with --reuse-values"))?;
+    }
+    Ok(())
+}
+
+fn check_rendered(build: &Build, chart: &Path, fixture: &Path, name: &str) -> Result<()> {
+    let objects = parse_yaml(&render(
+        build,
+        chart,
+        &fixture.join(format!("{name}-values.yaml")),
+    )?)?;
+    let rendered = read(&fixture.join(format!("{name}-rendered.yaml")))?;
+    // These lines change with the chart's version.
+    let versioned = ["helm.sh/chart:", "app.kubernetes.io/version:", "image: ashlar:"];
+    let lines: Vec<_> = rendered
+        .lines()
+        .filter(|line| !versioned.iter().any(|key| line.contains(key)))
+        .collect();
+    for recorded in parse_yaml(&lines.join("\n"))? {
+        let current = find_object(&objects, &recorded)?;
+        ensure_contains(&recorded, current, text(&recorded["kind"])?)?;
+        // A Deployment's selector is immutable, so it cannot gain labels either.
+        assert_eq!(current["spec"]["selector"], recorded["spec"]["selector"]);
+    }
+    Ok(())
+}
+
+fn find_object<'a>(objects: &'a [Value], recorded: &Value) -> Result<&'a Value> {
+    let identity = ["/kind", "/metadata/name", "/metadata/namespace"];
+    objects
+        .iter()
+        .find(|object| {
+            identity
+                .iter()
+                .all(|key| object.pointer(key) == recorded.pointer(key))
+        })
+        .with_context(|| {
+            format!(
+                "{} {} no longer exists",
+                recorded["kind"], recorded["metadata"]["name"]
+            )
+        })
+}

@@ -1,0 +1,66 @@
+//! Opens the fixtures in `tests/upgrade`, which earlier builds recorded, with the current build.
+
+mod cluster;
+mod compare;
+mod interface;
+mod local;
+mod restore;
+mod support;
+
+use std::{env, path::Path};
+
+use anyhow::{Context, Result};
+use ashlar_xtask::layout;
+
+use support::Build;
+
+fn run(fixture: &str, check: fn(&Build, &Path) -> Result<()>) -> Result<()> {
+    let binary = env::var_os("ASHLAR_BIN").context("ASHLAR_BIN is not set: run `cargo xtask e2e`")?;
+    let build = Build::new(Path::new(&binary), layout::root())?;
+    check(&build, &layout::root().join("tests/upgrade").join(fixture))
+}
+
+#[test]
+fn upgrade_v1_cluster_objects_and_manifests_keep_working() -> Result<()> {
+    run("v1", cluster::check)
+}
+
+#[test]
+fn upgrade_v1_local_states_plan_no_changes() -> Result<()> {
+    run("v1/local", local::check_states)
+}
+
+#[test]
+fn upgrade_v1_local_plan_and_approval_apply() -> Result<()> {
+    run("v1/local", local::check_plan)
+}
+
+#[test]
+fn upgrade_v1_local_module_stays_pinned() -> Result<()> {
+    run("v1/local", local::check_module_pin)
+}
+
+#[test]
+fn upgrade_v1_local_uncertain_change_is_reported() -> Result<()> {
+    run("v1/local", local::check_journal)
+}
+
+#[test]
+fn upgrade_v1_crd_fields_still_exist() -> Result<()> {
+    run("v1/interface", interface::check_crd)
+}
+
+#[test]
+fn upgrade_v1_flags_and_variables_still_exist() -> Result<()> {
+    run("v1/interface", interface::check_command_line)
+}
+
+#[test]
+fn upgrade_v1_chart_values_keep_their_effect() -> Result<()> {
+    run("v1/interface", interface::check_chart)
+}
+
+#[test]
+fn upgrade_v2_plan_files_exist_at_apply() -> Result<()> {
+    run("v2/plan-files", cluster::check_plan_files)
+}

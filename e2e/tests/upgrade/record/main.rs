@@ -1,0 +1,79 @@
+//! Records the data that one build of Ashlar stores, as fixtures for the upgrade test. See `tests/upgrade/README.md`.
+
+mod cluster;
+mod interface;
+mod local;
+mod modules;
+#[path = "../support/mod.rs"]
+mod support;
+
+use std::{fs, path::PathBuf};
+
+use anyhow::{Context, Result, ensure};
+use ashlar_xtask::layout;
+use clap::{Parser, ValueEnum};
+
+use support::Build;
+
+/// Record fixtures for the upgrade test.
+#[derive(Parser)]
+struct Args {
+    /// The `ashlar` binary to record.
+    binary: PathBuf,
+    /// Directory of the fixture set. Each case creates a subdirectory.
+    output: PathBuf,
+    /// The cases to record.
+    #[arg(required = true)]
+    cases: Vec<Case>,
+    /// Checkout with the binary's chart and examples. Defaults to this checkout.
+    #[arg(long)]
+    source: Option<PathBuf>,
+}
+
+#[derive(Clone, Copy, ValueEnum)]
+enum Case {
+    /// Workspaces with their states, journals, plans, pins and Leases.
+    Cluster,
+    /// Directories used by the CLI.
+    Local,
+    /// The CRD, example manifests, flags and chart values.
+    Interface,
+    /// An approved plan that needs files written during planning.
+    PlanFiles,
+}
+
+fn main() -> Result<()> {
+    let args = Args::parse();
+    let build = Build::new(&args.binary, args.source.as_deref().unwrap_or(layout::root()))?;
+    let set = std::path::absolute(&args.output)?;
+    fs::create_dir_all(&set)?;
+    for case in args.cases {
+        let name = case.to_possible_value().context("the case has no name")?;
+        let output = set.join(name.get_name());
+        ensure!(
+            !output.exists(),
+            "{} exists; record a new format in a new fixture set",
+            output.display()
+        );
+        // A failed recording leaves no partial fixture.
+        let draft = tempfile::tempdir_in(&set)?;
+        let record = match case {
+            Case::Cluster => cluster::record,
+            Case::Local => local::record,
+            Case::Interface => interface::record,
+            Case::PlanFiles => cluster::record_plan_files,
+        };
+        record(&build, draft.path()).with_context(|| format!("failed to record {}", name.get_name()))?;
+        fs::rename(draft.path(), output)?;
+    }
+    Ok(())
+}
+
+/// Rejects content that names a temporary directory or the tool cache of the recording machine.
+fn ensure_portable(name: &str, content: &[u8]) -> Result<()> {
+    let content = String::from_utf8_lossy(content);
+    for path in ["/tmp/u", &layout::cache()?.to_string_lossy()] {
+        ensure!(!content.contains(path), "{name} contains the machine path {path}");
+    }
+    Ok(())
+}

@@ -1,0 +1,192 @@
+//! A private control plane with the chart installed.
+//!
+//! The upgrade test replaces the CRD and writes to etcd, so it never shares a control plane with other tests.
+
+use std::{fs::File, path::Path, process::Command};
+
+use anyhow::{Context, Result};
+use ashlar_e2e::condition;
+use ashlar_xtask::{
+    cluster::{Cluster, Program},
+    process,
+    release::Release,
+};
+use serde_json::{Value, json};
+use tempfile::TempDir;
+
+use super::{Build, KillOnDrop, poll, summarize_state, temporary_directory, text, write};
+
+/// Stored plans are bound to their namespace, so all fixtures use this one.
+pub(crate) const NAMESPACE: &str = "upgrade";
+
+pub(crate) struct Installation<'a> {
+    build: &'a Build,
+    pub(crate) cluster: Cluster,
+    release: Release,
+    directory: TempDir,
+}
+
+impl<'a> Installation<'a> {
+    /// Starts a control plane and installs the build's chart without the CRD.
+    pub(crate) fn new(build: &'a Build) -> Result<Self> {
+        let directory = temporary_directory()?;
+        let helm = build.tools.path("ASHLAR_HELM")?.to_owned();
+        let cluster = Cluster::up(&directory.path().join("cluster"), &build.tools)?;
+        let release = Release {
+            helm,
+            kubeconfig: cluster.kubeconfig(),
+            namespace: NAMESPACE.to_owned(),
+        };
+        let installation = Self {
+            build,
+            cluster,
+            release,
+            directory,
+        };
+        let values = [
+            "crds.install=false".to_owned(),
+            "sources.permittedNetworks={127.0.0.0/8}".to_owned(),
+            format!("providerMirrors={{{}}}", build.mirror()?.display()),
+        ];
+        process::output(installation.release.install(&values).current_dir(&build.source))?;
+        Ok(installation)
+    }
+
+    /// Creates or updates the CRDs in a YAML text.
+    pub(crate) fn install_crd(&self, yaml: &str) -> Result<()> {
+        self.submit(&["apply", "--server-side"], yaml)?;
+        // `kubectl wait` fails on a new CRD that has no conditions yet.
+        let established = ["wait", "--for=condition=Established", "crd", "--all"];
+        poll("the CRD is established", || {
+            Ok(self.kubectl(&established).ok().map(drop))
+        })
+    }
+
+    /// Starts the operator with the chart's settings and ServiceAccount.
+    pub(crate) fn start_operator(&self) -> Result<KillOnDrop> {
+        let log = File::create(self.path().join("log"))?;
+        let mut command = self.release.operator(&self.build.binary, self.path())?;
+        command
+            .args(["--log-format", "text"])
+            .stdout(log.try_clone()?)
+            .stderr(log);
+        Ok(KillOnDrop(command.spawn()?))
+    }
+
+    fn path(&self) -> &Path {
+        self.directory.path()
+    }
+
+    pub(crate) fn kubectl(&self, arguments: &[&str]) -> Result<String> {
+        process::output(
+            self.cluster
+                .kubectl()
+                .args(["--namespace", NAMESPACE])
+                .args(arguments),
+        )
+    }
+
+    /// Runs a kubectl command that takes a manifest.
+    pub(crate) fn submit(&self, arguments: &[&str], manifest: &str) -> Result<String> {
+        let file = self.path().join("manifest");
+        write(&file, manifest)?;
+        self.kubectl(&[arguments, &["--filename", &file.to_string_lossy()]].concat())
+    }
+
+    /// Returns an object, or null if it does not exist.
+    pub(crate) fn get(&self, kind: &str, name: &str) -> Result<Value> {
+        match self
+            .kubectl(&["get", kind, name, "--ignore-not-found", "-o", "json"])?
+            .trim()
+        {
+            "" => Ok(Value::Null),
+            object => Ok(serde_json::from_str(object)?),
+        }
+    }
+
+    pub(crate) fn patch(&self, name: &str, patch: &Value) -> Result<()> {
+        self.kubectl(&[
+            "patch",
+            "workspace",
+            name,
+            "--type=merge",
+            "-p",
+            &patch.to_string(),
+        ])
+        .map(drop)
+    }
+
+    pub(crate) fn annotate(&self, name: &str, key: &str, value: &str) -> Result<()> {
+        self.patch(name, &json!({"metadata": {"annotations": {key: value}}}))
+    }
+
+    pub(crate) fn set_variable(&self, name: &str, variable: &str, value: &str) -> Result<()> {
+        self.patch(
+            name,
+            &json!({"spec": {"variables": [{"name": variable, "value": value}]}}),
+        )
+    }
+
+    /// Waits for a pending plan and approves it.
+    pub(crate) fn approve(&self, name: &str) -> Result<()> {
+        let workspace = self.wait_for(name, "AwaitingApproval")?;
+        let digest = text(&workspace["status"]["plan"]["digest"])?;
+        self.patch(name, &json!({"spec": {"approval": {"approvedPlan": digest}}}))
+    }
+
+    /// Waits until a Workspace satisfies a predicate. The error includes its status and the operator's log.
+    pub(crate) fn wait(
+        &self,
+        name: &str,
+        expected: &str,
+        predicate: impl Fn(&Value) -> bool,
+    ) -> Result<Value> {
+        let mut last = Value::Null;
+        poll(expected, || {
+            last = self.get("workspace", name)?;
+            Ok(predicate(&last).then(|| last.clone()))
+        })
+        .with_context(|| {
+            let log = process::tail(&self.path().join("log"), 4000).unwrap_or_default();
+            format!(
+                "Workspace {name} has the status {:#}\noperator log:\n{log}",
+                last["status"]
+            )
+        })
+    }
+
+    /// Waits until a condition is true for the current generation.
+    pub(crate) fn wait_for(&self, name: &str, kind: &str) -> Result<Value> {
+        self.wait(name, &format!("{kind} is True"), |workspace| {
+            is_true(workspace, kind)
+        })
+    }
+
+    /// Summarizes the state in a Secret, as `ashlar state pull` returns it.
+    pub(crate) fn state(&self, secret: &str) -> Result<Value> {
+        let secret = self.get("secret", secret)?;
+        let labels = &secret["metadata"]["labels"];
+        summarize_state(&process::output(
+            Command::new(&self.build.binary)
+                .args(["state", "pull", "--namespace", NAMESPACE])
+                .args(["--workspace", text(&labels["tfstateWorkspace"])?])
+                .args(["--suffix", text(&labels["tfstateSecretSuffix"])?])
+                .current_dir(self.path())
+                .env_clear()
+                .env("KUBECONFIG", self.cluster.kubeconfig()),
+        )?)
+    }
+}
+
+impl Drop for Installation<'_> {
+    fn drop(&mut self) {
+        for program in Program::IN_ORDER.into_iter().rev() {
+            // One failure must not leave the other programs running.
+            let _ = self.cluster.kill(program);
+        }
+    }
+}
+
+pub(crate) fn is_true(workspace: &Value, kind: &str) -> bool {
+    condition(workspace, kind).as_deref() == Some("True")
+}
