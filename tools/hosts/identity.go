@@ -13,8 +13,8 @@ import (
 	"time"
 )
 
-// identity makes an authority, and a certificate of it for localhost.
-func identity() (tls.Certificate, []byte) {
+// identity makes an authority, and a certificate of it for the host.
+func identity(host string) (tls.Certificate, []byte) {
 	template := func(name string, serial int64) *x509.Certificate {
 		return &x509.Certificate{
 			SerialNumber: big.NewInt(serial),
@@ -28,8 +28,8 @@ func identity() (tls.Certificate, []byte) {
 	authority.BasicConstraintsValid = true
 	authority.KeyUsage = x509.KeyUsageCertSign
 	key, signed := issue(authority, nil, nil)
-	server := template("localhost", 2)
-	server.DNSNames = []string{"localhost"}
+	server := template(host, 2)
+	server.DNSNames = []string{host}
 	server.IPAddresses = []net.IP{net.IPv4(127, 0, 0, 1)}
 	server.KeyUsage = x509.KeyUsageDigitalSignature
 	server.ExtKeyUsage = []x509.ExtKeyUsage{x509.ExtKeyUsageServerAuth}

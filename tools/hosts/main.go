@@ -15,6 +15,8 @@
 // "hosts push" puts a folder into an OCI registry, as Flux's command line does, and prints the manifest's digest. "hosts
 // pack" makes a tar.gz of one, as Flux's artifacts are, and prints its digest.
 //
+// "hosts registry" serves providers and git to the Pods of the test node: see providers.go.
+//
 // hosts.json appears there once all serve, and tells where; known_hosts and ca.crt are what clients need to trust them.
 package main
 
@@ -36,8 +38,12 @@ func main() {
 		packFile(os.Args[2], os.Args[3])
 		return
 	}
+	if len(os.Args) > 4 && os.Args[1] == "registry" {
+		serveRegistry(os.Args[2], os.Args[3], os.Args[4:])
+		return
+	}
 	if len(os.Args) != 2 {
-		log.Fatal("usage: hosts FOLDER | hosts push HOST/REPOSITORY:TAG FOLDER (OCI_PASSWORD=USER:PASSWORD) | hosts pack FOLDER FILE")
+		log.Fatal("usage: hosts FOLDER | hosts push HOST/REPOSITORY:TAG FOLDER (OCI_PASSWORD=USER:PASSWORD) | hosts pack FOLDER FILE | hosts registry ADDRESS FOLDER PROVIDER...")
 	}
 	folder, err := filepath.Abs(os.Args[1])
 	must(err)
@@ -46,7 +52,7 @@ func main() {
 	plain := http.NewServeMux()
 	plain.Handle("/git/", gitOverHTTP(folder))
 	plain.Handle("/archives/", http.StripPrefix("/archives/", http.FileServer(http.Dir(filepath.Join(folder, "archives")))))
-	certificate, authority := identity()
+	certificate, authority := identity("localhost")
 	must(os.WriteFile(filepath.Join(folder, "ca.crt"), authority, 0o644))
 
 	addresses := map[string]string{}

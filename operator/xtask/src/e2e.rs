@@ -5,20 +5,23 @@
 use std::fs;
 use std::path::{Path, PathBuf};
 
-use anyhow::Result;
+use anyhow::{Result, ensure};
 use ashlar_xtask::cluster::Cluster;
 use ashlar_xtask::tools::{self, Group, Tools};
 use ashlar_xtask::{layout, process};
 
 use crate::cargo::{Profile, ashlar_or_build};
+use crate::node;
 use crate::step::{self, Count};
 use crate::targets::Suite;
 
 /// Run the end to end tests.
 #[derive(clap::Args)]
 pub(crate) struct Args {
-    /// Run only the tests whose name contains this.
+    /// Run only the tests whose name contains this. `node` selects the tests in real Pods instead, which need root.
     name: Option<String>,
+    /// After `node`: run only the node tests whose name contains this.
+    filter: Option<String>,
     /// Use the control plane of this folder, started when it does not run, and leave it running.
     #[arg(long)]
     dir: Option<PathBuf>,
@@ -33,6 +36,17 @@ const TEST_THREADS: &str = "6";
 pub(crate) fn run(args: &Args) -> Result<()> {
     let name = args.name.as_deref();
     let ashlar = args.ashlar.as_deref();
+    if name == Some("node") {
+        ensure!(
+            args.dir.is_none(),
+            "the node tests start their own cluster: omit --dir"
+        );
+        return node::test(args.filter.as_deref(), ashlar).map(drop);
+    }
+    ensure!(
+        args.filter.is_none(),
+        "give one test name, or `node` followed by one"
+    );
     match &args.dir {
         Some(folder) => {
             let bench = Bench::build(ashlar)?;

@@ -12,6 +12,7 @@ mod e2e;
 mod fuzz;
 mod generate;
 mod lint;
+mod node;
 mod oracle;
 mod quickstart;
 mod step;
@@ -42,6 +43,7 @@ enum Task {
     Fuzz(fuzz::Args),
     Gen(generate::Args),
     Lint(lint::Args),
+    Node(node::Args),
     Oracle(oracle::Args),
     Quickstart(quickstart::Args),
     Test(test::Args),
@@ -59,6 +61,7 @@ fn main() -> ExitCode {
         Task::Fuzz(args) => fuzz::run(&args),
         Task::Gen(args) => generate::run(&args),
         Task::Lint(args) => lint::run(&args),
+        Task::Node(args) => node::run(&args),
         Task::Oracle(args) => oracle::run(&args),
         Task::Quickstart(args) => quickstart::run(&args),
         Task::Test(args) => test::run(&args),

@@ -12,7 +12,7 @@ use ashlar_xtask::tools::{self, Group};
 use crate::cargo::{self, Profile, build_ashlar};
 use crate::step::{self, Count, Step};
 use crate::targets::Suite;
-use crate::{check, dist, e2e, lint, quickstart};
+use crate::{check, dist, e2e, lint, node, quickstart};
 
 /// Run all checks and tests, end to end ones included.
 #[derive(clap::Args)]
@@ -49,6 +49,7 @@ pub(crate) fn run(Args {}: &Args) -> Result<()> {
         }),
         Step::new("stores on a cluster", || e2e::stores().map(Some)),
         Step::new("end to end", || e2e::fresh(None, None).map(Some)),
+        Step::new("end to end on a node", || node::test_in_ci().map(Some)),
     ]);
     steps.extend(release_steps()?);
     step::run_all(steps)

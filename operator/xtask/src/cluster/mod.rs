@@ -24,6 +24,8 @@ use crate::tools::Tools;
 /// A start on a slow and busy machine takes 15 s; this is for a machine that does nothing any more.
 const READY_WITHIN: Duration = Duration::from_secs(180);
 const SETTINGS: &str = "cluster.json";
+/// The address of the `kubernetes` Service.
+pub const SERVICE_ADDRESS: &str = "10.96.0.1";
 
 /// One control plane, running or not.
 #[derive(Debug)]
@@ -37,6 +39,9 @@ pub struct Cluster {
 struct Settings {
     ports: Ports,
     programs: Programs,
+    /// Whether Pods and a kubelet use the API server.
+    #[serde(default)]
+    has_node: bool,
 }
 
 /// Where the programs are.
@@ -72,6 +77,16 @@ impl Cluster {
     /// Starts the control plane of this folder, laying the folder out when it is new, and waits until it serves. What
     /// runs already is left alone. `tools` needs the group `Kube`.
     pub fn up(folder: &Path, tools: &Tools) -> Result<Self> {
+        Self::launch(folder, tools, false)
+    }
+
+    /// Like [`Self::up`], but the API server listens on port 443 of [`SERVICE_ADDRESS`], so Pods need no kube-proxy.
+    /// The caller's network namespace must have that address.
+    pub fn up_for_node(folder: &Path, tools: &Tools) -> Result<Self> {
+        Self::launch(folder, tools, true)
+    }
+
+    fn launch(folder: &Path, tools: &Tools, has_node: bool) -> Result<Self> {
         let folder = std::path::absolute(folder)?;
         fs::create_dir_all(&folder).with_context(|| format!("cannot make {}", folder.display()))?;
         let _lock = process::lock(&folder.join("lock"), "cluster")?;
@@ -80,7 +95,7 @@ impl Cluster {
         loop {
             attempts -= 1;
             let cluster = if fresh {
-                Self::lay_out(&folder, tools)?
+                Self::lay_out(&folder, tools, has_node)?
             } else {
                 Self::resume(&folder, tools)?
             };
@@ -121,17 +136,18 @@ impl Cluster {
         })
     }
 
-    fn lay_out(folder: &Path, tools: &Tools) -> Result<Self> {
+    fn lay_out(folder: &Path, tools: &Tools, has_node: bool) -> Result<Self> {
         let [etcd, etcd_peer, api_server, controller_manager] = free_ports()?;
         let ports = Ports {
             etcd,
             etcd_peer,
-            api_server,
+            api_server: if has_node { 443 } else { api_server },
             controller_manager,
         };
         let settings = Settings {
             ports,
             programs: Programs::of(tools)?,
+            has_node,
         };
         let cluster = Self {
             folder: folder.to_path_buf(),
@@ -250,7 +266,20 @@ impl Cluster {
 
     /// Where the API server serves.
     pub fn url(&self) -> String {
-        format!("https://127.0.0.1:{}", self.settings.ports.api_server)
+        format!("https://{}:{}", self.address(), self.settings.ports.api_server)
+    }
+
+    fn address(&self) -> &'static str {
+        if self.settings.has_node {
+            SERVICE_ADDRESS
+        } else {
+            "127.0.0.1"
+        }
+    }
+
+    /// The CA certificate that signs the cluster's server and client certificates.
+    pub fn certificate_authority(&self) -> PathBuf {
+        self.pki().join("ca.crt")
     }
 
     /// The folder that holds all of it.

@@ -204,8 +204,13 @@ impl Cluster {
         command.arg(format!("--etcd-servers=http://127.0.0.1:{}", ports.etcd));
         command.arg(format!("--secure-port={}", ports.api_server));
         command.args([
-            "--bind-address=127.0.0.1",
-            "--advertise-address=127.0.0.1",
+            "--bind-address",
+            self.address(),
+            "--advertise-address",
+            self.address(),
+        ]);
+        command.args([
+            "--kubelet-preferred-address-types=InternalIP",
             // An Endpoints object may not hold a loopback address.
             "--endpoint-reconciler-type=none",
             "--authorization-mode=Node,RBAC",
@@ -217,6 +222,8 @@ impl Cluster {
         for (flag, file) in [
             ("--tls-cert-file", "api-server.crt"),
             ("--tls-private-key-file", "api-server.key"),
+            ("--kubelet-client-certificate", "admin.crt"),
+            ("--kubelet-client-key", "admin.key"),
             ("--client-ca-file", "ca.crt"),
             ("--service-account-key-file", "service-accounts.pub"),
             ("--service-account-signing-key-file", "service-accounts.key"),

@@ -1,0 +1,128 @@
+//! A network and a Lambda function from git, with the AWS provider against moto.
+
+use std::fs::{self, File};
+use std::net::TcpStream;
+use std::process::{Child, Command};
+
+use anyhow::{Context, Result, ensure};
+use ashlar_xtask::process;
+use serde_json::json;
+
+use crate::environment::{git, publish, variable, wait_for};
+use crate::installation::Installation;
+use crate::workspace::Workspace;
+
+const BACKEND: &str = "terraform {\n  backend \"kubernetes\" { secret_suffix = \"service\" }\n}\n";
+
+#[test]
+fn plan_survives_a_pod_restart_and_converges() -> Result<()> {
+    let installation = Installation::new(&[])?;
+    let moto = Moto::start()?;
+    let url = publish("service")?;
+    let env = moto
+        .env()
+        .map(|(name, value)| json!({"name": name, "value": value}));
+    let workspace = Workspace::create("service", &json!({"source": {"git": {"url": url}}, "env": env}))?;
+    let plan = workspace.pending_plan()?;
+
+    let old_pod = installation.pods()?.remove(0);
+    installation.restart()?;
+    assert_ne!(
+        installation.pods()?[0]["metadata"]["uid"],
+        old_pod["metadata"]["uid"]
+    );
+    workspace.apply(&plan)?;
+
+    let uploaded = format!(
+        "terraform_data.archive[\"{}\"]",
+        workspace.output("uploaded_checksum")?
+    );
+    let changes = plan["changes"].as_array().context("the plan has no changes")?;
+    assert!(
+        changes.iter().any(|change| change["address"] == uploaded),
+        "{uploaded} is not in {plan:#}"
+    );
+
+    let second = workspace.replan()?;
+    assert_eq!(second["standing"], "Empty", "{second:#}");
+    ensure_terraform_plans_no_changes(&url, &moto)
+}
+
+/// Plans a new clone against the Workspace's state Secret.
+fn ensure_terraform_plans_no_changes(url: &str, moto: &Moto) -> Result<()> {
+    let clone = tempfile::tempdir()?;
+    process::output(git().args(["clone", url]).arg(clone.path()))?;
+    fs::write(clone.path().join("backend.tf"), BACKEND)?;
+    for line in ["init", "plan -detailed-exitcode -lock-timeout=1m"] {
+        let output = Command::new(variable("ASHLAR_TERRAFORM")?)
+            .args(line.split(' '))
+            .args(["-no-color", "-input=false"])
+            .current_dir(&clone)
+            .env_clear()
+            .envs(moto.env())
+            .env("HOME", clone.path())
+            .env("TF_CLI_CONFIG_FILE", variable("ASHLAR_CLOUD_TERRAFORM_CONFIG")?)
+            .env("KUBE_CONFIG_PATH", variable("KUBECONFIG")?)
+            .output()?;
+        let text = [output.stdout, output.stderr].concat();
+        ensure!(
+            output.status.success(),
+            "terraform {line}: {}\n{}",
+            output.status,
+            String::from_utf8_lossy(&text)
+        );
+    }
+    Ok(())
+}
+
+/// A mock of the AWS API on the node's address.
+struct Moto {
+    child: Child,
+    url: String,
+}
+
+impl Moto {
+    const PORT: u16 = 5000;
+
+    fn start() -> Result<Self> {
+        let address = variable("ASHLAR_NODE_ADDRESS")?;
+        let log = File::create("/var/log/moto.log")?;
+        let child = Command::new("python3")
+            .args(["-m", "moto.server", "-H", &address, "-p", &Self::PORT.to_string()])
+            .env("PYTHONPATH", variable("ASHLAR_MOTO")?)
+            .env("MOTO_EC2_LOAD_DEFAULT_AMIS", "false")
+            .env("AWS_EC2_METADATA_DISABLED", "true")
+            .stdout(log.try_clone()?)
+            .stderr(log)
+            .spawn()?;
+        let mut moto = Self {
+            child,
+            url: format!("http://{address}:{}", Self::PORT),
+        };
+        wait_for("moto to listen", || {
+            ensure!(
+                moto.child.try_wait()?.is_none(),
+                "moto exited: see moto.log in the node's logs"
+            );
+            Ok(TcpStream::connect((address.as_str(), Self::PORT)).ok())
+        })?;
+        Ok(moto)
+    }
+
+    fn env(&self) -> [(&str, &str); 4] {
+        [
+            ("AWS_ENDPOINT_URL", &self.url),
+            ("AWS_EC2_METADATA_DISABLED", "true"),
+            ("AWS_ACCESS_KEY_ID", "mock-key-id"),
+            ("AWS_SECRET_ACCESS_KEY", "mock-secret-key"),
+        ]
+    }
+}
+
+impl Drop for Moto {
+    fn drop(&mut self) {
+        // It may have exited already.
+        let _ = self.child.kill();
+        let _ = self.child.wait();
+    }
+}

@@ -1,0 +1,38 @@
+//! The images under other users and with a shell.
+
+use anyhow::Result;
+use serde_json::json;
+
+use crate::environment::publish;
+use crate::installation::Installation;
+use crate::workspace::Workspace;
+
+#[test]
+fn default_image_runs_with_an_arbitrary_uid() -> Result<()> {
+    // The IDs that OpenShift's admission assigns: a user from the namespace's range, in the root group.
+    let installation = Installation::new(&[
+        "podSecurityContext.runAsUser=null,podSecurityContext.runAsGroup=null",
+        "podSecurityContext.fsGroup=1000680000,securityContext.runAsUser=1000680000",
+    ])?;
+    let pod = installation.pods()?.remove(0);
+    assert_eq!(pod["spec"]["securityContext"].get("runAsGroup"), None);
+    assert_eq!(
+        pod["spec"]["containers"][0]["securityContext"]["runAsUser"],
+        1_000_680_000
+    );
+    let workspace = Workspace::quickstart()?;
+    workspace.apply(&workspace.pending_plan()?)
+}
+
+#[test]
+fn shell_image_runs_local_exec_and_external_scripts() -> Result<()> {
+    let _installation = Installation::new(&["image.tag=shell", "allowLocalExec=true"])?;
+    let workspace = Workspace::create(
+        "scripts",
+        &json!({"source": {"git": {"url": publish("scripts")?}}}),
+    )?;
+    workspace.apply(&workspace.pending_plan()?)?;
+    assert_eq!(workspace.output("during_plan")?, "committed");
+    assert_eq!(workspace.output("during_apply")?, "written by 65532");
+    Ok(())
+}

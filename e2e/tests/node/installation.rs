@@ -1,0 +1,126 @@
+//! A Helm release with running Pods, uninstalled at the end of its test.
+
+use std::process::Command;
+use std::sync::{Mutex, MutexGuard, PoisonError};
+
+use anyhow::{Context, Result};
+use ashlar_xtask::{layout, process};
+use serde_json::Value;
+
+use crate::environment::{get, kubectl, registry_file, variable, wait_for};
+
+/// Serializes the tests.
+static CLUSTER: Mutex<()> = Mutex::new(());
+
+pub(crate) struct Installation {
+    _exclusive: MutexGuard<'static, ()>,
+}
+
+impl Installation {
+    /// Installs the chart with the image, the mock registry's address and CA, and `values` (`name=value`).
+    pub(crate) fn new(values: &[&str]) -> Result<Self> {
+        // Read first: without it, kubectl would use the developer's own cluster.
+        let address = variable("ASHLAR_NODE_ADDRESS")?;
+        let exclusive = CLUSTER.lock().unwrap_or_else(PoisonError::into_inner);
+        if kubectl("get namespace ashlar-system --ignore-not-found")?.is_empty() {
+            kubectl("create namespace ashlar-system")?;
+            enforce_pod_security()?;
+            let authority = registry_file("ca.crt")?;
+            kubectl(&format!(
+                "-n ashlar-system create secret generic registry --from-file={}",
+                authority.display()
+            ))?;
+        }
+        let installation = Self {
+            _exclusive: exclusive,
+        };
+        let common = [
+            "image.repository=localhost/ashlar,image.tag=default",
+            &format!("hostAliases[0].ip={address},hostAliases[0].hostnames={{registry.terraform.io}}"),
+            "providers.secret=registry",
+        ];
+        helm(
+            "install ashlar charts/ashlar --wait --timeout=3m",
+            &[&common, values].concat(),
+        )?;
+        Ok(installation)
+    }
+
+    /// Runs `helm upgrade --wait` with more values.
+    pub(crate) fn upgrade(&self, values: &[&str], timeout: &str) -> Result<()> {
+        helm(
+            &format!("upgrade ashlar charts/ashlar --reuse-values --wait --timeout={timeout}"),
+            values,
+        )
+    }
+
+    pub(crate) fn pods(&self) -> Result<Vec<Value>> {
+        get("-n ashlar-system pods")?["items"]
+            .as_array()
+            .cloned()
+            .context("kubectl returned no list")
+    }
+
+    /// Replaces the Pods, which discards their emptyDir volumes.
+    pub(crate) fn restart(&self) -> Result<()> {
+        kubectl("-n ashlar-system delete pods --all --timeout=3m")?;
+        kubectl("-n ashlar-system rollout status deployment/ashlar --timeout=3m").map(drop)
+    }
+
+    /// Runs a command in the operator container.
+    pub(crate) fn exec(&self, command: &str) -> Result<String> {
+        kubectl(&format!("-n ashlar-system exec deployment/ashlar -- {command}"))
+    }
+
+    fn uninstall(&self) -> Result<()> {
+        helm("uninstall ashlar", &[])?;
+        wait_for("the Pods to stop", || Ok(self.pods()?.is_empty().then_some(())))?;
+        for name in kubectl("get workspaces --output=name")?.lines() {
+            kubectl(&format!(
+                r#"patch {name} --type=merge --patch={{"metadata":{{"finalizers":null}}}}"#
+            ))?;
+        }
+        kubectl("delete workspaces,secrets,leases --all --timeout=1m").map(drop)
+    }
+}
+
+impl Drop for Installation {
+    #[expect(
+        clippy::print_stderr,
+        reason = "the test harness shows this output when a test fails"
+    )]
+    fn drop(&mut self) {
+        for line in [
+            "get workspaces --output=jsonpath={.items[*].status}",
+            "-n ashlar-system get pods",
+            "-n ashlar-system get events --field-selector=type=Warning,reason!=MissingClusterDNS",
+            "-n ashlar-system logs --selector=app.kubernetes.io/name=ashlar --tail=40",
+        ] {
+            eprintln!(
+                "$ kubectl {line}\n{}",
+                kubectl(line).unwrap_or_else(|error| error.to_string())
+            );
+        }
+        if let Err(error) = self.uninstall() {
+            eprintln!("failed to uninstall the release: {error:#}");
+        }
+    }
+}
+
+fn enforce_pod_security() -> Result<()> {
+    kubectl("label namespace ashlar-system pod-security.kubernetes.io/enforce=restricted")?;
+    wait_for("Pod Security to reject an unrestricted Pod", || {
+        let rejection = kubectl("-n ashlar-system run unrestricted --image=none --dry-run=server").err();
+        Ok(rejection
+            .filter(|error| error.to_string().contains("violates PodSecurity"))
+            .map(drop))
+    })
+}
+
+fn helm(line: &str, values: &[&str]) -> Result<()> {
+    let mut helm = Command::new(variable("ASHLAR_HELM")?);
+    helm.args(line.split(' '))
+        .arg("--namespace=ashlar-system")
+        .current_dir(layout::root());
+    process::output(helm.args(values.iter().flat_map(|value| ["--set", value]))).map(drop)
+}

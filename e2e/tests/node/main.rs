@@ -1,0 +1,11 @@
+//! The image and the chart on a real kubelet, under Pod Security `restricted`. Run with `cargo xtask e2e node`.
+//!
+//! Each test installs the chart cluster-wide, as a user would, so the tests run one at a time.
+
+mod aws;
+mod environment;
+mod images;
+mod installation;
+mod providers;
+mod rollout;
+mod workspace;

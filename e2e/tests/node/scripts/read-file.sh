@@ -1,0 +1,2 @@
+#!/usr/bin/env bash
+printf '{"text": "%s"}' "$(cat "$1")"

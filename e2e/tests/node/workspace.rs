@@ -1,0 +1,110 @@
+//! A Workspace in the `default` namespace, driven with kubectl.
+
+use std::fs;
+
+use anyhow::{Context, Result, ensure};
+use ashlar_e2e::condition;
+use serde_json::{Value, json};
+
+use crate::environment::{get, kubectl, wait_for};
+
+pub(crate) struct Workspace(&'static str);
+
+impl Workspace {
+    /// Applies the quickstart manifest unchanged.
+    pub(crate) fn quickstart() -> Result<Self> {
+        kubectl("apply --filename=examples/quickstart/workspace.yaml")?;
+        Ok(Self("quickstart"))
+    }
+
+    pub(crate) fn create(name: &'static str, spec: &Value) -> Result<Self> {
+        let manifest = json!({"apiVersion": "ashlar.dev/v1alpha1", "kind": "Workspace", "metadata": {"name": name}, "spec": spec});
+        let file = tempfile::NamedTempFile::new()?;
+        fs::write(&file, manifest.to_string())?;
+        kubectl(&format!("apply --filename={}", file.path().display()))?;
+        Ok(Self(name))
+    }
+
+    pub(crate) fn get(&self) -> Result<Value> {
+        get(&format!("workspace {}", self.0))
+    }
+
+    /// Waits for a plan that needs approval and returns it.
+    pub(crate) fn pending_plan(&self) -> Result<Value> {
+        let status = self.wait("a pending plan", |object| is_true(object, "AwaitingApproval"))?;
+        Ok(status["plan"].clone())
+    }
+
+    /// Approves `plan` and waits until that plan is applied and the Workspace is Ready.
+    pub(crate) fn apply(&self, plan: &Value) -> Result<()> {
+        let patch = json!({"spec": {"approval": {"approvedPlan": plan["digest"]}}});
+        kubectl(&format!(
+            "patch workspace {} --type=merge --patch={patch}",
+            self.0
+        ))?;
+        let status = self.wait("the apply", |object| {
+            let superseded =
+                is_true(object, "AwaitingApproval") && object["status"]["plan"]["digest"] != plan["digest"];
+            superseded || is_true(object, "Ready")
+        })?;
+        ensure!(
+            status["lastAppliedPlan"] == plan["digest"],
+            "the approved plan was not applied"
+        );
+        ensure!(
+            status["plan"]["standing"] != "Pending",
+            "changes remain after the apply"
+        );
+        Ok(())
+    }
+
+    /// Requests a new plan and returns it.
+    pub(crate) fn replan(&self) -> Result<Value> {
+        let token = self.get()?["metadata"]["resourceVersion"].clone();
+        let token = token.as_str().context("the Workspace has no resourceVersion")?;
+        kubectl(&format!(
+            "annotate workspace {} --overwrite ashlar.dev/requestedAt={token}",
+            self.0
+        ))?;
+        let status = self.wait("the requested plan", |object| {
+            object["status"]["lastHandledReconcileAt"] == token
+                && object["status"]["plan"]["standing"] != "Applied"
+                && (is_true(object, "Ready") || is_true(object, "AwaitingApproval"))
+        })?;
+        Ok(status["plan"].clone())
+    }
+
+    /// The value of a string output.
+    pub(crate) fn output(&self, name: &str) -> Result<String> {
+        let object = self.get()?;
+        let mut outputs = object["status"]["outputs"].as_array().into_iter().flatten();
+        let value = outputs
+            .find(|output| output["name"] == name)
+            .and_then(|output| output["value"].as_str());
+        Ok(value
+            .with_context(|| format!("output {name} is missing"))?
+            .trim_matches('"')
+            .to_owned())
+    }
+
+    /// Waits until `done` accepts the object and returns its status. A failed run is an error, even if a retry would succeed.
+    fn wait(&self, description: &str, done: impl Fn(&Value) -> bool) -> Result<Value> {
+        wait_for(description, || {
+            let object = self.get()?;
+            let status = &object["status"];
+            for failure in [&status["lastFailure"], &status["source"]["failure"]] {
+                ensure!(failure.is_null(), "a run failed: {}", failure["message"]);
+            }
+            ensure!(
+                !is_true(&object, "Stalled"),
+                "the Workspace stalled: {}",
+                status["conditions"]
+            );
+            Ok(done(&object).then(|| status.clone()))
+        })
+    }
+}
+
+fn is_true(object: &Value, kind: &str) -> bool {
+    condition(object, kind).as_deref() == Some("True")
+}
