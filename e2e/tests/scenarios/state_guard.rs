@@ -58,7 +58,7 @@ fn a_replaced_or_older_state_stops_the_workspace() -> Result<()> {
     restore(&older, "older")?;
     let stopped = namespace.wait_reason(NAME, "StateConflict")?;
     assert!(
-        message(&stopped, "Stalled").contains("older serial"),
+        message(&stopped, "Stalled").contains("older than expected"),
         "{stopped:#}"
     );
     assert_eq!(namespace.world.count("start", "create", "")?, 2);
@@ -132,6 +132,18 @@ fn a_state_elsewhere_is_migrated_adopted_or_overridden() -> Result<()> {
     assert_eq!(state_data(&namespace, "new")?, None);
     namespace.patch("new", &json!({"spec": {"state": {"ignoreExternal": true}}}))?;
     namespace.wait_reason("new", "Applied")?;
+
+    // An earlier apply exempts the backend block only if it already had that block.
+    let stub = "output \"stub\" { value = 1 }\n";
+    let backend = "terraform {\n  backend \"s3\" {}\n}\n";
+    namespace.apply_workspace("stub", &auto(stub))?;
+    namespace.wait_reason("stub", "Applied")?;
+    namespace.apply_workspace("stub", &auto(&format!("{backend}{MODULE}")))?;
+    namespace.wait_reason("stub", "StateElsewhere")?;
+    for (mode, reason) in [("Destroy", "Destroyed"), ("Manage", "Applied")] {
+        namespace.patch("migrated", &json!({"spec": {"mode": mode}}))?;
+        namespace.wait_reason("migrated", reason)?;
+    }
 
     let push = [
         "state",

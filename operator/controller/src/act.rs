@@ -226,7 +226,7 @@ fn start<F>(
             timeout,
             spent,
             expected_state,
-            has_applied: observed.seen.last_applied.is_some(),
+            last_applied: observed.seen.last_applied.clone(),
         })
     });
 }
@@ -251,7 +251,7 @@ fn passing_job(context: &Arc<Context>, place: Place, workspace: &Workspace) -> J
         timeout: Duration::from_secs(60),
         spent: Vec::new(),
         expected_state: None,
-        has_applied: false,
+        last_applied: None,
     }
 }
 

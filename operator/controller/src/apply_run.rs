@@ -175,7 +175,7 @@ async fn attempt(
         return superseded("An earlier run left changes whose outcome is not known.");
     }
     // The plan may have been created in PlanOnly mode, which skips this check.
-    if let Err(fault) = external_state::check(job, recovered, &package).await {
+    if let Err(fault) = external_state::check(job, recovered, &plans, &plan, &package).await {
         return job.end(Some(recovered), Outcome::Failed(fault));
     }
     let (env, secrets, given) = match inputs {

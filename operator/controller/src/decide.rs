@@ -414,7 +414,7 @@ pub(crate) fn decide(seen: &Seen) -> Decision {
             },
         ),
         // A plan from a read-only mode did not take ownership of the state.
-        Standing::Empty if foreign && !read_only => locked(
+        Standing::Empty | Standing::Pending if foreign && !read_only => locked(
             seen,
             Decision::Plan {
                 kind,

@@ -6,10 +6,11 @@ use ashlar_api::{Mode, WorkspaceSpec};
 use ashlar_config::{Module, read_root};
 use ashlar_diag::Sources;
 use ashlar_eval::evaluate_constant;
+use ashlar_plan::{Action, Plan};
 use ashlar_runner::bounded;
 use ashlar_store::{
     Recovered,
-    kube::{Slot, related_suffixes},
+    kube::{PlanStore, Slot, related_suffixes},
 };
 use ashlar_value::Dialect;
 
@@ -17,29 +18,45 @@ use crate::{
     ended::{Fault, PLAN_FAILED, STATE_ELSEWHERE},
     inputs::dialect,
     job::{Job, plain},
+    kept::Kept,
     package::{Package, prefix},
 };
 
-/// Whether the check applies: the Workspace has no resources, has never completed an apply, and could start one.
-pub(crate) fn is_checked(spec: &WorkspaceSpec, recovered: &Recovered, has_applied: bool) -> bool {
+/// Whether the check applies: the Workspace could create resources, and its state has none.
+pub(crate) fn is_checked(spec: &WorkspaceSpec, recovered: &Recovered) -> bool {
     let ignored = spec.state.as_ref().is_some_and(|state| state.ignore_external);
-    let has_resources = recovered
-        .state
-        .objects()
-        .any(|(address, ..)| address.resource.resource.mode == ashlar_addr::Mode::Managed);
-    let is_new = !has_resources && recovered.state.outputs.is_empty() && !has_applied;
-    is_new && !ignored && spec.mode != Mode::PlanOnly
+    let mut objects = recovered.state.objects();
+    !ignored
+        && spec.mode == Mode::Manage
+        && !objects.any(|(address, ..)| address.resource.resource.mode == ashlar_addr::Mode::Managed)
 }
 
-/// Fails if the run would ignore a state that is stored elsewhere.
-pub(crate) async fn check(job: &Job, recovered: &Recovered, package: &Package) -> Result<(), Fault> {
-    if !is_checked(&job.spec, recovered, job.has_applied) {
+/// Fails if the plan creates resources that a state stored elsewhere may already track.
+pub(crate) async fn check(
+    job: &Job,
+    recovered: &Recovered,
+    plans: &PlanStore,
+    plan: &Plan,
+    package: &Package,
+) -> Result<(), Fault> {
+    if !is_checked(&job.spec, recovered) || !plan.changes.iter().any(|change| change.action == Action::Create)
+    {
         return Ok(());
     }
-    let slot = &job.place.slot;
-    let evidence = match in_secrets(job).await? {
-        Some(evidence) => Some(evidence),
-        None => bounded(|| in_source(package, dialect(job.spec.dialect), slot)),
+    let search =
+        |package: &Package| bounded(|| in_source(package, dialect(job.spec.dialect), &job.place.slot));
+    let evidence = match &job.last_applied {
+        None => in_secrets(job).await?.or_else(|| search(package)),
+        // A Workspace that has destroyed its resources can create them again. Only evidence added since then counts.
+        Some(digest) => {
+            let stored = plans
+                .load(digest)
+                .await
+                .ok()
+                .flatten()
+                .and_then(|bytes| Kept::decode(&bytes).ok());
+            search(package).filter(|_| stored.is_none_or(|stored| search(&stored.open().1).is_none()))
+        }
     };
     let Some(evidence) = evidence else { return Ok(()) };
     Err(Fault {
@@ -47,7 +64,7 @@ pub(crate) async fn check(job: &Job, recovered: &Recovered, package: &Package) -
         invalid: true,
         interrupted: false,
         message: format!(
-            "This Workspace has no state, but {evidence}. If no resources exist yet, set spec.state.ignoreExternal to true. Until \
+            "This Workspace's state is empty, but {evidence}. If no resources exist yet, set spec.state.ignoreExternal to true. Until \
              then nothing is applied, because existing resources would be created again."
         ),
     })

@@ -46,8 +46,8 @@ pub(crate) struct Job {
     pub(crate) spent: Vec<String>,
     /// The state that the stored one must continue.
     pub(crate) expected_state: Option<StateStatus>,
-    /// Whether the Workspace has ever completed an apply.
-    pub(crate) has_applied: bool,
+    /// The digest of the last plan that was applied completely.
+    pub(crate) last_applied: Option<String>,
 }
 
 /// The lock is held, and the state read.

@@ -169,7 +169,7 @@ async fn look(context: &Context, workspace: Workspace, sight: Sight) -> Observed
                     looked = true;
                     obstacle = other_owner(context, place, &recovered).await;
                     state = StateSeen {
-                        foreign: is_foreign(&recovered, &uid),
+                        foreign: is_foreign(&recovered, &uid, status.last_applied_plan.is_some()),
                         ..state_seen(&recovered)
                     };
                     if obstacle.is_none() {
@@ -184,7 +184,7 @@ async fn look(context: &Context, workspace: Workspace, sight: Sight) -> Observed
                         note_spent(&mut status, recovered.begun.as_ref());
                         show_state(&mut status, &place.slot, &recovered);
                     }
-                    if !external_state::is_checked(spec, &recovered, status.last_applied_plan.is_some())
+                    if !external_state::is_checked(spec, &recovered)
                         && status
                             .last_failure
                             .take_if(|failure| failure.reason == STATE_ELSEWHERE)
@@ -291,10 +291,11 @@ fn looked_at(namespace: &str, spec: &WorkspaceSpec) -> BTreeSet<Object> {
 }
 
 /// A state that another workspace, or a command line, applied to, and this workspace never planned on.
-fn is_foreign(recovered: &Recovered, uid: &str) -> bool {
+fn is_foreign(recovered: &Recovered, uid: &str, has_applied: bool) -> bool {
     match &recovered.owner {
         Some(owner) => owner.uid != uid,
-        None => !recovered.state.lineage.is_empty(),
+        // A Secret that was restored with `state push` has no owner annotation.
+        None => !has_applied && !recovered.state.lineage.is_empty(),
     }
 }
 

@@ -49,12 +49,13 @@ pub(crate) async fn pass(target: ObjectRef<Workspace>, context: Arc<Context>) ->
     let workspace = match found {
         Read::Decoded(workspace) => *workspace,
         Read::Undecodable(object) => {
-            if object.is_deleted_with_retention() {
-                // This stops a run, whose end triggers the next reconcile.
-                context.forget(&namespace, &name, Some(object.uid()));
-                if matches!(context.registry.look(object.uid()), Sight::Going(_)) {
+            if object.is_deleted() {
+                if let Sight::Going(run) = context.registry.look(object.uid()) {
+                    // The end of the run triggers the next reconcile.
+                    run.stop.set();
                     return Ok(Action::await_change());
                 }
+                context.forget(&namespace, &name, Some(object.uid()));
             }
             object
                 .reconcile(&context.client)
@@ -192,7 +193,7 @@ async fn publish(
     Ok(None)
 }
 
-/// Whether another replica holds the lock. It reports on its run, and would undo whatever this one writes. The result of a
+/// Whether another replica holds the lock. The holder reports its run and would overwrite any other status. The result of a
 /// finished run is always written, because no other replica has it.
 async fn is_run_elsewhere(context: &Context, observed: &Observed) -> bool {
     let holds_lock = observed.going.as_ref().is_some_and(|run| run.lock().is_some());

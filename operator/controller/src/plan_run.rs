@@ -46,10 +46,6 @@ pub(crate) async fn run(job: Job, kind: PlanKind, from: Material, before: Worksp
     let ended = if is_overtaken(&job, &before).await {
         job.end(Some(&held.recovered), Outcome::Overtaken)
     } else {
-        let last_applied = before
-            .status
-            .as_ref()
-            .and_then(|status| status.last_applied_plan.clone());
         let whole = before.metadata.deletion_timestamp.is_some();
         let invoked = before
             .status
@@ -62,7 +58,7 @@ pub(crate) async fn run(job: Job, kind: PlanKind, from: Material, before: Worksp
             invokes: !whole && sorted(&job.spec.plan.invoke) != sorted(invoked),
             replaced: before.status.as_ref().map_or(&[], |status| &status.replaced),
         };
-        let work = attempt(&job, &mut held, asked, from, last_applied);
+        let work = attempt(&job, &mut held, asked, from);
         let limited = async { tokio::time::timeout(job.timeout, work).await };
         let outcome = apart(until_stopped(&job.tracked.stop, limited));
         match outcome {
@@ -98,13 +94,7 @@ async fn is_overtaken(job: &Job, before: &Workspace) -> bool {
     }
 }
 
-async fn attempt(
-    job: &Job,
-    held: &mut Held,
-    asked: Asked<'_>,
-    from: Material,
-    last_applied: Option<String>,
-) -> Ended {
+async fn attempt(job: &Job, held: &mut Held, asked: Asked<'_>, from: Material) -> Ended {
     let plans = PlanStore::new(
         &job.context.client,
         &job.context.key,
@@ -147,9 +137,6 @@ async fn attempt(
             return job.end(Some(&held.recovered), Outcome::Failed(fault));
         }
     };
-    if let Err(fault) = external_state::check(job, &held.recovered, &ready.package).await {
-        return job.end(Some(&held.recovered), Outcome::Failed(fault));
-    }
     let secrets = ready.secrets.clone();
     let chosen = options(
         &job.spec.plan,
@@ -207,6 +194,9 @@ async fn attempt(
     let Some((plan, bytes)) = plan.filter(|_| !diags.has_errors()) else {
         return faulty(&diags, &sources, &secrets, &held.recovered);
     };
+    if let Err(fault) = external_state::check(job, &held.recovered, &plans, &plan, &package).await {
+        return job.end(Some(&held.recovered), Outcome::Failed(fault));
+    }
     let wants_approval = plan.wants_approval();
     let written = match wants_approval.then(|| workdir.changes(&source_files, job.context.plan_files_limit)) {
         None => Changes::default(),
@@ -264,7 +254,8 @@ async fn attempt(
         }
     }
     // Earlier ones may be needed to destroy by, once the inputs are gone.
-    let earlier = last_applied
+    let earlier = job
+        .last_applied
         .iter()
         .chain(&held.recovered.begun)
         .map(String::as_str);

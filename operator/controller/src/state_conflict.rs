@@ -40,7 +40,9 @@ pub(crate) fn divergence(expected: &StateStatus, found: &StateStatus) -> Option<
     } else if found.lineage != expected.lineage {
         Some(Divergence::OtherLineage)
     } else {
-        (found.serial < expected.serial).then_some(Divergence::OlderSerial)
+        // `terraform state push -force` increments the serial of a backup, which can bring it level with the expected one.
+        ((found.serial, found.resource_count) < (expected.serial, expected.resource_count))
+            .then_some(Divergence::OlderSerial)
     }
 }
 
@@ -83,7 +85,7 @@ pub(crate) fn conflict(
             "has another lineage, {:.64}",
             found.lineage.escape_debug().to_string()
         )),
-        Divergence::OlderSerial => changed(format!("has an older serial, {}", found.serial)),
+        Divergence::OlderSerial => changed(format!("is older than expected, at serial {}", found.serial)),
     };
     Some(Conflict { divergence, message })
 }
@@ -125,6 +127,7 @@ mod tests {
         for (resources, applied, found, want) in [
             (2, &["p"][..], state("a", 5, 2), None),
             (2, &["p"], state("a", 6, 0), None),
+            (2, &["p"], state("a", 5, 1), Some(OlderSerial)),
             (2, &["p"], state("", 0, 0), Some(Missing)),
             (2, &["p"], state("b", 1, 0), Some(OtherLineage)),
             (2, &[], state("b", 9, 2), Some(OtherLineage)),

@@ -86,11 +86,15 @@ impl Undecodable {
         &self.metadata.uid
     }
 
+    pub(crate) fn is_deleted(&self) -> bool {
+        self.metadata.deletion_timestamp.is_some()
+    }
+
     /// Whether the Workspace is being deleted and needs no destroy plan.
-    pub(crate) fn is_deleted_with_retention(&self) -> bool {
+    fn is_deleted_with_retention(&self) -> bool {
         let retains =
             self.spec.deletion_policy == "Retain" || matches!(&*self.spec.mode, "PlanOnly" | "Observe");
-        retains && self.metadata.deletion_timestamp.is_some()
+        retains && self.is_deleted()
     }
 
     /// Sets the Stalled condition, or completes a deletion that retains the resources.

@@ -65,7 +65,8 @@ impl Workdirs {
         let existing = self.live().get(&path).and_then(Weak::upgrade);
         if let Some(existing) = existing
             && existing.workspace_uid == workspace_uid
-            && disk::scan(&path, files, 0).is_ok_and(|changes| changes.is_empty())
+            && disk::scan(&path, files, 0)
+                .is_ok_and(|scan| scan.changes.is_empty() && !scan.has_other_changes)
         {
             return Ok(existing);
         }
@@ -115,7 +116,7 @@ impl Workdir {
 
     /// Reads how the directory differs from `initial`. New and modified files may total `limit` bytes. Blocks.
     pub(crate) fn changes(&self, initial: &Snapshot, limit: u64) -> Result<Changes, ScanError> {
-        disk::scan(&self.path, initial, limit)
+        disk::scan(&self.path, initial, limit).map(|scan| scan.changes)
     }
 }
 

@@ -505,7 +505,7 @@ fn what_is_another_workspaces_is_never_destroyed() {
         Decision::Release { forget: false },
     );
     // One that is not deleted plans on it, if it is let: a state of a command line is taken over so.
-    check(&[&foreign], waiting(None));
+    check(&[&foreign], plan(PlanKind::Apply, Cause::ModeChanged));
 }
 
 #[test]

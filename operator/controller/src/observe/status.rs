@@ -42,16 +42,19 @@ pub(crate) fn state_status(slot: &Slot, recovered: &Recovered) -> StateStatus {
         ashlar_state::write(&recovered.state, Dialect::default().version()).map_or(0, |bytes| bytes.len());
     StateStatus {
         secret: slot.secret(),
+        serial: i64::try_from(recovered.state.serial).unwrap_or(i64::MAX),
         bytes: i64::try_from(bytes).unwrap_or(i64::MAX),
         ..state_identity(recovered)
     }
 }
 
-/// The lineage, serial and resource count, without the cost of encoding the state.
+/// The lineage, serial and resource count, without the cost of encoding the state. Changes that are only in the journal count as
+/// the next serial.
 pub(crate) fn state_identity(recovered: &Recovered) -> StateStatus {
     StateStatus {
         lineage: recovered.state.lineage.clone(),
-        serial: i64::try_from(recovered.state.serial).unwrap_or(i64::MAX),
+        serial: i64::try_from(recovered.state.serial.saturating_add(recovered.changed.into()))
+            .unwrap_or(i64::MAX),
         resource_count: i64::try_from(recovered.state.objects().count()).unwrap_or(i64::MAX),
         ..StateStatus::default()
     }

@@ -71,16 +71,27 @@ fn create(path: &Path, entry: &Entry, owner: Option<NonZeroU32>) -> io::Result<(
     owner.map_or(Ok(()), |id| lchown(path, Some(id.get()), Some(id.get())))
 }
 
+/// How a directory differs from a snapshot.
+pub(super) struct Scan {
+    pub(super) changes: Changes,
+    /// Whether there are also differences that are not stored: pipes, sockets or directory modes.
+    pub(super) has_other_changes: bool,
+}
+
 /// Compares the directory `top` with `initial`. New and modified entries may total `limit` bytes.
-pub(super) fn scan(top: &Path, initial: &Snapshot, limit: u64) -> Result<Changes, ScanError> {
+pub(super) fn scan(top: &Path, initial: &Snapshot, limit: u64) -> Result<Scan, ScanError> {
     let unreadable = |path: &str, error| ScanError::Unreadable(format!("./{path}"), error);
     let top = File::open(top).map_err(|error| unreadable("", error))?;
     let mut missing: BTreeSet<&String> = initial.0.keys().collect();
     let mut changes = BTreeMap::new();
     let (mut remaining, mut visited) = (limit, 0);
+    let mut has_other_changes = false;
     let mut prefixes = vec![String::new()];
     while let Some(prefix) = prefixes.pop() {
         let directory = open_beneath(&top, Path::new(&prefix)).map_err(|error| unreadable(&prefix, error))?;
+        has_other_changes |= !directory
+            .metadata()
+            .is_ok_and(|metadata| metadata.permissions().mode() & 0o777 == 0o755);
         for name in entry_names(&directory).map_err(|error| unreadable(&prefix, error))? {
             let invalid = || ScanError::InvalidPath(format!("./{prefix}"));
             let name = name.map_err(|error| unreadable(&prefix, error))?;
@@ -98,6 +109,7 @@ pub(super) fn scan(top: &Path, initial: &Snapshot, limit: u64) -> Result<Changes
             let longest = remaining.max(before.map_or(0, size)) + 1;
             let Some(entry) = read(&directory, name, longest).map_err(|error| unreadable(&path, error))?
             else {
+                has_other_changes = true;
                 continue;
             };
             missing.remove(&path);
@@ -114,7 +126,10 @@ pub(super) fn scan(top: &Path, initial: &Snapshot, limit: u64) -> Result<Changes
         }
     }
     changes.extend(missing.into_iter().map(|path| (path.clone(), None)));
-    Ok(Changes(changes))
+    Ok(Scan {
+        changes: Changes(changes),
+        has_other_changes,
+    })
 }
 
 fn size(entry: &Entry) -> u64 {

@@ -107,3 +107,19 @@ fn nothing_is_written_through_a_link() {
     assert!(disk::write(&base.path().join("top"), &files, None).is_err());
     assert_eq!(fs::read_dir(outside.path()).unwrap().count(), 0);
 }
+
+#[test]
+fn a_changed_directory_mode_does_not_reach_the_next_run() {
+    let (_base, prepare) = setup();
+    let first = prepare("u", &source());
+    chmod(first.path().join("m"), 0o555).unwrap();
+    assert!(
+        !prepare("u", &source())
+            .path()
+            .join("m")
+            .metadata()
+            .unwrap()
+            .permissions()
+            .readonly()
+    );
+}
