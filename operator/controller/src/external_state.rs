@@ -64,8 +64,8 @@ pub(crate) async fn check(
         invalid: true,
         interrupted: false,
         message: format!(
-            "This Workspace's state is empty, but {evidence}. If no resources exist yet, set spec.state.ignoreExternal to true. Until \
-             then nothing is applied, because existing resources would be created again."
+            "Nothing is applied, because existing resources could be created again: this Workspace's state is empty, but {evidence}. \
+             If no resources exist yet, set spec.state.ignoreExternal to true instead."
         ),
     })
 }
@@ -106,8 +106,8 @@ fn adoption(suffix: &str) -> String {
 
 fn migration(slot: &Slot) -> String {
     format!(
-        "To migrate that state, export it with `terraform state pull > FILE` and run `ashlar state push --namespace {} --workspace {} \
-         --suffix {} FILE`",
+        "To migrate that state, stop applying against it, export it with `terraform state pull > FILE` (or tofu), and run \
+         `ashlar state push --namespace {} --workspace {} --suffix {} FILE`",
         slot.namespace(),
         slot.workspace(),
         slot.suffix()
@@ -177,7 +177,11 @@ fn suffix_in_namespace(root: &Module, namespace: &str) -> Option<String> {
     let names_cluster = ["host", "config_context", "config_context_cluster"]
         .into_iter()
         .any(|name| argument(name).is_some());
-    if root.cloud.is_some() || names_cluster || text("namespace")? != namespace {
+    let named = match argument("namespace") {
+        Some(_) => text("namespace")?,
+        None => "default".to_owned(),
+    };
+    if root.cloud.is_some() || names_cluster || named != namespace {
         return None;
     }
     text("secret_suffix")
@@ -229,6 +233,17 @@ mod tests {
                 &format!("terraform {{\n{block} {{\n{body}\n}}\n}}\n").replace('\'', "\""),
             );
             assert!(got.contains(want), "{block} {body}: {got}");
+        }
+    }
+
+    #[test]
+    fn a_kubernetes_backend_defaults_to_the_default_namespace() {
+        let text = "terraform {\n  backend \"kubernetes\" { secret_suffix = \"old\" }\n}\n";
+        let package = Package::of_texts([("main.tf".into(), text.into())].into());
+        for (namespace, want) in [("default", "To adopt"), ("team", "To migrate")] {
+            let slot = Slot::new(namespace, "default", "app", Default::default()).unwrap();
+            let got = in_source(&package, Dialect::Terraform, &slot).unwrap();
+            assert!(got.contains(want), "{namespace}: {got}");
         }
     }
 

@@ -70,8 +70,8 @@ pub(crate) fn conflict(
     } = expected;
     let changed = |how: String| {
         format!(
-            "The state in Secret {secret} {how}. It tracks {} resources; the previous state tracked {resource_count}. Nothing is \
-             planned or applied, because resources could be duplicated or destroyed. Restore the previous state (lineage \
+            "The state in Secret {secret} {how}. It tracks {} resources; the expected state tracked {resource_count}. Nothing is \
+             planned or applied, because resources could be duplicated or destroyed. Restore the expected state (lineage \
              {lineage}, serial {serial}). To adopt the stored state instead, annotate the Workspace with {ACCEPT_STATE}={token}",
             found.resource_count
         )
