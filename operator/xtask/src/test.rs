@@ -44,8 +44,12 @@ pub(crate) fn run(Args {}: &Args) -> Result<()> {
     }));
     steps.extend([
         Step::new("real providers", || with_plugins(Suite::Providers.command()?)),
-        Step::new("real providers beside Terraform", || {
-            conformance("real tests/real")
+        // The aws case takes six CPU-minutes and is run separately. The node tests also compare that provider with Terraform.
+        Step::new("offline providers beside Terraform", || {
+            conformance("real tests/real --filter offline")
+        }),
+        Step::new("kubernetes provider beside Terraform", || {
+            conformance("real tests/real --filter kubernetes")
         }),
         Step::new("stores on a cluster", || e2e::stores().map(Some)),
         Step::new("end to end", || e2e::fresh(None, None).map(Some)),
