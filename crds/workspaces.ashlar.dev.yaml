@@ -533,7 +533,9 @@ spec:
                     type: array
                 type: object
               history:
-                description: Limits on the Plan and Run objects that the operator retains.
+                description: >-
+                  Limits on the Plan objects, Run objects and earlier states that the operator
+                  retains.
                 properties:
                   plans:
                     default: 3
@@ -552,6 +554,15 @@ spec:
                     format: int32
                     maximum: 50.0
                     minimum: 1.0
+                    type: integer
+                  states:
+                    default: 3
+                    description: >-
+                      Number of earlier states to retain, from 0 to 20. The state is archived before
+                      each apply. Defaults to 3.
+                    format: int32
+                    maximum: 20.0
+                    minimum: 0.0
                     type: integer
                 type: object
               interval:
@@ -1080,6 +1091,50 @@ spec:
                   Settings for the Terraform state, which is stored in a Secret in the
                   Workspace's namespace.
                 properties:
+                  encryption:
+                    description: >-
+                      Encrypts the state, its journal and its history. Terraform cannot read an
+                      encrypted state. If omitted, they are stored unencrypted, and an encrypted state is an
+                      error.
+                    properties:
+                      activeKey:
+                        description: Entry of the Secret that encrypts. Change it to rotate the key.
+                        maxLength: 253
+                        minLength: 1
+                        pattern: ^[-._a-zA-Z0-9]+$
+                        type: string
+                      decrypt:
+                        description: >-
+                          If true, the state is decrypted and stored unencrypted. Set it instead of
+                          `activeKey`. Defaults to false.
+                        type: boolean
+                      secretRef:
+                        description: >-
+                          Secret in which each entry is a key of at least 32 random bytes. Any entry can
+                          decrypt.
+                        properties:
+                          name:
+                            description: Name of the Secret, in the Workspace's namespace.
+                            maxLength: 253
+                            minLength: 1
+                            type: string
+                            x-kubernetes-validations:
+                            - message: "must be a Kubernetes object name without a namespace: lowercase letters, digits, '-' and '.', starting and ending with a letter or digit"
+                              optionalOldSelf: true
+                              rule: >-
+                                (oldSelf.hasValue() && oldSelf.value() == self) ||
+                                self.matches('^[a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*$')
+                        required:
+                        - name
+                        type: object
+                    required:
+                    - secretRef
+                    type: object
+                    x-kubernetes-validations:
+                    - message: >-
+                        set activeKey to the Secret entry that encrypts the state, or set decrypt to
+                        true, but not both
+                      rule: has(self.activeKey) != (has(self.decrypt) && self.decrypt)
                   ignoreExternal:
                     description: "If true, the first apply may start from an empty state even if the operator finds evidence of a state elsewhere: a `backend` or `cloud` block, a state file in the source, or another state Secret for this name. Set it only if the resources do not exist yet. Defaults to false."
                     type: boolean
@@ -1095,7 +1150,7 @@ spec:
                     type: string
                 type: object
               suspend:
-                description: "If true, the operator starts no fetch, plan or apply, including the destroy for `deletionPolicy: Destroy`. A run in progress continues. Defaults to false."
+                description: "If true, the operator starts no fetch, plan or apply, including the destroy for `deletionPolicy: Destroy`. A run in progress continues, and Operations are still carried out. Defaults to false."
                 type: boolean
               terraformWorkspace:
                 default: default
@@ -1476,6 +1531,36 @@ spec:
                 x-kubernetes-list-map-keys:
                 - type
                 x-kubernetes-list-type: map
+              continuation:
+                description: Interrupted apply that can continue without a new approval.
+                properties:
+                  inputs:
+                    description: Input digest of those plans.
+                    type: string
+                  mac:
+                    description: Authentication code over these fields. For internal use.
+                    type: string
+                  plans:
+                    description: Digests of the interrupted plan, and of the earlier plans that it continued.
+                    items:
+                      type: string
+                    maxItems: 5
+                    type: array
+                  remainder:
+                    description: >-
+                      Digest of the pending plan, if all of its changes were approved with the
+                      interrupted one.
+                    type: string
+                  serial:
+                    description: Serial number of the state after the interruption.
+                    format: int64
+                    type: integer
+                required:
+                - inputs
+                - mac
+                - plans
+                - serial
+                type: object
               failures:
                 description: >-
                   Number of consecutive failed runs, which determines the retry delay. Absent if
@@ -1574,7 +1659,7 @@ spec:
                     description: Operator replica or CLI user that holds the lock.
                     type: string
                   id:
-                    description: Lock ID, as used by `terraform force-unlock`.
+                    description: Lock ID, as used by `kubectl ashlar force-unlock` and `terraform force-unlock`.
                     type: string
                   operation:
                     description: Operation that acquired the lock, such as `OperationTypeApply`.
@@ -1596,6 +1681,11 @@ spec:
                   reconciliation.
                 format: int64
                 type: integer
+              otherHandledReconcileAt:
+                description: >-
+                  Value that the other of those two annotations had at that time, if both were
+                  set.
+                type: string
               outputs:
                 description: First 200 outputs of the root module.
                 items:
@@ -1653,7 +1743,7 @@ spec:
                     - serial
                     type: object
                   cause:
-                    description: "Why the plan was created: `Initial` (there was no plan), `InputsChanged`, `StateChanged`, `ModeChanged`, `PolicyChanged`, `Requested`, `DriftCheck`, `ActionsInvoked`, `ChangesDeferred` or `Deletion`."
+                    description: "Why the plan was created: `Initial` (there was no plan), `InputsChanged`, `StateChanged`, `ModeChanged`, `PolicyChanged`, `Requested`, `DriftCheck`, `ActionsInvoked`, `ChangesDeferred`, `Operation` or `Deletion`."
                     type: string
                   changes:
                     description: First 50 resource changes.
@@ -1661,7 +1751,7 @@ spec:
                       description: A planned change to one resource instance.
                       properties:
                         action:
-                          description: "Planned action: `create`, `read`, `update`, `delete`, `replace`, `move`, `import` or `forget`."
+                          description: "Planned action: `create`, `read`, `update`, `delete`, `replace`, `move`, `import` or `forget`. The plan of an Operation can also have `taint`, `untaint` and `restore`."
                           type: string
                         address:
                           description: Address of the resource instance.
@@ -1753,12 +1843,26 @@ spec:
                     maxItems: 64
                     type: array
                   kind:
-                    description: "Kind of plan: `Apply` (makes the infrastructure match the configuration), `Destroy` (destroys resources) or `Refresh` (records drift in the state)."
+                    description: "Kind of plan: `Apply` (makes the infrastructure match the configuration), `Destroy` (destroys resources), `Refresh` (records drift in the state) or `Operation` (edits the state)."
                     enum:
                     - Apply
                     - Destroy
                     - Refresh
+                    - Operation
                     type: string
+                  operation:
+                    description: Operation that the plan carries out. Present only with the kind `Operation`.
+                    properties:
+                      name:
+                        description: Name of the Operation.
+                        type: string
+                      requester:
+                        description: User who requested it, and who counts as the author of the plan.
+                        type: string
+                    required:
+                    - name
+                    - requester
+                    type: object
                   partial:
                     description: >-
                       True if `spec.plan.targets` or `spec.plan.exclude` limits the plan, so other
@@ -1978,8 +2082,8 @@ spec:
                     description: >-
                       First 50 changes whose outcome is unknown because a run was interrupted. A
                       refresh resolves changes to resources that are in the state. For each other entry,
-                      check whether the resource was created or the action ran. Import or delete such a
-                      resource, then list the address in the `ashlar.dev/settled` annotation.
+                      check whether the resource was created or the action ran. Then run `kubectl ashlar
+                      resolve`, or list the address in the `ashlar.dev/settled` annotation.
                     items:
                       description: A change whose outcome is unknown.
                       properties:
@@ -2126,6 +2230,36 @@ spec:
                 - secret
                 - serial
                 type: object
+              stateEncryptionKey:
+                description: >-
+                  Entry of `spec.state.encryption.secretRef` that encrypts the state, its journal
+                  and its history. It changes only when a rotation is complete. Absent if the
+                  state is not encrypted.
+                type: string
+              stateHistory:
+                description: Earlier versions of the state that can be restored, newest first.
+                items:
+                  description: An earlier version of the state.
+                  properties:
+                    archivedAt:
+                      description: Time at which the apply that replaced it started.
+                      format: date-time
+                      type: string
+                    resourceCount:
+                      description: Number of resource instances in it.
+                      format: int64
+                      type: integer
+                    serial:
+                      description: Serial number, by which a `RestoreState` Operation selects the version.
+                      format: int64
+                      type: integer
+                  required:
+                  - archivedAt
+                  - resourceCount
+                  - serial
+                  type: object
+                maxItems: 20
+                type: array
             type: object
         required:
         - spec

@@ -57,6 +57,12 @@ impl Bench {
         }
     }
 
+    /// The same programs with another control plane, in which the CRDs are installed.
+    pub fn on_cluster(&self, kubeconfig: PathBuf) -> Result<Self> {
+        let bench = Self { kubeconfig, ..self.clone() };
+        bench.install().map(|()| bench)
+    }
+
     fn install(&self) -> Result<()> {
         let definitions = process::output(Command::new(&self.ashlar).arg("crd"))?;
         self.kubectl_with(
@@ -73,6 +79,7 @@ impl Bench {
             "crd/planpolicies.ashlar.dev",
             "crd/providerconfigs.ashlar.dev",
             "crd/clusterproviderconfigs.ashlar.dev",
+            "crd/operations.ashlar.dev",
             "--timeout=60s",
         ])?;
         Ok(())

@@ -72,6 +72,9 @@ spec:
                       - username
                       type: object
                     type: array
+                  continues:
+                    description: Digest of the interrupted plan whose approval was used.
+                    type: string
                   method:
                     description: "`PlanApproval` (by the users in `approvers`), `ApprovedPlan` (by `spec.approval.approvedPlan`, which names no user), `Auto` or `AutoWhen`."
                     enum:
@@ -93,11 +96,12 @@ spec:
                 description: Name of the Plan object with the diff, which may have been pruned.
                 type: string
               planKind:
-                description: "Kind of plan: `Apply`, `Destroy` or `Refresh`."
+                description: "Kind of plan: `Apply`, `Destroy`, `Refresh` or `Operation`."
                 enum:
                 - Apply
                 - Destroy
                 - Refresh
+                - Operation
                 type: string
               requestedAt:
                 description: Time at which the run was queued, with microseconds.

@@ -71,6 +71,13 @@ app.kubernetes.io/managed-by: {{ .Release.Service }}
 - apiGroups: [ashlar.dev]
   resources: [planapprovals]
   verbs: [list, watch, create, delete]
+# The same holds for an Operation.
+- apiGroups: [ashlar.dev]
+  resources: [operations]
+  verbs: [list, watch, create, patch, delete]
+- apiGroups: [ashlar.dev]
+  resources: [operations/status]
+  verbs: [patch]
 - apiGroups: [ashlar.dev]
   resources: [providerconfigs]
   verbs: [get, list, watch]

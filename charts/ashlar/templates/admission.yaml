@@ -70,6 +70,44 @@ spec:
       reason: Forbidden
 ---
 {{ include "ashlar.admissionBinding" (dict "name" (print $name "-identity") "root" .) }}
+---
+# Proves who requests an Operation, and authorizes each type with its own verb on the Workspace.
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata:
+  name: {{ $name }}-identity-operations
+  labels:
+    {{- include "ashlar.selector" . | nindent 4 }}
+spec:
+  failurePolicy: Fail
+  matchConstraints:
+    resourceRules:
+      - {apiGroups: [ashlar.dev], apiVersions: ["*"], resources: [operations], operations: [CREATE]}
+  variables:
+    - name: verb
+      expression: >-
+        {'ForceUnlock': 'force-unlock', 'StateMove': 'state-move', 'StateRemove': 'state-remove', 'RestoreState': 'restore-state'}
+        [?object.spec.type].orValue(object.spec.type.lowerAscii())
+    - name: workspace
+      expression: authorizer.group('ashlar.dev').resource('workspaces').namespace(request.namespace).name(object.spec.workspace)
+    # The operator skips a restored copy. An administrator who can impersonate anyone may create one.
+    - name: isRestore
+      expression: >-
+        object.metadata.?annotations[?'ashlar.dev/original-uid'].hasValue() &&
+        authorizer.group('').resource('users').check('impersonate').allowed()
+  validations:
+    - expression: object.spec.requester == request.userInfo.username || variables.isRestore
+      messageExpression: "'spec.requester must be your own username, ' + request.userInfo.username"
+      reason: Forbidden
+    - expression: variables.workspace.check(variables.verb).allowed()
+      messageExpression: >-
+        'this Operation needs the verb ' + variables.verb + ' on the Workspace, which the ClusterRole {{ $name }}-state-admin grants'
+      reason: Forbidden
+    - expression: "object.spec.type != 'Resolve' || !has(object.spec.importID) || variables.workspace.check('import').allowed()"
+      message: resolving a change by importing its object also needs the verb import on the Workspace
+      reason: Forbidden
+---
+{{ include "ashlar.admissionBinding" (dict "name" (print $name "-identity-operations") "root" .) }}
 {{- end }}
 {{- if $values.approvals.restrictSpec }}
 {{- if not $values.clusterResources }}

@@ -1,7 +1,7 @@
 {{- $values := include "ashlar.values" . | fromJson }}
 {{- if and .Values.rbac.create $values.clusterResources }}
 {{- $name := include "ashlar.clusterName" . }}
-# Lets the operator read cluster-scoped settings, the namespace labels that they select, and the admission policy.
+# Lets the operator read cluster-scoped settings, the namespace labels that they select, and the admission policies.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:
@@ -20,7 +20,7 @@ rules:
     verbs: [get, list, watch]
   - apiGroups: [admissionregistration.k8s.io]
     resources: [validatingadmissionpolicies, validatingadmissionpolicybindings]
-    resourceNames: [{{ $name }}-identity]
+    resourceNames: [{{ $name }}-identity, {{ $name }}-identity-operations]
     verbs: [get]
 ---
 apiVersion: rbac.authorization.k8s.io/v1

@@ -1,6 +1,6 @@
 {{- $values := include "ashlar.values" . | fromJson }}
 {{- if and .Values.rbac.create $values.clusterResources }}
-{{- range $role := list "viewer" "plan-viewer" "editor" "approver" }}
+{{- range $role := list "viewer" "plan-viewer" "editor" "approver" "state-admin" }}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
@@ -16,7 +16,7 @@ metadata:
     {{- end }}
 rules:
   - apiGroups: [ashlar.dev]
-    resources: [workspaces, runs, planapprovals, planpolicies]
+    resources: [workspaces, runs, planapprovals, planpolicies, operations]
     verbs: [get, list, watch]
   - apiGroups: ["", events.k8s.io]
     resources: [events]
@@ -26,7 +26,20 @@ rules:
     resources: [plans]
     verbs: [get, list, watch]
   {{- end }}
-  {{- if eq $role "editor" }}
+  {{- if has $role (list "editor" "state-admin") }}
+  - apiGroups: [ashlar.dev]
+    resources: [operations]
+    verbs: [create, delete]
+  # Each type of Operation needs its own verb.
+  - apiGroups: [ashlar.dev]
+    resources: [workspaces]
+    verbs: [cancel, import, resolve, state-move, state-remove, taint, untaint]
+  {{- end }}
+  {{- if eq $role "state-admin" }}
+  - apiGroups: [ashlar.dev]
+    resources: [workspaces]
+    verbs: [force-unlock, restore-state]
+  {{- else if eq $role "editor" }}
   - apiGroups: [ashlar.dev]
     resources: [workspaces]
     verbs: [create, update, patch, delete, deletecollection]

@@ -1,5 +1,7 @@
 //! Deleting a Workspace together with its inputs or its namespace.
 
+use std::collections::BTreeSet;
+
 use anyhow::{Context, Result};
 use ashlar_e2e::{Bench, Namespace, Operator, eventually, message};
 use ashlar_xtask::process;
@@ -21,7 +23,12 @@ fn run(namespace: &Namespace, line: &str) -> Result<String> {
 }
 
 /// Creates a Workspace whose source and credentials are objects of the same name. `remote` has the provider's objects.
+///
+/// If the name starts with `encrypted`, the Secret also has the key of the state.
 fn create(namespace: &Namespace, remote: &Namespace, name: &str, mut spec: Value) -> Result<()> {
+    if name.starts_with("encrypted") {
+        spec["state"] = json!({"encryption": {"secretRef": {"name": name}, "activeKey": "key"}});
+    }
     spec["source"] = json!({"configMapRef": {"name": name}});
     spec["variables"] = json!([{"name": "name", "value": name}]);
     spec["env"] =
@@ -31,49 +38,61 @@ fn create(namespace: &Namespace, remote: &Namespace, name: &str, mut spec: Value
     let metadata = json!({"name": name});
     let items = json!([
         {"apiVersion": "v1", "kind": "ConfigMap", "metadata": metadata, "data": {"main.tf": MODULE}},
-        {"apiVersion": "v1", "kind": "Secret", "metadata": metadata, "stringData": {"directory": remote.world.path()}},
+        {"apiVersion": "v1", "kind": "Secret", "metadata": metadata, "stringData": {"directory": remote.world.path(), "key": name.repeat(8)}},
         {"apiVersion": "ashlar.dev/v1alpha1", "kind": "Workspace", "metadata": metadata, "spec": spec},
     ]);
-    namespace.apply(&json!({"apiVersion": "v1", "kind": "List", "items": items}).to_string())?;
-    namespace.wait_reason(name, "Applied").map(drop)
+    namespace.apply(&json!({"apiVersion": "v1", "kind": "List", "items": items}).to_string())
 }
 
 #[test]
-fn a_destroy_needs_neither_the_inputs_nor_a_valid_configuration() -> Result<()> {
+fn every_order_propagation_and_policy_ends_as_configured() -> Result<()> {
     let namespace = Namespace::new(&Bench::open()?, "prune")?;
     let _operator = Operator::start(&namespace, &[])?;
-    for cascade in ["background", "foreground"] {
-        for damage in ["inputs", "syntax"] {
-            let name = &format!("{cascade}-{damage}");
-            // The policy changes after the apply, when the stored plan still has an owner.
-            create(&namespace, &namespace, name, json!({}))?;
-            namespace.patch(name, &json!({"spec": {"deletionPolicy": "Destroy"}}))?;
-            namespace.wait_reason(name, "Applied")?;
-            if damage == "inputs" {
-                run(&namespace, &format!("delete secret/{name} configmap/{name}"))?;
-            } else {
-                run(
-                    &namespace,
-                    &format!(r#"patch configmap {name} --patch={{"data":{{"bad.tf":"{{"}}}}"#),
-                )?;
+    let mut cases = Vec::new();
+    for policy in ["Destroy", "Retain"] {
+        for cascade in ["background", "foreground"] {
+            for first in ["inputs", "encrypted-inputs", "syntax", "workspace"] {
+                cases.push((format!("{first}-{cascade}-{}", policy.to_lowercase()), policy, cascade));
             }
-            run(
-                &namespace,
-                &format!("delete workspace {name} --cascade={cascade} --wait=false"),
-            )?;
-            namespace.wait_gone(name)?;
-            assert_eq!(namespace.world.pots()?, [""; 0], "{name}");
         }
     }
-    assert_eq!(
-        run(
-            &namespace,
-            "get secrets --selector=app.kubernetes.io/managed-by=ashlar --output=name"
-        )?
-        .trim(),
-        "secret/ashlar-key"
-    );
-    Ok(())
+    for (name, ..) in &cases {
+        create(&namespace, &namespace, name, json!({}))?;
+    }
+    // The policy changes after the apply, when the stored plan still has an owner.
+    for (name, policy, _) in &cases {
+        namespace.wait_reason(name, "Applied")?;
+        // A Workspace that is deleted first waits for an approval, by which time its inputs are gone too.
+        let approval = json!({"policy": if name.starts_with("workspace") { "Manual" } else { "Auto" }});
+        namespace.patch(name, &json!({"spec": {"deletionPolicy": policy, "approval": approval}}))?;
+    }
+    for (name, policy, cascade) in &cases {
+        namespace.wait_reason(name, "Applied")?;
+        let inputs = format!("delete secret/{name} configmap/{name}");
+        let workspace = format!("delete workspace {name} --cascade={cascade} --wait=false");
+        let syntax = format!(r#"patch configmap {name} --patch={{"data":{{"bad.tf":"{{"}}}}"#);
+        let steps = match name.split('-').next() {
+            Some("workspace") => [workspace, inputs],
+            Some("syntax") => [syntax, workspace],
+            _ => [inputs, workspace],
+        };
+        steps.iter().try_for_each(|line| run(&namespace, line).map(drop))?;
+        if name.starts_with("workspace") && *policy == "Destroy" {
+            // The copy of the inputs has the same digest, so the plan stays valid.
+            namespace.approve(name, &namespace.pending(name, "")?)?;
+        }
+    }
+    cases.iter().try_for_each(|(name, ..)| namespace.wait_gone(name))?;
+
+    let retained = BTreeSet::from_iter(cases.iter().filter(|case| case.1 == "Retain").map(|case| &case.0));
+    let expected = |prefix: &str, suffix: &str| Vec::from_iter(retained.iter().map(|name| format!("{prefix}{name}{suffix}")));
+    assert_eq!(namespace.world.pots()?, expected("pot-", "-1"));
+    let states = run(&namespace, "get secrets --selector=tfstate --output=name")?;
+    assert_eq!(Vec::from_iter(states.lines()), expected("secret/tfstate-default-", ""));
+    eventually("only the retained states have other Secrets", || {
+        let names = run(&namespace, "get secrets --selector=app.kubernetes.io/managed-by=ashlar --output=name")?;
+        Ok(names.lines().all(|name| name == "secret/ashlar-key" || name.ends_with("-retain")))
+    })
 }
 
 #[test]
@@ -83,7 +102,7 @@ fn a_deleted_namespace_destroys_or_retains_every_state() -> Result<()> {
     let empty = Namespace::without_release(&bench, "former")?;
     let values = [
         format!("watchNamespaces={{{},{}}}", tenant.name, empty.name),
-        "protectNamespaces=true,identity.serviceAccounts=optional".to_owned(),
+        "protectNamespaces=true,identity.serviceAccounts=optional,jobs.mode=optional".to_owned(),
     ];
     let system = Namespace::with_values(&bench, "system", &values)?;
     let operator = Operator::start(&system, &[])?;
@@ -114,11 +133,15 @@ fn a_deleted_namespace_destroys_or_retains_every_state() -> Result<()> {
             json!({"deletionPolicy": "Destroy", "deletionProtection": true}),
         ),
         ("retained", json!({})),
+        ("encrypted-job", json!({"deletionPolicy": "Destroy"})),
+        ("encrypted", json!({})),
     ] {
         create(&tenant, &system, name, spec)?;
+        tenant.wait_reason(name, "Applied")?;
     }
     tenant.patch("manual", &json!({"spec": {"approval": {"policy": "Manual"}}}))?;
     create(&empty, &system, "earlier", json!({}))?;
+    empty.wait_reason("earlier", "Applied")?;
     run(&empty, "delete workspace earlier")?;
     let refusal = run(&tenant, "delete workspace protected")
         .unwrap_err()
@@ -130,6 +153,7 @@ fn a_deleted_namespace_destroys_or_retains_every_state() -> Result<()> {
 
     // Nothing is lost while the operator is stopped, and the namespace explains why it waits.
     operator.stop()?;
+    tenant.patch("encrypted-job", &json!({"spec": {"execution": {"mode": "Job"}}}))?;
     bench.kubectl(&["delete", "namespace", &tenant.name, &empty.name, "--wait=false"])?;
     eventually("the namespace names the cause", || {
         Ok(run(&tenant, &format!("get namespace {} --output=yaml", tenant.name))?.contains("Ashlar"))
@@ -137,6 +161,9 @@ fn a_deleted_namespace_destroys_or_retains_every_state() -> Result<()> {
     let _operator = Operator::start(&system, &[])?;
     tenant.wait_gone("account")?;
     tenant.wait_gone("retained")?;
+    tenant.wait("encrypted-job", "the condition names a remedy", |workspace| message(workspace, "Ready").contains("InProcess").then_some(()))?;
+    tenant.patch("encrypted-job", &json!({"spec": {"execution": {"mode": "InProcess"}}}))?;
+    tenant.wait_gone("encrypted-job")?;
     let digest = tenant.pending("manual", "")?;
     assert!(
         message(&tenant.wait_reason("protected", "DeletionProtected")?, "Ready")
@@ -146,6 +173,7 @@ fn a_deleted_namespace_destroys_or_retains_every_state() -> Result<()> {
         system.world.pots()?,
         [
             "pot-earlier-1",
+"pot-encrypted-1",
             "pot-manual-1",
             "pot-protected-1",
             "pot-retained-1"
@@ -159,16 +187,17 @@ fn a_deleted_namespace_destroys_or_retains_every_state() -> Result<()> {
                 && empty.get("namespace", &empty.name)?.is_none(),
         )
     })?;
-    assert_eq!(system.world.pots()?, ["pot-earlier-1", "pot-retained-1"]);
+    assert_eq!(system.world.pots()?, ["pot-earlier-1", "pot-encrypted-1", "pot-retained-1"]);
 
     let listed = run(
         &system,
         r#"get secrets --selector=tfstate --output=jsonpath={range.items[*]}{.metadata.annotations.ashlar\.dev/moved-from}={.metadata.labels.tfstateSecretSuffix},{end}"#,
     )?;
-    assert_eq!(listed.matches(',').count(), 2, "{listed}");
+    assert_eq!(listed.matches(',').count(), 3, "{listed}");
+    for name in ["retained", "encrypted"] {
     let suffix = listed
         .split(',')
-        .find_map(|entry| entry.strip_prefix(&format!("{}/tfstate-default-retained=", tenant.name)))
+        .find_map(|entry| entry.strip_prefix(&format!("{}/tfstate-default-{name}=", tenant.name)))
         .context("the state was not retained")?;
     let state = process::output(bench.cli().args([
         "state",
@@ -178,7 +207,9 @@ fn a_deleted_namespace_destroys_or_retains_every_state() -> Result<()> {
         "--suffix",
         suffix,
     ]))?;
-    assert!(state.contains("pot-retained-1"), "{state}");
+    assert!(state.contains(&format!("pot-{name}-1")), "{state}");
+}
+assert_eq!(run(&system, "get secrets --output=name")?.matches("ashlar-keys-").count(), 1);
     assert!(!run(&system, "get secrets --output=name")?.contains("ashlar-plan-"));
     Ok(())
 }

@@ -1,7 +1,10 @@
 //! Backing up and restoring, as docs/backup.md describes it, and provider pins.
 
-use anyhow::{Context, Result};
-use ashlar_e2e::{Bench, Hosts, Namespace, Operator};
+use std::{path::Path, process::Command};
+
+use anyhow::{Context, Result, ensure};
+use ashlar_xtask::{cluster::Cluster, layout, process, tools::{self, Group}};
+use ashlar_e2e::{Bench, Hosts, Namespace, Operator, World};
 use serde_json::{Value, json};
 
 const NAME: &str = "app";
@@ -31,42 +34,39 @@ fn provider_version(workspace: &Value) -> &Value {
     &workspace["status"]["providers"][0]["version"]
 }
 
-fn export(namespace: &Namespace, arguments: &str) -> Result<Vec<Value>> {
-    let arguments = format!("get --output=json {arguments}");
-    let list: Value = serde_json::from_str(&namespace.kubectl(&Vec::from_iter(arguments.split(' ')))?)?;
-    list["items"]
-        .as_array()
-        .cloned()
-        .context("kubectl returned no list")
+/// Runs a shell block of the backup page for this namespace, in a directory that holds the backup.
+fn run_documented(index: usize, namespace: &Namespace, directory: &Path, with_owners: bool) -> Result<()> {
+    let page = std::fs::read_to_string(layout::root().join("docs/backup.md"))?;
+    let block = page.split("```sh\n").nth(index + 1).and_then(|rest| rest.split("```").next());
+    let mut script = block.context("the page has no such block")?.replace("team-a", &namespace.name);
+    if with_owners {
+        script = script.replace("{name, labels, annotations}", "{name, labels, annotations, ownerReferences}");
+    }
+    process::need("jq", "the backup page uses it")?;
+    let mut bash = Command::new("bash");
+    bash.args(["-euo", "pipefail", "-c", &script]).current_dir(directory);
+    process::output(bash.env("KUBECONFIG", &namespace.bench.kubeconfig)).map(drop)
 }
 
-fn restore(namespace: &Namespace, objects: &[Value], with_owners: bool) -> Result<()> {
-    let mut objects = objects.to_vec();
-    for object in &mut objects {
-        let metadata = object["metadata"]
-            .as_object_mut()
-            .context("an object has no metadata")?;
-        metadata.retain(|key, _| {
-            matches!(&**key, "name" | "labels" | "annotations") || (with_owners && key == "ownerReferences")
-        });
-    }
-    let list = json!({"apiVersion": "v1", "kind": "List", "items": objects}).to_string();
-    namespace
-        .bench
-        .kubectl_with(&["create", "--namespace", &namespace.name, "--filename=-"], &list)
-        .map(drop)
+/// Returns a namespace for Workspaces, and one with a release that watches it.
+fn install(bench: &Bench, world: &World) -> Result<(Namespace, Namespace)> {
+    let tenant = Namespace::without_release(bench, "backup")?;
+    let values = [format!("watchNamespaces={{{}}}", tenant.name), format!("writableFolders={{{}}}", world.path().display())];
+    let system = Namespace::with_values(bench, "system", &values)?;
+    Ok((tenant, system))
 }
 
 #[test]
 fn a_restored_workspace_plans_no_changes_and_repeats_nothing() -> Result<()> {
     let bench = Bench::open()?;
-    let (origin, hosts) = (Namespace::new(&bench, "backup")?, Hosts::start(&bench)?);
+    let (world, hosts, directory) = (World::new()?, Hosts::start(&bench)?, tempfile::tempdir()?);
+let (origin, system) = install(&bench, &world)?;
     hosts.commit("shelf", &[("main.tf", r#"output "name" { value = "first" }"#)])?;
-    let operator = Operator::start(&origin, &[])?;
+    let operator = Operator::start(&system, &[])?;
     let source = |constraint| json!({"inline": {"files": {"main.tf": module(constraint, &hosts)}}});
     let spec = json!({
         "source": source("0.9.0"), "approval": {"policy": "Auto"}, "outputs": {"secretRef": {"name": "out"}},
-        "env": [{"name": "KILN_DIR", "value": origin.world.path()}], "history": {"plans": 0},
+        "env": [{"name": "KILN_DIR", "value": world.path()}], "history": {"plans": 0},
     });
     origin.apply_workspace(NAME, &spec)?;
     origin.wait_reason(NAME, "Applied")?;
@@ -78,31 +78,31 @@ fn a_restored_workspace_plans_no_changes_and_repeats_nothing() -> Result<()> {
     hosts.commit("shelf", &[("main.tf", r#"output "name" { value = "second" }"#)])?;
     operator.stop()?;
 
-    let (key, secrets): (Vec<_>, Vec<_>) = export(&origin, "secrets --selector=!owner")?
-        .into_iter()
-        .partition(|secret| secret["metadata"]["name"] == "ashlar-key");
-    assert!(json!(secrets).to_string().contains("ashlar-chunk-"));
-    let workspaces = export(&origin, "workspaces")?;
-    for is_complete in [true, false] {
-        let target = Namespace::with_values(
-            &bench,
-            "restored",
-            &[format!("writableFolders={{{}}}", origin.world.path().display())],
-        )?;
-        restore(
-            &target,
-            &[&secrets[..], if is_complete { &key[..] } else { &[] }].concat(),
-            is_complete,
-        )?;
-        restore(&target, &workspaces, is_complete)?;
-        let _operator = Operator::start(&target, &[])?;
-        assert_eq!(provider_version(&target.wait_reason(NAME, "NoChanges")?), "0.9.0");
-        assert_eq!(origin.world.pots()?, ["pot-first-2"]);
+    run_documented(0, &origin, directory.path(), false)?;
+    assert!(std::fs::read_to_string(directory.path().join("secrets.json"))?.contains("ashlar-chunk-"));
+    let mut key = system.get("secret", "ashlar-key")?.context("there is no key Secret")?;
+    key["metadata"] = json!({"name": "ashlar-key"});
 
-        target.kubectl(&["annotate", "workspace", NAME, "ashlar.dev/upgradeProviders=1"])?;
-        target.wait(NAME, "the provider is upgraded", |workspace| {
-            (provider_version(workspace) == "1.0.0").then_some(())
-        })?;
-    }
-    Ok(())
+    let second = Cluster::up(&directory.path().join("cluster"), &tools::build(&[Group::Kube])?)?;
+    let restore = || {
+        let bench = bench.on_cluster(second.kubeconfig())?;
+        for (with_owners, with_key) in [(true, true), (true, false), (false, true), (false, false)] {
+            let (target, system) = install(&bench, &world)?;
+            if with_key {
+                system.apply(&key.to_string())?;
+            }
+            let _operator = Operator::start(&system, &[])?;
+            run_documented(1, &target, directory.path(), with_owners)?;
+            let restored = target.wait_reason(NAME, "NoChanges")?;
+            ensure!(provider_version(&restored) == "0.9.0" && world.pots()? == ["pot-first-2"], "{restored:#}");
+            if !with_owners && !with_key {
+                target.kubectl(&["annotate", "workspace", NAME, "ashlar.dev/upgradeProviders=1"])?;
+                target.wait(NAME, "the provider is upgraded", |workspace| (provider_version(workspace) == "1.0.0").then_some(()))?;
+            }
+        }
+        Ok(())
+    };
+    let restored = restore();
+    second.destroy()?;
+    restored
 }

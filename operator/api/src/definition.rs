@@ -6,7 +6,9 @@ use kube::CustomResourceExt;
 use serde::{Serialize, Serializer};
 use serde_json::{Value as Json, json};
 
-use crate::{ClusterProviderConfig, Plan, PlanApproval, PlanPolicy, ProviderConfig, Run, Workspace};
+use crate::{
+    ClusterProviderConfig, Operation, Plan, PlanApproval, PlanPolicy, ProviderConfig, Run, Workspace,
+};
 
 /// Returns all CustomResourceDefinitions as a YAML stream.
 pub fn crds() -> String {
@@ -21,7 +23,7 @@ pub fn to_yaml(document: &Json) -> String {
     serde_saphyr::to_string(&NativeNumbers(document)).unwrap_or_default()
 }
 
-fn definitions() -> [Json; 7] {
+fn definitions() -> [Json; 8] {
     [
         workspace(),
         definition::<Plan>(),
@@ -30,6 +32,7 @@ fn definitions() -> [Json; 7] {
         definition::<PlanPolicy>(),
         definition::<ProviderConfig>(),
         definition::<ClusterProviderConfig>(),
+        definition::<Operation>(),
     ]
 }
 

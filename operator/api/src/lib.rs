@@ -5,6 +5,7 @@
 //!
 //! A [`Plan`] shows a diff and a [`Run`] records a plan or apply. A [`PlanApproval`] is one user's decision on a plan, and a
 //! [`PlanPolicy`] holds an administrator's rules. A [`ProviderConfig`] or [`ClusterProviderConfig`] holds shared credentials.
+//! An [`Operation`] repairs a state, a lock or a run.
 //!
 //! [`crds`] generates the CustomResourceDefinitions from these types. Doc comments on fields become the text of
 //! `kubectl explain` and the field references in `docs`, so write them for users. Comments on enum variants are not shown
@@ -27,6 +28,7 @@ mod definition;
 mod escape;
 mod execution;
 mod interval;
+mod operation;
 mod plan;
 mod plan_diff;
 mod policy;
@@ -35,6 +37,7 @@ mod reason;
 mod rules;
 mod run;
 mod source;
+mod state;
 mod status;
 mod variable;
 mod workspace;
@@ -48,6 +51,7 @@ pub use definition::{crds, to_yaml};
 pub use escape::{escape_controls, escape_line};
 pub use execution::{Execution, ExecutionMode, JobResources};
 pub use interval::parse_duration;
+pub use operation::{Operation, OperationPhase, OperationRef, OperationSpec, OperationStatus, OperationType};
 pub use plan::{HistoryLimits, Plan, PlanRef, PlanSpec};
 pub use plan_diff::{PlanDiff, PlanDiffError};
 pub use policy::{
@@ -64,6 +68,7 @@ pub use source::{
     ConfigMapRef, FileText, GitRef, GitSource, Inline, ModuleCredential, OciRef, OciSource, Source,
     SourceKind, SourceRef,
 };
+pub use state::{ContinuationStatus, StateEncryption, StateVersion};
 pub use status::{
     Basis, ChangeStatus, DeferredStatus, FailureStatus, InputsStatus, LockStatus, ModulePin, ObservedInput,
     OutputStatus, PlanKind, PlanStatus, PlanSummary, ProgressStatus, ProviderVersion, RunPhase, RunStatus,
@@ -81,7 +86,7 @@ pub const FINALIZER: &str = "ashlar.dev/workspace";
 pub const AUTHOR: &str = "ashlar.dev/author";
 /// Must be `"true"` on a ServiceAccount before a Workspace can use it.
 pub const ALLOW_WORKSPACES: &str = "ashlar.dev/allow-workspaces";
-/// The label of Plans, Runs and PlanApprovals that holds the UID of their Workspace.
+/// The label of Plans, Runs, PlanApprovals and Operations that holds the UID of their Workspace.
 pub const WORKSPACE_LABEL: &str = "ashlar.dev/workspace-uid";
 /// A new value triggers an immediate fetch and plan.
 pub const REQUESTED_AT: &str = "ashlar.dev/requestedAt";

@@ -63,6 +63,10 @@ pub struct HistoryLimits {
     #[serde(default = "default_runs")]
     #[schemars(range(min = 1, max = 50))]
     pub runs: i32,
+    /// Number of earlier states to retain, from 0 to 20. The state is archived before each apply. Defaults to 3.
+    #[serde(default = "default_states")]
+    #[schemars(range(min = 0, max = 20))]
+    pub states: i32,
 }
 
 impl Default for HistoryLimits {
@@ -70,11 +74,16 @@ impl Default for HistoryLimits {
         Self {
             plans: default_plans(),
             runs: default_runs(),
+            states: default_states(),
         }
     }
 }
 
 fn default_plans() -> i32 {
+    3
+}
+
+fn default_states() -> i32 {
     3
 }
 

@@ -105,6 +105,8 @@ reasons! {
     ApplyFailed,
     /// The run stopped before it finished.
     Interrupted,
+    /// A user stopped the run with a `Cancel` Operation.
+    Cancelled,
     /// A plan or apply ended together with its operator replica or its Job.
     RunLost,
     /// The Job of a plan or apply could not be created or did not start.
@@ -115,6 +117,10 @@ reasons! {
     Settled,
     /// The acknowledgement of uncertain changes could not be stored.
     SettleFailed,
+    /// An Operation was carried out.
+    OperationSucceeded,
+    /// An Operation could not be carried out, and changed nothing.
+    OperationFailed,
     /// Another process holds the state lock.
     LockHeld,
     /// The state could not be locked, or could not be read after locking.

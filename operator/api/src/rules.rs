@@ -177,3 +177,37 @@ pub(crate) fn no_requirement_with_auto() -> Rule {
         "require has no effect with the policy Auto; remove one of them",
     )
 }
+
+pub(crate) fn active_key_or_decrypt() -> Rule {
+    rule(
+        "has(self.activeKey) != (has(self.decrypt) && self.decrypt)",
+        "set activeKey to the Secret entry that encrypts the state, or set decrypt to true, but not both",
+    )
+}
+
+/// A field of an Operation is required with some types, optional with others, and forbidden with the rest.
+pub(crate) fn operation_field(field: &str, required: &[&str], optional: &[&str]) -> Rule {
+    let allowed = [required, optional].concat();
+    let message = match (required.join(", "), optional.join(", ")) {
+        (required, optional) if required.is_empty() => {
+            format!("{field} is allowed only with the type {optional}")
+        }
+        (required, optional) if optional.is_empty() => {
+            format!("{field} is required with the type {required}, and not allowed with others")
+        }
+        (required, optional) => format!(
+            "{field} is required with the type {required}, optional with {optional}, and not allowed with others"
+        ),
+    };
+    rule(
+        &format!("has(self.{field}) ? self.type in {allowed:?} : !(self.type in {required:?})"),
+        &message,
+    )
+}
+
+pub(crate) fn resolution_is_explicit() -> Rule {
+    rule(
+        "self.type != 'Resolve' || has(self.importID) != (has(self.absent) && self.absent)",
+        "the type Resolve needs either importID or absent: true",
+    )
+}

@@ -39,7 +39,7 @@ pub struct RunSpec {
     /// `Plan` or `Apply`.
     #[serde(rename = "type")]
     pub ty: RunType,
-    /// Kind of plan: `Apply`, `Destroy` or `Refresh`.
+    /// Kind of plan: `Apply`, `Destroy`, `Refresh` or `Operation`.
     pub plan_kind: PlanKind,
     /// Why the plan was created. See the Workspace's `status.plan.cause`.
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -81,6 +81,9 @@ pub struct RunApproval {
     /// Approvals that counted when the apply started.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub approvers: Vec<Approver>,
+    /// Digest of the interrupted plan whose approval was used.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub continues: Option<String>,
 }
 
 /// The way in which a plan passed the approval gate.

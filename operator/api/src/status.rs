@@ -7,8 +7,10 @@ use serde::{Deserialize, Serialize};
 
 use crate::{
     approval::{ApprovalStatus, AuthorshipStatus},
+    operation::OperationRef,
     plan::PlanRef,
     policy::RulesStatus,
+    state::{ContinuationStatus, StateVersion},
 };
 
 /// Most recently observed status of the Workspace. It contains no sensitive values.
@@ -46,6 +48,17 @@ pub struct WorkspaceStatus {
     /// Terraform state that the operator last read or wrote. Absent until a state exists.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub state: Option<StateStatus>,
+    /// Earlier versions of the state that can be restored, newest first.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[schemars(length(max = 20))]
+    pub state_history: Vec<StateVersion>,
+    /// Entry of `spec.state.encryption.secretRef` that encrypts the state, its journal and its history. It changes only
+    /// when a rotation is complete. Absent if the state is not encrypted.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub state_encryption_key: Option<String>,
+    /// Interrupted apply that can continue without a new approval.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub continuation: Option<ContinuationStatus>,
     /// Holder of the state lock, while a run holds the lock or waits for it.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub lock: Option<LockStatus>,
@@ -82,6 +95,9 @@ pub struct WorkspaceStatus {
     /// Last value of the `ashlar.dev/requestedAt` or `reconcile.fluxcd.io/requestedAt` annotation that a plan handled.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub last_handled_reconcile_at: Option<String>,
+    /// Value that the other of those two annotations had at that time, if both were set.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub other_handled_reconcile_at: Option<String>,
     /// Last value of the `ashlar.dev/settled` annotation that the operator handled. Only a different value has an
     /// effect.
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -109,6 +125,10 @@ impl Default for WorkspaceStatus {
             authorship: None,
             run: None,
             state: None,
+            state_history: Vec::new(),
+            state_encryption_key: None,
+            continuation: None,
+            other_handled_reconcile_at: None,
             lock: None,
             outputs: Vec::new(),
             last_applied_plan: None,
@@ -244,15 +264,18 @@ pub struct ObservedInput {
 pub struct PlanStatus {
     /// Identifier of the plan. Copy it to `spec.approval.approvedPlan` to approve the plan.
     pub digest: String,
-    /// Kind of plan: `Apply` (makes the infrastructure match the configuration), `Destroy` (destroys resources) or
-    /// `Refresh` (records drift in the state).
+    /// Kind of plan: `Apply` (makes the infrastructure match the configuration), `Destroy` (destroys resources),
+    /// `Refresh` (records drift in the state) or `Operation` (edits the state).
     pub kind: PlanKind,
+    /// Operation that the plan carries out. Present only with the kind `Operation`.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub operation: Option<OperationRef>,
     /// Phase of the plan: `Pending` (not yet applied), `Empty` (no changes) or `Applied`.
     pub standing: Standing,
     /// Time at which the plan was created. Unchanged if planning again gives the same digest.
     pub created_at: Time,
     /// Why the plan was created: `Initial` (there was no plan), `InputsChanged`, `StateChanged`, `ModeChanged`,
-    /// `PolicyChanged`, `Requested`, `DriftCheck`, `ActionsInvoked`, `ChangesDeferred` or `Deletion`.
+    /// `PolicyChanged`, `Requested`, `DriftCheck`, `ActionsInvoked`, `ChangesDeferred`, `Operation` or `Deletion`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub cause: Option<String>,
     /// Number of changes of each type.
@@ -317,6 +340,8 @@ pub enum PlanKind {
     Destroy,
     /// Records drift in the state.
     Refresh,
+    /// Edits the state for an Operation.
+    Operation,
 }
 
 /// The phase of a plan.
@@ -386,7 +411,8 @@ pub struct PlanSummary {
 pub struct ChangeStatus {
     /// Address of the resource instance.
     pub address: String,
-    /// Planned action: `create`, `read`, `update`, `delete`, `replace`, `move`, `import` or `forget`.
+    /// Planned action: `create`, `read`, `update`, `delete`, `replace`, `move`, `import` or `forget`. The plan of an
+    /// Operation can also have `taint`, `untaint` and `restore`.
     pub action: String,
     /// Reason for the action, like `action_reason` in Terraform's JSON plan format.
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -420,8 +446,8 @@ pub struct RunStatus {
     #[serde(skip_serializing_if = "Option::is_none")]
     pub progress: Option<ProgressStatus>,
     /// First 50 changes whose outcome is unknown because a run was interrupted. A refresh resolves changes to resources
-    /// that are in the state. For each other entry, check whether the resource was created or the action ran. Import or
-    /// delete such a resource, then list the address in the `ashlar.dev/settled` annotation.
+    /// that are in the state. For each other entry, check whether the resource was created or the action ran. Then run
+    /// `kubectl ashlar resolve`, or list the address in the `ashlar.dev/settled` annotation.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[schemars(length(max = 50))]
     pub uncertain: Vec<UncertainChange>,
@@ -484,7 +510,7 @@ pub struct StateStatus {
 #[derive(KubeSchema, Clone, Debug, Default, Deserialize, Serialize, PartialEq)]
 #[serde(rename_all = "camelCase")]
 pub struct LockStatus {
-    /// Lock ID, as used by `terraform force-unlock`.
+    /// Lock ID, as used by `kubectl ashlar force-unlock` and `terraform force-unlock`.
     pub id: String,
     /// Operator replica or CLI user that holds the lock.
     pub holder: String,

@@ -17,6 +17,7 @@ use crate::{
     provider_config::ProviderConfigRef,
     rules,
     source::{ModuleCredential, Source},
+    state::StateEncryption,
     status::WorkspaceStatus,
     variable::{EnvVariable, Variable, VariablesFrom},
 };
@@ -153,7 +154,7 @@ pub struct WorkspaceSpec {
     #[x_kube(validation = rules::duration("10s"))]
     pub timeout: String,
     /// If true, the operator starts no fetch, plan or apply, including the destroy for `deletionPolicy: Destroy`. A run
-    /// in progress continues. Defaults to false.
+    /// in progress continues, and Operations are still carried out. Defaults to false.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub suspend: bool,
     /// Effect of deleting the Workspace. `Retain` (the default) leaves the resources and the state Secret in place.
@@ -174,7 +175,7 @@ pub struct WorkspaceSpec {
     /// Planning options, equivalent to flags of `terraform plan`.
     #[serde(default)]
     pub plan: PlanSettings,
-    /// Limits on the Plan and Run objects that the operator retains.
+    /// Limits on the Plan objects, Run objects and earlier states that the operator retains.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub history: Option<HistoryLimits>,
 }
@@ -301,6 +302,10 @@ pub struct StateSettings {
     /// the resources do not exist yet. Defaults to false.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub ignore_external: bool,
+    /// Encrypts the state, its journal and its history. Terraform cannot read an encrypted state. If omitted, they are
+    /// stored unencrypted, and an encrypted state is an error.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub encryption: Option<StateEncryption>,
 }
 
 /// Planning options.

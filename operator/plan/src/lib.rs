@@ -46,6 +46,7 @@ mod pending;
 mod prevent;
 pub mod provider_diags;
 mod provider_key;
+mod remainder;
 mod removal_run;
 mod removed;
 mod selection;

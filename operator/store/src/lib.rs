@@ -21,4 +21,4 @@ mod lock_info;
 mod recovery;
 
 pub use lock_info::LockInfo;
-pub use recovery::{Pulled, Recovered, StateOwner};
+pub use recovery::{ArchivedState, CompletedOperation, Pulled, Recovered, StateOwner};

@@ -17,6 +17,29 @@ pub struct StateOwner {
     pub uid: String,
 }
 
+/// Describes an earlier version of a state. A stored format.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub struct ArchivedState {
+    /// The lineage of the state.
+    pub lineage: String,
+    /// Its serial.
+    pub serial: u64,
+    /// The number of its resource instances.
+    pub resource_count: usize,
+    /// When it was archived, in RFC 3339 format.
+    pub archived_at: String,
+}
+
+/// An Operation whose change is in the state. A stored format.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct CompletedOperation {
+    /// The object's name, which a restore preserves.
+    pub name: String,
+    /// Its UID.
+    pub uid: String,
+}
+
 /// The state as far as anyone can know it.
 #[derive(Clone, Debug, Default)]
 pub struct Recovered {
@@ -33,6 +56,14 @@ pub struct Recovered {
     pub owner: Option<StateOwner>,
     /// The text that was stored with `KubeStore::set_record`.
     pub record: Option<String>,
+    /// The last Operations that changed the state, newest first.
+    pub operations: Vec<CompletedOperation>,
+    /// The earlier versions of the state when one was last archived, newest first.
+    pub history: Vec<ArchivedState>,
+    /// The name of the key that encrypts the state, its journal and its history.
+    pub encryption_key: Option<String>,
+    /// Whether some stored data does not use the active key. Opening the store rewrites it.
+    pub needs_reencryption: bool,
     /// What a person should know of how it was found.
     pub warnings: Diags,
 }

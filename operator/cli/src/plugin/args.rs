@@ -2,7 +2,7 @@
 
 use clap::{Parser, Subcommand};
 
-use super::{connection::ConnectionArgs, decide, edit, logs, output::ListArgs, plan, policy};
+use super::{connection::ConnectionArgs, decide, edit, logs, operation, output::ListArgs, plan, policy};
 
 /// Work with Ashlar Workspaces in a cluster.
 #[derive(Parser)]
@@ -36,6 +36,8 @@ pub(super) enum Command {
     Suspend(edit::Args),
     /// Resume a suspended Workspace.
     Resume(edit::Args),
+    #[command(flatten)]
+    Operation(operation::Command),
     /// Work with PlanPolicies.
     #[command(subcommand)]
     Policy(PolicyCommand),

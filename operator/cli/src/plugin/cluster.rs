@@ -1,9 +1,17 @@
 //! Requests that several commands share.
 
 use anyhow::{Context, anyhow};
-use ashlar_api::{Workspace, WorkspaceStatus};
-use k8s_openapi::{NamespaceResourceScope, apimachinery::pkg::apis::meta::v1::Condition};
-use kube::{Api, Client, Resource, api::ListParams, core::Request};
+use ashlar_api::{WORKSPACE_LABEL, Workspace, WorkspaceStatus};
+use k8s_openapi::{
+    NamespaceResourceScope,
+    api::authentication::v1::{SelfSubjectReview, UserInfo},
+    apimachinery::pkg::apis::meta::v1::Condition,
+};
+use kube::{
+    Api, Client, Resource, ResourceExt,
+    api::{ListParams, ObjectMeta, PostParams},
+    core::Request,
+};
 use serde::{Deserialize, de::DeserializeOwned};
 use serde_json::value::RawValue;
 
@@ -83,5 +91,29 @@ pub(super) fn needs_role(role: &str) -> impl Fn(kube::Error) -> anyhow::Error {
             )
         }
         _ => api_error(error),
+    }
+}
+
+pub(super) async fn current_user(client: &Client) -> anyhow::Result<UserInfo> {
+    let review: SelfSubjectReview = Api::all(client.clone())
+        .create(&PostParams::default(), &SelfSubjectReview::default())
+        .await
+        .map_err(api_error)
+        .context("Failed to determine your username (check `kubectl auth whoami`)")?;
+    Ok(review
+        .status
+        .and_then(|status| status.user_info)
+        .unwrap_or_default())
+}
+
+/// A generated name, and the label that lets the operator prune the object.
+pub(super) fn metadata_for(workspace: &Workspace) -> ObjectMeta {
+    let prefix = format!("{:.50}", workspace.name_any());
+    ObjectMeta {
+        generate_name: Some(format!("{}-", prefix.trim_end_matches(['.', '-']))),
+        labels: workspace
+            .uid()
+            .map(|uid| [(WORKSPACE_LABEL.to_owned(), uid)].into()),
+        ..ObjectMeta::default()
     }
 }

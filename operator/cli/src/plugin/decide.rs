@@ -5,16 +5,15 @@ use std::time::Duration;
 use anyhow::{Context, bail, ensure};
 use ashlar_api::{
     ApprovalDecision, ApprovalState, Approver, Mode, PlanApproval, PlanApprovalSpec, PlanStatus, Standing,
-    WORKSPACE_LABEL, Workspace, escape_controls, escape_line,
+    Workspace, escape_controls, escape_line,
 };
-use k8s_openapi::api::authentication::v1::{SelfSubjectReview, UserInfo};
 use kube::{
     Api, Client, Resource, ResourceExt,
     api::{ObjectMeta, PostParams},
 };
 
 use super::{
-    cluster::{self, FIELD_MANAGER, api_error, describe, needs_role},
+    cluster::{self, FIELD_MANAGER, api_error, current_user, describe, metadata_for, needs_role},
     names, plan,
 };
 use crate::printer::Printer;
@@ -65,19 +64,12 @@ pub(super) async fn run(
     };
     let object = PlanApproval {
         metadata: ObjectMeta {
-            generate_name: Some(format!(
-                "{}-",
-                format!("{:.50}", args.name).trim_end_matches(['.', '-'])
-            )),
-            labels: workspace
-                .uid()
-                .map(|uid| [(WORKSPACE_LABEL.to_owned(), uid)].into()),
             // An author could make the garbage collector delete an owned rejection, with a foreground deletion.
             owner_references: workspace
                 .owner_ref(&())
                 .filter(|_| decision == ApprovalDecision::Approve)
                 .map(|owner| vec![owner]),
-            ..ObjectMeta::default()
+            ..metadata_for(&workspace)
         },
         spec,
     };
@@ -161,18 +153,6 @@ async fn review(
     );
     ensure!(answer.trim() == "yes", "The plan was not approved.");
     Ok(())
-}
-
-async fn current_user(client: &Client) -> anyhow::Result<UserInfo> {
-    let review: SelfSubjectReview = Api::all(client.clone())
-        .create(&PostParams::default(), &SelfSubjectReview::default())
-        .await
-        .map_err(api_error)
-        .context("Failed to determine your username (check `kubectl auth whoami`)")?;
-    Ok(review
-        .status
-        .and_then(|status| status.user_info)
-        .unwrap_or_default())
 }
 
 async fn create(client: &Client, object: &PlanApproval, dry_run: bool) -> anyhow::Result<PlanApproval> {

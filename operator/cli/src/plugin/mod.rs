@@ -9,6 +9,7 @@ mod edit;
 mod get;
 mod logs;
 mod names;
+mod operation;
 mod output;
 mod plan;
 mod policy;
@@ -81,6 +82,7 @@ async fn run(Cli { connection, command }: Cli, printer: &Printer) -> anyhow::Res
             decide::run(client.await?, ApprovalDecision::Approve, &args, printer).await?
         }
         Command::Reject(args) => decide::run(client.await?, ApprovalDecision::Reject, &args, printer).await?,
+        Command::Operation(command) => operation::run(client.await?, command, printer).await?,
         Command::Runs(args) => runs::run(client.await?, &args, printer).await?,
         Command::Logs(args) => logs::run(client.await?, &args, printer).await?,
         Command::Reconcile(args) => edit::reconcile(client.await?, &args, printer).await?,

@@ -136,7 +136,7 @@ impl Listing {
     }
 }
 
-fn align(lines: &[Vec<String>]) -> String {
+pub(super) fn align(lines: &[Vec<String>]) -> String {
     let width = |column: usize| {
         lines
             .iter()

@@ -53,7 +53,7 @@ pub(super) fn current(workspace: &Workspace) -> anyhow::Result<&PlanStatus> {
         status
             .plan
             .as_ref()
-            .filter(|plan| is_deleted || inputs == Some(&plan.basis.inputs))
+            .filter(|plan| is_deleted || plan.operation.is_some() || inputs == Some(&plan.basis.inputs))
     });
     plan.with_context(|| {
         format!(

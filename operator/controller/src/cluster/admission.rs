@@ -1,14 +1,18 @@
-//! Checks that the API server verifies the identities in PlanApprovals, and since when.
+//! Checks that the API server verifies the identities in PlanApprovals and Operations, and since when.
 
-use ashlar_api::{PlanApproval, PlanApprovalSpec};
+use std::fmt::Debug;
+
 use jiff::{SignedDuration, Timestamp};
 use k8s_openapi::api::admissionregistration::v1::{
     ValidatingAdmissionPolicy, ValidatingAdmissionPolicyBinding,
 };
 use kube::{
-    Api, Client,
+    Api, Client, Resource,
     api::{ObjectMeta, PostParams},
+    core::NamespaceResourceScope,
 };
+
+use serde::{Serialize, de::DeserializeOwned};
 
 /// An API server loads policies once a second, and timestamps are whole seconds.
 const ACTIVATION_DELAY: SignedDuration = SignedDuration::from_secs(2);
@@ -20,21 +24,29 @@ pub(super) enum Enforcement {
 }
 
 impl Enforcement {
-    /// Why the identity in a PlanApproval that was created at this time is not proven.
-    pub(super) fn objection(&self, policy: &str, created: Timestamp) -> Option<String> {
-        let problem = match self {
-            Self::Since(time) if created >= *time => return None,
-            Self::Since(_) => "was created or changed later; approve again",
-            Self::Absent(problem) => problem,
-        };
-        Some(format!(
-            "the approver is not verified, because ValidatingAdmissionPolicy {policy} {problem}"
-        ))
+    /// What is wrong with the policy, for an object that was created at this time.
+    pub(super) fn problem(&self, created: Timestamp) -> Option<&'static str> {
+        match self {
+            Self::Since(time) => (created < *time).then_some("was created or changed later; try again"),
+            Self::Absent(problem) => Some(problem),
+        }
     }
 }
 
-/// The policy and its binding have the same name.
-pub(super) async fn check(client: &Client, name: &str, namespace: &str) -> kube::Result<Enforcement> {
+/// The policy and its binding have the same name. The policy must deny the object `forged`.
+pub(super) async fn check<K>(
+    client: &Client,
+    name: &str,
+    namespace: &str,
+    forged: &K,
+) -> kube::Result<Enforcement>
+where
+    K: Resource<DynamicType = (), Scope = NamespaceResourceScope>
+        + Clone
+        + Debug
+        + Serialize
+        + DeserializeOwned,
+{
     let policies = Api::<ValidatingAdmissionPolicy>::all(client.clone());
     let bindings = Api::<ValidatingAdmissionPolicyBinding>::all(client.clone());
     let changed = match tokio::try_join!(policies.get_metadata(name), bindings.get_metadata(name)) {
@@ -52,11 +64,11 @@ pub(super) async fn check(client: &Client, name: &str, namespace: &str) -> kube:
         ..PostParams::default()
     };
     Ok(
-        match Api::namespaced(client.clone(), namespace)
-            .create(&options, &forged_approval())
+        match Api::<K>::namespaced(client.clone(), namespace)
+            .create(&options, forged)
             .await
         {
-            Ok(_) => Enforcement::Absent("does not deny a forged approver in this namespace"),
+            Ok(_) => Enforcement::Absent("does not deny a forged username in this namespace"),
             Err(kube::Error::Api(status))
                 if status
                     .message
@@ -65,22 +77,11 @@ pub(super) async fn check(client: &Client, name: &str, namespace: &str) -> kube:
                 Enforcement::Since(changed.checked_add(ACTIVATION_DELAY).unwrap_or(changed))
             }
             Err(kube::Error::Api(status)) if matches!(status.code, 400 | 403 | 422) => Enforcement::Absent(
-                "cannot be tested: the operator needs to create PlanApprovals as a dry run",
+                "cannot be tested: the operator needs to create such objects as a dry run",
             ),
             Err(error) => return Err(error),
         },
     )
-}
-
-/// An approval of no plan, in the name of a user other than the operator.
-fn forged_approval() -> PlanApproval {
-    let spec = PlanApprovalSpec {
-        workspace: "identity-check".to_owned(),
-        digest: format!("sha256:{:064}", 0),
-        approver: "ashlar:identity-check".to_owned(),
-        ..PlanApprovalSpec::default()
-    };
-    PlanApproval::new("identity-check", spec)
 }
 
 /// A policy may have been ineffective until its spec last changed.

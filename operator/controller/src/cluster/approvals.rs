@@ -34,26 +34,31 @@ impl Approvals {
         }
     }
 
-    /// The decisions on the plan with this digest.
+    /// The decisions on the plans with these digests.
     pub(crate) async fn read(
         &self,
         client: &Client,
         workspace: &WorkspaceRef,
-        digest: &str,
+        digests: &[&str],
     ) -> Result<Vec<Review>, String> {
         let mut stored = self.list(client, workspace).await?;
-        stored.retain(|approval| approval.spec.digest == digest);
+        stored.retain(|approval| digests.contains(&&*approval.spec.digest));
         if stored.is_empty() {
             return Ok(Vec::new());
         }
-        let enforcement = admission::check(client, &self.admission_policy, &workspace.namespace)
-            .await
-            .map_err(|error| {
-                format!(
-                    "Failed to check the admission policy for approvals: {}.",
-                    api_error(&error)
-                )
-            })?;
+        let enforcement = admission::check(
+            client,
+            &self.admission_policy,
+            &workspace.namespace,
+            &forged_approval(),
+        )
+        .await
+        .map_err(|error| {
+            format!(
+                "Failed to check the admission policy for approvals: {}.",
+                api_error(&error)
+            )
+        })?;
         let review = |approval: StoredApproval| {
             let created = approval
                 .creation_timestamp()
@@ -62,7 +67,12 @@ impl Approvals {
                 name: approval.name_any(),
                 created,
                 spec: approval.spec,
-                unverified: enforcement.objection(&self.admission_policy, created),
+                unverified: enforcement.problem(created).map(|problem| {
+                    format!(
+                        "the approver is not verified, because ValidatingAdmissionPolicy {} {problem}",
+                        self.admission_policy
+                    )
+                }),
             }
         };
         Ok(stored.into_iter().map(review).collect())
@@ -98,6 +108,17 @@ impl Approvals {
         stored.retain(|approval| approval.spec.workspace == workspace.name);
         Ok(stored)
     }
+}
+
+/// An approval of no plan, in the name of a user other than the operator.
+fn forged_approval() -> PlanApproval {
+    let spec = PlanApprovalSpec {
+        workspace: "identity-check".to_owned(),
+        digest: format!("sha256:{:064}", 0),
+        approver: "ashlar:identity-check".to_owned(),
+        ..PlanApprovalSpec::default()
+    };
+    PlanApproval::new("identity-check", spec)
 }
 
 fn api(client: &Client, workspace: &WorkspaceRef) -> Api<StoredApproval> {

@@ -7,7 +7,8 @@ use std::{borrow::Cow, collections::BTreeMap, marker::PhantomData};
 
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::Time;
 use kube::{Resource, api::ObjectMeta};
-use serde::{Deserialize, Deserializer};
+use serde::{Deserialize, Deserializer, de::Error};
+use serde_json::value::RawValue;
 
 /// An object of kind `K`, reduced to the metadata that the API server validates.
 #[derive(Clone, Debug, Deserialize)]
@@ -50,6 +51,21 @@ pub(super) fn validated_metadata<'de, D: Deserializer<'de>>(deserializer: D) -> 
         deletion_timestamp,
         labels,
         ..ObjectMeta::default()
+    })
+}
+
+/// Like [`validated_metadata`], with the annotations.
+pub(super) fn annotated_metadata<'de, D: Deserializer<'de>>(deserializer: D) -> Result<ObjectMeta, D::Error> {
+    #[derive(Deserialize)]
+    struct Annotations {
+        annotations: Option<BTreeMap<String, String>>,
+    }
+    let raw = Box::<RawValue>::deserialize(deserializer)?;
+    let Annotations { annotations } = serde_json::from_str(raw.get()).map_err(D::Error::custom)?;
+    let metadata = validated_metadata(&*raw).map_err(D::Error::custom)?;
+    Ok(ObjectMeta {
+        annotations,
+        ..metadata
     })
 }
 

@@ -10,6 +10,7 @@ pub(crate) mod index;
 pub(crate) mod membership;
 pub(crate) mod namespaces;
 pub(crate) mod objects;
+pub(crate) mod operations;
 pub(crate) mod optional_kind;
 pub(crate) mod policies;
 pub(crate) mod service_accounts;

@@ -6,7 +6,7 @@ use std::{
     time::Duration,
 };
 
-use ashlar_api::Reason;
+use ashlar_api::{PlanKind, Reason};
 use ashlar_store::kube::WorkspaceKeys;
 use async_trait::async_trait;
 use tokio::{sync::Notify, time::timeout};
@@ -145,7 +145,10 @@ impl InProcessExecutor {
     fn queue(&self, kind: RunKind) -> Arc<FairQueue> {
         match kind {
             RunKind::Fetch(_) => self.limits.fetch.clone(),
-            RunKind::Plan(..) | RunKind::Settle => self.limits.plan.clone(),
+            RunKind::Plan(..)
+            | RunKind::Settle
+            | RunKind::Reencrypt
+            | RunKind::Apply(PlanKind::Operation) => self.limits.plan.clone(),
             RunKind::Apply(_) => self.limits.apply.clone(),
             // Finalizing is short, and a deletion must not wait for other Workspaces.
             RunKind::Finalize => FairQueue::new(1),

@@ -21,6 +21,7 @@ use crate::{
         flux::DISCOVERY_INTERVAL,
         identity::Identity,
         index::ObjectKey,
+        operations::{self, StoredOperation},
         policies,
         trigger::{ReconcileTrigger, Requests, Scope},
     },
@@ -81,6 +82,13 @@ impl Watches {
                 approvals::watch_key(
                     &approval.namespace().unwrap_or_default(),
                     &approval.spec.workspace,
+                )
+            }));
+            let api = self.scoped_api::<StoredOperation>(scope);
+            references.spawn(self.clone().watch_optional(api, |operation| {
+                operations::watch_key(
+                    &operation.namespace().unwrap_or_default(),
+                    &operation.spec.workspace,
                 )
             }));
             for resource in [

@@ -11,6 +11,7 @@ pub(crate) mod job;
 pub(crate) mod kubeconfig;
 pub(crate) mod message;
 pub(crate) mod object_name;
+pub(crate) mod operation;
 pub(crate) mod ownership;
 pub(crate) mod path;
 pub(crate) mod policies;

@@ -10,6 +10,7 @@ use ashlar_api::{
     WorkspaceStatus,
 };
 use ashlar_policy::Rules;
+use ashlar_store::kube::Keyring;
 use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
 use sha2::{Digest, Sha256};
@@ -18,6 +19,7 @@ use super::{
     bundle::Bundle,
     inputs::{InputError, RunInputs},
     object_name::name_prefix,
+    operation::StateOperation,
     source::FetchRequest,
     source_mac::FetchedRevision,
     state_conflict,
@@ -54,6 +56,7 @@ impl RunRequest {
     pub(crate) fn inputs(&self) -> Option<&RunInputs> {
         match &self.action {
             RunAction::Plan(params) => params.inputs.get().ok(),
+            RunAction::PlanOperation(params) => params.import.as_ref()?.inputs.get().ok(),
             RunAction::Apply(params) => params.inputs.get().ok(),
             _ => None,
         }
@@ -85,6 +88,7 @@ pub(crate) enum RunKind {
     Plan(PlanKind, Cause),
     Apply(PlanKind),
     Settle,
+    Reencrypt,
     Finalize,
 }
 
@@ -103,6 +107,7 @@ pub(crate) enum Cause {
     Deferred,
     /// The rules changed after they were evaluated for the pending plan.
     PolicyChanged,
+    Operation,
 }
 
 impl Cause {
@@ -118,6 +123,7 @@ impl Cause {
             Self::Invoked => "ActionsInvoked",
             Self::Deferred => "ChangesDeferred",
             Self::PolicyChanged => "PolicyChanged",
+            Self::Operation => "Operation",
         }
     }
 }
@@ -169,6 +175,9 @@ pub(crate) enum Precondition {
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) struct HandledAnnotations {
     pub(crate) requested_at: Option<String>,
+    /// The value of the other of the two annotations that request a reconcile.
+    #[serde(default)]
+    pub(crate) other_requested_at: Option<String>,
     pub(crate) settled: Option<String>,
     /// Set only while a new value of `ashlar.dev/upgradeProviders` is unhandled.
     #[serde(default)]
@@ -180,6 +189,10 @@ pub(crate) enum RunAction {
     Fetch(Box<FetchRequest>),
     Plan(Box<PlanParams>),
     Apply(Box<ApplyParams>),
+    PlanOperation(Box<OperationPlanParams>),
+    ApplyOperation(Box<OperationApplyParams>),
+    /// Rewrites the state, its journal and its history with the active key.
+    Reencrypt,
     /// Records that a user has checked these uncertain changes.
     Settle {
         addresses: Vec<String>,
@@ -264,6 +277,28 @@ pub(crate) struct ApplyParams {
     pub(crate) reviewed: bool,
 }
 
+#[derive(Serialize, Deserialize)]
+pub(crate) struct OperationPlanParams {
+    pub(crate) operation: StateOperation,
+    pub(crate) inputs_digest: String,
+    pub(crate) rules: Rules,
+    /// The plan that reads the object of an import.
+    pub(crate) import: Option<PlanParams>,
+    /// The lineage that a restored state must have, if one is known.
+    pub(crate) lineage: Option<String>,
+    /// `status.replaced`.
+    pub(crate) replaced: Vec<String>,
+}
+
+#[derive(Serialize, Deserialize)]
+pub(crate) struct OperationApplyParams {
+    pub(crate) operation: StateOperation,
+    pub(crate) digest: String,
+    pub(crate) inputs_digest: String,
+    /// `status.state.serial`.
+    pub(crate) expected_serial: u64,
+}
+
 /// The spec fields that a run needs in addition to its inputs.
 #[derive(Serialize, Deserialize)]
 pub(crate) struct RunSettings {
@@ -282,6 +317,11 @@ pub(crate) struct RunSettings {
     pub(crate) check_external_state: bool,
     /// `spec.history.plans`.
     pub(crate) retained_plans: usize,
+    /// `spec.history.states`.
+    #[serde(default)]
+    pub(crate) retained_states: usize,
+    #[serde(default)]
+    pub(crate) keyring: Keyring,
 }
 
 impl RunSettings {
@@ -290,6 +330,7 @@ impl RunSettings {
             .outputs
             .as_ref()
             .and_then(|outputs| outputs.secret_ref.as_ref());
+        let limits = spec.history.clone().unwrap_or_default();
         let ignore_external = spec.state.as_ref().is_some_and(|state| state.ignore_external);
         let configs = spec.providers.iter().flat_map(|providers| &providers.config_refs);
         let configs = configs.map(|config| format!("{}:{}", config.kind.as_str(), config.name));
@@ -308,13 +349,9 @@ impl RunSettings {
             service_account: spec.service_account_name.clone(),
             outputs_secret: outputs.map(|secret| secret.name.clone()),
             check_external_state: spec.mode == Mode::Manage && !ignore_external,
-            retained_plans: spec
-                .history
-                .clone()
-                .unwrap_or_default()
-                .plans
-                .try_into()
-                .unwrap_or(0),
+            retained_plans: limits.plans.try_into().unwrap_or(0),
+            retained_states: limits.states.try_into().unwrap_or(0),
+            keyring: Keyring::default(),
         }
     }
 }
@@ -328,6 +365,9 @@ pub(crate) struct History {
     pub(crate) expected_state: Option<StateStatus>,
     /// The digest of the last plan that was applied completely.
     pub(crate) last_applied: Option<String>,
+    /// The digest of an interrupted plan whose approval can cover its remaining changes.
+    #[serde(default)]
+    pub(crate) interrupted: Option<String>,
     /// Whether this is the first run, so that there is nothing to prune.
     pub(crate) is_empty: bool,
     /// What the run stores with the state. Its providers are the versions to use.
@@ -342,6 +382,10 @@ impl History {
             expected_state: state_conflict::expected(status).cloned(),
             last_applied: status.last_applied_plan.clone(),
             record: StateRecord::of(status),
+            interrupted: status
+                .continuation
+                .as_ref()
+                .and_then(|continuation| continuation.plans.first().cloned()),
             is_empty: status.plan.is_none() && status.last_failure.is_none() && status.spent_plans.is_empty(),
         }
     }

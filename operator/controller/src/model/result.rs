@@ -45,6 +45,9 @@ pub(crate) enum Outcome {
         outputs: Option<Vec<OutputStatus>>,
         #[serde(default)]
         providers: Vec<ProviderVersion>,
+        /// The digest of an interrupted plan that includes all of this plan's changes.
+        #[serde(default)]
+        remainder_of: Option<String>,
     },
     /// `basis` describes the state after the apply.
     Applied {
@@ -53,6 +56,16 @@ pub(crate) enum Outcome {
         outputs: Vec<OutputStatus>,
         summary: String,
     },
+    /// The plan of an Operation was applied.
+    StateEdited {
+        digest: String,
+        basis: Basis,
+        /// Whether the Operation only resolved an uncertain change.
+        is_resolution: bool,
+    },
+    /// An Operation cannot be carried out. This is not a failure of its Workspace.
+    OperationFailed(String),
+    Reencrypted,
     Settled,
     Finalized,
 }

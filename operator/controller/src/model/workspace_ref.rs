@@ -2,7 +2,7 @@
 
 use ashlar_api::Workspace;
 use ashlar_diag::Diags;
-use ashlar_store::kube::Slot;
+use ashlar_store::kube::{Keyring, Slot};
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::OwnerReference;
 use kube::{Resource, ResourceExt};
 use serde::{Deserialize, Serialize};
@@ -82,6 +82,16 @@ impl WorkspaceRef {
             &suffix,
             Default::default(),
         )
+    }
+
+    /// The slot with which the state itself is read or written.
+    pub(crate) fn keyed_slot(&self, keyring: &Keyring) -> Result<Slot, Diags> {
+        let slot = self.slot()?;
+        let keyring = match self.relocation {
+            Some(_) if *keyring != Keyring::default() => keyring.clone().stored_in(slot.moved_keys()),
+            _ => keyring.clone(),
+        };
+        Ok(slot.with_keyring(keyring))
     }
 
     pub(crate) fn owner_reference(&self) -> OwnerReference {

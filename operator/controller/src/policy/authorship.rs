@@ -54,6 +54,12 @@ pub(crate) fn track(
 }
 
 pub(super) fn authors(workspace: &Workspace, status: &WorkspaceStatus) -> Authors {
+    if let Some(operation) = status.plan.as_ref().and_then(|plan| plan.operation.as_ref()) {
+        return Authors {
+            known: [operation.requester.clone()].into_iter().collect(),
+            complete: true,
+        };
+    }
     let tracked = status.authorship.as_ref();
     let earlier = tracked.iter().flat_map(|tracked| &tracked.authors);
     Authors {

@@ -5,6 +5,7 @@
 
 mod credentials;
 mod digest;
+pub(crate) mod encryption;
 pub(crate) mod execution;
 pub(crate) mod inline;
 pub(crate) mod objects;

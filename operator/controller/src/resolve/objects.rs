@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use ashlar_api::{InputKind, KeyRef, ObservedInput, ValueSource, WorkspaceSpec};
+use ashlar_api::{InputKind, KeyRef, ObservedInput, StateEncryption, ValueSource, WorkspaceSpec};
 use ashlar_store::kube::WorkspaceKeys;
 use k8s_openapi::api::core::v1::{ConfigMap, Secret};
 use kube::{Client, ResourceExt};
@@ -86,12 +86,17 @@ pub(super) fn source_secret(spec: &WorkspaceSpec) -> Option<&str> {
     git.or(oci).map(|secret| &*secret.name)
 }
 
+pub(super) fn state_encryption(spec: &WorkspaceSpec) -> Option<&StateEncryption> {
+    spec.state.as_ref()?.encryption.as_ref()
+}
+
 fn secrets_and_config_maps(spec: &WorkspaceSpec) -> BTreeSet<(InputKind, &str)> {
     let credentials = spec
         .module_credentials
         .iter()
         .map(|entry| &*entry.secret_ref.name)
-        .chain(source_secret(spec));
+        .chain(source_secret(spec))
+        .chain(state_encryption(spec).map(|encryption| &*encryption.secret_ref.name));
     let inputs = input_references(spec)
         .into_iter()
         .map(|reference| (reference.kind, reference.name));

@@ -157,11 +157,8 @@ async fn apply(
     let operations = plan.changes.iter().map(operation_count);
     handle.set_total(operations.sum::<usize>() + plan.invocations.len());
 
-    locked.store.set_record(session.history.record.clone().encode());
-    // This consumes the approval, whatever happens next.
     locked
-        .store
-        .begin(&params.digest)
+        .begin(session, &params.digest)
         .await
         .map_err(RunError::with_reason(Reason::ApplyFailed))?;
     let request = ApplyRequest {
@@ -234,6 +231,8 @@ async fn conclude(
         let message = Vec::from_iter(stop_cause.into_iter().chain([errors])).join("\n");
         let reason = match diags.iter().any(is_limit_error) {
             true => Reason::InvalidConfiguration,
+            // Providers report the operations that a shutdown cancels as errors.
+            false if session.handle.was_shut_down() => Reason::Interrupted,
             false => Reason::ApplyFailed,
         };
         return Err(RunError::failed(reason, message));

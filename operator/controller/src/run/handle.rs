@@ -77,6 +77,11 @@ impl RunHandle {
         self.inner().transcript.clone()
     }
 
+    /// Adds a line to the log of the Run.
+    pub(super) fn log(&self, line: &str) {
+        self.inner().transcript.push(Timestamp::now(), line);
+    }
+
     pub(super) fn set_diagnostics(&self, diagnostics: Vec<RunDiagnostic>) {
         self.inner().transcript.diagnostics = diagnostics;
     }

@@ -33,7 +33,7 @@ impl LockedState {
         let WorkspaceRef {
             namespace, name, uid, ..
         } = &session.workspace;
-        let slot = session.workspace.slot().map_err(failed)?;
+        let slot = session.slot().map_err(failed)?;
         let info = LockInfo::new(
             operation,
             &format!("ashlar@{}", presence.id()),
@@ -88,6 +88,22 @@ impl LockedState {
             return Err(error);
         }
         Ok(locked)
+    }
+
+    /// Archives the state, and records that the apply of this plan starts. That consumes its approval, whatever happens next.
+    pub(super) async fn begin(&self, session: &RunSession, digest: &str) -> Result<(), Diags> {
+        // A full quota must not prevent the apply, which may be the one that repairs it.
+        if let Err(diags) = self
+            .store
+            .archive(&self.stored.state, session.settings.retained_states)
+            .await
+        {
+            let error = format_errors(&diags);
+            tracing::warn!(error, "failed to archive the state");
+            session.handle.log(&format!("Warning: {error}"));
+        }
+        self.store.set_record(session.history.record.clone().encode());
+        self.store.begin(digest).await
     }
 
     /// Releases the lock and reports the outcome together with the state.

@@ -3,6 +3,7 @@
 //! A run works only from its request. It does not read the Workspace, resolve references or evaluate the approval gate.
 
 mod apply;
+mod apply_operation;
 pub(crate) mod credentials;
 pub(crate) mod env;
 mod external_state;
@@ -16,6 +17,7 @@ pub(crate) mod plan;
 pub(crate) mod queue;
 mod session;
 mod state_ops;
+mod stored_edit;
 mod stored_plan;
 pub(crate) mod variables;
 pub(crate) mod workdir;
@@ -50,6 +52,9 @@ pub(crate) async fn execute(env: RunEnv, request: RunRequest, handle: Arc<RunHan
         RunAction::Fetch(request) => Ok(Box::pin(fetch::run(&session, &request)).await.into()),
         RunAction::Plan(params) => plan::run(&session, *params).await,
         RunAction::Apply(params) => apply::run(&session, &params).await,
+        RunAction::PlanOperation(params) => Box::pin(plan::operation::run(&session, &params)).await,
+        RunAction::ApplyOperation(params) => Box::pin(apply_operation::run(&session, &params)).await,
+        RunAction::Reencrypt => Box::pin(state_ops::reencrypt(&session)).await,
         RunAction::Settle { addresses } => Box::pin(state_ops::settle(&session, &addresses)).await,
         RunAction::Finalize {
             delete_state,

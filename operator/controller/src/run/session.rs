@@ -7,10 +7,11 @@ use std::{
 };
 
 use ashlar_api::Reason;
+use ashlar_diag::Diags;
 use ashlar_provider::container_memory_percent;
 use ashlar_runner::{Settings, Warm, until_stopped};
 use ashlar_state::State;
-use ashlar_store::kube::{PlanStore, SecretStates};
+use ashlar_store::kube::{PlanStore, SecretStates, Slot};
 use ashlar_value::Dialect;
 use kube::Client;
 
@@ -47,6 +48,10 @@ pub(super) struct RunSession {
 impl RunSession {
     pub(super) fn client(&self) -> &Client {
         &self.env.shared.client
+    }
+
+    pub(super) fn slot(&self) -> Result<Slot, Diags> {
+        self.workspace.keyed_slot(&self.settings.keyring)
     }
 
     pub(super) fn cached_client(&self) -> &Client {

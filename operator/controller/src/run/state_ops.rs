@@ -25,6 +25,13 @@ pub(super) async fn settle(session: &RunSession, addresses: &[String]) -> Result
     Ok(locked.finish(outcome).await)
 }
 
+/// Opening the store rewrites whatever does not use the active key.
+pub(super) async fn reencrypt(session: &RunSession) -> Result<RunResult, RunError> {
+    let _permit = session.admit().await?;
+    let locked = LockedState::acquire(session, "OperationTypeEncrypt").await?;
+    Ok(locked.finish(Ok(Outcome::Reencrypted)).await)
+}
+
 /// Journals the current state of each object as the outcome of its uncertain change.
 pub(super) async fn resolve_intents(locked: &mut LockedState, intents: &[Intent]) -> Result<(), Diags> {
     if intents.is_empty() {

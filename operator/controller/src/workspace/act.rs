@@ -63,7 +63,11 @@ pub(super) async fn act(
             Acted::PublishStatus
         }
         // Until one replica holds the lock, it is not known which of them will report the run.
-        Decision::Plan { .. } | Decision::Apply { .. } | Decision::Settle(_) | Decision::Finalize { .. } => {
+        Decision::Plan { .. }
+        | Decision::Apply { .. }
+        | Decision::Settle(_)
+        | Decision::Reencrypt
+        | Decision::Finalize { .. } => {
             start(context, observed, decision).await?;
             Acted::SkipStatus
         }

@@ -13,7 +13,7 @@ use super::memo::Memos;
 use crate::{
     cluster::{
         approvals::Approvals, events::Events, flux::FluxSources, index::ReferenceIndex,
-        policies::PolicyReader, service_accounts::ServiceAccounts,
+        operations::Operations, policies::PolicyReader, service_accounts::ServiceAccounts,
     },
     executor::Executor,
     model::{ownership::Ownership, workspace_ref::WorkspaceRef},
@@ -49,6 +49,7 @@ pub(crate) struct Context {
     pub(super) events: Events,
     pub(super) policies: PolicyReader,
     pub(super) approvals: Approvals,
+    pub(super) operations: Operations,
     pub(super) memos: Memos,
     pub(super) state_reads: Semaphore,
     pub(crate) index: ReferenceIndex,
@@ -70,6 +71,7 @@ impl Context {
             events: Events::new(client.clone(), &options.replica),
             policies: PolicyReader::new(options.require_policy_access),
             approvals: Approvals::new(&options.admission_policy, options.require_policy_access),
+            operations: Operations::new(&options.admission_policy),
             client,
             cached_client,
             key,

@@ -31,6 +31,8 @@ pub(super) enum Decision {
     RemoveFinalizer,
     /// Record that a user has checked these uncertain changes.
     Settle(Vec<String>),
+    /// Rewrite the state, its journal and its history with the active key.
+    Reencrypt,
     /// Fetch or poll the source for a plan of this kind.
     Fetch(PlanKind),
     Plan {
@@ -98,6 +100,7 @@ impl Decision {
             Self::Plan { kind, cause, .. } => Some(RunKind::Plan(*kind, *cause)),
             Self::Apply { kind, .. } => Some(RunKind::Apply(*kind)),
             Self::Settle(_) => Some(RunKind::Settle),
+            Self::Reencrypt => Some(RunKind::Reencrypt),
             Self::Finalize { .. } => Some(RunKind::Finalize),
             Self::Watch(_)
             | Self::Cancel(_)

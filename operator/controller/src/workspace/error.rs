@@ -13,6 +13,8 @@ pub(crate) enum ReconcileError {
     Executor(#[from] ExecutorError),
     #[error("failed to delete the stored plans: {0}")]
     Cleanup(String),
+    #[error("failed to access the state lock: {0}")]
+    Lock(String),
     #[error("internal error: the inputs for the decided run were not resolved")]
     Unresolved,
 }

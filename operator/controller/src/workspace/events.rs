@@ -54,7 +54,14 @@ pub(super) fn result_notice(run: &RunInfo, result: &RunResult, old: &WorkspaceSt
                 .is_none_or(|reported| reported.message != truncate(&failure.message))
                 .then(|| Notice::warning(Reason::SourceFailed, &failure.message))
         }
-        Ok(Outcome::Fetched { .. } | Outcome::Finalized)
+        // The event of an Operation accompanies its status.
+        Ok(
+            Outcome::Fetched { .. }
+            | Outcome::Finalized
+            | Outcome::Reencrypted
+            | Outcome::StateEdited { .. }
+            | Outcome::OperationFailed(_),
+        )
         | Err(RunError::LockHeld(_) | RunError::Abandoned) => None,
     }
 }

@@ -92,6 +92,12 @@ impl Memos {
         current.1 > 0 && memo.is_some_and(|memo| memo.logged.replace(current.clone()) != Some(current))
     }
 
+    pub(super) fn forget_lock(&self, uid: &str) {
+        if let Some(memo) = self.0.lock().unwrap_or_else(PoisonError::into_inner).get_mut(uid) {
+            memo.lock = None;
+        }
+    }
+
     pub(super) fn forget(&self, uid: &str) {
         self.0.lock().unwrap_or_else(PoisonError::into_inner).remove(uid);
     }

@@ -8,11 +8,13 @@
 //! | `act` | writes | a started or cancelled run, or a changed finalizer |
 //! | `status`, `history` | writes | the status, events and Run objects |
 //!
-//! If a run is awaiting confirmation, the reconcile only answers it; see `confirm`.
+//! If a run is awaiting confirmation, the reconcile only answers it; see `confirm`. `operations` adds requests to repair the state.
 
 mod act;
+mod annotations;
 mod confirm;
 pub(crate) mod context;
+mod continuation;
 mod decide;
 mod decision;
 mod error;
@@ -21,6 +23,7 @@ mod history;
 mod memo;
 mod observation;
 mod observe;
+mod operations;
 mod read;
 mod request;
 mod retained;
@@ -113,6 +116,7 @@ async fn reconcile_decoded(context: &Context, workspace: Workspace) -> Result<Ac
     if let Some(recorded) = run.take_if(|run| run.is_job && last_job == Some(&run.info.job_name())) {
         context.executor.remove(&recorded.info).await?;
     }
+    let is_cancelled = operations::intake::run(context, &workspace, run.as_ref()).await?;
     // The edit may correct what keeps the Pod from starting.
     if let Some(outdated) = run
         .as_ref()
@@ -128,7 +132,10 @@ async fn reconcile_decoded(context: &Context, workspace: Workspace) -> Result<Ac
         ..
     }) = &run
     {
-        confirm::answer(context, workspace, info, *is_job).await?;
+        match is_cancelled {
+            true => context.executor.cancel(info).await?,
+            false => confirm::answer(context, workspace, info, *is_job).await?,
+        }
         return Ok(if *is_job {
             Action::requeue(JOB_POLL)
         } else {
@@ -142,6 +149,7 @@ async fn reconcile_decoded(context: &Context, workspace: Workspace) -> Result<Ac
     tracing::debug!(?decision, "decided");
 
     retained::update(context, &observed).await;
+    operations::report(context, &observed, &decision).await?;
     if must_publish_first(&observed, &decision) {
         let retry = status::publish(context, &observed, &decision).await?;
         return Ok(Action::requeue(retry.unwrap_or_default()));
@@ -192,13 +200,11 @@ async fn read_and_observe(
 /// A run starts only after the status records the previous result and the current state. Otherwise a result could be lost, or
 /// a state that the run deletes could look like a lost one.
 fn must_publish_first(observed: &Observed, decision: &Decision) -> bool {
-    let recorded = observed
-        .workspace
-        .status
-        .as_ref()
-        .and_then(|status| status.state.as_ref());
+    let recorded = observed.workspace.status.as_ref();
+    let is_recorded = recorded.and_then(|status| status.state.as_ref()) == observed.status.state.as_ref()
+        && recorded.and_then(|status| status.continuation.as_ref()) == observed.status.continuation.as_ref();
     decision.run_kind().is_some()
-        && (observed.result().is_some() || recorded != observed.status.state.as_ref())
+        && (observed.result().is_some() || observed.observation.is_cancelled || !is_recorded)
 }
 
 async fn reconcile_undecodable(

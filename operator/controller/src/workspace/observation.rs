@@ -50,6 +50,21 @@ pub(super) struct Observation {
     pub(super) consumed_approvals: Vec<String>,
     /// The addresses in a new `ashlar.dev/settled` annotation.
     pub(super) settled: Vec<String>,
+    /// The next Operation that edits the state.
+    pub(super) operation: Option<ObservedOperation>,
+    /// Whether a user has cancelled the run.
+    pub(super) is_cancelled: bool,
+    /// The digests of the interrupted plans whose approvals cover the pending one.
+    pub(super) continues: Vec<String>,
+}
+
+#[derive(Clone, Debug, PartialEq)]
+pub(super) struct ObservedOperation {
+    /// The input digest of its plan.
+    pub(super) inputs: Result<String, InputError>,
+    /// Whether it needs the configuration and its providers.
+    pub(super) imports: bool,
+    pub(super) restores: bool,
 }
 
 impl Observation {
@@ -72,6 +87,7 @@ impl Observation {
     /// review. A plan that a user may have reviewed or rejected is left alone, because a new one could have another digest.
     pub(super) fn refreshes_held_plan(&self) -> bool {
         match self.verdict.veto.as_ref().map(|veto| veto.reason) {
+            _ if self.operation.is_some() => false,
             Some(reason) => matches!(reason, Reason::PolicyDenied | Reason::PolicyInconclusive),
             None => self.verdict.quorum == Quorum::NotRequired && !self.approval_method().is_reviewed(),
         }
@@ -126,6 +142,7 @@ pub(super) struct ObservedState {
     pub(super) foreign: bool,
     /// Whether the state has yet to be moved out of a terminating namespace.
     pub(super) awaits_move: bool,
+    pub(super) needs_reencryption: bool,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]

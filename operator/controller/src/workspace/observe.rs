@@ -1,21 +1,30 @@
 //! Interprets a snapshot. Pure: it reads no clock and changes nothing outside its result.
 
 use ashlar_api::{
-    Approval, ApprovalPolicy, DeletionPolicy, FLUX_REQUESTED_AT, PlanStatus, REQUESTED_AT, Reason, SETTLED,
-    UPGRADE_PROVIDERS, Workspace, WorkspaceStatus,
+    Approval, ApprovalPolicy, DeletionPolicy, Operation, OperationType, PlanKind, PlanStatus, Reason,
+    SETTLED, Standing, UPGRADE_PROVIDERS, Workspace, WorkspaceStatus,
 };
 use ashlar_policy::Rules;
-use ashlar_store::{Recovered, kube::WorkspaceKeys};
+use ashlar_store::{
+    Recovered,
+    kube::{Keyring, WorkspaceKeys},
+};
+use jiff::Timestamp;
 use kube::ResourceExt;
 
 use super::{
+    annotations::reconcile_request,
+    continuation,
     memo::Memo,
-    observation::{Failure, Freshness, Gate, Observation, ObservedPlan, ObservedSource, ObservedState},
+    observation::{
+        Failure, Freshness, Gate, Observation, ObservedOperation, ObservedPlan, ObservedSource, ObservedState,
+    },
+    operations::queue::{Queue, is_for},
     read::{Contents, Snapshot, has_finalizer},
     schedule::Schedule,
     status::{
         outdated_crd::is_crd_outdated,
-        run_result::merge_result,
+        run_result::{merge_cancellation, merge_result},
         state::{merge_state, take_settled},
     },
 };
@@ -23,6 +32,7 @@ use crate::{
     model::{
         addresses::split_addresses,
         inputs::InputError,
+        operation::operation_inputs,
         request::{HandledAnnotations, RunKind},
         result::{RunError, RunResult},
         run_state::Run,
@@ -54,6 +64,9 @@ pub(super) struct Observed {
     pub(super) rules: Rules,
     pub(super) run: Option<Run>,
     pub(super) keys: WorkspaceKeys,
+    /// The keys of the state, if it was read.
+    pub(super) keyring: Keyring,
+    pub(super) operations: Queue,
     /// The annotations that a run would handle if it started now.
     pub(super) annotations: HandledAnnotations,
 }
@@ -76,18 +89,19 @@ pub(super) fn observe(snapshot: Snapshot<'_>) -> Observed {
         keys,
         offers,
         contents,
+        operations,
     } = snapshot;
     let (spec, schedule) = (&workspace.spec, Schedule::of(&workspace));
     let annotation = |key: &str| workspace.annotations().get(key).cloned();
-    let mut annotations = HandledAnnotations {
-        requested_at: annotation(REQUESTED_AT).or_else(|| annotation(FLUX_REQUESTED_AT)),
-        ..HandledAnnotations::default()
-    };
     let mut status = workspace.status.clone().unwrap_or_default();
+    continuation::discard_forged(&mut status, &keys);
     if let Some(run) = &run
         && let Some(result) = run.result()
     {
         merge_result(&mut status, &run.info, result, spec, schedule, now);
+        if let Ok(outcome) = &result.outcome {
+            continuation::merge_outcome(&mut status, outcome, &keys);
+        }
         if run.is_job {
             status.last_job = Some(run.info.job_name());
         }
@@ -107,7 +121,8 @@ pub(super) fn observe(snapshot: Snapshot<'_>) -> Observed {
         });
     }
 
-    let mut state = ObservedState::default();
+    let mut annotations = reconcile_request(&workspace, &status);
+    let (mut state, mut keyring, mut completed) = (ObservedState::default(), Keyring::default(), Vec::new());
     let (mut inputs, mut resolution, mut unreadable, mut conflict) = (None, None, None, None);
     let (mut policy_inputs, mut retainable, mut record) = (None, None, StateRecord::default());
     match contents {
@@ -125,7 +140,8 @@ pub(super) fn observe(snapshot: Snapshot<'_>) -> Observed {
                 Ok(read) => {
                     state = observe_state(&read.stored, &workspace, &status);
                     state.awaits_move = read.awaits_move;
-                    unreadable = read.ownership_error;
+                    (unreadable, keyring) = (read.ownership_error, read.keyring);
+                    completed.clone_from(&read.stored.operations);
                     if unreadable.is_none() {
                         record = StateRecord::read(&read.stored);
                         if status.state.is_none()
@@ -144,6 +160,7 @@ pub(super) fn observe(snapshot: Snapshot<'_>) -> Observed {
                     }
                     // The status keeps describing the expected state until a conflict is resolved.
                     if unreadable.is_none() && conflict.is_none() {
+                        continuation::merge_state(&mut status, &read.stored, &keys);
                         merge_state(&mut status, spec, &read.slot, &read.stored, now);
                     }
                     annotations.settled =
@@ -180,8 +197,26 @@ pub(super) fn observe(snapshot: Snapshot<'_>) -> Observed {
         None => {}
     }
 
+    let mut operations = Queue::new(operations, &completed, run.as_ref(), spec.mode);
+    if conflict.is_some() {
+        operations.prefer_restore();
+    }
+    if run.as_ref().is_none_or(|run| run.result().is_some()) {
+        merge_operations(&mut status, &operations, run.as_ref(), now);
+    }
+    // Repeating an uncertain change needs a decision of its own.
+    let continues = match state.uncertain.is_empty() {
+        true => continuation::continued_plans(&status).to_vec(),
+        false => Vec::new(),
+    };
+
     status.authorship = authorship::track(&workspace, &status, inputs.as_ref(), &keys);
-    let (rules, verdict) = policy_inputs.map_or_else(Default::default, |(policies, reviews)| {
+    let (rules, verdict) = policy_inputs.map_or_else(Default::default, |(policies, mut reviews)| {
+        if let (Ok(reviews), Some(plan)) = (&mut reviews, &status.plan) {
+            reviews.retain(|review| {
+                review.spec.digest == plan.digest || continues.contains(&review.spec.digest)
+            });
+        }
         let subject = Subject {
             workspace: &workspace,
             status: &status,
@@ -227,6 +262,11 @@ pub(super) fn observe(snapshot: Snapshot<'_>) -> Observed {
             .map(|run| run.info.kind),
         finalization: run.as_ref().and_then(|run| finalization(run, &workspace)),
         draining,
+        operation: operations
+            .current()
+            .map(|operation| observe_operation(operation, inputs.as_ref())),
+        is_cancelled: operations.is_cancelled,
+        continues,
         inputs,
         source,
         state,
@@ -258,7 +298,43 @@ pub(super) fn observe(snapshot: Snapshot<'_>) -> Observed {
         rules,
         run,
         keys,
+        keyring,
+        operations,
         annotations,
+    }
+}
+
+/// Records a cancellation, and discards the plan of an Operation that has ended or was deleted. No run is active.
+fn merge_operations(status: &mut WorkspaceStatus, operations: &Queue, run: Option<&Run>, now: Timestamp) {
+    let is_wanted = |plan: &PlanStatus| {
+        operations
+            .current()
+            .is_some_and(|operation| is_for(operation, &plan.basis.inputs))
+    };
+    let is_withdrawn = |plan: &mut PlanStatus| {
+        (plan.kind, plan.standing) == (PlanKind::Operation, Standing::Pending) && !is_wanted(plan)
+    };
+    if status.plan.take_if(is_withdrawn).is_some() {
+        status.approval = None;
+    }
+    if operations.is_cancelled {
+        merge_cancellation(status, run.map(|run| &run.info), now);
+    }
+}
+
+fn observe_operation(
+    operation: &Operation,
+    inputs: Option<&Result<String, InputError>>,
+) -> ObservedOperation {
+    let imports = operation.spec.import_id.is_some();
+    let own = operation_inputs(operation);
+    ObservedOperation {
+        inputs: match inputs {
+            Some(inputs) if imports => inputs.clone().map(|digest| own + &digest),
+            _ => Ok(own),
+        },
+        imports,
+        restores: operation.spec.ty == OperationType::RestoreState,
     }
 }
 
@@ -297,6 +373,7 @@ fn observe_state(stored: &Recovered, workspace: &Workspace, status: &WorkspaceSt
             .collect(),
         foreign,
         awaits_move: false,
+        needs_reencryption: stored.needs_reencryption,
     }
 }
 

@@ -2,18 +2,20 @@
 
 use std::{collections::BTreeSet, sync::atomic::Ordering};
 
-use ashlar_api::{FINALIZER, Mode, PlanStatus, Standing, Workspace};
+use ashlar_api::{FINALIZER, Mode, Operation, PlanKind, PlanStatus, Standing, Workspace};
 use ashlar_policy::Review;
 use ashlar_store::{
-    Recovered,
-    kube::{Slot, WorkspaceKeys, peek},
+    Recovered, StateOwner,
+    kube::{Keyring, Slot, WorkspaceKeys, peek},
 };
 use jiff::Timestamp;
 use kube::{Api, Client, ResourceExt};
 
 use super::{context::Context, memo::Memo, status::conditions::STALLED};
 use crate::{
-    cluster::{approvals, identity::Identity, index::ObjectKey, namespaces::terminating_uid, policies},
+    cluster::{
+        approvals, identity::Identity, index::ObjectKey, namespaces::terminating_uid, operations, policies,
+    },
     model::{
         job,
         message::{api_error, format_errors},
@@ -23,7 +25,7 @@ use crate::{
         workspace_ref::{RETAINED_INPUTS, Relocation, WorkspaceRef},
     },
     resolve::{
-        Offers,
+        Offers, encryption,
         objects::{ReadError, ReferencedObjects, referenced_keys},
         provider_configs::{ConfigReader, SharedConfigs},
         retained::RetainedInputs,
@@ -41,6 +43,7 @@ pub(super) struct Snapshot<'a> {
     pub(super) keys: WorkspaceKeys,
     pub(super) offers: &'a Offers,
     pub(super) contents: Contents,
+    pub(super) operations: Vec<Operation>,
 }
 
 #[expect(clippy::large_enum_variant, reason = "one value exists per reconcile")]
@@ -53,13 +56,14 @@ pub(super) enum Contents {
         state: Result<Box<StoredState>, String>,
         objects: Result<(ReferencedObjects, SharedConfigs), ReadError>,
         policies: Result<Policies, String>,
-        /// The PlanApprovals of the pending plan.
+        /// The PlanApprovals of the pending plan, and of the interrupted ones that it may continue.
         reviews: Result<Vec<Review>, String>,
     },
 }
 
 pub(super) struct StoredState {
     pub(super) slot: Slot,
+    pub(super) keyring: Keyring,
     pub(super) stored: Recovered,
     /// Set if another existing Workspace owns the state, or if that could not be ruled out.
     pub(super) ownership_error: Option<String>,
@@ -108,19 +112,52 @@ pub(super) async fn read_snapshot(
     let contents = match reference.slot() {
         _ if is_running || is_finalized => Contents::Skipped,
         Err(diags) => Contents::InvalidStateName(format_errors(&diags)),
-        Ok(slot) => Contents::Read {
-            state: match workspace.metadata.deletion_timestamp {
-                Some(_) => read_state_for_deletion(context, &mut reference, slot).await,
-                None => read_state(context, state_client, &reference, slot).await,
-            },
-            objects: read_objects(context, client, &reference, &workspace).await,
-            policies: context.policies.read(client, &reference.namespace).await,
-            reviews: match pending_plan(&workspace, run.as_ref()) {
-                Some(plan) => context.approvals.read(client, &reference, &plan.digest).await,
-                None => Ok(Vec::new()),
-            },
-        },
+        Ok(slot) => {
+            let objects = read_objects(context, client, &reference, &workspace).await;
+            let referenced = objects
+                .as_ref()
+                .map(|(objects, _)| objects)
+                .map_err(ToString::to_string);
+            let state = match (
+                encryption::keyring(&workspace.spec, referenced),
+                &workspace.metadata.deletion_timestamp,
+            ) {
+                (Err(message), _) => Err(message),
+                (Ok(keyring), Some(_)) => {
+                    read_state_for_deletion(context, &mut reference, &slot, keyring).await
+                }
+                (Ok(keyring), None) => read_state(context, state_client, &reference, keyring).await,
+            };
+            Contents::Read {
+                state,
+                objects: objects.map(|(mut objects, configs)| {
+                    objects.is_namespace_terminating = reference.relocation.is_some();
+                    (objects, configs)
+                }),
+                policies: context.policies.read(client, &reference.namespace).await,
+                reviews: match pending_plan(&workspace, run.as_ref()) {
+                    Some(plan) => {
+                        let continuation = workspace.status.iter().flat_map(|status| &status.continuation);
+                        let digests = continuation
+                            .flat_map(|continuation| &continuation.plans)
+                            .chain([&plan.digest]);
+                        context
+                            .approvals
+                            .read(client, &reference, &Vec::from_iter(digests.map(String::as_str)))
+                            .await
+                    }
+                    None => Ok(Vec::new()),
+                },
+            }
+        }
     };
+    // Deleting an Operation withdraws it, so its apply is not confirmed from the cache.
+    let is_operation =
+        pending_plan(&workspace, run.as_ref()).is_some_and(|plan| plan.kind == PlanKind::Operation);
+    let operations = context
+        .operations
+        .list(select(uncached == Uncached::Nothing || !is_operation), &reference)
+        .await;
     // A replica that has lost a Workspace completes its run and reports the result, but starts nothing more.
     let is_handed_over =
         !is_running && run.is_some() && !context.ownership.owns(&reference.namespace, &reference.name);
@@ -134,6 +171,7 @@ pub(super) async fn read_snapshot(
         keys: context.key.workspace(&reference.uid),
         offers: &context.options.offers,
         contents,
+        operations,
         reference,
     }
 }
@@ -170,7 +208,6 @@ async fn read_objects(
         watch: &|object| context.index.add(namespace, &workspace.name, object),
     };
     let mut configs = configs.read_all(spec).await?;
-    objects.is_namespace_terminating = workspace.relocation.is_some();
     if metadata.deletion_timestamp.is_some()
         && let Ok(Some(bytes)) = context
             .retained_store(client, workspace)
@@ -187,11 +224,12 @@ async fn read_objects(
 async fn read_state_for_deletion(
     context: &Context,
     workspace: &mut WorkspaceRef,
-    slot: Slot,
+    slot: &Slot,
+    keyring: Keyring,
 ) -> Result<Box<StoredState>, String> {
     let (client, options) = (&context.client, &context.options);
     // The namespace is read second, so that a state that has just been moved does not look missing.
-    let mut original = read_state(context, client, workspace, slot).await?;
+    let mut original = read_state(context, client, workspace, keyring.clone()).await?;
     if !options.protects_namespaces || workspace.namespace == options.operator_namespace {
         return Ok(original);
     }
@@ -204,28 +242,29 @@ async fn read_state_for_deletion(
         original.awaits_move = true;
         return Ok(original);
     }
-    workspace.relocation = Some(Relocation::of(&options.operator_namespace, &uid, &original.slot));
-    read_state(
-        context,
-        client,
-        workspace,
-        workspace.slot().map_err(|diags| format_errors(&diags))?,
-    )
-    .await
+    workspace.relocation = Some(Relocation::of(&options.operator_namespace, &uid, slot));
+    read_state(context, client, workspace, keyring).await
 }
 
 async fn read_state(
     context: &Context,
     client: &Client,
     workspace: &WorkspaceRef,
-    slot: Slot,
+    keyring: Keyring,
 ) -> Result<Box<StoredState>, String> {
+    let slot = workspace
+        .keyed_slot(&keyring)
+        .map_err(|diags| format_errors(&diags))?;
     let permit = context.state_reads.acquire().await;
     let stored = peek(client, &slot).await.map_err(|diags| format_errors(&diags))?;
     drop(permit);
-    let ownership_error = ownership_error(context, workspace, &slot, &stored).await;
+    let ownership_error = match &stored.owner {
+        Some(owner) => other_owner(context, workspace, &slot, owner).await,
+        None => None,
+    };
     Ok(Box::new(StoredState {
         slot,
+        keyring,
         stored,
         ownership_error,
         awaits_move: false,
@@ -233,17 +272,13 @@ async fn read_state(
 }
 
 /// Two Workspaces that shared a state would destroy each other's resources.
-async fn ownership_error(
+pub(super) async fn other_owner(
     context: &Context,
     workspace: &WorkspaceRef,
     slot: &Slot,
-    stored: &Recovered,
+    owner: &StateOwner,
 ) -> Option<String> {
-    let owner = &stored
-        .owner
-        .as_ref()
-        .filter(|owner| owner.name != workspace.name)?
-        .name;
+    let owner = Some(&owner.name).filter(|name| **name != workspace.name)?;
     let api: Api<Identity<Workspace>> = Api::namespaced(context.client.clone(), &workspace.namespace);
     match api.get_opt(owner).await {
         Ok(None) => None,
@@ -268,6 +303,7 @@ pub(super) fn watched_objects(workspace: &Workspace) -> BTreeSet<ObjectKey> {
         &reference.namespace,
         &job::secret_name(&reference.name),
     ));
+    objects.insert(operations::watch_key(&reference.namespace, &reference.name));
     let mut conditions = workspace.status.iter().flat_map(|status| &status.conditions);
     // Restoring or migrating the state can unblock a stalled Workspace.
     if conditions.any(|condition| condition.type_ == STALLED)

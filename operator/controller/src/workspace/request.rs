@@ -1,6 +1,6 @@
 //! Builds the run request for a decision. Pure.
 
-use ashlar_api::{ApprovalMethod, RunApproval, Standing, Workspace};
+use ashlar_api::{ApprovalMethod, OperationType, PlanKind, PlanSettings, RunApproval, Standing, Workspace};
 use serde_json::json;
 use sha2::{Digest, Sha256};
 
@@ -13,9 +13,11 @@ use super::{
 };
 use crate::model::{
     hash::canonical,
+    operation::StateOperation,
     request::{
-        ApplyParams, Cause, Configuration, FormatVersion, History, Inputs, PlanParams, PlanScope,
-        Precondition, RunAction, RunId, RunInfo, RunRequest, RunSettings,
+        ApplyParams, Cause, Configuration, FormatVersion, HandledAnnotations, History, Inputs,
+        OperationApplyParams, OperationPlanParams, PlanParams, PlanScope, Precondition, RunAction, RunId,
+        RunInfo, RunRequest, RunSettings,
     },
     state_record::StateRecord,
     variables::value_parts,
@@ -24,7 +26,42 @@ use crate::model::{
 /// Returns `None` if the decision starts no run.
 pub(super) fn run_request(observed: &Observed, decision: &Decision) -> Option<RunRequest> {
     let workspace = &observed.workspace;
-    let action = action(observed, decision)?;
+    let action = match decision {
+        Decision::Plan {
+            kind: PlanKind::Operation,
+            ..
+        }
+        | Decision::Apply {
+            kind: PlanKind::Operation,
+            ..
+        } => operation_action(observed, decision)?,
+        _ => action(observed, decision)?,
+    };
+    let mut settings = RunSettings {
+        keyring: observed.keyring.clone(),
+        ..RunSettings::of(&workspace.spec)
+    };
+    let (mut history, mut annotations) = (history(observed, decision), observed.annotations.clone());
+    let operation = match &action {
+        RunAction::PlanOperation(params) => Some(&params.operation.spec),
+        RunAction::ApplyOperation(params) => Some(&params.operation.spec),
+        _ => None,
+    };
+    // Requests for a plan are left to the Workspace's own next plan.
+    if operation.is_some() || *decision == Decision::Reencrypt {
+        annotations = HandledAnnotations::default();
+        history.record.providers.clone_from(&observed.status.providers);
+    }
+    if let Some(operation) = operation {
+        settings.plan = PlanSettings {
+            targets: operation.address.iter().cloned().collect(),
+            ..PlanSettings::default()
+        };
+        // The state may be missing or outdated. The digest binds the plan to whichever state was found.
+        history
+            .expected_state
+            .take_if(|_| operation.ty == OperationType::RestoreState);
+    }
     let (inputs_digest, precondition) = match &action {
         RunAction::Plan(params) => Some((params.inputs_digest.clone(), unchanged(workspace))),
         RunAction::Apply(params) => {
@@ -40,7 +77,19 @@ pub(super) fn run_request(observed: &Observed, decision: &Decision) -> Option<Ru
             };
             Some((params.inputs_digest.clone(), approved))
         }
-        RunAction::Fetch(_) | RunAction::Settle { .. } | RunAction::Finalize { .. } => None,
+        RunAction::PlanOperation(params) => Some((params.inputs_digest.clone(), unchanged(workspace))),
+        RunAction::ApplyOperation(params) => {
+            let approved = Precondition::Approved {
+                digest: params.digest.clone(),
+                values_hash: None,
+                approval: approval(&observed.observation),
+            };
+            Some((params.inputs_digest.clone(), approved))
+        }
+        RunAction::Fetch(_)
+        | RunAction::Reencrypt
+        | RunAction::Settle { .. }
+        | RunAction::Finalize { .. } => None,
     }
     .unzip();
     let reference = observed.reference.clone();
@@ -58,11 +107,11 @@ pub(super) fn run_request(observed: &Observed, decision: &Decision) -> Option<Ru
             revision: revision(observed, inputs_digest.as_deref()),
             inputs_digest,
             precondition,
-            annotations: observed.annotations.clone(),
+            annotations,
         },
         action,
-        settings: RunSettings::of(&workspace.spec),
-        history: history(observed, decision),
+        settings,
+        history,
         timeout: Schedule::of(workspace).timeout,
     })
 }
@@ -94,12 +143,22 @@ fn approval(observation: &Observation) -> RunApproval {
         ApprovalMethod::PlanApproval => observation.verdict.tally.approvers.clone(),
         _ => Vec::new(),
     };
-    RunApproval { method, approvers }
+    RunApproval {
+        method,
+        approvers,
+        continues: observation
+            .continues
+            .first()
+            .filter(|_| method.is_reviewed())
+            .cloned(),
+    }
 }
 
 fn cause(observed: &Observed, decision: &Decision) -> Option<String> {
     match decision {
-        Decision::Plan { .. } if observed.observation.deleting => Some("Deletion".to_owned()),
+        Decision::Plan { cause, .. } if observed.observation.deleting && *cause != Cause::Operation => {
+            Some("Deletion".to_owned())
+        }
         Decision::Plan { cause, .. } => Some(cause.as_str().to_owned()),
         Decision::Apply { .. } => observed.status.plan.as_ref()?.cause.clone(),
         _ => None,
@@ -192,15 +251,50 @@ fn action(observed: &Observed, decision: &Decision) -> Option<RunAction> {
             digest: digest.clone(),
             inputs: inputs()?,
             inputs_digest: status.plan.as_ref()?.basis.inputs.clone(),
-            reviewed: observation.approval_method().is_reviewed(),
+            reviewed: observation.approval_method().is_reviewed() && observation.continues.is_empty(),
         })),
         Decision::Settle(addresses) => RunAction::Settle {
             addresses: addresses.clone(),
         },
+        Decision::Reencrypt => RunAction::Reencrypt,
         Decision::Finalize { delete_state } => RunAction::Finalize {
             delete_state: *delete_state,
             state_exists: observation.state != ObservedState::default(),
         },
         _ => return None,
     })
+}
+
+fn operation_action(observed: &Observed, decision: &Decision) -> Option<RunAction> {
+    let operation = StateOperation::of(observed.operations.current()?);
+    let inputs_digest = observed.observation.operation.as_ref()?.inputs.clone().ok()?;
+    let expected = observed.status.state.as_ref();
+    if let Decision::Apply { digest, .. } = decision {
+        return Some(RunAction::ApplyOperation(Box::new(OperationApplyParams {
+            operation,
+            digest: digest.clone(),
+            inputs_digest,
+            expected_serial: expected
+                .and_then(|state| state.serial.try_into().ok())
+                .unwrap_or(0),
+        })));
+    }
+    let import = match operation
+        .spec
+        .import_id
+        .as_ref()
+        .map(|_| action(observed, decision))
+    {
+        None => None,
+        Some(Some(RunAction::Plan(params))) => Some(*params),
+        Some(_) => return None,
+    };
+    Some(RunAction::PlanOperation(Box::new(OperationPlanParams {
+        operation,
+        inputs_digest,
+        rules: observed.rules.clone(),
+        import,
+        lineage: expected.map(|state| state.lineage.clone()),
+        replaced: observed.status.replaced.clone(),
+    })))
 }

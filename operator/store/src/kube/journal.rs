@@ -15,6 +15,7 @@ use k8s_openapi::{ByteString, api::core::v1::Secret};
 use super::{
     call::Fault,
     chunks::{Chunks, Manifest, split},
+    encryption::Content,
     guarded::{Claimant, Guarded},
     lease::Shared,
     names::{Slot, ours},
@@ -22,7 +23,7 @@ use super::{
 use crate::recovery::Saved;
 
 const LINES: &str = "journal";
-const ROLLED: &str = "rolled";
+pub(super) const ROLLED: &str = "rolled";
 /// How much the Secret itself may hold.
 const ROLL: usize = 700 * 1024;
 /// How often it may roll before the state must be saved: what is rolled is read in whole at the next start.
@@ -47,16 +48,11 @@ impl JournalSecret {
     /// Claims the journal, if there is one, and reads it.
     pub(super) async fn claim(client: &Client, slot: &Slot, claimant: Claimant) -> Result<Self, Diags> {
         let fault = |fault: Fault| fault.diags(SUMMARY);
-        let template = Secret {
-            metadata: ours(&slot.journal(), None),
-            type_: Some("Opaque".to_owned()),
-            ..Secret::default()
-        };
-        let secret = Guarded::claim(client, slot.namespace(), template, claimant)
+        let secret = Guarded::claim(client, slot.namespace(), template(slot), claimant)
             .await
             .map_err(fault)?;
         let (journal, rolled) = read(client, slot, secret.secret()).await?;
-        let tail = lines(secret.secret()).to_vec();
+        let tail = decrypt(slot, lines(secret.secret())).map_err(fault)?;
         let claimed = Self {
             client: client.clone(),
             slot: slot.clone(),
@@ -105,7 +101,8 @@ impl JournalSecret {
         self.tail = self.journal.bytes()?;
         self.rolled.clear();
         let secret = self.secret.secret();
-        self.behind = lists_chunks(secret) || lines(secret) != self.tail;
+        let is_stored = decrypt(&self.slot, lines(secret)).is_ok_and(|stored| stored == self.tail);
+        self.behind = lists_chunks(secret) || !is_stored || !self.slot.keyring().is_current(lines(secret));
         Ok(())
     }
 
@@ -119,12 +116,7 @@ impl JournalSecret {
     }
 
     fn chunks(&self) -> Chunks {
-        Chunks::new(
-            &self.client,
-            self.slot.namespace(),
-            self.slot.chunks("journal"),
-            None,
-        )
+        chunks(&self.client, &self.slot)
     }
 
     /// Writes the Secret with more lines, and waits out an outage of the API server. On failure nothing is changed here, so that it
@@ -144,7 +136,7 @@ impl JournalSecret {
 
     async fn try_write(&mut self, lock: &Shared, more: &[u8]) -> Result<(), Fault> {
         let mut tail = [&self.tail, more].concat();
-        let mut rolled = self.rolled.clone();
+        let (mut rolled, keyring) = (self.rolled.clone(), self.slot.keyring());
         if tail.len() > ROLL {
             if rolled.len() >= MAX_ROLLED {
                 let what = self.slot.tell("Secret", &self.slot.journal());
@@ -154,15 +146,16 @@ impl JournalSecret {
                 ));
             }
             lock.check()?;
-            rolled.push(self.chunks().put(&split(&tail)).await?);
-            tail.clear();
+            let stored = keyring.encrypt(Content::Journal, std::mem::take(&mut tail))?;
+            rolled.push(self.chunks().put(&split(&stored)).await?);
         }
         let list = serde_json::to_vec(&rolled)
             .map_err(|_| Fault::damaged("the manifest", "JSON encoding failed"))?;
+        let stored = keyring.encrypt(Content::Journal, tail.clone())?;
         let change = |secret: &mut Secret| {
             secret.metadata.owner_references = None;
             let data = secret.data.get_or_insert_with(BTreeMap::new);
-            data.insert(LINES.to_owned(), ByteString(tail.clone()));
+            data.insert(LINES.to_owned(), ByteString(stored.clone()));
             if rolled.is_empty() {
                 data.remove(ROLLED);
             } else {
@@ -190,6 +183,38 @@ impl JournalSecret {
     }
 }
 
+/// The Secret before its first write.
+pub(super) fn template(slot: &Slot) -> Secret {
+    Secret {
+        metadata: ours(&slot.journal(), None),
+        type_: Some("Opaque".to_owned()),
+        ..Secret::default()
+    }
+}
+
+pub(super) fn chunks(client: &Client, slot: &Slot) -> Chunks {
+    Chunks::new(client, slot.namespace(), slot.chunks("journal"), None)
+}
+
+fn decrypt(slot: &Slot, stored: &[u8]) -> Result<Vec<u8>, Fault> {
+    let what = slot.tell("Secret", &slot.journal());
+    Ok(slot.keyring().decrypt(Content::Journal, &what, stored)?.into())
+}
+
+/// The chunks with the earlier lines of a journal.
+pub(super) fn rolled(slot: &Slot, secret: &Secret) -> Result<Vec<Manifest>, Fault> {
+    let Some(list) = secret.data.as_ref().and_then(|data| data.get(ROLLED)) else {
+        return Ok(Vec::new());
+    };
+    let list: Option<Vec<Manifest>> = serde_json::from_slice(&list.0).ok();
+    list.filter(|list| list.len() <= MAX_ROLLED).ok_or_else(|| {
+        Fault::damaged(
+            slot.tell("Secret", &slot.journal()),
+            "its list of chunks is corrupt",
+        )
+    })
+}
+
 fn lines(secret: &Secret) -> &[u8] {
     secret
         .data
@@ -210,19 +235,11 @@ pub(super) async fn read(
 ) -> Result<(Journal, Vec<Manifest>), Diags> {
     let fault = |fault: Fault| fault.diags("Failed to read the journal");
     let mut bytes = Vec::new();
-    let rolled: Vec<Manifest> = match secret.data.as_ref().and_then(|data| data.get(ROLLED)) {
-        Some(list) => serde_json::from_slice(&list.0).map_err(|_| {
-            fault(Fault::damaged(
-                slot.tell("Secret", &slot.journal()),
-                "its list of chunks is corrupt",
-            ))
-        })?,
-        None => Vec::new(),
-    };
-    let chunks = Chunks::new(client, slot.namespace(), slot.chunks("journal"), None);
-    for manifest in rolled.iter().take(MAX_ROLLED) {
-        bytes.extend(chunks.get(manifest).await.map_err(fault)?.concat());
+    let rolled = rolled(slot, secret).map_err(fault)?;
+    for manifest in &rolled {
+        let stored = chunks(client, slot).get(manifest).await.map_err(fault)?.concat();
+        bytes.extend(decrypt(slot, &stored).map_err(fault)?);
     }
-    bytes.extend_from_slice(lines(secret));
+    bytes.extend(decrypt(slot, lines(secret)).map_err(fault)?);
     Ok((Journal::read(&bytes)?.0, rolled))
 }

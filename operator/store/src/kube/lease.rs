@@ -5,6 +5,7 @@
 //! taken over. Where this process no longer *knows* that it holds the lock, it acts as if it did not.
 
 mod claim;
+pub(super) mod force;
 mod keeping;
 
 use std::{

@@ -4,9 +4,13 @@
 //! releases the lock. Each process announces its [`Presence`] once. All of it stays right when the process dies between
 //! any two requests, and when it is cut off from the API server while another takes over.
 
+mod blob;
 mod call;
 mod chunks;
+mod encryption;
 mod guarded;
+mod gzip;
+mod history;
 mod journal;
 mod key;
 mod lease;
@@ -20,9 +24,13 @@ mod run;
 mod sealed;
 mod state;
 mod states;
+mod stored_keys;
 mod time;
 
+pub use encryption::Keyring;
+pub use history::History;
 pub use key::{OperatorKey, WorkspaceKeys};
+pub use lease::force::{Unlocked, force_unlock};
 pub use lease::{Asked, Holder, Lock, acquire, acquire_by_hand, is_unlocked, lock_exists, lock_holder};
 pub use names::Slot;
 pub use payload::Payload;
@@ -30,5 +38,5 @@ pub use plans::PlanStore;
 pub use presence::Presence;
 pub use related::related_suffixes;
 pub use relocate::{delete_remains, move_state, owned_states};
-pub use run::{KubeStore, peek, pull};
+pub use run::{KubeStore, owner_of, peek, pull};
 pub use states::SecretStates;

@@ -3,12 +3,15 @@
 //! Source: Terraform `internal/backend/remote-state/kubernetes`; `ashlar-…` names and `ashlar.dev/…` keys are ours. The
 //! four `tfstate` labels stand on nothing but the state and its lock: Terraform takes any Secret with them for a part.
 
-use std::collections::BTreeMap;
+use std::{collections::BTreeMap, sync::Arc};
 
 use ashlar_diag::{Diag, Diags};
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::{ObjectMeta, OwnerReference};
 
-use super::state::MAX_STATE;
+use super::encryption::Keyring;
+
+/// The size limit of a decompressed state.
+pub(super) const MAX_STATE: u64 = 256 * 1024 * 1024;
 
 /// The fencing number of whoever wrote an object last.
 pub(super) const FENCE: &str = "ashlar.dev/fence";
@@ -23,6 +26,14 @@ pub(super) const OWNER: &str = "ashlar.dev/workspace";
 pub(super) const RECORD: &str = "ashlar.dev/record";
 /// For people: the changes whose outcome nobody knew when the workspace let the state go.
 pub(super) const UNCERTAIN: &str = "ashlar.dev/uncertain-changes";
+/// The key that encrypts the state.
+pub(super) const ENCRYPTION: &str = "ashlar.dev/encryption";
+/// Present until the state, the journal and the history all use the same key.
+pub(super) const REENCRYPTING: &str = "ashlar.dev/reencrypting";
+/// The earlier versions of the state.
+pub(super) const HISTORY: &str = "ashlar.dev/history";
+/// The last Operations that changed the state.
+pub(super) const OPERATIONS: &str = "ashlar.dev/operations";
 /// Which replica holds a lock under which ID.
 pub(super) const LOCKED_BY: &str = "ashlar.dev/lock";
 /// On chunks: what they are chunks of.
@@ -38,6 +49,7 @@ pub struct Slot {
     suffix: String,
     labels: BTreeMap<String, String>,
     largest: u64,
+    keyring: Option<Arc<Keyring>>,
 }
 
 impl Slot {
@@ -55,6 +67,7 @@ impl Slot {
             suffix: suffix.into(),
             labels,
             largest: MAX_STATE,
+            keyring: None,
         };
         let invalid = |why: &str| {
             Diags::from(Diag::error(
@@ -165,6 +178,26 @@ impl Slot {
         self
     }
 
+    /// Reads and writes only with these keys. Otherwise, an encrypted state is read and written with the key that it names.
+    #[must_use]
+    pub fn with_keyring(mut self, keyring: Keyring) -> Self {
+        self.keyring = Some(Arc::new(keyring));
+        self
+    }
+
+    pub(super) fn has_keyring(&self) -> bool {
+        self.keyring.is_some()
+    }
+
+    pub(super) fn keyring(&self) -> Arc<Keyring> {
+        self.keyring.clone().unwrap_or_default()
+    }
+
+    /// The Secret that receives a copy of the keys when an encrypted state is moved here.
+    pub fn moved_keys(&self) -> String {
+        format!("ashlar-keys-{}", self.suffix)
+    }
+
     pub(super) fn largest(&self) -> u64 {
         self.largest
     }
@@ -207,7 +240,7 @@ pub(super) fn short_hash(parts: &[&str]) -> String {
     hex::encode(&hash.finalize()[..12])
 }
 
-fn is_subdomain(name: &str) -> bool {
+pub(super) fn is_subdomain(name: &str) -> bool {
     // The Lease and the journal are longer by a prefix.
     name.len() <= 253 - "ashlar-journal-".len()
         && name.split('.').all(|part| {

@@ -1,8 +1,10 @@
 //! Moves a state out of a namespace in which no objects can be created.
 
+mod encrypted;
+
 use ::kube::{
     Api, Client, ResourceExt,
-    api::{DeleteParams, ListParams, Preconditions},
+    api::{DeleteParams, ListParams, ObjectMeta, Preconditions},
 };
 use ashlar_diag::Diags;
 use ashlar_port::{Record, RunStore, StopFlag};
@@ -10,17 +12,18 @@ use k8s_openapi::api::core::v1::Secret;
 
 use super::{
     call::{Fault, call, persist},
+    guarded::Guarded,
+    journal,
     lease::{Asked, Lock, acquire, is_unlocked, lock_holder},
-    names::{BEGUN, OWNER, RECORD, Slot},
+    names::{OWNER, Slot},
     presence::Presence,
     run::{KubeStore, pull},
-    state::remove,
+    state::{self, remove},
+    stored_keys::key_reference,
 };
 use crate::LockInfo;
 
 const SUMMARY: &str = "Failed to move the state";
-/// The namespace and name of the Secret that a state was moved from.
-const MOVED_FROM: &str = "ashlar.dev/moved-from";
 
 /// The states in a namespace that a Workspace owns or has owned.
 pub async fn owned_states(client: &Client, namespace: &str) -> Result<Vec<Slot>, Diags> {
@@ -67,7 +70,13 @@ pub async fn move_state(client: &Client, presence: &Presence, from: &Slot, to: &
         let Asked::Held(expired) = lock(from).await? else {
             return Ok(false);
         };
-        let claimed = KubeStore::open(client, &expired, None).await;
+        let claimed = async {
+            for template in [journal::template(from), state::template(from)] {
+                Guarded::claim(client, from.namespace(), template, encrypted::claimant(&expired)).await?;
+            }
+            Ok(())
+        };
+        let claimed = claimed.await.map_err(|fault: Fault| fault.diags(SUMMARY));
         expired.release().await?;
         claimed?;
     }
@@ -113,6 +122,25 @@ async fn move_locked(client: &Client, from: &Slot, lock: &Lock) -> Result<bool, 
     if !is_unlocked(client, from).await? {
         return Ok(false);
     }
+    match key_reference(&original.metadata) {
+        Some(reference) => encrypted::copy(client, from, lock, reference)
+            .await
+            .map_err(failed)?,
+        None => copy(client, from, lock, &original.metadata).await?,
+    }
+
+    let unchanged = DeleteParams::default().preconditions(Preconditions {
+        uid: original.uid(),
+        resource_version: original.resource_version(),
+    });
+    match call("delete", &what, api.delete(&name, &unchanged)).await {
+        Err(fault) if fault.is_conflict() => Ok(false),
+        result => result.map(|_| true).map_err(failed),
+    }
+}
+
+/// Folds the journal into the copy, so that Terraform can read all of it.
+async fn copy(client: &Client, from: &Slot, lock: &Lock, original: &ObjectMeta) -> Result<(), Diags> {
     let pulled = pull(client, from).await?;
     let (store, _) = KubeStore::open(client, lock, None).await?;
     if let Some(bytes) = pulled.bytes {
@@ -124,18 +152,6 @@ async fn move_locked(client: &Client, from: &Slot, lock: &Lock) -> Result<bool, 
             .journal(uncertain.iter().cloned().map(Record::Intent).collect())
             .await?;
     }
-    let mut notes =
-        Vec::from([OWNER, BEGUN, RECORD].map(|key| (key, original.annotations().get(key).cloned())));
-    notes.push((MOVED_FROM, Some(format!("{}/{name}", from.namespace()))));
-    store.note(&notes).await?;
-    store.leave(&uncertain).await?;
-
-    let unchanged = DeleteParams::default().preconditions(Preconditions {
-        uid: original.uid(),
-        resource_version: original.resource_version(),
-    });
-    match call("delete", &what, api.delete(&name, &unchanged)).await {
-        Err(fault) if fault.is_conflict() => Ok(false),
-        result => result.map(|_| true).map_err(failed),
-    }
+    store.note(&encrypted::moved_notes(from, original)).await?;
+    store.leave(&uncertain).await
 }

@@ -8,20 +8,25 @@ use std::sync::{
 use ::kube::{Api, Client};
 use ashlar_diag::{Diag, Diags};
 use ashlar_port::{Intent, Record, RunStore};
+use ashlar_state::State;
 use async_trait::async_trait;
+use jiff::Timestamp;
 use k8s_openapi::api::core::v1::Secret;
+use serde::de::DeserializeOwned;
 use tokio::sync::Mutex;
 
 use super::{
     call::{Fault, persist},
     guarded::{Claimant, annotation},
+    history::History,
     journal::{self, JournalSecret},
     lease::{Lock, Shared, lost},
-    names::{BEGUN, OWNER, RECORD, Slot, UNCERTAIN},
-    state::{self, StateSecret},
+    names::{BEGUN, HISTORY, OPERATIONS, OWNER, RECORD, REENCRYPTING, Slot, UNCERTAIN},
+    state::{self, Notes, StateSecret},
+    stored_keys::{key_reference, state_metadata, with_stored_keys},
 };
 use crate::{
-    Pulled, Recovered, StateOwner,
+    ArchivedState, CompletedOperation, Pulled, Recovered, StateOwner,
     recovery::{Saved, digest, list, recover},
 };
 
@@ -31,6 +36,8 @@ const READING: &str = "Failed to read state";
 const LOOKS: u32 = 5;
 /// How much is told of changes with unknown outcome: annotations are small.
 const LONGEST_NOTE: usize = 4096;
+/// How many completed Operations a state records.
+const MAX_OPERATIONS: usize = 100;
 
 /// State and journal, as the holder of the lock has them. They have locks of their own: a save that takes long must not
 /// keep a record waiting.
@@ -39,6 +46,7 @@ pub struct KubeStore {
     owner: Option<StateOwner>,
     state: Mutex<StateSecret>,
     journal: Mutex<JournalSecret>,
+    history: History,
     /// Whether the state Secret exists. Reading this does not wait for a save.
     exists: AtomicBool,
     record: OnceLock<String>,
@@ -55,36 +63,68 @@ impl KubeStore {
         owner: Option<StateOwner>,
     ) -> Result<(Self, Recovered), Diags> {
         let shared = lock.shared();
-        let slot = lock.slot();
+        let unreadable = |fault: Fault| fault.diags(READING);
+        let metadata = match lock.slot().has_keyring() {
+            true => None,
+            false => state_metadata(client, lock.slot()).await.map_err(unreadable)?,
+        };
+        let slot = &*with_stored_keys(client, lock.slot(), metadata.as_ref())
+            .await
+            .map_err(unreadable)?;
         let claimant = Claimant {
             fence: shared.fence(),
             is_new: !shared.was_opened.load(Ordering::SeqCst),
         };
         // The journal first: an earlier holder that is still about must not add to it once the state was read.
         let mut journal = JournalSecret::claim(client, slot, claimant).await?;
-        let (mut state, bytes) = StateSecret::claim(client, slot, claimant)
+        let (mut state, mut bytes) = StateSecret::claim(client, slot, claimant)
             .await
-            .map_err(|fault| fault.diags(READING))?;
+            .map_err(unreadable)?;
         shared.was_opened.store(true, Ordering::SeqCst);
-        let noted = state::saved(state.secret());
+        let noted = state::saved(slot, state.secret());
         let mut recovered = recover(bytes.as_deref(), journal.journal(), noted.as_ref())?;
-        mark(&mut recovered, state.secret());
+        if state.needs_reencryption {
+            let notes = [(REENCRYPTING, Some("true".to_owned()))];
+            state.note(&shared, &notes).await.map_err(|fault| tell(&fault))?;
+        }
         // A journal that was removed counts on from what the state says.
         let number = noted
             .map_or(0, |noted| noted.covered)
             .max(journal.journal().last());
         let mut stored = digest(bytes.as_deref().unwrap_or_default());
-        if let Some(bytes) = recovered.unsaved()? {
-            stored = digest(&bytes);
+        if let Some(unsaved) = recovered.unsaved()? {
+            stored = digest(&unsaved);
             let saved = Saved {
                 state: stored.clone(),
                 covered: number,
             };
-            let written = state.write(&shared, &bytes, &saved).await;
+            let written = state.write(&shared, &unsaved, &saved, &[]).await;
             written.map_err(|fault| tell(&fault))?;
+            // It already uses the active key.
+            bytes = None;
         }
         journal.rebase(&stored, &recovered.uncertain, number)?;
+        let history = History::new(client, slot);
+        if state.needs_reencryption {
+            journal.settle(&shared).await?;
+            let saved = Saved {
+                state: stored,
+                covered: journal.journal().last(),
+            };
+            let rewritten = async {
+                if let Some(bytes) = bytes {
+                    state.write(&shared, &bytes, &saved, &[]).await?;
+                }
+                history.reencrypt().await?;
+                state
+                    .note(&shared, &[state::encryption_note(slot), (REENCRYPTING, None)])
+                    .await
+            };
+            rewritten.await.map_err(|fault| tell(&fault))?;
+        }
+        mark(&mut recovered, state.secret());
         let opened = Self {
+            history,
             lock: shared,
             owner,
             exists: state.exists().into(),
@@ -108,6 +148,44 @@ impl KubeStore {
         self.note(&notes).await
     }
 
+    /// Adds the stored state, which `current` describes, to its history. Only the newest `limit` versions are retained.
+    pub async fn archive(&self, current: &State, limit: usize) -> Result<(), Diags> {
+        let failed = |fault: Fault| fault.diags("Failed to update the state history");
+        let mut state = self.state.lock().await;
+        let bytes = match limit {
+            0 => None,
+            _ => state.read().await.map_err(failed)?,
+        };
+        if bytes.is_none() && annotation(state.secret(), HISTORY).is_none() {
+            return Ok(());
+        }
+        let description = ArchivedState {
+            lineage: current.lineage.clone(),
+            serial: current.serial,
+            resource_count: current.objects().count(),
+            archived_at: Timestamp::now().to_string(),
+        };
+        self.lock.check().map_err(failed)?;
+        let added = bytes.as_deref().map(|bytes| (description, bytes));
+        let retained = self.history.archive(added, limit).await.map_err(failed)?;
+        let index = (!retained.is_empty()).then(|| serde_json::json!(retained).to_string());
+        state.note(&self.lock, &[(HISTORY, index)]).await.map_err(failed)
+    }
+
+    /// Saves a state, and records in the same write that this Operation produced it.
+    pub async fn save_operation(&self, state: &[u8], operation: CompletedOperation) -> Result<(), Diags> {
+        let mut completed: Vec<CompletedOperation> =
+            parse(self.state.lock().await.secret(), OPERATIONS).unwrap_or_default();
+        completed.insert(0, operation);
+        completed.truncate(MAX_OPERATIONS);
+        self.save_with(
+            state,
+            0,
+            &[(OPERATIONS, Some(serde_json::json!(completed).to_string()))],
+        )
+        .await
+    }
+
     /// Records that the Workspace owns the state, if there is one.
     pub async fn claim(&self) -> Result<(), Diags> {
         let notes = self.ownership();
@@ -129,7 +207,7 @@ impl KubeStore {
         notes.into_iter().filter(|(_, value)| value.is_some()).collect()
     }
 
-    pub(super) async fn note(&self, notes: &[(&str, Option<String>)]) -> Result<(), Diags> {
+    pub(super) async fn note(&self, notes: &Notes<'_>) -> Result<(), Diags> {
         let mut state = self.state.lock().await;
         let noted = state.note(&self.lock, notes).await;
         self.remember(&state);
@@ -170,14 +248,36 @@ impl KubeStore {
         self.settle().await
     }
 
-    /// Removes state and journal for good.
+    /// Deletes the state, its journal and its history.
     pub async fn delete(self) -> Result<(), Diags> {
+        let failed = |fault: Fault| fault.diags("Failed to remove state");
+        self.lock.check().map_err(failed)?;
+        self.history.archive(None, 0).await.map_err(failed)?;
         let removed = self.state.into_inner().delete(&self.lock).await;
         let removed = match removed {
             Ok(()) => self.journal.into_inner().delete().await,
             Err(fault) => Err(fault),
         };
-        removed.map_err(|fault| fault.diags("Failed to remove state"))
+        removed.map_err(failed)
+    }
+
+    async fn save_with(&self, state: &[u8], covered: usize, notes: &Notes<'_>) -> Result<(), Diags> {
+        let saved = Saved {
+            state: digest(state),
+            covered: self.before + covered as u64,
+        };
+        let mut secret = self.state.lock().await;
+        if saved.covered > self.journal.lock().await.journal().last() {
+            let detail = "The state refers to journal entries that do not exist. This is a bug in Ashlar; \
+                please report it.";
+            return Err(Diag::error(SAVING, detail).into());
+        }
+        let mut patience = self.lock.retries();
+        while let Err(fault) = secret.write(&self.lock, state, &saved, notes).await {
+            patience.again(fault).await.map_err(|fault| tell(&fault))?;
+        }
+        self.remember(&secret);
+        self.journal.lock().await.saved(&saved)
     }
 
     fn remember(&self, state: &StateSecret) {
@@ -212,30 +312,30 @@ impl RunStore for KubeStore {
     }
 
     async fn save(&self, state: Vec<u8>, covered: usize) -> Result<(), Diags> {
-        let saved = Saved {
-            state: digest(&state),
-            covered: self.before + covered as u64,
-        };
-        let mut secret = self.state.lock().await;
-        if saved.covered > self.journal.lock().await.journal().last() {
-            let detail = "The state refers to journal entries that do not exist. This is a bug in Ashlar; \
-                please report it.";
-            return Err(Diag::error(SAVING, detail).into());
-        }
-        let mut patience = self.lock.retries();
-        while let Err(fault) = secret.write(&self.lock, &state, &saved).await {
-            patience.again(fault).await.map_err(|fault| tell(&fault))?;
-        }
-        self.remember(&secret);
-        self.journal.lock().await.saved(&saved)
+        self.save_with(&state, covered, &[]).await
     }
 }
 
-/// What the Secret says of the apply that began last.
+/// Adds the facts in the annotations of the state Secret.
 fn mark(recovered: &mut Recovered, secret: &Secret) {
     recovered.begun = annotation(secret, BEGUN).map(str::to_owned);
     recovered.record = annotation(secret, RECORD).map(str::to_owned);
-    recovered.owner = annotation(secret, OWNER).and_then(|text| serde_json::from_str(text).ok());
+    recovered.owner = parse(secret, OWNER);
+    recovered.operations = parse(secret, OPERATIONS).unwrap_or_default();
+    recovered.history = parse(secret, HISTORY).unwrap_or_default();
+    recovered.encryption_key = key_reference(&secret.metadata).map(|reference| reference.key);
+}
+
+fn parse<T: DeserializeOwned>(secret: &Secret, key: &str) -> Option<T> {
+    serde_json::from_str(annotation(secret, key)?).ok()
+}
+
+/// The Workspace that owns a state. The state itself need not be readable.
+pub async fn owner_of(client: &Client, slot: &Slot) -> Result<Option<StateOwner>, Diags> {
+    let metadata = state_metadata(client, slot)
+        .await
+        .map_err(|fault| fault.diags(READING))?;
+    Ok(metadata.and_then(|metadata| serde_json::from_str(metadata.annotations?.get(OWNER)?).ok()))
 }
 
 /// Reads what is there without a lock: it may change the moment after.
@@ -263,15 +363,21 @@ async fn look(client: &Client, slot: &Slot) -> Result<(Recovered, Option<Vec<u8>
             let found = persist("read", &slot.tell("Secret", &name), || api.get_opt(&name))
                 .await
                 .map_err(fault)?;
-            let bytes = match &found {
-                Some(secret) => state::find(client, slot, secret).await.map_err(fault)?.bytes,
-                None => None,
+            let metadata = found.as_ref().map(|secret| &secret.metadata);
+            let slot = &*with_stored_keys(client, slot, metadata).await.map_err(fault)?;
+            let (bytes, needs_reencryption) = match &found {
+                Some(secret) => {
+                    let found = state::find(client, slot, secret).await.map_err(fault)?;
+                    (found.bytes, found.needs_reencryption)
+                }
+                None => (None, false),
             };
             let journal = journal::read(client, slot, &lines.clone().unwrap_or_default())
                 .await?
                 .0;
-            let noted = found.as_ref().and_then(state::saved);
+            let noted = found.as_ref().and_then(|secret| state::saved(slot, secret));
             let mut recovered = recover(bytes.as_deref(), &journal, noted.as_ref())?;
+            recovered.needs_reencryption = needs_reencryption;
             if let Some(secret) = &found {
                 mark(&mut recovered, secret);
             }

@@ -4,35 +4,28 @@
 //! Terraform then fails at once instead of finding no state and making everything anew, and what its `state push` writes
 //! replaces the pointer. What Terraform wrote in several parts is read, and written back as ours.
 
-use std::{
-    collections::BTreeMap,
-    io::{BufRead, Read, Write},
-};
+use std::collections::BTreeMap;
 
 use ::kube::{Api, Client, api::ListParams};
-use flate2::{Compression, bufread::GzDecoder, write::GzEncoder};
 use k8s_openapi::{ByteString, api::core::v1::Secret, apimachinery::pkg::apis::meta::v1::ObjectMeta};
-use serde::{Deserialize, Serialize};
 
 use super::{
+    blob,
     call::{Fault, call, persist},
-    chunks::{CHUNK, Chunks, Manifest, split},
+    chunks::{Chunks, Manifest},
+    encryption::{Content, is_encrypted},
     guarded::{Claimant, Guarded, annotate, annotation},
+    gzip::{pack, unpack},
     lease::Shared,
-    names::{COVERED, Slot},
+    names::{COVERED, ENCRYPTION, REENCRYPTING, Slot},
+    stored_keys::key_reference,
 };
 use crate::recovery::Saved;
 
-const KEY: &str = "tfstate";
-/// No state is larger, so what unpacks to more is an attack.
-pub(super) const MAX_STATE: u64 = 256 * 1024 * 1024;
+pub(super) const KEY: &str = "tfstate";
 
-/// Stands in place of the state when it is in chunks.
-#[derive(Serialize, Deserialize)]
-struct Pointer {
-    note: String,
-    manifest: Manifest,
-}
+/// Annotations to set or, without a value, to remove.
+pub(super) type Notes<'a> = [(&'a str, Option<String>)];
 
 /// What was found of a state.
 pub(super) struct Found {
@@ -42,6 +35,8 @@ pub(super) struct Found {
     manifest: Option<Manifest>,
     /// Further Secrets that Terraform wrote.
     parts: Vec<String>,
+    /// Whether the state, its journal or its history may not use the slot's active key.
+    pub(super) needs_reencryption: bool,
 }
 
 /// The state as its one writer has it.
@@ -52,6 +47,8 @@ pub(super) struct StateSecret {
     api: Api<Secret>,
     manifest: Option<Manifest>,
     parts: Vec<String>,
+    /// As of the claim.
+    pub(super) needs_reencryption: bool,
 }
 
 impl StateSecret {
@@ -62,17 +59,7 @@ impl StateSecret {
         slot: &Slot,
         claimant: Claimant,
     ) -> Result<(Self, Option<Vec<u8>>), Fault> {
-        let template = Secret {
-            metadata: ObjectMeta {
-                name: Some(slot.secret()),
-                labels: Some(slot.labels()),
-                annotations: Some(BTreeMap::from([("encoding".to_owned(), "gzip".to_owned())])),
-                ..ObjectMeta::default()
-            },
-            type_: Some("Opaque".to_owned()),
-            ..Secret::default()
-        };
-        let secret = Guarded::claim(client, slot.namespace(), template, claimant).await?;
+        let secret = Guarded::claim(client, slot.namespace(), template(slot), claimant).await?;
         let found = find(client, slot, secret.secret()).await?;
         let exists = secret.exists();
         let api = Api::namespaced(client.clone(), slot.namespace());
@@ -84,6 +71,7 @@ impl StateSecret {
             api,
             manifest: found.manifest,
             parts: found.parts,
+            needs_reencryption: found.needs_reencryption,
         };
         if exists {
             state.find_remains().await;
@@ -125,35 +113,36 @@ impl StateSecret {
         chunks(&self.client, &self.slot)
     }
 
-    /// Writes the state, which is the one with this name.
-    pub(super) async fn write(&mut self, lock: &Shared, bytes: &[u8], saved: &Saved) -> Result<(), Fault> {
-        let packed = pack(bytes);
+    /// Reads the stored state file again.
+    pub(super) async fn read(&self) -> Result<Option<Vec<u8>>, Fault> {
+        Ok(find(&self.client, &self.slot, self.secret()).await?.bytes)
+    }
+
+    /// Writes the state and its annotations atomically.
+    pub(super) async fn write(
+        &mut self,
+        lock: &Shared,
+        bytes: &[u8],
+        saved: &Saved,
+        notes: &Notes<'_>,
+    ) -> Result<(), Fault> {
+        let encoded = encode(&self.slot, bytes)?;
         let had_chunks = self.manifest.is_some();
-        let (value, manifest) = if packed.len() <= CHUNK {
-            (packed.clone(), None)
-        } else {
-            lock.check()?;
-            let manifest = self.chunks().put(&split(&packed)).await?;
-            let pointer = Pointer {
-                note: format!(
-                    "This state is larger than one Secret and is kept in chunks by Ashlar. Terraform cannot read it: \
-                         export it with `{}` first.",
-                    self.slot.pulled_by()
-                ),
-                manifest,
-            };
-            let json = serde_json::to_vec(&pointer)
-                .map_err(|_| Fault::damaged("the manifest", "JSON encoding failed"))?;
-            (json, Some(pointer.manifest))
-        };
+        lock.check()?;
+        let (value, manifest) = blob::store(&self.chunks(), encoded, pointer_note(&self.slot)).await?;
         let value = ByteString(value);
+        let own = [
+            (COVERED, Some(covered_note(&self.slot, saved)?)),
+            encryption_note(&self.slot),
+            ("encoding", Some("gzip".to_owned())),
+        ];
         let change = |secret: &mut Secret| {
             secret
                 .data
                 .get_or_insert_default()
                 .insert(KEY.to_owned(), value.clone());
-            annotate(secret, COVERED, format!("{} {}", saved.covered, saved.state));
-            annotate(secret, "encoding", "gzip");
+            apply_notes(secret, &own);
+            apply_notes(secret, notes);
         };
         self.secret.update(|| lock.check(), change).await?;
         self.manifest = manifest;
@@ -165,23 +154,10 @@ impl StateSecret {
     }
 
     /// Sets annotations on the state, or removes them.
-    pub(super) async fn note(
-        &mut self,
-        lock: &Shared,
-        notes: &[(&str, Option<String>)],
-    ) -> Result<(), Fault> {
-        let change = |secret: &mut Secret| {
-            for (key, value) in notes {
-                match value {
-                    Some(value) => annotate(secret, key, value),
-                    None => {
-                        let all = secret.metadata.annotations.as_mut();
-                        all.and_then(|all| all.remove(*key));
-                    }
-                }
-            }
-        };
-        self.secret.update(|| lock.check(), change).await
+    pub(super) async fn note(&mut self, lock: &Shared, notes: &Notes<'_>) -> Result<(), Fault> {
+        self.secret
+            .update(|| lock.check(), |secret| apply_notes(secret, notes))
+            .await
     }
 
     /// Removes what the state is no longer in.
@@ -204,8 +180,53 @@ impl StateSecret {
             remove(&self.api, &name).await?;
         }
         self.secret.delete().await?;
+        let copy = self.slot.moved_keys();
+        if key_reference(&self.secret().metadata).is_some_and(|reference| reference.secret == copy) {
+            remove(&self.api, &copy).await?;
+        }
         self.chunks().sweep(&[]).await
     }
+}
+
+/// The Secret before its first write.
+pub(super) fn template(slot: &Slot) -> Secret {
+    let mut template = Secret {
+        metadata: ObjectMeta {
+            name: Some(slot.secret()),
+            labels: Some(slot.labels()),
+            annotations: Some(BTreeMap::from([("encoding".to_owned(), "gzip".to_owned())])),
+            ..ObjectMeta::default()
+        },
+        type_: Some("Opaque".to_owned()),
+        ..Secret::default()
+    };
+    apply_notes(&mut template, &[encryption_note(slot)]);
+    template
+}
+
+pub(super) fn apply_notes(secret: &mut Secret, notes: &Notes<'_>) {
+    for (key, value) in notes {
+        match value {
+            Some(value) => annotate(secret, key, value),
+            None => drop(secret.metadata.annotations.get_or_insert_default().remove(*key)),
+        }
+    }
+}
+
+pub(super) fn encryption_note(slot: &Slot) -> (&'static str, Option<String>) {
+    let reference = slot.keyring().reference();
+    (
+        ENCRYPTION,
+        reference.map(|reference| serde_json::json!(reference).to_string()),
+    )
+}
+
+pub(super) fn pointer_note(slot: &Slot) -> String {
+    format!(
+        "This state is larger than one Secret and is kept in chunks by Ashlar. Terraform cannot read it: \
+         export it with `{}` first.",
+        slot.pulled_by()
+    )
 }
 
 pub(super) async fn remove(api: &Api<Secret>, name: &str) -> Result<(), Fault> {
@@ -223,7 +244,7 @@ pub(super) async fn remove(api: &Api<Secret>, name: &str) -> Result<(), Fault> {
 
 /// Chunks have no owner. After a restore, an owner reference would name a UID that no longer exists, and the garbage collector
 /// would delete them.
-fn chunks(client: &Client, slot: &Slot) -> Chunks {
+pub(super) fn chunks(client: &Client, slot: &Slot) -> Chunks {
     Chunks::new(client, slot.namespace(), slot.chunks("state"), None)
 }
 
@@ -231,29 +252,27 @@ fn chunks(client: &Client, slot: &Slot) -> Chunks {
 pub(super) async fn find(client: &Client, slot: &Slot, secret: &Secret) -> Result<Found, Fault> {
     let what = slot.tell("Secret", &slot.secret());
     let damaged = |why: &str| Fault::damaged(&what, why);
-    let Some(first) = secret.data.as_ref().and_then(|data| data.get(KEY)) else {
-        return Ok(Found {
-            bytes: None,
-            manifest: None,
-            parts: Vec::new(),
-        });
+    let keyring = slot.keyring();
+    let is_marked =
+        key_reference(&secret.metadata) == keyring.reference() && annotation(secret, REENCRYPTING).is_none();
+    let mut found = Found {
+        bytes: None,
+        manifest: None,
+        parts: Vec::new(),
+        needs_reencryption: !is_marked,
     };
-    if first.0.starts_with(b"{") {
-        let pointer: Pointer = serde_json::from_slice(&first.0)
-            .map_err(|_| damaged("its chunk manifest has an unknown format"))?;
-        let pieces = chunks(client, slot).get(&pointer.manifest).await?;
-        let bytes = unpack(&pieces, slot.largest()).map_err(|why| damaged(&why))?;
+    let Some(first) = secret.data.as_ref().and_then(|data| data.get(KEY)) else {
+        return Ok(found);
+    };
+    let (stored, manifest) = blob::load(&chunks(client, slot), &what, &first.0).await?;
+    found.needs_reencryption |= !keyring.is_current(&stored);
+    let decoded = decode(slot, &what, &stored);
+    // Otherwise, this may be the first of several parts that Terraform wrote.
+    if decoded.is_ok() || manifest.is_some() || is_encrypted(&stored) {
         return Ok(Found {
-            bytes: Some(bytes),
-            manifest: Some(pointer.manifest),
-            parts: Vec::new(),
-        });
-    }
-    if let Ok(bytes) = unpack(&[&first.0], slot.largest()) {
-        return Ok(Found {
-            bytes: Some(bytes),
-            manifest: None,
-            parts: Vec::new(),
+            bytes: Some(decoded?),
+            manifest,
+            ..found
         });
     }
     let api = Api::namespaced(client.clone(), slot.namespace());
@@ -271,18 +290,50 @@ pub(super) async fn find(client: &Client, slot: &Slot, secret: &Secret) -> Resul
     let bytes = unpack(&pieces, slot.largest()).map_err(|why| damaged(&why))?;
     Ok(Found {
         bytes: Some(bytes),
-        manifest: None,
         parts,
+        ..found
     })
 }
 
 /// What was noted when Ashlar wrote the state last: perhaps of one that someone else has replaced since.
-pub(super) fn saved(secret: &Secret) -> Option<Saved> {
-    let (covered, state) = annotation(secret, COVERED)?.split_once(' ')?;
+pub(super) fn saved(slot: &Slot, secret: &Secret) -> Option<Saved> {
+    let text = annotation(secret, COVERED)?;
+    let text = match hex::decode(text) {
+        Ok(encrypted) => String::from_utf8(
+            slot.keyring()
+                .decrypt(Content::Annotation, COVERED, &encrypted)
+                .ok()?
+                .into(),
+        )
+        .ok()?,
+        Err(_) => text.to_owned(),
+    };
+    let (covered, state) = text.split_once(' ')?;
     Some(Saved {
         state: state.to_owned(),
         covered: covered.parse().ok()?,
     })
+}
+
+/// The digest of an encrypted state is encrypted too, because it could confirm a guess of the content.
+fn covered_note(slot: &Slot, saved: &Saved) -> Result<String, Fault> {
+    let text = format!("{} {}", saved.covered, saved.state);
+    let value = slot.keyring().encrypt(Content::Annotation, text.clone().into())?;
+    Ok(if is_encrypted(&value) {
+        hex::encode(value)
+    } else {
+        text
+    })
+}
+
+/// Compresses a state file, and encrypts it if the slot has an active key.
+pub(super) fn encode(slot: &Slot, bytes: &[u8]) -> Result<Vec<u8>, Fault> {
+    slot.keyring().encrypt(Content::State, pack(bytes))
+}
+
+pub(super) fn decode(slot: &Slot, what: &str, stored: &[u8]) -> Result<Vec<u8>, Fault> {
+    let compressed = slot.keyring().decrypt(Content::State, what, stored)?;
+    unpack(&[compressed], slot.largest()).map_err(|why| Fault::damaged(what, why))
 }
 
 /// The names of Terraform's further parts, in order; `cached` ones may be a moment old.
@@ -295,99 +346,4 @@ async fn part_names(api: &Api<Secret>, slot: &Slot, cached: bool) -> Result<Vec<
     let mut numbered: Vec<(u32, String)> = names.filter_map(|name| Some((slot.part(&name)?, name))).collect();
     numbered.sort();
     Ok(numbered.into_iter().map(|(_, name)| name).collect())
-}
-
-fn pack(bytes: &[u8]) -> Vec<u8> {
-    let mut packed = GzEncoder::new(Vec::with_capacity(bytes.len() / 8), Compression::default());
-    // Writing to memory does not fail.
-    let written = packed.write_all(bytes);
-    debug_assert!(written.is_ok());
-    packed.finish().unwrap_or_default()
-}
-
-/// Unpacks a stream cut into pieces. It may end before the last piece: pieces after that are remains of an earlier,
-/// larger state, which a crash kept from being removed.
-fn unpack(pieces: &[impl AsRef<[u8]>], largest: u64) -> Result<Vec<u8>, String> {
-    let mut rest = Pieces {
-        pieces: pieces.iter().map(AsRef::as_ref).collect(),
-        at: 0,
-    };
-    let mut bytes = Vec::new();
-    let read = GzDecoder::new(&mut rest)
-        .take(largest.saturating_add(1))
-        .read_to_end(&mut bytes);
-    read.map_err(|error| format!("the gzip data is truncated or corrupt ({error})"))?;
-    if bytes.len() as u64 > largest {
-        return Err(format!(
-            "the decompressed state is larger than {} MiB",
-            largest >> 20
-        ));
-    }
-    if rest.at != 0 {
-        return Err("unexpected data follows the compressed state".to_owned());
-    }
-    Ok(bytes)
-}
-
-/// Pieces read one after the other; `at` is not 0 in the midst of one.
-struct Pieces<'a> {
-    pieces: std::collections::VecDeque<&'a [u8]>,
-    at: usize,
-}
-
-impl Read for Pieces<'_> {
-    fn read(&mut self, into: &mut [u8]) -> std::io::Result<usize> {
-        let length = self.fill_buf()?.read(into)?;
-        self.consume(length);
-        Ok(length)
-    }
-}
-
-impl BufRead for Pieces<'_> {
-    fn fill_buf(&mut self) -> std::io::Result<&[u8]> {
-        while self.pieces.front().is_some_and(|piece| piece.is_empty()) {
-            self.pieces.pop_front();
-        }
-        Ok(self.pieces.front().map_or(&[], |piece| &piece[self.at..]))
-    }
-
-    fn consume(&mut self, amount: usize) {
-        self.at += amount;
-        if self.pieces.front().is_some_and(|piece| self.at >= piece.len()) {
-            self.pieces.pop_front();
-            self.at = 0;
-        }
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    fn check(pieces: &[&[u8]], want: Result<&[u8], &str>) {
-        match (unpack(pieces, MAX_STATE), want) {
-            (Ok(found), Ok(want)) => assert_eq!(found, want),
-            (Err(found), Err(want)) => assert!(found.contains(want), "{found}"),
-            (found, want) => panic!("{found:?} {want:?}"),
-        }
-    }
-
-    #[test]
-    fn a_stream_may_be_cut_anywhere_and_remains_are_ignored() {
-        let bytes: Vec<u8> = (0..2000_u32)
-            .flat_map(|number| number.wrapping_mul(2_654_435_761).to_be_bytes())
-            .collect();
-        let packed = pack(&bytes);
-        check(&[&packed], Ok(&bytes));
-        for cut in [1, 9, 10, 100, packed.len() - 8, packed.len() - 1] {
-            let (a, b) = packed.split_at(cut);
-            check(&[a, b], Ok(&bytes));
-            check(&[a, &[], b, b"remains", b"more"], Ok(&bytes));
-            check(&[a], Err("gzip"));
-            check(&[b], Err("gzip"));
-        }
-        check(&[&packed, b"remains"], Ok(&bytes));
-        check(&[&[packed.as_slice(), b"x"].concat()], Err("follows"));
-        check(&[b""], Err("gzip"));
-    }
 }

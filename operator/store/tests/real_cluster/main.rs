@@ -2,6 +2,7 @@
 
 #![expect(clippy::unwrap_used, clippy::panic, reason = "a test")]
 
+mod encryption;
 mod faults;
 mod journal;
 mod lock;

@@ -13,6 +13,7 @@ use super::path::ApiPath;
 use crate::cluster::identity::validated_metadata;
 
 const CAPACITY_BYTES: u64 = 32 << 20;
+const EMPTY_LIST: &[u8] = br#"{"metadata":{},"items":[]}"#;
 
 /// A resource, and a namespace or the empty string.
 pub(super) type WatchId = (String, String);
@@ -80,6 +81,15 @@ pub(super) struct Ticket {
 }
 
 impl Watch {
+    /// The empty string stands for all namespaces.
+    fn is_empty(&self, namespace: &str) -> bool {
+        self.is_complete
+            && self
+                .versions
+                .keys()
+                .all(|key| !namespace.is_empty() && key.0 != namespace)
+    }
+
     fn version(&self, path: &ApiPath) -> Option<u64> {
         match object_key(path) {
             Some(key) => self.versions.get(&key).copied(),
@@ -148,6 +158,9 @@ impl Table {
             (None, _) if watch.is_complete => Lookup::Absent,
             (Some(version), Some(stored)) if (stored.epoch, stored.version) == (watch.epoch, version) => {
                 Lookup::Found(stored.body.clone())
+            }
+            _ if path.name.is_none() && watch.is_empty(&path.namespace) => {
+                Lookup::Found(Bytes::from_static(EMPTY_LIST))
             }
             _ => Lookup::Unknown,
         }

@@ -1,6 +1,7 @@
 //! Creates and stores a plan. Planning changes no infrastructure.
 
 mod diff;
+pub(super) mod operation;
 pub(crate) mod options;
 mod prepare;
 mod publish;
@@ -10,10 +11,12 @@ mod state;
 mod summary;
 
 use ashlar_api::Reason;
+use ashlar_config::Files;
 use ashlar_diag::{Diag, Diags, Sources};
 use ashlar_runner::{
     PlanOutcome, PlanRequest, is_limit_error, is_memory_shortage, plan_with_public_env, until_stopped,
 };
+use ashlar_store::{Recovered, kube::Slot};
 use jiff::SignedDuration;
 use tokio::time::{Instant, timeout_at};
 
@@ -45,7 +48,11 @@ async fn run_admitted(session: &RunSession, params: PlanParams) -> Result<RunRes
     session.handle.set_total(state.stored().state.objects().count());
     let outcome = async {
         let deadline = Instant::now() + session.timeout;
-        let created = run_until(session, deadline, create(session, &state, &params))?;
+        let created = run_until(
+            session,
+            deadline,
+            create(session, state.slot(), state.stored(), &params, Vec::new()),
+        )?;
         // This is not cancelled, because an interrupted request could leave the state locked.
         state
             .verify(session, needs_lock(session, state.stored(), &created.plan))
@@ -76,7 +83,14 @@ fn run_until<T>(
     }
 }
 
-async fn create(session: &RunSession, state: &PlanState, params: &PlanParams) -> Result<Created, RunError> {
+/// `extra_files` are added to the root module.
+async fn create(
+    session: &RunSession,
+    slot: &Slot,
+    stored: &Recovered,
+    params: &PlanParams,
+    extra_files: Files,
+) -> Result<Created, RunError> {
     let PlanParams {
         scope,
         configuration,
@@ -96,20 +110,20 @@ async fn create(session: &RunSession, state: &PlanState, params: &PlanParams) ->
     .map_err(|error| RunError::failed(Reason::InvalidConfiguration, error.to_string()))?;
     let bundle = prepared.bundle;
     let source_files = Snapshot::of(&bundle);
-    let workdir_name = session.workdir_name(&bundle, &state.stored().state);
+    let workdir_name = session.workdir_name(&bundle, &stored.state);
     let workdir = session.workdir(&workdir_name, &source_files, Reason::PlanFailed)?;
 
     let credentials = session.credentials(inputs, Reason::PlanFailed).await?;
 
     let refreshes_all = options.refresh && options.selection.is_whole();
     let request = PlanRequest {
-        files: prepared.files,
+        files: prepared.files.into_iter().chain(extra_files).collect(),
         modules: prepared.modules,
         inputs: prepared.variables,
         sources: Sources::new(),
         env: credentials.env(inputs),
         options,
-        state: state.stored().state.clone(),
+        state: stored.state.clone(),
         folder: workdir.root(&bundle),
         confines: Some(workdir.path().to_owned()),
         held: bundle.directory_paths(),
@@ -151,7 +165,7 @@ async fn create(session: &RunSession, state: &PlanState, params: &PlanParams) ->
         };
         return Err(RunError::failed(reason, message));
     };
-    external_state::check(session, state.slot(), state.stored(), &plan, &bundle).await?;
+    external_state::check(session, slot, stored, &plan, &bundle).await?;
 
     let mut written = Changes::default();
     if plan.wants_approval() {

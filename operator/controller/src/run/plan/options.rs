@@ -44,7 +44,7 @@ pub(crate) fn plan_options(
         workspace: workspace.to_owned(),
         dialect,
         invoke: Vec::new(),
-        selection: if scope.deleting {
+        selection: if scope.deleting && scope.kind != PlanKind::Operation {
             Selection::whole()
         } else {
             selection
@@ -61,6 +61,11 @@ pub(crate) fn plan_options(
             ..base
         },
         PlanKind::Apply => Options { replace, ..base },
+        // This reads the object of an import.
+        PlanKind::Operation => Options {
+            allow_deferral: false,
+            ..base
+        },
         PlanKind::Destroy => Options {
             mode: Mode::Destroy,
             ..base

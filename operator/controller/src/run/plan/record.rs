@@ -103,7 +103,9 @@ pub(super) async fn record(
     }
     let stored = state.stored();
     let digest = stored_plan::digest(session, stored, &plan, &bundle, &written);
+    let mut remainder_of = None;
     if has_changes {
+        remainder_of = interrupted_plan(session, &plan, &written, &schemas).await;
         stored_plan::save(session, &digest, encoded, bundle, written)
             .await
             .map_err(failed)?;
@@ -141,7 +143,21 @@ pub(super) async fn record(
         plan: Box::new(status),
         outputs,
         providers,
+        remainder_of,
     })
+}
+
+/// The digest of the interrupted plan, if it includes everything that this plan does.
+async fn interrupted_plan(
+    session: &RunSession,
+    plan: &Plan,
+    written: &Changes,
+    schemas: &Schemas,
+) -> Option<String> {
+    let digest = session.history.interrupted.as_ref()?;
+    let approved = stored_plan::load(session, digest).await.ok()??;
+    let has_same_files = approved.written.unwrap_or_default().fingerprint() == written.fingerprint();
+    (has_same_files && plan.is_remainder_of(&approved.plan, schemas)).then(|| digest.clone())
 }
 
 /// Records what planning learned. None of it needs approval, and no resource leaves the state.
@@ -204,12 +220,13 @@ async fn resolve_refreshed(locked: &mut LockedState, plan: &Plan) -> Result<usiz
 }
 
 /// Deletes superseded plans. The last applied ones are needed to destroy a Workspace whose inputs are gone.
-async fn prune_plans(session: &RunSession, state: &Recovered, pending: Option<&String>) {
+pub(super) async fn prune_plans(session: &RunSession, state: &Recovered, pending: Option<&String>) {
     let needed = session
         .history
         .last_applied
         .iter()
         .chain(&state.begun)
+        .chain(&session.history.interrupted)
         .chain(pending);
     let needed: Vec<&str> = needed.map(String::as_str).chain([RETAINED_INPUTS]).collect();
     if let Err(diags) = session.plans(session.client()).retain(&needed).await {

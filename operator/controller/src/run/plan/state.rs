@@ -95,7 +95,7 @@ impl PlanState {
 
 /// Returns `None` if the state is locked, needs recovery or cannot be read. Acquiring the lock then handles or reports that.
 async fn read_if_idle(session: &RunSession) -> Option<(Slot, Recovered)> {
-    let slot = session.workspace.slot().ok()?;
+    let slot = session.slot().ok()?;
     is_unlocked(session.client(), &slot)
         .await
         .ok()

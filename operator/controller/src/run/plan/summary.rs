@@ -9,7 +9,7 @@ use jiff::Timestamp;
 
 use crate::model::{request::PlanScope, state::api_int, time::status_time};
 
-const MAX_CHANGES: usize = 50;
+pub(super) const MAX_CHANGES: usize = 50;
 const MAX_PATHS: usize = 8;
 const MAX_NAME_CHARS: usize = 250;
 const MAX_ADDRESSES_IN_WARNING: usize = 10;
@@ -28,6 +28,7 @@ pub(super) fn plan_status(
     PlanStatus {
         digest,
         kind: scope.kind,
+        operation: None,
         standing: if plan.wants_approval() {
             Standing::Pending
         } else {
@@ -169,7 +170,7 @@ fn action_name(action: Action, moved: bool, imports: bool) -> &'static str {
     }
 }
 
-fn clip(name: String) -> String {
+pub(super) fn clip(name: String) -> String {
     match name.char_indices().nth(MAX_NAME_CHARS) {
         Some((end, _)) => format!("{}…", &name[..end]),
         None => name,

@@ -1,5 +1,7 @@
 //! The approval gate.
 
+use ashlar_api::PlanKind;
+
 use crate::{
     policy::Quorum,
     workspace::{
@@ -34,9 +36,14 @@ fn missing_approval(observed: &Observation, plan: &ObservedPlan) -> Option<Wait>
         (Quorum::NotRequired, Gate::Auto | Gate::AutoWhen) => {
             // Repeating an uncertain change without review could create a resource twice.
             let uncertain = &observed.state.uncertain;
-            return (!uncertain.is_empty()).then(|| Wait::Uncertain(uncertain.clone()));
+            return (!uncertain.is_empty() && plan.kind != PlanKind::Operation)
+                .then(|| Wait::Uncertain(uncertain.clone()));
         }
-        (Quorum::NotRequired, Gate::Manual(Some(approved))) if *approved == plan.digest => return None,
+        (Quorum::NotRequired, Gate::Manual(Some(approved)))
+            if *approved == plan.digest || observed.continues.contains(approved) =>
+        {
+            return None;
+        }
         // A consumed approval stays in the spec, and is not a mistake.
         (Quorum::NotRequired, Gate::Manual(approved)) => approved
             .clone()

@@ -4,6 +4,7 @@
 
 mod deletion;
 mod gate;
+mod operation;
 mod plan;
 mod source;
 
@@ -21,7 +22,7 @@ pub(super) fn decide(observed: &Observation) -> Decision {
         return decision;
     };
     let blocked = match decision {
-        Decision::Plan { .. } | Decision::Apply { .. } | Decision::Settle(_) => true,
+        Decision::Plan { .. } | Decision::Apply { .. } | Decision::Settle(_) | Decision::Reencrypt => true,
         // Another replica may still be creating resources. A user's lock does not block a deletion.
         Decision::Finalize { .. } | Decision::RemoveFinalizer => wait.lock.by_replica,
         _ => false,
@@ -76,7 +77,8 @@ fn next_step(observed: &Observation) -> Decision {
     } else {
         plan_kind(observed.mode)
     };
-    if observed.suspended {
+    // Suspending lets a user edit the state and the configuration without a plan in between.
+    if observed.suspended && observed.operation.is_none() {
         return Decision::Idle(Idle::Suspended {
             up_to_date: plan::is_up_to_date(observed, kind),
         });
@@ -87,8 +89,18 @@ fn next_step(observed: &Observation) -> Decision {
     if let Some(message) = &observed.unreadable {
         return Decision::Wait(Wait::Unreadable(message.clone()));
     }
+    if let Some(operation) = observed
+        .operation
+        .as_ref()
+        .filter(|operation| operation.restores || observed.conflict.is_none())
+    {
+        return operation::decide(observed, operation);
+    }
     if let Some(conflict) = &observed.conflict {
         return Decision::Wait(Wait::Conflict(conflict.clone()));
+    }
+    if observed.state.needs_reencryption {
+        return plan::backoff(observed, None).unwrap_or(Decision::Reencrypt);
     }
     if let Some(decision) = settle(observed) {
         return decision;
@@ -103,13 +115,14 @@ fn next_step(observed: &Observation) -> Decision {
 fn supervise(observed: &Observation, run: RunKind) -> Decision {
     let serves_deletion = match run {
         RunKind::Fetch(kind) | RunKind::Plan(kind, _) | RunKind::Apply(kind) => {
-            kind == PlanKind::Destroy
+            matches!(kind, PlanKind::Destroy | PlanKind::Operation)
                 && observed.mode.changes_infrastructure()
                 && !observed.deletion_protection
         }
-        RunKind::Settle | RunKind::Finalize => true,
+        RunKind::Settle | RunKind::Reencrypt | RunKind::Finalize => true,
     };
-    if observed.draining || (observed.deleting && !serves_deletion) {
+    let is_cancelled = observed.is_cancelled && matches!(run, RunKind::Plan(..) | RunKind::Apply(_));
+    if observed.draining || is_cancelled || (observed.deleting && !serves_deletion) {
         Decision::Cancel(run)
     } else {
         Decision::Watch(run)

@@ -62,7 +62,7 @@ pub(super) fn decide(observed: &Observation, kind: PlanKind) -> Decision {
     Decision::Idle(match kind {
         _ if !done => Idle::PlanOnly,
         _ if plan.defers => Idle::Deferred,
-        PlanKind::Apply => Idle::InSync,
+        PlanKind::Apply | PlanKind::Operation => Idle::InSync,
         PlanKind::Destroy => Idle::Destroyed,
         PlanKind::Refresh => Idle::Observed,
     })
@@ -102,7 +102,7 @@ pub(super) fn is_up_to_date(observed: &Observation, kind: PlanKind) -> bool {
 }
 
 /// The latest plan if it is still valid, or else why a new one is needed.
-fn valid_plan<'a>(
+pub(super) fn valid_plan<'a>(
     observed: &'a Observation,
     kind: PlanKind,
     inputs: &str,
@@ -110,7 +110,9 @@ fn valid_plan<'a>(
     let plan = observed.plan.as_ref().ok_or(Cause::NeverPlanned)?;
     let (basis, state) = (&plan.basis, &observed.state);
     // A deletion must destroy every resource, so a targeted plan does not suffice.
-    if plan.kind != kind || (observed.deleting && plan.partial) {
+    if plan.kind != kind && plan.kind == PlanKind::Operation {
+        Err(Cause::StateChanged)
+    } else if plan.kind != kind || (observed.deleting && plan.partial) {
         Err(Cause::ModeChanged)
     } else if basis.inputs != inputs {
         Err(Cause::InputsChanged)

@@ -47,6 +47,7 @@ pub(in crate::workspace) fn pending() -> Observation {
             uncertain: Vec::new(),
             foreign: false,
             awaits_move: false,
+            needs_reencryption: false,
         },
         unreadable: None,
         conflict: None,
@@ -71,6 +72,9 @@ pub(in crate::workspace) fn pending() -> Observation {
         lock: None,
         consumed_approvals: vec!["sha256:spent".to_owned()],
         settled: Vec::new(),
+        operation: None,
+        is_cancelled: false,
+        continues: Vec::new(),
     }
 }
 

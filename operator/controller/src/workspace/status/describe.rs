@@ -79,7 +79,7 @@ fn describe_work(conditions: &mut Conditions<'_>, decision: &Decision, status: &
             Reason::Applying,
             &*format!("Applying the plan ({}).", changes(status)),
         ),
-        Some(RunKind::Settle | RunKind::Finalize) | None => {
+        Some(RunKind::Settle | RunKind::Reencrypt | RunKind::Finalize) | None => {
             (Reason::Progressing, "Updating the stored state.")
         }
     };
@@ -143,7 +143,7 @@ fn describe_wait(
             true => format!("{}\n{RETAIN_ADVICE}", truncate_to(message, 850)),
             false => message.to_owned(),
         };
-        if is_permanent(reason) {
+        if is_permanent(reason) || reason == Reason::Cancelled {
             conditions.stalled(reason, message)
         } else {
             conditions.retrying(reason, message)

@@ -41,9 +41,14 @@ pub(super) fn awaiting_approval(
     refused: Option<&str>,
     verdict: &Verdict,
 ) -> String {
+    let operation = status.plan.as_ref().and_then(|plan| plan.operation.as_ref());
     let plan = match status.plan.as_ref().map(|plan| plan.kind) {
         Some(PlanKind::Destroy) => "destroy plan",
         Some(PlanKind::Refresh) => "refresh-only plan",
+        Some(PlanKind::Operation) => &*format!(
+            "plan of Operation {}",
+            operation.map_or("", |operation| &operation.name)
+        ),
         Some(PlanKind::Apply) | None => "plan",
     };
     let mut message = with_limits(
@@ -56,7 +61,7 @@ pub(super) fn awaiting_approval(
         .flat_map(|run| &run.uncertain)
         .map(|change| change.address.clone())
         .collect();
-    if !uncertain.is_empty() {
+    if !uncertain.is_empty() && operation.is_none() {
         message = format!(
             "Warning: {} before you approve, or they may be created twice. {message}",
             check_uncertain(&uncertain)
@@ -78,7 +83,7 @@ pub(super) fn awaiting_approval(
 
 pub(super) fn uncertain_changes(addresses: &[String]) -> String {
     format!(
-        "{}, then list their addresses in the {SETTLED} annotation.",
+        "{}, then run `kubectl ashlar resolve` for each, or list their addresses in the {SETTLED} annotation.",
         check_uncertain(addresses)
     )
 }

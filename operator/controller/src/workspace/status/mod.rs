@@ -222,7 +222,11 @@ fn report_progress(status: &mut WorkspaceStatus, run: &Run, cancelled: bool, rep
     };
     let (phase, operation) = match run.info.kind {
         // A periodic plan is not reported unless it finds something.
-        RunKind::Plan(_, Cause::Interval) | RunKind::Fetch(_) | RunKind::Settle | RunKind::Finalize => return,
+        RunKind::Plan(_, Cause::Interval)
+        | RunKind::Fetch(_)
+        | RunKind::Settle
+        | RunKind::Reencrypt
+        | RunKind::Finalize => return,
         RunKind::Plan(..) => (RunPhase::Planning, "OperationTypePlan"),
         RunKind::Apply(_) => (RunPhase::Applying, "OperationTypeApply"),
     };

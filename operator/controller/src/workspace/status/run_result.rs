@@ -3,8 +3,8 @@
 use std::time::Duration;
 
 use ashlar_api::{
-    ApprovalState, FailureStatus, Mode, PlanStatus, Reason, SourceFailure, Standing, WorkspaceSpec,
-    WorkspaceStatus,
+    ApprovalState, Basis, FailureStatus, Mode, PlanKind, PlanStatus, Reason, SourceFailure, Standing,
+    WorkspaceSpec, WorkspaceStatus,
 };
 use jiff::Timestamp;
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::Time;
@@ -45,10 +45,8 @@ pub(in crate::workspace) fn merge_result(
         .or(status.run.take().map(|run| run.uncertain));
     status.run = ended_run(uncertain.unwrap_or_default());
     status.lock = None;
-    if run.annotations.requested_at.is_some() && completes_request(result) {
-        status
-            .last_handled_reconcile_at
-            .clone_from(&run.annotations.requested_at);
+    if completes_request(result) {
+        complete_request(status, run);
     }
     // After a failure, the next plan must still select new versions.
     if run.annotations.provider_upgrade.is_some()
@@ -74,6 +72,39 @@ pub(in crate::workspace) fn merge_result(
     match &result.outcome {
         Ok(outcome) => merge.success(outcome),
         Err(error) => merge.error(error),
+    }
+}
+
+/// Keeps a cancelled run from being repeated at once. `run` is set if this replica has its result.
+pub(in crate::workspace) fn merge_cancellation(
+    status: &mut WorkspaceStatus,
+    run: Option<&RunInfo>,
+    now: Timestamp,
+) {
+    if let Some(run) = run {
+        complete_request(status, run);
+    }
+    let inputs = run.and_then(|run| run.inputs_digest.clone());
+    let current = status.inputs.as_ref().map(|inputs| inputs.digest.clone());
+    status.last_failure = Some(FailureStatus {
+        reason: Reason::Cancelled.as_str().to_owned(),
+        message: "A user cancelled the run. Completed changes are in the state. The next plan starts when an input changes, after \
+                  `kubectl ashlar reconcile`, or in one hour. To wait longer, suspend the Workspace."
+            .to_owned(),
+        inputs: inputs.or(current).unwrap_or_default(),
+    });
+    status.next_run_at = Some(status_time_after(now, MAX_BACKOFF));
+    status.continuation = None;
+}
+
+fn complete_request(status: &mut WorkspaceStatus, RunInfo { annotations, .. }: &RunInfo) {
+    if annotations.requested_at.is_some() {
+        status
+            .last_handled_reconcile_at
+            .clone_from(&annotations.requested_at);
+        status
+            .other_handled_reconcile_at
+            .clone_from(&annotations.other_requested_at);
     }
 }
 
@@ -110,10 +141,26 @@ impl Merge<'_> {
                 self.status.source = Some((**source).clone());
                 self.complete_source_request();
             }
+            Outcome::Planned { plan, .. } if plan.kind == PlanKind::Operation => {
+                self.status.plan = Some(PlanStatus {
+                    cause: self.run.cause.clone(),
+                    ..(**plan).clone()
+                });
+                self.clear_own_failure();
+            }
+            Outcome::StateEdited { digest, basis, .. } => {
+                self.applied(digest, basis);
+                // The edit may have repaired what failed, so the next plan does not wait.
+                self.status
+                    .last_failure
+                    .take_if(|failure| Reason::parse(&failure.reason) != Some(Reason::Cancelled));
+            }
+            Outcome::OperationFailed(_) | Outcome::Reencrypted => self.clear_own_failure(),
             Outcome::Planned {
                 plan,
                 outputs,
                 providers,
+                ..
             } => {
                 self.status.providers.clone_from(providers);
                 self.planned((**plan).clone());
@@ -127,10 +174,7 @@ impl Merge<'_> {
                 outputs,
                 ..
             } => {
-                if let Some(plan) = self.status.plan.as_mut().filter(|plan| plan.digest == *digest) {
-                    plan.standing = Standing::Applied;
-                    plan.basis = basis.clone();
-                }
+                self.applied(digest, basis);
                 self.status.last_applied_plan = Some(digest.clone());
                 self.status.outputs.clone_from(outputs);
                 self.status.last_failure = None;
@@ -145,6 +189,21 @@ impl Merge<'_> {
             }
             Outcome::Fetched { .. } | Outcome::Finalized => {}
         }
+    }
+
+    fn applied(&mut self, digest: &str, basis: &Basis) {
+        if let Some(plan) = self.status.plan.as_mut().filter(|plan| plan.digest == digest) {
+            plan.standing = Standing::Applied;
+            plan.basis = basis.clone();
+        }
+    }
+
+    /// Leaves the failure of the Workspace's own plan or apply, and with it the backoff.
+    fn clear_own_failure(&mut self) {
+        let inputs = self.run.inputs_digest.as_deref().unwrap_or_default();
+        self.status
+            .last_failure
+            .take_if(|failure| failure.inputs == inputs);
     }
 
     fn error(&mut self, error: &RunError) {

@@ -1,6 +1,8 @@
 //! Merges the stored state into the status.
 
-use ashlar_api::{Reason, RunPhase, RunStatus, UncertainChange, WorkspaceSpec, WorkspaceStatus};
+use ashlar_api::{
+    Reason, RunPhase, RunStatus, StateVersion, UncertainChange, WorkspaceSpec, WorkspaceStatus,
+};
 use ashlar_store::{Recovered, kube::Slot};
 use jiff::Timestamp;
 
@@ -13,6 +15,8 @@ use crate::model::{
 
 /// The size limit of `status.spentPlans`.
 const MAX_CONSUMED_APPROVALS: usize = 10;
+/// The size limit of `status.stateHistory`.
+const MAX_STATE_VERSIONS: usize = 20;
 
 pub(crate) fn merge_state(
     status: &mut WorkspaceStatus,
@@ -27,6 +31,21 @@ pub(crate) fn merge_state(
     let recorded = status.state.as_ref().map(|state| (&state.lineage, state.serial));
     if recorded != Some((&stored.state.lineage, api_int(stored.state.serial))) {
         status.state = state_status(slot, stored);
+    }
+    let versions = stored
+        .history
+        .iter()
+        .filter(|version| version.lineage == stored.state.lineage);
+    let versions = versions.filter_map(|version| {
+        Some(StateVersion {
+            serial: api_int(version.serial),
+            resource_count: api_int(version.resource_count),
+            archived_at: status_time(version.archived_at.parse().ok()?),
+        })
+    });
+    status.state_history = versions.take(MAX_STATE_VERSIONS).collect();
+    if !stored.needs_reencryption {
+        status.state_encryption_key.clone_from(&stored.encryption_key);
     }
     status.run = ended_run(uncertain_changes(stored));
     // Migrating the state or disabling the check resolves StateElsewhere without changing the input digest.

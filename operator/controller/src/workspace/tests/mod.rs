@@ -38,6 +38,7 @@ const DIGEST: &str = "sha256:aa";
 
 pub(super) fn plan(digest: &str, standing: Standing) -> PlanStatus {
     PlanStatus {
+        operation: None,
         digest: digest.to_owned(),
         kind: PlanKind::Apply,
         standing,
@@ -247,6 +248,7 @@ impl Fixture {
             ..plan(digest, standing)
         });
         self.finish(Ok(Outcome::Planned {
+            remainder_of: None,
             providers: Vec::new(),
             plan,
             outputs: None,

@@ -47,7 +47,7 @@ impl fmt::Display for Holder {
             None => write!(
                 f,
                 "A CLI command holds this lock, so it does not expire. Wait for the command to finish. If \
-                 it is no longer running, run `terraform force-unlock {}`.",
+                 it is no longer running, run `kubectl ashlar force-unlock WORKSPACE {}`.",
                 self.info.id
             ),
         }

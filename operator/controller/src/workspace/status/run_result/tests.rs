@@ -55,6 +55,7 @@ fn merge(mut status: WorkspaceStatus, result: RunResult) -> WorkspaceStatus {
         inputs_digest: Some("i".to_owned()),
         precondition: None,
         annotations: HandledAnnotations {
+            other_requested_at: None,
             provider_upgrade: None,
             requested_at: Some("now".to_owned()),
             settled: None,
@@ -83,6 +84,7 @@ fn deferred_rounds_follow_immediately_while_they_make_progress() {
         merged(
             status,
             Outcome::Planned {
+                remainder_of: None,
                 providers: Vec::new(),
                 plan,
                 outputs: None,
@@ -120,6 +122,7 @@ fn only_an_empty_plan_resets_the_failure_count() {
         ..WorkspaceStatus::default()
     };
     let planned = |standing| Outcome::Planned {
+        remainder_of: None,
         providers: Vec::new(),
         plan: Box::new(plan("d", standing)),
         outputs: None,
@@ -174,6 +177,7 @@ fn clearing_the_invoke_list_allows_invoking_again() {
         ..WorkspaceStatus::default()
     };
     let planned = Outcome::Planned {
+        remainder_of: None,
         providers: Vec::new(),
         plan: Box::new(plan("d", Standing::Empty)),
         outputs: None,

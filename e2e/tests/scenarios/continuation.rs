@@ -1,0 +1,98 @@
+//! An interrupted apply continues under its approval, but only with changes that were approved.
+
+use anyhow::Result;
+use ashlar_e2e::{Bench, Namespace, Operator, eventually};
+use serde_json::json;
+
+use crate::{kiln, team::User};
+
+fn module(name: &str) -> String {
+    format!(
+        r#"
+resource "kiln_pot" "first" {{ name = "{name}-first" }}
+resource "kiln_pot" "slow" {{
+  name  = "{name}"
+  glaze = kiln_pot.first.id
+}}
+resource "kiln_pot" "last" {{
+  name  = "{name}-last"
+  glaze = kiln_pot.slow.id
+}}"#
+    )
+}
+
+fn write(namespace: &Namespace, name: &str, module: &str) -> Result<()> {
+    let mut workspace: serde_json::Value = serde_json::from_str(&kiln::workspace(namespace, module, json!({})))?;
+    workspace["metadata"]["name"] = json!(name);
+    let operation = if name == "deleting" { "delete" } else { "create" };
+    workspace["spec"]["env"] = json!([
+        {"name": "KILN_DIR", "value": namespace.world.path()},
+        {"name": "KILN_SLOW", "value": format!("30000:{operation} kiln_pot {name}")},
+    ]);
+    namespace.apply(&workspace.to_string())
+}
+
+#[test]
+fn the_remaining_changes_need_no_new_approval() -> Result<()> {
+    let namespace = Namespace::new(&Bench::open()?, "continue")?;
+    let (world, admin) = (&namespace.world, User::new(&namespace, "admin"));
+    namespace.kubectl(&["create", "rolebinding", "admin", "--clusterrole=cluster-admin", "--user=admin"])?;
+    let operator = Operator::start(&namespace, &["--max-concurrent-applies=8"])?;
+    let creating = ["absent", "created", "drifted", "revoked"];
+    for name in creating.into_iter().chain(["deleting"]) {
+        write(&namespace, name, &module(name))?;
+    }
+    let first = namespace.pending("deleting", "")?;
+    namespace.approve("deleting", &first)?;
+    namespace.wait_reason("deleting", "Applied")?;
+    write(&namespace, "deleting", "")?;
+    let slow = creating.map(|name| ("create", name)).into_iter().chain([("delete", "deleting")]);
+    let digests = slow.clone().map(|(_, name)| Ok((name, namespace.pending(name, &first)?)));
+    for (name, digest) in digests.collect::<Result<Vec<_>>>()? {
+        match name {
+            "created" => drop(admin.plugin(&format!("approve {name} --digest {digest} --yes"))?),
+            _ => namespace.approve(name, &digest)?,
+        }
+    }
+    for (operation, name) in slow {
+        eventually("the slow change has started", || Ok(world.count("start", operation, name)? == 1))?;
+    }
+    operator.kill()?;
+    let mut pot = world.pot("pot-created-first-1")?;
+    (pot["id"], pot["name"], pot["attributes"]["name"], pot["attributes"]["glaze"]) =
+        (json!("pot-created-0"), json!("created"), json!("created"), json!("pot-created-first-1"));
+    world.put_pot("pot-created-0", &pot)?;
+    world.break_pot("pot-deleting-1")?;
+    world.break_pot("pot-drifted-first-1")?;
+    namespace.patch("revoked", &json!({"spec": {"approval": {"approvedPlan": null}}}))?;
+    let _operator = Operator::start(&namespace, &[])?;
+
+    // A refresh shows that the uncertain deletion succeeded.
+    namespace.wait_reason("deleting", "Applied")?;
+    for name in creating {
+        let workspace = namespace.wait_reason(name, "AwaitingApproval")?;
+        assert_eq!(workspace["status"]["run"]["uncertain"][0]["address"], "kiln_pot.slow");
+    }
+    for name in ["drifted", "revoked"] {
+        namespace.kubectl(&["annotate", "workspace", name, "ashlar.dev/settled=kiln_pot.slow"])?;
+        namespace.wait(name, "a new approval is needed", |workspace| {
+            (workspace["status"]["run"].is_null() && workspace["status"]["approval"]["state"] == "Pending").then_some(())
+        })?;
+    }
+    for (name, finding) in [("absent", "--absent"), ("created", "--import=pot-created-0")] {
+        admin.plugin(&format!("resolve {name} kiln_pot.slow {finding}"))?;
+        let digest = namespace.wait(name, "the Operation has a plan", |workspace| {
+            let plan = &workspace["status"]["plan"];
+            plan["digest"].as_str().filter(|_| plan["kind"] == "Operation").map(str::to_owned)
+        })?;
+        admin.plugin(&format!("approve {name} --digest {digest} --yes"))?;
+        namespace.wait_reason(name, "Applied")?;
+    }
+    assert_eq!(
+        world.pots()?.join(" "),
+        "pot-absent-1 pot-absent-first-1 pot-absent-last-1 pot-created-0 pot-created-first-1 pot-created-last-1 pot-revoked-first-1"
+    );
+    let continued = namespace.kubectl(&["get", "runs", "-o=jsonpath={.items[*].spec.approval.continues}"])?;
+    assert_eq!(continued.split_whitespace().count(), 3);
+    Ok(())
+}

@@ -1,0 +1,53 @@
+//! The settings, history and encryption of a Workspace's state.
+
+use k8s_openapi::apimachinery::pkg::apis::meta::v1::Time;
+use kube::KubeSchema;
+use serde::{Deserialize, Serialize};
+
+use crate::{rules, workspace::SecretRef};
+
+/// Keys that encrypt the state, its journal and its history.
+#[derive(KubeSchema, Clone, Debug, Default, Deserialize, Serialize, PartialEq)]
+#[x_kube(validation = rules::active_key_or_decrypt())]
+#[serde(rename_all = "camelCase")]
+pub struct StateEncryption {
+    /// Secret in which each entry is a key of at least 32 random bytes. Any entry can decrypt.
+    pub secret_ref: SecretRef,
+    /// Entry of the Secret that encrypts. Change it to rotate the key.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[schemars(length(min = 1, max = 253), regex(pattern = r"^[-._a-zA-Z0-9]+$"))]
+    pub active_key: Option<String>,
+    /// If true, the state is decrypted and stored unencrypted. Set it instead of `activeKey`. Defaults to false.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub decrypt: bool,
+}
+
+/// An earlier version of the state.
+#[derive(KubeSchema, Clone, Debug, Deserialize, Serialize, PartialEq)]
+#[serde(rename_all = "camelCase")]
+pub struct StateVersion {
+    /// Serial number, by which a `RestoreState` Operation selects the version.
+    pub serial: i64,
+    /// Number of resource instances in it.
+    pub resource_count: i64,
+    /// Time at which the apply that replaced it started.
+    pub archived_at: Time,
+}
+
+/// An interrupted apply whose approval also covers the remaining changes.
+#[derive(KubeSchema, Clone, Debug, Default, Deserialize, Serialize, PartialEq)]
+#[serde(rename_all = "camelCase")]
+pub struct ContinuationStatus {
+    /// Digests of the interrupted plan, and of the earlier plans that it continued.
+    #[schemars(length(max = 5))]
+    pub plans: Vec<String>,
+    /// Input digest of those plans.
+    pub inputs: String,
+    /// Serial number of the state after the interruption.
+    pub serial: i64,
+    /// Digest of the pending plan, if all of its changes were approved with the interrupted one.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub remainder: Option<String>,
+    /// Authentication code over these fields. For internal use.
+    pub mac: String,
+}

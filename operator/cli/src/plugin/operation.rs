@@ -1,0 +1,264 @@
+//! The commands that create an Operation in the name of the authenticated user, and wait for it.
+
+use std::time::{Duration, Instant};
+
+use anyhow::{Context, bail};
+use ashlar_addr::{ResourceInstance, Target};
+use ashlar_api::{
+    Operation, OperationPhase, OperationSpec, OperationType, escape_controls, escape_line, parse_duration,
+};
+use kube::{Api, Client, Resource, ResourceExt, api::PostParams};
+
+use super::{
+    cluster::{self, FIELD_MANAGER, api_error, current_user, metadata_for, needs_role},
+    names,
+    output::align,
+};
+use crate::printer::Printer;
+
+const POLL_INTERVAL: Duration = Duration::from_millis(250);
+
+#[derive(clap::Subcommand)]
+pub(super) enum Command {
+    /// List, edit or restore the state of a Workspace.
+    ///
+    /// Each edit is a plan, which needs the same approval as any other. Suspend the Workspace first if the configuration
+    /// changes too.
+    #[command(subcommand)]
+    State(StateCommand),
+    /// Add an existing object to the state of a Workspace.
+    Import {
+        #[command(flatten)]
+        request: Request,
+        /// Address of a resource instance that is in the configuration.
+        address: ResourceInstance,
+        /// Provider-specific ID of the object.
+        id: String,
+    },
+    /// Mark a resource instance for replacement by the next plan.
+    Taint(Instance),
+    /// Remove the mark that would replace a resource instance.
+    Untaint(Instance),
+    /// Record the outcome of an uncertain change, after you have checked it.
+    Resolve {
+        #[command(flatten)]
+        request: Request,
+        /// Address from the Workspace's `status.run.uncertain`.
+        address: String,
+        /// The object was created: import it with this ID.
+        #[arg(
+            long,
+            value_name = "ID",
+            required_unless_present = "absent",
+            conflicts_with = "absent"
+        )]
+        import: Option<String>,
+        /// The change left no object that is missing from the state.
+        #[arg(long)]
+        absent: bool,
+    },
+    /// Stop the plan or apply in progress. Provider operations that have started finish, and are saved.
+    Cancel(Request),
+    /// Release a state lock that a command left behind. Make sure that the command has ended.
+    ForceUnlock {
+        #[command(flatten)]
+        request: Request,
+        /// ID of the lock, from the Workspace's `status.lock.id`.
+        lock_id: String,
+    },
+}
+
+#[derive(clap::Subcommand)]
+pub(super) enum StateCommand {
+    /// List the earlier versions of the state.
+    History {
+        /// Name of the Workspace.
+        #[arg(value_parser = names::parse)]
+        name: String,
+    },
+    /// Change the address of a module, resource or instance.
+    Mv {
+        #[command(flatten)]
+        request: Request,
+        /// Current address.
+        source: Target,
+        /// New address.
+        destination: Target,
+    },
+    /// Remove a module, resource or instance from the state, without destroying its objects.
+    Rm {
+        #[command(flatten)]
+        request: Request,
+        /// Address to remove.
+        address: Target,
+    },
+    /// Replace the state with an earlier version. Resources created since then are no longer managed.
+    Restore {
+        #[command(flatten)]
+        request: Request,
+        /// Serial of the version, from `kubectl ashlar state history`.
+        #[arg(value_parser = clap::value_parser!(i64).range(0..))]
+        serial: i64,
+    },
+}
+
+#[derive(clap::Args)]
+pub(super) struct Instance {
+    #[command(flatten)]
+    request: Request,
+    /// Address of the resource instance.
+    address: ResourceInstance,
+}
+
+#[derive(clap::Args)]
+pub(super) struct Request {
+    /// Name of the Workspace.
+    #[arg(value_parser = names::parse)]
+    name: String,
+    /// Reason for the Operation, which is recorded with it.
+    #[arg(short = 'm', long)]
+    comment: Option<String>,
+    /// How long to wait until the Operation ends or needs approval. With `0s`, the command only creates it.
+    #[arg(long, default_value = "2m", value_parser = parse_timeout)]
+    timeout: Duration,
+}
+
+fn parse_timeout(text: &str) -> Result<Duration, &'static str> {
+    parse_duration(text).ok_or("expected a duration such as 30s or 5m")
+}
+
+pub(super) async fn run(client: Client, command: Command, printer: &Printer) -> anyhow::Result<()> {
+    let mut spec = OperationSpec::default();
+    let (request, ty, address) = match command {
+        Command::State(StateCommand::History { name }) => return history(&client, &name, printer).await,
+        Command::State(StateCommand::Mv {
+            request,
+            source,
+            destination,
+        }) => {
+            spec.destination = Some(destination.to_string());
+            (request, OperationType::StateMove, Some(source.to_string()))
+        }
+        Command::State(StateCommand::Rm { request, address }) => {
+            (request, OperationType::StateRemove, Some(address.to_string()))
+        }
+        Command::State(StateCommand::Restore { request, serial }) => {
+            spec.serial = Some(serial);
+            (request, OperationType::RestoreState, None)
+        }
+        Command::Import { request, address, id } => {
+            spec.import_id = Some(id);
+            (request, OperationType::Import, Some(address.to_string()))
+        }
+        Command::Taint(Instance { request, address }) => {
+            (request, OperationType::Taint, Some(address.to_string()))
+        }
+        Command::Untaint(Instance { request, address }) => {
+            (request, OperationType::Untaint, Some(address.to_string()))
+        }
+        Command::Resolve {
+            request,
+            address,
+            import,
+            absent,
+        } => {
+            (spec.import_id, spec.absent) = (import, absent);
+            (request, OperationType::Resolve, Some(address))
+        }
+        Command::Cancel(request) => (request, OperationType::Cancel, None),
+        Command::ForceUnlock { request, lock_id } => {
+            spec.lock_id = Some(lock_id);
+            (request, OperationType::ForceUnlock, None)
+        }
+    };
+    let created = create(&client, &request, OperationSpec { ty, address, ..spec }).await?;
+    printer.result(&format!("operation.ashlar.dev/{} created\n", created.name_any()));
+    if !request.timeout.is_zero() {
+        printer.note(&escape_controls(
+            &wait(&client, &created.name_any(), request.timeout).await?,
+        ));
+    }
+    Ok(())
+}
+
+async fn create(client: &Client, request: &Request, spec: OperationSpec) -> anyhow::Result<Operation> {
+    let workspace = cluster::workspace(client, &request.name).await?;
+    let run = workspace
+        .status
+        .as_ref()
+        .and_then(|status| status.run.as_ref()?.name.clone());
+    let mut metadata = metadata_for(&workspace);
+    // During a foreground deletion, the garbage collector would delete it at once.
+    if workspace.metadata.deletion_timestamp.is_none() {
+        metadata.owner_references = workspace.owner_ref(&()).map(|owner| vec![owner]);
+    }
+    let spec = OperationSpec {
+        workspace: request.name.clone(),
+        requester: current_user(client).await?.username.unwrap_or_default(),
+        comment: request.comment.clone(),
+        run: run.filter(|_| spec.ty == OperationType::Cancel),
+        ..spec
+    };
+    let params = PostParams {
+        dry_run: false,
+        field_manager: Some(FIELD_MANAGER.to_owned()),
+    };
+    let object = Operation {
+        metadata,
+        spec,
+        status: None,
+    };
+    let created = Api::default_namespaced(client.clone())
+        .create(&params, &object)
+        .await;
+    created
+        .map_err(needs_role("state-admin"))
+        .context("Failed to create the Operation")
+}
+
+async fn wait(client: &Client, name: &str, timeout: Duration) -> anyhow::Result<String> {
+    let (api, start) = (
+        Api::<Operation>::default_namespaced(client.clone()),
+        Instant::now(),
+    );
+    loop {
+        tokio::time::sleep(POLL_INTERVAL).await;
+        let status = api.get(name).await.map_err(api_error)?.status;
+        let message = status
+            .as_ref()
+            .map_or("The operator has not processed it yet.", |status| &status.message);
+        match status.as_ref().map(|status| status.phase) {
+            Some(OperationPhase::Succeeded | OperationPhase::AwaitingApproval) => {
+                return Ok(message.to_owned());
+            }
+            Some(OperationPhase::Failed | OperationPhase::Skipped) => {
+                bail!("The Operation was not carried out. {message}")
+            }
+            _ if start.elapsed() >= timeout => bail!(
+                "The Operation has not ended, and remains in effect. {message}\nTo withdraw it, run: kubectl delete operation -n {} {name}",
+                client.default_namespace()
+            ),
+            _ => {}
+        }
+    }
+}
+
+async fn history(client: &Client, name: &str, printer: &Printer) -> anyhow::Result<()> {
+    let status = cluster::workspace(client, name).await?.status.unwrap_or_default();
+    if status.state_history.is_empty() {
+        printer.note(&escape_line(&format!(
+            "Workspace {name:?} has no earlier states. Its state is archived before each apply."
+        )));
+        return Ok(());
+    }
+    let versions = status.state_history.iter().map(|version| {
+        vec![
+            version.serial.to_string(),
+            version.resource_count.to_string(),
+            version.archived_at.0.to_string(),
+        ]
+    });
+    let heading = Vec::from(["SERIAL", "RESOURCES", "ARCHIVED"].map(str::to_owned));
+    printer.result(&align(&Vec::from_iter([heading].into_iter().chain(versions))));
+    Ok(())
+}

@@ -1,0 +1,83 @@
+//! Applies the plan of an Operation, which replaces the state and starts no provider.
+
+use ashlar_api::{OperationType, Reason};
+use ashlar_diag::Diags;
+use ashlar_port::Outside;
+use ashlar_runner::SystemOutside;
+use ashlar_store::CompletedOperation;
+
+use super::{lock::LockedState, session::RunSession, state_ops::resolve_intents, stored_edit::StoredEdit};
+use crate::model::{
+    bundle::engine_dialect,
+    message::format_errors,
+    request::OperationApplyParams,
+    result::{Outcome, RunError, RunResult},
+    state::plan_basis,
+};
+
+pub(super) async fn run(session: &RunSession, params: &OperationApplyParams) -> Result<RunResult, RunError> {
+    let _permit = session.admit().await?;
+    let mut locked = LockedState::acquire_confirmed(session, "OperationTypeApply").await?;
+    let outcome = async {
+        let edit = load_verified(session, &locked, params).await?;
+        write(session, &mut locked, params, edit)
+            .await
+            .map_err(RunError::with_reason(Reason::ApplyFailed))?;
+        Ok(Outcome::StateEdited {
+            digest: params.digest.clone(),
+            basis: plan_basis(&params.inputs_digest, &locked.stored),
+            is_resolution: params.operation.spec.ty == OperationType::Resolve,
+        })
+    };
+    let outcome = outcome.await;
+    Ok(locked.finish(outcome).await)
+}
+
+async fn load_verified(
+    session: &RunSession,
+    locked: &LockedState,
+    params: &OperationApplyParams,
+) -> Result<StoredEdit, RunError> {
+    let superseded = |message: String| RunError::Superseded {
+        digest: params.digest.clone(),
+        message,
+    };
+    let edit = StoredEdit::load(session, &params.digest).await;
+    edit.map_err(|diags| superseded(format_errors(&diags)))?
+        .filter(|edit| edit.digest(session, &params.operation, &locked.stored) == params.digest)
+        .ok_or_else(|| {
+            superseded("The plan is no longer stored, or the state changed after it was created.".to_owned())
+        })
+}
+
+async fn write(
+    session: &RunSession,
+    locked: &mut LockedState,
+    params: &OperationApplyParams,
+    edit: StoredEdit,
+) -> Result<(), Diags> {
+    let mut state = ashlar_state::read(&edit.state)?;
+    if state.lineage.is_empty() {
+        state.lineage = SystemOutside::default().uuid();
+    }
+    // A restored state must also be newer than a lost one.
+    state.serial = locked
+        .stored
+        .state
+        .serial
+        .max(state.serial)
+        .max(params.expected_serial)
+        + 1;
+    let bytes = ashlar_state::write(&state, engine_dialect(session.settings.dialect).version())?;
+    locked.begin(session, &params.digest).await?;
+    let completed = CompletedOperation {
+        name: params.operation.name.clone(),
+        uid: params.operation.uid.clone(),
+    };
+    locked.store.save_operation(&bytes, completed).await?;
+    locked.stored.state = state;
+    locked.stored.begun = Some(params.digest.clone());
+    let mut resolved = locked.stored.uncertain.clone();
+    resolved.retain(|intent| edit.resolves.contains(&intent.subject.to_string()));
+    resolve_intents(locked, &resolved).await
+}

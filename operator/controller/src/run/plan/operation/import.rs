@@ -1,0 +1,56 @@
+//! Reads an existing object, by planning the configuration with one more `import` block.
+
+use ashlar_addr::ResourceInstance;
+use ashlar_api::PlanDiff;
+use ashlar_eval::source_text;
+use ashlar_plan::Action;
+use ashlar_state::State;
+use ashlar_value::Value;
+use serde_json::Value as Json;
+
+use super::Error;
+use crate::{
+    model::{request::PlanParams, result::RunError},
+    run::{
+        lock::LockedState,
+        plan::{create, diff},
+        session::RunSession,
+    },
+};
+
+/// Returns a state that contains the object, and a diff that shows only its import.
+pub(super) async fn read(
+    session: &RunSession,
+    locked: &LockedState,
+    params: &PlanParams,
+    address: &ResourceInstance,
+    id: &str,
+) -> Result<(State, (PlanDiff, Json)), Error> {
+    let block = format!(
+        "import {{\n  to = {address}\n  id = {}\n}}\n",
+        source_text(&Value::string(id))
+    );
+    let extra = vec![("<operation>.tf".into(), block.into())];
+    let created = create(session, &locked.slot, &locked.stored, params, extra).await;
+    let created = created.map_err(|error| match error {
+        RunError::Failed { message, .. } if !session.handle.stop.is_set() => Error::Invalid(message),
+        error => Error::Run(error),
+    })?;
+    let mut plan = created.plan;
+    let state = plan.prior_state.clone();
+    plan.changes
+        .retain(|change| change.address == *address && change.importing.is_some());
+    for change in &mut plan.changes {
+        (change.action, change.reason) = (Action::NoOp, None);
+        change.after = change.before.clone();
+        change.replace_paths.clear();
+    }
+    plan.drift.clear();
+    plan.outputs.clear();
+    plan.invocations.clear();
+    plan.previous_state = state.clone();
+    Ok((
+        state,
+        diff::render(plan, created.tree.as_ref(), &created.schemas, &created.redactor),
+    ))
+}

@@ -1,0 +1,141 @@
+//! Plans an Operation that edits the state. The plan has a digest, a diff and rule results, like any other.
+
+mod describe;
+mod edit;
+mod import;
+
+use ashlar_addr::ResourceInstance;
+use ashlar_api::{OperationType, Reason};
+use ashlar_state::State;
+use ashlar_store::kube::History;
+use tokio::time::Instant;
+
+use self::edit::{Edit, Source};
+use super::{publish, record::prune_plans, run_until};
+use crate::{
+    model::{
+        bundle::engine_dialect,
+        message::format_errors,
+        request::OperationPlanParams,
+        result::{Outcome, RunError, RunResult},
+        rules_mac,
+        state::plan_basis,
+    },
+    run::{lock::LockedState, session::RunSession, stored_edit::StoredEdit},
+};
+
+/// Why an Operation has no plan.
+enum Error {
+    /// The Operation fails, and the Workspace continues.
+    Invalid(String),
+    /// The run is retried.
+    Run(RunError),
+}
+
+pub(in crate::run) async fn run(
+    session: &RunSession,
+    params: &OperationPlanParams,
+) -> Result<RunResult, RunError> {
+    let _permit = session.admit().await?;
+    let locked = LockedState::acquire_confirmed(session, "OperationTypePlan").await?;
+    let work = async {
+        match plan(session, &locked, params).await {
+            Ok(outcome) => Ok(outcome),
+            Err(Error::Invalid(message)) => Ok(Outcome::OperationFailed(message)),
+            Err(Error::Run(error)) => Err(error),
+        }
+    };
+    let outcome = run_until(session, Instant::now() + session.timeout, Box::pin(work));
+    Ok(locked.finish(outcome).await)
+}
+
+async fn plan(
+    session: &RunSession,
+    locked: &LockedState,
+    params: &OperationPlanParams,
+) -> Result<Outcome, Error> {
+    let (operation, stored) = (&params.operation, &locked.stored);
+    let failed = |diags| Error::Run(RunError::with_reason(Reason::PlanFailed)(diags));
+    let mut import_diff = None;
+    let source = match &params.import {
+        Some(import) => {
+            let address: ResourceInstance =
+                edit::import_address(&operation.spec, stored).map_err(Error::Invalid)?;
+            let id = operation.spec.import_id.as_deref().unwrap_or_default();
+            let (state, diff) = import::read(session, locked, import, &address, id).await?;
+            import_diff = Some(diff);
+            Source::Imported(state)
+        }
+        None if operation.spec.ty == OperationType::RestoreState => {
+            Source::Archived(archived(session, locked, params).await?)
+        }
+        None => Source::None,
+    };
+    let Edit {
+        state,
+        changes,
+        resolves,
+    } = edit::apply(&operation.spec, stored, source).map_err(Error::Invalid)?;
+    let edit = StoredEdit {
+        state: ashlar_state::write(&state, engine_dialect(session.settings.dialect).version())
+            .map_err(failed)?,
+        resolves,
+    };
+    let digest = edit.digest(session, operation, stored);
+    edit.save(session, &digest).await.map_err(failed)?;
+    prune_plans(session, stored, Some(&digest)).await;
+
+    let basis = plan_basis(&params.inputs_digest, stored);
+    let mut status = describe::status(params, &changes, &edit.resolves, digest, basis);
+    let (mut diff, json) = import_diff.unwrap_or_else(|| describe::diff(&changes, [&state, &stored.state]));
+    diff.text = describe::heading(operation, &edit.resolves) + &diff.text;
+    status.rules = (!params.rules.is_empty()).then(|| {
+        let results = params
+            .rules
+            .evaluate(&json, &session.workspace.namespace, &session.workspace.name);
+        rules_mac::sign(&status.digest, &params.rules, results, &session.env.keys)
+    });
+    publish::attach_diff(session, &mut status, &diff).await;
+    Ok(Outcome::Planned {
+        plan: Box::new(status),
+        outputs: None,
+        providers: session.history.record.providers.clone(),
+        remainder_of: None,
+    })
+}
+
+async fn archived(
+    session: &RunSession,
+    locked: &LockedState,
+    params: &OperationPlanParams,
+) -> Result<State, Error> {
+    let history = History::new(session.client(), &locked.slot);
+    let mut versions = history
+        .list()
+        .await
+        .map_err(|diags| Error::Run(RunError::with_reason(Reason::PlanFailed)(diags)))?;
+    versions.retain(|version| {
+        params
+            .lineage
+            .as_ref()
+            .is_none_or(|lineage| *lineage == version.lineage)
+    });
+    let serial = params.operation.spec.serial.unwrap_or_default();
+    let Some(version) = versions
+        .iter()
+        .find(|version| i64::try_from(version.serial) == Ok(serial))
+    else {
+        let available = Vec::from_iter(versions.iter().map(|version| version.serial.to_string())).join(", ");
+        return Err(Error::Invalid(match &*available {
+            "" => "The state has no earlier versions. See spec.history.states.".to_owned(),
+            _ => format!(
+                "The history has no state with serial {serial}. The available serials are {available}."
+            ),
+        }));
+    };
+    let state = history
+        .load(version)
+        .await
+        .and_then(|bytes| ashlar_state::read(&bytes));
+    state.map_err(|diags| Error::Invalid(format_errors(&diags)))
+}

@@ -1,0 +1,109 @@
+//! Tracks an interrupted apply, so that its approval also covers a plan of the remaining changes. Pure.
+//!
+//! `status.continuation` is authenticated, and lasts only while the state stays as the interruption left it.
+
+use ashlar_api::{ContinuationStatus, PlanKind, Reason, Standing, WorkspaceStatus};
+use ashlar_store::{Recovered, kube::WorkspaceKeys};
+use serde_json::json;
+
+use crate::model::{result::Outcome, state::state_identity};
+
+/// How many interruptions one approval survives. An apply that keeps ending its process needs a user's attention.
+const MAX_INTERRUPTIONS: usize = 5;
+
+fn mac(continuation: &ContinuationStatus, keys: &WorkspaceKeys) -> String {
+    let ContinuationStatus {
+        plans,
+        inputs,
+        serial,
+        remainder,
+        mac: _,
+    } = continuation;
+    keys.keyed_hash(
+        json!(["continuation", plans, inputs, serial, remainder])
+            .to_string()
+            .as_bytes(),
+    )
+}
+
+fn sign(mut continuation: ContinuationStatus, keys: &WorkspaceKeys) -> ContinuationStatus {
+    continuation.mac = mac(&continuation, keys);
+    continuation
+}
+
+/// Call this before the other functions.
+pub(super) fn discard_forged(status: &mut WorkspaceStatus, keys: &WorkspaceKeys) {
+    status
+        .continuation
+        .take_if(|continuation| continuation.mac != mac(continuation, keys));
+}
+
+/// The interrupted plans whose approvals cover the pending plan, latest first.
+pub(super) fn continued_plans(status: &WorkspaceStatus) -> &[String] {
+    match (&status.continuation, &status.plan) {
+        (Some(continuation), Some(plan)) if continuation.remainder.as_ref() == Some(&plan.digest) => {
+            &continuation.plans
+        }
+        _ => &[],
+    }
+}
+
+pub(super) fn merge_outcome(status: &mut WorkspaceStatus, outcome: &Outcome, keys: &WorkspaceKeys) {
+    let Some(mut continuation) = status.continuation.take() else {
+        return;
+    };
+    match outcome {
+        Outcome::Planned {
+            plan, remainder_of, ..
+        } if plan.kind != PlanKind::Operation => {
+            if remainder_of.as_ref() != continuation.plans.first() || plan.basis.inputs != continuation.inputs
+            {
+                return;
+            }
+            continuation.remainder = Some(plan.digest.clone());
+        }
+        Outcome::StateEdited {
+            basis,
+            is_resolution: true,
+            ..
+        } if basis.serial == continuation.serial + 1 => {
+            continuation.serial = basis.serial;
+        }
+        _ => {}
+    }
+    status.continuation = Some(sign(continuation, keys));
+}
+
+/// Call this before the status records the apply that the state shows as started.
+pub(super) fn merge_state(status: &mut WorkspaceStatus, stored: &Recovered, keys: &WorkspaceKeys) {
+    let serial = state_identity(stored).serial;
+    let started = stored
+        .begun
+        .as_ref()
+        .filter(|digest| !status.spent_plans.contains(digest));
+    let plan = status.plan.as_ref().filter(|plan| Some(&plan.digest) == started);
+    if started.is_some() && plan.is_none_or(|plan| plan.kind != PlanKind::Operation) {
+        let failure = status
+            .last_failure
+            .as_ref()
+            .and_then(|failure| Reason::parse(&failure.reason));
+        let has_ended = matches!(
+            failure,
+            Some(Reason::ApplyFailed | Reason::InvalidConfiguration | Reason::Cancelled)
+        );
+        let interrupted = plan.filter(|plan| plan.standing == Standing::Pending && !has_ended);
+        status.continuation = interrupted.map(|plan| {
+            let plans = [&plan.digest].into_iter().chain(continued_plans(status));
+            let continuation = ContinuationStatus {
+                plans: plans.take(MAX_INTERRUPTIONS).cloned().collect(),
+                inputs: plan.basis.inputs.clone(),
+                serial,
+                ..ContinuationStatus::default()
+            };
+            sign(continuation, keys)
+        });
+    }
+    status
+        .continuation
+        .take_if(|continuation| continuation.serial != serial);
+}

@@ -1,0 +1,37 @@
+//! Decisions for an Operation that edits the state. It takes precedence over the Workspace's own plans.
+
+use ashlar_api::{PlanKind, Standing};
+
+use super::{gate, plan, source};
+use crate::{
+    model::request::Cause,
+    workspace::{
+        decision::{Decision, PlanFrom, Wait},
+        observation::{Observation, ObservedOperation},
+    },
+};
+
+const KIND: PlanKind = PlanKind::Operation;
+
+pub(super) fn decide(observed: &Observation, operation: &ObservedOperation) -> Decision {
+    if operation.imports && source::is_fetch_due(observed) {
+        return Decision::Fetch(KIND);
+    }
+    let inputs = match &operation.inputs {
+        Ok(inputs) => inputs,
+        Err(error) => return Decision::Wait(Wait::Inputs(error.clone())),
+    };
+    if let Some(wait) = plan::backoff(observed, Some(inputs)) {
+        return wait;
+    }
+    match plan::valid_plan(observed, KIND, inputs) {
+        Ok(plan) if plan.standing == Standing::Pending && !observed.verdict.outdated => {
+            gate::decide(observed, plan)
+        }
+        _ => Decision::Plan {
+            kind: KIND,
+            cause: Cause::Operation,
+            from: PlanFrom::Spec,
+        },
+    }
+}

@@ -1,0 +1,171 @@
+//! Verifies new Operations, carries out those that need no plan, and prunes finished ones.
+
+use ashlar_api::{
+    Operation,
+    OperationPhase::{Failed, Pending, Running, Skipped, Succeeded},
+    OperationType, Reason, WORKSPACE_LABEL, Workspace,
+};
+use ashlar_store::kube::{Unlocked, force_unlock, lock_holder, owner_of};
+use kube::ResourceExt;
+
+use super::{
+    Step, advance,
+    queue::{is_finished, is_stoppable, phase},
+};
+use crate::{
+    cluster::operations::{self, ORIGINAL_UID},
+    model::{message::format_errors, run_state::Run, workspace_ref::WorkspaceRef},
+    workspace::{context::Context, error::ReconcileError},
+};
+
+/// Returns whether a user has cancelled the run.
+pub(in crate::workspace) async fn run(
+    context: &Context,
+    workspace: &Workspace,
+    run: Option<&Run>,
+) -> Result<bool, ReconcileError> {
+    let reference = WorkspaceRef::of(workspace);
+    let all = context.operations.list(&context.cached_client, &reference).await;
+    let (finished, open): (Vec<_>, Vec<_>) = all.into_iter().partition(is_finished);
+    let mut is_cancelled = false;
+    for operation in open {
+        let mut operation = accept(context, workspace, operation).await?;
+        let step = match operation.spec.ty {
+            _ if is_finished(&operation) => None,
+            OperationType::ForceUnlock => Some(unlock(context, &reference, &operation).await?),
+            OperationType::Cancel => cancel(context, workspace, run, &operation).await?,
+            _ => None,
+        };
+        if let Some(step) = step {
+            operation = advance(context, workspace, &operation, step, None).await?;
+        }
+        is_cancelled |= operation.spec.ty == OperationType::Cancel && phase(&operation) == Some(Running);
+    }
+    prune(context, workspace, &finished).await;
+    Ok(is_cancelled)
+}
+
+/// Only the operator writes a status, so an Operation that has one and is not a copy has been verified.
+async fn accept(
+    context: &Context,
+    workspace: &Workspace,
+    mut operation: Operation,
+) -> Result<Operation, ReconcileError> {
+    let step = match operation.annotations().get(ORIGINAL_UID) {
+        Some(uid) if Some(uid) != operation.metadata.uid.as_ref() => (
+            Skipped,
+            "This is a restored copy of an earlier Operation. To repeat it, create a new one.".to_owned(),
+        ),
+        Some(_) if operation.status.is_some() => return Ok(operation),
+        _ => {
+            let failed = || ReconcileError::api("verify an Operation");
+            let objection = context
+                .operations
+                .objection(&context.client, &operation)
+                .await
+                .map_err(failed())?;
+            operation = operations::mark_original(&context.client, &operation)
+                .await
+                .map_err(failed())?;
+            objection.map_or_else(
+                || (Pending, "The Operation was accepted.".to_owned()),
+                |objection| (Failed, objection),
+            )
+        }
+    };
+    advance(context, workspace, &operation, step, None).await
+}
+
+async fn unlock(
+    context: &Context,
+    workspace: &WorkspaceRef,
+    operation: &Operation,
+) -> Result<Step, ReconcileError> {
+    let slot = match workspace.slot() {
+        Ok(slot) => slot,
+        Err(diags) => return Ok((Failed, format_errors(&diags))),
+    };
+    let failed = |diags| ReconcileError::Lock(format_errors(&diags));
+    // The requester is authorized only for this Workspace, which can name the state of another.
+    if let Some(owner) = owner_of(&context.client, &slot).await.map_err(failed)?
+        && let Some(error) = crate::workspace::read::other_owner(context, workspace, &slot, &owner).await
+    {
+        return Ok((Failed, error));
+    }
+    let id = operation.spec.lock_id.as_deref().unwrap_or_default();
+    Ok(match force_unlock(&context.client, &slot, id).await.map_err(failed)? {
+        Unlocked::Released(holder) => {
+            context.memos.forget_lock(&workspace.uid);
+            (Succeeded, format!("Released the lock of {}.", holder.info))
+        }
+        Unlocked::AlreadyFree => (Succeeded, "The state is not locked.".to_owned()),
+        Unlocked::OtherLock(holder) => (
+            Failed,
+            format!("The lock has the ID {:?}, not {id:?}. It is held by {}.", holder.info.id, holder.info),
+        ),
+        Unlocked::Active(_) => (
+            Failed,
+            "The lock belongs to a run of the operator. Stop the run with `kubectl ashlar cancel`. If its process has ended, \
+             the lock is taken over within two minutes."
+                .to_owned(),
+        ),
+    })
+}
+
+/// A cancellation succeeds once the Workspace's status records it, which prevents an immediate retry.
+async fn cancel(
+    context: &Context,
+    workspace: &Workspace,
+    run: Option<&Run>,
+    operation: &Operation,
+) -> Result<Option<Step>, ReconcileError> {
+    let status = workspace.status.clone().unwrap_or_default();
+    if phase(operation) == Some(Running) {
+        let is_recorded = status
+            .last_failure
+            .is_some_and(|failure| Reason::parse(&failure.reason) == Some(Reason::Cancelled));
+        return Ok(match run.map(Run::result) {
+            Some(Some(result)) if result.outcome.is_ok() => {
+                Some((Failed, "The run finished before it could be stopped.".to_owned()))
+            }
+            None if is_recorded => Some((Succeeded, "The run was stopped.".to_owned())),
+            _ => None,
+        });
+    }
+    let current = match (run, WorkspaceRef::of(workspace).slot()) {
+        (Some(run), _) => {
+            (is_stoppable(run.info.kind) && run.result().is_none()).then(|| Some(run.info.object_name()))
+        }
+        (None, Ok(slot)) => {
+            let holder = lock_holder(&context.client, &slot).await;
+            let holder = holder.map_err(|diags| ReconcileError::Lock(format_errors(&diags)))?;
+            holder
+                .and_then(|holder| holder.replica)
+                .map(|_| status.run.and_then(|run| run.name))
+        }
+        (None, Err(_)) => None,
+    };
+    Ok(Some(match (current, &operation.spec.run) {
+        (None, _) => (Failed, "No plan or apply is in progress.".to_owned()),
+        (Some(name), Some(wanted)) if name.as_ref() != Some(wanted) => {
+            (Failed, format!("Run {wanted:?} is not in progress."))
+        }
+        (Some(_), _) => (
+            Running,
+            "Waiting for the provider operations in progress to finish.".to_owned(),
+        ),
+    }))
+}
+
+/// Deletes the oldest Operations with the Workspace's label. Another tool may manage the others.
+async fn prune(context: &Context, workspace: &Workspace, finished: &[Operation]) {
+    let limit = workspace.spec.history.clone().unwrap_or_default().runs;
+    let owned = finished
+        .iter()
+        .filter(|operation| operation.labels().get(WORKSPACE_LABEL) == workspace.metadata.uid.as_ref());
+    for operation in owned.rev().skip(limit.try_into().unwrap_or(usize::MAX)) {
+        if let Err(error) = operations::delete(&context.client, operation).await {
+            tracing::warn!(%error, "failed to delete an old Operation");
+        }
+    }
+}

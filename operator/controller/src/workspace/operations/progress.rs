@@ -1,0 +1,52 @@
+//! Derives the status of the first Operation in the queue from the decision about its Workspace. Pure.
+
+use ashlar_api::{
+    OperationPhase::{AwaitingApproval, Failed, Pending, Running},
+    PlanKind, Reason,
+};
+
+use super::Step;
+use crate::{
+    model::request::RunKind,
+    workspace::{
+        decision::{Decision, Wait},
+        observe::Observed,
+    },
+};
+
+/// Returns `None` if the decision does not affect the Operation.
+pub(super) fn of_current(observed: &Observed, decision: &Decision) -> Option<Step> {
+    let wait = match (decision, decision.subject()) {
+        (Decision::Wait(wait), _) => wait,
+        (_, Some(RunKind::Apply(PlanKind::Operation))) => {
+            return Some((Running, "Updating the state.".to_owned()));
+        }
+        (_, Some(RunKind::Fetch(PlanKind::Operation) | RunKind::Plan(PlanKind::Operation, _))) => {
+            return Some((Running, "Creating a plan.".to_owned()));
+        }
+        (_, Some(_)) => return Some((Pending, "Waiting for the run in progress.".to_owned())),
+        (_, None) => return None,
+    };
+    Some(match wait {
+        Wait::Approval { .. } => (
+            AwaitingApproval,
+            format!(
+                "The plan needs approval. Run: kubectl ashlar approve -n {} {}",
+                observed.reference.namespace, observed.reference.name
+            ),
+        ),
+        // Otherwise the Operation would block its Workspace indefinitely.
+        Wait::Hold(hold) if matches!(hold.reason, Reason::ApprovalRejected | Reason::PolicyDenied) => {
+            (Failed, hold.message.clone())
+        }
+        Wait::Hold(hold) => (Pending, hold.message.clone()),
+        Wait::Inputs(error) => (Pending, error.to_string()),
+        Wait::Unreadable(message) => (Pending, message.clone()),
+        Wait::Conflict(conflict) => (Pending, conflict.message.clone()),
+        Wait::Lock(wait) => (Pending, wait.lock.message.clone()),
+        Wait::Backoff { .. } => (Pending, observed.status.last_failure.as_ref()?.message.clone()),
+        Wait::Protected | Wait::Uncertain(_) => {
+            (Pending, "See the Ready condition of the Workspace.".to_owned())
+        }
+    })
+}

@@ -1,0 +1,106 @@
+//! Sorts the verified Operations of a Workspace into those that have a result and those that wait. Pure.
+
+use ashlar_api::{
+    Mode, Operation,
+    OperationPhase::{self, Failed, Running, Skipped, Succeeded},
+    OperationType,
+};
+use ashlar_store::CompletedOperation;
+use kube::ResourceExt;
+
+use super::Step;
+use crate::{
+    cluster::operations::ORIGINAL_UID,
+    model::{operation::operation_inputs, request::RunKind, result::Outcome, run_state::Run},
+};
+
+#[derive(Default)]
+pub(in crate::workspace) struct Queue {
+    /// The Operations whose status does not show their result yet.
+    pub(super) concluded: Vec<(Operation, Step)>,
+    /// The Operations that have yet to edit the state, in order.
+    pub(super) pending: Vec<Operation>,
+    /// Whether a user has cancelled the run.
+    pub(in crate::workspace) is_cancelled: bool,
+}
+
+impl Queue {
+    /// `completed` is the record in the state.
+    pub(in crate::workspace) fn new(
+        operations: Vec<Operation>,
+        completed: &[CompletedOperation],
+        run: Option<&Run>,
+        mode: Mode,
+    ) -> Self {
+        let mut queue = Self::default();
+        for operation in operations.into_iter().filter(is_accepted) {
+            if !operation.spec.ty.edits_state() {
+                queue.is_cancelled |=
+                    operation.spec.ty == OperationType::Cancel && phase(&operation) == Some(Running);
+            } else if let Some(step) = conclusion(&operation, completed, run, mode) {
+                queue.concluded.push((operation, step));
+            } else {
+                queue.pending.push(operation);
+            }
+        }
+        queue
+    }
+
+    /// No other Operation can run while the state conflicts with the expected one.
+    pub(in crate::workspace) fn prefer_restore(&mut self) {
+        self.pending
+            .sort_by_key(|operation| operation.spec.ty != OperationType::RestoreState);
+    }
+
+    pub(in crate::workspace) fn current(&self) -> Option<&Operation> {
+        self.pending.first()
+    }
+}
+
+pub(super) fn phase(operation: &Operation) -> Option<OperationPhase> {
+    operation.status.as_ref().map(|status| status.phase)
+}
+
+pub(super) fn is_finished(operation: &Operation) -> bool {
+    phase(operation).is_some_and(OperationPhase::is_final)
+}
+
+fn is_accepted(operation: &Operation) -> bool {
+    phase(operation).is_some_and(|phase| !phase.is_final())
+        && operation.annotations().get(ORIGINAL_UID) == operation.metadata.uid.as_ref()
+}
+
+/// Whether a plan or run with this input digest belongs to the Operation.
+pub(in crate::workspace) fn is_for(operation: &Operation, inputs_digest: &str) -> bool {
+    inputs_digest.starts_with(&operation_inputs(operation))
+}
+
+pub(in crate::workspace) fn is_stoppable(kind: RunKind) -> bool {
+    matches!(kind, RunKind::Plan(..) | RunKind::Apply(_))
+}
+
+fn conclusion(
+    operation: &Operation,
+    completed: &[CompletedOperation],
+    run: Option<&Run>,
+    mode: Mode,
+) -> Option<Step> {
+    let own_run = run.filter(|run| is_for(operation, run.info.inputs_digest.as_deref().unwrap_or_default()));
+    let outcome = own_run.and_then(Run::result).map(|result| &result.outcome);
+    let recorded = completed
+        .iter()
+        .find(|completed| completed.name == operation.name_any());
+    Some(match (recorded, outcome) {
+        (Some(recorded), _) if Some(&recorded.uid) != operation.metadata.uid.as_ref() => (
+            Skipped,
+            "An Operation with this name has already changed the state. To repeat it, use another name.".to_owned(),
+        ),
+        (Some(_), _) | (_, Some(Ok(Outcome::StateEdited { .. }))) => (Succeeded, "The state was updated.".to_owned()),
+        (_, Some(Ok(Outcome::OperationFailed(message)))) => (Failed, message.clone()),
+        _ if mode == Mode::PlanOnly && own_run.is_none() => (
+            Failed,
+            "PlanOnly mode does not change the state. Suspend the Workspace, set spec.mode to Manage, and try again.".to_owned(),
+        ),
+        _ => return None,
+    })
+}

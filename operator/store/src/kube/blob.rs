@@ -1,0 +1,49 @@
+//! A Secret entry that holds either a compressed state or, if that is too large, a pointer to its chunks.
+//!
+//! A pointer is not a gzip stream, so Terraform fails on it instead of finding no state.
+
+use serde::{Deserialize, Serialize};
+
+use super::{
+    call::Fault,
+    chunks::{CHUNK, Chunks, Manifest, split},
+};
+
+#[derive(Serialize, Deserialize)]
+struct Pointer {
+    note: String,
+    manifest: Manifest,
+}
+
+/// Returns the value of the entry, and the chunks that were written for it. `note` explains a pointer to a user.
+pub(super) async fn store(
+    chunks: &Chunks,
+    bytes: Vec<u8>,
+    note: String,
+) -> Result<(Vec<u8>, Option<Manifest>), Fault> {
+    if bytes.len() <= CHUNK {
+        return Ok((bytes, None));
+    }
+    let manifest = chunks.put(&split(&bytes)).await?;
+    let pointer = Pointer { note, manifest };
+    let json =
+        serde_json::to_vec(&pointer).map_err(|_| Fault::damaged("the manifest", "JSON encoding failed"))?;
+    Ok((json, Some(pointer.manifest)))
+}
+
+/// Returns the bytes that [`store`] received, and their chunks.
+pub(super) async fn load(
+    chunks: &Chunks,
+    what: &str,
+    value: &[u8],
+) -> Result<(Vec<u8>, Option<Manifest>), Fault> {
+    if !value.starts_with(b"{") {
+        return Ok((value.to_vec(), None));
+    }
+    let pointer: Pointer = serde_json::from_slice(value)
+        .map_err(|_| Fault::damaged(what, "its chunk manifest has an unknown format"))?;
+    Ok((
+        chunks.get(&pointer.manifest).await?.concat(),
+        Some(pointer.manifest),
+    ))
+}

@@ -1,0 +1,213 @@
+//! Earlier versions of a state, each in a Secret of its own. Only the holder of the state lock writes them.
+
+use std::{cmp::Reverse, collections::BTreeMap};
+
+use ::kube::{Api, Client, api::ListParams};
+use ashlar_diag::Diags;
+use jiff::Timestamp;
+use k8s_openapi::{ByteString, api::core::v1::Secret};
+
+use super::{
+    blob,
+    call::{Fault, as_ashlar, persist},
+    chunks::Chunks,
+    guarded::annotate,
+    names::{Slot, ours, short_hash},
+    state::{decode, encode, remove},
+};
+
+use crate::ArchivedState;
+
+const KEY: &str = "state";
+const LABEL: &str = "ashlar.dev/history-of";
+const DESCRIPTION: &str = "ashlar.dev/archived-state";
+const CHUNKED: &str = "ashlar.dev/chunked";
+
+/// The earlier versions of one state.
+pub struct History {
+    client: Client,
+    api: Api<Secret>,
+    slot: Slot,
+}
+
+struct Entry {
+    name: String,
+    state: ArchivedState,
+    is_chunked: bool,
+}
+
+impl History {
+    /// An encrypted history needs a slot with a keyring.
+    pub fn new(client: &Client, slot: &Slot) -> Self {
+        Self {
+            client: client.clone(),
+            api: Api::namespaced(client.clone(), slot.namespace()),
+            slot: slot.clone(),
+        }
+    }
+
+    /// The available versions, newest first.
+    pub async fn list(&self) -> Result<Vec<ArchivedState>, Diags> {
+        let entries = self.entries().await.map_err(read_error)?;
+        Ok(entries.into_iter().map(|entry| entry.state).collect())
+    }
+
+    /// The state file of a version.
+    pub async fn load(&self, state: &ArchivedState) -> Result<Vec<u8>, Diags> {
+        let (what, stored) = self.read(&self.name(state)).await.map_err(read_error)?;
+        decode(&self.slot, &what, &stored).map_err(read_error)
+    }
+
+    /// Adds a version, if there is one, and retains the newest `limit`. Returns the versions that remain.
+    pub(super) async fn archive(
+        &self,
+        added: Option<(ArchivedState, &[u8])>,
+        limit: usize,
+    ) -> Result<Vec<ArchivedState>, Fault> {
+        let mut entries = self.entries().await?;
+        if let Some((state, bytes)) = added {
+            let name = self.name(&state);
+            let replaced = entries
+                .iter()
+                .position(|entry| entry.name == name)
+                .map(|index| entries.remove(index));
+            let entry = Entry {
+                name,
+                state,
+                is_chunked: replaced.is_some_and(|entry| entry.is_chunked),
+            };
+            self.write(&entry, bytes).await?;
+            entries.insert(0, entry);
+        }
+        for entry in entries.iter().skip(limit) {
+            // The entry is deleted last, so that an interrupted deletion is repeated.
+            if entry.is_chunked {
+                self.chunks(&entry.name).sweep(&[]).await?;
+            }
+            remove(&self.api, &entry.name).await?;
+        }
+        Ok(entries.into_iter().take(limit).map(|entry| entry.state).collect())
+    }
+
+    /// Rewrites each version with the active key. One that is already unreadable is left unchanged.
+    pub(super) async fn reencrypt(&self) -> Result<(), Fault> {
+        for entry in self.entries().await? {
+            let outdated = self.read(&entry.name).await.and_then(|(what, stored)| {
+                let is_current = self.slot.keyring().is_current(&stored);
+                (!is_current)
+                    .then(|| decode(&self.slot, &what, &stored))
+                    .transpose()
+            });
+            match outdated {
+                Ok(Some(bytes)) => self.write(&entry, &bytes).await?,
+                Ok(None) => {}
+                Err(error) if error.is_not_found() || matches!(error, Fault::Damaged { .. }) => {
+                    tracing::warn!(%error, "skipping an earlier state that cannot be read");
+                }
+                Err(error) => return Err(error),
+            }
+        }
+        Ok(())
+    }
+
+    fn group(&self) -> String {
+        format!(
+            "ashlar-history-{}",
+            short_hash(&[self.slot.workspace(), self.slot.suffix()])
+        )
+    }
+
+    fn name(&self, state: &ArchivedState) -> String {
+        format!(
+            "{}-{:.8}-{}",
+            self.group(),
+            short_hash(&[&state.lineage]),
+            state.serial
+        )
+    }
+
+    fn chunks(&self, name: &str) -> Chunks {
+        Chunks::new(&self.client, self.slot.namespace(), self.slot.chunks(name), None)
+    }
+
+    async fn entries(&self) -> Result<Vec<Entry>, Fault> {
+        let params = ListParams::default().labels(&format!("{LABEL}={}", self.group()));
+        let what = format!("Secrets in {}", self.slot.namespace());
+        let secrets = persist("list", &what, || self.api.list_metadata(&params)).await?;
+        let entries = secrets.into_iter().filter_map(|secret| {
+            let annotations = secret.metadata.annotations?;
+            let state = serde_json::from_str(annotations.get(DESCRIPTION)?).ok()?;
+            Some(Entry {
+                name: secret.metadata.name.filter(|name| *name == self.name(&state))?,
+                is_chunked: annotations.contains_key(CHUNKED),
+                state,
+            })
+        });
+        let mut entries = Vec::from_iter(entries);
+        entries.sort_by_cached_key(|entry| {
+            Reverse((
+                entry.state.archived_at.parse::<Timestamp>().ok(),
+                entry.state.serial,
+            ))
+        });
+        Ok(entries)
+    }
+
+    /// Returns the name of the Secret for messages, and its compressed and possibly encrypted state.
+    async fn read(&self, name: &str) -> Result<(String, Vec<u8>), Fault> {
+        let what = self.slot.tell("Secret", name);
+        let secret = persist("read", &what, || self.api.get(name)).await?;
+        let value = secret
+            .data
+            .and_then(|mut data| data.remove(KEY))
+            .unwrap_or_default();
+        let (stored, _) = blob::load(&self.chunks(name), &what, &value.0).await?;
+        Ok((what, stored))
+    }
+
+    async fn write(&self, entry: &Entry, bytes: &[u8]) -> Result<(), Fault> {
+        let (name, chunks) = (&entry.name, self.chunks(&entry.name));
+        let note = format!("An earlier version of {}.", self.slot.secret());
+        let (value, manifest) = blob::store(&chunks, encode(&self.slot, bytes)?, note).await?;
+        let mut secret = Secret {
+            metadata: ours(name, None),
+            data: Some(BTreeMap::from([(KEY.to_owned(), ByteString(value))])),
+            ..Secret::default()
+        };
+        let labels = secret.metadata.labels.get_or_insert_default();
+        labels.insert(LABEL.to_owned(), self.group());
+        labels.insert(
+            "ashlar.dev/state-suffix".to_owned(),
+            self.slot.suffix().to_owned(),
+        );
+        annotate(&mut secret, DESCRIPTION, serde_json::json!(entry.state));
+        if manifest.is_some() {
+            annotate(&mut secret, CHUNKED, true);
+        }
+        let (what, params) = (self.slot.tell("Secret", name), as_ashlar());
+        // Unlike a creation, an update succeeds in a namespace that is at its quota.
+        match persist("write", &what, || self.api.replace(name, &params, &secret)).await {
+            Err(error) if error.is_not_found() => {
+                match persist("create", &what, || self.api.create(&params, &secret)).await {
+                    // The response to an earlier attempt was lost.
+                    Err(error) if error.is_conflict() => {}
+                    Err(error) if !error.is_passing() => {
+                        chunks.sweep(&[]).await?;
+                        return Err(error);
+                    }
+                    result => drop(result?),
+                }
+            }
+            result => drop(result?),
+        }
+        if entry.is_chunked || manifest.is_some() {
+            chunks.sweep(&Vec::from_iter(&manifest)).await?;
+        }
+        Ok(())
+    }
+}
+
+#[expect(clippy::needless_pass_by_value, reason = "used with map_err")]
+fn read_error(error: Fault) -> Diags {
+    error.diags("Failed to read the state history")
+}
