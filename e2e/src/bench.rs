@@ -59,7 +59,10 @@ impl Bench {
 
     /// The same programs with another control plane, in which the CRDs are installed.
     pub fn on_cluster(&self, kubeconfig: PathBuf) -> Result<Self> {
-        let bench = Self { kubeconfig, ..self.clone() };
+        let bench = Self {
+            kubeconfig,
+            ..self.clone()
+        };
         bench.install().map(|()| bench)
     }
 

@@ -22,7 +22,8 @@ resource "kiln_pot" "last" {{
 }
 
 fn write(namespace: &Namespace, name: &str, module: &str) -> Result<()> {
-    let mut workspace: serde_json::Value = serde_json::from_str(&kiln::workspace(namespace, module, json!({})))?;
+    let mut workspace: serde_json::Value =
+        serde_json::from_str(&kiln::workspace(namespace, module, json!({})))?;
     workspace["metadata"]["name"] = json!(name);
     let operation = if name == "deleting" { "delete" } else { "create" };
     workspace["spec"]["env"] = json!([
@@ -36,8 +37,14 @@ fn write(namespace: &Namespace, name: &str, module: &str) -> Result<()> {
 fn the_remaining_changes_need_no_new_approval() -> Result<()> {
     let namespace = Namespace::new(&Bench::open()?, "continue")?;
     let (world, admin) = (&namespace.world, User::new(&namespace, "admin"));
-    namespace.kubectl(&["create", "rolebinding", "admin", "--clusterrole=cluster-admin", "--user=admin"])?;
-    let operator = Operator::start(&namespace, &["--max-concurrent-applies=8"])?;
+    namespace.kubectl(&[
+        "create",
+        "rolebinding",
+        "admin",
+        "--clusterrole=cluster-admin",
+        "--user=admin",
+    ])?;
+    let operator = Operator::start(&namespace, &[])?;
     let creating = ["absent", "created", "drifted", "revoked"];
     for name in creating.into_iter().chain(["deleting"]) {
         write(&namespace, name, &module(name))?;
@@ -46,8 +53,13 @@ fn the_remaining_changes_need_no_new_approval() -> Result<()> {
     namespace.approve("deleting", &first)?;
     namespace.wait_reason("deleting", "Applied")?;
     write(&namespace, "deleting", "")?;
-    let slow = creating.map(|name| ("create", name)).into_iter().chain([("delete", "deleting")]);
-    let digests = slow.clone().map(|(_, name)| Ok((name, namespace.pending(name, &first)?)));
+    let slow = creating
+        .map(|name| ("create", name))
+        .into_iter()
+        .chain([("delete", "deleting")]);
+    let digests = slow
+        .clone()
+        .map(|(_, name)| Ok((name, namespace.pending(name, &first)?)));
     for (name, digest) in digests.collect::<Result<Vec<_>>>()? {
         match name {
             "created" => drop(admin.plugin(&format!("approve {name} --digest {digest} --yes"))?),
@@ -55,12 +67,23 @@ fn the_remaining_changes_need_no_new_approval() -> Result<()> {
         }
     }
     for (operation, name) in slow {
-        eventually("the slow change has started", || Ok(world.count("start", operation, name)? == 1))?;
+        eventually("the slow change has started", || {
+            Ok(world.count("start", operation, name)? == 1)
+        })?;
     }
     operator.kill()?;
     let mut pot = world.pot("pot-created-first-1")?;
-    (pot["id"], pot["name"], pot["attributes"]["name"], pot["attributes"]["glaze"]) =
-        (json!("pot-created-0"), json!("created"), json!("created"), json!("pot-created-first-1"));
+    (
+        pot["id"],
+        pot["name"],
+        pot["attributes"]["name"],
+        pot["attributes"]["glaze"],
+    ) = (
+        json!("pot-created-0"),
+        json!("created"),
+        json!("created"),
+        json!("pot-created-first-1"),
+    );
     world.put_pot("pot-created-0", &pot)?;
     world.break_pot("pot-deleting-1")?;
     world.break_pot("pot-drifted-first-1")?;
@@ -71,19 +94,26 @@ fn the_remaining_changes_need_no_new_approval() -> Result<()> {
     namespace.wait_reason("deleting", "Applied")?;
     for name in creating {
         let workspace = namespace.wait_reason(name, "AwaitingApproval")?;
-        assert_eq!(workspace["status"]["run"]["uncertain"][0]["address"], "kiln_pot.slow");
+        assert_eq!(
+            workspace["status"]["run"]["uncertain"][0]["address"],
+            "kiln_pot.slow"
+        );
     }
     for name in ["drifted", "revoked"] {
         namespace.kubectl(&["annotate", "workspace", name, "ashlar.dev/settled=kiln_pot.slow"])?;
         namespace.wait(name, "a new approval is needed", |workspace| {
-            (workspace["status"]["run"].is_null() && workspace["status"]["approval"]["state"] == "Pending").then_some(())
+            (workspace["status"]["run"].is_null() && workspace["status"]["approval"]["state"] == "Pending")
+                .then_some(())
         })?;
     }
     for (name, finding) in [("absent", "--absent"), ("created", "--import=pot-created-0")] {
         admin.plugin(&format!("resolve {name} kiln_pot.slow {finding}"))?;
         let digest = namespace.wait(name, "the Operation has a plan", |workspace| {
             let plan = &workspace["status"]["plan"];
-            plan["digest"].as_str().filter(|_| plan["kind"] == "Operation").map(str::to_owned)
+            plan["digest"]
+                .as_str()
+                .filter(|_| plan["kind"] == "Operation")
+                .map(str::to_owned)
         })?;
         admin.plugin(&format!("approve {name} --digest {digest} --yes"))?;
         namespace.wait_reason(name, "Applied")?;
@@ -94,5 +124,22 @@ fn the_remaining_changes_need_no_new_approval() -> Result<()> {
     );
     let continued = namespace.kubectl(&["get", "runs", "-o=jsonpath={.items[*].spec.approval.continues}"])?;
     assert_eq!(continued.split_whitespace().count(), 3);
+    Ok(())
+}
+
+#[test]
+fn an_apply_continues_after_its_timeout() -> Result<()> {
+    let namespace = Namespace::new(&Bench::open()?, "timeout")?;
+    let _operator = Operator::start(&namespace, &[])?;
+    let env = json!([{"name": "KILN_DIR", "value": namespace.world.path()}, {"name": "KILN_SLOW", "value": "11000:create kiln_pot a"}]);
+    namespace.apply(&kiln::workspace(&namespace, &module("a"), json!({"timeout": "10s", "env": env})))?;
+    let digest = namespace.pending(kiln::NAME, "")?;
+    namespace.approve(kiln::NAME, &digest)?;
+    let workspace = namespace.wait(kiln::NAME, "the rest is applied or needs approval", |workspace| {
+        let plan = &workspace["status"]["plan"];
+        let is_waiting = workspace["status"]["approval"]["state"] == "Pending";
+        (plan["digest"] != digest && (is_waiting || plan["standing"] == "Applied")).then(|| workspace.clone())
+    })?;
+    assert_eq!(namespace.world.pots()?, ["pot-a-1", "pot-a-first-1", "pot-a-last-1"], "{workspace:#}");
     Ok(())
 }

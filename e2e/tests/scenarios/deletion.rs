@@ -52,7 +52,11 @@ fn every_order_propagation_and_policy_ends_as_configured() -> Result<()> {
     for policy in ["Destroy", "Retain"] {
         for cascade in ["background", "foreground"] {
             for first in ["inputs", "encrypted-inputs", "syntax", "workspace"] {
-                cases.push((format!("{first}-{cascade}-{}", policy.to_lowercase()), policy, cascade));
+                cases.push((
+                    format!("{first}-{cascade}-{}", policy.to_lowercase()),
+                    policy,
+                    cascade,
+                ));
             }
         }
     }
@@ -64,7 +68,10 @@ fn every_order_propagation_and_policy_ends_as_configured() -> Result<()> {
         namespace.wait_reason(name, "Applied")?;
         // A Workspace that is deleted first waits for an approval, by which time its inputs are gone too.
         let approval = json!({"policy": if name.starts_with("workspace") { "Manual" } else { "Auto" }});
-        namespace.patch(name, &json!({"spec": {"deletionPolicy": policy, "approval": approval}}))?;
+        namespace.patch(
+            name,
+            &json!({"spec": {"deletionPolicy": policy, "approval": approval}}),
+        )?;
     }
     for (name, policy, cascade) in &cases {
         namespace.wait_reason(name, "Applied")?;
@@ -76,22 +83,36 @@ fn every_order_propagation_and_policy_ends_as_configured() -> Result<()> {
             Some("syntax") => [syntax, workspace],
             _ => [inputs, workspace],
         };
-        steps.iter().try_for_each(|line| run(&namespace, line).map(drop))?;
+        steps
+            .iter()
+            .try_for_each(|line| run(&namespace, line).map(drop))?;
         if name.starts_with("workspace") && *policy == "Destroy" {
             // The copy of the inputs has the same digest, so the plan stays valid.
             namespace.approve(name, &namespace.pending(name, "")?)?;
         }
     }
-    cases.iter().try_for_each(|(name, ..)| namespace.wait_gone(name))?;
+    cases
+        .iter()
+        .try_for_each(|(name, ..)| namespace.wait_gone(name))?;
 
     let retained = BTreeSet::from_iter(cases.iter().filter(|case| case.1 == "Retain").map(|case| &case.0));
-    let expected = |prefix: &str, suffix: &str| Vec::from_iter(retained.iter().map(|name| format!("{prefix}{name}{suffix}")));
+    let expected = |prefix: &str, suffix: &str| {
+        Vec::from_iter(retained.iter().map(|name| format!("{prefix}{name}{suffix}")))
+    };
     assert_eq!(namespace.world.pots()?, expected("pot-", "-1"));
     let states = run(&namespace, "get secrets --selector=tfstate --output=name")?;
-    assert_eq!(Vec::from_iter(states.lines()), expected("secret/tfstate-default-", ""));
+    assert_eq!(
+        Vec::from_iter(states.lines()),
+        expected("secret/tfstate-default-", "")
+    );
     eventually("only the retained states have other Secrets", || {
-        let names = run(&namespace, "get secrets --selector=app.kubernetes.io/managed-by=ashlar --output=name")?;
-        Ok(names.lines().all(|name| name == "secret/ashlar-key" || name.ends_with("-retain")))
+        let names = run(
+            &namespace,
+            "get secrets --selector=app.kubernetes.io/managed-by=ashlar --output=name",
+        )?;
+        Ok(names
+            .lines()
+            .all(|name| name == "secret/ashlar-key" || name.ends_with("-retain")))
     })
 }
 
@@ -161,8 +182,13 @@ fn a_deleted_namespace_destroys_or_retains_every_state() -> Result<()> {
     let _operator = Operator::start(&system, &[])?;
     tenant.wait_gone("account")?;
     tenant.wait_gone("retained")?;
-    tenant.wait("encrypted-job", "the condition names a remedy", |workspace| message(workspace, "Ready").contains("InProcess").then_some(()))?;
-    tenant.patch("encrypted-job", &json!({"spec": {"execution": {"mode": "InProcess"}}}))?;
+    tenant.wait("encrypted-job", "the condition names a remedy", |workspace| {
+        message(workspace, "Ready").contains("InProcess").then_some(())
+    })?;
+    tenant.patch(
+        "encrypted-job",
+        &json!({"spec": {"execution": {"mode": "InProcess"}}}),
+    )?;
     tenant.wait_gone("encrypted-job")?;
     let digest = tenant.pending("manual", "")?;
     assert!(
@@ -173,7 +199,7 @@ fn a_deleted_namespace_destroys_or_retains_every_state() -> Result<()> {
         system.world.pots()?,
         [
             "pot-earlier-1",
-"pot-encrypted-1",
+            "pot-encrypted-1",
             "pot-manual-1",
             "pot-protected-1",
             "pot-retained-1"
@@ -187,7 +213,10 @@ fn a_deleted_namespace_destroys_or_retains_every_state() -> Result<()> {
                 && empty.get("namespace", &empty.name)?.is_none(),
         )
     })?;
-    assert_eq!(system.world.pots()?, ["pot-earlier-1", "pot-encrypted-1", "pot-retained-1"]);
+    assert_eq!(
+        system.world.pots()?,
+        ["pot-earlier-1", "pot-encrypted-1", "pot-retained-1"]
+    );
 
     let listed = run(
         &system,
@@ -195,21 +224,26 @@ fn a_deleted_namespace_destroys_or_retains_every_state() -> Result<()> {
     )?;
     assert_eq!(listed.matches(',').count(), 3, "{listed}");
     for name in ["retained", "encrypted"] {
-    let suffix = listed
-        .split(',')
-        .find_map(|entry| entry.strip_prefix(&format!("{}/tfstate-default-{name}=", tenant.name)))
-        .context("the state was not retained")?;
-    let state = process::output(bench.cli().args([
-        "state",
-        "pull",
-        "--namespace",
-        &system.name,
-        "--suffix",
-        suffix,
-    ]))?;
-    assert!(state.contains(&format!("pot-{name}-1")), "{state}");
-}
-assert_eq!(run(&system, "get secrets --output=name")?.matches("ashlar-keys-").count(), 1);
+        let suffix = listed
+            .split(',')
+            .find_map(|entry| entry.strip_prefix(&format!("{}/tfstate-default-{name}=", tenant.name)))
+            .context("the state was not retained")?;
+        let state = process::output(bench.cli().args([
+            "state",
+            "pull",
+            "--namespace",
+            &system.name,
+            "--suffix",
+            suffix,
+        ]))?;
+        assert!(state.contains(&format!("pot-{name}-1")), "{state}");
+    }
+    assert_eq!(
+        run(&system, "get secrets --output=name")?
+            .matches("ashlar-keys-")
+            .count(),
+        1
+    );
     assert!(!run(&system, "get secrets --output=name")?.contains("ashlar-plan-"));
     Ok(())
 }

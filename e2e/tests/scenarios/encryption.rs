@@ -14,7 +14,8 @@ output "id" { value = kiln_pot.a.id }
 
 fn set_keys(namespace: &Namespace, names: &[&str]) -> Result<()> {
     let keys = Value::from_iter(names.iter().map(|name| (*name, name.repeat(32))));
-    let secret = json!({"apiVersion": "v1", "kind": "Secret", "metadata": {"name": "keys"}, "stringData": keys});
+    let secret =
+        json!({"apiVersion": "v1", "kind": "Secret", "metadata": {"name": "keys"}, "stringData": keys});
     namespace.kubectl(&["delete", "secret", "keys", "--ignore-not-found"])?;
     namespace.apply(&secret.to_string())
 }
@@ -27,7 +28,9 @@ fn wait_key(namespace: &Namespace, key: Value) -> Result<()> {
 }
 
 fn wait_unreadable(namespace: &Namespace, text: &str) -> Result<()> {
-    namespace.wait(NAME, text, |workspace| message(workspace, "Ready").contains(text).then_some(()))
+    namespace.wait(NAME, text, |workspace| {
+        message(workspace, "Ready").contains(text).then_some(())
+    })
 }
 
 #[test]
@@ -35,9 +38,27 @@ fn a_state_is_encrypted_rotated_and_decrypted() -> Result<()> {
     let bench = Bench::open()?;
     let namespace = Namespace::new(&bench, "encrypted")?;
     let _operator = Operator::start(&namespace, &[])?;
-    let set = |encryption: Value| namespace.patch(NAME, &json!({"spec": {"state": {"encryption": encryption}}}));
-    let pull = || process::output(bench.cli().args(["state", "pull", "--namespace", &namespace.name, "--suffix", NAME]));
-    let is_gzip = || Ok::<_, anyhow::Error>(namespace.kubectl(&["get", "secret", "tfstate-default-pots", "-o=jsonpath={.data.tfstate}"])?.starts_with("H4sI"));
+    let set =
+        |encryption: Value| namespace.patch(NAME, &json!({"spec": {"state": {"encryption": encryption}}}));
+    let pull = || {
+        process::output(
+            bench
+                .cli()
+                .args(["state", "pull", "--namespace", &namespace.name, "--suffix", NAME]),
+        )
+    };
+    let is_gzip = || {
+        Ok::<_, anyhow::Error>(
+            namespace
+                .kubectl(&[
+                    "get",
+                    "secret",
+                    "tfstate-default-pots",
+                    "-o=jsonpath={.data.tfstate}",
+                ])?
+                .starts_with("H4sI"),
+        )
+    };
     let encryption = json!({"secretRef": {"name": "keys"}, "activeKey": "old"});
     let spec = json!({"approval": {"policy": "Auto"}, "state": {"encryption": encryption}});
     namespace.apply(&kiln::workspace(&namespace, MODULE, spec))?;
@@ -52,8 +73,14 @@ data "terraform_remote_state" "pots" {
   config  = { secret_suffix = "pots" }
 }
 output "id" { value = data.terraform_remote_state.pots.outputs.id }"#;
-    namespace.apply_workspace("reader", &json!({"source": {"inline": {"files": {"main.tf": reader}}}, "approval": {"policy": "Auto"}}))?;
-    assert_eq!(output(&namespace.wait_reason("reader", "Applied")?, "id")?, "pot-a-1");
+    namespace.apply_workspace(
+        "reader",
+        &json!({"source": {"inline": {"files": {"main.tf": reader}}}, "approval": {"policy": "Auto"}}),
+    )?;
+    assert_eq!(
+        output(&namespace.wait_reason("reader", "Applied")?, "id")?,
+        "pot-a-1"
+    );
 
     set_keys(&namespace, &["new"])?;
     set(json!({"activeKey": "new"}))?;

@@ -17,7 +17,8 @@ resource "kiln_pot" "b" { name = "b" }
 fn start(prefix: &str, module: &str, spec: Value) -> Result<Team> {
     let team = Team::new(prefix, &[])?;
     team.grant("admin", "state-admin")?;
-    team.namespace.apply(&kiln::workspace(&team.namespace, module, spec))?;
+    team.namespace
+        .apply(&kiln::workspace(&team.namespace, module, spec))?;
     Ok(team)
 }
 
@@ -28,13 +29,17 @@ fn addresses(namespace: &Namespace) -> Result<String> {
 }
 
 fn wait_phase(namespace: &Namespace, name: &str, phase: &str) -> Result<String> {
-    let status = || Ok::<_, anyhow::Error>(namespace.get("operation", name)?.context("no Operation")?["status"].take());
+    let status = || {
+        Ok::<_, anyhow::Error>(namespace.get("operation", name)?.context("no Operation")?["status"].take())
+    };
     eventually(&format!("{name} is {phase}"), || Ok(status()?["phase"] == phase))?;
     Ok(status()?["message"].as_str().unwrap_or_default().to_owned())
 }
 
 fn created_name(output: &str) -> &str {
-    output.trim_start_matches("operation.ashlar.dev/").trim_end_matches(" created\n")
+    output
+        .trim_start_matches("operation.ashlar.dev/")
+        .trim_end_matches(" created\n")
 }
 
 fn manifest(name: &str, mut spec: Value) -> String {
@@ -48,33 +53,59 @@ fn the_state_is_edited_and_restored_from_its_history() -> Result<()> {
     let team = start("edit", POTS, json!({"approval": {"policy": "Auto"}}))?;
     let (namespace, author, admin) = (&team.namespace, team.user("author"), team.user("admin"));
     let serial = namespace.wait_reason(NAME, "Applied")?["status"]["state"]["serial"].take();
-    namespace.apply(&kiln::workspace(namespace, &POTS.replace(r#""kiln_pot" "a""#, r#""kiln_pot" "c""#), auto))?;
+    namespace.apply(&kiln::workspace(
+        namespace,
+        &POTS.replace(r#""kiln_pot" "a""#, r#""kiln_pot" "c""#),
+        auto,
+    ))?;
 
     author.plugin("state mv pots kiln_pot.a kiln_pot.c")?;
     author.plugin("state rm pots kiln_pot.b")?;
     assert_eq!(addresses(namespace)?, "kiln_pot.c");
-    assert_fails(author.plugin("state rm pots kiln_pot.b"), "No resource instance in the state matches");
-    assert_fails(author.plugin("import pots kiln_pot.b missing"), "non-existent");
-    assert_fails(author.plugin("import pots kiln_pot.c pot-b-1"), "already in the state");
+    assert_fails(
+        author.plugin("state rm pots kiln_pot.b"),
+        "No resource instance in the state matches",
+    );
+    assert_fails(
+        author.plugin("import pots kiln_pot.b missing"),
+        "There is no kiln_pot",
+    );
+    assert_fails(
+        author.plugin("import pots kiln_pot.c pot-b-1"),
+        "already in the state",
+    );
     author.plugin("import pots kiln_pot.b pot-b-1")?;
     author.plugin("taint pots kiln_pot.b")?;
-    assert_fails(admin.plugin(&format!("state restore pots {serial}")), "The available serials are");
+    assert_fails(
+        admin.plugin(&format!("state restore pots {serial}")),
+        "The available serials are",
+    );
     author.plugin("taint pots kiln_pot.c")?;
     author.plugin("untaint pots kiln_pot.c")?;
     author.plugin("resume pots")?;
     let workspace = namespace.wait_reason(NAME, "Applied")?;
     assert_eq!(namespace.world.pots()?, ["pot-a-1", "pot-b-2"]);
-    assert_eq!(workspace["status"]["stateHistory"].as_array().map(Vec::len), Some(3));
+    assert_eq!(
+        workspace["status"]["stateHistory"].as_array().map(Vec::len),
+        Some(3)
+    );
 
     // The history also replaces a state Secret that was deleted.
     author.plugin("suspend pots")?;
     author.plugin("state rm pots kiln_pot.c")?;
     let latest = workspace["status"]["state"]["serial"].to_string();
-    eventually("the history is listed", || Ok(author.plugin("state history pots")?.contains(&format!("\n{latest} "))))?;
+    eventually("the history is listed", || {
+        Ok(author
+            .plugin("state history pots")?
+            .contains(&format!("\n{latest} ")))
+    })?;
     namespace.kubectl(&["delete", "secret", "tfstate-default-pots"])?;
     author.plugin("resume pots")?;
     namespace.wait_reason(NAME, "Unreadable")?;
-    assert_fails(author.plugin(&format!("state restore pots {latest}")), "needs the verb restore-state");
+    assert_fails(
+        author.plugin(&format!("state restore pots {latest}")),
+        "needs the verb restore-state",
+    );
     admin.plugin(&format!("state restore pots {latest}"))?;
     namespace.wait_reason(NAME, "NoChanges")?;
     assert_eq!(addresses(namespace)?, "kiln_pot.b kiln_pot.c");
@@ -86,13 +117,28 @@ fn the_state_is_edited_and_restored_from_its_history() -> Result<()> {
 fn an_edit_passes_the_gate_and_runs_once() -> Result<()> {
     let team = start("gated", POTS, json!({}))?;
     let (namespace, author, bob) = (&team.namespace, team.user("author"), team.user("bob"));
-    let decide = |user: &str, verb: &str| team.user(user).plugin(&format!("{verb} pots --digest {} --yes", namespace.pending(NAME, "")?));
+    let decide = |user: &str, verb: &str| {
+        team.user(user).plugin(&format!(
+            "{verb} pots --digest {} --yes",
+            namespace.pending(NAME, "")?
+        ))
+    };
     decide("bob", "approve")?;
     namespace.wait_reason(NAME, "Applied")?;
     let remove = json!({"type": "StateRemove", "requester": "author", "address": "kiln_pot.b"});
     assert_fails(bob.plugin("taint pots kiln_pot.a"), "cannot create");
-    assert_fails(team.user("admin").kubectl("create -f -", &manifest("forged", remove.clone())), "must be your own username");
-    assert_fails(author.kubectl("create -f -", &manifest("bare", json!({"type": "Import", "requester": "author"}))), "importID is required");
+    assert_fails(
+        team.user("admin")
+            .kubectl("create -f -", &manifest("forged", remove.clone())),
+        "must be your own username",
+    );
+    assert_fails(
+        author.kubectl(
+            "create -f -",
+            &manifest("bare", json!({"type": "Import", "requester": "author"})),
+        ),
+        "importID is required",
+    );
 
     let rules = json!([
         {"name": "keep", "effect": "Deny", "changes": {"actions": ["forget"]}, "expression": "change.name == 'a'"},
@@ -101,7 +147,7 @@ fn an_edit_passes_the_gate_and_runs_once() -> Result<()> {
     team.set_policy(json!({"rules": rules}))?;
     assert_fails(author.plugin("state rm pots kiln_pot.a"), "keep");
     let rejected = author.plugin("taint pots kiln_pot.a")?;
-    decide("bob", "reject").ok();
+    decide("bob", "reject")?;
     assert!(wait_phase(namespace, created_name(&rejected), "Failed")?.contains("bob"));
     let withdrawn = author.plugin("taint pots kiln_pot.a")?;
     author.kubectl(&format!("delete operation {}", created_name(&withdrawn)), "")?;
@@ -111,15 +157,30 @@ fn an_edit_passes_the_gate_and_runs_once() -> Result<()> {
     author.kubectl("create -f -", &manifest("once", remove.clone()))?;
     wait_phase(namespace, "once", "AwaitingApproval")?;
     namespace.pending(NAME, "")?;
-    assert!(bob.plugin("plan pots")?.contains("kiln_pot.b will no longer be managed"));
-    assert_fails(namespace.kubectl(&["patch", "operation", "once", "--type=merge", r#"-p={"spec":{"address":"a.b"}}"#]), "cannot be changed");
+    assert!(
+        bob.plugin("plan pots")?
+            .contains("kiln_pot.b will no longer be managed")
+    );
+    assert_fails(
+        namespace.kubectl(&[
+            "patch",
+            "operation",
+            "once",
+            "--type=merge",
+            r#"-p={"spec":{"address":"a.b"}}"#,
+        ]),
+        "cannot be changed",
+    );
     team.grant("author", "approver")?;
     assert_fails(decide("author", "approve"), "does not count");
     assert_eq!(addresses(namespace)?, "kiln_pot.a kiln_pot.b");
     decide("bob", "approve")?;
     wait_phase(namespace, "once", "Succeeded")?;
     assert_eq!(addresses(namespace)?, "kiln_pot.a");
-    assert_eq!(team.applies()?[1]["spec"]["approval"]["approvers"][0]["username"], "bob");
+    assert_eq!(
+        team.applies()?[1]["spec"]["approval"]["approvers"][0]["username"],
+        "bob"
+    );
 
     // Neither a backup nor the original manifest repeats an Operation, even one that failed.
     let backup = namespace.kubectl(&["get", "operations", "--output=json"])?;
@@ -127,14 +188,19 @@ fn an_edit_passes_the_gate_and_runs_once() -> Result<()> {
     author.kubectl("create -f -", &manifest("once", remove))?;
     assert!(wait_phase(namespace, "once", "Skipped")?.contains("already changed the state"));
     namespace.kubectl(&["delete", "operation", "once"])?;
-    namespace.bench.kubectl_with(&["create", "--filename=-"], &backup)?;
+    namespace
+        .bench
+        .kubectl_with(&["create", "--filename=-"], &backup)?;
     for name in ["once", created_name(&rejected)] {
         assert!(wait_phase(namespace, name, "Skipped")?.contains("restored copy"));
     }
 
     let binding = team.chart_object("identity-operations");
     namespace.kubectl(&["delete", "validatingadmissionpolicybinding", &binding])?;
-    assert_fails(author.plugin("taint pots kiln_pot.a"), "The requester is not verified");
+    assert_fails(
+        author.plugin("taint pots kiln_pot.a"),
+        "The requester is not verified",
+    );
     Ok(())
 }
 
@@ -144,7 +210,11 @@ fn a_lock_is_released_and_a_run_is_cancelled() -> Result<()> {
 resource "kiln_pot" "slow" { name = "slow" }
 resource "kiln_pot" "after" { name = kiln_pot.slow.id }
 "#;
-    let team = start("cancel", module, json!({"approval": {"policy": "Auto"}, "suspend": true}))?;
+    let team = start(
+        "cancel",
+        module,
+        json!({"approval": {"policy": "Auto"}, "suspend": true}),
+    )?;
     let (namespace, author, admin) = (&team.namespace, team.user("author"), team.user("admin"));
     // The state Secret does not exist, so Terraform could not release this lock.
     let lease = json!({
@@ -155,13 +225,21 @@ resource "kiln_pot" "after" { name = kiln_pot.slow.id }
     let env = json!([{"name": "KILN_DIR", "value": namespace.world.path()}, {"name": "KILN_SLOW", "value": "15000:create kiln_pot slow"}]);
     namespace.patch(NAME, &json!({"spec": {"env": env}}))?;
     author.plugin("resume pots")?;
-    assert!(message(&namespace.wait_reason(NAME, "LockHeld")?, "Ready").contains("force-unlock WORKSPACE left-behind"));
+    assert!(
+        message(&namespace.wait_reason(NAME, "LockHeld")?, "Ready")
+            .contains("force-unlock WORKSPACE left-behind")
+    );
     assert_fails(author.plugin("cancel pots"), "No plan or apply is in progress");
-    assert_fails(author.plugin("force-unlock pots left-behind"), "needs the verb force-unlock");
+    assert_fails(
+        author.plugin("force-unlock pots left-behind"),
+        "needs the verb force-unlock",
+    );
     assert_fails(admin.plugin("force-unlock pots other"), "The lock has the ID");
     admin.plugin("force-unlock pots left-behind")?;
 
-    eventually("the apply runs", || Ok(namespace.world.count("start", "create", "slow")? == 1))?;
+    eventually("the apply runs", || {
+        Ok(namespace.world.count("start", "create", "slow")? == 1)
+    })?;
     author.plugin("cancel pots")?;
     namespace.wait_reason(NAME, "Cancelled")?;
     assert_eq!(namespace.world.pots()?, ["pot-slow-1"]);

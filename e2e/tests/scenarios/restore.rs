@@ -3,8 +3,12 @@
 use std::{path::Path, process::Command};
 
 use anyhow::{Context, Result, ensure};
-use ashlar_xtask::{cluster::Cluster, layout, process, tools::{self, Group}};
 use ashlar_e2e::{Bench, Hosts, Namespace, Operator, World};
+use ashlar_xtask::{
+    cluster::Cluster,
+    layout, process,
+    tools::{self, Group},
+};
 use serde_json::{Value, json};
 
 const NAME: &str = "app";
@@ -37,21 +41,33 @@ fn provider_version(workspace: &Value) -> &Value {
 /// Runs a shell block of the backup page for this namespace, in a directory that holds the backup.
 fn run_documented(index: usize, namespace: &Namespace, directory: &Path, with_owners: bool) -> Result<()> {
     let page = std::fs::read_to_string(layout::root().join("docs/backup.md"))?;
-    let block = page.split("```sh\n").nth(index + 1).and_then(|rest| rest.split("```").next());
-    let mut script = block.context("the page has no such block")?.replace("team-a", &namespace.name);
+    let block = page
+        .split("```sh\n")
+        .nth(index + 1)
+        .and_then(|rest| rest.split("```").next());
+    let mut script = block
+        .context("the page has no such block")?
+        .replace("team-a", &namespace.name);
     if with_owners {
-        script = script.replace("{name, labels, annotations}", "{name, labels, annotations, ownerReferences}");
+        script = script.replace(
+            "{name, labels, annotations}",
+            "{name, labels, annotations, ownerReferences}",
+        );
     }
     process::need("jq", "the backup page uses it")?;
     let mut bash = Command::new("bash");
-    bash.args(["-euo", "pipefail", "-c", &script]).current_dir(directory);
+    bash.args(["-euo", "pipefail", "-c", &script])
+        .current_dir(directory);
     process::output(bash.env("KUBECONFIG", &namespace.bench.kubeconfig)).map(drop)
 }
 
 /// Returns a namespace for Workspaces, and one with a release that watches it.
 fn install(bench: &Bench, world: &World) -> Result<(Namespace, Namespace)> {
     let tenant = Namespace::without_release(bench, "backup")?;
-    let values = [format!("watchNamespaces={{{}}}", tenant.name), format!("writableFolders={{{}}}", world.path().display())];
+    let values = [
+        format!("watchNamespaces={{{}}}", tenant.name),
+        format!("writableFolders={{{}}}", world.path().display()),
+    ];
     let system = Namespace::with_values(bench, "system", &values)?;
     Ok((tenant, system))
 }
@@ -60,7 +76,7 @@ fn install(bench: &Bench, world: &World) -> Result<(Namespace, Namespace)> {
 fn a_restored_workspace_plans_no_changes_and_repeats_nothing() -> Result<()> {
     let bench = Bench::open()?;
     let (world, hosts, directory) = (World::new()?, Hosts::start(&bench)?, tempfile::tempdir()?);
-let (origin, system) = install(&bench, &world)?;
+    let (origin, system) = install(&bench, &world)?;
     hosts.commit("shelf", &[("main.tf", r#"output "name" { value = "first" }"#)])?;
     let operator = Operator::start(&system, &[])?;
     let source = |constraint| json!({"inline": {"files": {"main.tf": module(constraint, &hosts)}}});
@@ -80,7 +96,9 @@ let (origin, system) = install(&bench, &world)?;
 
     run_documented(0, &origin, directory.path(), false)?;
     assert!(std::fs::read_to_string(directory.path().join("secrets.json"))?.contains("ashlar-chunk-"));
-    let mut key = system.get("secret", "ashlar-key")?.context("there is no key Secret")?;
+    let mut key = system
+        .get("secret", "ashlar-key")?
+        .context("there is no key Secret")?;
     key["metadata"] = json!({"name": "ashlar-key"});
 
     let second = Cluster::up(&directory.path().join("cluster"), &tools::build(&[Group::Kube])?)?;
@@ -94,10 +112,15 @@ let (origin, system) = install(&bench, &world)?;
             let _operator = Operator::start(&system, &[])?;
             run_documented(1, &target, directory.path(), with_owners)?;
             let restored = target.wait_reason(NAME, "NoChanges")?;
-            ensure!(provider_version(&restored) == "0.9.0" && world.pots()? == ["pot-first-2"], "{restored:#}");
+            ensure!(
+                provider_version(&restored) == "0.9.0" && world.pots()? == ["pot-first-2"],
+                "{restored:#}"
+            );
             if !with_owners && !with_key {
                 target.kubectl(&["annotate", "workspace", NAME, "ashlar.dev/upgradeProviders=1"])?;
-                target.wait(NAME, "the provider is upgraded", |workspace| (provider_version(workspace) == "1.0.0").then_some(()))?;
+                target.wait(NAME, "the provider is upgraded", |workspace| {
+                    (provider_version(workspace) == "1.0.0").then_some(())
+                })?;
             }
         }
         Ok(())

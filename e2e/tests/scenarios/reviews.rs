@@ -137,7 +137,7 @@ fn approvals_are_not_trusted_without_the_admission_policy() -> Result<()> {
     ashlar_e2e::eventually("the forgery is admitted", || {
         Ok(bob.create_approval(forged.clone()).is_ok())
     })?;
-    team.wait_held("does not deny a forged approver", 0)?;
+    team.wait_held("does not deny a forged username", 0)?;
 
     // Restoring the policy does not make the forgery valid.
     set_action("Deny")?;

@@ -36,7 +36,7 @@ pub(crate) struct Args {
 /// Scenarios about what only the operator's own process has: sidecars, reused providers, its files and Role, and runs that
 /// end with it.
 const IN_PROCESS_ONLY: &[&str] = &[
-    "continuation::",
+    "continuation::the_remaining",
     "crash::",
     "sidecars::",
     "warm::",

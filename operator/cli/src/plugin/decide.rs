@@ -90,9 +90,9 @@ pub(super) async fn run(
         created.name_any()
     );
     printer.result(&(escape_line(&summary) + "\n"));
-    let outcome = match workspace.spec.suspend {
+    let outcome = match workspace.spec.suspend && plan.operation.is_none() {
         true => "The Workspace is suspended, so the decision takes effect after you resume it.".to_owned(),
-        false => await_effect(&client, &created).await?,
+        false => await_effect(&client, &created, plan).await?,
     };
     printer.note(&escape_line(&outcome));
     Ok(())
@@ -169,7 +169,7 @@ async fn create(client: &Client, object: &PlanApproval, dry_run: bool) -> anyhow
 }
 
 /// Waits until the status mentions the decision, and describes the result.
-async fn await_effect(client: &Client, object: &PlanApproval) -> anyhow::Result<String> {
+async fn await_effect(client: &Client, object: &PlanApproval, plan: &PlanStatus) -> anyhow::Result<String> {
     let api: Api<Workspace> = Api::default_namespaced(client.clone());
     let name = object.name_any();
     for _ in 0..MAX_POLLS {
@@ -210,11 +210,20 @@ async fn await_effect(client: &Client, object: &PlanApproval) -> anyhow::Result<
             );
             return Ok(state);
         }
+        let is_current = status
+            .plan
+            .as_ref()
+            .is_some_and(|current| current.digest == plan.digest);
+        // A rejection ends an Operation, and its plan is discarded.
+        if let Some(operation) = plan
+            .operation
+            .as_ref()
+            .filter(|_| !is_current && object.spec.decision == ApprovalDecision::Reject)
+        {
+            return Ok(format!("The plan of Operation {} was discarded.", operation.name));
+        }
         ensure!(
-            status
-                .plan
-                .as_ref()
-                .is_some_and(|plan| plan.digest == object.spec.digest),
+            is_current,
             "The plan was superseded, so your decision has no effect. {state}"
         );
     }

@@ -175,7 +175,7 @@ pub(super) async fn run(client: Client, command: Command, printer: &Printer) -> 
     printer.result(&format!("operation.ashlar.dev/{} created\n", created.name_any()));
     if !request.timeout.is_zero() {
         printer.note(&escape_controls(
-            &wait(&client, &created.name_any(), request.timeout).await?,
+            &wait(&client, &created.name_any(), &request).await?,
         ));
     }
     Ok(())
@@ -216,7 +216,7 @@ async fn create(client: &Client, request: &Request, spec: OperationSpec) -> anyh
         .context("Failed to create the Operation")
 }
 
-async fn wait(client: &Client, name: &str, timeout: Duration) -> anyhow::Result<String> {
+async fn wait(client: &Client, name: &str, request: &Request) -> anyhow::Result<String> {
     let (api, start) = (
         Api::<Operation>::default_namespaced(client.clone()),
         Instant::now(),
@@ -228,19 +228,28 @@ async fn wait(client: &Client, name: &str, timeout: Duration) -> anyhow::Result<
             .as_ref()
             .map_or("The operator has not processed it yet.", |status| &status.message);
         match status.as_ref().map(|status| status.phase) {
-            Some(OperationPhase::Succeeded | OperationPhase::AwaitingApproval) => {
+            Some(OperationPhase::Succeeded) => return Ok(message.to_owned()),
+            Some(OperationPhase::AwaitingApproval) if is_published(client, &request.name, name).await? => {
                 return Ok(message.to_owned());
             }
             Some(OperationPhase::Failed | OperationPhase::Skipped) => {
                 bail!("The Operation was not carried out. {message}")
             }
-            _ if start.elapsed() >= timeout => bail!(
+            _ if start.elapsed() >= request.timeout => bail!(
                 "The Operation has not ended, and remains in effect. {message}\nTo withdraw it, run: kubectl delete operation -n {} {name}",
                 client.default_namespace()
             ),
             _ => {}
         }
     }
+}
+
+/// The Workspace's status is written after the Operation's, and `approve` reads it.
+async fn is_published(client: &Client, workspace: &str, operation: &str) -> anyhow::Result<bool> {
+    let status = cluster::workspace(client, workspace).await?.status;
+    Ok(status
+        .and_then(|status| status.plan?.operation)
+        .is_some_and(|planned| planned.name == operation))
 }
 
 async fn history(client: &Client, name: &str, printer: &Printer) -> anyhow::Result<()> {

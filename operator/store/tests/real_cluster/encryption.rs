@@ -16,11 +16,17 @@ const KEYS: &str = "state-keys";
 const LARGE: usize = 1_000_000;
 
 fn entries(names: &[&str]) -> BTreeMap<String, Vec<u8>> {
-    names.iter().map(|name| ((*name).to_owned(), name.repeat(32).into())).collect()
+    names
+        .iter()
+        .map(|name| ((*name).to_owned(), name.repeat(32).into()))
+        .collect()
 }
 
 fn use_keys(world: &mut World, names: &[&str], active: Option<&str>) {
-    world.slot = world.slot.clone().with_keyring(Keyring::new(KEYS, &entries(names), active).unwrap());
+    world.slot = world
+        .slot
+        .clone()
+        .with_keyring(Keyring::new(KEYS, &entries(names), active).unwrap());
 }
 
 /// A slot as the CLI has it.
@@ -33,7 +39,9 @@ async fn create(world: &World, secret: &Secret) {
 }
 
 async fn create_key_secret(world: &World, name: &str) {
-    let data = entries(&[name]).into_iter().map(|(name, key)| (name, ByteString(key)));
+    let data = entries(&[name])
+        .into_iter()
+        .map(|(name, key)| (name, ByteString(key)));
     let secret = Secret {
         metadata: ObjectMeta {
             name: Some(KEYS.to_owned()),
@@ -50,7 +58,10 @@ async fn populate(world: &World, size: usize) {
     let (lock, store, _) = world.open().await;
     let first = state(1, size);
     store.save(first.clone(), 0).await.unwrap();
-    store.archive(&ashlar_state::read(&first).unwrap(), 3).await.unwrap();
+    store
+        .archive(&ashlar_state::read(&first).unwrap(), 3)
+        .await
+        .unwrap();
     let operation = CompletedOperation {
         name: "repair".to_owned(),
         uid: "1".to_owned(),
@@ -64,7 +75,11 @@ async fn populate(world: &World, size: usize) {
 async fn archived_serials(world: &World) -> Vec<u64> {
     let (history, mut serials) = (History::new(&world.client, &world.slot), Vec::new());
     for version in history.list().await.unwrap() {
-        serials.push(ashlar_state::read(&history.load(&version).await.unwrap()).unwrap().serial);
+        serials.push(
+            ashlar_state::read(&history.load(&version).await.unwrap())
+                .unwrap()
+                .serial,
+        );
     }
     serials
 }
@@ -79,8 +94,12 @@ async fn reopen(world: &World) {
 
 async fn has_plaintext(world: &World) -> bool {
     let secrets = world.secrets().list(&Default::default()).await.unwrap();
-    let mut values = secrets.into_iter().flat_map(|secret| secret.data.unwrap_or_default().into_values());
-    values.any(|value| value.0.starts_with(&[0x1f, 0x8b, 8, 0]) || String::from_utf8_lossy(&value.0).contains("t.open"))
+    let mut values = secrets
+        .into_iter()
+        .flat_map(|secret| secret.data.unwrap_or_default().into_values());
+    values.any(|value| {
+        value.0.starts_with(&[0x1f, 0x8b, 8, 0]) || String::from_utf8_lossy(&value.0).contains("t.open")
+    })
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -138,7 +157,11 @@ async fn an_encrypted_state_is_moved_with_or_without_its_key() {
             create_key_secret(&origin, "a").await;
         }
         let (from, to) = (without_keys(&origin.namespace), without_keys(&target.namespace));
-        assert!(move_state(&origin.client, &origin.presence, &from, &to).await.unwrap());
+        assert!(
+            move_state(&origin.client, &origin.presence, &from, &to)
+                .await
+                .unwrap()
+        );
         assert_eq!(peek(&target.client, &to).await.is_ok(), has_key);
         use_keys(&mut target, &["a"], Some("a"));
         assert_eq!(tell(&target.peek().await), "2 t.big t.done t.open?");
@@ -149,12 +172,25 @@ async fn an_encrypted_state_is_moved_with_or_without_its_key() {
 async fn the_history_retains_the_newest_states_and_is_deleted_with_the_state() {
     let world = world().await;
     let (_lock, store, _) = world.open().await;
-    for (serial, size, limit, expected) in [(1, LARGE, 2, &[1][..]), (1, 0, 2, &[1]), (2, LARGE, 2, &[2, 1]), (3, 0, 2, &[3, 2]), (4, 0, 0, &[]), (5, LARGE, 1, &[5])] {
+    for (serial, size, limit, expected) in [
+        (1, LARGE, 2, &[1][..]),
+        (1, 0, 2, &[1]),
+        (2, LARGE, 2, &[2, 1]),
+        (3, 0, 2, &[3, 2]),
+        (4, 0, 0, &[]),
+        (5, LARGE, 1, &[5]),
+    ] {
         let bytes = state(serial, size);
         store.save(bytes.clone(), 0).await.unwrap();
-        store.archive(&ashlar_state::read(&bytes).unwrap(), limit).await.unwrap();
+        store
+            .archive(&ashlar_state::read(&bytes).unwrap(), limit)
+            .await
+            .unwrap();
         assert_eq!(archived_serials(&world).await, expected);
-        assert_eq!(Vec::from_iter(world.peek().await.history.iter().map(|version| version.serial)), expected);
+        assert_eq!(
+            Vec::from_iter(world.peek().await.history.iter().map(|version| version.serial)),
+            expected
+        );
     }
     store.delete().await.unwrap();
     assert_eq!(world.secrets().list(&Default::default()).await.unwrap().items, []);
@@ -186,7 +222,14 @@ async fn the_first_encrypted_format_opens() {
     use_keys(&mut world, &["a"], Some("a"));
     let found = world.peek().await;
     assert_eq!(tell(&found), "2 t.done t.open?");
-    assert_eq!((&*found.operations[0].name, found.history[0].serial, found.needs_reencryption), ("repair", 1, false));
+    assert_eq!(
+        (
+            &*found.operations[0].name,
+            found.history[0].serial,
+            found.needs_reencryption
+        ),
+        ("repair", 1, false)
+    );
     assert_eq!(archived_serials(&world).await, [1]);
 }
 
@@ -201,7 +244,11 @@ async fn the_owner_references_of_format_1_are_removed() {
     for mut secret in world.secrets().list(&Default::default()).await.unwrap() {
         if secret.name_any() != STATE {
             secret.owner_references_mut().push(owner.clone());
-            world.secrets().replace(&secret.name_any(), &Default::default(), &secret).await.unwrap();
+            world
+                .secrets()
+                .replace(&secret.name_any(), &Default::default(), &secret)
+                .await
+                .unwrap();
         }
     }
     let (_lock, store, _) = world.open().await;

@@ -36,8 +36,19 @@ pub(super) fn of_current(observed: &Observed, decision: &Decision) -> Option<Ste
             ),
         ),
         // Otherwise the Operation would block its Workspace indefinitely.
-        Wait::Hold(hold) if matches!(hold.reason, Reason::ApprovalRejected | Reason::PolicyDenied) => {
-            (Failed, hold.message.clone())
+        Wait::Hold(hold) if hold.reason == Reason::PolicyDenied => (Failed, hold.message.clone()),
+        Wait::Hold(hold) if hold.reason == Reason::ApprovalRejected => {
+            let users = observed
+                .observation
+                .verdict
+                .tally
+                .rejected_by
+                .iter()
+                .map(|user| &*user.username);
+            (
+                Failed,
+                format!("The plan was rejected by {}.", Vec::from_iter(users).join(", ")),
+            )
         }
         Wait::Hold(hold) => (Pending, hold.message.clone()),
         Wait::Inputs(error) => (Pending, error.to_string()),

@@ -37,7 +37,7 @@ async fn approvals_of_other_plans_do_not_count() {
 async fn approvals_need_the_admission_policy_at_their_creation() {
     let future = "2100-01-01T00:00:00Z";
     for (binding, expected) in [
-        (json!({"enforced": false}), "does not deny a forged approver"),
+        (json!({"enforced": false}), "does not deny a forged username"),
         (
             json!({"metadata": {"creationTimestamp": future}}),
             "was created or changed later",
