@@ -17,6 +17,7 @@
 //! - Values cross the provider interface without sensitive or ephemeral marks.
 //! - A failed call is a [`ProviderDiag`] whose [`CallFault`] states whether the provider may have acted.
 
+mod backends;
 mod outside;
 mod progress;
 mod provider;
@@ -24,6 +25,7 @@ mod provisioner;
 mod run;
 mod states;
 
+pub use backends::{AccessKey, AssumeRole, HttpBackend, S3Backend, SecretString, WebIdentityToken};
 pub use outside::Outside;
 pub use progress::{Activity, Event, Invoked, KnownBy, Progress, Task, Unwatched};
 pub use provider::{

@@ -5,6 +5,8 @@ use std::{collections::BTreeMap, sync::Arc};
 use ashlar_value::Value;
 use async_trait::async_trait;
 
+use crate::backends::{HttpBackend, S3Backend};
+
 /// Where another state is kept, as the configuration says it.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum StatePlace {
@@ -24,6 +26,10 @@ pub enum StatePlace {
         /// How its cluster is reached.
         access: ClusterAccess,
     },
+    /// Backend `s3`: an object in a bucket.
+    S3(Box<S3Backend>),
+    /// Backend `http`: a URL.
+    Http(Box<HttpBackend>),
 }
 
 /// How a cluster is reached, as far as the configuration says it.

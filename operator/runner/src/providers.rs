@@ -19,7 +19,7 @@ use crate::{
     lock_file::{LockFile, Locked},
     redact::Redaction,
     settings::{Settings, Warm},
-    states::OtherStates,
+    states::{Backends, OtherStates},
 };
 
 /// Providers that one run installs at once. What all runs together fetch and unpack is the installer's to bound.
@@ -434,7 +434,8 @@ pub(crate) fn plugins(
         secrets: redaction.secrets.clone(),
     };
     let schemas = settings.schemas.clone();
-    let states = OtherStates::new(place.files.clone(), settings.states.clone(), redaction.secrets);
+    let states = OtherStates::new(place.files.clone(), settings.states.clone(), redaction.secrets)
+        .with_backends(Backends::new(settings, place.files.clone(), env));
     let in_use = chosen.in_use;
     let plugins = Plugins::new(chosen.binaries, options, schemas, outside, Arc::new(states))
         .with_private_inputs(

@@ -1,5 +1,8 @@
 //! States of others, as a run may read them: files where its functions may read, Secrets by whoever runs it.
 
+mod backends;
+mod environment;
+
 use std::{collections::BTreeMap, path::PathBuf, sync::Arc};
 
 use ashlar_funcs::{Caps, CapsError};
@@ -9,6 +12,7 @@ use ashlar_value::{Mark, Value};
 use async_trait::async_trait;
 use tokio::sync::Mutex;
 
+pub(crate) use self::backends::Backends;
 use crate::files::Files;
 
 /// Largest state file that a confined run reads, in bytes.
@@ -21,10 +25,12 @@ pub(crate) struct OtherStates {
     files: Files,
     /// Reads Secrets, if the run has anything to do with a cluster.
     cluster: Option<Arc<dyn States>>,
+    /// Reads the `s3` and `http` backends.
+    backends: Option<Backends>,
     /// Hears what is sensitive of them.
     secrets: Listener,
     /// What a confined run has read.
-    known: Mutex<BTreeMap<String, Outputs>>,
+    known: Mutex<Vec<(StatePlace, String, Outputs)>>,
 }
 
 impl OtherStates {
@@ -32,9 +38,23 @@ impl OtherStates {
         Self {
             files,
             cluster,
+            backends: None,
             secrets,
             known: Mutex::default(),
         }
+    }
+
+    pub(crate) fn with_backends(self, backends: Backends) -> Self {
+        Self {
+            backends: Some(backends),
+            ..self
+        }
+    }
+
+    fn backends(&self) -> Result<&Backends, &'static str> {
+        self.backends
+            .as_ref()
+            .ok_or("This run cannot read remote backends.")
     }
 
     async fn read(&self, place: &StatePlace, workspace: &str) -> Result<Outputs, String> {
@@ -49,6 +69,8 @@ impl OtherStates {
                     .await
                     .unwrap_or_else(|_| Err("Reading the state was interrupted.".to_owned()))
             }
+            StatePlace::S3(backend) => self.backends()?.read_s3(backend, workspace).await,
+            StatePlace::Http(backend) => self.backends()?.read_http(backend, workspace).await,
             StatePlace::Kubernetes { .. } => match &self.cluster {
                 Some(cluster) => cluster.outputs(place, workspace).await,
                 None => Err(
@@ -65,14 +87,21 @@ impl States for OtherStates {
     /// On a person's own machine nothing is sensitive that was not made so here, as with Terraform. In a cluster a workspace's
     /// status is seen by more people than the Secret with the state is, so what is sensitive there is so here.
     async fn outputs(&self, place: &StatePlace, workspace: &str) -> Result<Outputs, String> {
+        let workspace = if workspace.is_empty() {
+            "default"
+        } else {
+            workspace
+        };
         if self.files.confines.is_none() {
             let plain = |(name, value): (Arc<str>, Value)| (name, value.unmark_deep().0);
             let found = self.read(place, workspace).await?;
             return Ok(found.map(|outputs| outputs.into_iter().map(plain).collect()));
         }
         let mut known = self.known.lock().await;
-        let key = format!("{place:?} {workspace}");
-        if let Some(outputs) = known.get(&key) {
+        if let Some((_, _, outputs)) = known
+            .iter()
+            .find(|entry| entry.0 == *place && entry.1 == workspace)
+        {
             return Ok(outputs.clone());
         }
         let outputs = self.read(place, workspace).await?;
@@ -88,7 +117,7 @@ impl States for OtherStates {
         for value in values.filter(|value| is_secret(value)) {
             (self.secrets)(&Value::null(value.ty()), value);
         }
-        known.insert(key, outputs.clone());
+        known.push((place.clone(), workspace.to_owned(), outputs.clone()));
         Ok(outputs)
     }
 }
@@ -159,7 +188,7 @@ mod tests {
         check(None, None, "..", None);
     }
 
-    fn files(folder: &std::path::Path, confined: bool) -> Files {
+    pub(super) fn files(folder: &std::path::Path, confined: bool) -> Files {
         Files {
             folder: folder.to_owned(),
             confines: confined.then(|| folder.to_owned()),

@@ -86,6 +86,11 @@ impl HttpClient {
         }
     }
 
+    /// Whether `pem` contains certificates that can be trusted as CAs.
+    pub(crate) fn accepts_authorities(&self, pem: &[u8]) -> bool {
+        self.trust.with_pem(pem).is_ok()
+    }
+
     /// Sends a request and follows redirects. An error status is returned as a response.
     pub(crate) async fn send(
         &self,

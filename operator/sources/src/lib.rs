@@ -3,7 +3,7 @@
 //! [`Fetcher`] resolves a source to a revision, downloads it, unpacks it into a temporary directory and moves the
 //! result into a content-addressed cache. It returns [`Content`] and, for a module, a [`Pin`] that detects later
 //! changes. [`Client`] exposes the same HTTP client to the provider installer, and [`shelf`] is the storage of both
-//! caches.
+//! caches. [`BackendClient`] downloads states from the `s3` and `http` backends for `terraform_remote_state`.
 //!
 //! Callers pass [`Limits`], an egress policy ([`Reach`]) and [`Credentials`] or a [`Keyring`]. Proxy and CA
 //! settings come from the process environment. Errors are [`Fault`]s, classified by [`FaultKind`].
@@ -20,6 +20,7 @@
 mod address;
 mod archive;
 mod artifact;
+mod backend;
 mod bucket;
 mod cache;
 mod checksum;
@@ -41,12 +42,14 @@ mod range;
 mod reach;
 mod registry;
 pub mod shelf;
+mod sigv4;
 mod subfolder;
 mod tree;
 
 pub use address::redacted;
 pub use archive::{check_zip, unpack_into};
 pub use artifact::OciRepository;
+pub use backend::{BackendClient, BackendEnvironment};
 pub use cache::Content;
 pub use client::{Client, Endpoint, Reply};
 pub use credentials::{Credentials, Keyring};

@@ -4,11 +4,16 @@
 //! Source: Terraform 1.15.5 `internal/builtin/providers/terraform/data_source_state.go`, `internal/backend/local`,
 //! `internal/backend/remote-state/kubernetes`.
 
+mod arguments;
+mod http;
+mod s3;
+
 use std::{collections::BTreeMap, sync::Arc};
 
 use ashlar_port::{Answer, ClusterAccess, Deferred, ProviderDiag, StatePlace, States};
 use ashlar_value::{Data, Path, Type, Value};
 
+use self::arguments::Arguments;
 use super::{error, get};
 
 const INVALID: &str = "Invalid backend configuration";
@@ -52,10 +57,15 @@ fn place(config: &Value) -> Result<StatePlace, ProviderDiag> {
     let known: &[&str] = match backend {
         "local" => &["path", "workspace_dir"],
         "kubernetes" => &["secret_suffix", "namespace", "config_path", "config_context"],
+        "s3" => return s3::decode(Arguments::new(backend, &arguments)).map(|s3| StatePlace::S3(s3.into())),
+        "http" => {
+            return http::decode(Arguments::new(backend, &arguments))
+                .map(|http| StatePlace::Http(http.into()));
+        }
         other => {
             let detail = format!(
-                "terraform_remote_state does not support backend {other:?}. Use \"local\" or \
-                 \"kubernetes\", or pass the values as input variables."
+                "terraform_remote_state does not support backend {other:?}. Use \"local\", \
+                 \"kubernetes\", \"s3\" or \"http\", or pass the values as input variables."
             );
             return Err(at("backend", INVALID, detail));
         }
@@ -265,6 +275,7 @@ mod tests {
         )
         .await;
         for (backend, arguments) in [
+            ("gcs", null()),
             ("s3", null()),
             ("local", Value::string("x")),
             ("kubernetes", null()),

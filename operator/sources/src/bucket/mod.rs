@@ -174,7 +174,7 @@ impl std::fmt::Display for Store {
 }
 
 /// A path with its parts encoded as signatures want them.
-fn encode_path(path: &str) -> String {
+pub(crate) fn encode_path(path: &str) -> String {
     path.split('/').map(encode).collect::<Vec<_>>().join("/")
 }
 

@@ -1,8 +1,5 @@
 //! Amazon S3 and compatible stores. Requests are signed with the caller's access key, or sent anonymously.
 
-use http::HeaderMap;
-use reqsign_aws_v4::{Credential, EMPTY_STRING_SHA256, RequestSigner};
-use reqsign_core::{Context, SignRequest};
 use serde::Deserialize;
 
 use crate::{
@@ -12,6 +9,7 @@ use crate::{
     fault::Fault,
     http::{Request, Response},
     package::Package,
+    sigv4::sign,
 };
 
 /// A bucket and what is meant in it.
@@ -24,8 +22,6 @@ pub(crate) struct Bucket {
     version: Option<String>,
     credentials: Credentials,
 }
-
-type Account = (String, String, Option<String>);
 
 impl Bucket {
     /// Reads an address; with the kind of archive that it names.
@@ -109,7 +105,7 @@ impl Bucket {
         };
         let mut ask = Request::get(package.deadline);
         if let Some(account) = &self.credentials.access_key {
-            ask.headers = sign(&address, &self.region, account).await?;
+            sign(&mut ask, &address, "s3", &self.region, account.clone()).await?;
         }
         let wallet = Wallet::place(
             &address,
@@ -212,31 +208,6 @@ fn place(host: &str, path: &str) -> Option<Place> {
         }
         [] => None,
     }
-}
-
-/// The headers of a signed GET without a body.
-async fn sign(address: &Address, region: &str, account: &Account) -> Result<HeaderMap, Fault> {
-    let invalid = || {
-        Fault::asked(format!(
-            "Failed to sign the request to {address}. Check the region and access key for invalid characters."
-        ))
-    };
-    let (access_key_id, secret_access_key, session_token) = account.clone();
-    let credential = Credential {
-        access_key_id,
-        secret_access_key,
-        session_token,
-        expires_in: None,
-    };
-    let request =
-        http::Request::get(address.http_url()?.as_str()).header("x-amz-content-sha256", EMPTY_STRING_SHA256);
-    let (mut parts, ()) = request.body(()).map_err(|_| invalid())?.into_parts();
-    // An empty context has no environment, files or network, so it cannot find the operator's own identity.
-    RequestSigner::new("s3", region)
-        .sign_request(&Context::new(), &mut parts, Some(&credential), None)
-        .await
-        .map_err(|_| invalid())?;
-    Ok(parts.headers)
 }
 
 /// Parses a `ListObjectsV2` response into its keys and continuation token.

@@ -7,6 +7,7 @@
 )]
 
 mod artifact;
+mod backends;
 mod buckets;
 mod git;
 mod git_server;

@@ -1,0 +1,136 @@
+//! Reads typed arguments from a backend's `config` object. Errors name the argument, but never its value.
+
+use std::{collections::BTreeMap, sync::Arc};
+
+use ashlar_port::{ProviderDiag, SecretString};
+use ashlar_value::{Type, Value, convert};
+
+use super::{INVALID, at};
+
+/// The arguments that have not been read yet. A null argument counts as absent.
+pub(super) struct Arguments<'a> {
+    backend: &'a str,
+    /// The path of a nested object, with a trailing dot.
+    prefix: String,
+    remaining: BTreeMap<Arc<str>, Value>,
+}
+
+impl<'a> Arguments<'a> {
+    pub(super) fn new(backend: &'a str, object: &Value) -> Self {
+        let mut remaining = object.as_entries().cloned().unwrap_or_default();
+        remaining.retain(|_, value| !value.is_null());
+        Self {
+            backend,
+            prefix: String::new(),
+            remaining,
+        }
+    }
+
+    pub(super) fn error(&self, name: &str, problem: &str) -> ProviderDiag {
+        let (name, backend) = (format!("{}{name}", self.prefix), self.backend);
+        let detail = format!("The argument {name:?} of backend {backend:?} {problem}.");
+        at("config", INVALID, detail)
+    }
+
+    fn take<T>(
+        &mut self,
+        name: &str,
+        expected: &str,
+        decode: impl Fn(&Value) -> Option<T>,
+    ) -> Result<Option<T>, ProviderDiag> {
+        let value = self.remaining.remove(name);
+        value
+            .map(|value| decode(&value).ok_or_else(|| self.error(name, &format!("must be {expected}"))))
+            .transpose()
+    }
+
+    pub(super) fn string_or_empty(&mut self, name: &str) -> Result<Option<String>, ProviderDiag> {
+        self.take(name, "a string", to_string)
+    }
+
+    /// An empty string counts as absent.
+    pub(super) fn string(&mut self, name: &str) -> Result<Option<String>, ProviderDiag> {
+        Ok(self.string_or_empty(name)?.filter(|text| !text.is_empty()))
+    }
+
+    pub(super) fn required(&mut self, name: &str) -> Result<String, ProviderDiag> {
+        self.string(name)?.ok_or_else(|| self.error(name, "is required"))
+    }
+
+    pub(super) fn secret(&mut self, name: &str) -> Result<Option<SecretString>, ProviderDiag> {
+        Ok(self.string(name)?.map(SecretString))
+    }
+
+    pub(super) fn bool(&mut self, name: &str) -> Result<Option<bool>, ProviderDiag> {
+        self.take(name, "true or false", |value| {
+            convert(value, &Type::Bool).ok()?.as_bool()
+        })
+    }
+
+    pub(super) fn count(&mut self, name: &str) -> Result<Option<u32>, ProviderDiag> {
+        self.take(name, "a whole number that is not negative", |value| {
+            to_string(value)?.parse().ok()
+        })
+    }
+
+    pub(super) fn list(&mut self, name: &str) -> Result<Vec<String>, ProviderDiag> {
+        let list = self.take(name, "a list of strings", |value| {
+            value.as_items()?.iter().map(to_string).collect()
+        });
+        Ok(list?.unwrap_or_default())
+    }
+
+    pub(super) fn map(&mut self, name: &str) -> Result<BTreeMap<String, String>, ProviderDiag> {
+        let map = self.take(name, "a map of strings", |value| {
+            let entries = value.as_entries()?.iter();
+            entries
+                .map(|(key, value)| Some((key.to_string(), to_string(value)?)))
+                .collect()
+        });
+        Ok(map?.unwrap_or_default())
+    }
+
+    /// Decodes a nested object, and rejects the arguments that `decode` does not read.
+    pub(super) fn object<T>(
+        &mut self,
+        name: &str,
+        decode: impl FnOnce(&mut Self) -> Result<T, ProviderDiag>,
+    ) -> Result<Option<T>, ProviderDiag> {
+        let Some(value) = self.take(name, "an object", |value| {
+            value.as_entries().map(|_| value.clone())
+        })?
+        else {
+            return Ok(None);
+        };
+        let mut nested = Self::new(self.backend, &value);
+        nested.prefix = format!("{}{name}.", self.prefix);
+        let decoded = decode(&mut nested)?;
+        nested.finish().map(|()| Some(decoded))
+    }
+
+    pub(super) fn ignore(&mut self, names: &[&str]) {
+        self.remaining.retain(|name, _| !names.contains(&&**name));
+    }
+
+    /// Fails if one of these arguments is set to anything but false or an empty string.
+    pub(super) fn unsupported(&mut self, names: &[&str], advice: &str) -> Result<(), ProviderDiag> {
+        for name in names {
+            let value = self.remaining.remove(*name);
+            if value.is_some_and(|value| !matches!(to_string(&value).as_deref(), Some("" | "false"))) {
+                return Err(self.error(name, &format!("is not supported. {advice}")));
+            }
+        }
+        Ok(())
+    }
+
+    pub(super) fn finish(self) -> Result<(), ProviderDiag> {
+        match self.remaining.keys().next() {
+            Some(name) => Err(self.error(name, "does not exist. Check its spelling, or remove it")),
+            None => Ok(()),
+        }
+    }
+}
+
+fn to_string(value: &Value) -> Option<String> {
+    Some(convert(value, &Type::String).ok()?.as_str()?.to_string())
+}

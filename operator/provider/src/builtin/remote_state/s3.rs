@@ -1,0 +1,132 @@
+//! Decodes the `config` of the `s3` backend.
+
+use ashlar_port::{AccessKey, AssumeRole, ProviderDiag, S3Backend, WebIdentityToken};
+
+use super::arguments::Arguments;
+
+/// These affect only writing, locking, or checks and services that reading does not use.
+const IGNORED: [&str; 14] = [
+    "acl",
+    "dynamodb_endpoint",
+    "dynamodb_table",
+    "ec2_metadata_service_endpoint",
+    "ec2_metadata_service_endpoint_mode",
+    "iam_endpoint",
+    "kms_key_id",
+    "retry_mode",
+    "skip_credentials_validation",
+    "skip_metadata_api_check",
+    "skip_region_validation",
+    "skip_requesting_account_id",
+    "skip_s3_checksum",
+    "use_lockfile",
+];
+
+pub(super) fn decode(mut arguments: Arguments<'_>) -> Result<S3Backend, ProviderDiag> {
+    arguments.ignore(&IGNORED);
+    arguments.unsupported(
+        &["insecure"],
+        "Set custom_ca_bundle to a file with the server's CA certificate instead",
+    )?;
+    arguments.unsupported(
+        &["http_proxy", "https_proxy", "no_proxy"],
+        "Requests use the proxy settings of the operator or the CLI, so remove the argument",
+    )?;
+    arguments.unsupported(
+        &["role_arn", "session_name", "external_id"],
+        "Move it into the assume_role object",
+    )?;
+    let endpoints = arguments.object("endpoints", |endpoints| {
+        endpoints.ignore(&["dynamodb", "iam", "sso"]);
+        Ok((endpoints.secret("s3")?, endpoints.secret("sts")?))
+    })?;
+    let (s3_endpoint, sts_endpoint) = endpoints.unwrap_or_default();
+    let mut shared_credentials_files = arguments.list("shared_credentials_files")?;
+    shared_credentials_files.extend(arguments.string("shared_credentials_file")?);
+    let backend = S3Backend {
+        bucket: arguments.required("bucket")?,
+        key: arguments.required("key")?,
+        workspace_key_prefix: arguments
+            .string_or_empty("workspace_key_prefix")?
+            .unwrap_or_else(|| "env:".to_owned()),
+        region: arguments.string("region")?,
+        sts_region: arguments.string("sts_region")?,
+        s3_endpoint: s3_endpoint.or(arguments.secret("endpoint")?),
+        sts_endpoint: sts_endpoint.or(arguments.secret("sts_endpoint")?),
+        use_path_style: arguments
+            .bool("use_path_style")?
+            .or(arguments.bool("force_path_style")?)
+            .unwrap_or(false),
+        use_fips_endpoint: arguments.bool("use_fips_endpoint")?,
+        use_dualstack_endpoint: arguments.bool("use_dualstack_endpoint")?,
+        access_key: access_key(&mut arguments)?,
+        profile: arguments.string("profile")?,
+        shared_config_files: arguments.list("shared_config_files")?,
+        shared_credentials_files,
+        web_identity: arguments.object("assume_role_with_web_identity", web_identity)?,
+        assume_role: arguments.object("assume_role", assume_role)?,
+        allowed_account_ids: arguments.list("allowed_account_ids")?,
+        forbidden_account_ids: arguments.list("forbidden_account_ids")?,
+        encrypt: arguments.bool("encrypt")?.unwrap_or(false),
+        sse_customer_key: arguments.secret("sse_customer_key")?,
+        custom_ca_bundle: arguments.string("custom_ca_bundle")?,
+        retries: arguments.count("max_retries")?,
+    };
+    for (name, path) in [
+        ("key", &backend.key),
+        ("workspace_key_prefix", &backend.workspace_key_prefix),
+    ] {
+        if path.starts_with('/') || path.ends_with('/') || path.contains("//") {
+            return Err(ProviderDiag {
+                summary: "Invalid Value".to_owned(),
+                ..arguments.error(name, "must not start or end with \"/\", or contain \"//\"")
+            });
+        }
+    }
+    arguments.finish().map(|()| backend)
+}
+
+fn access_key(arguments: &mut Arguments<'_>) -> Result<Option<AccessKey>, ProviderDiag> {
+    let token = arguments.secret("token")?;
+    match (arguments.secret("access_key")?, arguments.secret("secret_key")?) {
+        (Some(id), Some(secret)) => Ok(Some(AccessKey { id, secret, token })),
+        (None, None) if token.is_none() => Ok(None),
+        (None, _) => Err(arguments.error("access_key", "is required with secret_key or token")),
+        (Some(_), None) => Err(arguments.error("secret_key", "is required with access_key")),
+    }
+}
+
+/// The arguments that both ways of assuming a role accept.
+fn role(arguments: &mut Arguments<'_>) -> Result<AssumeRole, ProviderDiag> {
+    Ok(AssumeRole {
+        role_arn: arguments.required("role_arn")?,
+        session_name: arguments.string("session_name")?,
+        duration: arguments.string("duration")?,
+        policy: arguments.string("policy")?,
+        policy_arns: arguments.list("policy_arns")?,
+        ..AssumeRole::default()
+    })
+}
+
+fn assume_role(arguments: &mut Arguments<'_>) -> Result<AssumeRole, ProviderDiag> {
+    Ok(AssumeRole {
+        external_id: arguments.secret("external_id")?,
+        source_identity: arguments.string("source_identity")?,
+        tags: arguments.map("tags")?,
+        transitive_tag_keys: arguments.list("transitive_tag_keys")?,
+        ..role(arguments)?
+    })
+}
+
+fn web_identity(arguments: &mut Arguments<'_>) -> Result<(AssumeRole, WebIdentityToken), ProviderDiag> {
+    let value = arguments.secret("web_identity_token")?;
+    let token = match (value, arguments.string("web_identity_token_file")?) {
+        (Some(value), None) => WebIdentityToken::Value(value),
+        (None, Some(path)) => WebIdentityToken::File(path),
+        _ => {
+            let problem = "or web_identity_token_file must be set, but not both";
+            return Err(arguments.error("web_identity_token", problem));
+        }
+    };
+    Ok((role(arguments)?, token))
+}

@@ -1,0 +1,226 @@
+//! Computes the URLs of the state object and of STS. Sends no requests.
+
+use std::net::IpAddr;
+
+use ashlar_port::{S3Backend, SecretString};
+
+use super::{is_identifier, profiles::Profile};
+use crate::{
+    address::{Address, encode},
+    backend::{BackendEnvironment, parse_url},
+    bucket::encode_path,
+    fault::Fault,
+    tree::shown,
+};
+
+pub(super) struct Endpoints {
+    pub(super) object: Address,
+    pub(super) region: String,
+    pub(super) sts: Address,
+    pub(super) sts_region: String,
+}
+
+impl Endpoints {
+    pub(super) fn resolve(
+        backend: &S3Backend,
+        workspace: &str,
+        environment: &dyn BackendEnvironment,
+        profile: Option<&Profile>,
+    ) -> Result<Self, Fault> {
+        let variable = |name: &str| environment.variable(name);
+        let region = backend.region.clone().or_else(|| variable("AWS_REGION"));
+        let region = region.or_else(|| variable("AWS_DEFAULT_REGION")).ok_or_else(|| {
+            Fault::asked("The s3 backend has no region. Set the region argument or AWS_REGION.")
+        })?;
+        let sts_region = backend.sts_region.clone().unwrap_or_else(|| region.clone());
+        if !is_identifier(&region) || !is_identifier(&sts_region) {
+            return Err(Fault::asked(
+                "The region of the s3 backend is invalid. Use a name such as eu-west-1.",
+            ));
+        }
+        // The variable AWS_NAME takes precedence over the profile setting `name`.
+        let setting = |name: &str| {
+            variable(&format!("AWS_{}", name.to_ascii_uppercase())).or_else(|| profile?.get(name).cloned())
+        };
+        let is_enabled = |name: &str| setting(name).is_some_and(|value| value.eq_ignore_ascii_case("true"));
+        let fips = backend
+            .use_fips_endpoint
+            .unwrap_or_else(|| is_enabled("use_fips_endpoint"));
+        let dualstack = backend
+            .use_dualstack_endpoint
+            .unwrap_or_else(|| is_enabled("use_dualstack_endpoint"));
+        let endpoint = |configured: &Option<SecretString>, service: &str, region: &str| {
+            let upper = service.to_ascii_uppercase();
+            let url = configured.clone().map(|url| url.0);
+            let url = url
+                .or_else(|| variable(&format!("AWS_ENDPOINT_URL_{upper}")))
+                .or_else(|| variable(&format!("AWS_{upper}_ENDPOINT")))
+                .or_else(|| {
+                    setting("endpoint_url").filter(|_| !is_enabled("ignore_configured_endpoint_urls"))
+                })
+                .unwrap_or_else(|| aws_host(service, region, fips, dualstack));
+            parse_endpoint(url, &upper)
+        };
+        let has_endpoint = backend.s3_endpoint.is_some() || variable("AWS_ENDPOINT_URL_S3").is_some();
+        if !has_endpoint && profile.is_some_and(|profile| profile.contains_key("services")) {
+            return Err(Fault::asked(
+                "The services setting of an AWS profile is not supported. Set the endpoints argument instead.",
+            ));
+        }
+        let s3 = endpoint(&backend.s3_endpoint, "s3", &region)?;
+        Ok(Self {
+            object: object_address(s3, backend, &object_key(backend, workspace)?),
+            sts: endpoint(&backend.sts_endpoint, "sts", &sts_region)?,
+            region,
+            sts_region,
+        })
+    }
+}
+
+fn parse_endpoint(url: String, service: &str) -> Result<Address, Fault> {
+    let url = if url.contains("://") {
+        url
+    } else {
+        format!("https://{url}")
+    };
+    Ok(Address {
+        user: None,
+        password: None,
+        query: None,
+        ..parse_url(&SecretString(url), &format!("{service} endpoint"))?
+    })
+}
+
+fn aws_host(service: &str, region: &str, fips: bool, dualstack: bool) -> String {
+    let (domain, dualstack_domain) = match region {
+        _ if region.starts_with("cn-") => ("amazonaws.com.cn", "api.amazonwebservices.com.cn"),
+        _ if region.starts_with("eusc-") => ("amazonaws.eu", "api.amazonwebservices.eu"),
+        _ => ("amazonaws.com", "api.aws"),
+    };
+    // The regular STS endpoints of GovCloud are its FIPS endpoints.
+    let is_implied = service == "sts" && region.starts_with("us-gov-") && !dualstack;
+    let fips = if fips && !is_implied { "-fips" } else { "" };
+    match (service, dualstack) {
+        ("s3", true) => format!("s3{fips}.dualstack.{region}.{domain}"),
+        (_, true) => format!("{service}{fips}.{region}.{dualstack_domain}"),
+        (_, false) => format!("{service}{fips}.{region}.{domain}"),
+    }
+}
+
+fn object_key(backend: &S3Backend, workspace: &str) -> Result<String, Fault> {
+    let key = match (workspace, &*backend.workspace_key_prefix) {
+        ("default", _) => backend.key.clone(),
+        (_, "") => format!("{workspace}/{}", backend.key),
+        (_, prefix) => format!("{prefix}/{workspace}/{}", backend.key),
+    };
+    // URL normalization would select another object.
+    let is_ambiguous = |segment: &str| matches!(segment, "" | "." | "..");
+    if is_ambiguous(&backend.bucket) || key.split('/').any(is_ambiguous) {
+        return Err(Fault::asked(format!(
+            "The bucket or the object key {} has an empty, \".\" or \"..\" segment. Check the bucket, key and \
+             workspace arguments.",
+            shown(&key)
+        )));
+    }
+    Ok(key)
+}
+
+fn object_address(mut address: Address, backend: &S3Backend, key: &str) -> Address {
+    let bucket = &backend.bucket;
+    // A wildcard certificate does not cover a bucket name with dots.
+    let is_host_byte = |byte: u8| {
+        byte.is_ascii_lowercase()
+            || byte.is_ascii_digit()
+            || byte == b'-'
+            || (byte == b'.' && address.scheme == "http")
+    };
+    let fits_host = (3..=63).contains(&bucket.len()) && bucket.bytes().all(is_host_byte);
+    let base = address.path.trim_end_matches('/');
+    if backend.use_path_style || !fits_host || address.host.parse::<IpAddr>().is_ok() {
+        address.path = format!("{base}/{}/{}", encode(bucket), encode_path(key));
+    } else {
+        address.path = format!("{base}/{}", encode_path(key));
+        address.host = format!("{bucket}.{}", address.host);
+    }
+    address
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn aws_hosts_depend_on_the_partition() {
+        for (service, region, fips, dualstack, expected) in [
+            ("s3", "eu-west-1", false, false, "s3.eu-west-1.amazonaws.com"),
+            ("s3", "cn-north-1", false, false, "s3.cn-north-1.amazonaws.com.cn"),
+            (
+                "s3",
+                "us-east-1",
+                true,
+                true,
+                "s3-fips.dualstack.us-east-1.amazonaws.com",
+            ),
+            (
+                "sts",
+                "us-east-1",
+                true,
+                false,
+                "sts-fips.us-east-1.amazonaws.com",
+            ),
+            ("sts", "us-east-1", false, true, "sts.us-east-1.api.aws"),
+            (
+                "sts",
+                "us-gov-west-1",
+                true,
+                false,
+                "sts.us-gov-west-1.amazonaws.com",
+            ),
+        ] {
+            assert_eq!(aws_host(service, region, fips, dualstack), expected);
+        }
+    }
+
+    #[test]
+    fn the_bucket_is_in_the_host_name_if_possible() {
+        for (endpoint, bucket, use_path_style, expected) in [
+            ("s3.test", "states", false, "https://states.s3.test/env%3A/a%20b"),
+            ("s3.test", "states", true, "https://s3.test/states/env%3A/a%20b"),
+            (
+                "s3.test",
+                "my.states",
+                false,
+                "https://s3.test/my.states/env%3A/a%20b",
+            ),
+            (
+                "s3.test",
+                "other.test/x",
+                false,
+                "https://s3.test/other.test%2Fx/env%3A/a%20b",
+            ),
+            (
+                "http://u:p@s3.test:9000/base/",
+                "my.states",
+                false,
+                "http://my.states.s3.test:9000/base/env%3A/a%20b",
+            ),
+            (
+                "http://192.0.2.1",
+                "states",
+                false,
+                "http://192.0.2.1/states/env%3A/a%20b",
+            ),
+        ] {
+            let backend = S3Backend {
+                bucket: bucket.to_owned(),
+                use_path_style,
+                ..S3Backend::default()
+            };
+            let endpoint = parse_endpoint(endpoint.to_owned(), "S3").unwrap();
+            assert_eq!(
+                object_address(endpoint, &backend, "env:/a b").with_account(),
+                expected
+            );
+        }
+    }
+}

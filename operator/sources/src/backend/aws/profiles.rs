@@ -1,0 +1,106 @@
+//! AWS's shared configuration and credentials files.
+
+use std::collections::BTreeMap;
+
+use ashlar_port::S3Backend;
+use ini::{Ini, ParseOption};
+
+use crate::{backend::BackendEnvironment, fault::Fault, tree::shown};
+
+pub(super) type Profile = BTreeMap<String, String>;
+
+/// The merged profiles of all files. Later files take precedence, and credentials files come last.
+pub(super) struct Profiles {
+    by_name: BTreeMap<String, Profile>,
+    pub(super) selected_name: String,
+}
+
+impl Profiles {
+    pub(super) fn load(backend: &S3Backend, environment: &dyn BackendEnvironment) -> Result<Self, Fault> {
+        let named = backend
+            .profile
+            .clone()
+            .or_else(|| environment.variable("AWS_PROFILE"));
+        let named = named.or_else(|| environment.variable("AWS_DEFAULT_PROFILE"));
+        let mut profiles = Self {
+            by_name: BTreeMap::new(),
+            selected_name: named.clone().unwrap_or_else(|| "default".to_owned()),
+        };
+        for (configured, variable, default, section_prefix) in [
+            (
+                &backend.shared_config_files,
+                "AWS_CONFIG_FILE",
+                "~/.aws/config",
+                "profile ",
+            ),
+            (
+                &backend.shared_credentials_files,
+                "AWS_SHARED_CREDENTIALS_FILE",
+                "~/.aws/credentials",
+                "",
+            ),
+        ] {
+            let files = match environment.variable(variable) {
+                _ if !configured.is_empty() => configured.iter().map(|path| (path.clone(), None)).collect(),
+                Some(path) => vec![(path, Some(variable))],
+                None if environment.has_home() => vec![(default.to_owned(), None)],
+                None => Vec::new(),
+            };
+            for (path, variable) in files {
+                if let Some(text) = environment.read_file(&path, variable).map_err(Fault::asked)? {
+                    profiles.add(&path, &text, section_prefix)?;
+                }
+            }
+        }
+        match named {
+            Some(name) => profiles.get(&name).map(drop),
+            None => Ok(()),
+        }?;
+        Ok(profiles)
+    }
+
+    fn add(&mut self, path: &str, text: &str, section_prefix: &str) -> Result<(), Fault> {
+        let options = ParseOption {
+            enabled_escape: false,
+            ..ParseOption::default()
+        };
+        // The parser's message could quote a secret.
+        let file = Ini::load_from_str_opt(text, options).map_err(|error| {
+            Fault::asked(format!(
+                "The AWS profile file {} has a syntax error near line {}.",
+                shown(path),
+                error.line
+            ))
+        })?;
+        for (section, settings) in &file {
+            let name = match section {
+                Some("default") => section,
+                _ => section.and_then(|section| section.strip_prefix(section_prefix)),
+            };
+            let Some(name) = name else { continue };
+            let settings = settings.iter().filter(|(_, value)| !value.is_empty());
+            let profile = self.by_name.entry(name.trim().to_owned()).or_default();
+            profile.extend(settings.map(|(key, value)| (key.to_ascii_lowercase(), without_comment(value))));
+        }
+        Ok(())
+    }
+
+    pub(super) fn selected(&self) -> Option<&Profile> {
+        self.by_name.get(&self.selected_name)
+    }
+
+    pub(super) fn get(&self, name: &str) -> Result<&Profile, Fault> {
+        self.by_name.get(name).ok_or_else(|| {
+            Fault::asked(format!(
+                "The AWS profile {} was not found. Check the name, AWS_CONFIG_FILE and AWS_SHARED_CREDENTIALS_FILE.",
+                shown(name)
+            ))
+        })
+    }
+}
+
+fn without_comment(value: &str) -> String {
+    let starts = [" #", " ;", "\t#", "\t;"].into_iter();
+    let end = starts.filter_map(|start| value.find(start)).min();
+    value[..end.unwrap_or(value.len())].trim_end().to_owned()
+}

@@ -1,0 +1,105 @@
+//! The `http` backend.
+
+use ashlar_port::{HttpBackend, SecretString};
+use http::{HeaderName, HeaderValue};
+
+use super::{BackendClient, BackendEnvironment, parse_url};
+use crate::{
+    credentials::{Credentials, Wallet},
+    fault::Fault,
+    http::Request,
+    tree::shown,
+};
+
+impl BackendClient {
+    /// Downloads the state of an `http` backend. Arguments take precedence over `TF_HTTP_*` variables.
+    pub async fn read_http(
+        &self,
+        backend: &HttpBackend,
+        workspace: &str,
+        environment: &dyn BackendEnvironment,
+    ) -> Result<Option<Vec<u8>>, Fault> {
+        if workspace != "default" {
+            return Err(Fault::asked(
+                "The http backend has only the default workspace. Remove the workspace argument.",
+            ));
+        }
+        let variable = |name: &str| environment.variable(&format!("TF_HTTP_{name}"));
+        if variable("CLIENT_CERTIFICATE_PEM").is_some() {
+            return Err(Fault::asked(
+                "TF_HTTP_CLIENT_CERTIFICATE_PEM is not supported. Authenticate with a username and password instead.",
+            ));
+        }
+        let url = backend.address.clone();
+        let url = url
+            .or_else(|| variable("ADDRESS").map(SecretString))
+            .ok_or_else(|| {
+                Fault::asked("The http backend has no address. Set the address argument or TF_HTTP_ADDRESS.")
+            })?;
+        let mut address = parse_url(&url, "address of the http backend")?;
+        let in_url = (address.user.take(), address.password.take());
+        let (username, password) = match backend.username.clone().or_else(|| variable("USERNAME")) {
+            Some(username) => {
+                let password = backend.password.clone().map(|password| password.0);
+                (Some(username), password.or_else(|| variable("PASSWORD")))
+            }
+            None => in_url,
+        };
+        let authorities = backend.ca_certificates.clone();
+        let credentials = Credentials {
+            username,
+            password,
+            authorities: authorities
+                .or_else(|| variable("CLIENT_CA_CERTIFICATE_PEM"))
+                .map(String::into_bytes),
+            ..Credentials::default()
+        };
+        self.check_authorities(&credentials, "client_ca_certificate_pem")?;
+        let wallet = Wallet::place(&address, credentials);
+        let client = self.with_retries(backend.retries.or_else(|| variable("RETRY_MAX")?.parse().ok()));
+        let request = with_headers(Request::get(self.deadline()), backend)?;
+        // Unlike the wallet's credentials, custom headers would follow a redirect to another host.
+        let mut response = if backend.headers.is_empty() {
+            client.send(&address, &wallet, request).await?
+        } else {
+            client.send_without_redirects(&address, &wallet, &request).await?
+        };
+        match response.status.as_u16() {
+            200 => Ok(Some(response.small(self.max_state_bytes()).await?).filter(|body| !body.is_empty())),
+            204 | 404 => Ok(None),
+            300..=399 if !backend.headers.is_empty() => Err(Fault::refused(format!(
+                "{address} redirects, but requests with custom headers do not follow redirects. Set the address \
+                 to the final URL."
+            ))),
+            _ => Err(response.failure()),
+        }
+    }
+}
+
+fn with_headers(mut request: Request, backend: &HttpBackend) -> Result<Request, Fault> {
+    for (name, value) in &backend.headers {
+        let parsed = HeaderName::try_from(name)
+            .ok()
+            .zip(HeaderValue::try_from(&value.0).ok());
+        // These would change the destination or the framing of the request.
+        let is_reserved = |name: &HeaderName| {
+            [
+                "host",
+                "connection",
+                "content-length",
+                "transfer-encoding",
+                "upgrade",
+            ]
+            .contains(&name.as_str())
+        };
+        let Some((name, mut value)) = parsed.filter(|(name, _)| !is_reserved(name)) else {
+            return Err(Fault::asked(format!(
+                "The header {} of the http backend is reserved or contains an invalid character.",
+                shown(name)
+            )));
+        };
+        value.set_sensitive(true);
+        request.headers.insert(name, value);
+    }
+    Ok(request)
+}

@@ -1,0 +1,75 @@
+//! Downloads states from Terraform's `s3` and `http` backends. Nothing is written or locked.
+//!
+//! Variables and files come only from the caller's [`BackendEnvironment`]. No metadata service is ever contacted.
+
+mod aws;
+mod http;
+
+use std::time::Instant;
+
+use ashlar_port::SecretString;
+
+use crate::{
+    address::Address, credentials::Credentials, fault::Fault, http::HttpClient, limits::Limits, reach::Reach,
+};
+
+/// Upper bound for `max_retries` and `retry_max`.
+const MAX_RETRIES: u32 = 5;
+
+/// The variables and files that a backend may use.
+pub trait BackendEnvironment: Send + Sync {
+    /// The value of a variable, unless it is unset or empty.
+    fn variable(&self, name: &str) -> Option<String>;
+
+    /// The content of a file, or `None` if it does not exist. `variable` names the variable that supplied the path.
+    fn read_file(&self, path: &str, variable: Option<&str>) -> Result<Option<String>, String>;
+
+    /// Whether `~` refers to a home directory with the user's own files.
+    fn has_home(&self) -> bool;
+}
+
+/// Downloads states. A missing or empty state is `None`.
+pub struct BackendClient {
+    http: HttpClient,
+}
+
+impl BackendClient {
+    /// `limits.package_bytes` limits the size of a state, and `limits.time` all requests for one state.
+    pub fn new(limits: Limits, reach: Reach) -> Result<Self, Fault> {
+        Ok(Self {
+            http: HttpClient::new(reach, limits)?,
+        })
+    }
+
+    fn with_retries(&self, retries: Option<u32>) -> HttpClient {
+        let mut client = self.http.clone();
+        client.retries = retries.map_or(client.retries, |retries| retries.min(MAX_RETRIES));
+        client
+    }
+
+    /// The HTTP client's own error would refer to a Secret key instead of `setting`.
+    fn check_authorities(&self, credentials: &Credentials, setting: &str) -> Result<(), Fault> {
+        match &credentials.authorities {
+            Some(pem) if !self.http.accepts_authorities(pem) => Err(Fault::asked(format!(
+                "{setting} must contain valid PEM certificates."
+            ))),
+            _ => Ok(()),
+        }
+    }
+
+    fn deadline(&self) -> Instant {
+        Instant::now() + self.http.limits.time
+    }
+
+    fn max_state_bytes(&self) -> usize {
+        usize::try_from(self.http.limits.package_bytes).unwrap_or(usize::MAX)
+    }
+}
+
+/// The error omits the URL, which may contain a password.
+fn parse_url(url: &SecretString, setting: &str) -> Result<Address, Fault> {
+    let address = Address::parse(&url.0).ok();
+    address
+        .filter(|address| address.http_url().is_ok())
+        .ok_or_else(|| Fault::asked(format!("The {setting} is not a valid HTTP or HTTPS URL.")))
+}
