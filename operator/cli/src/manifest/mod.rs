@@ -112,6 +112,30 @@ fn collect(file: &str, mut node: Node, wanted: Filter, documents: &mut Vec<Docum
     Ok(())
 }
 
+/// Returns the schema violations of an object that does not come from a file.
+pub(crate) fn violations(object: &Json, schema: &Json) -> Vec<String> {
+    fn node(value: &Json) -> Node {
+        let content = match value {
+            Json::Array(items) => Content::List(items.iter().map(node).collect()),
+            Json::Object(entries) => Content::Map(
+                entries
+                    .iter()
+                    .map(|(key, value)| (key.clone(), node(value)))
+                    .collect(),
+            ),
+            scalar => Content::Scalar(scalar.clone()),
+        };
+        Node { line: 0, content }
+    }
+    let mut validator = Validator {
+        file: "",
+        errors: Vec::new(),
+    };
+    validator.convert(&node(object), schema, "");
+    let without_location = |error: &String| error.trim_start_matches(":0: ").to_owned();
+    validator.errors.iter().map(without_location).collect()
+}
+
 pub(crate) fn bullets(items: impl IntoIterator<Item = impl Display>) -> String {
     items.into_iter().map(|item| format!("\n  - {item}")).collect()
 }

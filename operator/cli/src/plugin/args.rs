@@ -36,6 +36,11 @@ pub(super) enum Command {
     Suspend(edit::Args),
     /// Resume a suspended Workspace.
     Resume(edit::Args),
+    /// Print a Workspace for each tofu-controller Terraform object, and list the fields that cannot be mapped.
+    ///
+    /// The Workspaces adopt the existing state and start in PlanOnly mode. Manifests go to standard output, and the list
+    /// to standard error. Nothing in the cluster is changed.
+    Migrate(super::migrate::Args),
     /// Work with PlanPolicies.
     #[command(subcommand)]
     Policy(PolicyCommand),

@@ -8,6 +8,7 @@ mod decide;
 mod edit;
 mod get;
 mod logs;
+mod migrate;
 mod names;
 mod output;
 mod plan;
@@ -74,6 +75,7 @@ async fn run(Cli { connection, command }: Cli, printer: &Printer) -> anyhow::Res
         Command::Policy(PolicyCommand::Test(args)) => {
             return policy::test(&args, namespace.as_deref(), printer);
         }
+        Command::Migrate(args) => migrate::run(client, namespace.as_deref(), &args, printer).await?,
         Command::Completion { shell } => complete::script(shell, printer),
         Command::Get(args) => get::run(client.await?, &args, printer).await?,
         Command::Plan(args) => plan::run(client.await?, &args, printer).await?,

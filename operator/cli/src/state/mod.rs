@@ -190,6 +190,10 @@ async fn push(args: &PushArgs, printer: &Printer) -> anyhow::Result<()> {
     };
     let closed = held.close().await;
     done.and(closed).map_err(told(printer))?;
+    // `terraform state pull` prints an empty state if the backend has none.
+    if instances(&new).next().is_none() && new.outputs.is_empty() {
+        printer.note("Warning: the input has no resources or outputs. Check the backend and workspace that it came from.");
+    }
     // Standard output stays empty, as with Terraform.
     printer.note(&if recovered.state == new {
         format!("The state in {location} is already up to date.")

@@ -1,0 +1,82 @@
+//! Reads `Terraform` objects from the cluster or from manifests.
+
+use std::path::PathBuf;
+
+use anyhow::{Context, bail, ensure};
+use kube::{Client, api::ListParams, core::Request};
+use serde_json::Value as Json;
+
+use crate::{manifest, plugin::cluster::api_error};
+
+const GROUP: &str = "infra.contrib.fluxcd.io";
+/// In order of preference. The fields of the older version are a subset.
+const VERSIONS: [&str; 2] = ["v1alpha2", "v1alpha1"];
+
+pub(super) fn is_supported(api_version: &str) -> bool {
+    api_version
+        .split_once('/')
+        .is_some_and(|(group, version)| group == GROUP && VERSIONS.contains(&version))
+}
+
+/// `namespace` applies to the objects that have none.
+pub(super) fn from_files(paths: &[PathBuf], namespace: Option<&str>) -> anyhow::Result<Vec<Json>> {
+    let documents = manifest::read(paths, |version, kind| {
+        kind == "Terraform" && version.split('/').next() == Some(GROUP)
+    })?;
+    ensure!(
+        !documents.is_empty(),
+        "The input contains no Terraform object with apiVersion {GROUP}/{}.",
+        VERSIONS[0]
+    );
+    let objects = documents.iter().map(|document| {
+        let mut object = document.node.to_json();
+        if let (None, Some(namespace)) = (document.namespace(), namespace) {
+            object["metadata"]["namespace"] = namespace.into();
+        }
+        object
+    });
+    Ok(objects.collect())
+}
+
+pub(super) async fn from_cluster(
+    client: &Client,
+    names: &[String],
+    all_namespaces: bool,
+) -> anyhow::Result<Vec<Json>> {
+    let namespace = (!all_namespaces).then(|| client.default_namespace());
+    let scope = namespace.map_or("any namespace".to_owned(), |name| format!("namespace {name:?}"));
+    let mut objects = list(client, namespace)
+        .await
+        .with_context(|| format!("Failed to list the Terraform objects in {scope}"))?;
+    let is_named = |object: &Json, name: &String| object["metadata"]["name"] == **name;
+    if let Some(name) = names
+        .iter()
+        .find(|name| !objects.iter().any(|object| is_named(object, name)))
+    {
+        bail!("Terraform {name:?} was not found in {scope}.");
+    }
+    objects.retain(|object| names.is_empty() || names.iter().any(|name| is_named(object, name)));
+    ensure!(!objects.is_empty(), "No Terraform objects were found in {scope}.");
+    Ok(objects)
+}
+
+async fn list(client: &Client, namespace: Option<&str>) -> anyhow::Result<Vec<Json>> {
+    #[derive(serde::Deserialize)]
+    struct List {
+        items: Vec<Json>,
+    }
+    let scope = namespace
+        .map(|name| format!("namespaces/{name}/"))
+        .unwrap_or_default();
+    for version in VERSIONS {
+        let request = Request::new(format!("/apis/{GROUP}/{version}/{scope}terraforms"));
+        match client.request_text(request.list(&ListParams::default())?).await {
+            Ok(text) => return Ok(serde_json::from_str::<List>(&text)?.items),
+            Err(kube::Error::Api(status)) if status.code == 404 => {}
+            Err(error) => return Err(api_error(error)),
+        }
+    }
+    bail!(
+        "the cluster does not have tofu-controller's CRD; check the context, or pass manifests with --filename"
+    )
+}

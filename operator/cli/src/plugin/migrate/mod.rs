@@ -1,0 +1,110 @@
+//! `kubectl ashlar migrate`: prints a Workspace for each tofu-controller `Terraform` object. It changes nothing.
+
+mod convert;
+mod fields;
+mod input;
+mod metadata;
+mod runner_pod;
+mod state;
+#[cfg(test)]
+mod tests;
+mod unmapped;
+mod variables;
+
+use std::{collections::BTreeMap, path::PathBuf};
+
+use ashlar_api::{escape_controls, escape_line, to_yaml};
+use ashlar_value::Dialect;
+use kube::Client;
+use serde_json::Value as Json;
+
+use self::convert::{Migration, convert};
+use super::{names, output::document};
+use crate::printer::Printer;
+
+#[derive(clap::Args)]
+pub(super) struct Args {
+    /// Names of Terraform objects. By default, all in the namespace are included.
+    #[arg(value_name = "NAME", value_parser = names::parse, conflicts_with_all = ["all_namespaces", "filenames"])]
+    objects: Vec<String>,
+    /// Include all namespaces.
+    #[arg(short = 'A', long, conflicts_with = "filenames")]
+    all_namespaces: bool,
+    /// Read the objects from this manifest instead of the cluster. Use `-` for standard input. Repeat for several.
+    #[arg(short = 'f', long = "filename", value_name = "FILE")]
+    filenames: Vec<PathBuf>,
+    /// Language dialect of the Workspaces: opentofu, or terraform if the runner image contains Terraform.
+    #[arg(long, default_value = "opentofu")]
+    dialect: Dialect,
+}
+
+pub(super) async fn run(
+    client: impl Future<Output = anyhow::Result<Client>>,
+    namespace: Option<&str>,
+    args: &Args,
+    printer: &Printer,
+) -> anyhow::Result<()> {
+    let objects = if args.filenames.is_empty() {
+        input::from_cluster(&client.await?, &args.objects, args.all_namespaces).await?
+    } else {
+        input::from_files(&args.filenames, namespace)?
+    };
+    let note = |line: &str| printer.note(&escape_line(line));
+    let (mut states, mut failures) = (BTreeMap::new(), 0);
+    for object in &objects {
+        let name = display_name(object);
+        if metadata::is_branch_plan(object) {
+            note(&format!(
+                "Terraform {name}: skipped, because the branch planner created it for a pull request."
+            ));
+            continue;
+        }
+        match convert(object, args.dialect) {
+            Ok(Migration {
+                workspace,
+                state,
+                notes,
+            }) => {
+                printer.result(&format!("---\n{}", manifest(&workspace)));
+                note(&format!(
+                    "Terraform {name}: converted to a PlanOnly Workspace with the state Secret {state}."
+                ));
+                notes.iter().for_each(|line| note(&format!("  - {line}")));
+                let namespace = object["metadata"]["namespace"].as_str();
+                if let Some(other) = states.insert((namespace, state), name) {
+                    note(&format!(
+                        "  - {other} has the same state Secret. Only one Workspace can manage a state."
+                    ));
+                }
+            }
+            Err(errors) => {
+                failures += 1;
+                note(&format!("Terraform {name}: not converted."));
+                errors.iter().for_each(|line| note(&format!("  - {line}")));
+            }
+        }
+    }
+    if !states.is_empty() {
+        note(
+            "The Terraform objects are unchanged. Suspend each one before you set its Workspace's spec.mode to \
+             Manage, or both controllers will apply. See docs/migration.md for the steps.",
+        );
+    }
+    anyhow::ensure!(
+        failures == 0,
+        "Failed to convert {failures} of {} objects.",
+        objects.len()
+    );
+    Ok(())
+}
+
+fn display_name(object: &Json) -> String {
+    let parts = ["namespace", "name"].map(|field| object["metadata"][field].as_str());
+    Vec::from_iter(parts.into_iter().flatten()).join("/")
+}
+
+/// Escaping a character for the terminal can change an unquoted YAML string, so such a manifest is printed as JSON.
+fn manifest(workspace: &Json) -> String {
+    let yaml = to_yaml(workspace);
+    document(workspace, escape_controls(&yaml) == yaml)
+}

@@ -1,0 +1,112 @@
+//! Maps `values`, `vars` and `varsFrom`. In tofu-controller, each takes precedence over the previous one.
+
+use serde_json::{Value as Json, json};
+
+use super::fields::{Fields, Report, compact};
+
+#[derive(Default)]
+pub(super) struct Variables {
+    /// `spec.variables`
+    pub(super) named: Vec<Json>,
+    /// `spec.variablesFrom`
+    pub(super) from: Vec<Json>,
+}
+
+/// Adds an entry to a list that is keyed by `name`. Returns whether it replaced another.
+pub(super) fn upsert(entries: &mut Vec<Json>, entry: Json) -> bool {
+    let before = entries.len();
+    entries.retain(|other| other["name"] != entry["name"]);
+    entries.push(entry);
+    entries.len() == before
+}
+
+pub(super) fn map(spec: &mut Fields, report: &mut Report) -> Variables {
+    let mut variables = Variables::default();
+    match spec.raw("values") {
+        Some(values) if values.to_string().contains("${{") => report.note(
+            "spec.values",
+            "not mapped: it contains a template, which Ashlar does not render. Set the variable `values` in \
+             spec.variables, and pass the inputs as separate variables.",
+        ),
+        Some(values) => variables.named.push(json!({"name": "values", "value": values})),
+        None => {}
+    }
+    for mut variable in spec.objects("vars", report) {
+        let name = variable.required("name", report);
+        let entry = match variable.raw("value") {
+            Some(value) => json!({"name": name, "value": value}),
+            None => json!({"name": name, "hcl": "null"}),
+        };
+        upsert(&mut variables.named, entry);
+        if variable.raw("valueFrom").is_some() {
+            report.note(
+                &variable.path_of("valueFrom"),
+                "not mapped: tofu-controller ignores this field, so using it would change the variable. If you \
+                 want that, set spec.variables[].valueFrom.",
+            );
+        }
+        variable.finish(report);
+    }
+    for reference in spec.objects("varsFrom", report) {
+        add_reference(reference, &mut variables, report);
+    }
+    variables
+}
+
+fn add_reference(mut reference: Fields, variables: &mut Variables, report: &mut Report) {
+    let (kind, name) = (
+        reference.required("kind", report),
+        reference.required("name", report),
+    );
+    let optional = reference.bool("optional", report);
+    let selector = match &*kind {
+        "Secret" => "secretKeyRef",
+        "ConfigMap" => "configMapKeyRef",
+        _ => return report.error(&reference.path_of("kind"), "expected Secret or ConfigMap."),
+    };
+    let keys = reference.strings("varsKeys", report);
+    if keys.is_empty() {
+        let entry = [
+            ("kind", json!(kind)),
+            ("name", json!(name)),
+            ("optional", json!(optional)),
+        ];
+        variables.from.push(compact(entry));
+        if !variables.named.is_empty() {
+            let names = Vec::from_iter(variables.named.iter().filter_map(|entry| entry["name"].as_str()));
+            report.note(
+                &reference.path,
+                format!(
+                    "mapped, but its keys no longer override spec.variables ({}). Remove from that list any \
+                     variable that the {kind} also sets.",
+                    names.join(", ")
+                ),
+            );
+        }
+    }
+    for pattern in &keys {
+        let (key, variable) = pattern.split_once(':').unwrap_or((pattern, pattern));
+        if key.is_empty() || variable.is_empty() || variable.contains(':') {
+            report.error(
+                &reference.path_of("varsKeys"),
+                "expected entries of the form KEY or KEY:VARIABLE.",
+            );
+        }
+        let source = compact([
+            ("name", json!(name)),
+            ("key", json!(key)),
+            ("optional", json!(optional)),
+        ]);
+        let entry = json!({"name": variable, "valueFrom": {selector: source}});
+        if upsert(&mut variables.named, entry) && (optional || kind == "ConfigMap") {
+            report.note(
+                &reference.path,
+                format!(
+                    "mapped, but {variable} no longer falls back to its earlier value if the key is missing. Make \
+                     that value the variable's default."
+                ),
+            );
+        }
+    }
+    reference.finish(report);
+}
