@@ -6,6 +6,7 @@ use std::{
     net::TcpListener,
     path::PathBuf,
     process::{Child, Command, Stdio},
+    sync::{Mutex, MutexGuard, PoisonError},
 };
 
 use anyhow::{Context, Result};
@@ -29,6 +30,12 @@ pub struct Flux {
 }
 
 impl Flux {
+    /// Flux's CRDs are shared by the whole cluster, so a scenario holds this lock while it uses them.
+    pub fn lock() -> MutexGuard<'static, ()> {
+        static LOCK: Mutex<()> = Mutex::new(());
+        LOCK.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
     /// Removes the kinds, which an earlier run may have left.
     pub fn uninstall(namespace: &Namespace) -> Result<()> {
         let definitions = namespace.bench.flux_definitions.display().to_string();

@@ -222,6 +222,7 @@ fn offer(namespace: &Namespace, url: &str, digest: &str) -> Result<()> {
 
 #[test]
 fn fluxs_objects_are_followed_and_their_artifacts_verified() -> Result<()> {
+    let _exclusive = Flux::lock();
     let bench = Bench::open()?;
     let namespace = Namespace::new(&bench, "flux")?;
     let hosts = Hosts::start(&bench)?;
