@@ -75,6 +75,17 @@ impl<'a> Shell<'a> {
     }
 }
 
+/// Must be dropped while Flux runs, because its finalizer would block another scenario from removing the CRDs.
+struct DeleteRepositories<'a>(&'a Namespace);
+
+impl Drop for DeleteRepositories<'_> {
+    fn drop(&mut self) {
+        let _ = self
+            .0
+            .kubectl(&["delete", "gitrepositories", "--all", "--timeout=60s"]);
+    }
+}
+
 /// The parts of tofu-controller's CRD that the plugin depends on.
 fn install_crd(namespace: &Namespace) -> Result<()> {
     let name = "terraforms.infra.contrib.fluxcd.io";
@@ -147,6 +158,7 @@ fn tofu_controller_objects_are_adopted_without_changes() -> Result<()> {
 
     let _exclusive = Flux::lock();
     let _flux = Flux::start(&namespace)?;
+    let _cleanup = DeleteRepositories(&namespace);
     hosts.commit("infra", &[("live/main.tf", MODULE)])?;
     let url = format!("http://{}/git/infra.git", hosts.address("http"));
     let repository = json!({
