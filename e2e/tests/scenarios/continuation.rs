@@ -132,7 +132,11 @@ fn an_apply_continues_after_its_timeout() -> Result<()> {
     let namespace = Namespace::new(&Bench::open()?, "timeout")?;
     let _operator = Operator::start(&namespace, &[])?;
     let env = json!([{"name": "KILN_DIR", "value": namespace.world.path()}, {"name": "KILN_SLOW", "value": "11000:create kiln_pot a"}]);
-    namespace.apply(&kiln::workspace(&namespace, &module("a"), json!({"timeout": "10s", "env": env})))?;
+    namespace.apply(&kiln::workspace(
+        &namespace,
+        &module("a"),
+        json!({"timeout": "10s", "env": env}),
+    ))?;
     let digest = namespace.pending(kiln::NAME, "")?;
     namespace.approve(kiln::NAME, &digest)?;
     let workspace = namespace.wait(kiln::NAME, "the rest is applied or needs approval", |workspace| {
@@ -140,6 +144,10 @@ fn an_apply_continues_after_its_timeout() -> Result<()> {
         let is_waiting = workspace["status"]["approval"]["state"] == "Pending";
         (plan["digest"] != digest && (is_waiting || plan["standing"] == "Applied")).then(|| workspace.clone())
     })?;
-    assert_eq!(namespace.world.pots()?, ["pot-a-1", "pot-a-first-1", "pot-a-last-1"], "{workspace:#}");
+    assert_eq!(
+        namespace.world.pots()?,
+        ["pot-a-1", "pot-a-first-1", "pot-a-last-1"],
+        "{workspace:#}"
+    );
     Ok(())
 }

@@ -11,6 +11,7 @@ mod fleet;
 mod layers;
 mod measure;
 mod schema;
+mod state;
 mod table;
 mod tree;
 mod tree_config;
@@ -31,6 +32,7 @@ enum What {
     Eval(eval::Args),
     Fleet(fleet::Args),
     Schema(schema::Args),
+    State(state::Args),
     Tree(tree::Args),
     Warm(warm::Args),
 }
@@ -41,6 +43,7 @@ pub(crate) fn run(args: &Args) -> Result<()> {
         What::Eval(args) => eval::run(args),
         What::Fleet(args) => fleet::run(args),
         What::Schema(args) => schema::run(args),
+        What::State(args) => state::run(args),
         What::Tree(args) => tree::run(args),
         What::Warm(args) => warm::run(args),
     }

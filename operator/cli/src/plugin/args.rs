@@ -2,7 +2,7 @@
 
 use clap::{Parser, Subcommand};
 
-use super::{connection::ConnectionArgs, decide, edit, logs, migrate, operation, output::ListArgs, plan, policy};
+use super::{connection::ConnectionArgs, decide, edit, logs, operation, output::ListArgs, plan, policy};
 
 /// Work with Ashlar Workspaces in a cluster.
 #[derive(Parser)]

@@ -103,7 +103,7 @@ async fn a_lock_is_taken_over_only_from_a_replica_that_is_gone() {
         .await;
     let told = busy(world.ask().await).to_string();
     assert!(
-        told.contains("ada@host since 2020-01-01T00:00:00Z") && told.contains("force-unlock cli"),
+        told.contains("ada@host since 2020-01-01T00:00:00Z") && told.contains("force-unlock WORKSPACE cli"),
         "{told}"
     );
 }

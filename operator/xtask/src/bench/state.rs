@@ -1,0 +1,180 @@
+//! `cargo xtask bench state`: saving, loading and restoring a large state in a cluster.
+
+use std::fmt::Write as _;
+use std::fs;
+use std::os::unix::process::CommandExt as _;
+use std::path::{Path, PathBuf};
+use std::process::Command;
+
+use anyhow::{Context, Result, ensure};
+use ashlar_xtask::cluster::Cluster;
+use ashlar_xtask::tools::{self, Group};
+use serde_json::{Value, json};
+use sha2::{Digest, Sha256};
+
+use super::{measure, table};
+use crate::cargo::{Profile, ashlar_or_build};
+use crate::testbed::{Scratch, Testbed};
+
+const NAME: &str = "large";
+
+/// Measure saving, loading and restoring a large state in a cluster.
+#[derive(clap::Args)]
+pub(crate) struct Args {
+    /// Number of resource instances.
+    #[arg(long, default_value_t = 50_000, value_parser = clap::value_parser!(u32).range(1..))]
+    resources: u32,
+    /// Measure this binary instead of building one.
+    #[arg(long, value_name = "PROGRAM")]
+    ashlar: Option<PathBuf>,
+    /// Cargo profile of the build.
+    #[arg(long, value_enum, default_value = "optimized", conflicts_with = "ashlar")]
+    profile: Profile,
+    /// Update the results in benches/README.md.
+    #[arg(long)]
+    write: bool,
+}
+
+pub(super) fn run(args: &Args) -> Result<()> {
+    let ashlar = ashlar_or_build(args.ashlar.as_deref(), args.profile)?;
+    let tools = tools::build(&[Group::Kube, Group::Helm])?;
+    let mut text = format!(
+        "{}\n\n| State | File | Save | Load | Restore | In etcd | With two earlier versions |\n|---|---:|---:|---:|---:|---:|---:|\n",
+        measure::machine()?
+    );
+    let scratch = Scratch::new()?;
+    let directory = scratch.path.clone();
+    let cluster = Cluster::up(&scratch.cluster(), &tools)?;
+    let mut testbed = Testbed::install(scratch, cluster, &tools, &ashlar, &[])?;
+    for namespace in ["unencrypted", "encrypted"] {
+        let case = Case {
+            ashlar: &ashlar,
+            kubeconfig: testbed.cluster.kubeconfig(),
+            directory: &directory,
+            namespace,
+        };
+        let row = case.measure(&mut testbed, args.resources);
+        writeln!(text, "{}", testbed.diagnose(row, &[])?)?;
+    }
+    table::publish("state", &text, args.write)
+}
+
+struct Case<'a> {
+    ashlar: &'a Path,
+    kubeconfig: PathBuf,
+    directory: &'a Path,
+    namespace: &'a str,
+}
+
+impl Case<'_> {
+    /// Returns a row of the table.
+    fn measure(&self, testbed: &mut Testbed, resources: u32) -> Result<String> {
+        let (namespace, file) = (self.namespace, self.directory.join("input.tfstate"));
+        let original = state(resources, 1);
+        fs::write(&file, serde_json::to_vec_pretty(&original)?)?;
+        testbed.create_namespace(namespace)?;
+        let mut spec = json!({"source": {"inline": {"files": {"main.tf": ""}}}, "suspend": true, "approval": {"policy": "Auto"}});
+        if namespace == "encrypted" {
+            let keys = json!({"metadata": {"name": "keys"}, "stringData": {"key": hex::encode(Sha256::digest("key"))}});
+            testbed.api.post(&self.secrets(), &keys)?;
+            spec["state"] = json!({"encryption": {"secretRef": {"name": "keys"}, "activeKey": "key"}});
+        }
+        self.run("ashlar", &["state", "push", "--suffix", NAME, "input.tfstate"])?;
+        let alone = self.stored_bytes(testbed)?;
+        testbed.api.create_workspace(namespace, NAME, &spec)?;
+
+        testbed.start_replicas(1)?;
+        self.run(
+            "kubectl-ashlar",
+            &["taint", NAME, "terraform_data.item[0]", "--timeout=10m"],
+        )?;
+        let restore = self.run(
+            "kubectl-ashlar",
+            &["state", "restore", NAME, "1", "--timeout=10m"],
+        )?;
+        let operator_peak = testbed
+            .replicas
+            .first()
+            .context("there is no replica")?
+            .peak_memory()?;
+        testbed.stop_replicas()?;
+        let with_history = self.stored_bytes(testbed)?;
+
+        let load = self.run("ashlar", &["state", "pull", "--suffix", NAME])?;
+        let output = fs::read(self.directory.join("output"))?;
+        let restored: Value = serde_json::from_slice(&output)?;
+        ensure!(
+            restored["resources"] == original["resources"],
+            "the restored state differs from the original"
+        );
+        fs::write(&file, serde_json::to_vec_pretty(&state(resources, 10))?)?;
+        let save = self.run("ashlar", &["state", "push", "--suffix", NAME, "input.tfstate"])?;
+
+        let megabytes = |bytes: u64| format!("{:.1} MB", bytes as f64 / 1e6);
+        let costs = [
+            (save.wall, save.peak),
+            (load.wall, load.peak),
+            (restore.wall, operator_peak),
+        ]
+        .map(|(wall, peak)| format!("{:.1} s, {:.0} MB", wall.as_secs_f64(), peak as f64 / 1e6));
+        let (size, costs) = (megabytes(output.len() as u64), costs.join(" | "));
+        Ok(format!(
+            "| {namespace} | {size} | {costs} | {} | {} |",
+            megabytes(alone),
+            megabytes(with_history)
+        ))
+    }
+
+    /// The program's name selects the CLI or the kubectl plugin.
+    fn run(&self, name: &str, arguments: &[&str]) -> Result<measure::Cost> {
+        let mut command = Command::new(self.ashlar);
+        command
+            .arg0(name)
+            .args(arguments)
+            .args(["--namespace", self.namespace]);
+        command
+            .current_dir(self.directory)
+            .env("KUBECONFIG", &self.kubeconfig);
+        measure::run(&mut command, &self.directory.join("output"))
+    }
+
+    fn secrets(&self) -> String {
+        format!("/api/v1/namespaces/{}/secrets", self.namespace)
+    }
+
+    /// The decoded data of the state, its history and their chunks. Stored plans are left out.
+    fn stored_bytes(&self, testbed: &Testbed) -> Result<u64> {
+        let list = testbed.api.get(&self.secrets())?;
+        let secrets = list["items"].as_array().into_iter().flatten();
+        let is_plan = |secret: &&Value| {
+            secret["metadata"]["name"]
+                .as_str()
+                .is_some_and(|name| name.starts_with("ashlar-plan-"))
+        };
+        let values = secrets
+            .filter(|secret| !is_plan(secret))
+            .filter_map(|secret| secret["data"].as_object())
+            .flatten();
+        Ok(values
+            .filter_map(|(_, value)| value.as_str())
+            .map(|base64| base64.len() as u64 * 3 / 4)
+            .sum())
+    }
+}
+
+/// Each instance has 32 random bytes, which do not compress.
+fn state(resources: u32, serial: u32) -> Value {
+    let instances = (0..resources).map(|index| {
+        let random = hex::encode(Sha256::digest(index.to_string()));
+        let input = json!({"value": format!("arn:example:service:region:account:item/{}", &random[32..]), "type": "string"});
+        json!({
+            "index_key": index, "schema_version": 0, "sensitive_attributes": [], "identity_schema_version": 0,
+            "attributes": {"id": &random[..32], "input": input, "output": input, "triggers_replace": null},
+        })
+    });
+    let resource = json!({
+        "mode": "managed", "type": "terraform_data", "name": "item",
+        "provider": "provider[\"terraform.io/builtin/terraform\"]", "instances": Vec::from_iter(instances),
+    });
+    json!({"version": 4, "terraform_version": "1.15.5", "serial": serial, "lineage": "benchmark", "outputs": {}, "resources": [resource]})
+}
