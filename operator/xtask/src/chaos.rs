@@ -15,6 +15,7 @@ use ashlar_xtask::tools::{self, Group};
 use sha2::{Digest as _, Sha256};
 
 use crate::cargo::{Profile, ashlar_or_build};
+use crate::testbed::kiln::{self, World};
 use crate::testbed::{Scratch, Testbed, Workspace};
 use workload::Workload;
 
@@ -53,33 +54,24 @@ pub(crate) fn run(args: &Args) -> Result<()> {
     let ashlar = ashlar_or_build(args.ashlar.as_deref(), Profile::Dev)?;
     let tools = tools::build(&[Group::Kube, Group::Helm, Group::Providers])?;
     let scratch = Scratch::new()?;
-    let world = scratch.path.join("world");
-    fs::create_dir(&world)?;
-    let log = world.join("ops.jsonl");
-    fs::write(&log, "")?;
-    let values = [
-        format!(
-            "providerMirrors={{{}}}",
-            tools.path("ASHLAR_PLUGIN_MIRROR")?.display()
-        ),
-        format!("writableFolders={{{}}}", world.display()),
-    ];
+    let world = World::create(scratch.path.join("world"))?;
+    let values = kiln::chart_values(&tools, &world.0)?;
     let cluster = Cluster::up(&scratch.cluster(), &tools)?;
     let mut testbed = Testbed::install(scratch, cluster, &tools, &ashlar, &values)?;
-    let result = test(&mut testbed, args, &ashlar, &world, &log);
-    testbed.diagnose(result, &[log])
+    let result = test(&mut testbed, args, &world);
+    testbed.diagnose(result, &[world.log_path()])
 }
 
-fn test(testbed: &mut Testbed, args: &Args, ashlar: &Path, world: &Path, log: &Path) -> Result<()> {
+fn test(testbed: &mut Testbed, args: &Args, world: &World) -> Result<()> {
     testbed.create_namespace(workload::NAMESPACE)?;
     testbed.start_replicas(REPLICAS)?;
-    let mut workload = Workload::new(world, args.workspaces.into());
-    let kills = disrupt(testbed, args, &mut workload, log)?;
+    let mut workload = Workload::new(&world.0, args.workspaces.into());
+    let kills = disrupt(testbed, args, &mut workload, world)?;
     // A fleet that does not converge is still checked.
-    let converged = converge(testbed, &workload, log);
+    let converged = converge(testbed, &workload, &world.log_path());
 
-    let changes = check::analyze(&fs::read_to_string(log)?)?;
-    let inventory = inventory::read(testbed, ashlar, world)?;
+    let changes = check::analyze(world.log()?);
+    let inventory = inventory::read(testbed, world)?;
     let untracked = check::untracked(&changes, &inventory);
     let interrupting_kills = check::interrupting_kills(&changes, &kills);
     for (label, count) in [
@@ -118,7 +110,7 @@ fn test(testbed: &mut Testbed, args: &Args, ashlar: &Path, world: &Path, log: &P
 }
 
 /// Runs the workload and kills replicas. Returns the number of lines in the provider's log at each kill.
-fn disrupt(testbed: &mut Testbed, args: &Args, workload: &mut Workload, log: &Path) -> Result<Vec<usize>> {
+fn disrupt(testbed: &mut Testbed, args: &Args, workload: &mut Workload, world: &World) -> Result<Vec<usize>> {
     let (mut killed, mut positions) = (Vec::new(), Vec::new());
     let kills = args.seconds / args.kill_every;
     let mut kill = 1;
@@ -133,7 +125,7 @@ fn disrupt(testbed: &mut Testbed, args: &Args, workload: &mut Workload, log: &Pa
         }
         let victim = usize::from(Sha256::digest(format!("{}/{kill}", args.seed))[0]) % REPLICAS;
         let id = testbed.replicas[victim].id.clone();
-        let changes = check::analyze(&read_log(log)?)?;
+        let changes = check::analyze(world.log()?);
         let previous_kill = positions.last().copied().unwrap_or(0);
         let is_applying = changes
             .unfinished_since(previous_kill)
@@ -144,18 +136,11 @@ fn disrupt(testbed: &mut Testbed, args: &Args, workload: &mut Workload, log: &Pa
             killed.push(id);
             testbed.add_replica()?;
             // Read last, when the victim's providers have exited too.
-            positions.push(read_log(log)?.lines().count());
+            positions.push(world.log()?.len());
             kill += 1;
         }
     }
     Ok(positions)
-}
-
-/// Reads the provider's log without a line that is still being written.
-fn read_log(log: &Path) -> Result<String> {
-    let mut text = fs::read_to_string(log)?;
-    text.truncate(text.rfind('\n').map_or(0, |end| end + 1));
-    Ok(text)
 }
 
 /// Waits until every Workspace is Ready or has stopped with `UncertainChanges`, and the provider is idle.

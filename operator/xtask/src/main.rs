@@ -14,6 +14,7 @@ mod check;
 mod control_plane;
 mod dist;
 mod e2e;
+mod faults;
 mod fuzz;
 mod generate;
 mod lint;
@@ -47,6 +48,7 @@ enum Task {
     Cluster(control_plane::Args),
     Dist(dist::Args),
     E2e(e2e::Args),
+    Faults(faults::Args),
     Fuzz(fuzz::Args),
     Gen(generate::Args),
     Lint(lint::Args),
@@ -66,6 +68,7 @@ fn main() -> ExitCode {
         Task::Cluster(args) => control_plane::run(&args),
         Task::Dist(args) => dist::run(&args),
         Task::E2e(args) => e2e::run(&args),
+        Task::Faults(args) => faults::run(&args),
         Task::Fuzz(args) => fuzz::run(&args),
         Task::Gen(args) => generate::run(&args),
         Task::Lint(args) => lint::run(&args),

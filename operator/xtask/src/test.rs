@@ -12,7 +12,7 @@ use ashlar_xtask::tools::{self, Group};
 use crate::cargo::{self, Profile, build_ashlar};
 use crate::step::{self, Count, Step};
 use crate::targets::Suite;
-use crate::{check, dist, e2e, lint, node, quickstart};
+use crate::{check, dist, e2e, faults, lint, node, quickstart};
 
 /// Run all checks and tests, including the end-to-end tests.
 #[derive(clap::Args)]
@@ -56,8 +56,13 @@ pub(crate) fn run(Args {}: &Args) -> Result<()> {
         Step::new("kubernetes provider against Terraform", || {
             conformance("real tests/real --filter kubernetes")
         }),
-        Step::new("end to end", || e2e::fresh(&[], false, None).map(Some)),
     ]);
+    let scenarios = Step::new("end to end", || e2e::fresh(&[], false, None).map(Some));
+    steps.extend(Step::during(
+        "fault injection sample",
+        faults::sample,
+        vec![scenarios],
+    ));
     let on_node = Step::new("end to end on a node", || node::test_in_ci().map(Some));
     steps.extend(Step::during(
         "end to end with Jobs",

@@ -2,15 +2,18 @@
 
 mod api;
 mod exit_hook;
+pub(crate) mod kiln;
+mod launcher;
 mod replica;
 mod watch;
 
 use std::fs;
 use std::path::{Path, PathBuf};
+use std::process::Command;
 use std::thread::sleep;
 use std::time::{Duration, Instant};
 
-use anyhow::{Result, ensure};
+use anyhow::{Context, Result, ensure};
 use ashlar_xtask::cluster::Cluster;
 use ashlar_xtask::process::{self, Progress};
 use ashlar_xtask::release::Release;
@@ -19,6 +22,7 @@ use serde_json::json;
 
 pub(crate) use api::Api;
 use exit_hook::ExitHook;
+pub(crate) use launcher::Launcher;
 pub(crate) use replica::Replica;
 pub(crate) use watch::{Watch, Workspace};
 
@@ -93,7 +97,7 @@ impl Testbed {
                 .args(["wait", "crd", "--all", "--for=condition=Established"]),
         )?;
         let process_group = ExitHook::new("kill -KILL 0", &[])?;
-        let api = Api::start(&cluster, &scratch.path, &process_group)?;
+        let api = Api::start(cluster.kubectl(), &scratch.path, &process_group)?;
         Ok(Self {
             replicas: Vec::new(),
             watch: Watch::start(api.clone()),
@@ -181,6 +185,20 @@ impl Testbed {
             progress.tick();
             sleep(Duration::from_millis(100));
         }
+    }
+
+    /// The objects in the state of a Workspace, including those that are only in its journal.
+    pub(crate) fn pots_in_state(&self, namespace: &str, name: &str) -> Result<Vec<kiln::Pot>> {
+        let state = process::output(
+            Command::new(&self.ashlar)
+                .args(["state", "pull", "--namespace", namespace, "--suffix", name])
+                .current_dir(&self.scratch.path)
+                .env_clear()
+                .env("KUBECONFIG", self.cluster.kubeconfig()),
+        )?;
+        let state =
+            serde_json::from_str(&state).with_context(|| format!("cannot parse the state of {name}"))?;
+        kiln::pots_in(&state)
     }
 
     /// Copies the replicas' logs, the Workspaces and `files` to a directory that is not deleted, and returns its path.

@@ -2,18 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use anyhow::{Context, Result};
-use serde::Deserialize;
-
-/// A line of the provider's `ops.jsonl`.
-#[derive(Default, Deserialize)]
-#[serde(default)]
-struct Entry {
-    event: String,
-    op: String,
-    key: String,
-    result: String,
-}
+use crate::testbed::kiln::{Entry, Pot};
 
 /// A create, update or delete that started and never finished.
 pub(super) struct Interrupted {
@@ -53,12 +42,10 @@ struct History {
 ///
 /// A create may start only once, because an interrupted one may have taken effect. An update or delete may start again
 /// until it succeeds, because a refresh shows whether it is still needed.
-pub(super) fn analyze(log: &str) -> Result<Changes> {
+pub(super) fn analyze(log: Vec<Entry>) -> Changes {
     let mut histories = BTreeMap::<(String, String), History>::new();
-    for (line, text) in log.lines().enumerate() {
-        let entry: Entry = serde_json::from_str(text)
-            .with_context(|| format!("cannot parse line {} of ops.jsonl", line + 1))?;
-        if !["create", "update", "delete"].contains(&entry.op.as_str()) {
+    for (line, entry) in log.into_iter().enumerate() {
+        if !entry.is_change() {
             continue;
         }
         let is_create = entry.op == "create";
@@ -89,7 +76,7 @@ pub(super) fn analyze(log: &str) -> Result<Changes> {
                 line,
             }));
     }
-    Ok(changes)
+    changes
 }
 
 /// Number of kills that were the first after the start of an interrupted change. `kills` has the log's length at each.
@@ -103,16 +90,10 @@ pub(super) fn interrupting_kills(changes: &Changes, kills: &[usize]) -> usize {
         .len()
 }
 
-#[derive(Deserialize)]
-pub(super) struct Object {
-    id: String,
-    name: String,
-}
-
 #[derive(Default)]
 pub(super) struct Inventory {
     /// The objects that exist in the provider.
-    pub(super) objects: Vec<Object>,
+    pub(super) objects: Vec<Pot>,
     /// The IDs in all states.
     pub(super) in_state: BTreeSet<String>,
     /// The names of the objects in `status.run.uncertain`.
@@ -136,17 +117,20 @@ pub(super) fn untracked(changes: &Changes, inventory: &Inventory) -> Vec<String>
 
 #[cfg(test)]
 mod tests {
-    use serde_json::json;
-
     use super::*;
 
     /// Analyzes entries written as `EVENT OP NAME`, separated by commas.
     fn changes(entries: &str) -> Changes {
         let line = |entry: &str| {
             let words: Vec<&str> = entry.split_whitespace().collect();
-            json!({"event": words[0], "op": words[1], "key": words[2], "result": "ok"}).to_string()
+            Entry {
+                event: words[0].to_owned(),
+                op: words[1].to_owned(),
+                key: words[2].to_owned(),
+                result: "ok".to_owned(),
+            }
         };
-        analyze(&entries.split(',').map(line).collect::<Vec<_>>().join("\n")).unwrap()
+        analyze(entries.split(',').map(line).collect())
     }
 
     #[test]
@@ -181,9 +165,10 @@ mod tests {
 
     #[test]
     fn objects_must_be_in_a_state_or_reported() {
-        let object = |name: &str| Object {
+        let object = |name: &str| Pot {
             id: format!("pot-{name}-1"),
             name: name.to_owned(),
+            ..Pot::default()
         };
         let inventory = Inventory {
             objects: vec![object("stored"), object("reported"), object("lost")],

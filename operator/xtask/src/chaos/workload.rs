@@ -8,7 +8,7 @@ use std::path::{Path, PathBuf};
 use anyhow::Result;
 use serde_json::{Value, json};
 
-use crate::testbed::{Testbed, Workspace};
+use crate::testbed::{Testbed, Workspace, kiln};
 
 pub(super) const NAMESPACE: &str = "chaos";
 
@@ -119,8 +119,5 @@ fn source(index: usize, generation: u64) -> Value {
             "resource \"kiln_pot\" \"p{number}\" {{\n  name = \"{name}\"\n  glaze = \"{glaze}\"\n  delay_ms = {delay}\n}}\n"
         )
     };
-    json!({"inline": {"files": {
-        "versions.tf": "terraform {\n  required_providers {\n    kiln = { source = \"forge.test/studio/kiln\" }\n  }\n}\n",
-        "main.tf": pot(generation, "updated") + &pot(generation + 1, "created"),
-    }}})
+    kiln::source(&(pot(generation, "updated") + &pot(generation + 1, "created")))
 }

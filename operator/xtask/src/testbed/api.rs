@@ -4,11 +4,11 @@ use std::fs::File;
 use std::io::{self, BufRead as _, BufReader, Write as _};
 use std::os::unix::net::UnixStream;
 use std::path::{Path, PathBuf};
+use std::process::Command;
 use std::thread;
 use std::time::{Duration, Instant};
 
 use anyhow::{Context, Result, bail, ensure};
-use ashlar_xtask::cluster::Cluster;
 use ashlar_xtask::process;
 use serde_json::{Value, json};
 
@@ -21,16 +21,15 @@ const MAX_ATTEMPTS: u32 = 30;
 
 #[derive(Clone)]
 pub(crate) struct Api {
-    socket: PathBuf,
+    pub(super) socket: PathBuf,
 }
 
 impl Api {
-    pub(super) fn start(cluster: &Cluster, directory: &Path, group: &ExitHook) -> Result<Self> {
+    pub(super) fn start(mut kubectl: Command, directory: &Path, group: &ExitHook) -> Result<Self> {
         let (socket, log) = (directory.join("api"), directory.join("proxy.log"));
         let file = File::create(&log)?;
         let mut proxy = group.spawn_in_group(
-            cluster
-                .kubectl()
+            kubectl
                 .args(["proxy", "--unix-socket"])
                 .arg(&socket)
                 .stdout(file.try_clone()?)
@@ -62,11 +61,11 @@ impl Api {
         self.write("PATCH", &format!("{}/{name}", workspaces_in(namespace)), patch)
     }
 
-    pub(super) fn post(&self, path: &str, body: &Value) -> Result<()> {
+    pub(crate) fn post(&self, path: &str, body: &Value) -> Result<()> {
         self.write("POST", path, body)
     }
 
-    pub(super) fn get(&self, path: &str) -> Result<Value> {
+    pub(crate) fn get(&self, path: &str) -> Result<Value> {
         Ok(serde_json::from_reader(self.request("GET", path, "")?)?)
     }
 

@@ -42,7 +42,7 @@ impl Replica {
         Ok(kibibytes.parse::<u64>()? * 1024)
     }
 
-    pub(super) fn check_running(&mut self) -> Result<()> {
+    pub(crate) fn check_running(&mut self) -> Result<()> {
         if let Some(status) = self.child.try_wait()? {
             let log = process::tail(&self.log, 4000)?;
             bail!("replica {} exited ({status}); its log ends:\n{log}", self.id);
@@ -50,11 +50,15 @@ impl Replica {
         Ok(())
     }
 
-    pub(super) fn terminate(&self) -> Result<()> {
-        Ok(kill_process(Pid::from_child(&self.child), Signal::TERM)?)
+    pub(crate) fn terminate(&self) -> Result<()> {
+        self.signal(Signal::TERM)
     }
 
-    pub(super) fn wait_for_exit(mut self) -> Result<()> {
+    pub(crate) fn signal(&self, signal: Signal) -> Result<()> {
+        Ok(kill_process(Pid::from_child(&self.child), signal)?)
+    }
+
+    pub(crate) fn wait_for_exit(mut self) -> Result<()> {
         let start = Instant::now();
         while self.child.try_wait()?.is_none() {
             ensure!(

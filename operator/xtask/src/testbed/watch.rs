@@ -106,8 +106,18 @@ impl Workspace {
     }
 
     pub(crate) fn has_stopped_as_uncertain(&self) -> bool {
-        self.ready_condition()
-            .is_some_and(|ready| ready.reason == "UncertainChanges")
+        self.reason() == Some("UncertainChanges")
+    }
+
+    /// The reason of the `Ready` condition.
+    pub(crate) fn reason(&self) -> Option<&str> {
+        self.ready_condition().map(|ready| ready.reason.as_str())
+    }
+
+    /// The addresses in `status.run.uncertain`.
+    pub(crate) fn uncertain(&self) -> impl Iterator<Item = &str> {
+        let changes = self.status.run.iter().flat_map(|run| &run.uncertain);
+        changes.map(|change| change.address.as_str())
     }
 }
 
@@ -136,7 +146,7 @@ pub(crate) struct Status {
     pub(crate) run: Option<Run>,
     pub(crate) lock: Option<Lock>,
     pub(crate) state: Option<serde::de::IgnoredAny>,
-    plan: Option<serde::de::IgnoredAny>,
+    pub(crate) plan: Option<Plan>,
     conditions: Vec<Condition>,
     next_run_at: Option<String>,
 }
@@ -148,6 +158,17 @@ struct Condition {
     status: String,
     reason: String,
     observed_generation: u64,
+}
+
+#[derive(Clone, Deserialize)]
+pub(crate) struct Plan {
+    pub(crate) digest: String,
+    pub(crate) diff: Option<PlanRef>,
+}
+
+#[derive(Clone, Deserialize)]
+pub(crate) struct PlanRef {
+    pub(crate) name: String,
 }
 
 #[derive(Deserialize)]

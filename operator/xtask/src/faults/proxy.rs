@@ -1,0 +1,223 @@
+//! A proxy between the replicas of one trial and the API server. It records their requests and injects one fault.
+
+use std::io::{self, Read as _, Write as _};
+use std::net::{Shutdown, SocketAddr, TcpListener, TcpStream};
+use std::os::unix::net::UnixStream;
+use std::path::{Path, PathBuf};
+use std::sync::mpsc::{self, Receiver, Sender};
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::thread;
+use std::time::{Duration, Instant};
+
+use anyhow::Result;
+use serde_json::Value;
+
+use super::check::FencedWrite;
+use super::http::{self, Request};
+use super::point::{self, Fault, Point, RequestId};
+
+/// How long a stale watch delivers no events.
+pub(super) const WATCH_DELAY: Duration = Duration::from_secs(15);
+
+/// The request of the fault point has arrived. The proxy holds it, or its response, until this is dropped.
+pub(super) struct Hit {
+    /// Whether an earlier request has tried to acquire the state lock.
+    pub(super) follows_lock: bool,
+    _release: Sender<()>,
+}
+
+pub(super) struct Proxy {
+    pub(super) address: SocketAddr,
+    shared: Arc<Shared>,
+}
+
+struct Shared {
+    upstream: PathBuf,
+    state: Mutex<State>,
+}
+
+#[derive(Default)]
+struct State {
+    /// The labelled requests since [`Proxy::arm`].
+    requests: Vec<RequestId>,
+    armed: Option<(Point, Sender<Hit>)>,
+    writes: Vec<FencedWrite>,
+    stale_until: Option<Instant>,
+    watches: Vec<Arc<UnixStream>>,
+    /// One line for each labelled request, for diagnosis.
+    transcript: Vec<String>,
+    is_closed: bool,
+}
+
+impl Proxy {
+    pub(super) fn start(upstream: &Path) -> Result<Self> {
+        let listener = TcpListener::bind(("127.0.0.1", 0))?;
+        let proxy = Self {
+            address: listener.local_addr()?,
+            shared: Arc::new(Shared {
+                upstream: upstream.to_owned(),
+                state: Mutex::default(),
+            }),
+        };
+        let shared = proxy.shared.clone();
+        thread::spawn(move || {
+            for client in listener.incoming().flatten() {
+                if shared.state().is_closed {
+                    return;
+                }
+                let shared = shared.clone();
+                thread::spawn(move || {
+                    // A killed replica also causes errors, so they do not fail the trial.
+                    if let Err(error) = shared.serve(client) {
+                        shared.state().transcript.push(format!("error: {error:#}"));
+                    }
+                });
+            }
+        });
+        Ok(proxy)
+    }
+
+    /// Starts to count requests, and waits for that of `point`.
+    pub(super) fn arm(&self, point: Option<&Point>) -> Receiver<Hit> {
+        let (sender, receiver) = mpsc::channel();
+        let mut state = self.shared.state();
+        state.requests.clear();
+        state.armed = point.map(|point| (point.clone(), sender));
+        receiver
+    }
+
+    pub(super) fn requests(&self) -> Vec<RequestId> {
+        self.shared.state().requests.clone()
+    }
+
+    /// The writes to the state and the journal that the API server has accepted.
+    pub(super) fn writes(&self) -> Vec<FencedWrite> {
+        self.shared.state().writes.clone()
+    }
+
+    pub(super) fn transcript(&self) -> String {
+        self.shared.state().transcript.join("\n")
+    }
+}
+
+impl Drop for Proxy {
+    fn drop(&mut self) {
+        let mut state = self.shared.state();
+        state.is_closed = true;
+        for watch in state.watches.drain(..) {
+            let _ = watch.shutdown(Shutdown::Both);
+        }
+        // Wakes the thread that accepts connections.
+        let _ = TcpStream::connect(self.address);
+    }
+}
+
+impl Shared {
+    fn state(&self) -> MutexGuard<'_, State> {
+        self.state.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    fn serve(&self, mut client: TcpStream) -> Result<()> {
+        let Some(request) = Request::read(&client)? else {
+            return Ok(());
+        };
+        if point::is_watch(&request.target) {
+            return self.relay_watch(&request, client);
+        }
+        let response = match self.register(&request) {
+            None => self.forward(&request)?,
+            Some((fault, report)) => self.inject(fault, &request, report)?,
+        };
+        Ok(client.write_all(&response)?)
+    }
+
+    /// Counts the request. If it is the awaited one, returns the fault and a function that blocks until the [`Hit`] is dropped.
+    fn register(&self, request: &Request) -> Option<(Fault, impl FnOnce() + use<>)> {
+        let label = point::label(&request.method, &request.target, &request.body)?;
+        let mut state = self.state();
+        let id = RequestId::after(&state.requests, label);
+        let follows_lock = state.requests.iter().any(RequestId::writes_lock);
+        let armed = state.armed.take_if(|(point, _)| point.request == id);
+        let marker = if armed.is_some() { " <- fault" } else { "" };
+        state.transcript.push(format!("{id} {}{marker}", request.target));
+        state.requests.push(id);
+        let (point, hits) = armed?;
+        Some((point.fault, move || {
+            let (_release, released) = mpsc::channel();
+            drop(hits.send(Hit {
+                follows_lock,
+                _release,
+            }));
+            let _ = released.recv();
+        }))
+    }
+
+    /// Returns the response. If it is empty, the client sees a closed connection.
+    fn inject(&self, fault: Fault, request: &Request, report: impl FnOnce()) -> Result<Vec<u8>> {
+        let response = match fault {
+            Fault::Pause | Fault::StaleWatch => {
+                if fault == Fault::StaleWatch {
+                    self.state().stale_until = Some(Instant::now() + WATCH_DELAY);
+                }
+                report();
+                return self.forward(request);
+            }
+            Fault::PauseAfterWrite => self.forward(request)?,
+            Fault::LostResponse => self.forward(request).map(|_| Vec::new())?,
+            Fault::Kill => Vec::new(),
+            Fault::Conflict if request.method == "POST" => http::failure(409, "AlreadyExists"),
+            Fault::Conflict => http::failure(409, "Conflict"),
+            Fault::TooManyRequests => http::failure(429, "TooManyRequests"),
+            Fault::ServerError => http::failure(500, "InternalError"),
+        };
+        report();
+        Ok(response)
+    }
+
+    fn forward(&self, request: &Request) -> Result<Vec<u8>> {
+        let mut response = Vec::new();
+        request.send(&self.upstream)?.read_to_end(&mut response)?;
+        if request.method != "GET"
+            && request.target.contains("/secrets")
+            && let Some(write) = http::accepted_object(&response).as_ref().and_then(fenced_write)
+        {
+            let mut state = self.state();
+            state.transcript.push(format!("accepted {write:?}"));
+            state.writes.push(write);
+        }
+        Ok(response)
+    }
+
+    fn relay_watch(&self, request: &Request, mut client: TcpStream) -> Result<()> {
+        let upstream = Arc::new(request.send(&self.upstream)?);
+        self.state().watches.push(upstream.clone());
+        let mut buffer = [0; 8192];
+        let mut relay = || -> io::Result<()> {
+            while let length @ 1.. = (&*upstream).read(&mut buffer)? {
+                let stale_until = self.state().stale_until;
+                if let Some(end) = stale_until {
+                    thread::sleep(end.saturating_duration_since(Instant::now()));
+                }
+                client.write_all(&buffer[..length])?;
+            }
+            Ok(())
+        };
+        let result = relay();
+        self.state()
+            .watches
+            .retain(|other| !Arc::ptr_eq(other, &upstream));
+        Ok(result?)
+    }
+}
+
+fn fenced_write(secret: &Value) -> Option<FencedWrite> {
+    let metadata = &secret["metadata"];
+    Some(FencedWrite {
+        version: metadata["resourceVersion"].as_str()?.parse().ok()?,
+        secret: metadata["name"].as_str()?.to_owned(),
+        fence: metadata["annotations"]["ashlar.dev/fence"]
+            .as_str()?
+            .parse()
+            .ok()?,
+    })
+}

@@ -1,0 +1,126 @@
+//! The `kiln` test provider's view of what happened: its log and its objects.
+
+use std::fs;
+use std::path::{Path, PathBuf};
+
+use anyhow::{Context, Result};
+use ashlar_xtask::tools::Tools;
+use serde::Deserialize;
+use serde_json::{Value, json};
+
+const LOG: &str = "ops.jsonl";
+const OBJECTS: &str = "objects/kiln_pot";
+const COUNTERS: &str = "counters/kiln_pot";
+
+/// A line of the provider's log.
+#[derive(Default, Deserialize)]
+#[serde(default)]
+pub(crate) struct Entry {
+    pub(crate) event: String,
+    pub(crate) op: String,
+    /// The name of the object.
+    pub(crate) key: String,
+    pub(crate) result: String,
+}
+
+impl Entry {
+    pub(crate) fn is_change(&self) -> bool {
+        ["create", "update", "delete"].contains(&self.op.as_str())
+    }
+}
+
+/// A `kiln_pot`, as the provider or a state describes it.
+#[derive(Clone, Debug, Default, Deserialize, PartialEq)]
+pub(crate) struct Pot {
+    pub(crate) id: String,
+    pub(crate) name: String,
+    pub(crate) glaze: Option<String>,
+    pub(crate) clay: Option<String>,
+    pub(crate) revision: u64,
+}
+
+/// The directory that the provider uses as its remote system.
+pub(crate) struct World(pub(crate) PathBuf);
+
+impl World {
+    pub(crate) fn create(directory: PathBuf) -> Result<Self> {
+        for name in [OBJECTS, COUNTERS] {
+            fs::create_dir_all(directory.join(name))?;
+        }
+        fs::write(directory.join(LOG), "")?;
+        Ok(Self(directory))
+    }
+
+    /// Copies the objects of `other`, but not its log.
+    pub(crate) fn copy_from(&self, other: &Self) -> Result<()> {
+        for name in [OBJECTS, COUNTERS] {
+            for entry in fs::read_dir(other.0.join(name))? {
+                let entry = entry?;
+                fs::copy(entry.path(), self.0.join(name).join(entry.file_name()))?;
+            }
+        }
+        Ok(())
+    }
+
+    pub(crate) fn log_path(&self) -> PathBuf {
+        self.0.join(LOG)
+    }
+
+    /// Reads the log without a line that is still being written.
+    pub(crate) fn log(&self) -> Result<Vec<Entry>> {
+        let text = fs::read_to_string(self.log_path())?;
+        let lines = text.split_inclusive('\n').filter(|line| line.ends_with('\n'));
+        lines
+            .enumerate()
+            .map(|(index, line)| {
+                serde_json::from_str(line)
+                    .with_context(|| format!("cannot parse line {} of {LOG}", index + 1))
+            })
+            .collect()
+    }
+
+    pub(crate) fn pots(&self) -> Result<Vec<Pot>> {
+        let mut pots = Vec::new();
+        for entry in fs::read_dir(self.0.join(OBJECTS))? {
+            let path = entry?.path();
+            if path.extension().is_some_and(|extension| extension == "json") {
+                let object: Value = serde_json::from_slice(&fs::read(path)?)?;
+                pots.push(Pot::deserialize(&object["attributes"])?);
+            }
+        }
+        Ok(pots)
+    }
+
+    pub(crate) fn delete(&self, pot: &Pot) -> Result<()> {
+        Ok(fs::remove_file(
+            self.0.join(OBJECTS).join(format!("{}.json", pot.id)),
+        )?)
+    }
+}
+
+/// The chart values that make the provider available and let it write below `directory`.
+pub(crate) fn chart_values(tools: &Tools, directory: &Path) -> Result<[String; 2]> {
+    let mirror = tools.path("ASHLAR_PLUGIN_MIRROR")?;
+    Ok([
+        format!("providerMirrors={{{}}}", mirror.display()),
+        format!("writableFolders={{{}}}", directory.display()),
+    ])
+}
+
+/// The `spec.source` of a configuration with these resources.
+pub(crate) fn source(resources: &str) -> Value {
+    json!({"inline": {"files": {
+        "versions.tf": "terraform {\n  required_providers {\n    kiln = { source = \"forge.test/studio/kiln\" }\n  }\n}\n",
+        "main.tf": resources,
+    }}})
+}
+
+/// The current and deposed objects in a state file.
+pub(super) fn pots_in(state: &Value) -> Result<Vec<Pot>> {
+    let resources = state["resources"].as_array().into_iter().flatten();
+    resources
+        .filter_map(|resource| resource["instances"].as_array())
+        .flatten()
+        .map(|instance| Ok(Pot::deserialize(&instance["attributes"])?))
+        .collect()
+}

@@ -1,0 +1,66 @@
+//! Starts replicas that manage one namespace and reach the API server through a proxy.
+
+use std::fs;
+use std::net::SocketAddr;
+use std::path::PathBuf;
+use std::process::Command;
+
+use anyhow::Result;
+use serde_json::{Value, json};
+
+use super::{Api, Replica, Testbed};
+
+/// Reads the Deployment and requests a token only once, because hundreds of replicas start.
+pub(crate) struct Launcher<'a> {
+    testbed: &'a Testbed,
+    template: Command,
+    kubeconfig: Value,
+    /// Forwards requests to the API server with their own `Authorization` header.
+    pub(crate) upstream: PathBuf,
+}
+
+impl<'a> Launcher<'a> {
+    pub(crate) fn new(testbed: &'a Testbed) -> Result<Self> {
+        let directory = testbed.scratch.path.join("shared");
+        fs::create_dir(&directory)?;
+        let template = testbed.release.operator(&testbed.ashlar, &directory)?;
+        let mut kubeconfig: Value = serde_json::from_slice(&fs::read(directory.join("kubeconfig"))?)?;
+        // kubectl uses this token only for requests without one, and the API server rejects it.
+        let mut anonymous = kubeconfig.clone();
+        anonymous["users"][0]["user"] = json!({"token": "none"});
+        let file = directory.join("anonymous.kubeconfig");
+        fs::write(&file, anonymous.to_string())?;
+        let mut kubectl = Command::new(testbed.cluster.kubectl().get_program());
+        kubectl.arg("--kubeconfig").arg(file);
+        let upstream = Api::start(kubectl, &directory, &testbed.process_group)?.socket;
+        kubeconfig["clusters"][0]["cluster"] = json!({});
+        Ok(Self {
+            testbed,
+            template,
+            kubeconfig,
+            upstream,
+        })
+    }
+
+    /// Starts a replica whose key and Leases are also in `namespace`, so that it sees no replica of another one.
+    pub(crate) fn start(&self, id: String, namespace: &str, proxy: SocketAddr) -> Result<Replica> {
+        let scratch = &self.testbed.scratch.path;
+        let directory = scratch.join(&id);
+        fs::create_dir(&directory)?;
+        let mut kubeconfig = self.kubeconfig.clone();
+        kubeconfig["clusters"][0]["cluster"]["server"] = format!("http://{proxy}").into();
+        fs::write(directory.join("kubeconfig"), kubeconfig.to_string())?;
+        let variables = self.template.get_envs();
+        let mut command = Command::new(self.template.get_program());
+        command
+            .args(self.template.get_args())
+            .env_clear()
+            .envs(variables.filter_map(|(name, value)| Some((name, value?))))
+            .env("ASHLAR_NAMESPACES", namespace)
+            .env("ASHLAR_OPERATOR_NAMESPACE", namespace)
+            .env("ASHLAR_WORK_DIR", directory.join("w"))
+            .env("KUBECONFIG", directory.join("kubeconfig"));
+        let log = scratch.join(format!("{id}.log"));
+        Replica::start(id, command, log, &self.testbed.process_group)
+    }
+}
