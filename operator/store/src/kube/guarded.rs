@@ -5,10 +5,14 @@
 //! another version, looks, finds the higher number and gives up. A write whose answer was lost is recognised by what the
 //! Secret holds, however long ago it was.
 
+mod fencing;
+#[cfg(test)]
+mod model;
+
 use ::kube::{Api, Client, api::Preconditions};
 use k8s_openapi::api::core::v1::Secret;
-use sha2::{Digest, Sha256};
 
+use self::fencing::Writer;
 use super::{
     call::{Fault, RETRY_AFTER, as_ashlar, call, persist},
     names::FENCE,
@@ -27,11 +31,7 @@ pub(super) struct Guarded {
     api: Api<Secret>,
     name: String,
     what: String,
-    fence: u64,
-    /// Without a version while there is no such Secret: it is made of this by the first write.
-    last: Secret,
-    /// Digests of what was written with no answer, and may stand there.
-    tried: Vec<[u8; 32]>,
+    writer: Writer,
 }
 
 /// The fencing number a Secret tells.
@@ -62,30 +62,24 @@ impl Guarded {
         client: &Client,
         namespace: &str,
         template: Secret,
-        Claimant { fence, is_new }: Claimant,
+        claimant: Claimant,
     ) -> Result<Self, Fault> {
         let name = template.metadata.name.clone().unwrap_or_default();
         let mut claimed = Self {
             api: Api::namespaced(client.clone(), namespace),
             what: format!("Secret {namespace}/{name}"),
             name,
-            fence,
-            last: template,
-            tried: Vec::new(),
+            writer: Writer::new(claimant.fence, template),
         };
         let (api, what) = (claimed.api.clone(), claimed.what.clone());
         for (attempt, pause) in RETRY_AFTER.into_iter().enumerate() {
-            // Before the first write, an equal number belongs to the holder of a Lease that was deleted.
-            let is_taken = |found: &Secret| {
-                fence_of(found) > fence || (is_new && attempt == 0 && fence_of(found) == fence)
-            };
             match persist("read", &what, || api.get_opt(&claimed.name)).await? {
-                Some(found) if is_taken(&found) => return Err(Fault::Fenced { what }),
-                Some(mut found) => {
-                    annotate(&mut found, FENCE, fence);
-                    match claimed.put(&found).await {
+                Some(found) => {
+                    let wanted = fencing::claim(found, claimant, attempt)
+                        .map_err(|rejection| rejection.fault(&what))?;
+                    match claimed.put(&wanted).await {
                         Ok(last) => {
-                            claimed.last = last;
+                            claimed.writer.record_success(last);
                             return Ok(claimed);
                         }
                         // Read again: the content may be another now.
@@ -104,12 +98,12 @@ impl Guarded {
 
     /// The Secret as last seen, or as it would be made.
     pub(super) fn secret(&self) -> &Secret {
-        &self.last
+        &self.writer.last
     }
 
     /// Is there such a Secret?
     pub(super) fn exists(&self) -> bool {
-        self.last.metadata.resource_version.is_some()
+        self.writer.last.metadata.resource_version.is_some()
     }
 
     /// Changes the Secret, or makes it. `still_held` is asked before each attempt. After a failure it may be changed in
@@ -122,13 +116,10 @@ impl Guarded {
         let mut pauses = RETRY_AFTER.iter();
         loop {
             still_held()?;
-            let mut wanted = self.last.clone();
-            change(&mut wanted);
-            annotate(&mut wanted, FENCE, self.fence);
+            let wanted = self.writer.prepare(&change);
             let fault = match self.put(&wanted).await {
                 Ok(written) => {
-                    self.last = written;
-                    self.tried.clear();
+                    self.writer.record_success(written);
                     return Ok(());
                 }
                 Err(fault) => fault,
@@ -136,10 +127,7 @@ impl Guarded {
             if !fault.may_pass() {
                 return Err(fault);
             }
-            let digest = content(&wanted);
-            if !self.tried.contains(&digest) {
-                self.tried.push(digest);
-            }
+            self.writer.record_failure(&wanted);
             let Some(pause) = pauses.next() else {
                 return Err(fault);
             };
@@ -148,7 +136,8 @@ impl Guarded {
             }
             match call("read", &self.what, self.api.get_opt(&self.name)).await {
                 Ok(found) => {
-                    if self.look(found, &wanted)? {
+                    let resolved = self.writer.resolve(found, &wanted);
+                    if resolved.map_err(|rejection| rejection.fault(&self.what))? {
                         return Ok(());
                     }
                 }
@@ -169,42 +158,11 @@ impl Guarded {
         }
     }
 
-    /// Judges what stands there after a write that failed, and takes it over unless it is another's. Is it what was
-    /// wanted?
-    fn look(&mut self, found: Option<Secret>, wanted: &Secret) -> Result<bool, Fault> {
-        let Some(found) = found else {
-            // Someone deleted it. What we hold is worth more than nothing.
-            self.last.metadata.resource_version = None;
-            self.last.metadata.uid = None;
-            return Ok(false);
-        };
-        if fence_of(&found) > self.fence {
-            return Err(Fault::Fenced {
-                what: self.what.clone(),
-            });
-        }
-        let digest = content(&found);
-        // An attempt got through, though its answer did not.
-        let ours = self.tried.contains(&digest);
-        // Or only labels or annotations were touched: those of others stay.
-        if !ours && digest != content(&self.last) {
-            return Err(Fault::Changed {
-                what: self.what.clone(),
-            });
-        }
-        let done = digest == content(wanted) && same_notes(&found, wanted);
-        self.last = found;
-        if done {
-            self.tried.clear();
-        }
-        Ok(done)
-    }
-
     /// Removes the Secret as it was last seen.
     pub(super) async fn delete(&mut self) -> Result<(), Fault> {
         let params = ::kube::api::DeleteParams {
             preconditions: Some(Preconditions {
-                uid: self.last.metadata.uid.clone(),
+                uid: self.writer.last.metadata.uid.clone(),
                 resource_version: None,
             }),
             ..Default::default()
@@ -221,27 +179,4 @@ impl Guarded {
             _ => Ok(()),
         }
     }
-}
-
-/// Tells contents apart.
-fn content(secret: &Secret) -> [u8; 32] {
-    let mut hash = Sha256::new();
-    for (key, value) in secret.data.iter().flatten() {
-        for part in [key.as_bytes(), &value.0] {
-            hash.update((part.len() as u64).to_be_bytes());
-            hash.update(part);
-        }
-    }
-    hash.finalize().into()
-}
-
-/// Are all annotations of ours the same, and the owners?
-fn same_notes(a: &Secret, b: &Secret) -> bool {
-    let ours = |secret: &Secret| -> Vec<(String, String)> {
-        let all = secret.metadata.annotations.iter().flatten();
-        all.filter(|(key, _)| key.starts_with("ashlar.dev/"))
-            .map(|(k, v)| (k.clone(), v.clone()))
-            .collect()
-    };
-    ours(a) == ours(b) && a.metadata.owner_references == b.metadata.owner_references
 }

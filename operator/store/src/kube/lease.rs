@@ -6,6 +6,8 @@
 
 mod claim;
 mod keeping;
+#[cfg(test)]
+mod model;
 
 use std::{
     sync::Arc,
@@ -19,7 +21,7 @@ use jiff::Timestamp;
 use k8s_openapi::api::{coordination::v1::Lease, core::v1::Secret};
 
 pub use claim::Holder;
-use claim::{Claim, judge, taken};
+use claim::{Claim, Contender, Step, judge, next_step, taken};
 pub(super) use keeping::Shared;
 use keeping::{End, keep};
 
@@ -120,45 +122,42 @@ async fn try_acquire(
     let what = slot.tell("Lease", &name);
     let params = as_ashlar();
     let recorded = recorded_fence(client, slot).await?;
-    let (mut attempts, mut observed) = (0, None);
+    let replica = presence.map(Presence::id);
+    let (mut attempts, mut observed, mut first_write) = (0, None, None);
     loop {
         let found = persist("read", &what, || api.get_opt(&name)).await?;
         let claim = judge(found.as_ref(), &info.id, Timestamp::now());
-        let free = match &claim {
-            Claim::Free => true,
-            Claim::RunOut(holder) => match (&holder.replica, presence) {
-                // Ours was not given back: this process runs one thing at a time on a state, and that is now this.
-                (Some(replica), Some(presence)) if replica == presence.id() => true,
-                (Some(replica), Some(presence)) => presence.is_gone(replica).await?,
-                (None, _) | (_, None) => false,
-            },
-            Claim::Mine | Claim::Held(_) => false,
+        let version = found
+            .as_ref()
+            .and_then(|lease| lease.metadata.resource_version.clone());
+        let is_holder_gone = match claim.expired_replica().zip(presence) {
+            Some((holder, presence)) if holder != presence.id() => presence.is_gone(holder).await?,
+            _ => false,
         };
-        let mut previous = None;
-        match claim {
-            // An attempt got through, though its answer did not.
-            Claim::Mine => {
-                let lease = found.unwrap_or_default();
-                return Ok(Asked::Held(Lock::start(api, slot, info.id, lease, stop)));
-            }
-            Claim::RunOut(holder) | Claim::Held(holder) if !free => return Ok(Asked::Busy(holder)),
-            Claim::RunOut(holder) if holder.replica.as_deref() != presence.map(Presence::id) => {
-                let version = found
-                    .as_ref()
-                    .and_then(|lease| lease.metadata.resource_version.clone());
-                if observed.is_none() && wait_for_renewal(&stop).await {
-                    observed = Some(version);
-                    continue;
+        let contender = Contender {
+            replica,
+            is_holder_gone,
+            is_unchanged: observed.as_ref().map(|observed| *observed == version),
+        };
+        let previous = match next_step(claim, contender) {
+            Step::Resume => {
+                let lock = Lock::start(api, slot, info.id, found.unwrap_or_default(), stop);
+                // The Lease has been running since that write, however late this read is.
+                if let Some(began) = first_write {
+                    lock.shared.hold_until(began + DURATION);
                 }
-                if observed != Some(version) {
-                    return Ok(Asked::Busy(holder));
-                }
-                previous = Some(Box::new(holder));
+                return Ok(Asked::Held(lock));
             }
-            _ => {}
-        }
-        let lease = taken(found, slot, presence.map(Presence::id), &info, recorded);
+            Step::Observe(_) if wait_for_renewal(&stop).await => {
+                observed = Some(version);
+                continue;
+            }
+            Step::Observe(holder) | Step::Yield(holder) => return Ok(Asked::Busy(holder)),
+            Step::Take(previous) => previous.map(Box::new),
+        };
+        let lease = taken(found, slot, replica, &info, recorded);
         let began = Instant::now();
+        first_write.get_or_insert(began);
         let answer = if lease.metadata.resource_version.is_none() {
             call("create", &what, api.create(&params, &lease)).await
         } else {

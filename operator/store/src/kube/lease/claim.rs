@@ -71,6 +71,54 @@ pub(super) enum Claim {
     RunOut(Holder),
 }
 
+impl Claim {
+    /// The replica whose lock has expired.
+    pub(super) fn expired_replica(&self) -> Option<&str> {
+        match self {
+            Self::RunOut(holder) => holder.replica.as_deref(),
+            Self::Free | Self::Mine | Self::Held(_) => None,
+        }
+    }
+}
+
+/// What a client that wants the lock knows in addition to the Lease.
+#[derive(Clone, Copy)]
+pub(super) struct Contender<'a> {
+    /// `None` for a CLI command, which never takes over a lock.
+    pub(super) replica: Option<&'a str>,
+    /// Whether the presence of the holder's replica has expired.
+    pub(super) is_holder_gone: bool,
+    /// Whether the Lease remained unchanged during [`Step::Observe`]. `None` before that step.
+    pub(super) is_unchanged: Option<bool>,
+}
+
+/// The next step of acquiring a lock.
+pub(super) enum Step {
+    /// Write the Lease. Holds the previous holder if this is a takeover from another replica.
+    Take(Option<Holder>),
+    /// An earlier write succeeded, although its response was lost.
+    Resume,
+    /// Wait for a renewal and read the Lease again. It may only appear expired because the clocks differ.
+    Observe(Holder),
+    Yield(Holder),
+}
+
+pub(super) fn next_step(claim: Claim, contender: Contender<'_>) -> Step {
+    match claim {
+        Claim::Free => Step::Take(None),
+        Claim::Mine => Step::Resume,
+        Claim::Held(holder) => Step::Yield(holder),
+        Claim::RunOut(holder) if contender.replica.is_none() => Step::Yield(holder),
+        // A replica has one run per state, so an earlier run has failed to release the lock.
+        Claim::RunOut(holder) if holder.replica.as_deref() == contender.replica => Step::Take(None),
+        Claim::RunOut(holder) => match (contender.is_holder_gone, contender.is_unchanged) {
+            (true, None) => Step::Observe(holder),
+            (true, Some(true)) => Step::Take(Some(holder)),
+            (false, _) | (true, Some(false)) => Step::Yield(holder),
+        },
+    }
+}
+
 pub(super) fn judge(lease: Option<&Lease>, mine: &str, time: Timestamp) -> Claim {
     let Some(lease) = lease else { return Claim::Free };
     let spec = lease.spec.clone().unwrap_or_default();
