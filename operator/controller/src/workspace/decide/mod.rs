@@ -4,6 +4,8 @@
 
 mod deletion;
 mod gate;
+#[cfg(test)]
+mod model;
 mod plan;
 mod source;
 

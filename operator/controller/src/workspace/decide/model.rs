@@ -1,0 +1,327 @@
+//! Model-checks the approval gate: every interleaving of a user's edits with two replicas that plan, apply and crash.
+//!
+//! The decisions are those of `decide` and `decide_under_lock`. The model supplies the objects, a watch that can be
+//! arbitrarily stale, and the state lock.
+
+use ashlar_api::{Basis, Reason, Standing};
+use stateright::{Checker, Model, Property};
+
+use super::{decide, decide_under_lock, tests::pending};
+use crate::{
+    policy::{Hold, Quorum},
+    workspace::{
+        decision::Decision,
+        observation::{Gate, Observation},
+    },
+};
+
+const MAX_EDITS: u8 = 3;
+const MAX_APPLIES: u8 = 2;
+
+#[derive(Clone, Copy, Debug, PartialEq)]
+enum Policy {
+    Auto,
+    ApprovedPlan,
+    PlanApproval,
+}
+
+/// The inputs and the state. A plan is identified by the version that it was created from, as it is by its digest.
+#[derive(Clone, Copy, Debug, Default, Hash, PartialEq, Eq, PartialOrd, Ord)]
+struct Version {
+    inputs: u8,
+    serial: u8,
+    applies_begun: u8,
+}
+
+impl Version {
+    fn digest(self) -> String {
+        format!("{}/{}/{}", self.inputs, self.serial, self.applies_begun)
+    }
+
+    fn basis(self) -> Basis {
+        Basis {
+            inputs: self.inputs.to_string(),
+            lineage: "l".to_owned(),
+            serial: self.serial.into(),
+            begun_plan: (self.applies_begun > 0).then(|| self.applies_begun.to_string()),
+        }
+    }
+}
+
+#[derive(Clone, Copy, Debug, Hash, PartialEq)]
+enum Block {
+    Suspend,
+    Veto,
+    Window,
+}
+
+/// The objects in the API server.
+#[derive(Clone, Copy, Debug, Default, Hash, PartialEq)]
+struct Cluster {
+    version: Version,
+    has_uncertain_change: bool,
+    /// The pending plan in the status.
+    plan: Option<Version>,
+    approved: Option<Version>,
+    block: Option<Block>,
+}
+
+#[derive(Clone, Copy, Debug, Default, Hash, PartialEq, Eq, PartialOrd, Ord)]
+enum Run {
+    #[default]
+    None,
+    /// The status does not have this plan yet.
+    Planned(Version),
+    /// An apply is waiting for the lock.
+    Queued(Version),
+    Applying,
+}
+
+#[derive(Clone, Debug, Default, Hash, PartialEq)]
+struct World {
+    cluster: Cluster,
+    /// What the watch has delivered.
+    cache: Cluster,
+    runs: [Run; 2],
+    edits: u8,
+    /// The plan of the latest apply, and the objects at the moment it was confirmed.
+    confirmed: Option<(Version, Cluster)>,
+    has_cancelled: bool,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq)]
+enum Edit {
+    Inputs,
+    Approve(Option<Version>),
+    Block(Option<Block>),
+    Settle,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq)]
+enum Action {
+    Edit(Edit),
+    DeliverEvents,
+    Reconcile(usize),
+    PublishPlan(usize),
+    /// Acquire the lock and evaluate the gate again.
+    Confirm(usize),
+    EndApply {
+        replica: usize,
+        has_saved: bool,
+        is_uncertain: bool,
+    },
+}
+
+struct GateModel(Policy);
+
+impl GateModel {
+    fn observe(&self, cluster: &Cluster) -> Observation {
+        let (mut observed, current) = (pending(), cluster.version.basis());
+        observed.inputs = Some(Ok(current.inputs));
+        observed.state.serial = current.serial;
+        observed.state.begun_plan = current.begun_plan;
+        observed.state.uncertain = Vec::from_iter(cluster.has_uncertain_change.then(|| "a.b".to_owned()));
+        observed.plan = observed.plan.zip(cluster.plan).map(|(mut plan, version)| {
+            (plan.digest, plan.basis, plan.standing) = (version.digest(), version.basis(), Standing::Pending);
+            plan
+        });
+        match self.0 {
+            Policy::Auto => observed.gate = Gate::Auto,
+            Policy::ApprovedPlan => observed.gate = Gate::Manual(cluster.approved.map(Version::digest)),
+            // A required PlanApproval also overrides `Auto`.
+            Policy::PlanApproval => {
+                observed.gate = Gate::Auto;
+                observed.verdict.quorum = if cluster.approved == cluster.plan {
+                    Quorum::Met
+                } else {
+                    Quorum::Unmet
+                };
+            }
+        }
+        let hold = |reason| {
+            Some(Hold {
+                reason,
+                message: String::new(),
+            })
+        };
+        match cluster.block {
+            Some(Block::Suspend) => observed.suspended = true,
+            Some(Block::Veto) => observed.verdict.veto = hold(Reason::PolicyDenied),
+            Some(Block::Window) => observed.verdict.pause = hold(Reason::AwaitingWindow),
+            None => {}
+        }
+        observed
+    }
+
+    fn confirm(&self, world: &mut World, plan: Version) -> Run {
+        let decision = decide_under_lock(&self.observe(&world.cluster));
+        if !matches!(decision, Decision::Apply { digest, .. } if digest == plan.digest()) {
+            world.has_cancelled = true;
+            return Run::None;
+        }
+        world.confirmed = Some((plan, world.cluster));
+        world.cluster.version.applies_begun += 1;
+        Run::Applying
+    }
+}
+
+impl Model for GateModel {
+    type State = World;
+    type Action = Action;
+
+    fn init_states(&self) -> Vec<World> {
+        vec![World::default()]
+    }
+
+    fn actions(&self, world: &World, actions: &mut Vec<Action>) {
+        // The properties have been checked for the last apply.
+        if world.cluster.version.applies_begun == MAX_APPLIES {
+            return;
+        }
+        if world.edits < MAX_EDITS {
+            let blocks =
+                [Some(Block::Suspend), Some(Block::Veto), Some(Block::Window), None].map(Edit::Block);
+            let approvals = [world.cluster.plan, None].map(Edit::Approve);
+            let approvals = approvals.into_iter().filter(|_| self.0 != Policy::Auto);
+            let edits = [Edit::Inputs, Edit::Settle]
+                .into_iter()
+                .chain(blocks)
+                .chain(approvals);
+            actions.extend(edits.map(Action::Edit));
+        }
+        actions.push(Action::DeliverEvents);
+        for (replica, run) in world.runs.iter().enumerate() {
+            match run {
+                Run::None => actions.push(Action::Reconcile(replica)),
+                Run::Planned(_) => actions.push(Action::PublishPlan(replica)),
+                Run::Queued(_) if world.runs.contains(&Run::Applying) => {}
+                Run::Queued(_) => actions.push(Action::Confirm(replica)),
+                Run::Applying => {
+                    let ends = [(true, false), (false, false), (false, true)];
+                    actions.extend(ends.map(|(has_saved, is_uncertain)| Action::EndApply {
+                        replica,
+                        has_saved,
+                        is_uncertain,
+                    }));
+                }
+            }
+        }
+    }
+
+    fn next_state(&self, before: &World, action: Action) -> Option<World> {
+        // Events of earlier steps are forgotten, so that they do not multiply the states.
+        let mut world = World {
+            confirmed: None,
+            has_cancelled: false,
+            ..before.clone()
+        };
+        let cluster = &mut world.cluster;
+        match action {
+            Action::Edit(edit) => {
+                match edit {
+                    Edit::Inputs => cluster.version.inputs ^= 1,
+                    Edit::Approve(plan) => cluster.approved = plan,
+                    Edit::Block(block) => cluster.block = block,
+                    Edit::Settle => cluster.has_uncertain_change = false,
+                }
+                if *cluster == before.cluster {
+                    return None;
+                }
+                world.edits += 1;
+            }
+            Action::DeliverEvents => world.cache = *cluster,
+            Action::Reconcile(replica) => {
+                world.runs[replica] = match decide(&self.observe(&world.cache)) {
+                    Decision::Plan { .. } => Run::Planned(Version {
+                        inputs: world.cache.version.inputs,
+                        ..cluster.version
+                    }),
+                    Decision::Apply { .. } => Run::Queued(world.cache.plan?),
+                    _ => return None,
+                };
+            }
+            Action::PublishPlan(replica) | Action::Confirm(replica) => {
+                world.runs[replica] = match before.runs[replica] {
+                    Run::Planned(plan) => {
+                        cluster.plan = Some(plan);
+                        Run::None
+                    }
+                    Run::Queued(plan) => self.confirm(&mut world, plan),
+                    Run::None | Run::Applying => return None,
+                };
+            }
+            // The replica crashes before it updates the status, so the applied plan still appears to be pending.
+            Action::EndApply {
+                replica,
+                has_saved,
+                is_uncertain,
+            } => {
+                cluster.version.serial += u8::from(has_saved);
+                cluster.has_uncertain_change |= is_uncertain;
+                world.runs[replica] = Run::None;
+            }
+        }
+        // The replicas are interchangeable.
+        world.runs.sort();
+        Some(world)
+    }
+
+    fn properties(&self) -> Vec<Property<Self>> {
+        vec![
+            Property::<Self>::always("an apply has a current approval", |model, world| {
+                world
+                    .confirmed
+                    .is_none_or(|(plan, cluster)| model.0 == Policy::Auto || cluster.approved == Some(plan))
+            }),
+            Property::<Self>::always(
+                "a plan is applied once, to the inputs and state that it was created for",
+                |_, world| {
+                    world
+                        .confirmed
+                        .is_none_or(|(plan, cluster)| plan == cluster.version)
+                },
+            ),
+            Property::<Self>::always(
+                "a suspension, veto or closed window prevents an apply",
+                |_, world| world.confirmed.is_none_or(|(_, cluster)| cluster.block.is_none()),
+            ),
+            Property::<Self>::always(
+                "an uncertain change prevents an automatic apply",
+                |model, world| {
+                    world
+                        .confirmed
+                        .is_none_or(|(_, cluster)| model.0 != Policy::Auto || !cluster.has_uncertain_change)
+                },
+            ),
+            Property::<Self>::sometimes("the confirmation cancels an outdated apply", |_, world| {
+                world.has_cancelled
+            }),
+            Property::<Self>::sometimes("an apply follows an interrupted one", |_, world| {
+                world
+                    .confirmed
+                    .is_some_and(|(plan, _)| plan.applies_begun > plan.serial)
+            }),
+        ]
+    }
+}
+
+fn check(policy: Policy) {
+    let checker = GateModel(policy).checker().spawn_bfs().join();
+    println!("{} states", checker.unique_state_count());
+    checker.assert_properties();
+}
+
+#[test]
+fn auto_applies_only_current_plans() {
+    check(Policy::Auto);
+}
+
+#[test]
+fn an_approved_digest_admits_one_apply() {
+    check(Policy::ApprovedPlan);
+}
+
+#[test]
+fn a_plan_approval_admits_one_apply() {
+    check(Policy::PlanApproval);
+}
