@@ -48,8 +48,8 @@ pub(crate) struct Args {
     /// Inject only at requests whose name contains this, such as `PUT secrets/journal #2`.
     #[arg(long, value_name = "TEXT")]
     request: Option<String>,
-    /// Maximum number of concurrent trials. Each needs about 100 MiB of memory.
-    #[arg(long, default_value_t = 100, value_parser = clap::value_parser!(u16).range(1..))]
+    /// Maximum number of concurrent trials. The default suits two cores.
+    #[arg(long, default_value_t = 44, value_parser = clap::value_parser!(u16).range(1..))]
     concurrency: u16,
     /// Test this binary instead of building one.
     #[arg(long, value_name = "PROGRAM")]

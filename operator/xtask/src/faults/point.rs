@@ -89,6 +89,14 @@ pub(super) struct Point {
     pub(super) edits_spec: bool,
 }
 
+impl Point {
+    /// Whether a paused replica resumes only after its successor has completed the apply, instead of at the takeover. The
+    /// response to a journal write lets a replica call the provider, which does the most harm then.
+    pub(super) fn resumes_late(&self) -> bool {
+        self.fault == Fault::PauseAfterWrite && self.request.label.ends_with("secrets/journal")
+    }
+}
+
 impl fmt::Display for Point {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "{} at {}", self.fault, self.request)

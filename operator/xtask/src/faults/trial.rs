@@ -65,7 +65,7 @@ pub(super) struct Trial<'a> {
 
 impl<'a> Trial<'a> {
     pub(super) fn new(environment: &'a Environment<'a>, name: &str) -> Result<Self> {
-        environment.testbed.create_namespace(name)?;
+        environment.launcher.create_namespace(name)?;
         Ok(Self {
             environment,
             name: name.to_owned(),
@@ -118,7 +118,7 @@ impl<'a> Trial<'a> {
         // The requests that report the plan must not count as part of the apply.
         sleep(QUIET);
         let hits = self.proxy.arm(point);
-        let is_injected = self.converge(&mut user, point, &hits)?;
+        let is_injected = self.converge(&mut user, point.map(|point| (point, hits)))?;
         let requests = self.proxy.requests();
 
         let deadline = Instant::now() + RELEASE_TIMEOUT;
@@ -150,7 +150,7 @@ impl<'a> Trial<'a> {
     }
 
     /// Lets the user work until the Workspace remains Ready. Returns whether the fault was injected.
-    fn converge(&mut self, user: &mut User<'_>, point: Option<&Point>, hits: &Receiver<Hit>) -> Result<bool> {
+    fn converge(&mut self, user: &mut User<'_>, pending: Option<(&Point, Receiver<Hit>)>) -> Result<bool> {
         let (mut is_injected, mut start, mut last_busy) = (false, Instant::now(), Instant::now());
         while last_busy.elapsed() < QUIET || !matches!(user.task(), Task::Done) {
             self.check_replica()?;
@@ -165,9 +165,9 @@ impl<'a> Trial<'a> {
                 last_busy = Instant::now();
             }
             user.perform(task)?;
-            match point.filter(|_| !is_injected) {
+            match pending.as_ref().filter(|_| !is_injected) {
                 None => sleep(POLL),
-                Some(point) => {
+                Some((point, hits)) => {
                     if let Ok(hit) = hits.recv_timeout(POLL) {
                         self.inject(point, hit, user)?;
                         (is_injected, start, last_busy) = (true, Instant::now(), Instant::now());
@@ -196,6 +196,9 @@ impl<'a> Trial<'a> {
                     self.wait("a takeover of the stuck lock", |trial| {
                         Ok(trial.is_claimed_after(fence))
                     })?;
+                }
+                if point.resumes_late() {
+                    self.converge(user, None)?;
                 }
                 drop(hit);
                 paused.signal(Signal::CONT)?;

@@ -8,13 +8,17 @@ use std::process::Command;
 use anyhow::Result;
 use serde_json::{Value, json};
 
-use super::{Api, Replica, Testbed};
+use super::{Api, OPERATOR_NAMESPACE, Replica, Testbed};
+
+const RBAC: &str = "/apis/rbac.authorization.k8s.io/v1/namespaces";
 
 /// Reads the Deployment and requests a token only once, because hundreds of replicas start.
 pub(crate) struct Launcher<'a> {
     testbed: &'a Testbed,
     template: Command,
     kubeconfig: Value,
+    /// The chart's Roles and RoleBindings in the operator's namespace, with their resource names.
+    permissions: Vec<(&'static str, Value)>,
     /// Forwards requests to the API server with their own `Authorization` header.
     pub(crate) upstream: PathBuf,
 }
@@ -34,12 +38,34 @@ impl<'a> Launcher<'a> {
         kubectl.arg("--kubeconfig").arg(file);
         let upstream = Api::start(kubectl, &directory, &testbed.process_group)?.socket;
         kubeconfig["clusters"][0]["cluster"] = json!({});
+        let mut permissions = Vec::new();
+        for resource in ["roles", "rolebindings"] {
+            let list = testbed
+                .api
+                .get(&format!("{RBAC}/{OPERATOR_NAMESPACE}/{resource}"))?;
+            for mut object in list["items"].as_array().into_iter().flatten().cloned() {
+                object["metadata"] = json!({"name": object["metadata"]["name"]});
+                permissions.push((resource, object));
+            }
+        }
         Ok(Self {
             testbed,
             template,
             kubeconfig,
+            permissions,
             upstream,
         })
+    }
+
+    /// Creates a namespace in which the operator has the same permissions as in its own.
+    pub(crate) fn create_namespace(&self, name: &str) -> Result<()> {
+        self.testbed.create_namespace(name)?;
+        for (resource, object) in &self.permissions {
+            self.testbed
+                .api
+                .post(&format!("{RBAC}/{name}/{resource}"), object)?;
+        }
+        Ok(())
     }
 
     /// Starts a replica whose key and Leases are also in `namespace`, so that it sees no replica of another one.
