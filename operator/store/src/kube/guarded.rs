@@ -106,8 +106,10 @@ impl Guarded {
         self.writer.last.metadata.resource_version.is_some()
     }
 
-    /// Changes the Secret, or makes it. `still_held` is asked before each attempt. After a failure it may be changed in
-    /// another way.
+    /// Changes or creates the Secret. After an error the change may have been stored, and another one can be tried.
+    ///
+    /// `still_held` is called before each attempt, and again after a successful one. The caller may act on the response, for
+    /// example by calling a provider, and the lock can be taken over while that response is delayed.
     pub(super) async fn update(
         &mut self,
         still_held: impl Fn() -> Result<(), Fault>,
@@ -120,7 +122,7 @@ impl Guarded {
             let fault = match self.put(&wanted).await {
                 Ok(written) => {
                     self.writer.record_success(written);
-                    return Ok(());
+                    return still_held();
                 }
                 Err(fault) => fault,
             };
@@ -138,7 +140,7 @@ impl Guarded {
                 Ok(found) => {
                     let resolved = self.writer.resolve(found, &wanted);
                     if resolved.map_err(|rejection| rejection.fault(&self.what))? {
-                        return Ok(());
+                        return still_held();
                     }
                 }
                 // The next attempt still names the version it replaces.
@@ -178,5 +180,41 @@ impl Guarded {
             Err(fault) if !fault.is_not_found() => Err(fault),
             _ => Ok(()),
         }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::sync::{
+        Arc,
+        atomic::{AtomicBool, Ordering},
+    };
+
+    use ::kube::client::Body;
+    use http::{Request, Response};
+
+    use super::*;
+
+    #[tokio::test]
+    async fn a_write_fails_if_the_lock_is_lost_before_its_response_arrives() {
+        let is_lost = Arc::new(AtomicBool::new(false));
+        let takeover = is_lost.clone();
+        let server = tower::service_fn(move |request: Request<Body>| {
+            takeover.store(true, Ordering::SeqCst);
+            std::future::ready(Ok::<_, std::io::Error>(Response::new(request.into_body())))
+        });
+        let mut guarded = Guarded {
+            api: Api::namespaced(Client::new(server, "ns"), "ns"),
+            name: "journal".to_owned(),
+            what: String::new(),
+            writer: Writer::new(1, Secret::default()),
+        };
+        let still_held = || match is_lost.load(Ordering::SeqCst) {
+            true => Err(Fault::LockLost { what: String::new() }),
+            false => Ok(()),
+        };
+        let result = guarded.update(still_held, |_| {}).await;
+        assert!(matches!(result, Err(Fault::LockLost { .. })), "{result:?}");
+        assert_eq!(fence_of(guarded.secret()), 1, "the write was sent");
     }
 }
