@@ -64,6 +64,21 @@ struct Cluster {
     plan: Option<Version>,
     approved: Option<Version>,
     block: Option<Block>,
+    /// The plan of the last apply that began.
+    begun: Option<Version>,
+}
+
+impl Cluster {
+    /// The interrupted plan whose remaining changes the pending plan has. `observe` provides this to the gate.
+    fn continued(&self) -> Option<Version> {
+        let (plan, begun) = self.plan.zip(self.begun)?;
+        let is_remainder = plan.inputs == begun.inputs && plan.applies_begun > begun.applies_begun;
+        (is_remainder && !self.has_uncertain_change).then_some(begun)
+    }
+
+    fn is_approved(&self) -> bool {
+        self.approved.is_some() && [self.plan, self.continued()].contains(&self.approved)
+    }
 }
 
 #[derive(Clone, Copy, Debug, Default, Hash, PartialEq, Eq, PartialOrd, Ord)]
@@ -125,13 +140,14 @@ impl GateModel {
             (plan.digest, plan.basis, plan.standing) = (version.digest(), version.basis(), Standing::Pending);
             plan
         });
+        observed.continues = Vec::from_iter(cluster.continued().map(Version::digest));
         match self.0 {
             Policy::Auto => observed.gate = Gate::Auto,
             Policy::ApprovedPlan => observed.gate = Gate::Manual(cluster.approved.map(Version::digest)),
             // A required PlanApproval also overrides `Auto`.
             Policy::PlanApproval => {
                 observed.gate = Gate::Auto;
-                observed.verdict.quorum = if cluster.approved == cluster.plan {
+                observed.verdict.quorum = if cluster.is_approved() {
                     Quorum::Met
                 } else {
                     Quorum::Unmet
@@ -161,6 +177,7 @@ impl GateModel {
         }
         world.confirmed = Some((plan, world.cluster));
         world.cluster.version.applies_begun += 1;
+        world.cluster.begun = Some(plan);
         Run::Applying
     }
 }
@@ -269,9 +286,9 @@ impl Model for GateModel {
     fn properties(&self) -> Vec<Property<Self>> {
         vec![
             Property::<Self>::always("an apply has a current approval", |model, world| {
-                world
-                    .confirmed
-                    .is_none_or(|(plan, cluster)| model.0 == Policy::Auto || cluster.approved == Some(plan))
+                world.confirmed.is_none_or(|(plan, cluster)| {
+                    model.0 == Policy::Auto || (cluster.plan == Some(plan) && cluster.is_approved())
+                })
             }),
             Property::<Self>::always(
                 "a plan is applied once, to the inputs and state that it was created for",
@@ -296,11 +313,14 @@ impl Model for GateModel {
             Property::<Self>::sometimes("the confirmation cancels an outdated apply", |_, world| {
                 world.has_cancelled
             }),
-            Property::<Self>::sometimes("an apply follows an interrupted one", |_, world| {
-                world
-                    .confirmed
-                    .is_some_and(|(plan, _)| plan.applies_begun > plan.serial)
-            }),
+            Property::<Self>::sometimes(
+                "an interrupted apply continues without a new approval",
+                |_, world| {
+                    world.confirmed.is_some_and(|(plan, cluster)| {
+                        plan.applies_begun > 0 && cluster.approved != Some(plan)
+                    })
+                },
+            ),
         ]
     }
 }
@@ -317,11 +337,11 @@ fn auto_applies_only_current_plans() {
 }
 
 #[test]
-fn an_approved_digest_admits_one_apply() {
+fn an_approved_digest_admits_only_its_plan_and_the_remainder() {
     check(Policy::ApprovedPlan);
 }
 
 #[test]
-fn a_plan_approval_admits_one_apply() {
+fn a_plan_approval_admits_only_its_plan_and_the_remainder() {
     check(Policy::PlanApproval);
 }

@@ -1,6 +1,6 @@
 //! The writes and provider calls of one apply, computed with the shipped journal and recovery functions.
 
-use std::sync::Arc;
+use std::{collections::BTreeMap, sync::Arc};
 
 use ashlar_port::{Intent, Outcome, Record, Subject};
 use ashlar_state::{Journal, Object, Status, outcome_object, replay};
@@ -10,11 +10,11 @@ use crate::{
     Recovered,
     kube::{
         guarded::annotate,
-        names::{BEGUN, COVERED},
+        names::{BEGUN, COVERED, Slot},
         state,
     },
     lock_info::TERRAFORM_VERSION,
-    recovery::{digest, recover},
+    recovery::{Saved, digest, recover},
 };
 
 /// The Secrets, in the order in which a run claims them.
@@ -62,9 +62,16 @@ fn data(secret: &Secret) -> &[u8] {
     secret.data.as_ref().map_or(&[], |data| &data[KEY].0)
 }
 
+fn noted(secret: &Secret) -> Option<Saved> {
+    state::saved(
+        &Slot::new("ns", "default", "model", BTreeMap::new()).unwrap(),
+        secret,
+    )
+}
+
 fn read(secrets: [&Secret; 2]) -> (Journal, Recovered) {
     let journal = Journal::read(data(secrets[JOURNAL])).unwrap().0;
-    let noted = state::saved(secrets[STATE]);
+    let noted = noted(secrets[STATE]);
     let recovered = recover(Some(data(secrets[STATE])), &journal, noted.as_ref()).unwrap();
     (journal, recovered)
 }
@@ -108,7 +115,7 @@ pub(super) fn summarize(secrets: [&Secret; 2], resources: &[&'static str]) -> Su
 pub(super) fn script(secrets: [&Secret; 2], resources: &[&'static str], fence: u64) -> Arc<[Operation]> {
     let (mut journal, mut recovered) = read(secrets);
     recovered.state.lineage = "lineage".to_owned();
-    let covered = state::saved(secrets[STATE])
+    let covered = noted(secrets[STATE])
         .map_or(0, |noted| noted.covered)
         .max(journal.last());
     let (mut script, mut stored) = (Vec::new(), digest(data(secrets[STATE])));
