@@ -12,7 +12,7 @@ use std::{
 };
 
 use k8s_openapi::api::core::v1::Secret;
-use stateright::{Checker, Model, Property};
+use stateright::{Checker, HasDiscoveries, Model, Property};
 
 use self::script::{JOURNAL, Operation, STATE, Summary, script, summarize};
 use super::{
@@ -165,7 +165,7 @@ impl JournalModel {
             Phase::Claim(attempt, wanted) => {
                 return Ok(match self.put(world, run.writers.len(), &wanted.0, network) {
                     Some(written) => self.finish_claim(run, written),
-                    None => Phase::Read(1.max(attempt)),
+                    None => Phase::Read(attempt + 1),
                 });
             }
             Phase::Perform(position) | Phase::Resolve(position) => position,
@@ -305,7 +305,11 @@ impl Model for JournalModel {
 }
 
 fn check(model: JournalModel) {
-    let checker = model.checker().spawn_bfs().join();
+    let checker = model
+        .checker()
+        .finish_when(HasDiscoveries::AnyFailures)
+        .spawn_bfs()
+        .join();
     println!("{} states", checker.unique_state_count());
     checker.assert_properties();
 }
