@@ -44,7 +44,7 @@ fn the_remaining_changes_need_no_new_approval() -> Result<()> {
         "--clusterrole=cluster-admin",
         "--user=admin",
     ])?;
-    let operator = Operator::start(&namespace, &["--max-concurrent-applies=8"])?;
+    let operator = Operator::start(&namespace, &[])?;
     let creating = ["absent", "created", "drifted", "revoked"];
     for name in creating.into_iter().chain(["deleting"]) {
         write(&namespace, name, &module(name))?;
@@ -124,5 +124,22 @@ fn the_remaining_changes_need_no_new_approval() -> Result<()> {
     );
     let continued = namespace.kubectl(&["get", "runs", "-o=jsonpath={.items[*].spec.approval.continues}"])?;
     assert_eq!(continued.split_whitespace().count(), 3);
+    Ok(())
+}
+
+#[test]
+fn an_apply_continues_after_its_timeout() -> Result<()> {
+    let namespace = Namespace::new(&Bench::open()?, "timeout")?;
+    let _operator = Operator::start(&namespace, &[])?;
+    let env = json!([{"name": "KILN_DIR", "value": namespace.world.path()}, {"name": "KILN_SLOW", "value": "11000:create kiln_pot a"}]);
+    namespace.apply(&kiln::workspace(&namespace, &module("a"), json!({"timeout": "10s", "env": env})))?;
+    let digest = namespace.pending(kiln::NAME, "")?;
+    namespace.approve(kiln::NAME, &digest)?;
+    let workspace = namespace.wait(kiln::NAME, "the rest is applied or needs approval", |workspace| {
+        let plan = &workspace["status"]["plan"];
+        let is_waiting = workspace["status"]["approval"]["state"] == "Pending";
+        (plan["digest"] != digest && (is_waiting || plan["standing"] == "Applied")).then(|| workspace.clone())
+    })?;
+    assert_eq!(namespace.world.pots()?, ["pot-a-1", "pot-a-first-1", "pot-a-last-1"], "{workspace:#}");
     Ok(())
 }

@@ -66,7 +66,10 @@ fn the_state_is_edited_and_restored_from_its_history() -> Result<()> {
         author.plugin("state rm pots kiln_pot.b"),
         "No resource instance in the state matches",
     );
-    assert_fails(author.plugin("import pots kiln_pot.b missing"), "non-existent");
+    assert_fails(
+        author.plugin("import pots kiln_pot.b missing"),
+        "There is no kiln_pot",
+    );
     assert_fails(
         author.plugin("import pots kiln_pot.c pot-b-1"),
         "already in the state",
@@ -144,7 +147,7 @@ fn an_edit_passes_the_gate_and_runs_once() -> Result<()> {
     team.set_policy(json!({"rules": rules}))?;
     assert_fails(author.plugin("state rm pots kiln_pot.a"), "keep");
     let rejected = author.plugin("taint pots kiln_pot.a")?;
-    decide("bob", "reject").ok();
+    decide("bob", "reject")?;
     assert!(wait_phase(namespace, created_name(&rejected), "Failed")?.contains("bob"));
     let withdrawn = author.plugin("taint pots kiln_pot.a")?;
     author.kubectl(&format!("delete operation {}", created_name(&withdrawn)), "")?;

@@ -2,7 +2,7 @@
 
 use clap::{Parser, Subcommand};
 
-use super::{connection::ConnectionArgs, decide, edit, logs, operation, output::ListArgs, plan, policy};
+use super::{connection::ConnectionArgs, decide, edit, logs, migrate, operation, output::ListArgs, plan, policy};
 
 /// Work with Ashlar Workspaces in a cluster.
 #[derive(Parser)]
@@ -38,6 +38,11 @@ pub(super) enum Command {
     Resume(edit::Args),
     #[command(flatten)]
     Operation(operation::Command),
+    /// Print a Workspace for each tofu-controller Terraform object, and list the fields that cannot be mapped.
+    ///
+    /// The Workspaces adopt the existing state and start in PlanOnly mode. Manifests go to standard output, and the list
+    /// to standard error. Nothing in the cluster is changed.
+    Migrate(super::migrate::Args),
     /// Work with PlanPolicies.
     #[command(subcommand)]
     Policy(PolicyCommand),
