@@ -95,6 +95,11 @@ fn the_remaining_changes_need_no_new_approval() -> Result<()> {
     for name in creating {
         let workspace = namespace.wait_reason(name, "AwaitingApproval")?;
         assert_eq!(
+            workspace["status"]["continuation"]["remainder"].is_null(),
+            name == "drifted",
+            "{workspace:#}"
+        );
+        assert_eq!(
             workspace["status"]["run"]["uncertain"][0]["address"],
             "kiln_pot.slow"
         );

@@ -66,19 +66,16 @@ impl Operations {
         }
     }
 
-    /// The Operations of a Workspace, oldest first. If they cannot be listed, none is carried out.
-    pub(crate) async fn list(&self, client: &Client, workspace: &WorkspaceRef) -> Vec<Operation> {
-        let mut stored = self
-            .kind
-            .list(&api(client, &workspace.namespace))
-            .await
-            .unwrap_or_else(|error| {
-                tracing::warn!(error, "failed to read the Operations");
-                Vec::new()
-            });
+    /// The Operations of a Workspace, oldest first.
+    pub(crate) async fn list(
+        &self,
+        client: &Client,
+        workspace: &WorkspaceRef,
+    ) -> Result<Vec<Operation>, String> {
+        let mut stored = self.kind.list(&api(client, &workspace.namespace)).await?;
         stored.retain(|operation| operation.spec.workspace == workspace.name);
         stored.sort_by_key(|operation| operation.creation_timestamp().map(|time| time.0));
-        stored.into_iter().map(Operation::from).collect()
+        Ok(stored.into_iter().map(Operation::from).collect())
     }
 
     /// Why the API server may not have verified the requester and their permission.

@@ -74,10 +74,15 @@ async fn write(
         name: params.operation.name.clone(),
         uid: params.operation.uid.clone(),
     };
-    locked.store.save_operation(&bytes, completed).await?;
-    locked.stored.state = state;
-    locked.stored.begun = Some(params.digest.clone());
     let mut resolved = locked.stored.uncertain.clone();
     resolved.retain(|intent| edit.resolves.contains(&intent.subject.to_string()));
-    resolve_intents(locked, &resolved).await
+    // The save marks the Operation as completed, so it comes last.
+    resolve_intents(locked, &resolved, Some(&state)).await?;
+    locked
+        .store
+        .save_operation(&bytes, resolved.len(), completed)
+        .await?;
+    locked.stored.state = state;
+    locked.stored.begun = Some(params.digest.clone());
+    Ok(())
 }

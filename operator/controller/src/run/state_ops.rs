@@ -3,7 +3,7 @@
 use ashlar_api::Reason;
 use ashlar_diag::Diags;
 use ashlar_port::{Intent, Record, RunStore};
-use ashlar_state::settled_as;
+use ashlar_state::{State, settled_as};
 use ashlar_store::kube::lock_exists;
 
 use super::{lock::LockedState, session::RunSession};
@@ -18,7 +18,7 @@ pub(super) async fn settle(session: &RunSession, addresses: &[String]) -> Result
     let mut locked = LockedState::acquire(session, "OperationTypeSettle").await?;
     let mut intents = locked.stored.uncertain.clone();
     intents.retain(|intent| addresses.contains(&intent.subject.to_string()));
-    let outcome = resolve_intents(&mut locked, &intents)
+    let outcome = resolve_intents(&mut locked, &intents, None)
         .await
         .map(|()| Outcome::Settled)
         .map_err(RunError::with_reason(Reason::SettleFailed));
@@ -32,14 +32,18 @@ pub(super) async fn reencrypt(session: &RunSession) -> Result<RunResult, RunErro
     Ok(locked.finish(Ok(Outcome::Reencrypted)).await)
 }
 
-/// Journals the current state of each object as the outcome of its uncertain change.
-pub(super) async fn resolve_intents(locked: &mut LockedState, intents: &[Intent]) -> Result<(), Diags> {
+/// Journals each object in `state`, or else in the stored state, as the outcome of its uncertain change.
+pub(super) async fn resolve_intents(
+    locked: &mut LockedState,
+    intents: &[Intent],
+    state: Option<&State>,
+) -> Result<(), Diags> {
     if intents.is_empty() {
         return Ok(());
     }
-    let outcomes = intents
-        .iter()
-        .map(|intent| settled_as(&locked.stored.state, &intent.subject).map(Record::Outcome));
+    let outcomes = intents.iter().map(|intent| {
+        settled_as(state.unwrap_or(&locked.stored.state), &intent.subject).map(Record::Outcome)
+    });
     let records = outcomes.collect::<Result<_, Diags>>()?;
     locked.store.journal(records).await?;
     locked.stored.uncertain.retain(|intent| !intents.contains(intent));

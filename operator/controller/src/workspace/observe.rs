@@ -144,9 +144,15 @@ pub(super) fn observe(snapshot: Snapshot<'_>) -> Observed {
                     completed.clone_from(&read.stored.operations);
                     if unreadable.is_none() {
                         record = StateRecord::read(&read.stored);
+                        // After an interrupted first apply, the status also lacks a state, but it has not been lost.
+                        let is_own_apply = status
+                            .plan
+                            .as_ref()
+                            .is_some_and(|plan| Some(&plan.digest) == read.stored.begun.as_ref());
                         if status.state.is_none()
                             && status.spent_plans.is_empty()
                             && read.stored.record.is_some()
+                            && !is_own_apply
                         {
                             record.restore(&mut status);
                         }
@@ -197,11 +203,16 @@ pub(super) fn observe(snapshot: Snapshot<'_>) -> Observed {
         None => {}
     }
 
+    let is_listed = operations.is_ok();
+    let operations = operations.unwrap_or_else(|error| {
+        unreadable.get_or_insert(error);
+        Vec::new()
+    });
     let mut operations = Queue::new(operations, &completed, run.as_ref(), spec.mode);
     if conflict.is_some() {
         operations.prefer_restore();
     }
-    if run.as_ref().is_none_or(|run| run.result().is_some()) {
+    if is_listed && run.as_ref().is_none_or(|run| run.result().is_some()) {
         merge_operations(&mut status, &operations, run.as_ref(), now);
     }
     // Repeating an uncertain change needs a decision of its own.

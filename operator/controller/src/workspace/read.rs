@@ -43,7 +43,7 @@ pub(super) struct Snapshot<'a> {
     pub(super) keys: WorkspaceKeys,
     pub(super) offers: &'a Offers,
     pub(super) contents: Contents,
-    pub(super) operations: Vec<Operation>,
+    pub(super) operations: Result<Vec<Operation>, String>,
 }
 
 #[expect(clippy::large_enum_variant, reason = "one value exists per reconcile")]

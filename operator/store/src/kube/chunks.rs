@@ -52,6 +52,7 @@ pub(super) struct Chunks {
     /// A label value, and the beginning of every name.
     group: String,
     owner: Option<OwnerReference>,
+    labels: BTreeMap<String, String>,
 }
 
 impl Chunks {
@@ -67,7 +68,13 @@ impl Chunks {
             namespace: namespace.to_owned(),
             group,
             owner,
+            labels: BTreeMap::new(),
         }
+    }
+
+    /// Adds labels to the chunks that are written.
+    pub(super) fn with_labels(self, labels: BTreeMap<String, String>) -> Self {
+        Self { labels, ..self }
     }
 
     /// Writes these pieces, none larger than [`CHUNK`] by more than a few bytes. They count once the manifest is kept.
@@ -102,10 +109,9 @@ impl Chunks {
 
     async fn create(&self, chunk: &Chunk, piece: &[u8]) -> Result<(), Fault> {
         let mut metadata = ours(&chunk.name, self.owner.as_ref());
-        metadata
-            .labels
-            .get_or_insert_default()
-            .insert(GROUP.to_owned(), self.group.clone());
+        let labels = metadata.labels.get_or_insert_default();
+        labels.insert(GROUP.to_owned(), self.group.clone());
+        labels.extend(self.labels.clone());
         let secret = Secret {
             metadata,
             data: Some(BTreeMap::from([(KEY.to_owned(), ByteString(piece.to_vec()))])),

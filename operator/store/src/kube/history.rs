@@ -2,7 +2,7 @@
 
 use std::{cmp::Reverse, collections::BTreeMap};
 
-use ::kube::{Api, Client, api::ListParams};
+use ::kube::{Api, Client, ResourceExt, api::ListParams};
 use ashlar_diag::Diags;
 use jiff::Timestamp;
 use k8s_openapi::{ByteString, api::core::v1::Secret};
@@ -10,9 +10,9 @@ use k8s_openapi::{ByteString, api::core::v1::Secret};
 use super::{
     blob,
     call::{Fault, as_ashlar, persist},
-    chunks::Chunks,
+    chunks::{Chunks, Manifest},
     guarded::annotate,
-    names::{Slot, ours, short_hash},
+    names::{GROUP, Slot, ours, short_hash},
     state::{decode, encode, remove},
 };
 
@@ -48,13 +48,13 @@ impl History {
 
     /// The available versions, newest first.
     pub async fn list(&self) -> Result<Vec<ArchivedState>, Diags> {
-        let entries = self.entries().await.map_err(read_error)?;
+        let (entries, _) = self.entries().await.map_err(read_error)?;
         Ok(entries.into_iter().map(|entry| entry.state).collect())
     }
 
     /// The state file of a version.
     pub async fn load(&self, state: &ArchivedState) -> Result<Vec<u8>, Diags> {
-        let (what, stored) = self.read(&self.name(state)).await.map_err(read_error)?;
+        let (what, stored, _) = self.read(&self.name(state)).await.map_err(read_error)?;
         decode(&self.slot, &what, &stored).map_err(read_error)
     }
 
@@ -64,7 +64,7 @@ impl History {
         added: Option<(ArchivedState, &[u8])>,
         limit: usize,
     ) -> Result<Vec<ArchivedState>, Fault> {
-        let mut entries = self.entries().await?;
+        let mut entries = self.entries_without_orphans().await?;
         if let Some((state, bytes)) = added {
             let name = self.name(&state);
             let replaced = entries
@@ -91,16 +91,21 @@ impl History {
 
     /// Rewrites each version with the active key. One that is already unreadable is left unchanged.
     pub(super) async fn reencrypt(&self) -> Result<(), Fault> {
-        for entry in self.entries().await? {
-            let outdated = self.read(&entry.name).await.and_then(|(what, stored)| {
+        for entry in self.entries_without_orphans().await? {
+            let version = self.read(&entry.name).await.and_then(|(what, stored, manifest)| {
                 let is_current = self.slot.keyring().is_current(&stored);
-                (!is_current)
-                    .then(|| decode(&self.slot, &what, &stored))
-                    .transpose()
+                Ok((
+                    (!is_current)
+                        .then(|| decode(&self.slot, &what, &stored))
+                        .transpose()?,
+                    manifest,
+                ))
             });
-            match outdated {
-                Ok(Some(bytes)) => self.write(&entry, &bytes).await?,
-                Ok(None) => {}
+            match version {
+                Ok((Some(outdated), _)) => self.write(&entry, &outdated).await?,
+                // An interrupted rewrite may have left the earlier chunks.
+                Ok((None, Some(manifest))) => self.chunks(&entry.name).sweep(&[&manifest]).await?,
+                Ok((None, None)) => {}
                 Err(error) if error.is_not_found() || matches!(error, Fault::Damaged { .. }) => {
                     tracing::warn!(%error, "skipping an earlier state that cannot be read");
                 }
@@ -128,17 +133,42 @@ impl History {
 
     fn chunks(&self, name: &str) -> Chunks {
         Chunks::new(&self.client, self.slot.namespace(), self.slot.chunks(name), None)
+            .with_labels(self.labels())
     }
 
-    async fn entries(&self) -> Result<Vec<Entry>, Fault> {
+    /// The labels of the versions and of their chunks.
+    fn labels(&self) -> BTreeMap<String, String> {
+        BTreeMap::from([
+            (LABEL.to_owned(), self.group()),
+            (
+                "ashlar.dev/state-suffix".to_owned(),
+                self.slot.suffix().to_owned(),
+            ),
+        ])
+    }
+
+    async fn entries_without_orphans(&self) -> Result<Vec<Entry>, Fault> {
+        let (entries, orphans) = self.entries().await?;
+        for name in orphans {
+            remove(&self.api, &name).await?;
+        }
+        Ok(entries)
+    }
+
+    /// Also returns the chunks that an interrupted write has left without a version.
+    async fn entries(&self) -> Result<(Vec<Entry>, Vec<String>), Fault> {
         let params = ListParams::default().labels(&format!("{LABEL}={}", self.group()));
         let what = format!("Secrets in {}", self.slot.namespace());
         let secrets = persist("list", &what, || self.api.list_metadata(&params)).await?;
-        let entries = secrets.into_iter().filter_map(|secret| {
-            let annotations = secret.metadata.annotations?;
+        let entries = secrets.iter().filter_map(|secret| {
+            let annotations = secret.annotations();
             let state = serde_json::from_str(annotations.get(DESCRIPTION)?).ok()?;
             Some(Entry {
-                name: secret.metadata.name.filter(|name| *name == self.name(&state))?,
+                name: secret
+                    .metadata
+                    .name
+                    .clone()
+                    .filter(|name| *name == self.name(&state))?,
                 is_chunked: annotations.contains_key(CHUNKED),
                 state,
             })
@@ -150,19 +180,31 @@ impl History {
                 entry.state.serial,
             ))
         });
-        Ok(entries)
+        let groups = Vec::from_iter(
+            entries
+                .iter()
+                .filter(|entry| entry.is_chunked)
+                .map(|entry| self.slot.chunks(&entry.name)),
+        );
+        let orphans = secrets.iter().filter(|secret| {
+            secret
+                .labels()
+                .get(GROUP)
+                .is_some_and(|group| !groups.contains(group))
+        });
+        Ok((entries, orphans.map(ResourceExt::name_any).collect()))
     }
 
-    /// Returns the name of the Secret for messages, and its compressed and possibly encrypted state.
-    async fn read(&self, name: &str) -> Result<(String, Vec<u8>), Fault> {
+    /// Returns the name of the Secret for messages, its compressed and possibly encrypted state, and its chunks.
+    async fn read(&self, name: &str) -> Result<(String, Vec<u8>, Option<Manifest>), Fault> {
         let what = self.slot.tell("Secret", name);
         let secret = persist("read", &what, || self.api.get(name)).await?;
         let value = secret
             .data
             .and_then(|mut data| data.remove(KEY))
             .unwrap_or_default();
-        let (stored, _) = blob::load(&self.chunks(name), &what, &value.0).await?;
-        Ok((what, stored))
+        let (stored, manifest) = blob::load(&self.chunks(name), &what, &value.0).await?;
+        Ok((what, stored, manifest))
     }
 
     async fn write(&self, entry: &Entry, bytes: &[u8]) -> Result<(), Fault> {
@@ -174,12 +216,7 @@ impl History {
             data: Some(BTreeMap::from([(KEY.to_owned(), ByteString(value))])),
             ..Secret::default()
         };
-        let labels = secret.metadata.labels.get_or_insert_default();
-        labels.insert(LABEL.to_owned(), self.group());
-        labels.insert(
-            "ashlar.dev/state-suffix".to_owned(),
-            self.slot.suffix().to_owned(),
-        );
+        secret.labels_mut().extend(self.labels());
         annotate(&mut secret, DESCRIPTION, serde_json::json!(entry.state));
         if manifest.is_some() {
             annotate(&mut secret, CHUNKED, true);

@@ -84,7 +84,13 @@ impl KubeStore {
         let noted = state::saved(slot, state.secret());
         let mut recovered = recover(bytes.as_deref(), journal.journal(), noted.as_ref())?;
         if state.needs_reencryption {
-            let notes = [(REENCRYPTING, Some("true".to_owned()))];
+            // While any part is encrypted, an annotation must name the Secret with its key.
+            let mut notes = vec![(REENCRYPTING, Some("true".to_owned()))];
+            notes.extend(
+                key_reference(&state.secret().metadata)
+                    .is_none()
+                    .then(|| state::encryption_note(slot)),
+            );
             state.note(&shared, &notes).await.map_err(|fault| tell(&fault))?;
         }
         // A journal that was removed counts on from what the state says.
@@ -172,15 +178,20 @@ impl KubeStore {
         state.note(&self.lock, &[(HISTORY, index)]).await.map_err(failed)
     }
 
-    /// Saves a state, and records in the same write that this Operation produced it.
-    pub async fn save_operation(&self, state: &[u8], operation: CompletedOperation) -> Result<(), Diags> {
+    /// Like [`RunStore::save`], but records in the same write that this Operation produced the state.
+    pub async fn save_operation(
+        &self,
+        state: &[u8],
+        covered: usize,
+        operation: CompletedOperation,
+    ) -> Result<(), Diags> {
         let mut completed: Vec<CompletedOperation> =
             parse(self.state.lock().await.secret(), OPERATIONS).unwrap_or_default();
         completed.insert(0, operation);
         completed.truncate(MAX_OPERATIONS);
         self.save_with(
             state,
-            0,
+            covered,
             &[(OPERATIONS, Some(serde_json::json!(completed).to_string()))],
         )
         .await

@@ -131,11 +131,12 @@ impl StateSecret {
         lock.check()?;
         let (value, manifest) = blob::store(&self.chunks(), encoded, pointer_note(&self.slot)).await?;
         let value = ByteString(value);
-        let own = [
+        let mut own = vec![
             (COVERED, Some(covered_note(&self.slot, saved)?)),
-            encryption_note(&self.slot),
             ("encoding", Some("gzip".to_owned())),
         ];
+        // After decrypting, the journal and history still need the key.
+        own.extend(Some(encryption_note(&self.slot)).filter(|(_, reference)| reference.is_some()));
         let change = |secret: &mut Secret| {
             secret
                 .data

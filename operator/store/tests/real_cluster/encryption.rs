@@ -66,7 +66,7 @@ async fn populate(world: &World, size: usize) {
         name: "repair".to_owned(),
         uid: "1".to_owned(),
     };
-    store.save_operation(&state(2, size), operation).await.unwrap();
+    store.save_operation(&state(2, size), 0, operation).await.unwrap();
     let records = vec![intent("t.done"), outcome("t.done", size + 16), intent("t.open")];
     store.journal(records).await.unwrap();
     lock.release().await.unwrap();

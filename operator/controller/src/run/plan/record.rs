@@ -215,7 +215,7 @@ async fn resolve_refreshed(locked: &mut LockedState, plan: &Plan) -> Result<usiz
             refreshed.push(intent.clone());
         }
     }
-    resolve_intents(locked, &refreshed).await?;
+    resolve_intents(locked, &refreshed, None).await?;
     Ok(refreshed.len())
 }
 

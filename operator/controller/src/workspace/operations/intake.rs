@@ -25,7 +25,12 @@ pub(in crate::workspace) async fn run(
     run: Option<&Run>,
 ) -> Result<bool, ReconcileError> {
     let reference = WorkspaceRef::of(workspace);
-    let all = context.operations.list(&context.cached_client, &reference).await;
+    // The Workspace reports a failure to list them.
+    let all = context
+        .operations
+        .list(&context.cached_client, &reference)
+        .await
+        .unwrap_or_default();
     let (finished, open): (Vec<_>, Vec<_>) = all.into_iter().partition(is_finished);
     let mut is_cancelled = false;
     for operation in open {
@@ -128,22 +133,19 @@ async fn cancel(
             Some(Some(result)) if result.outcome.is_ok() => {
                 Some((Failed, "The run finished before it could be stopped.".to_owned()))
             }
-            None if is_recorded => Some((Succeeded, "The run was stopped.".to_owned())),
+            None if is_recorded && !is_running_elsewhere(context, workspace).await? => {
+                Some((Succeeded, "The run was stopped.".to_owned()))
+            }
             _ => None,
         });
     }
-    let current = match (run, WorkspaceRef::of(workspace).slot()) {
-        (Some(run), _) => {
+    let current = match run {
+        Some(run) => {
             (is_stoppable(run.info.kind) && run.result().is_none()).then(|| Some(run.info.object_name()))
         }
-        (None, Ok(slot)) => {
-            let holder = lock_holder(&context.client, &slot).await;
-            let holder = holder.map_err(|diags| ReconcileError::Lock(format_errors(&diags)))?;
-            holder
-                .and_then(|holder| holder.replica)
-                .map(|_| status.run.and_then(|run| run.name))
-        }
-        (None, Err(_)) => None,
+        None => is_running_elsewhere(context, workspace)
+            .await?
+            .then(|| status.run.and_then(|run| run.name)),
     };
     Ok(Some(match (current, &operation.spec.run) {
         (None, _) => (Failed, "No plan or apply is in progress.".to_owned()),
@@ -155,6 +157,16 @@ async fn cancel(
             "Waiting for the provider operations in progress to finish.".to_owned(),
         ),
     }))
+}
+
+/// Whether a replica or Job holds the lock, although this replica has no run.
+async fn is_running_elsewhere(context: &Context, workspace: &Workspace) -> Result<bool, ReconcileError> {
+    let Ok(slot) = WorkspaceRef::of(workspace).slot() else {
+        return Ok(false);
+    };
+    let holder = lock_holder(&context.client, &slot).await;
+    let holder = holder.map_err(|diags| ReconcileError::Lock(format_errors(&diags)))?;
+    Ok(holder.is_some_and(|holder| holder.replica.is_some()))
 }
 
 /// Deletes the oldest Operations with the Workspace's label. Another tool may manage the others.

@@ -2,7 +2,7 @@
 
 use ashlar_api::{
     OperationPhase::{AwaitingApproval, Failed, Pending, Running},
-    PlanKind, Reason,
+    PlanKind, Reason, RuleEffect,
 };
 
 use super::Step;
@@ -36,7 +36,12 @@ pub(super) fn of_current(observed: &Observed, decision: &Decision) -> Option<Ste
             ),
         ),
         // Otherwise the Operation would block its Workspace indefinitely.
-        Wait::Hold(hold) if hold.reason == Reason::PolicyDenied => (Failed, hold.message.clone()),
+        Wait::Hold(hold)
+            if hold.reason == Reason::PolicyDenied
+                || (hold.reason == Reason::PolicyInconclusive && has_denial(observed)) =>
+        {
+            (Failed, hold.message.clone())
+        }
         Wait::Hold(hold) if hold.reason == Reason::ApprovalRejected => {
             let users = observed
                 .observation
@@ -60,4 +65,12 @@ pub(super) fn of_current(observed: &Observed, decision: &Decision) -> Option<Ste
             (Pending, "See the Ready condition of the Workspace.".to_owned())
         }
     })
+}
+
+/// Distinguishes an inconclusive `Deny` rule from an invalid policy, which an administrator can correct.
+fn has_denial(observed: &Observed) -> bool {
+    let rules = observed.status.plan.iter().flat_map(|plan| &plan.rules);
+    rules
+        .flat_map(|rules| &rules.results)
+        .any(|result| result.effect == RuleEffect::Deny)
 }

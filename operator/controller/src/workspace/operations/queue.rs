@@ -32,18 +32,52 @@ impl Queue {
         run: Option<&Run>,
         mode: Mode,
     ) -> Self {
-        let mut queue = Self::default();
-        for operation in operations.into_iter().filter(is_accepted) {
-            if !operation.spec.ty.edits_state() {
-                queue.is_cancelled |=
-                    operation.spec.ty == OperationType::Cancel && phase(&operation) == Some(Running);
-            } else if let Some(step) = conclusion(&operation, completed, run, mode) {
+        let accepted = operations.into_iter().filter(is_accepted);
+        let (edits, others): (Vec<_>, Vec<_>) =
+            accepted.partition(|operation| operation.spec.ty.edits_state());
+        let mut queue = Self {
+            is_cancelled: others.iter().any(|operation| {
+                operation.spec.ty == OperationType::Cancel && phase(operation) == Some(Running)
+            }),
+            ..Self::default()
+        };
+        for operation in edits {
+            if let Some(step) = queue.conclusion(&operation, completed, run, mode) {
                 queue.concluded.push((operation, step));
             } else {
                 queue.pending.push(operation);
             }
         }
         queue
+    }
+
+    fn conclusion(
+        &self,
+        operation: &Operation,
+        completed: &[CompletedOperation],
+        run: Option<&Run>,
+        mode: Mode,
+    ) -> Option<Step> {
+        let own_run =
+            run.filter(|run| is_for(operation, run.info.inputs_digest.as_deref().unwrap_or_default()));
+        let outcome = own_run.and_then(Run::result).map(|result| &result.outcome);
+        let recorded = completed
+            .iter()
+            .find(|completed| completed.name == operation.name_any());
+        Some(match (recorded, outcome) {
+        (Some(recorded), _) if Some(&recorded.uid) != operation.metadata.uid.as_ref() => (
+            Skipped,
+            "An Operation with this name has already changed the state. To repeat it, use another name.".to_owned(),
+        ),
+        (Some(_), _) | (_, Some(Ok(Outcome::StateEdited { .. }))) => (Succeeded, "The state was updated.".to_owned()),
+        (_, Some(Ok(Outcome::OperationFailed(message)))) => (Failed, message.clone()),
+        (_, Some(Err(_))) if self.is_cancelled => (Failed, "A user cancelled its run.".to_owned()),
+        _ if mode == Mode::PlanOnly && own_run.is_none() => (
+            Failed,
+            "PlanOnly mode does not change the state. Suspend the Workspace, set spec.mode to Manage, and try again.".to_owned(),
+        ),
+        _ => return None,
+    })
     }
 
     /// No other Operation can run while the state conflicts with the expected one.
@@ -77,30 +111,4 @@ pub(in crate::workspace) fn is_for(operation: &Operation, inputs_digest: &str) -
 
 pub(in crate::workspace) fn is_stoppable(kind: RunKind) -> bool {
     matches!(kind, RunKind::Plan(..) | RunKind::Apply(_))
-}
-
-fn conclusion(
-    operation: &Operation,
-    completed: &[CompletedOperation],
-    run: Option<&Run>,
-    mode: Mode,
-) -> Option<Step> {
-    let own_run = run.filter(|run| is_for(operation, run.info.inputs_digest.as_deref().unwrap_or_default()));
-    let outcome = own_run.and_then(Run::result).map(|result| &result.outcome);
-    let recorded = completed
-        .iter()
-        .find(|completed| completed.name == operation.name_any());
-    Some(match (recorded, outcome) {
-        (Some(recorded), _) if Some(&recorded.uid) != operation.metadata.uid.as_ref() => (
-            Skipped,
-            "An Operation with this name has already changed the state. To repeat it, use another name.".to_owned(),
-        ),
-        (Some(_), _) | (_, Some(Ok(Outcome::StateEdited { .. }))) => (Succeeded, "The state was updated.".to_owned()),
-        (_, Some(Ok(Outcome::OperationFailed(message)))) => (Failed, message.clone()),
-        _ if mode == Mode::PlanOnly && own_run.is_none() => (
-            Failed,
-            "PlanOnly mode does not change the state. Suspend the Workspace, set spec.mode to Manage, and try again.".to_owned(),
-        ),
-        _ => return None,
-    })
 }

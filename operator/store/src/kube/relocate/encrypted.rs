@@ -9,8 +9,9 @@ use crate::kube::{
     blob,
     call::{Fault, as_ashlar, persist},
     chunks::split,
-    encryption::KeyReference,
+    encryption::{KeyReference, is_encrypted},
     guarded::{Claimant, Guarded, annotation},
+    gzip::pack,
     journal,
     lease::Lock,
     names::{BEGUN, COVERED, ENCRYPTION, OPERATIONS, OWNER, RECORD, REENCRYPTING, Slot, UNCERTAIN, ours},
@@ -114,7 +115,16 @@ async fn copy_state(
     let mut data = BTreeMap::new();
     if let Some(value) = original.data.as_ref().and_then(|data| data.get(state::KEY)) {
         let what = from.tell("Secret", &from.secret());
-        let (stored, _) = blob::load(&state::chunks(client, from), &what, &value.0).await?;
+        let (mut stored, _) = blob::load(&state::chunks(client, from), &what, &value.0).await?;
+        // A state that is not encrypted yet may be in several parts that Terraform wrote.
+        if !is_encrypted(&stored) {
+            stored = pack(
+                &state::find(client, from, original)
+                    .await?
+                    .bytes
+                    .unwrap_or_default(),
+            );
+        }
         let (value, _) = blob::store(&state::chunks(client, to), stored, state::pointer_note(to)).await?;
         data.insert(state::KEY.to_owned(), ByteString(value));
     }

@@ -40,6 +40,11 @@ pub(super) async fn read(
     let state = plan.prior_state.clone();
     plan.changes
         .retain(|change| change.address == *address && change.importing.is_some());
+    if plan.changes.is_empty() {
+        return Err(Error::Invalid(format!(
+            "Nothing was imported into {address}. If a moved block assigns another object to that address, apply it first."
+        )));
+    }
     for change in &mut plan.changes {
         (change.action, change.reason) = (Action::NoOp, None);
         change.after = change.before.clone();
