@@ -9,8 +9,8 @@ use ashlar_store::kube::{Unlocked, force_unlock, lock_holder, owner_of};
 use kube::ResourceExt;
 
 use super::{
-    Step, advance,
-    queue::{is_finished, is_stoppable, phase},
+    advance,
+    queue::{Step, is_finished, is_stoppable, phase},
 };
 use crate::{
     cluster::operations::{self, ORIGINAL_UID},

@@ -11,14 +11,12 @@ use ashlar_api::{Operation, OperationPhase, OperationStatus, Reason, Workspace, 
 use jiff::Timestamp;
 use kube::ResourceExt;
 
+use self::queue::Step;
 use super::{context::Context, decision::Decision, error::ReconcileError, observe::Observed};
 use crate::{
     cluster::{events::Notice, operations::set_status},
     model::{message::truncate, time::status_time},
 };
-
-/// The next phase of an Operation, and its message.
-pub(super) type Step = (OperationPhase, String);
 
 /// Updates the Operations in the queue. This precedes the Workspace's status, after which the result of a run is discarded.
 pub(super) async fn report(

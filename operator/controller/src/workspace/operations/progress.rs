@@ -5,7 +5,7 @@ use ashlar_api::{
     PlanKind, Reason, RuleEffect,
 };
 
-use super::Step;
+use super::queue::Step;
 use crate::{
     model::request::RunKind,
     workspace::{

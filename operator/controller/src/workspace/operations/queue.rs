@@ -8,11 +8,13 @@ use ashlar_api::{
 use ashlar_store::CompletedOperation;
 use kube::ResourceExt;
 
-use super::Step;
 use crate::{
     cluster::operations::ORIGINAL_UID,
     model::{operation::operation_inputs, request::RunKind, result::Outcome, run_state::Run},
 };
+
+/// The next phase of an Operation, and its message.
+pub(super) type Step = (OperationPhase, String);
 
 #[derive(Default)]
 pub(in crate::workspace) struct Queue {

@@ -8,7 +8,7 @@ use ashlar_state::State;
 use ashlar_value::Value;
 use serde_json::Value as Json;
 
-use super::Error;
+use super::error::Error;
 use crate::{
     model::{request::PlanParams, result::RunError},
     run::{

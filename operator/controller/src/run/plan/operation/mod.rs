@@ -2,6 +2,7 @@
 
 mod describe;
 mod edit;
+mod error;
 mod import;
 
 use ashlar_addr::ResourceInstance;
@@ -10,7 +11,10 @@ use ashlar_state::State;
 use ashlar_store::kube::History;
 use tokio::time::Instant;
 
-use self::edit::{Edit, Source};
+use self::{
+    edit::{Edit, Source},
+    error::Error,
+};
 use super::{publish, record::prune_plans, run_until};
 use crate::{
     model::{
@@ -23,14 +27,6 @@ use crate::{
     },
     run::{lock::LockedState, session::RunSession, stored_edit::StoredEdit},
 };
-
-/// Why an Operation has no plan.
-enum Error {
-    /// The Operation fails, and the Workspace continues.
-    Invalid(String),
-    /// The run is retried.
-    Run(RunError),
-}
 
 pub(in crate::run) async fn run(
     session: &RunSession,
