@@ -73,17 +73,10 @@ fn the_remaining_changes_need_no_new_approval() -> Result<()> {
     }
     operator.kill()?;
     let mut pot = world.pot("pot-created-first-1")?;
-    (
-        pot["id"],
-        pot["name"],
-        pot["attributes"]["name"],
-        pot["attributes"]["glaze"],
-    ) = (
-        json!("pot-created-0"),
-        json!("created"),
-        json!("created"),
-        json!("pot-created-first-1"),
-    );
+    for (key, value) in [("id", "pot-created-0"), ("name", "created")] {
+        (pot[key], pot["attributes"][key]) = (json!(value), json!(value));
+    }
+    pot["attributes"]["glaze"] = json!("pot-created-first-1");
     world.put_pot("pot-created-0", &pot)?;
     world.break_pot("pot-deleting-1")?;
     world.break_pot("pot-drifted-first-1")?;

@@ -199,6 +199,10 @@ async fn create(client: &Client, request: &Request, spec: OperationSpec) -> anyh
         run: run.filter(|_| spec.ty == OperationType::Cancel),
         ..spec
     };
+    let role = match spec.ty {
+        OperationType::ForceUnlock | OperationType::RestoreState => "state-admin",
+        _ => "editor",
+    };
     let params = PostParams {
         dry_run: false,
         field_manager: Some(FIELD_MANAGER.to_owned()),
@@ -212,7 +216,7 @@ async fn create(client: &Client, request: &Request, spec: OperationSpec) -> anyh
         .create(&params, &object)
         .await;
     created
-        .map_err(needs_role("state-admin"))
+        .map_err(needs_role(role))
         .context("Failed to create the Operation")
 }
 
@@ -236,7 +240,7 @@ async fn wait(client: &Client, name: &str, request: &Request) -> anyhow::Result<
                 bail!("The Operation was not carried out. {message}")
             }
             _ if start.elapsed() >= request.timeout => bail!(
-                "The Operation has not ended, and remains in effect. {message}\nTo withdraw it, run: kubectl delete operation -n {} {name}",
+                "The Operation is still pending. {message}\nTo withdraw it, run: kubectl delete operation -n {} {name}",
                 client.default_namespace()
             ),
             _ => {}

@@ -78,7 +78,7 @@ pub(crate) fn conflict(
     };
     let message = match divergence {
         Divergence::Missing => format!(
-            "The state in Secret {secret} is missing; it tracked {resource_count} resources. Restore the Secret. If the resources no \
+            "The state in Secret {secret} is missing; it tracked {resource_count} resources. Restore the Secret, or see `kubectl ashlar state history`. If the resources no \
              longer exist, start with an empty state by annotating the Workspace with {STATE_LOST}={lineage}"
         ),
         Divergence::OtherLineage => changed(format!(

@@ -137,8 +137,9 @@ pub(super) fn heading(StateOperation { name, spec, .. }: &StateOperation, resolv
 
 /// `states` are searched for the provider of each resource.
 pub(super) fn diff(changes: &Changes, states: [&State; 2]) -> (PlanDiff, Json) {
-    let text = changes.iter().map(|(address, effect)| {
+    let text = changes.chunk_by(|a, b| a.0 == b.0).filter_map(|group| Some((group.first()?, group.len()))).map(|((address, effect), count)| {
         let description = match effect {
+            _ if count > 1 => "will refer to an earlier object, which may no longer exist; its current object will no longer be managed",
             Effect::Move(from) => &*format!("will be the new address of {from}"),
             Effect::Forget => "will no longer be managed, and its object will not be destroyed",
             Effect::Import => "will be added to the state",

@@ -18,6 +18,8 @@ use crate::{
     },
 };
 
+const UNDECLARED: &str = "Configuration for import target does not exist";
+
 /// Returns a state that contains the object, and a diff that shows only its import.
 pub(super) async fn read(
     session: &RunSession,
@@ -33,6 +35,7 @@ pub(super) async fn read(
     let extra = vec![("<operation>.tf".into(), block.into())];
     let created = create(session, &locked.slot, &locked.stored, params, extra).await;
     let created = created.map_err(|error| match error {
+        RunError::Failed { message, .. } if message.starts_with(UNDECLARED) => Error::Invalid(format!("{address} is not in the configuration. Add its resource block first.")),
         RunError::Failed { message, .. } if !session.handle.stop.is_set() => Error::Invalid(message),
         error => Error::Run(error),
     })?;
