@@ -83,7 +83,7 @@ app.kubernetes.io/managed-by: {{ .Release.Service }}
   verbs: [get, list, watch]
 - apiGroups: [""]
   resources: [configmaps]
-  verbs: [get, list, watch]
+  verbs: [get, list, watch, create, update]
 # The operator reads inputs from Secrets, and stores states, journals, plans and outputs in them.
 - apiGroups: [""]
   resources: [secrets]

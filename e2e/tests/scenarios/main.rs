@@ -11,6 +11,8 @@ mod continuation;
 mod crash;
 mod deferral;
 mod deletion;
+mod dependencies;
+mod drift;
 mod encryption;
 mod evaluation_limits;
 mod failure;

@@ -7,7 +7,7 @@ use crate::{rules, variable::ValueSource};
 
 /// Each entry sets exactly one of `serviceAccountToken` and `valueFrom`.
 #[derive(KubeSchema, Clone, Debug, Deserialize, Serialize, PartialEq)]
-#[x_kube(validation = rules::exactly_one_of(&["serviceAccountToken", "valueFrom"]))]
+#[x_kube(validation = rules::exactly_one_of(&["serviceAccountToken", "valueFrom"]), validation = rules::no_output_ref())]
 #[serde(rename_all = "camelCase")]
 pub struct CredentialFile {
     /// Name of the file. For a Workspace's own files, the path is `credentials/NAMESPACE/WORKSPACE/NAME` below the work

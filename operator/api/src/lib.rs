@@ -25,6 +25,8 @@
 mod approval;
 mod credentials;
 mod definition;
+mod dependency;
+mod drift;
 mod escape;
 mod execution;
 mod interval;
@@ -48,6 +50,8 @@ pub use approval::{
 };
 pub use credentials::{CredentialFile, ServiceAccountToken};
 pub use definition::{crds, to_yaml};
+pub use dependency::{Dependency, OutputRef, PublishedOutput, WorkspaceKey};
+pub use drift::{DriftDetection, DriftIgnore, DriftMode, DriftStatus, DriftedResource};
 pub use escape::{escape_controls, escape_line};
 pub use execution::{Execution, ExecutionMode, JobResources};
 pub use interval::parse_duration;

@@ -63,6 +63,18 @@ reasons! {
     Observed,
     /// The plan has changes, which `PlanOnly` mode does not apply.
     PlanOnly,
+    /// Resources changed outside Ashlar.
+    DriftDetected,
+    /// The last plan found no drift, other than ignored drift.
+    NoDriftDetected,
+    /// A Workspace that this one depends on is missing or not ready.
+    DependencyNotReady,
+    /// The Workspace depends on itself, directly or through others.
+    DependencyCycle,
+    /// The destroy is waiting until the Workspaces that depend on this one have no resources.
+    DependentsExist,
+    /// The outputs Secret or ConfigMap could not be written.
+    OutputsFailed,
     /// `spec.suspend` is set, so no run starts.
     Suspended,
     /// The plan is waiting for approval.

@@ -211,3 +211,17 @@ pub(crate) fn resolution_is_explicit() -> Rule {
         "the type Resolve needs either importID or absent: true",
     )
 }
+
+pub(crate) fn output_key() -> Rule {
+    rule(
+        "!has(self.key) || self.key.matches('^[-._a-zA-Z0-9]+$')",
+        "key may contain only letters, digits, '-', '_' and '.'",
+    )
+}
+
+pub(crate) fn no_output_ref() -> Rule {
+    rule(
+        "!has(self.valueFrom) || !has(self.valueFrom.outputRef)",
+        "valueFrom.outputRef is allowed only in spec.variables; here, refer to the other Workspace's outputs Secret",
+    )
+}

@@ -7,6 +7,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::{
     approval::{ApprovalStatus, AuthorshipStatus},
+    drift::DriftStatus,
     operation::OperationRef,
     plan::PlanRef,
     policy::RulesStatus,
@@ -22,7 +23,7 @@ pub struct WorkspaceStatus {
     pub observed_generation: i64,
     /// Current conditions. `Ready` summarizes the Workspace. `Reconciling` (working or retrying), `Stalled` (needs a
     /// fix from you) and `AwaitingApproval` are present only while true. `SourceReady`, `Planned` and `Applied` report
-    /// the result of each stage.
+    /// the result of each stage, and `Drifted` that of the last drift check.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[schemars(length(max = 16))]
     #[x_kube(merge_strategy = ListMerge::Map(vec!["type".into()]))]
@@ -70,6 +71,9 @@ pub struct WorkspaceStatus {
     /// Digest of the last plan that was applied successfully.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub last_applied_plan: Option<String>,
+    /// Value of `inputs.digest` when the infrastructure was last up to date.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub synced_inputs: Option<String>,
     /// Digests of the last 10 plans whose apply started, newest first. Their approvals are consumed, even if the state
     /// is later restored from a backup.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
@@ -89,7 +93,7 @@ pub struct WorkspaceStatus {
     /// Error of the last run. Cleared by the next successful plan or apply.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub last_failure: Option<FailureStatus>,
-    /// Time of the next drift check or retry. Absent while a plan awaits approval.
+    /// Time of the next drift check or retry. Absent if drift detection is disabled.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub next_run_at: Option<Time>,
     /// Last value of the `ashlar.dev/requestedAt` or `reconcile.fluxcd.io/requestedAt` annotation that a plan handled.
@@ -132,6 +136,7 @@ impl Default for WorkspaceStatus {
             lock: None,
             outputs: Vec::new(),
             last_applied_plan: None,
+            synced_inputs: None,
             spent_plans: Vec::new(),
             invoked: Vec::new(),
             replaced: Vec::new(),
@@ -286,6 +291,9 @@ pub struct PlanStatus {
     /// Results of PlanPolicy rules and `spec.approval.autoWhen`. Absent if there are no such rules or no changes.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub rules: Option<RulesStatus>,
+    /// Changes made outside Ashlar that the plan acts on. Absent if there are none.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub drift: Option<DriftStatus>,
     /// First 50 resource changes.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[schemars(length(max = 50))]

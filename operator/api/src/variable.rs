@@ -4,7 +4,7 @@ use kube::KubeSchema;
 use schemars::{JsonSchema, Schema, SchemaGenerator, json_schema};
 use serde::{Deserialize, Serialize};
 
-use crate::rules;
+use crate::{dependency::OutputRef, rules};
 
 /// Each entry sets exactly one of `value`, `hcl` and `valueFrom`. To pass null, use `hcl: "null"`.
 #[derive(KubeSchema, Clone, Default, Deserialize, Serialize, PartialEq)]
@@ -22,8 +22,8 @@ pub struct Variable {
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schemars(length(max = 65536))]
     pub hcl: Option<String>,
-    /// Secret or ConfigMap key that contains the value. Set exactly one of `secretKeyRef` and `configMapKeyRef`. The
-    /// text is parsed like a `-var` argument: literally for primitive types, and as HCL for collections. A value from a
+    /// Source of the value. Set exactly one of `secretKeyRef`, `configMapKeyRef` and `outputRef`. The text of a
+    /// key is parsed like a `-var` argument: literally for primitive types, and as HCL for collections. A value from a
     /// Secret is always sensitive.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub value_from: Option<ValueSource>,
@@ -46,10 +46,10 @@ fn any_json(_: &mut SchemaGenerator) -> Schema {
     json_schema!({ "x-kubernetes-preserve-unknown-fields": true })
 }
 
-/// A Secret or ConfigMap key. Exactly one field is set.
+/// A Secret or ConfigMap key, or an output. Exactly one field is set.
 #[derive(KubeSchema, Clone, Debug, Default, Deserialize, Serialize, PartialEq)]
 #[serde(rename_all = "camelCase")]
-#[x_kube(validation = rules::exactly_one_of(&["secretKeyRef", "configMapKeyRef"]))]
+#[x_kube(validation = rules::exactly_one_of(&["secretKeyRef", "configMapKeyRef", "outputRef"]))]
 pub struct ValueSource {
     /// Key of a Secret in the same namespace.
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -57,6 +57,9 @@ pub struct ValueSource {
     /// Key of a ConfigMap in the same namespace.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub config_map_key_ref: Option<KeyRef>,
+    /// Output of another Workspace, with its type and sensitivity. Allowed only in `spec.variables`.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub output_ref: Option<OutputRef>,
 }
 
 /// Reference to one key of a Secret or ConfigMap.
@@ -131,7 +134,7 @@ pub enum Format {
 /// Each entry sets exactly one of `value` and `valueFrom`.
 #[derive(KubeSchema, Clone, Default, Deserialize, Serialize, PartialEq)]
 #[serde(rename_all = "camelCase")]
-#[x_kube(validation = rules::exactly_one_of(&["value", "valueFrom"]))]
+#[x_kube(validation = rules::exactly_one_of(&["value", "valueFrom"]), validation = rules::no_output_ref())]
 pub struct EnvVariable {
     /// Name of the environment variable.
     #[schemars(length(min = 1, max = 253), regex(pattern = r"^[A-Za-z_][A-Za-z0-9_]*$"))]

@@ -4,6 +4,8 @@
     reason = "each printer column names its own type and path"
 )]
 
+use std::collections::{BTreeMap, BTreeSet};
+
 use kube::{CustomResource, KubeSchema};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -11,12 +13,14 @@ use serde::{Deserialize, Serialize};
 use crate::{
     approval::Approval,
     credentials::CredentialFile,
+    dependency::{Dependency, OutputRef, PublishedOutput, WorkspaceKey},
+    drift::DriftDetection,
     execution::Execution,
     plan::HistoryLimits,
     policy::ApplyWindow,
     provider_config::ProviderConfigRef,
     rules,
-    source::{ModuleCredential, Source},
+    source::{ConfigMapRef, ModuleCredential, Source},
     state::StateEncryption,
     status::WorkspaceStatus,
     variable::{EnvVariable, Variable, VariablesFrom},
@@ -89,7 +93,7 @@ pub struct WorkspaceSpec {
     #[x_kube(merge_strategy = ListMerge::Map(vec!["name".into()]))]
     pub variables: Vec<Variable>,
     /// Secrets and ConfigMaps that supply variable values. Later entries take precedence. Values for variables that the
-    /// root module does not declare are ignored.
+    /// root module does not declare are ignored, with a warning if `key` selected them.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[schemars(length(max = 32))]
     #[x_kube(merge_strategy = ListMerge::Atomic, validation = rules::reference_names())]
@@ -134,11 +138,19 @@ pub struct WorkspaceSpec {
     #[x_kube(merge_strategy = ListMerge::Map(vec!["name".into()]))]
     pub apply_windows: Vec<ApplyWindow>,
     /// Time between drift checks, such as `10m` or `24h`. The units are `ms`, `s`, `m` and `h`, and the range is `30s`
-    /// to `8760h`. Defaults to `10m`. Drift is not checked while a plan awaits approval.
+    /// to `8760h`. Defaults to `10m`. A plan that awaits approval is checked at the same interval.
     #[serde(default = "default_interval")]
     #[schemars(length(max = 32))]
     #[x_kube(validation = rules::duration("30s"))]
     pub interval: String,
+    /// Response to changes that were made outside Ashlar. By default, they are corrected like any other change.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub drift_detection: Option<DriftDetection>,
+    /// Workspaces that must be ready before this one plans or applies changes, and that are destroyed after it.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[schemars(length(max = 32))]
+    #[x_kube(merge_strategy = ListMerge::Atomic)]
+    pub depends_on: Vec<Dependency>,
     /// Delay before a failed run is retried. It doubles with each consecutive failure, up to one hour; a longer delay
     /// stays constant. The units are `ms`, `s`, `m` and `h`, and the range is `1s` to `8760h`. Defaults to `1m`.
     #[serde(default = "default_retry_interval")]
@@ -178,6 +190,26 @@ pub struct WorkspaceSpec {
     /// Limits on the Plan objects, Run objects and earlier states that the operator retains.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub history: Option<HistoryLimits>,
+}
+
+impl WorkspaceSpec {
+    /// The outputs of other Workspaces that variables refer to.
+    pub fn output_refs(&self) -> impl Iterator<Item = &OutputRef> {
+        self.variables
+            .iter()
+            .filter_map(|variable| variable.value_from.as_ref()?.output_ref.as_ref())
+    }
+
+    /// The Workspaces in `dependsOn` and those whose outputs are used, for a Workspace in this namespace.
+    pub fn dependencies(&self, namespace: &str) -> BTreeSet<WorkspaceKey> {
+        let listed = self
+            .depends_on
+            .iter()
+            .map(|entry| (&entry.name, &entry.namespace));
+        let all = listed.chain(self.output_refs().map(|entry| (&entry.name, &entry.namespace)));
+        all.map(|(name, other)| WorkspaceKey::new(name, other.as_deref(), namespace))
+            .collect()
+    }
 }
 
 fn default_workspace() -> String {
@@ -273,6 +305,28 @@ pub struct Outputs {
     /// Workspace does not own is never overwritten.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub secret_ref: Option<SecretRef>,
+    /// ConfigMap that the operator creates in the same way, with only the outputs that are not sensitive.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub config_map_ref: Option<ConfigMapRef>,
+    /// Outputs to write to the Secret and the ConfigMap, and their keys. If empty, all are written.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[schemars(length(max = 200))]
+    #[x_kube(merge_strategy = ListMerge::Atomic)]
+    pub include: Vec<PublishedOutput>,
+    /// Labels of the Secret and the ConfigMap.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub labels: BTreeMap<String, String>,
+    /// Namespaces whose Workspaces may depend on this one and read all of its outputs, including sensitive ones.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[schemars(
+        length(max = 64),
+        inner(
+            length(min = 1, max = 63),
+            regex(pattern = r"^[a-z0-9]([-a-z0-9]*[a-z0-9])?$")
+        )
+    )]
+    #[x_kube(merge_strategy = ListMerge::Set)]
+    pub share_with: Vec<String>,
 }
 
 /// Reference to a Secret in the Workspace's namespace.

@@ -41,6 +41,7 @@ pub mod node;
 pub mod objchange;
 mod order;
 pub mod outputs;
+mod outside;
 pub mod parts;
 mod pending;
 mod prevent;
@@ -74,6 +75,7 @@ pub use model::{
     OutputChange, PackagePin, Plan, ProviderPin, Reason, Summary, Trigger,
 };
 pub use order::Order;
+pub use outside::{Drifted, is_within};
 pub use selection::Selection;
 pub use steps::{Line, Op, Step, StepId};
 pub use stored_value::{known_part, stored_value, value_beside};

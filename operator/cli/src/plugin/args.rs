@@ -2,7 +2,9 @@
 
 use clap::{Parser, Subcommand};
 
-use super::{connection::ConnectionArgs, decide, edit, logs, operation, output::ListArgs, plan, policy};
+use super::{
+    connection::ConnectionArgs, decide, drift, edit, graph, logs, operation, output::ListArgs, plan, policy,
+};
 
 /// Work with Ashlar Workspaces in a cluster.
 #[derive(Parser)]
@@ -26,6 +28,10 @@ pub(super) enum Command {
     Approve(decide::Args),
     /// Reject the pending plan of a Workspace. The plan is not applied unless you approve it later.
     Reject(decide::Args),
+    /// Group the drift of Workspaces by resource type and attribute.
+    Drift(drift::Args),
+    /// Show the dependencies between Workspaces, with each one below those that it depends on.
+    Graph(graph::Args),
     /// List the recorded plans and applies, oldest first.
     Runs(ListArgs),
     /// Print the log and the diagnostics of a Workspace's latest Run.

@@ -51,6 +51,12 @@ where
     Ok(list.items)
 }
 
+/// The Workspaces that can be decoded.
+pub(super) async fn workspaces(client: &Client, all_namespaces: bool) -> anyhow::Result<Vec<Workspace>> {
+    let objects = list::<Workspace>(client, all_namespaces, &ListParams::default()).await?;
+    Ok(objects.iter().filter_map(|object| decode(object)).collect())
+}
+
 pub(super) fn decode<T: DeserializeOwned>(object: &RawValue) -> Option<T> {
     serde_json::from_str(object.get()).ok()
 }

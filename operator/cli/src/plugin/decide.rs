@@ -178,8 +178,14 @@ async fn await_effect(client: &Client, object: &PlanApproval, plan: &PlanStatus)
             return Ok("The Workspace has been deleted.".to_owned());
         };
         let Some(status) = &workspace.status else { continue };
-        if let Some(operation) = &plan.operation && object.spec.decision == ApprovalDecision::Approve && status.spent_plans.contains(&plan.digest) {
-            return Ok(format!("The plan of Operation {} was approved. See its result with: kubectl get operations", operation.name));
+        if let Some(operation) = &plan.operation
+            && object.spec.decision == ApprovalDecision::Approve
+            && status.spent_plans.contains(&plan.digest)
+        {
+            return Ok(format!(
+                "The plan of Operation {} was approved. See its result with: kubectl get operations",
+                operation.name
+            ));
         }
         let state = format!("Workspace status: {}", describe(&workspace).replace('\n', " "));
         if let Some(approval) = &status.approval {

@@ -5,8 +5,10 @@ mod cluster;
 mod complete;
 mod connection;
 mod decide;
+mod drift;
 mod edit;
 mod get;
+mod graph;
 mod logs;
 mod migrate;
 mod names;
@@ -85,6 +87,8 @@ async fn run(Cli { connection, command }: Cli, printer: &Printer) -> anyhow::Res
         }
         Command::Reject(args) => decide::run(client.await?, ApprovalDecision::Reject, &args, printer).await?,
         Command::Operation(command) => operation::run(client.await?, command, printer).await?,
+        Command::Drift(args) => drift::run(client.await?, &args, printer).await?,
+        Command::Graph(args) => graph::run(client.await?, &args, printer).await?,
         Command::Runs(args) => runs::run(client.await?, &args, printer).await?,
         Command::Logs(args) => logs::run(client.await?, &args, printer).await?,
         Command::Reconcile(args) => edit::reconcile(client.await?, &args, printer).await?,

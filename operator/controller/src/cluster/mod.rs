@@ -3,6 +3,7 @@
 pub(crate) mod admission;
 pub(crate) mod approvals;
 pub(crate) mod cache;
+pub(crate) mod dependencies;
 pub(crate) mod events;
 pub(crate) mod flux;
 pub(crate) mod identity;

@@ -214,6 +214,14 @@ impl Watches {
     }
 
     async fn on_workspace_event(self, scope: Scope, event: WorkspaceEvent) -> WorkspaceEvent {
+        if let Ok(
+            watcher::Event::InitApply(object)
+            | watcher::Event::Apply(object)
+            | watcher::Event::Delete(object),
+        ) = &event
+        {
+            self.reconcile_readers(&object_key(object));
+        }
         match &event {
             Ok(watcher::Event::InitDone) => self.readiness.listed(&scope),
             // No reconcile follows if a user or another replica removed the finalizer, or if the Workspace left the shard.

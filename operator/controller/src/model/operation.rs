@@ -4,6 +4,8 @@ use ashlar_api::{Operation, OperationSpec};
 use kube::ResourceExt;
 use serde::{Deserialize, Serialize};
 
+pub(crate) const OPERATION_PREFIX: &str = "operation:";
+
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub(crate) struct StateOperation {
     pub(crate) name: String,
@@ -23,5 +25,5 @@ impl StateOperation {
 
 /// The start of the input digest of an Operation's plan. An import appends the Workspace's input digest.
 pub(crate) fn operation_inputs(operation: &Operation) -> String {
-    format!("operation:{}:", operation.uid().unwrap_or_default())
+    format!("{OPERATION_PREFIX}{}:", operation.uid().unwrap_or_default())
 }

@@ -6,8 +6,8 @@
 use std::time::Duration;
 
 use ashlar_api::{
-    DeletionPolicy, Dialect, Mode, PlanKind, PlanSettings, RunApproval, StateStatus, WorkspaceSpec,
-    WorkspaceStatus,
+    DeletionPolicy, Dialect, DriftIgnore, Mode, PlanKind, PlanSettings, RunApproval, StateStatus,
+    WorkspaceSpec, WorkspaceStatus,
 };
 use ashlar_policy::Rules;
 use ashlar_store::kube::Keyring;
@@ -213,6 +213,9 @@ pub(crate) struct PlanParams {
     pub(crate) rules: Rules,
     /// Whether the plan probably writes nothing that the state lock protects.
     pub(crate) defer_lock: bool,
+    /// The digest of a plan that awaits approval, if this plan only checks whether that one is still valid.
+    #[serde(default)]
+    pub(crate) recheck: Option<String>,
 }
 
 /// What a plan covers.
@@ -305,7 +308,8 @@ pub(crate) struct RunSettings {
     pub(crate) mode: Mode,
     pub(crate) dialect: Dialect,
     pub(crate) plan: PlanSettings,
-    pub(crate) outputs_secret: Option<String>,
+    #[serde(default)]
+    pub(crate) ignored_drift: Vec<DriftIgnore>,
     /// The reconciler requests a plan or apply only if the Workspace may use this account.
     pub(crate) service_account: Option<String>,
     /// Further settings that an approval is bound to: the provider configurations and the image.
@@ -326,10 +330,6 @@ pub(crate) struct RunSettings {
 
 impl RunSettings {
     pub(crate) fn of(spec: &WorkspaceSpec) -> Self {
-        let outputs = spec
-            .outputs
-            .as_ref()
-            .and_then(|outputs| outputs.secret_ref.as_ref());
         let limits = spec.history.clone().unwrap_or_default();
         let ignore_external = spec.state.as_ref().is_some_and(|state| state.ignore_external);
         let configs = spec.providers.iter().flat_map(|providers| &providers.config_refs);
@@ -347,7 +347,7 @@ impl RunSettings {
             dialect: spec.dialect,
             plan: spec.plan.clone(),
             service_account: spec.service_account_name.clone(),
-            outputs_secret: outputs.map(|secret| secret.name.clone()),
+            ignored_drift: spec.drift_detection.clone().unwrap_or_default().ignore,
             check_external_state: spec.mode == Mode::Manage && !ignore_external,
             retained_plans: limits.plans.try_into().unwrap_or(0),
             retained_states: limits.states.try_into().unwrap_or(0),

@@ -1,8 +1,8 @@
 //! What a run reports to the reconciler. A result contains no sensitive values.
 
 use ashlar_api::{
-    Basis, LockStatus, OutputStatus, PlanStatus, ProviderVersion, Reason, SourceStatus, StateStatus,
-    UncertainChange,
+    Basis, DriftStatus, LockStatus, OutputStatus, PlanStatus, ProviderVersion, Reason, SourceStatus,
+    StateStatus, UncertainChange,
 };
 use ashlar_diag::Diags;
 use ashlar_store::kube::Holder;
@@ -48,6 +48,10 @@ pub(crate) enum Outcome {
         /// The digest of an interrupted plan that includes all of this plan's changes.
         #[serde(default)]
         remainder_of: Option<String>,
+    },
+    /// The plan that awaits approval is still valid.
+    Rechecked {
+        drift: Option<DriftStatus>,
     },
     /// `basis` describes the state after the apply.
     Applied {

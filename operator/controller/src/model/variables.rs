@@ -16,6 +16,9 @@ pub(crate) struct RawValue {
     /// Where the value was set, for error messages.
     pub(crate) location: String,
     pub(crate) precedence: Precedence,
+    /// Whether a `key` of `spec.variablesFrom` selected it, so that an undeclared variable is probably a mistake.
+    #[serde(default)]
+    pub(crate) is_selected: bool,
 }
 
 #[derive(Clone, Copy, Serialize, Deserialize)]
@@ -29,6 +32,8 @@ pub(crate) enum Syntax {
     Tfvars,
     /// A `.tfvars.json` document.
     JsonObject,
+    /// JSON that includes the type of the value.
+    Typed,
 }
 
 /// Where a value comes from. Later variants and higher indexes take precedence.
@@ -49,6 +54,7 @@ pub(crate) fn value_parts(values: &RawValues) -> impl Iterator<Item = (&[u8], &[
             Syntax::Text => "text",
             Syntax::Expression => "expression",
             Syntax::Json => "json",
+            Syntax::Typed => "typed",
             Syntax::Tfvars => "tfvars",
             Syntax::JsonObject => "json-object",
         };
@@ -69,6 +75,7 @@ impl RawValue {
             sensitive: false,
             location: "a test".to_owned(),
             precedence: Precedence::Variables,
+            is_selected: false,
         }
     }
 }

@@ -9,6 +9,7 @@ pub(crate) mod encryption;
 pub(crate) mod execution;
 pub(crate) mod inline;
 pub(crate) mod objects;
+pub(crate) mod outputs;
 pub(crate) mod provider_configs;
 pub(crate) mod retained;
 pub(crate) mod sidecars;

@@ -7,6 +7,7 @@ use ashlar_store::kube::WorkspaceKeys;
 use k8s_openapi::api::core::v1::{ConfigMap, Secret};
 use kube::{Client, ResourceExt};
 
+use super::outputs::DependencyOutputs;
 use crate::{
     cluster::{flux::FluxSources, index::ObjectKey, objects, service_accounts::ServiceAccounts},
     model::{
@@ -161,6 +162,7 @@ pub(crate) struct ReferencedObjects {
     pub(crate) artifact: Option<Result<Artifact, InputError>>,
     /// Set if nothing was read, because the Workspace lacks a usable ServiceAccount.
     pub(crate) identity_error: Option<InputError>,
+    pub(crate) outputs: DependencyOutputs,
     /// If so, neither Jobs nor tokens can be created.
     pub(crate) is_namespace_terminating: bool,
 }
@@ -242,6 +244,7 @@ impl ReferencedObjects {
             artifact: None,
             identity_error: None,
             is_namespace_terminating: false,
+            outputs: DependencyOutputs::new(),
         }
     }
 

@@ -39,6 +39,7 @@ fn resolution(workspace: &Workspace, source: Option<&SourceStatus>, secret: &str
         artifact: None,
         identity_error: None,
         is_namespace_terminating: false,
+        outputs: Default::default(),
     };
     let sidecar = json!({"network": "unix", "address": "/x", "protocol": 6, "version": "1.0.0"});
     let sidecars = json!({"hashicorp/random": sidecar, "a.test/b/c": sidecar}).to_string();

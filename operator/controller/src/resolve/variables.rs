@@ -1,6 +1,10 @@
 //! Resolves `spec.variables`, `spec.variablesFrom` and `spec.env`. Values are not parsed here.
 
-use ashlar_api::{EnvVariable, Format, InputKind, Variable, VariablesFrom, WorkspaceSpec};
+use ashlar_api::{
+    EnvVariable, Format, InputKind, OutputRef, Variable, VariablesFrom, WorkspaceKey, WorkspaceSpec,
+};
+use ashlar_state::OutputState;
+use ashlar_value::{Type, json};
 
 use super::objects::{ReferencedObjects, key_reference};
 use crate::model::{
@@ -70,6 +74,7 @@ fn add_object(
             sensitive,
             location: format!("key {key:?} of {}", objects.describe(from.kind, &from.name)),
             precedence: Precedence::VariablesFrom(index),
+            is_selected: from.key.is_some(),
         };
         inputs.variables.insert(name, value);
     }
@@ -98,7 +103,32 @@ fn add_variable(
             location = format!("key {:?} of {}", key.key, objects.describe(kind, &key.name));
             (Syntax::Text, text)
         }
-        (None, None, None) => return Ok(()),
+        (None, None, None) => {
+            let reference = variable
+                .value_from
+                .as_ref()
+                .and_then(|source| source.output_ref.as_ref());
+            let Some(output) = reference
+                .map(|reference| output(reference, objects))
+                .transpose()?
+                .flatten()
+            else {
+                return Ok(());
+            };
+            sensitive |= output.sensitive;
+            if sensitive && let Some(text) = output.value.as_str() {
+                inputs.redactor.add(text);
+            }
+            let encoded = json::encode(&output.value, &Type::Dynamic)
+                .ok()
+                .and_then(|bytes| String::from_utf8(bytes).ok());
+            (
+                Syntax::Typed,
+                encoded.ok_or_else(|| {
+                    InputError::Invalid(format!("The output in {location} cannot be encoded."))
+                })?,
+            )
+        }
     };
     if sensitive {
         let unquoted = variable.value.as_ref().and_then(|json| json.as_str());
@@ -110,9 +140,31 @@ fn add_variable(
         sensitive,
         location,
         precedence: Precedence::Variables,
+        is_selected: false,
     };
     inputs.variables.insert(variable.name.clone(), value);
     Ok(())
+}
+
+/// Returns `None` if an optional output is missing.
+fn output<'a>(
+    reference: &OutputRef,
+    objects: &'a ReferencedObjects,
+) -> Result<Option<&'a OutputState>, InputError> {
+    let key = WorkspaceKey::new(
+        &reference.name,
+        reference.namespace.as_deref(),
+        &objects.namespace,
+    );
+    let problem = match objects.outputs.get(&key) {
+        Some(Ok(outputs)) => match outputs.get(&*reference.output) {
+            None if !reference.optional => format!("has no output {:?}, or it is null.", reference.output),
+            output => return Ok(output),
+        },
+        Some(Err(cause)) => format!("has outputs that cannot be read. {cause}"),
+        None => "is not available.".to_owned(),
+    };
+    Err(InputError::Missing(format!("Workspace {key} {problem}")))
 }
 
 fn add_env(
@@ -138,6 +190,7 @@ fn add_env(
                 sensitive: from_secret,
                 location: format!("spec.env[{name}]"),
                 precedence: Precedence::Environment,
+                is_selected: false,
             });
     }
     inputs.env.push(resolved);

@@ -182,7 +182,7 @@ async fn apply(
         }
     });
     watchdog.abort();
-    conclude(session, &locked.stored, outcome?, inputs).await
+    conclude(session, &locked.stored, outcome?, inputs)
 }
 
 /// The number of create, update and delete operations that a change needs.
@@ -195,7 +195,7 @@ fn operation_count(change: &Change) -> usize {
     }
 }
 
-async fn conclude(
+fn conclude(
     session: &RunSession,
     before: &Recovered,
     outcome: ApplyOutcome,
@@ -246,9 +246,7 @@ async fn conclude(
         )));
     }
     let state = state.as_ref().unwrap_or(&before.state);
-    let outputs = outputs::publish(session, state)
-        .await
-        .map_err(RunError::with_reason(Reason::ApplyFailed))?;
+    let outputs = outputs::status_outputs(state);
     let summary = format!(
         "{} added, {} changed, {} destroyed",
         counts.created, counts.updated, counts.destroyed

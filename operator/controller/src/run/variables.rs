@@ -8,7 +8,7 @@ use ashlar_config::{Files, Input, InputValue, Module, Origin, parse_values_file}
 use ashlar_diag::{Diag, Diags, Sources};
 use ashlar_plan::Plan;
 use ashlar_runner::{bounded, load_module};
-use ashlar_value::{Data, Dialect, Marks, Value, json};
+use ashlar_value::{Data, Dialect, Marks, Type, Value, json};
 
 use crate::model::variables::{Precedence, RawValue, RawValues, Syntax};
 
@@ -84,6 +84,7 @@ fn parse_valid(
             sensitive: false,
             location: name.to_string(),
             precedence: Precedence::File(index),
+            is_selected: false,
         })
         .collect();
     let mut ordered: Vec<_> = values
@@ -115,6 +116,7 @@ fn input(value: Value, raw: &RawValue) -> Input {
         value
     };
     let origin = match raw.precedence {
+        _ if raw.is_selected => Origin::File(format!("The {}", raw.location).into()),
         Precedence::Environment | Precedence::VariablesFrom(_) => Origin::Shared,
         Precedence::File(_) => Origin::File(raw.location.as_str().into()),
         Precedence::Variables => Origin::Direct,
@@ -161,6 +163,9 @@ fn parse_one(name: &str, raw: &RawValue, module: &Module) -> Result<Values, Prob
                 .ok_or(Problem::SeveralExpressions)?
         }
         (Syntax::Json, _) => parse_json(text)?,
+        (Syntax::Typed, _) => {
+            json::decode(text.as_bytes(), &Type::Dynamic).map_err(|_| Problem::Json(String::new()))?
+        }
         (Syntax::Tfvars, _) => {
             return parse_tfvars(text, &mut sources).map_err(|diag| {
                 let position = diag.subject.and_then(|span| sources.place(span));

@@ -1,10 +1,11 @@
 //! The one thing that a reconcile does.
 
-use ashlar_api::{PlanKind, Reason};
+use ashlar_api::{PlanKind, Reason, WorkspaceKey};
 use jiff::Timestamp;
 
 use super::observation::LockWait;
 use crate::{
+    cluster::dependencies::Blocker,
     model::{
         inputs::InputError,
         request::{Cause, RunKind},
@@ -58,6 +59,8 @@ pub(super) enum Idle {
     /// The remaining changes are deferred to the next plan.
     Deferred,
     PlanOnly,
+    /// The pending plan only corrects drift, and is not applied without approval.
+    Drifted,
     Observed,
     Destroyed,
 }
@@ -84,6 +87,11 @@ pub(super) enum Wait {
     Hold(Hold),
     /// A user must check the changes at these addresses.
     Uncertain(Vec<String>),
+    Dependency(Blocker),
+    /// These Workspaces must be destroyed first.
+    Dependents(Vec<WorkspaceKey>),
+    /// The outputs could not be written.
+    Outputs(String),
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

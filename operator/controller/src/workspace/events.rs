@@ -7,10 +7,10 @@ use ashlar_api::{
 use super::{
     decision::{Decision, Wait},
     observation::Observation,
-    status::conditions::READY,
+    status::{conditions::READY, drift},
 };
 use crate::{
-    cluster::events::Notice,
+    cluster::{dependencies::Blocker, events::Notice},
     model::{
         inputs::InputError,
         message::truncate,
@@ -57,6 +57,7 @@ pub(super) fn result_notice(run: &RunInfo, result: &RunResult, old: &WorkspaceSt
         // The event of an Operation accompanies its status.
         Ok(
             Outcome::Fetched { .. }
+            | Outcome::Rechecked { .. }
             | Outcome::Finalized
             | Outcome::Reencrypted
             | Outcome::StateEdited { .. }
@@ -76,6 +77,12 @@ fn approved_by(approval: &RunApproval) -> String {
         ApprovalMethod::PlanApproval => format!(" Approved by {}.", names.join(", ")),
         _ => String::new(),
     }
+}
+
+/// The event for drift that is new.
+pub(super) fn drift_notice(old: &WorkspaceStatus, new: &WorkspaceStatus) -> Option<Notice> {
+    let found = drift::reported(new).filter(|found| Some(*found) != drift::reported(old))?;
+    Some(Notice::warning(Reason::DriftDetected, drift::message(found)))
 }
 
 /// The event for the `Warn` rules that match a new plan, or newly match the same plan.
@@ -111,6 +118,9 @@ pub(super) fn wait_notice(
     let reason = match wait {
         // The failed run has published its own event.
         Wait::Backoff { .. } | Wait::Inputs(InputError::SourceFailed(_)) => return None,
+        Wait::Dependency(Blocker::NotReady(_)) | Wait::Dependents(_) => {
+            return Some(Notice::normal(reason, message));
+        }
         Wait::Conflict(_) => Reason::StateConflict,
         Wait::Hold(_) if reason == Reason::AwaitingWindow => return Some(Notice::normal(reason, message)),
         Wait::Approval {
@@ -126,6 +136,8 @@ pub(super) fn wait_notice(
         | Wait::Inputs(_)
         | Wait::Unreadable(_)
         | Wait::Protected
+        | Wait::Dependency(_)
+        | Wait::Outputs(_)
         | Wait::Lock(_)
         | Wait::Uncertain(_) => reason,
     };

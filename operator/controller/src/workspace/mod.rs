@@ -17,6 +17,7 @@ pub(crate) mod context;
 mod continuation;
 mod decide;
 mod decision;
+mod drift;
 mod error;
 mod events;
 mod history;
@@ -24,6 +25,7 @@ mod memo;
 mod observation;
 mod observe;
 mod operations;
+mod outputs;
 mod read;
 mod request;
 mod retained;
@@ -144,7 +146,8 @@ async fn reconcile_decoded(context: &Context, workspace: Workspace) -> Result<Ac
     }
     let now = Timestamp::now();
     let memo = context.memos.update(&workspace, run.as_ref(), now);
-    let observed = read_and_observe(context, workspace, run, memo, now).await;
+    let mut observed = read_and_observe(context, workspace, run, memo, now).await;
+    observed.observation.outputs_error = outputs::publish(context, &observed).await.err();
     let decision = decide(&observed.observation);
     tracing::debug!(?decision, "decided");
 

@@ -1,9 +1,10 @@
 //! The facts about a Workspace on which a decision is based. They contain no sensitive values.
 
-use ashlar_api::{ApprovalMethod, Basis, DeletionPolicy, Mode, PlanKind, Reason, Standing};
+use ashlar_api::{ApprovalMethod, Basis, DeletionPolicy, Mode, PlanKind, Reason, Standing, WorkspaceKey};
 use jiff::Timestamp;
 
 use crate::{
+    cluster::dependencies::Blocker,
     model::{inputs::InputError, request::RunKind, result::HeldLock, state_conflict::Conflict},
     policy::{Quorum, Verdict},
 };
@@ -56,6 +57,15 @@ pub(super) struct Observation {
     pub(super) is_cancelled: bool,
     /// The digests of the interrupted plans whose approvals cover the pending one.
     pub(super) continues: Vec<String>,
+    /// Whether the pending plan only corrects drift, which is not to be corrected without approval.
+    pub(super) withholds_correction: bool,
+    /// Whether the `Drifted` condition is reported.
+    pub(super) detects_drift: bool,
+    pub(super) blocker: Option<Blocker>,
+    /// The Workspaces that must be destroyed first. They are read only if this one is to be destroyed.
+    pub(super) dependents: Vec<WorkspaceKey>,
+    /// Why the outputs Secret or ConfigMap is not up to date.
+    pub(super) outputs_error: Option<String>,
 }
 
 #[derive(Clone, Debug, PartialEq)]
@@ -83,14 +93,15 @@ impl Observation {
         }
     }
 
-    /// Whether the pending plan is created again at each interval while it is held, so that it is never applied stale without a
-    /// review. A plan that a user may have reviewed or rejected is left alone, because a new one could have another digest.
-    pub(super) fn refreshes_held_plan(&self) -> bool {
-        match self.verdict.veto.as_ref().map(|veto| veto.reason) {
-            _ if self.operation.is_some() => false,
-            Some(reason) => matches!(reason, Reason::PolicyDenied | Reason::PolicyInconclusive),
-            None => self.verdict.quorum == Quorum::NotRequired && !self.approval_method().is_reviewed(),
-        }
+    /// The pending plan, if a user may be reviewing it or have decided on it. A periodic check then tries to retain its digest.
+    pub(super) fn reviewed_plan(&self) -> Option<&ObservedPlan> {
+        let is_reviewed = match self.verdict.veto.as_ref().map(|veto| veto.reason) {
+            Some(reason) => !matches!(reason, Reason::PolicyDenied | Reason::PolicyInconclusive),
+            None => self.verdict.quorum != Quorum::NotRequired || self.approval_method().is_reviewed(),
+        };
+        self.plan
+            .as_ref()
+            .filter(|plan| is_reviewed && plan.standing == Standing::Pending && self.mode != Mode::PlanOnly)
     }
 
     pub(super) fn inputs_digest(&self) -> Option<&str> {

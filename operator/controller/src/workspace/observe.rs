@@ -1,10 +1,13 @@
 //! Interprets a snapshot. Pure: it reads no clock and changes nothing outside its result.
 
+use std::{collections::BTreeMap, sync::Arc};
+
 use ashlar_api::{
-    Approval, ApprovalPolicy, DeletionPolicy, Operation, OperationType, PlanKind, PlanStatus, Reason,
-    SETTLED, Standing, UPGRADE_PROVIDERS, Workspace, WorkspaceStatus,
+    Approval, ApprovalPolicy, DeletionPolicy, DriftMode, Mode, Operation, OperationType, PlanKind,
+    PlanStatus, Reason, SETTLED, Standing, UPGRADE_PROVIDERS, Workspace, WorkspaceStatus,
 };
 use ashlar_policy::Rules;
+use ashlar_state::OutputState;
 use ashlar_store::{
     Recovered,
     kube::{Keyring, WorkspaceKeys},
@@ -14,13 +17,13 @@ use kube::ResourceExt;
 
 use super::{
     annotations::reconcile_request,
-    continuation,
+    continuation, drift,
     memo::Memo,
     observation::{
         Failure, Freshness, Gate, Observation, ObservedOperation, ObservedPlan, ObservedSource, ObservedState,
     },
     operations::queue::{Queue, is_for},
-    read::{Contents, Snapshot, has_finalizer},
+    read::{Contents, Neighbors, Snapshot, has_finalizer},
     schedule::Schedule,
     status::{
         outdated_crd::is_crd_outdated,
@@ -41,7 +44,7 @@ use crate::{
         state_record::StateRecord,
         workspace_ref::WorkspaceRef,
     },
-    policy::{self, Subject, Verdict, authorship},
+    policy::{self, Subject, authorship},
     resolve::{
         Resolution, resolve,
         retained::RetainedInputs,
@@ -67,6 +70,8 @@ pub(super) struct Observed {
     /// The keys of the state, if it was read.
     pub(super) keyring: Keyring,
     pub(super) operations: Queue,
+    /// The outputs in the state, if they are to be published now.
+    pub(super) outputs: Option<BTreeMap<Arc<str>, OutputState>>,
     /// The annotations that a run would handle if it started now.
     pub(super) annotations: HandledAnnotations,
 }
@@ -125,6 +130,7 @@ pub(super) fn observe(snapshot: Snapshot<'_>) -> Observed {
     let (mut state, mut keyring, mut completed) = (ObservedState::default(), Keyring::default(), Vec::new());
     let (mut inputs, mut resolution, mut unreadable, mut conflict) = (None, None, None, None);
     let (mut policy_inputs, mut retainable, mut record) = (None, None, StateRecord::default());
+    let (mut others, mut outputs) = (Neighbors::default(), None);
     match contents {
         Contents::Skipped => {}
         Contents::InvalidStateName(message) => inputs = Some(Err(InputError::Invalid(message))),
@@ -133,6 +139,7 @@ pub(super) fn observe(snapshot: Snapshot<'_>) -> Observed {
             objects,
             policies,
             reviews,
+            neighbors,
         } => {
             policy_inputs = Some((policies, reviews));
             match read {
@@ -169,9 +176,14 @@ pub(super) fn observe(snapshot: Snapshot<'_>) -> Observed {
                         continuation::merge_state(&mut status, &read.stored, &keys);
                         merge_state(&mut status, spec, &read.slot, &read.stored, now);
                     }
+                    outputs = Some(read.stored.state.outputs);
                     annotations.settled =
                         take_settled(&mut status, workspace.status.as_ref(), annotation(SETTLED));
                 }
+            }
+            match neighbors {
+                Ok(neighbors) => others = neighbors,
+                Err(error) => unreadable = unreadable.or(Some(error)),
             }
             match objects {
                 Ok((objects, configs)) => {
@@ -198,6 +210,9 @@ pub(super) fn observe(snapshot: Snapshot<'_>) -> Observed {
         Some(Ok(current)) => {
             inputs = Some(Ok(current.status.digest.clone()));
             status.inputs = Some(current.status.clone());
+            if workspace.metadata.deletion_timestamp.is_none() {
+                drift::reschedule(&mut status, spec, &current.status.digest, schedule, now);
+            }
         }
         Some(Err(error)) => inputs = Some(Err(error.clone())),
         None => {}
@@ -256,6 +271,7 @@ pub(super) fn observe(snapshot: Snapshot<'_>) -> Observed {
                 .and_then(|source| source.last_handled_reconcile_at.as_ref());
             observe_source(source, is_requested(handled), &memo, schedule)
         });
+    let withholds_correction = drift::is_withheld(spec, &status);
     let mut observation = Observation {
         now,
         deleting: workspace.metadata.deletion_timestamp.is_some(),
@@ -265,7 +281,13 @@ pub(super) fn observe(snapshot: Snapshot<'_>) -> Observed {
         deletion_protection: spec.deletion_protection,
         suspended: spec.suspend,
         mode: spec.mode,
-        gate: gate(&spec.approval, &verdict),
+        gate: gate(&spec.approval, verdict.prevents_auto || withholds_correction),
+        withholds_correction,
+        detects_drift: drift::mode(spec) != DriftMode::Disabled
+            && (spec.plan.refresh || spec.mode == Mode::Observe),
+        blocker: others.blocker,
+        dependents: others.dependents,
+        outputs_error: None,
         verdict,
         run: run
             .as_ref()
@@ -300,6 +322,7 @@ pub(super) fn observe(snapshot: Snapshot<'_>) -> Observed {
     };
     observation.requested |= failed_before_restart(&observation, &memo);
     Observed {
+        outputs: outputs.filter(|_| publishes_outputs(&observation)),
         observation,
         workspace,
         reference,
@@ -349,10 +372,20 @@ fn observe_operation(
     }
 }
 
-fn gate(approval: &Approval, verdict: &Verdict) -> Gate {
+/// The outputs of a state that the Workspace does not own are published only once a plan has shown that they are its own.
+fn publishes_outputs(observed: &Observation) -> bool {
+    let is_in_sync = observed
+        .plan
+        .as_ref()
+        .is_some_and(|plan| plan.standing != Standing::Pending);
+    let is_own = !observed.state.lineage.is_empty() && !observed.state.foreign;
+    observed.is_reliable() && !observed.deleting && !observed.suspended && (is_own || is_in_sync)
+}
+
+fn gate(approval: &Approval, prevents_auto: bool) -> Gate {
     match approval.policy {
-        ApprovalPolicy::Auto if !verdict.prevents_auto => Gate::Auto,
-        ApprovalPolicy::AutoWhen if !verdict.prevents_auto => Gate::AutoWhen,
+        ApprovalPolicy::Auto if !prevents_auto => Gate::Auto,
+        ApprovalPolicy::AutoWhen if !prevents_auto => Gate::AutoWhen,
         _ => Gate::Manual(approval.approved_plan.clone()),
     }
 }

@@ -2,7 +2,9 @@
 
 use std::{collections::BTreeSet, sync::atomic::Ordering};
 
-use ashlar_api::{FINALIZER, Mode, Operation, PlanKind, PlanStatus, Standing, Workspace};
+use ashlar_api::{
+    DeletionPolicy, FINALIZER, Mode, Operation, PlanKind, PlanStatus, Standing, Workspace, WorkspaceKey,
+};
 use ashlar_policy::Review;
 use ashlar_store::{
     Recovered, StateOwner,
@@ -14,7 +16,12 @@ use kube::{Api, Client, ResourceExt};
 use super::{context::Context, memo::Memo, status::conditions::STALLED};
 use crate::{
     cluster::{
-        approvals, identity::Identity, index::ObjectKey, namespaces::terminating_uid, operations, policies,
+        approvals,
+        dependencies::{self, Blocker, Dependencies},
+        identity::Identity,
+        index::ObjectKey,
+        namespaces::terminating_uid,
+        operations, policies,
     },
     model::{
         job,
@@ -27,6 +34,7 @@ use crate::{
     resolve::{
         Offers, encryption,
         objects::{ReadError, ReferencedObjects, referenced_keys},
+        outputs,
         provider_configs::{ConfigReader, SharedConfigs},
         retained::RetainedInputs,
     },
@@ -56,9 +64,17 @@ pub(super) enum Contents {
         state: Result<Box<StoredState>, String>,
         objects: Result<(ReferencedObjects, SharedConfigs), ReadError>,
         policies: Result<Policies, String>,
+        neighbors: Result<Neighbors, String>,
         /// The PlanApprovals of the pending plan, and of the interrupted ones that it may continue.
         reviews: Result<Vec<Review>, String>,
     },
+}
+
+/// What other Workspaces mean for this one.
+#[derive(Default)]
+pub(super) struct Neighbors {
+    pub(super) blocker: Option<Blocker>,
+    pub(super) dependents: Vec<WorkspaceKey>,
 }
 
 pub(super) struct StoredState {
@@ -113,7 +129,15 @@ pub(super) async fn read_snapshot(
         _ if is_running || is_finalized => Contents::Skipped,
         Err(diags) => Contents::InvalidStateName(format_errors(&diags)),
         Ok(slot) => {
-            let objects = read_objects(context, client, &reference, &workspace).await;
+            let dependencies = dependencies::read(client, &workspace).await;
+            let objects = read_objects(
+                context,
+                client,
+                &reference,
+                &workspace,
+                dependencies.as_ref().ok(),
+            )
+            .await;
             let referenced = objects
                 .as_ref()
                 .map(|(objects, _)| objects)
@@ -134,6 +158,7 @@ pub(super) async fn read_snapshot(
                     objects.is_namespace_terminating = reference.relocation.is_some();
                     (objects, configs)
                 }),
+                neighbors: read_neighbors(context, &workspace, dependencies).await,
                 policies: context.policies.read(client, &reference.namespace).await,
                 reviews: match pending_plan(&workspace, run.as_ref()) {
                     Some(plan) => {
@@ -190,6 +215,7 @@ async fn read_objects(
     client: &Client,
     workspace: &WorkspaceRef,
     Workspace { metadata, spec, .. }: &Workspace,
+    dependencies: Option<&Dependencies>,
 ) -> Result<(ReferencedObjects, SharedConfigs), ReadError> {
     let (options, namespace) = (&context.options, &workspace.namespace);
     let mut objects = ReferencedObjects::read(
@@ -201,6 +227,27 @@ async fn read_objects(
         spec,
     )
     .await?;
+    if let Some(dependencies) = dependencies.filter(|_| spec.output_refs().next().is_some())
+        && let Ok(Ok(tenant)) = options
+            .service_accounts
+            .client(client, namespace, spec.service_account_name.as_deref())
+            .await
+    {
+        // The event for a dependency's status can arrive before the one for its state.
+        for slot in dependencies
+            .workspaces
+            .values()
+            .filter_map(|dependency| WorkspaceRef::of(dependency).slot().ok())
+        {
+            context.index.add(
+                namespace,
+                &workspace.name,
+                ObjectKey::new("Secret", slot.namespace(), &slot.secret()),
+            );
+        }
+        let _permit = context.state_reads.acquire().await;
+        objects.outputs = outputs::read(client, &tenant, namespace, spec, &dependencies.workspaces).await;
+    }
     let configs = ConfigReader {
         client,
         namespace,
@@ -218,6 +265,34 @@ async fn read_objects(
         retained.fill(spec, &mut objects, &mut configs);
     }
     Ok((objects, configs))
+}
+
+async fn read_neighbors(
+    context: &Context,
+    workspace: &Workspace,
+    dependencies: Result<Dependencies, String>,
+) -> Result<Neighbors, String> {
+    let (spec, own, blocker) = (
+        &workspace.spec,
+        dependencies::key_of(workspace),
+        dependencies?.blocker,
+    );
+    if let Some(Blocker::Cycle(path)) = &blocker {
+        path.iter().for_each(|key| {
+            context
+                .index
+                .add(&own.namespace, &own.name, dependencies::watch_key(key))
+        });
+    }
+    let is_destroyed = match workspace.metadata.deletion_timestamp {
+        Some(_) => spec.deletion_policy == DeletionPolicy::Destroy,
+        None => spec.mode == Mode::Destroy,
+    };
+    let dependents = match is_destroyed {
+        true => dependencies::dependents(&context.client, workspace).await?,
+        false => Vec::new(),
+    };
+    Ok(Neighbors { blocker, dependents })
 }
 
 /// In a terminating namespace, points `workspace` to the new location of its state once that has been moved.
@@ -304,6 +379,23 @@ pub(super) fn watched_objects(workspace: &Workspace) -> BTreeSet<ObjectKey> {
         &job::secret_name(&reference.name),
     ));
     objects.insert(operations::watch_key(&reference.namespace, &reference.name));
+    objects.extend(
+        workspace
+            .spec
+            .dependencies(&reference.namespace)
+            .iter()
+            .map(dependencies::watch_key),
+    );
+    if let Some(outputs) = &workspace.spec.outputs {
+        let secret = outputs.secret_ref.iter().map(|target| ("Secret", &target.name));
+        let targets = secret.chain(
+            outputs
+                .config_map_ref
+                .iter()
+                .map(|target| ("ConfigMap", &target.name)),
+        );
+        objects.extend(targets.map(|(kind, name)| ObjectKey::new(kind, &reference.namespace, name)));
+    }
     let mut conditions = workspace.status.iter().flat_map(|status| &status.conditions);
     // Restoring or migrating the state can unblock a stalled Workspace.
     if conditions.any(|condition| condition.type_ == STALLED)

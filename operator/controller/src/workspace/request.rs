@@ -245,6 +245,10 @@ fn action(observed: &Observed, decision: &Decision) -> Option<RunAction> {
                 inputs_digest,
                 rules: observed.rules.clone(),
                 defer_lock: defers_lock(observation, *cause),
+                recheck: observation
+                    .reviewed_plan()
+                    .filter(|_| *cause == Cause::Interval)
+                    .map(|plan| plan.digest.clone()),
             }))
         }
         Decision::Apply { digest, .. } => RunAction::Apply(Box::new(ApplyParams {

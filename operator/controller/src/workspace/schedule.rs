@@ -66,9 +66,15 @@ pub(super) fn requeue_after(observed: &Observation, decision: &Decision, schedul
         Decision::Idle(Idle::InSync | Idle::Deferred | Idle::Destroyed | Idle::PlanOnly | Idle::Observed) => {
             observed.due.map_or(schedule.interval, until)
         }
-        Decision::Wait(Wait::Hold(_)) if observed.refreshes_held_plan() => {
+        Decision::Idle(Idle::Drifted)
+        | Decision::Wait(Wait::Hold(_) | Wait::Approval { .. } | Wait::Uncertain(_))
+            if observed.operation.is_none() && !observed.deleting =>
+        {
             observed.due.map_or(schedule.interval, until)
         }
+        // A dependency in another shard triggers no event.
+        Decision::Wait(Wait::Dependency(_) | Wait::Outputs(_)) => schedule.retry.min(schedule.interval),
+        Decision::Wait(Wait::Dependents(_)) => FINALIZER_REQUEUE,
         Decision::AddFinalizer => FINALIZER_REQUEUE,
         // An event ends every other wait. The interval covers missed events.
         _ => schedule.interval,

@@ -1,6 +1,7 @@
 //! Creates and stores a plan. Planning changes no infrastructure.
 
 mod diff;
+mod drift;
 pub(super) mod operation;
 pub(crate) mod options;
 mod prepare;
@@ -10,9 +11,11 @@ mod secret_copies;
 mod state;
 mod summary;
 
+use ashlar_addr::Mode;
 use ashlar_api::Reason;
 use ashlar_config::Files;
 use ashlar_diag::{Diag, Diags, Sources};
+use ashlar_plan::Plan;
 use ashlar_runner::{
     PlanOutcome, PlanRequest, is_limit_error, is_memory_shortage, plan_with_public_env, until_stopped,
 };
@@ -29,12 +32,13 @@ use self::{
 use super::{
     external_state,
     session::{RunSession, require_inputs, run_blocking},
+    stored_plan,
     variables::is_unavailable,
     workdir::{Changes, Snapshot},
 };
 use crate::model::{
     request::{Configuration, PlanParams},
-    result::{RunError, RunResult},
+    result::{Outcome, RunError, RunResult},
 };
 
 pub(super) async fn run(session: &RunSession, params: PlanParams) -> Result<RunResult, RunError> {
@@ -53,6 +57,14 @@ async fn run_admitted(session: &RunSession, params: PlanParams) -> Result<RunRes
             deadline,
             create(session, state.slot(), state.stored(), &params, Vec::new()),
         )?;
+        if run_until(
+            session,
+            deadline,
+            retains_pending(session, &state, &params, &created),
+        )? {
+            let drift = drift::drift_status(&created.plan, &created.schemas, &session.settings.ignored_drift);
+            return Ok(Outcome::Rechecked { drift });
+        }
         // This is not cancelled, because an interrupted request could leave the state locked.
         state
             .verify(session, needs_lock(session, state.stored(), &created.plan))
@@ -61,6 +73,33 @@ async fn run_admitted(session: &RunSession, params: PlanParams) -> Result<RunRes
     };
     let outcome = outcome.await;
     Ok(state.finish(outcome).await)
+}
+
+/// Whether the plan that awaits approval is retained instead of `created`.
+///
+/// `plantimestamp()` and data sources that differ on every read change the digest each time, which would void every approval.
+async fn retains_pending(
+    session: &RunSession,
+    state: &PlanState,
+    params: &PlanParams,
+    created: &Created,
+) -> Result<bool, RunError> {
+    let Some(digest) = params.recheck.as_ref().filter(|_| created.plan.wants_approval()) else {
+        return Ok(false);
+    };
+    let Ok(Some(pending)) = stored_plan::load(session, digest).await else {
+        return Ok(false);
+    };
+    let found_same = |other: &Plan, mode| created.plan.found_same_objects(other, mode);
+    if pending.plan.providers != created.plan.providers || !found_same(&pending.plan, Mode::Managed) {
+        return Ok(false);
+    }
+    if found_same(&pending.plan, Mode::Data) {
+        return Ok(true);
+    }
+    // A second plan shows whether the data has changed, or is different every time.
+    let again = Box::pin(create(session, state.slot(), state.stored(), params, Vec::new())).await?;
+    Ok(!found_same(&again.plan, Mode::Data))
 }
 
 fn run_until<T>(

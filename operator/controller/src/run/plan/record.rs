@@ -11,7 +11,9 @@ use ashlar_state::settled_as;
 use ashlar_store::Recovered;
 
 use super::{
-    diff, publish,
+    diff,
+    drift::drift_status,
+    publish,
     state::PlanState,
     summary::{plan_status, plan_warnings},
 };
@@ -113,10 +115,7 @@ pub(super) async fn record(
     if matches!(state, PlanState::Locked(_)) {
         prune_plans(session, stored, has_changes.then_some(&digest)).await;
     }
-    let outputs = match has_changes {
-        true => None,
-        false => Some(outputs::publish(session, &stored.state).await.map_err(failed)?),
-    };
+    let outputs = (!has_changes).then(|| outputs::status_outputs(&stored.state));
 
     let mut warnings = stored.warnings.clone();
     warnings.extend(plan_warnings(&plan).chain(diags));
@@ -129,6 +128,7 @@ pub(super) async fn record(
         &session.settings.plan,
         redactor.warnings(&warnings, &sources),
     );
+    status.drift = drift_status(&plan, &schemas, &session.settings.ignored_drift).filter(|_| has_changes);
     if has_changes {
         let (diff, json) = diff::render(plan, tree.as_ref(), &schemas, &redactor);
         let rules = &params.rules;

@@ -10,7 +10,7 @@ use jiff::Timestamp;
 use crate::model::{request::PlanScope, state::api_int, time::status_time};
 
 pub(super) const MAX_CHANGES: usize = 50;
-const MAX_PATHS: usize = 8;
+pub(super) const MAX_PATHS: usize = 8;
 const MAX_NAME_CHARS: usize = 250;
 const MAX_ADDRESSES_IN_WARNING: usize = 10;
 
@@ -73,6 +73,7 @@ pub(super) fn plan_status(
             .collect(),
         deferred_again: false,
         diff: None,
+        drift: None,
         rules: None,
         cause: None,
         warnings,

@@ -3,6 +3,7 @@
 //! The checks are ordered by priority. Only `gate` returns [`Decision::Apply`].
 
 mod deletion;
+mod dependencies;
 mod gate;
 #[cfg(test)]
 mod model;
@@ -110,7 +111,13 @@ fn next_step(observed: &Observation) -> Decision {
     if source::is_fetch_due(observed) {
         return Decision::Fetch(kind);
     }
-    plan::decide(observed, kind)
+    match (
+        dependencies::restrict(observed, kind, plan::decide(observed, kind)),
+        &observed.outputs_error,
+    ) {
+        (Decision::Idle(_), Some(error)) => Decision::Wait(Wait::Outputs(error.clone())),
+        (decision, _) => decision,
+    }
 }
 
 /// A Workspace that is being deleted must not create anything more.

@@ -48,12 +48,22 @@ pub(super) fn decide(observed: &Observation, kind: PlanKind) -> Decision {
         if observed.verdict.outdated {
             return replan(Cause::PolicyChanged);
         }
-        if !is_due || !observed.refreshes_held_plan() {
-            return gate::decide(observed, plan);
+        if !is_due {
+            return match gate::decide(observed, plan) {
+                Decision::Wait(Wait::Approval { .. }) if observed.withholds_correction => {
+                    Decision::Idle(Idle::Drifted)
+                }
+                Decision::Wait(Wait::Hold(_))
+                    if observed.withholds_correction && observed.verdict.veto.is_some() =>
+                {
+                    Decision::Idle(Idle::Drifted)
+                }
+                decision => decision,
+            };
         }
     }
     if is_due {
-        return replan(if plan.defers {
+        return replan(if plan.defers && done {
             Cause::Deferred
         } else {
             Cause::Interval

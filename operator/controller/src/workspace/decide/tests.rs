@@ -75,6 +75,11 @@ pub(in crate::workspace) fn pending() -> Observation {
         operation: None,
         is_cancelled: false,
         continues: Vec::new(),
+        withholds_correction: false,
+        detects_drift: true,
+        blocker: None,
+        dependents: Vec::new(),
+        outputs_error: None,
     }
 }
 

@@ -61,9 +61,11 @@ pub(super) fn of_current(observed: &Observed, decision: &Decision) -> Option<Ste
         Wait::Conflict(conflict) => (Pending, conflict.message.clone()),
         Wait::Lock(wait) => (Pending, wait.lock.message.clone()),
         Wait::Backoff { .. } => (Pending, observed.status.last_failure.as_ref()?.message.clone()),
-        Wait::Protected | Wait::Uncertain(_) => {
-            (Pending, "See the Ready condition of the Workspace.".to_owned())
-        }
+        Wait::Protected
+        | Wait::Uncertain(_)
+        | Wait::Dependency(_)
+        | Wait::Dependents(_)
+        | Wait::Outputs(_) => (Pending, "See the Ready condition of the Workspace.".to_owned()),
     })
 }
 

@@ -43,6 +43,13 @@ pub(super) fn after(
             Reason::AwaitingWindow | Reason::Frozen => passed,
             _ => ApprovalState::Pending,
         }),
+        (Decision::Idle(Idle::Drifted), _) => {
+            at_gate(match observed.verdict.veto.as_ref().map(|veto| veto.reason) {
+                Some(Reason::ApprovalRejected) => ApprovalState::Rejected,
+                Some(Reason::PolicyDenied | Reason::PolicyInconclusive) => ApprovalState::Denied,
+                _ => ApprovalState::Pending,
+            })
+        }
         (Decision::Apply { .. }, _) => at_gate(passed),
         (Decision::Idle(Idle::Gone | Idle::Suspended { .. } | Idle::Draining), _) => return None,
         // The status continues to show how the applied plan passed the gate.

@@ -15,7 +15,8 @@ pub(super) const SOURCE_READY: &str = "SourceReady";
 pub(super) const PLANNED: &str = "Planned";
 pub(super) const AWAITING_APPROVAL: &str = "AwaitingApproval";
 pub(super) const APPLIED: &str = "Applied";
-const ORDER: [&str; 7] = [
+pub(super) const DRIFTED: &str = "Drifted";
+const ORDER: [&str; 8] = [
     READY,
     RECONCILING,
     STALLED,
@@ -23,6 +24,7 @@ const ORDER: [&str; 7] = [
     PLANNED,
     AWAITING_APPROVAL,
     APPLIED,
+    DRIFTED,
 ];
 
 #[derive(Clone, Copy)]

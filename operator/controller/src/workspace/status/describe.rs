@@ -5,12 +5,14 @@ use ashlar_api::{DeletionPolicy, PlanKind, Reason, Standing, WorkspaceStatus};
 use super::{
     approval,
     conditions::{
-        APPLIED, AWAITING_APPROVAL, Conditions, PLANNED, SOURCE_READY,
+        APPLIED, AWAITING_APPROVAL, Conditions, DRIFTED, PLANNED, SOURCE_READY,
         Status::{False, True, Unknown},
     },
+    drift,
     messages::{self, UP_TO_DATE, changes, with_limits},
 };
 use crate::{
+    cluster::dependencies::Blocker,
     model::{
         inputs::InputError,
         message::truncate_to,
@@ -47,6 +49,7 @@ pub(super) fn describe(
     }
     describe_plan(&mut conditions, status);
     describe_apply(&mut conditions, decision, status);
+    describe_drift(&mut conditions, observed, status);
     status.conditions = conditions.finish();
     if let Some(approval) = approval::after(status, observed, decision) {
         status.approval = Some(approval);
@@ -119,6 +122,21 @@ fn describe_idle(conditions: &mut Conditions<'_>, idle: Idle, status: &Workspace
             Reason::Observed,
             "The state matches the infrastructure. Observe mode does not plan configuration changes.",
         ),
+        Idle::Drifted => match drift::reported(status) {
+            Some(found) => (
+                True,
+                Reason::DriftDetected,
+                &*format!(
+                    "{} To correct this, run `kubectl ashlar approve`.",
+                    drift::message(found)
+                ),
+            ),
+            None => (
+                True,
+                Reason::NoChanges,
+                "Infrastructure is up to date, apart from ignored drift.",
+            ),
+        },
         Idle::PlanOnly => (
             False,
             Reason::PlanOnly,
@@ -160,6 +178,10 @@ fn describe_wait(
             report(*reason, last_failure(status).map_or("", |(_, message)| message))
         }
         Wait::Protected => conditions.stalled(Reason::DeletionProtected, "The Workspace is being deleted, but is protected. To continue, set spec.deletionProtection to false."),
+        Wait::Outputs(message) => report(Reason::OutputsFailed, message),
+        Wait::Dependency(Blocker::NotReady(message)) => report(Reason::DependencyNotReady, message),
+        Wait::Dependency(Blocker::Cycle(path)) => conditions.stalled(Reason::DependencyCycle, &messages::dependency_cycle(path)),
+        Wait::Dependents(keys) => report(Reason::DependentsExist, &messages::dependents(keys)),
         Wait::Lock(wait) => report(Reason::LockHeld, &wait.lock.message),
         Wait::Conflict(conflict) if conflict.divergence == Divergence::Missing => {
             report(Reason::Unreadable, &conflict.message)
@@ -241,6 +263,20 @@ fn describe_apply(conditions: &mut Conditions<'_>, decision: &Decision, status: 
     match &status.last_applied_plan {
         Some(digest) => conditions.set(APPLIED, True, Reason::Succeeded, &format!("Applied {digest}.")),
         None => conditions.remove(&[APPLIED]),
+    }
+}
+
+fn describe_drift(conditions: &mut Conditions<'_>, observed: &Observation, status: &WorkspaceStatus) {
+    match (
+        status.plan.as_ref().map(|plan| plan.kind),
+        drift::reported(status),
+    ) {
+        _ if !observed.detects_drift => conditions.remove(&[DRIFTED]),
+        (_, Some(found)) => conditions.set(DRIFTED, True, Reason::DriftDetected, &drift::message(found)),
+        (Some(PlanKind::Apply | PlanKind::Refresh), None) => {
+            conditions.set(DRIFTED, False, Reason::NoDriftDetected, "No drift was detected.")
+        }
+        _ => conditions.remove(&[DRIFTED]),
     }
 }
 

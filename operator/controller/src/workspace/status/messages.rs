@@ -1,6 +1,6 @@
 //! Condition messages that describe a plan.
 
-use ashlar_api::{DeferredStatus, PlanKind, SETTLED, WorkspaceStatus};
+use ashlar_api::{DeferredStatus, PlanKind, SETTLED, WorkspaceKey, WorkspaceStatus};
 
 use crate::{
     model::message::truncate_to,
@@ -85,6 +85,27 @@ pub(super) fn uncertain_changes(addresses: &[String]) -> String {
     format!(
         "{}, then run `kubectl ashlar resolve` for each, or list their addresses in the {SETTLED} annotation.",
         check_uncertain(addresses)
+    )
+}
+
+fn key_list(keys: &[WorkspaceKey], separator: &str) -> String {
+    truncate_to(
+        &Vec::from_iter(keys.iter().map(ToString::to_string)).join(separator),
+        2 * MAX_ADDRESS_LIST_BYTES,
+    )
+}
+
+pub(super) fn dependency_cycle(path: &[WorkspaceKey]) -> String {
+    format!(
+        "The Workspace depends on itself: {}. Remove one of these dependsOn or outputRef entries.",
+        key_list(path, " -> ")
+    )
+}
+
+pub(super) fn dependents(keys: &[WorkspaceKey]) -> String {
+    format!(
+        "Waiting until these dependents are destroyed or deleted, or no longer refer to this Workspace: {}.",
+        key_list(keys, ", ")
     )
 }
 

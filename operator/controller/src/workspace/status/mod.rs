@@ -3,6 +3,7 @@
 mod approval;
 pub(super) mod conditions;
 mod describe;
+pub(super) mod drift;
 mod messages;
 pub(super) mod outdated_crd;
 pub(super) mod run_result;
@@ -20,17 +21,16 @@ use super::{
     context::Context,
     decision::{Decision, Idle, Wait},
     error::ReconcileError,
-    events::{result_notice, wait_notice, warning_notice},
+    events::{drift_notice, result_notice, wait_notice, warning_notice},
     history,
     observe::Observed,
-    schedule::Schedule,
 };
 use crate::model::{
     field_manager::post_params,
     request::{Cause, RunKind},
     result::RunError,
     run_state::{Run, RunState, StopCause},
-    time::{status_time, status_time_after},
+    time::status_time,
 };
 
 /// How soon a Workspace is reconciled again while another replica runs it.
@@ -70,6 +70,7 @@ pub(super) async fn publish(
             .and_then(|run| result_notice(&run.info, run.result()?, &old));
         let notices = [
             finished,
+            drift_notice(&old, &new),
             warning_notice(&old, &new),
             wait_notice(decision, &old, &new),
         ];
@@ -166,12 +167,6 @@ fn complete(observed: &Observed, decision: &Decision, replica: &str) -> Workspac
     // A replica that is shutting down leaves the current spec to its successor.
     if *decision != Decision::Idle(Idle::Draining) {
         status.observed_generation = generation;
-    }
-    if matches!(decision, Decision::Wait(Wait::Hold(_))) && observed.observation.refreshes_held_plan() {
-        let interval = Schedule::of(&observed.workspace).jittered_interval();
-        status
-            .next_run_at
-            .get_or_insert(status_time_after(observed.observation.now, interval));
     }
     match decision {
         Decision::Wait(Wait::Lock(wait)) => status.lock = Some(wait.lock.status.clone()),

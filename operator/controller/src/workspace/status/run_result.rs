@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use ashlar_api::{
-    ApprovalState, Basis, FailureStatus, Mode, PlanKind, PlanStatus, Reason, SourceFailure, Standing,
+    ApprovalState, Basis, FailureStatus, PlanKind, PlanStatus, Reason, SourceFailure, Standing,
     WorkspaceSpec, WorkspaceStatus,
 };
 use jiff::Timestamp;
@@ -155,6 +155,13 @@ impl Merge<'_> {
                     .last_failure
                     .take_if(|failure| Reason::parse(&failure.reason) != Some(Reason::Cancelled));
             }
+            Outcome::Rechecked { drift } => {
+                if let Some(plan) = &mut self.status.plan {
+                    plan.drift.clone_from(drift);
+                }
+                self.status.last_failure = None;
+                self.status.next_run_at = Some(self.next_plan());
+            }
             Outcome::OperationFailed(_) | Outcome::Reencrypted => self.clear_own_failure(),
             Outcome::Planned {
                 plan,
@@ -195,6 +202,24 @@ impl Merge<'_> {
         if let Some(plan) = self.status.plan.as_mut().filter(|plan| plan.digest == digest) {
             plan.standing = Standing::Applied;
             plan.basis = basis.clone();
+        }
+        self.note_synced();
+    }
+
+    /// The changes that follow an Operation, an invocation or a deferral are not corrections of drift.
+    fn note_synced(&mut self) {
+        if let Some(plan) = self
+            .status
+            .plan
+            .as_ref()
+            .filter(|plan| plan.standing != Standing::Pending)
+        {
+            let is_complete = plan.deferred.is_empty() && plan.invokes.is_empty();
+            self.status.synced_inputs = Some(if is_complete {
+                plan.basis.inputs.clone()
+            } else {
+                String::new()
+            });
         }
     }
 
@@ -239,7 +264,8 @@ impl Merge<'_> {
         }
         status.replaced.retain(|entry| plan.replaced.contains(entry));
         status.plan = Some(plan);
-        self.status.next_run_at = (done || self.spec.mode == Mode::PlanOnly).then(|| self.next_plan());
+        self.status.next_run_at = Some(self.next_plan());
+        self.note_synced();
     }
 
     /// Deferred changes are planned immediately after an apply, but only while that makes progress. A configuration that uses

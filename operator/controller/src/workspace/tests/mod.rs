@@ -39,6 +39,7 @@ const DIGEST: &str = "sha256:aa";
 pub(super) fn plan(digest: &str, standing: Standing) -> PlanStatus {
     PlanStatus {
         operation: None,
+        drift: None,
         digest: digest.to_owned(),
         kind: PlanKind::Apply,
         standing,

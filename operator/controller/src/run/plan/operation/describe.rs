@@ -97,6 +97,7 @@ pub(super) fn status(
             ..PlanSummary::default()
         },
         diff: None,
+        drift: None,
         rules: None,
         changes: listed.collect(),
         truncated: changes.len() > MAX_CHANGES,

@@ -39,7 +39,8 @@ pub(super) enum Effect {
 pub(super) fn apply(spec: &OperationSpec, stored: &Recovered, source: Source) -> Result<Edit, String> {
     let (before, mut state) = (&stored.state, stored.state.clone());
     // The requester may have no access to the Secret, which that command needs.
-    let failed = |diags| format_errors(&diags).replace(" Run `ashlar state list` to see the available addresses.", "");
+    let failed =
+        |diags| format_errors(&diags).replace(" Run `ashlar state list` to see the available addresses.", "");
     let mut resolves = Vec::new();
     let changes = match (spec.ty, source) {
         (_, Source::Imported(source)) => {
@@ -140,8 +141,9 @@ fn uncertain(stored: &Recovered, address: &str) -> Result<String, String> {
 
 fn parse<T: FromStr<Err: std::fmt::Display>>(field: &str, text: &Option<String>) -> Result<T, String> {
     let text = text.as_deref().unwrap_or_default();
-    text.parse()
-        .map_err(|error| format!("spec.{field} is {text:?}, which is not an address such as aws_instance.web[0]: {error}"))
+    text.parse().map_err(|error| {
+        format!("spec.{field} is {text:?}, which is not an address such as aws_instance.web[0]: {error}")
+    })
 }
 
 fn only_in<'a>(state: &'a State, other: &'a State) -> impl Iterator<Item = ResourceInstance> + 'a {

@@ -35,7 +35,9 @@ pub(super) async fn read(
     let extra = vec![("<operation>.tf".into(), block.into())];
     let created = create(session, &locked.slot, &locked.stored, params, extra).await;
     let created = created.map_err(|error| match error {
-        RunError::Failed { message, .. } if message.starts_with(UNDECLARED) => Error::Invalid(format!("{address} is not in the configuration. Add its resource block first.")),
+        RunError::Failed { message, .. } if message.starts_with(UNDECLARED) => Error::Invalid(format!(
+            "{address} is not in the configuration. Add its resource block first."
+        )),
         RunError::Failed { message, .. } if !session.handle.stop.is_set() => Error::Invalid(message),
         error => Error::Run(error),
     })?;

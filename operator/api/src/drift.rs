@@ -1,0 +1,76 @@
+//! Drift detection: its settings and its findings.
+
+use kube::KubeSchema;
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+
+/// How the Workspace responds to changes that were made outside Ashlar.
+#[derive(KubeSchema, Clone, Debug, Default, Deserialize, Serialize, PartialEq)]
+pub struct DriftDetection {
+    /// `Correct` (the default) plans at each `interval`, and applies corrections subject to `spec.approval`. `Report` also
+    /// plans, but stays ready and applies a plan that only corrects drift only if a user approves it. `Disabled` creates
+    /// no periodic plans.
+    #[serde(default)]
+    pub mode: DriftMode,
+    /// Drift that is neither reported nor, by itself, corrected. A change takes effect at the next plan.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[schemars(length(max = 64))]
+    pub ignore: Vec<DriftIgnore>,
+}
+
+/// The response to drift.
+#[derive(Clone, Copy, Debug, Default, Deserialize, Serialize, PartialEq, Eq, JsonSchema)]
+pub enum DriftMode {
+    /// Drift is corrected like any other change.
+    #[default]
+    Correct,
+    /// Drift is reported, and corrected only with approval.
+    Report,
+    /// There are no periodic plans.
+    Disabled,
+}
+
+/// Selects drift to ignore.
+#[derive(KubeSchema, Clone, Debug, Default, Deserialize, Serialize, PartialEq)]
+pub struct DriftIgnore {
+    /// Address of a resource instance, a resource or a module. A final `*` matches any text, as in `aws_instance.*`.
+    #[schemars(length(min = 1, max = 1024))]
+    pub address: String,
+    /// Attributes to ignore, as `status.plan.drift` names them, including those nested in them. If empty, all drift is
+    /// ignored, including a deletion.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[schemars(length(max = 64), inner(length(min = 1, max = 256)))]
+    pub attributes: Vec<String>,
+}
+
+/// Changes made outside Ashlar that a plan would revert, or in `Observe` mode record.
+#[derive(KubeSchema, Clone, Debug, Default, Deserialize, Serialize, PartialEq)]
+#[serde(rename_all = "camelCase")]
+pub struct DriftStatus {
+    /// Number of resource instances with drift that is not ignored. It is 0 if all drift is ignored.
+    pub count: i64,
+    /// First 50 of them.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[schemars(length(max = 50))]
+    pub resources: Vec<DriftedResource>,
+    /// True if the plan changes only drifted resources and those that depend on them.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub explains_plan: bool,
+}
+
+/// A resource instance that changed outside Ashlar.
+#[derive(KubeSchema, Clone, Debug, Deserialize, Serialize, PartialEq)]
+pub struct DriftedResource {
+    /// Address of the resource instance.
+    pub address: String,
+    /// Resource type.
+    #[serde(rename = "type")]
+    pub ty: String,
+    /// True if the object no longer exists.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub deleted: bool,
+    /// Paths of the first 8 attributes that changed, without keys or indexes.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[schemars(length(max = 8))]
+    pub attributes: Vec<String>,
+}

@@ -1,0 +1,196 @@
+//! Reads the Workspaces that a Workspace depends on, and those that depend on it.
+//!
+//! A Workspace in another namespace is visible only if it shares with the reader's. Otherwise it looks like a missing one.
+
+use std::collections::{BTreeMap, BTreeSet, VecDeque};
+
+use ashlar_api::{Workspace, WorkspaceKey};
+use kube::{Api, Client, Resource, ResourceExt, api::ListParams, core::Request};
+use serde::Deserialize;
+use serde_json::value::RawValue;
+
+use super::index::ObjectKey;
+use crate::model::message::api_error;
+
+/// The search for a cycle reads at most this many Workspaces.
+const MAX_SEARCHED: usize = 500;
+
+/// Why the dependencies of a Workspace do not let it proceed.
+#[derive(Clone, Debug, PartialEq)]
+pub(crate) enum Blocker {
+    /// Holds a message.
+    NotReady(String),
+    /// The path from the Workspace back to itself.
+    Cycle(Vec<WorkspaceKey>),
+}
+
+#[derive(Default)]
+pub(crate) struct Dependencies {
+    /// The direct dependencies that exist and are visible.
+    pub(crate) workspaces: BTreeMap<WorkspaceKey, Workspace>,
+    pub(crate) blocker: Option<Blocker>,
+}
+
+pub(crate) fn key_of(workspace: &Workspace) -> WorkspaceKey {
+    WorkspaceKey::new(
+        &workspace.name_any(),
+        None,
+        &workspace.namespace().unwrap_or_default(),
+    )
+}
+
+pub(crate) fn watch_key(key: &WorkspaceKey) -> ObjectKey {
+    ObjectKey::new("Workspace", &key.namespace, &key.name)
+}
+
+pub(crate) fn shares_with(workspace: &Workspace, namespace: &str) -> bool {
+    let mut namespaces = workspace
+        .spec
+        .outputs
+        .iter()
+        .flat_map(|outputs| &outputs.share_with);
+    namespaces.any(|shared| shared == namespace)
+}
+
+/// Returns `None` also if the Workspace cannot be decoded, or is in a namespace that the operator does not watch.
+async fn visible(
+    client: &Client,
+    key: &WorkspaceKey,
+    reader_namespace: &str,
+) -> Result<Option<Workspace>, String> {
+    match Api::<Workspace>::namespaced(client.clone(), &key.namespace)
+        .get_opt(&key.name)
+        .await
+    {
+        Ok(found) => Ok(found.filter(|workspace| {
+            key.namespace == reader_namespace || shares_with(workspace, reader_namespace)
+        })),
+        Err(kube::Error::SerdeError(_)) => Ok(None),
+        Err(kube::Error::Api(status)) if status.code == 403 => Ok(None),
+        Err(error) => Err(format!("Failed to read Workspace {key}: {}.", api_error(&error))),
+    }
+}
+
+pub(crate) async fn read(client: &Client, workspace: &Workspace) -> Result<Dependencies, String> {
+    let own = key_of(workspace);
+    let mut dependencies = Dependencies::default();
+    for key in workspace.spec.dependencies(&own.namespace) {
+        let found = visible(client, &key, &own.namespace).await?;
+        let problem = match &found {
+            None if key.namespace == own.namespace => Some("does not exist".to_owned()),
+            None => Some(format!(
+                "does not exist, or does not list namespace {} in spec.outputs.shareWith",
+                own.namespace
+            )),
+            Some(dependency) => unreadiness(dependency),
+        };
+        if let Some(problem) = problem {
+            dependencies.blocker.get_or_insert(Blocker::NotReady(format!(
+                "Waiting for Workspace {key}, which {problem}."
+            )));
+        }
+        dependencies
+            .workspaces
+            .extend(found.map(|dependency| (key, dependency)));
+    }
+    if let Some(cycle) = find_cycle(client, &own, &dependencies.workspaces).await? {
+        dependencies.blocker = Some(Blocker::Cycle(cycle));
+    }
+    Ok(dependencies)
+}
+
+/// The message names no reason, so that it changes rarely.
+fn unreadiness(workspace: &Workspace) -> Option<String> {
+    let mut conditions = workspace.status.iter().flat_map(|status| &status.conditions);
+    let ready = conditions.find(|condition| condition.type_ == "Ready");
+    let is_ready = ready.is_some_and(|ready| {
+        ready.status == "True" && ready.observed_generation == workspace.metadata.generation
+    });
+    let is_destroyed = ready.is_some_and(|ready| ready.reason == ashlar_api::Reason::Destroyed.as_str());
+    let problem = match () {
+        () if workspace.metadata.deletion_timestamp.is_some() => "is being deleted",
+        () if is_destroyed => "has been destroyed",
+        () if !is_ready => "is not ready",
+        () => return None,
+    };
+    Some(problem.to_owned())
+}
+
+/// Searches breadth first, so the path is a shortest one.
+async fn find_cycle(
+    client: &Client,
+    own: &WorkspaceKey,
+    direct: &BTreeMap<WorkspaceKey, Workspace>,
+) -> Result<Option<Vec<WorkspaceKey>>, String> {
+    let mut seen = BTreeSet::from_iter(direct.keys().cloned());
+    let mut queue = VecDeque::from_iter(direct.iter().map(|(key, workspace)| {
+        (
+            vec![own.clone(), key.clone()],
+            workspace.spec.dependencies(&key.namespace),
+        )
+    }));
+    while let Some((path, next)) = queue.pop_front() {
+        let Some(last) = path.last() else { continue };
+        if last == own {
+            return Ok(Some(path));
+        }
+        for key in next {
+            if seen.len() < MAX_SEARCHED
+                && !seen.contains(&key)
+                && let Some(workspace) = visible(client, &key, &last.namespace).await?
+            {
+                seen.insert(key.clone());
+                let dependencies = workspace.spec.dependencies(&key.namespace);
+                queue.push_back(([&path[..], &[key]].concat(), dependencies));
+            }
+        }
+    }
+    Ok(None)
+}
+
+/// The Workspaces that depend on this one and have resources, or may be creating some.
+pub(crate) async fn dependents(client: &Client, workspace: &Workspace) -> Result<Vec<WorkspaceKey>, String> {
+    #[derive(Deserialize)]
+    struct List {
+        items: Vec<Box<RawValue>>,
+    }
+    let own = key_of(workspace);
+    let shared = workspace
+        .spec
+        .outputs
+        .iter()
+        .flat_map(|outputs| &outputs.share_with);
+    let mut dependents = Vec::new();
+    for namespace in BTreeSet::from_iter(shared.chain([&own.namespace])) {
+        let failed =
+            |error: String| format!("Failed to list the Workspaces in namespace {namespace}: {error}.");
+        let request = Request::new(Workspace::url_path(&(), Some(namespace))).list(&ListParams::default());
+        let list: List = match client
+            .request(request.map_err(|error| failed(error.to_string()))?)
+            .await
+        {
+            // The operator does not watch that namespace.
+            Err(kube::Error::Api(status)) if status.code == 403 && *namespace != own.namespace => continue,
+            list => list.map_err(|error| failed(api_error(&error)))?,
+        };
+        let decoded = list
+            .items
+            .iter()
+            .filter_map(|item| serde_json::from_str::<Workspace>(item.get()).ok());
+        let depending = decoded
+            .filter(|other| other.spec.dependencies(namespace).contains(&own) && may_have_resources(other));
+        dependents.extend(depending.map(|other| key_of(&other)).filter(|key| *key != own));
+    }
+    Ok(dependents)
+}
+
+fn may_have_resources(workspace: &Workspace) -> bool {
+    let status = workspace.status.as_ref();
+    status.is_some_and(|status| {
+        status.run.is_some()
+            || status
+                .state
+                .as_ref()
+                .is_some_and(|state| state.resource_count > 0)
+    })
+}

@@ -1,0 +1,207 @@
+//! Finds the drift that matters: changes made outside that a plan would revert or, if it only refreshes, record.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use ashlar_addr::{Mode as ResourceMode, ResourceInstance};
+use ashlar_state::State;
+use ashlar_value::{Data, Value};
+
+use crate::{Action, Change, Mode, Plan, Schemas, show::schema_of, text::changed_attributes, unmarked};
+
+/// A resource instance that changed outside.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Drifted {
+    /// The instance.
+    pub address: ResourceInstance,
+    /// The attributes that changed, without keys or indexes. It is empty if the object no longer exists.
+    pub attributes: BTreeSet<String>,
+}
+
+impl Plan {
+    /// The drift that this plan acts on. A provider that turns null into an empty value, or the reverse, causes none.
+    pub fn relevant_drift(&self, schemas: &Schemas) -> Vec<Drifted> {
+        let current = self.changes.iter().filter(|change| change.deposed.is_none());
+        let planned = BTreeMap::from_iter(current.map(|change| (&change.address, change)));
+        let paths = |change: &Change| {
+            schema_of(change, schemas)
+                .map(|schema| changed_attributes(change, schema))
+                .unwrap_or_default()
+        };
+        let managed = self
+            .drift
+            .iter()
+            .filter(|drift| drift.address.resource.resource.mode == ResourceMode::Managed);
+        let drifted = managed.filter_map(|drift| {
+            let address = drift.address.clone();
+            if drift.action == Action::Delete {
+                return Some(Drifted {
+                    address,
+                    attributes: BTreeSet::new(),
+                });
+            }
+            let mut attributes = paths(drift);
+            let [before, after] = [&drift.before, &drift.after].map(unmarked);
+            attributes.retain(|path| differs_at(&before, &after, path));
+            if self.options.mode != Mode::RefreshOnly {
+                let change = planned
+                    .get(&address)
+                    .filter(|change| change.action == Action::Update || change.action.is_replace());
+                let reverted = change.map(|change| paths(change)).unwrap_or_default();
+                attributes.retain(|path| {
+                    reverted
+                        .iter()
+                        .any(|other| is_within(path, other) || is_within(other, path))
+                });
+            }
+            (!attributes.is_empty()).then_some(Drifted { address, attributes })
+        });
+        drifted.collect()
+    }
+
+    /// Whether each planned change is to a drifted instance, or to one that depends on its resource.
+    pub fn is_explained_by(&self, drift: &[Drifted]) -> bool {
+        let instances = BTreeSet::from_iter(drift.iter().map(|drifted| &drifted.address));
+        let resources = BTreeSet::from_iter(instances.iter().map(|address| address.resource.config()));
+        let mut changes = self
+            .changes
+            .iter()
+            .filter(|change| change.is_effective() && change.action != Action::Read);
+        changes.all(|change| {
+            instances.contains(&change.address)
+                || change
+                    .dependencies
+                    .iter()
+                    .any(|resource| resources.contains(resource))
+        })
+    }
+
+    /// Whether both plans found the same objects of this mode.
+    pub fn found_same_objects(&self, other: &Self, mode: ResourceMode) -> bool {
+        let objects = |state: &State| {
+            let objects = state
+                .objects()
+                .filter(|(address, ..)| address.resource.resource.mode == mode);
+            let attributes = |bytes: &[u8]| serde_json::from_slice::<serde_json::Value>(bytes).ok();
+            Vec::from_iter(
+                objects.map(|(address, deposed, object)| (address, deposed, attributes(&object.attributes))),
+            )
+        };
+        objects(&self.prior_state) == objects(&other.prior_state)
+    }
+}
+
+/// Whether a dotted attribute path is `parent` or lies below it.
+pub fn is_within(path: &str, parent: &str) -> bool {
+    path.strip_prefix(parent)
+        .is_some_and(|rest| rest.is_empty() || rest.starts_with('.'))
+}
+
+fn differs_at(before: &Value, after: &Value, path: &str) -> bool {
+    let path = Vec::from_iter(path.split('.'));
+    let [before, after] = [before, after].map(|value| {
+        let mut found = Vec::new();
+        collect_leaves(value, &path, String::new(), &mut found);
+        found
+    });
+    before != after
+}
+
+/// Collects the primitive values below `path` with their keys. Null, empty and zero attributes all contribute nothing.
+fn collect_leaves(value: &Value, path: &[&str], key: String, found: &mut Vec<(String, Value)>) {
+    match value.data() {
+        Data::Object(members) => {
+            let selected = members
+                .iter()
+                .filter(|(name, _)| path.first().is_none_or(|first| *first == &***name));
+            for (name, member) in selected.filter(|(_, member)| !is_zero(member)) {
+                collect_leaves(
+                    member,
+                    path.get(1..).unwrap_or_default(),
+                    format!("{key}.{name}"),
+                    found,
+                );
+            }
+        }
+        _ => match (value.as_entries(), value.as_items()) {
+            (Some(entries), _) => entries
+                .iter()
+                .for_each(|(name, entry)| collect_leaves(entry, path, format!("{key}[{name:?}]"), found)),
+            (_, Some(items)) => items
+                .iter()
+                .zip(0..)
+                .for_each(|(item, index)| collect_leaves(item, path, format!("{key}[{index}]"), found)),
+            _ => found.push((key, value.clone())),
+        },
+    }
+}
+
+fn is_zero(value: &Value) -> bool {
+    match value.data() {
+        Data::Null(_) => true,
+        Data::String(text) => text.is_empty(),
+        Data::Bool(flag) => !flag,
+        Data::Number(number) => number.to_i64() == Some(0),
+        _ => false,
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::text::sample::{change, plan, schemas};
+
+    /// The drifted attributes, if the state had `stored`, the provider returns `found`, and the plan wants `wanted`.
+    fn drift(mode: Mode, stored: &str, found: &str, wanted: &str) -> Option<String> {
+        let action = if found == wanted {
+            Action::NoOp
+        } else {
+            Action::Update
+        };
+        let mut plan = plan(vec![change("kiln_pot.a", action, found, wanted)]);
+        plan.options.mode = mode;
+        plan.drift = vec![change("kiln_pot.a", Action::Update, stored, found)];
+        let drifted = plan.relevant_drift(&schemas()).pop()?;
+        Some(Vec::from_iter(drifted.attributes).join(" "))
+    }
+
+    #[test]
+    fn normalization_is_not_drift() {
+        let normalized =
+            r#"{"labels": {}, "parts": [], "note": "", "fired": false, "size": 0, "origin": {"quarry": ""}}"#;
+        assert_eq!(drift(Mode::RefreshOnly, "{}", normalized, normalized), None);
+        assert_eq!(drift(Mode::Normal, normalized, "{}", r#"{"size": 2}"#), None);
+        for (stored, found, attribute) in [
+            (r#"{"fired": true}"#, r#"{"fired": false}"#, "fired"),
+            ("{}", r#"{"labels": {"team": ""}}"#, "labels"),
+            (
+                r#"{"origin": {"depth": 1}}"#,
+                r#"{"origin": {"depth": 2, "quarry": ""}}"#,
+                "origin.depth",
+            ),
+        ] {
+            assert_eq!(
+                drift(Mode::RefreshOnly, stored, found, found).as_deref(),
+                Some(attribute)
+            );
+        }
+    }
+
+    #[test]
+    fn only_reverted_attributes_are_drift() {
+        let (stored, found) = (
+            r#"{"size": 1, "note": "a", "name": "a"}"#,
+            r#"{"size": 2, "note": "b", "name": "a"}"#,
+        );
+        assert_eq!(drift(Mode::Normal, stored, found, found), None);
+        assert_eq!(
+            drift(
+                Mode::Normal,
+                stored,
+                found,
+                r#"{"size": 1, "note": "b", "name": "new"}"#
+            )
+            .as_deref(),
+            Some("size")
+        );
+    }
+}
