@@ -209,6 +209,63 @@ warmProviders:
 metrics:
   # Container port that serves Prometheus metrics at `/metrics`. 0 disables the endpoint.
   port: 0
+  # Headless Service for the metrics endpoint.
+  service:
+    # Create the Service. `metrics.serviceMonitor.enabled` also creates it. Requires `metrics.port`.
+    enabled: false
+    # Annotations for the Service.
+    annotations: {}
+  # ServiceMonitor for the Prometheus Operator.
+  serviceMonitor:
+    # Create the ServiceMonitor. Requires `metrics.port` and the Prometheus Operator's CRDs.
+    enabled: false
+    # Scrape interval, such as `30s`. If empty, Prometheus's default is used.
+    interval: ""
+    # Additional labels, by which Prometheus selects the ServiceMonitor.
+    labels: {}
+  # Alert rules for the Prometheus Operator. See docs/monitoring.md.
+  prometheusRule:
+    # Create the PrometheusRule. Requires the Prometheus Operator's CRDs.
+    enabled: false
+    # Additional labels, by which Prometheus selects the PrometheusRule.
+    labels: {}
+    # Names of alerts to omit, such as `[AshlarDrifted]`.
+    disabled: []
+    # Minutes that an apply can run before `AshlarApplyStuck` fires.
+    applyMinutes: 120
+    # Minutes that a Workspace can wait for its state lock before `AshlarLockOrphaned` fires.
+    lockMinutes: 60
+    # Minutes that a Workspace can await approval before `AshlarApprovalOverdue` fires.
+    approvalMinutes: 1440
+    # Minutes that drift can last before `AshlarDrifted` fires.
+    driftMinutes: 30
+  # Grafana dashboard.
+  dashboard:
+    # Create a ConfigMap with the dashboard, for Grafana's sidecar to load.
+    enabled: false
+    # Labels by which the sidecar selects the ConfigMap. If empty, `grafana_dashboard: "1"`.
+    labels: {}
+    # Annotations for the ConfigMap, such as the sidecar's folder annotation.
+    annotations: {}
+
+# OpenTelemetry traces. See docs/monitoring.md.
+otel:
+  # Base URL of an OTLP/HTTP collector, such as `http://collector.monitoring.svc:4318`. Jobs use it too. If empty, no
+  # traces are sent.
+  endpoint: ""
+
+# NetworkPolicy for the operator's Pods, including their providers. It does not select Jobs.
+networkPolicy:
+  # Create the NetworkPolicy. It denies all ingress except to `metrics.port`.
+  enabled: false
+  # Peers that may connect to `metrics.port`, as in the `from` field of an ingress rule. If empty, all.
+  metricsFrom: []
+  # Addresses of the API server's endpoints, such as `[10.0.0.1/32]`. If set, egress is limited to them, port 53 and
+  # `networkPolicy.egress`. If empty, egress is not restricted.
+  apiServerCIDRs: []
+  # Additional egress rules for sources, registries, provider APIs and the trace collector. Requires
+  # `networkPolicy.apiServerCIDRs`.
+  egress: []
 
 # Health endpoints.
 health:

@@ -5,18 +5,22 @@
 //! `tests/`. They inspect the cluster with `kubectl`, and depend only on the `ashlar` binary and the chart.
 
 mod bench;
+mod collector;
 mod flux;
 mod hosts;
 mod job_runner;
 mod namespace;
 mod operator;
+mod prometheus;
 mod sidecar;
 mod world;
 
 pub use bench::Bench;
+pub use collector::Collector;
 pub use flux::{Flux, KINDS as FLUX_KINDS};
 pub use hosts::Hosts;
 pub use namespace::{Namespace, condition, eventually, message, output, reason};
 pub use operator::Operator;
+pub use prometheus::{Prometheus, promtool, scrape};
 pub use sidecar::Sidecar;
 pub use world::World;

@@ -259,6 +259,10 @@ spec:
             - name: ASHLAR_METRICS_ADDRESS
               value: {{ printf "0.0.0.0:%d" (int .Values.metrics.port) | quote }}
             {{- end }}
+            {{- with ($values.otel | default dict).endpoint }}
+            - name: ASHLAR_OTLP_ENDPOINT
+              value: {{ quote . }}
+            {{- end }}
             {{- if $healthPort }}
             - name: ASHLAR_HEALTH_ADDRESS
               value: {{ printf "[::]:%d" $healthPort | quote }}

@@ -59,7 +59,10 @@ fn a_killed_operators_run_is_taken_over_and_nothing_is_made_twice() -> Result<()
         &json!({"id": "pot-slow-0", "type": "kiln_pot", "name": "slow", "attributes": {}}),
     )?;
 
-    let _second = Operator::start(&namespace, &[])?;
+    let address = std::net::TcpListener::bind("127.0.0.1:0")?
+        .local_addr()?
+        .to_string();
+    let _second = Operator::start(&namespace, &["--metrics-address", &address])?;
     let workspace = namespace.wait(kiln::NAME, "the uncertain change is told", |workspace| {
         (reason(workspace, "Ready").as_deref() == Some("UncertainChanges")).then(|| workspace.clone())
     })?;
@@ -67,6 +70,12 @@ fn a_killed_operators_run_is_taken_over_and_nothing_is_made_twice() -> Result<()
     assert_eq!(workspace["status"]["run"]["uncertain"], uncertain);
     assert_eq!(condition(&workspace, "Ready").as_deref(), Some("False"));
     assert_eq!(workspace["status"]["failures"], 1);
+    ashlar_e2e::eventually("the metrics report the takeover and the uncertain change", || {
+        let metrics = ashlar_e2e::scrape(&address)?;
+        let is_uncertain =
+            |line: &str| line.starts_with("ashlar_uncertain_resources{") && line.ends_with(" 1");
+        Ok(metrics.contains("\nashlar_lock_takeovers_total 1\n") && metrics.lines().any(is_uncertain))
+    })?;
     assert!(
         namespace
             .kubectl(&["events", "--types=Warning"])?

@@ -24,6 +24,7 @@ mod lifecycle;
 mod limited;
 mod manual;
 mod migration;
+mod monitoring;
 mod operations;
 mod plan_diff;
 mod plugin;

@@ -34,7 +34,7 @@ fn metrics(address: &str) -> Result<BTreeMap<String, u64>> {
     stream.write_all(b"GET /metrics HTTP/1.1\r\nHost: operator\r\n\r\n")?;
     let mut page = String::new();
     stream.read_to_string(&mut page)?;
-    let lines = page.lines().filter(|line| line.starts_with("ashlar_"));
+    let lines = page.lines().filter(|line| line.starts_with("ashlar_provider_"));
     lines
         .map(|line| {
             let (name, figure) = line.rsplit_once(' ').context("no figure")?;

@@ -12,7 +12,7 @@
 //! | `executor` | Where runs execute: in this process or in Jobs |
 //! | `run` | What a run does: fetch, plan, apply, settle or finalize |
 //! | `cluster` | Kubernetes API access for the reconciler |
-//! | `telemetry` | Metrics and tracing spans |
+//! | `telemetry` | Metrics, log spans and traces |
 //! | `model` | Shared types and pure functions |
 //!
 //! A module imports only modules below it in this table, and `cargo xtask tidy` checks that.

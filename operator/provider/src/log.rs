@@ -39,8 +39,8 @@ pub(crate) struct PluginLog {
     words: Arc<Mutex<Option<String>>>,
     budget: Arc<Mutex<Budget>>,
     debug_only: bool,
-    /// The span in which the process was started. In the operator, it names the Workspace.
-    span: tracing::Span,
+    /// The span of the run that last used the process. In the operator, it names the Workspace and the run.
+    span: Arc<Mutex<tracing::Span>>,
 }
 
 impl PluginLog {
@@ -56,7 +56,7 @@ impl PluginLog {
                 left_out: 0,
             })),
             debug_only: false,
-            span: tracing::Span::current(),
+            span: Arc::new(Mutex::new(tracing::Span::current())),
         }
     }
 
@@ -67,6 +67,11 @@ impl PluginLog {
             debug_only: true,
             ..Self::new(name, redact)
         }
+    }
+
+    /// Attributes later lines to the run that reuses the process.
+    pub(crate) fn use_current_span(&self) {
+        *self.span.lock().unwrap_or_else(PoisonError::into_inner) = tracing::Span::current();
     }
 
     /// Logs what comes from `stream` until it ends.
@@ -85,7 +90,8 @@ impl PluginLog {
 
     /// Logs one line.
     pub(crate) fn line(&self, line: &str) {
-        let _span = self.span.enter();
+        let span = self.span.lock().unwrap_or_else(PoisonError::into_inner).clone();
+        let _span = span.enter();
         let line = line.get(..line.floor_char_boundary(LINE_LIMIT)).unwrap_or(line);
         let line = line.trim_end();
         if line.is_empty() {

@@ -60,6 +60,7 @@ pub type Listener = Arc<dyn Fn(&Value, &Value) + Send + Sync>;
 pub(crate) struct Plugin {
     pub(crate) name: String,
     pub(crate) client: Client,
+    pub(crate) log: PluginLog,
     pub(crate) terraform_version: String,
     /// Takes what is sensitive out of what it says.
     pub(crate) redact: Redactor,
@@ -130,12 +131,13 @@ impl Plugin {
             sidecar.generation,
             channel,
             Arc::new(process),
-            log,
+            log.clone(),
             options.timeouts,
         );
         Ok(Self {
             name,
             client,
+            log,
             terraform_version: options.terraform_version.clone(),
             redact: options.launch.redact.clone(),
             secrets: options.secrets.clone(),
@@ -199,12 +201,13 @@ impl Plugin {
             handshake.generation,
             channel,
             Arc::new(process),
-            log,
+            log.clone(),
             options.timeouts,
         );
         Ok(Self {
             name,
             client,
+            log,
             terraform_version: options.terraform_version.clone(),
             redact: options.launch.redact.clone(),
             secrets: options.secrets.clone(),

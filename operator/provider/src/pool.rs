@@ -293,6 +293,7 @@ impl Plugins {
             .fetch_or(config.is_some(), Ordering::Relaxed);
         let (redact, secrets) = (self.options.launch.redact.clone(), self.options.secrets.clone());
         idle.voice.switch(redact, secrets);
+        idle.plugin.log.use_current_span();
         let remarks = idle.remarks.clone();
         Some((Arc::new(Lease::new(idle, warm.pool.clone())), remarks))
     }

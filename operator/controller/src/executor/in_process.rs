@@ -9,7 +9,10 @@ use std::{
 use ashlar_api::{PlanKind, Reason};
 use ashlar_store::kube::WorkspaceKeys;
 use async_trait::async_trait;
-use tokio::{sync::Notify, time::timeout};
+use tokio::{
+    sync::{Notify, mpsc::Sender},
+    time::timeout,
+};
 use tracing::Instrument;
 
 use super::{Executor, ExecutorError};
@@ -26,7 +29,7 @@ use crate::{
         handle::RunHandle,
         queue::FairQueue,
     },
-    telemetry::spans,
+    telemetry::{otlp::TraceSpan, spans, trace::RunTrace},
 };
 
 const PROGRESS_INTERVAL: Duration = Duration::from_secs(3);
@@ -43,6 +46,8 @@ pub(crate) struct InProcessExecutor {
     limits: ConcurrencyLimits,
     on_change: Arc<dyn Fn(&WorkspaceRef) + Send + Sync>,
     runs: Arc<Runs>,
+    /// Receives the spans of runs, if tracing is enabled.
+    exporter: Option<Sender<TraceSpan>>,
 }
 
 #[derive(Default)]
@@ -86,6 +91,7 @@ impl InProcessExecutor {
     pub(crate) fn new(
         resources: SharedResources,
         limits: ConcurrencyLimits,
+        exporter: Option<Sender<TraceSpan>>,
         on_change: impl Fn(&WorkspaceRef) + Send + Sync + 'static,
     ) -> Self {
         Self {
@@ -93,6 +99,7 @@ impl InProcessExecutor {
             limits,
             on_change: Arc::new(on_change),
             runs: Arc::default(),
+            exporter,
         }
     }
 
@@ -170,14 +177,19 @@ impl Executor for InProcessExecutor {
             };
         }
         let (on_change, workspace) = (self.on_change.clone(), info.workspace.clone());
-        let handle = Arc::new(RunHandle::new(info.kind, move || on_change(&workspace)));
+        let trace = self
+            .exporter
+            .clone()
+            .map(|exporter| RunTrace::new(exporter, &info));
+        let span = spans::run(&info, trace.as_ref().map(RunTrace::id));
+        let handle = Arc::new(RunHandle::new(info.kind, move || on_change(&workspace)).with_trace(trace));
         let env = RunEnv {
             shared: self.resources.clone(),
             keys,
             queue: self.queue(info.kind),
         };
         let crash = crash_error(&request);
-        let mut task = tokio::spawn(execute(env, request, handle.clone()).instrument(spans::run(&info)));
+        let mut task = tokio::spawn(execute(env, request, handle.clone()).instrument(span.clone()));
         entries.insert(
             uid.clone(),
             Entry {
@@ -189,7 +201,7 @@ impl Executor for InProcessExecutor {
 
         // A second task reports, so that a run that is busy or panics is still visible.
         let runs = self.runs.clone();
-        tokio::spawn(async move {
+        let report = async move {
             let result = loop {
                 match timeout(PROGRESS_INTERVAL, &mut task).await {
                     Ok(result) => break result,
@@ -202,7 +214,8 @@ impl Executor for InProcessExecutor {
             }));
             runs.remove_finished_if(&uid, |entry| entry.orphaned);
             runs.finished.notify_waiters();
-        });
+        };
+        tokio::spawn(report.instrument(span));
         Ok(())
     }
 

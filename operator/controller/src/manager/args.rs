@@ -76,6 +76,10 @@ pub struct OperatorArgs {
     /// Address that serves Prometheus metrics (/metrics), such as 0.0.0.0:8080. Disabled by default.
     #[arg(long, env = "ASHLAR_METRICS_ADDRESS")]
     pub metrics_address: Option<SocketAddr>,
+    /// Base URL of an OTLP/HTTP collector that receives a trace of each run, such as `http://collector:4318`.
+    /// Disabled by default.
+    #[arg(long, env = "ASHLAR_OTLP_ENDPOINT")]
+    pub otlp_endpoint: Option<String>,
     /// Address that serves the liveness probe (/healthz) and the readiness probe (/readyz), such as 0.0.0.0:9440. Disabled by default.
     #[arg(long, env = "ASHLAR_HEALTH_ADDRESS")]
     pub health_address: Option<SocketAddr>,

@@ -1,4 +1,4 @@
-//! The operator's HTTP endpoints: the kubelet's probes and Prometheus metrics. They expose no tenant data.
+//! The operator's HTTP endpoints: the kubelet's probes and Prometheus metrics. They expose no tenant data but object names.
 
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -69,12 +69,11 @@ pub(super) fn probes(readiness: Arc<Readiness>) -> Router {
 }
 
 /// `/metrics`.
-pub(super) fn metrics(metrics: Metrics) -> Router {
+pub(super) fn metrics(metrics: Arc<Metrics>) -> Router {
     let headers = [
         (header::CONTENT_TYPE, CONTENT_TYPE),
         (header::CONNECTION, "close"),
     ];
-    let metrics = Arc::new(metrics);
     let page = move || async move {
         (
             headers,

@@ -8,6 +8,7 @@ pub(crate) mod job;
 mod process;
 mod rescue;
 mod settings;
+mod trace_export;
 mod watches;
 
 use std::{
@@ -26,6 +27,7 @@ use self::{
     http::Readiness,
     process::{clients, shutdown_signal, store_error},
     settings::{LocalSettings, WorkRoot},
+    trace_export::TraceExporter,
     watches::Watches,
 };
 use crate::{
@@ -67,11 +69,17 @@ pub async fn run(args: OperatorArgs) -> anyhow::Result<()> {
     let sidecars = args.offered_sidecars()?;
     let warm_limits = args.warm.limits();
     let pool = warm_limits.map(|limits| WarmPool::new(limits.within(container_memory_limit())));
+    let metrics = Arc::new(Metrics::new(pool.clone()));
+    let traces = args
+        .otlp_endpoint
+        .as_deref()
+        .map(TraceExporter::start)
+        .transpose()?;
     let scopes = scopes(&args);
     let readiness = Readiness::new(scopes.clone());
     let _servers = http::serve([
         (args.health_address, http::probes(readiness.clone())),
-        (args.metrics_address, http::metrics(Metrics::new(pool.clone()))),
+        (args.metrics_address, http::metrics(metrics.clone())),
     ])
     .await?;
 
@@ -103,7 +111,7 @@ pub async fn run(args: OperatorArgs) -> anyhow::Result<()> {
             credentials,
         )
     };
-    let executor = executor(&args, resources, trigger.clone());
+    let executor = executor(&args, resources, &metrics, traces.as_ref(), trigger.clone());
     let dispatcher: Arc<dyn Executor> = match job_settings {
         None => executor.clone(),
         Some(settings) => {
@@ -143,6 +151,7 @@ pub async fn run(args: OperatorArgs) -> anyhow::Result<()> {
         allow_cross_namespace_refs: args.sources.allow_cross_namespace_refs,
         admission_policy: args.approvals.admission_policy.clone(),
         require_policy_access: args.approvals.require_policy_access,
+        metrics,
     };
     let context = Arc::new(Context::new(
         client.clone(),
@@ -215,6 +224,9 @@ pub async fn run(args: OperatorArgs) -> anyhow::Result<()> {
         report_last_run(&context, &workspace).await;
     }
     presence.leave().await.map_err(store_error)?;
+    if let Some(traces) = traces {
+        traces.close().await;
+    }
     tracing::info!("the operator has stopped");
     Ok(())
 }
@@ -222,17 +234,23 @@ pub async fn run(args: OperatorArgs) -> anyhow::Result<()> {
 fn executor(
     args: &OperatorArgs,
     resources: SharedResources,
+    metrics: &Metrics,
+    traces: Option<&TraceExporter>,
     trigger: ReconcileTrigger,
 ) -> Arc<InProcessExecutor> {
-    let slots = |count: u16| FairQueue::new(count.into());
+    let slots = |lane, count: u16| FairQueue::with_metrics(count.into(), Some(metrics.queue(lane)));
     let limits = ConcurrencyLimits {
-        fetch: slots(args.concurrency_fetch),
-        plan: slots(args.concurrency_plan),
-        apply: slots(args.concurrency_apply),
+        fetch: slots("fetch", args.concurrency_fetch),
+        plan: slots("plan", args.concurrency_plan),
+        apply: slots("apply", args.concurrency_apply),
     };
-    Arc::new(InProcessExecutor::new(resources, limits, move |workspace| {
-        trigger.send(&workspace.namespace, &workspace.name)
-    }))
+    let spans = traces.map(|traces| traces.spans.clone());
+    Arc::new(InProcessExecutor::new(
+        resources,
+        limits,
+        spans,
+        move |workspace| trigger.send(&workspace.namespace, &workspace.name),
+    ))
 }
 
 fn scopes(args: &OperatorArgs) -> Vec<Scope> {

@@ -166,6 +166,7 @@ impl Watches {
                     Ok(_) | Err(ReconcilerFailed(..)) => {}
                     Err(ObjectNotFound(object)) => {
                         let namespace = object.namespace.as_deref().unwrap_or_default();
+                        self.context.metrics().workspaces.remove(namespace, &object.name);
                         self.context
                             .executor
                             .reject_orphans(namespace, &object.name, None)

@@ -9,6 +9,7 @@ pub(crate) mod impersonation;
 pub(crate) mod inputs;
 pub(crate) mod job;
 pub(crate) mod kubeconfig;
+pub(crate) mod measurements;
 pub(crate) mod message;
 pub(crate) mod object_name;
 pub(crate) mod operation;

@@ -6,7 +6,7 @@ use ashlar_api::{RunDiagnostic, escape_line};
 use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
 
-use super::message::truncate;
+use super::{measurements::Measurements, message::truncate};
 
 const MAX_LOG_BYTES: usize = 64 << 10;
 
@@ -15,6 +15,8 @@ pub(crate) struct Transcript {
     pub(crate) started_at: Option<Timestamp>,
     pub(crate) finished_at: Option<Timestamp>,
     pub(crate) diagnostics: Vec<RunDiagnostic>,
+    #[serde(default)]
+    pub(crate) measurements: Measurements,
     lines: VecDeque<String>,
     bytes: usize,
     omitted: usize,

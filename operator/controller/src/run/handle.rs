@@ -15,12 +15,15 @@ use jiff::Timestamp;
 use tokio::{sync::Notify, time::timeout};
 
 use super::log_line::log_line;
-use crate::model::{
-    request::RunKind,
-    result::{RunError, RunResult},
-    run_state::{RunState, StopCause},
-    state::api_int,
-    transcript::Transcript,
+use crate::{
+    model::{
+        request::RunKind,
+        result::{RunError, RunResult},
+        run_state::{RunState, StopCause},
+        state::api_int,
+        transcript::Transcript,
+    },
+    telemetry::{operation::Operation, trace::RunTrace},
 };
 
 /// How long a run holds the state lock while it waits for confirmation.
@@ -37,6 +40,7 @@ pub(crate) struct RunHandle {
     confirmed: Notify,
     on_change: Box<dyn Fn() + Send + Sync>,
     provisioner_log_bytes: AtomicUsize,
+    trace: Option<RunTrace>,
 }
 
 struct Inner {
@@ -66,7 +70,12 @@ impl RunHandle {
             confirmed: Notify::new(),
             on_change: Box::new(on_change),
             provisioner_log_bytes: AtomicUsize::new(0),
+            trace: None,
         }
+    }
+
+    pub(crate) fn with_trace(self, trace: Option<RunTrace>) -> Self {
+        Self { trace, ..self }
     }
 
     pub(crate) fn state(&self) -> RunState {
@@ -84,6 +93,10 @@ impl RunHandle {
 
     pub(super) fn set_diagnostics(&self, diagnostics: Vec<RunDiagnostic>) {
         self.inner().transcript.diagnostics = diagnostics;
+    }
+
+    pub(super) fn record_lock_takeover(&self) {
+        self.inner().transcript.measurements.took_over_lock = true;
     }
 
     /// Publishes the progress if it changed. It is not published continuously, because each change is a status update.
@@ -144,7 +157,11 @@ impl RunHandle {
     }
 
     pub(crate) fn finish(&self, result: RunResult) {
-        self.inner().transcript.finished_at = Some(Timestamp::now());
+        let now = Timestamp::now();
+        if let Some(trace) = &self.trace {
+            trace.finish(&result, now);
+        }
+        self.inner().transcript.finished_at = Some(now);
         self.transition(RunState::Finished(Box::new(result)));
     }
 
@@ -221,6 +238,15 @@ impl RunHandle {
         }
     }
 
+    fn measure(&self, operation: &Operation<'_>) {
+        if let Some(trace) = &self.trace {
+            trace.record(operation, Timestamp::now());
+        }
+        let operations = &mut self.inner().transcript.measurements.operations;
+        let durations = operations.entry(operation.action().to_owned()).or_default();
+        durations.observe(operation.elapsed_ms);
+    }
+
     fn log_provisioner(&self, address: &str, provisioner: &str, line: &str) {
         let length = line.len() + 1;
         let logged = self.provisioner_log_bytes.fetch_add(length, Ordering::Relaxed);
@@ -251,6 +277,9 @@ fn shutdown_periods(grace_ms: u64) -> [u64; 2] {
 impl Progress for RunHandle {
     fn tell(&self, event: Event) {
         log_change(&event);
+        if let Some(operation) = Operation::ended_by(&event) {
+            self.measure(&operation);
+        }
         if let Some(line) = log_line(&event) {
             self.inner().transcript.push(Timestamp::now(), &line);
         }

@@ -48,6 +48,9 @@ impl LockedState {
             Asked::Held(lock) => lock,
             Asked::Busy(holder) => return Err(holder.into()),
         };
+        if lock.taken_from().is_some() {
+            session.handle.record_lock_takeover();
+        }
         let owner = StateOwner {
             name: name.clone(),
             uid: uid.clone(),

@@ -7,7 +7,12 @@ use std::{
 
 use tokio::sync::oneshot;
 
-pub(crate) struct FairQueue(Mutex<State>);
+use crate::telemetry::queue::QueueMetrics;
+
+pub(crate) struct FairQueue {
+    state: Mutex<State>,
+    metrics: Option<QueueMetrics>,
+}
 
 #[derive(Default)]
 struct State {
@@ -32,14 +37,20 @@ pub(crate) struct Permit {
 
 impl FairQueue {
     pub(crate) fn new(slots: usize) -> Arc<Self> {
-        Arc::new(Self(Mutex::new(State {
+        Self::with_metrics(slots, None)
+    }
+
+    pub(crate) fn with_metrics(slots: usize, metrics: Option<QueueMetrics>) -> Arc<Self> {
+        let state = Mutex::new(State {
             free: slots,
             ..State::default()
-        })))
+        });
+        Arc::new(Self { state, metrics })
     }
 
     /// Waits for a slot. Dropping the future gives up the place in the queue.
     pub(super) async fn admit(self: &Arc<Self>, namespace: &str) -> Permit {
+        let _waiting = self.metrics.as_ref().map(QueueMetrics::enter);
         let (sender, receiver) = oneshot::channel();
         self.update(|state| {
             state
@@ -58,7 +69,7 @@ impl FairQueue {
 
     /// Changes the state, then gives each free slot to the waiting namespace with the fewest runs and the oldest turn.
     fn update(self: &Arc<Self>, change: impl FnOnce(&mut State)) {
-        let state = &mut *self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        let state = &mut *self.state.lock().unwrap_or_else(PoisonError::into_inner);
         change(state);
         while state.free > 0 {
             let waiting = state

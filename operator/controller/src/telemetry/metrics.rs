@@ -1,31 +1,138 @@
-//! The registry of Prometheus metrics.
+//! The registry of Prometheus metrics. Labels have fixed values, except for the gauges of a Workspace.
 
-use std::{fmt, sync::Arc};
+use std::{fmt, sync::Arc, time::Duration};
 
 use ashlar_provider::WarmPool;
 use prometheus_client::{
     collector::Collector,
     encoding::{DescriptorEncoder, prometheus_text},
+    metrics::{
+        counter::Counter,
+        family::Family,
+        gauge::Gauge,
+        histogram::{Histogram, exponential_buckets},
+    },
     registry::Registry,
 };
 
+use super::{
+    queue::QueueMetrics,
+    runs::{Label, RunMetrics, result_counters},
+    workspaces::WorkspaceGauges,
+};
+use crate::model::measurements::DURATION_BOUNDS;
+
 pub(crate) const CONTENT_TYPE: &str = "text/plain; version=0.0.4; charset=utf-8";
 
-pub(crate) struct Metrics(Registry);
+pub(crate) struct Metrics {
+    registry: Registry,
+    reconciles: Family<[Label; 1], Counter>,
+    reconcile_duration: Histogram,
+    queue_depth: Family<[Label; 1], Gauge>,
+    queue_wait: Family<[Label; 1], Histogram>,
+    pub(crate) runs: RunMetrics,
+    pub(crate) workspaces: WorkspaceGauges,
+}
+
+#[derive(Clone, Copy)]
+pub(crate) enum ReconcileResult {
+    Succeeded,
+    /// The Workspace changed during the reconcile, which is repeated.
+    Conflict,
+    Failed,
+}
+
+impl ReconcileResult {
+    fn label(self) -> &'static str {
+        match self {
+            Self::Succeeded => "succeeded",
+            Self::Conflict => "conflict",
+            Self::Failed => "failed",
+        }
+    }
+}
+
+impl Default for Metrics {
+    fn default() -> Self {
+        Self::new(None)
+    }
+}
 
 impl Metrics {
     pub(crate) fn new(pool: Option<Arc<WarmPool>>) -> Self {
+        use ReconcileResult::{Conflict, Failed, Succeeded};
         let mut registry = Registry::default();
+        let build = Family::<[Label; 1], Gauge>::default();
+        build
+            .get_or_create(&[("version", env!("CARGO_PKG_VERSION"))])
+            .set(1);
+        registry.register(
+            "ashlar_build_info",
+            "Always 1, with the operator's version",
+            build,
+        );
+
+        let results = [Succeeded, Conflict, Failed].map(ReconcileResult::label);
+        let reconciles = result_counters(
+            &mut registry,
+            "ashlar_reconcile",
+            "Reconciles, by result",
+            &results,
+        );
+        let reconcile_duration = Histogram::new(exponential_buckets(0.001, 4.0, 9));
+        registry.register(
+            "ashlar_reconcile_duration_seconds",
+            "Duration of reconciles, which do not wait for runs",
+            reconcile_duration.clone(),
+        );
+
+        let queue_depth = Family::<[Label; 1], Gauge>::default();
+        registry.register(
+            "ashlar_queue_depth",
+            "Runs that are waiting for a concurrency slot in this replica",
+            queue_depth.clone(),
+        );
+        let queue_wait =
+            Family::<[Label; 1], Histogram>::new_with_constructor(|| Histogram::new(DURATION_BOUNDS));
+        registry.register(
+            "ashlar_queue_wait_seconds",
+            "Time that runs waited for a concurrency slot in this replica",
+            queue_wait.clone(),
+        );
+
+        let runs = RunMetrics::register(&mut registry);
+        let workspaces = WorkspaceGauges::default();
+        registry.register_collector(Box::new(workspaces.clone()));
         if let Some(pool) = pool {
             registry.register_collector(Box::new(ProviderPool(pool)));
         }
-        Self(registry)
+        Self {
+            registry,
+            reconciles,
+            reconcile_duration,
+            queue_depth,
+            queue_wait,
+            runs,
+            workspaces,
+        }
+    }
+
+    pub(crate) fn record_reconcile(&self, result: ReconcileResult, elapsed: Duration) {
+        self.reconciles.get_or_create(&[("result", result.label())]).inc();
+        self.reconcile_duration.observe(elapsed.as_secs_f64());
+    }
+
+    pub(crate) fn queue(&self, lane: &'static str) -> QueueMetrics {
+        QueueMetrics {
+            depth: self.queue_depth.get_or_create_owned(&[("lane", lane)]),
+            wait: self.queue_wait.get_or_create_owned(&[("lane", lane)]),
+        }
     }
 
     /// The current values in the Prometheus text format.
     pub(crate) fn encode(&self) -> Result<String, fmt::Error> {
         let mut text = String::new();
-        prometheus_text::encode(&mut text, &self.0)?;
+        prometheus_text::encode(&mut text, &self.registry)?;
         Ok(text)
     }
 }
@@ -41,32 +148,5 @@ impl fmt::Debug for ProviderPool {
 impl Collector for ProviderPool {
     fn encode(&self, mut encoder: DescriptorEncoder<'_>) -> fmt::Result {
         self.0.counts().encode_metrics(&mut encoder)
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use ashlar_provider::WarmCounts;
-
-    #[test]
-    fn the_reference_page_is_current() {
-        let text = WarmCounts::default().exposition();
-        let comments = |prefix| {
-            text.lines()
-                .filter_map(move |line| line.strip_prefix(prefix)?.split_once(' '))
-        };
-        let mut page = "# Metrics\n\n<!-- Generated by `cargo xtask gen`. -->\n\n\
-    The operator serves Prometheus metrics at `/metrics` on `--metrics-address` (`metrics` in the chart).\n\
-    Provider metrics are absent if process reuse is disabled.\n\n\
-    | Name | Type | Description | Labels |\n|---|---|---|---|\n"
-            .to_owned();
-        for ((name, help), (_, kind)) in comments("# HELP ").zip(comments("# TYPE ")) {
-            let samples = text
-                .lines()
-                .filter_map(|line| line.strip_prefix(name)?.strip_prefix('{')?.split_once('}'));
-            let labels: Vec<_> = samples.map(|(labels, _)| format!("`{labels}`")).collect();
-            page += &format!("| `{name}` | {kind} | {help} | {} |\n", labels.join(", "));
-        }
-        expect_test::expect_file!["../../../../docs/metrics.md"].assert_eq(&page);
     }
 }

@@ -1,4 +1,12 @@
-//! Metrics and tracing spans. Neither contains tenant data other than object names.
+//! Metrics, log spans and traces. Metrics contain no tenant data other than object names; logs and traces add addresses.
 
 pub(crate) mod metrics;
+pub(crate) mod operation;
+pub(crate) mod otlp;
+pub(crate) mod queue;
+#[cfg(test)]
+mod reference;
+mod runs;
 pub(crate) mod spans;
+pub(crate) mod trace;
+mod workspaces;

@@ -1,15 +1,29 @@
-//! Spans that attribute log lines to a Workspace.
+//! Spans that attribute log lines to a Workspace and a run.
+//!
+//! They have the error level, so that warnings keep their fields under every log level.
 
-use tracing::{Span, info_span};
+use tracing::{Span, error_span};
 
-use crate::model::request::RunInfo;
+use crate::model::request::{Precondition, RunInfo};
 
 pub(crate) fn reconcile(namespace: &str, name: &str) -> Span {
-    info_span!(parent: None, "reconcile", namespace, workspace = name)
+    error_span!(parent: None, "reconcile", namespace, workspace = name)
 }
 
 /// A run outlives the reconcile that started it, so its span has no parent.
-pub(crate) fn run(info: &RunInfo) -> Span {
-    let workspace = &info.workspace;
-    info_span!(parent: None, "run", namespace = workspace.namespace, workspace = workspace.name)
+pub(crate) fn run(info: &RunInfo, trace_id: Option<&str>) -> Span {
+    let plan = match &info.precondition {
+        Some(Precondition::Approved { digest, .. }) => Some(digest.as_str()),
+        _ => None,
+    };
+    error_span!(
+        parent: None,
+        "run",
+        namespace = info.workspace.namespace,
+        workspace = info.workspace.name,
+        generation = info.generation,
+        run = info.object_name(),
+        plan,
+        trace_id,
+    )
 }

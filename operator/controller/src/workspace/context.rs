@@ -18,6 +18,7 @@ use crate::{
     executor::Executor,
     model::{ownership::Ownership, workspace_ref::WorkspaceRef},
     resolve::Offers,
+    telemetry::metrics::Metrics,
 };
 
 /// Bounds memory use, because a state can decompress to many times its stored size.
@@ -37,6 +38,7 @@ pub(crate) struct Options {
     pub(crate) admission_policy: String,
     /// Whether plans are held if the operator may not list PlanPolicies or PlanApprovals.
     pub(crate) require_policy_access: bool,
+    pub(crate) metrics: Arc<Metrics>,
 }
 
 pub(crate) struct Context {
@@ -86,6 +88,10 @@ impl Context {
         }
     }
 
+    pub(crate) fn metrics(&self) -> &Metrics {
+        &self.options.metrics
+    }
+
     /// Holds the copy of a Workspace's referenced objects, which is encrypted like a plan.
     pub(super) fn retained_store(&self, client: &Client, workspace: &WorkspaceRef) -> PlanStore {
         PlanStore::new(
@@ -102,6 +108,7 @@ impl Context {
         self.index.set(namespace, name, BTreeSet::new());
         self.memos.forget(uid);
         self.events.forget(uid);
+        self.metrics().workspaces.remove(namespace, name);
         self.executor.forget(namespace, uid).await;
     }
 }

@@ -31,7 +31,10 @@ mod schedule;
 mod status;
 mod undecodable;
 
-use std::{sync::atomic::Ordering, time::Duration};
+use std::{
+    sync::atomic::Ordering,
+    time::{Duration, Instant},
+};
 
 use ashlar_api::Workspace;
 use jiff::Timestamp;
@@ -55,7 +58,7 @@ use crate::{
         run_state::{Run, RunState},
         workspace_ref::WorkspaceRef,
     },
-    telemetry::spans,
+    telemetry::{metrics::ReconcileResult, spans},
 };
 
 /// How often the Pod of a Job is checked. A Job's own reports trigger a reconcile immediately.
@@ -95,17 +98,29 @@ pub(crate) async fn reconcile(
                 return reconcile_decoded(context, *workspace).await;
             }
             Read::Undecodable(object) => reconcile_undecodable(context, namespace, name, *object).await?,
-            Read::NotFound => context.executor.reject_orphans(namespace, name, None).await,
+            Read::NotFound => {
+                context.metrics().workspaces.remove(namespace, name);
+                context.executor.reject_orphans(namespace, name, None).await;
+            }
         }
         Ok(Action::await_change())
     };
-    work.instrument(spans::reconcile(namespace, name)).await
+    let started = Instant::now();
+    let result = work.instrument(spans::reconcile(namespace, name)).await;
+    let label = match &result {
+        Ok(_) => ReconcileResult::Succeeded,
+        Err(error) if error.is_conflict() => ReconcileResult::Conflict,
+        Err(_) => ReconcileResult::Failed,
+    };
+    context.metrics().record_reconcile(label, started.elapsed());
+    result
 }
 
 async fn reconcile_decoded(context: &Context, workspace: Workspace) -> Result<Action, ReconcileError> {
     let WorkspaceRef {
         namespace, name, uid, ..
     } = WorkspaceRef::of(&workspace);
+    context.metrics().workspaces.observe(&workspace, Timestamp::now());
     // Registering before reading ensures that no change goes unnoticed.
     context.index.set(&namespace, &name, watched_objects(&workspace));
     let mut run = context.executor.current(&namespace, &name, &uid).await?;
@@ -213,6 +228,7 @@ async fn reconcile_undecodable(
     name: &str,
     object: Undecodable,
 ) -> Result<(), ReconcileError> {
+    context.metrics().workspaces.set_undecodable(namespace, name);
     if let Some(run) = context.executor.current(namespace, name, object.uid()).await?
         && run.result().is_none()
         && (object.is_deleted() || matches!(run.state, RunState::AwaitingConfirmation { .. }))
@@ -232,7 +248,8 @@ pub(crate) fn error_policy(namespace: &str, name: &str, error: &ReconcileError) 
     if error.is_conflict() {
         return Action::requeue(Duration::from_millis(500));
     }
-    tracing::warn!(namespace, name, %error, "reconciliation failed");
+    spans::reconcile(namespace, name)
+        .in_scope(|| tracing::warn!(namespace, name, %error, "reconciliation failed"));
     Action::requeue(Duration::from_secs(10))
 }
 

@@ -48,6 +48,7 @@ pub(super) const CLOUD_PROVIDERS: Packages = Packages::new(
         "terraform-provider-kubernetes==3.1.0",
     ],
 );
+pub(super) const PROMETHEUS: Packages = Packages::new("prometheus", &["prometheus==2.34.0"]);
 pub(super) const LINTERS: Packages = Packages::new("linters", &["ruff==0.16.9", "shellcheck==0.11.0"]);
 
 impl Packages {

@@ -27,6 +27,8 @@ pub enum Group {
     Kube,
     /// helm.
     Helm,
+    /// The Prometheus server.
+    Prometheus,
     /// Terraform and OpenTofu, to compare with.
     Terraform,
     /// Flux's source-controller, with the definitions of its kinds.
@@ -48,13 +50,14 @@ pub enum Group {
 
 impl Group {
     /// What is built when no group is named.
-    pub const DEFAULT: [Group; 6] = [
+    pub const DEFAULT: [Group; 7] = [
         Group::Providers,
         Group::Kube,
         Group::Helm,
         Group::Terraform,
         Group::Hosts,
         Group::Flux,
+        Group::Prometheus,
     ];
 
     fn build(self, files: &mut BTreeMap<&'static str, PathBuf>) -> Result<()> {
@@ -84,6 +87,9 @@ impl Group {
             }
             Group::Helm => {
                 files.insert("ASHLAR_HELM", conda::HELM.program("helm")?);
+            }
+            Group::Prometheus => {
+                files.insert("ASHLAR_PROMETHEUS", conda::PROMETHEUS.program("prometheus")?);
             }
             Group::Terraform => {
                 files.insert("ASHLAR_TERRAFORM", conda::TERRAFORM.program("terraform")?);

@@ -24,6 +24,7 @@ use super::{
     args::OperatorArgs,
     process::{clients, shutdown_signal, store_error},
     settings::{LocalSettings, WorkRoot},
+    trace_export::TraceExporter,
 };
 use crate::{
     executor::{
@@ -74,7 +75,13 @@ pub async fn run_job(mut args: OperatorArgs) -> anyhow::Result<()> {
         plan: FairQueue::new(1),
         apply: FairQueue::new(1),
     };
-    let executor = InProcessExecutor::new(resources, limits, move |_| notify.notify_one());
+    let traces = args
+        .otlp_endpoint
+        .as_deref()
+        .map(TraceExporter::start)
+        .transpose()?;
+    let spans = traces.as_ref().map(|traces| traces.spans.clone());
+    let executor = InProcessExecutor::new(resources, limits, spans, move |_| notify.notify_one());
     mailbox.claim().await?;
     executor.start(request, keys).await?;
 
@@ -94,6 +101,9 @@ pub async fn run_job(mut args: OperatorArgs) -> anyhow::Result<()> {
         result = stop_on_signal => result,
     };
     executor.drain(None).await;
+    if let Some(traces) = traces {
+        traces.close().await;
+    }
     result
 }
 

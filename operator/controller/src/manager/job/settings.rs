@@ -118,6 +118,7 @@ fn env(args: &OperatorArgs) -> Vec<Setting> {
             "ASHLAR_WRITABLE",
             join(args.writable.iter().map(|path| path.display()), ":"),
         ),
+        ("ASHLAR_OTLP_ENDPOINT", join(&args.otlp_endpoint, "")),
         ("ASHLAR_PROVIDER_GRACE", args.provider_grace.to_string()),
         (
             "ASHLAR_PROVIDER_DOWNLOADS",

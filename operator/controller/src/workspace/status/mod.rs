@@ -60,6 +60,7 @@ pub(super) async fn publish(
                 return Ok(Some(OTHER_REPLICA_POLL));
             }
             write(context, workspace, &new).await?;
+            context.metrics().runs.record_veto(&old, &new);
             history::close_lost_apply(context, observed, &new).await;
         }
         // A failed finalization is retried every few seconds, so it gets one event, for its condition.
@@ -78,6 +79,7 @@ pub(super) async fn publish(
         }
     }
     if let Some(run) = observed.run.as_ref().filter(|run| run.result().is_some()) {
+        context.metrics().runs.record(run);
         context.executor.remove(&run.info).await?;
     }
     Ok(None)

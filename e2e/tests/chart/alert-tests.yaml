@@ -1,0 +1,114 @@
+# For `promtool test rules`. Each alert is checked shortly before it fires, and when it fires.
+rule_files: [rules.json]
+evaluation_interval: 1m
+tests:
+  # One reachable replica is enough, and another job does not count.
+  - interval: 1m
+    input_series:
+      - {series: 'up{job="ops/ashlar", pod="a"}', values: 0+0x30}
+      - {series: 'up{job="ops/ashlar", pod="b"}', values: 1+0x9 0+0x20}
+      - {series: 'up{job="other"}', values: 1+0x30}
+    alert_rule_test:
+      - {alertname: AshlarDown, eval_time: 14m}
+      - alertname: AshlarDown
+        eval_time: 15m
+        exp_alerts:
+          - exp_labels: {severity: critical}
+            exp_annotations: {summary: Prometheus cannot scrape any replica of ops/ashlar.}
+
+  # The share of failures rises from 5% to 33%.
+  - interval: 1m
+    input_series:
+      - {series: 'ashlar_reconcile_total{job="ops/ashlar", result="succeeded"}', values: 0+100x60}
+      - {series: 'ashlar_reconcile_total{job="ops/ashlar", result="failed"}', values: 0+5x30 200+50x29}
+    alert_rule_test:
+      - {alertname: AshlarReconcileErrors, eval_time: 40m}
+      - alertname: AshlarReconcileErrors
+        eval_time: 55m
+        exp_alerts:
+          - exp_labels: {job: ops/ashlar, severity: warning}
+            exp_annotations: {summary: More than 10% of the reconciles of ops/ashlar fail.}
+
+  # Two shorter applies do not add up.
+  - interval: 1m
+    input_series:
+      - {series: 'ashlar_apply_in_progress{job="ops/ashlar", namespace="team", name="app"}', values: 1+0x130}
+      - {series: 'ashlar_apply_in_progress{job="ops/ashlar", namespace="team", name="twice"}', values: 1+0x60 0 1+0x70}
+    alert_rule_test:
+      - {alertname: AshlarApplyStuck, eval_time: 119m}
+      - alertname: AshlarApplyStuck
+        eval_time: 120m
+        exp_alerts:
+          - exp_labels: {namespace: team, name: app, severity: warning}
+            exp_annotations: {summary: Workspace team/app has been applying for over 120 minutes.}
+
+  # Only the Workspace that waits is reported.
+  - interval: 1m
+    input_series:
+      - {series: 'ashlar_lock_wait_seconds{job="ops/ashlar", namespace="team", name="app"}', values: 0+60x70}
+      - {series: 'ashlar_lock_wait_seconds{job="ops/ashlar", namespace="team", name="free"}', values: 0+0x70}
+    alert_rule_test:
+      - {alertname: AshlarLockOrphaned, eval_time: 60m}
+      - alertname: AshlarLockOrphaned
+        eval_time: 61m
+        exp_alerts:
+          - exp_labels: {namespace: team, name: app, severity: warning}
+            exp_annotations: {summary: Workspace team/app has waited for its state lock for over 60 minutes.}
+
+  # The alert survives a move to another replica.
+  - interval: 1m
+    input_series:
+      - {series: 'ashlar_uncertain_resources{job="ops/ashlar", namespace="team", name="app", pod="a"}', values: 2+0x2 stale}
+      - {series: 'ashlar_uncertain_resources{job="ops/ashlar", namespace="team", name="app", pod="b"}', values: _ _ 2+0x8}
+      - {series: 'ashlar_uncertain_resources{job="ops/ashlar", namespace="team", name="fine"}', values: 0+0x10}
+    alert_rule_test:
+      - {alertname: AshlarUncertainResources, eval_time: 4m}
+      - alertname: AshlarUncertainResources
+        eval_time: 5m
+        exp_alerts:
+          - exp_labels: {namespace: team, name: app, severity: critical}
+            exp_annotations: {summary: Workspace team/app has changes with an unknown outcome.}
+
+  # A suspended Workspace is not reported.
+  - interval: 1m
+    input_series:
+      - {series: 'ashlar_awaiting_approval_seconds{job="ops/ashlar", namespace="team", name="app"}', values: 86100+60x10}
+      - {series: 'ashlar_awaiting_approval_seconds{job="ops/ashlar", namespace="team", name="paused"}', values: 90000+60x10}
+      - {series: 'ashlar_suspended{job="ops/ashlar", namespace="team", name="paused"}', values: 1+0x60}
+    alert_rule_test:
+      - {alertname: AshlarApprovalOverdue, eval_time: 5m}
+      - alertname: AshlarApprovalOverdue
+        eval_time: 6m
+        exp_alerts:
+          - exp_labels: {namespace: team, name: app, severity: warning}
+            exp_annotations: {summary: Workspace team/app has awaited approval for over 1440 minutes.}
+
+  # A false condition and a suspended Workspace are not reported.
+  - interval: 1m
+    input_series:
+      - {series: 'ashlar_condition{job="ops/ashlar", namespace="team", name="app", type="Drifted", status="True"}', values: 1+0x40}
+      - {series: 'ashlar_condition{job="ops/ashlar", namespace="team", name="fine", type="Drifted", status="False"}', values: 1+0x40}
+      - {series: 'ashlar_condition{job="ops/ashlar", namespace="team", name="paused", type="Drifted", status="True"}', values: 1+0x40}
+      - {series: 'ashlar_suspended{job="ops/ashlar", namespace="team", name="paused"}', values: 1+0x60}
+    alert_rule_test:
+      - {alertname: AshlarDrifted, eval_time: 29m}
+      - alertname: AshlarDrifted
+        eval_time: 30m
+        exp_alerts:
+          - exp_labels: {namespace: team, name: app, severity: warning}
+            exp_annotations: {summary: Workspace team/app has resources that were changed outside Ashlar.}
+
+  # Another condition and a suspended Workspace are not reported.
+  - interval: 1m
+    input_series:
+      - {series: 'ashlar_condition{job="ops/ashlar", namespace="team", name="app", type="Stalled", status="True"}', values: 1+0x20}
+      - {series: 'ashlar_condition{job="ops/ashlar", namespace="team", name="fine", type="Ready", status="True"}', values: 1+0x20}
+      - {series: 'ashlar_condition{job="ops/ashlar", namespace="team", name="paused", type="Stalled", status="True"}', values: 1+0x20}
+      - {series: 'ashlar_suspended{job="ops/ashlar", namespace="team", name="paused"}', values: 1+0x60}
+    alert_rule_test:
+      - {alertname: AshlarStalled, eval_time: 14m}
+      - alertname: AshlarStalled
+        eval_time: 15m
+        exp_alerts:
+          - exp_labels: {namespace: team, name: app, severity: warning}
+            exp_annotations: {summary: Workspace team/app is stalled. See its Ready condition.}

@@ -1,0 +1,170 @@
+//! The chart's Service, ServiceMonitor, alerts, dashboard and NetworkPolicy.
+
+use std::{collections::BTreeMap, env, fs, process::Command};
+
+use anyhow::{Context, Result};
+use ashlar_e2e::promtool;
+use ashlar_xtask::{layout, process};
+use serde_json::{Value, json};
+
+use crate::{Deployment, RELEASED_VALUES};
+
+const ALERT_TESTS: &str = include_str!("alert-tests.yaml");
+const ENABLED: &str = "metrics: {port: 8080, serviceMonitor: {enabled: true, interval: 1m, labels: {release: p}}, \
+    prometheusRule: {enabled: true}, dashboard: {enabled: true}}\nnetworkPolicy: {enabled: true}";
+const KINDS: [&str; 5] = [
+    "Service",
+    "ServiceMonitor",
+    "PrometheusRule",
+    "ConfigMap",
+    "NetworkPolicy",
+];
+
+/// The objects of [`KINDS`], by kind. An upgrade with reused values must render the same ones.
+fn render(values: &str) -> Result<BTreeMap<String, Value>> {
+    let directory = tempfile::tempdir()?;
+    let directory = directory.path();
+    let chart = layout::root().join("charts/ashlar");
+    process::output(Command::new("cp").arg("-R").arg(chart).arg(directory))?;
+    fs::write(directory.join("user.yaml"), values)?;
+    let template = || -> Result<BTreeMap<String, Value>> {
+        let helm = env::var_os("ASHLAR_HELM").context("ASHLAR_HELM is not set: run `cargo xtask e2e`")?;
+        let arguments =
+            "template ashlar ./ashlar --namespace=ops --values=user.yaml --set=crds.install=false";
+        let text = process::output(
+            Command::new(helm)
+                .args(arguments.split(' '))
+                .current_dir(directory),
+        )?;
+        let mut objects = BTreeMap::new();
+        for kind in KINDS {
+            let line = format!("\nkind: {kind}\n");
+            if let Some(document) = text.split("\n---\n").find(|document| document.contains(&line)) {
+                objects.insert(kind.to_owned(), serde_saphyr::from_str(document)?);
+            }
+        }
+        Ok(objects)
+    };
+    let installed = template()?;
+    fs::write(directory.join("ashlar/values.yaml"), RELEASED_VALUES)?;
+    assert_eq!(installed, template()?, "reused values render differently");
+    Ok(installed)
+}
+
+fn alert_names(rule: &Value) -> Vec<&str> {
+    let rules = rule["spec"]["groups"][0]["rules"]
+        .as_array()
+        .into_iter()
+        .flatten();
+    rules.filter_map(|rule| rule["alert"].as_str()).collect()
+}
+
+#[test]
+fn a_metrics_port_alone_creates_no_objects() -> Result<()> {
+    assert_eq!(render("metrics: {port: 8080}")?, BTreeMap::new());
+    Ok(())
+}
+
+#[test]
+fn the_service_monitor_selects_the_metrics_port() -> Result<()> {
+    let (objects, deployment) = (render(ENABLED)?, Deployment::render(ENABLED)?);
+    let (service, monitor) = (&objects["Service"], &objects["ServiceMonitor"]);
+    let selector = monitor["spec"]["selector"]["matchLabels"].as_object();
+    for (label, value) in selector.context("no selector")? {
+        assert_eq!(&service["metadata"]["labels"][label], value);
+    }
+    let (port, endpoint) = (&service["spec"]["ports"][0], &monitor["spec"]["endpoints"][0]);
+    assert_eq!(port["targetPort"], deployment.container()["ports"][0]["name"]);
+    let relabeling = json!({"action": "replace", "targetLabel": "job", "replacement": "ops/ashlar"});
+    assert_eq!(
+        *endpoint,
+        json!({"port": port["name"], "interval": "1m", "honorLabels": true, "relabelings": [relabeling]})
+    );
+    assert_eq!(monitor["metadata"]["labels"]["release"], "p");
+
+    let dashboard = &objects["ConfigMap"];
+    assert_eq!(dashboard["metadata"]["labels"]["grafana_dashboard"], "1");
+    let file = fs::read_to_string(layout::root().join("charts/ashlar/dashboards/ashlar.json"))?;
+    assert_eq!(
+        dashboard["data"]["ashlar.json"].as_str().map(str::trim),
+        Some(file.trim())
+    );
+    Ok(())
+}
+
+#[test]
+fn promtool_tests_each_alert() -> Result<()> {
+    let rule = &render(ENABLED)?["PrometheusRule"];
+    for name in alert_names(rule) {
+        assert!(
+            ALERT_TESTS.contains(&format!("- alertname: {name}\n")),
+            "{name} has no test"
+        );
+    }
+    let directory = tempfile::tempdir()?;
+    fs::write(directory.path().join("rules.json"), rule["spec"].to_string())?;
+    fs::write(directory.path().join("tests.yaml"), ALERT_TESTS)?;
+    let Some(mut promtool) = promtool() else {
+        return Ok(());
+    };
+    let output = promtool
+        .args(["test", "rules", "tests.yaml"])
+        .current_dir(directory.path())
+        .output()?;
+    assert!(output.status.success(), "{output:?}");
+    Ok(())
+}
+
+#[test]
+fn alerts_can_be_disabled_and_tuned() -> Result<()> {
+    let values = "metrics: {prometheusRule: {enabled: true, disabled: [AshlarDown], approvalMinutes: 43200}}";
+    let rule = &render(values)?["PrometheusRule"];
+    assert!(!alert_names(rule).contains(&"AshlarDown"));
+    assert!(rule.to_string().contains("> 2592000 "), "{rule}");
+    Ok(())
+}
+
+#[test]
+fn egress_is_restricted_only_with_the_api_servers_addresses() -> Result<()> {
+    let open = &render("networkPolicy: {enabled: true}")?["NetworkPolicy"]["spec"];
+    assert_eq!(
+        (&open["policyTypes"], open.get("ingress")),
+        (&json!(["Ingress"]), None)
+    );
+
+    let (peer, rule) = (json!({"podSelector": {}}), json!({"ports": [{"port": 443}]}));
+    let policy =
+        json!({"enabled": true, "metricsFrom": [peer], "apiServerCIDRs": ["192.0.2.1/32"], "egress": [rule]});
+    let values = json!({"metrics": {"port": 8080}, "networkPolicy": policy});
+    let restricted = &render(&values.to_string())?["NetworkPolicy"]["spec"];
+    assert_eq!(restricted["policyTypes"], json!(["Ingress", "Egress"]));
+    assert_eq!(
+        restricted["ingress"],
+        json!([{"ports": [{"protocol": "TCP", "port": 8080}], "from": [peer]}])
+    );
+    let dns = json!({"ports": [{"protocol": "UDP", "port": 53}, {"protocol": "TCP", "port": 53}]});
+    assert_eq!(
+        restricted["egress"],
+        json!([dns, {"to": [{"ipBlock": {"cidr": "192.0.2.1/32"}}]}, rule])
+    );
+    Ok(())
+}
+
+#[test]
+fn invalid_values_are_rejected() {
+    for (values, message) in [
+        ("metrics: {serviceMonitor: {enabled: true}}", "set metrics.port"),
+        ("metrics: {prometheusRule: {disabled: [Drifted]}}", "disabled"),
+        (
+            "networkPolicy: {enabled: true, egress: [{}]}",
+            "set networkPolicy.apiServerCIDRs",
+        ),
+        (
+            "otel: {endpoint: 'http://user:password@collector.test'}",
+            "endpoint",
+        ),
+    ] {
+        let error = render(values).unwrap_err().to_string();
+        assert!(error.contains(message), "{error}");
+    }
+}
