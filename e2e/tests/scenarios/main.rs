@@ -26,6 +26,7 @@ mod lifecycle;
 mod limited;
 mod manual;
 mod migration;
+mod monitoring;
 mod operations;
 mod plan_diff;
 mod plugin;
