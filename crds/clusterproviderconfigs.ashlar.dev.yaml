@@ -111,6 +111,39 @@ spec:
                             message: "must be a Kubernetes object name without a namespace: lowercase letters, digits, '-' and '.', starting and ending with a letter or digit"
                             optionalOldSelf: true
                             rule: "(oldSelf.hasValue() && oldSelf.value() == self) || (has(self.optional) && self.optional ? !self.name.contains('/') : self.name.matches('^[a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*$'))"
+                        outputRef:
+                          description: >-
+                            Output of another Workspace, with its type and sensitivity. Allowed only in
+                            `spec.variables`.
+                          properties:
+                            name:
+                              description: Name of the Workspace, which becomes a dependency.
+                              maxLength: 253
+                              minLength: 1
+                              pattern: ^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                              type: string
+                            namespace:
+                              description: >-
+                                Its namespace. Defaults to this one. A Workspace in another namespace must list
+                                this one in `spec.outputs.shareWith`.
+                              maxLength: 63
+                              minLength: 1
+                              pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                              type: string
+                            optional:
+                              description: >-
+                                If true, the entry is skipped when the output does not exist or is null. By
+                                default, the Workspace waits for it.
+                              type: boolean
+                            output:
+                              description: Name of the root module's output.
+                              maxLength: 253
+                              minLength: 1
+                              type: string
+                          required:
+                          - name
+                          - output
+                          type: object
                         secretKeyRef:
                           description: Key of a Secret in the same namespace.
                           properties:
@@ -140,14 +173,18 @@ spec:
                             rule: "(oldSelf.hasValue() && oldSelf.value() == self) || (has(self.optional) && self.optional ? !self.name.contains('/') : self.name.matches('^[a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*$'))"
                       type: object
                       x-kubernetes-validations:
-                      - message: set exactly one of secretKeyRef and configMapKeyRef
-                        rule: "(has(self.secretKeyRef) ? 1 : 0) + (has(self.configMapKeyRef) ? 1 : 0) == 1"
+                      - message: set exactly one of secretKeyRef, configMapKeyRef and outputRef
+                        rule: "(has(self.secretKeyRef) ? 1 : 0) + (has(self.configMapKeyRef) ? 1 : 0) + (has(self.outputRef) ? 1 : 0) == 1"
                   required:
                   - name
                   type: object
                   x-kubernetes-validations:
                   - message: set exactly one of serviceAccountToken and valueFrom
                     rule: "(has(self.serviceAccountToken) ? 1 : 0) + (has(self.valueFrom) ? 1 : 0) == 1"
+                  - message: >-
+                      valueFrom.outputRef is allowed only in spec.variables; here, refer to the other
+                      Workspace's outputs Secret
+                    rule: "!has(self.valueFrom) || !has(self.valueFrom.outputRef)"
                 maxItems: 16
                 type: array
                 x-kubernetes-list-map-keys:
@@ -205,6 +242,39 @@ spec:
                             message: "must be a Kubernetes object name without a namespace: lowercase letters, digits, '-' and '.', starting and ending with a letter or digit"
                             optionalOldSelf: true
                             rule: "(oldSelf.hasValue() && oldSelf.value() == self) || (has(self.optional) && self.optional ? !self.name.contains('/') : self.name.matches('^[a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*$'))"
+                        outputRef:
+                          description: >-
+                            Output of another Workspace, with its type and sensitivity. Allowed only in
+                            `spec.variables`.
+                          properties:
+                            name:
+                              description: Name of the Workspace, which becomes a dependency.
+                              maxLength: 253
+                              minLength: 1
+                              pattern: ^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                              type: string
+                            namespace:
+                              description: >-
+                                Its namespace. Defaults to this one. A Workspace in another namespace must list
+                                this one in `spec.outputs.shareWith`.
+                              maxLength: 63
+                              minLength: 1
+                              pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                              type: string
+                            optional:
+                              description: >-
+                                If true, the entry is skipped when the output does not exist or is null. By
+                                default, the Workspace waits for it.
+                              type: boolean
+                            output:
+                              description: Name of the root module's output.
+                              maxLength: 253
+                              minLength: 1
+                              type: string
+                          required:
+                          - name
+                          - output
+                          type: object
                         secretKeyRef:
                           description: Key of a Secret in the same namespace.
                           properties:
@@ -234,14 +304,18 @@ spec:
                             rule: "(oldSelf.hasValue() && oldSelf.value() == self) || (has(self.optional) && self.optional ? !self.name.contains('/') : self.name.matches('^[a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*$'))"
                       type: object
                       x-kubernetes-validations:
-                      - message: set exactly one of secretKeyRef and configMapKeyRef
-                        rule: "(has(self.secretKeyRef) ? 1 : 0) + (has(self.configMapKeyRef) ? 1 : 0) == 1"
+                      - message: set exactly one of secretKeyRef, configMapKeyRef and outputRef
+                        rule: "(has(self.secretKeyRef) ? 1 : 0) + (has(self.configMapKeyRef) ? 1 : 0) + (has(self.outputRef) ? 1 : 0) == 1"
                   required:
                   - name
                   type: object
                   x-kubernetes-validations:
                   - message: set exactly one of value and valueFrom
                     rule: "(has(self.value) ? 1 : 0) + (has(self.valueFrom) ? 1 : 0) == 1"
+                  - message: >-
+                      valueFrom.outputRef is allowed only in spec.variables; here, refer to the other
+                      Workspace's outputs Secret
+                    rule: "!has(self.valueFrom) || !has(self.valueFrom.outputRef)"
                 maxItems: 128
                 type: array
                 x-kubernetes-list-map-keys:

@@ -262,6 +262,39 @@ spec:
                             message: "must be a Kubernetes object name without a namespace: lowercase letters, digits, '-' and '.', starting and ending with a letter or digit"
                             optionalOldSelf: true
                             rule: "(oldSelf.hasValue() && oldSelf.value() == self) || (has(self.optional) && self.optional ? !self.name.contains('/') : self.name.matches('^[a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*$'))"
+                        outputRef:
+                          description: >-
+                            Output of another Workspace, with its type and sensitivity. Allowed only in
+                            `spec.variables`.
+                          properties:
+                            name:
+                              description: Name of the Workspace, which becomes a dependency.
+                              maxLength: 253
+                              minLength: 1
+                              pattern: ^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                              type: string
+                            namespace:
+                              description: >-
+                                Its namespace. Defaults to this one. A Workspace in another namespace must list
+                                this one in `spec.outputs.shareWith`.
+                              maxLength: 63
+                              minLength: 1
+                              pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                              type: string
+                            optional:
+                              description: >-
+                                If true, the entry is skipped when the output does not exist or is null. By
+                                default, the Workspace waits for it.
+                              type: boolean
+                            output:
+                              description: Name of the root module's output.
+                              maxLength: 253
+                              minLength: 1
+                              type: string
+                          required:
+                          - name
+                          - output
+                          type: object
                         secretKeyRef:
                           description: Key of a Secret in the same namespace.
                           properties:
@@ -291,14 +324,18 @@ spec:
                             rule: "(oldSelf.hasValue() && oldSelf.value() == self) || (has(self.optional) && self.optional ? !self.name.contains('/') : self.name.matches('^[a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*$'))"
                       type: object
                       x-kubernetes-validations:
-                      - message: set exactly one of secretKeyRef and configMapKeyRef
-                        rule: "(has(self.secretKeyRef) ? 1 : 0) + (has(self.configMapKeyRef) ? 1 : 0) == 1"
+                      - message: set exactly one of secretKeyRef, configMapKeyRef and outputRef
+                        rule: "(has(self.secretKeyRef) ? 1 : 0) + (has(self.configMapKeyRef) ? 1 : 0) + (has(self.outputRef) ? 1 : 0) == 1"
                   required:
                   - name
                   type: object
                   x-kubernetes-validations:
                   - message: set exactly one of serviceAccountToken and valueFrom
                     rule: "(has(self.serviceAccountToken) ? 1 : 0) + (has(self.valueFrom) ? 1 : 0) == 1"
+                  - message: >-
+                      valueFrom.outputRef is allowed only in spec.variables; here, refer to the other
+                      Workspace's outputs Secret
+                    rule: "!has(self.valueFrom) || !has(self.valueFrom.outputRef)"
                 maxItems: 16
                 type: array
                 x-kubernetes-list-map-keys:
@@ -320,6 +357,33 @@ spec:
                   If true, the Workspace cannot be deleted, and nothing is destroyed when its
                   namespace is deleted. Defaults to false.
                 type: boolean
+              dependsOn:
+                description: >-
+                  Workspaces that must be ready before this one plans or applies changes, and
+                  that are destroyed after it.
+                items:
+                  description: Reference to another Workspace.
+                  properties:
+                    name:
+                      description: Name of the Workspace.
+                      maxLength: 253
+                      minLength: 1
+                      pattern: ^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                      type: string
+                    namespace:
+                      description: >-
+                        Its namespace. Defaults to this one. A Workspace in another namespace must list
+                        this one in `spec.outputs.shareWith`.
+                      maxLength: 63
+                      minLength: 1
+                      pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                      type: string
+                  required:
+                  - name
+                  type: object
+                maxItems: 32
+                type: array
+                x-kubernetes-list-type: atomic
               dialect:
                 default: Terraform
                 description: >-
@@ -329,6 +393,49 @@ spec:
                 - Terraform
                 - OpenTofu
                 type: string
+              driftDetection:
+                description: >-
+                  Response to changes that were made outside Ashlar. By default, they are
+                  corrected like any other change.
+                properties:
+                  ignore:
+                    description: >-
+                      Drift that is neither reported nor, by itself, corrected. A change takes effect
+                      at the next plan.
+                    items:
+                      description: Selects drift to ignore.
+                      properties:
+                        address:
+                          description: >-
+                            Address of a resource instance, a resource or a module. A final `*` matches any
+                            text, as in `aws_instance.*`.
+                          maxLength: 1024
+                          minLength: 1
+                          type: string
+                        attributes:
+                          description: >-
+                            Attributes to ignore, as `status.plan.drift` names them, including those nested
+                            in them. If empty, all drift is ignored, including a deletion.
+                          items:
+                            maxLength: 256
+                            minLength: 1
+                            type: string
+                          maxItems: 64
+                          type: array
+                      required:
+                      - address
+                      type: object
+                    maxItems: 64
+                    type: array
+                  mode:
+                    default: Correct
+                    description: "`Correct` (the default) plans at each `interval`, and applies corrections subject to `spec.approval`. `Report` also plans, but stays ready and applies a plan that only corrects drift only if a user approves it. `Disabled` creates no periodic plans."
+                    enum:
+                    - Correct
+                    - Report
+                    - Disabled
+                    type: string
+                type: object
               env:
                 description: >-
                   Environment variables for provider processes, such as cloud credentials.
@@ -381,6 +488,39 @@ spec:
                             message: "must be a Kubernetes object name without a namespace: lowercase letters, digits, '-' and '.', starting and ending with a letter or digit"
                             optionalOldSelf: true
                             rule: "(oldSelf.hasValue() && oldSelf.value() == self) || (has(self.optional) && self.optional ? !self.name.contains('/') : self.name.matches('^[a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*$'))"
+                        outputRef:
+                          description: >-
+                            Output of another Workspace, with its type and sensitivity. Allowed only in
+                            `spec.variables`.
+                          properties:
+                            name:
+                              description: Name of the Workspace, which becomes a dependency.
+                              maxLength: 253
+                              minLength: 1
+                              pattern: ^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                              type: string
+                            namespace:
+                              description: >-
+                                Its namespace. Defaults to this one. A Workspace in another namespace must list
+                                this one in `spec.outputs.shareWith`.
+                              maxLength: 63
+                              minLength: 1
+                              pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                              type: string
+                            optional:
+                              description: >-
+                                If true, the entry is skipped when the output does not exist or is null. By
+                                default, the Workspace waits for it.
+                              type: boolean
+                            output:
+                              description: Name of the root module's output.
+                              maxLength: 253
+                              minLength: 1
+                              type: string
+                          required:
+                          - name
+                          - output
+                          type: object
                         secretKeyRef:
                           description: Key of a Secret in the same namespace.
                           properties:
@@ -410,14 +550,18 @@ spec:
                             rule: "(oldSelf.hasValue() && oldSelf.value() == self) || (has(self.optional) && self.optional ? !self.name.contains('/') : self.name.matches('^[a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*$'))"
                       type: object
                       x-kubernetes-validations:
-                      - message: set exactly one of secretKeyRef and configMapKeyRef
-                        rule: "(has(self.secretKeyRef) ? 1 : 0) + (has(self.configMapKeyRef) ? 1 : 0) == 1"
+                      - message: set exactly one of secretKeyRef, configMapKeyRef and outputRef
+                        rule: "(has(self.secretKeyRef) ? 1 : 0) + (has(self.configMapKeyRef) ? 1 : 0) + (has(self.outputRef) ? 1 : 0) == 1"
                   required:
                   - name
                   type: object
                   x-kubernetes-validations:
                   - message: set exactly one of value and valueFrom
                     rule: "(has(self.value) ? 1 : 0) + (has(self.valueFrom) ? 1 : 0) == 1"
+                  - message: >-
+                      valueFrom.outputRef is allowed only in spec.variables; here, refer to the other
+                      Workspace's outputs Secret
+                    rule: "!has(self.valueFrom) || !has(self.valueFrom.outputRef)"
                 maxItems: 128
                 type: array
                 x-kubernetes-list-map-keys:
@@ -569,8 +713,8 @@ spec:
                 default: 10m
                 description: >-
                   Time between drift checks, such as `10m` or `24h`. The units are `ms`, `s`, `m`
-                  and `h`, and the range is `30s` to `8760h`. Defaults to `10m`. Drift is not
-                  checked while a plan awaits approval.
+                  and `h`, and the range is `30s` to `8760h`. Defaults to `10m`. A plan that
+                  awaits approval is checked at the same interval.
                 maxLength: 32
                 type: string
                 x-kubernetes-validations:
@@ -643,6 +787,56 @@ spec:
                   Destination for the root module's outputs. If omitted, they appear only in the
                   state and `status.outputs`.
                 properties:
+                  configMapRef:
+                    description: >-
+                      ConfigMap that the operator creates in the same way, with only the outputs that
+                      are not sensitive.
+                    properties:
+                      name:
+                        description: Name of the ConfigMap, in the Workspace's namespace.
+                        maxLength: 253
+                        minLength: 1
+                        type: string
+                        x-kubernetes-validations:
+                        - message: "must be a Kubernetes object name without a namespace: lowercase letters, digits, '-' and '.', starting and ending with a letter or digit"
+                          optionalOldSelf: true
+                          rule: >-
+                            (oldSelf.hasValue() && oldSelf.value() == self) ||
+                            self.matches('^[a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*$')
+                    required:
+                    - name
+                    type: object
+                  include:
+                    description: >-
+                      Outputs to write to the Secret and the ConfigMap, and their keys. If empty, all
+                      are written.
+                    items:
+                      description: An output to publish.
+                      properties:
+                        key:
+                          description: Key in the Secret or ConfigMap. Defaults to the output's name.
+                          maxLength: 253
+                          minLength: 1
+                          type: string
+                        name:
+                          description: Name of the root module's output.
+                          maxLength: 253
+                          minLength: 1
+                          type: string
+                      required:
+                      - name
+                      type: object
+                      x-kubernetes-validations:
+                      - message: key may contain only letters, digits, '-', '_' and '.'
+                        rule: "!has(self.key) || self.key.matches('^[-._a-zA-Z0-9]+$')"
+                    maxItems: 200
+                    type: array
+                    x-kubernetes-list-type: atomic
+                  labels:
+                    additionalProperties:
+                      type: string
+                    description: Labels of the Secret and the ConfigMap.
+                    type: object
                   secretRef:
                     description: >-
                       Secret that the operator creates, with one key per output, including sensitive
@@ -664,6 +858,18 @@ spec:
                     required:
                     - name
                     type: object
+                  shareWith:
+                    description: >-
+                      Namespaces whose Workspaces may depend on this one and read all of its outputs,
+                      including sensitive ones.
+                    items:
+                      maxLength: 63
+                      minLength: 1
+                      pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                      type: string
+                    maxItems: 64
+                    type: array
+                    x-kubernetes-list-type: set
                 type: object
               plan:
                 default:
@@ -1219,7 +1425,7 @@ spec:
                       description: "Literal value: a string, number, boolean, list or map. Kubernetes treats `value: null` as a missing field, so use `hcl: \"null\"` to pass null. To use the variable's default, remove the entry."
                       x-kubernetes-preserve-unknown-fields: true
                     valueFrom:
-                      description: "Secret or ConfigMap key that contains the value. Set exactly one of `secretKeyRef` and `configMapKeyRef`. The text is parsed like a `-var` argument: literally for primitive types, and as HCL for collections. A value from a Secret is always sensitive."
+                      description: "Source of the value. Set exactly one of `secretKeyRef`, `configMapKeyRef` and `outputRef`. The text of a key is parsed like a `-var` argument: literally for primitive types, and as HCL for collections. A value from a Secret is always sensitive."
                       properties:
                         configMapKeyRef:
                           description: Key of a ConfigMap in the same namespace.
@@ -1248,6 +1454,39 @@ spec:
                             message: "must be a Kubernetes object name without a namespace: lowercase letters, digits, '-' and '.', starting and ending with a letter or digit"
                             optionalOldSelf: true
                             rule: "(oldSelf.hasValue() && oldSelf.value() == self) || (has(self.optional) && self.optional ? !self.name.contains('/') : self.name.matches('^[a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*$'))"
+                        outputRef:
+                          description: >-
+                            Output of another Workspace, with its type and sensitivity. Allowed only in
+                            `spec.variables`.
+                          properties:
+                            name:
+                              description: Name of the Workspace, which becomes a dependency.
+                              maxLength: 253
+                              minLength: 1
+                              pattern: ^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                              type: string
+                            namespace:
+                              description: >-
+                                Its namespace. Defaults to this one. A Workspace in another namespace must list
+                                this one in `spec.outputs.shareWith`.
+                              maxLength: 63
+                              minLength: 1
+                              pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                              type: string
+                            optional:
+                              description: >-
+                                If true, the entry is skipped when the output does not exist or is null. By
+                                default, the Workspace waits for it.
+                              type: boolean
+                            output:
+                              description: Name of the root module's output.
+                              maxLength: 253
+                              minLength: 1
+                              type: string
+                          required:
+                          - name
+                          - output
+                          type: object
                         secretKeyRef:
                           description: Key of a Secret in the same namespace.
                           properties:
@@ -1277,8 +1516,8 @@ spec:
                             rule: "(oldSelf.hasValue() && oldSelf.value() == self) || (has(self.optional) && self.optional ? !self.name.contains('/') : self.name.matches('^[a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*$'))"
                       type: object
                       x-kubernetes-validations:
-                      - message: set exactly one of secretKeyRef and configMapKeyRef
-                        rule: "(has(self.secretKeyRef) ? 1 : 0) + (has(self.configMapKeyRef) ? 1 : 0) == 1"
+                      - message: set exactly one of secretKeyRef, configMapKeyRef and outputRef
+                        rule: "(has(self.secretKeyRef) ? 1 : 0) + (has(self.configMapKeyRef) ? 1 : 0) + (has(self.outputRef) ? 1 : 0) == 1"
                   required:
                   - name
                   type: object
@@ -1290,7 +1529,8 @@ spec:
               variablesFrom:
                 description: >-
                   Secrets and ConfigMaps that supply variable values. Later entries take
-                  precedence. Values for variables that the root module does not declare are ignored.
+                  precedence. Values for variables that the root module does not declare are ignored, with
+                  a warning if `key` selected them.
                 items:
                   description: Each entry refers to one Secret or ConfigMap.
                   properties:
@@ -1480,7 +1720,7 @@ spec:
                   Current conditions. `Ready` summarizes the Workspace. `Reconciling` (working or
                   retrying), `Stalled` (needs a fix from you) and `AwaitingApproval` are present
                   only while true. `SourceReady`, `Planned` and `Applied` report the result of each
-                  stage.
+                  stage, and `Drifted` that of the last drift check.
                 items:
                   description: >-
                     Condition contains details for one aspect of the current state of this API
@@ -1671,7 +1911,7 @@ spec:
                 - operation
                 type: object
               nextRunAt:
-                description: Time of the next drift check or retry. Absent while a plan awaits approval.
+                description: Time of the next drift check or retry. Absent if drift detection is disabled.
                 format: date-time
                 type: string
               observedGeneration:
@@ -1834,6 +2074,47 @@ spec:
                       Identifier of the plan. Copy it to `spec.approval.approvedPlan` to approve the
                       plan.
                     type: string
+                  drift:
+                    description: Changes made outside Ashlar that the plan acts on. Absent if there are none.
+                    properties:
+                      count:
+                        description: >-
+                          Number of resource instances with drift that is not ignored. It is 0 if all
+                          drift is ignored.
+                        format: int64
+                        type: integer
+                      explainsPlan:
+                        description: True if the plan changes only drifted resources and those that depend on them.
+                        type: boolean
+                      resources:
+                        description: First 50 of them.
+                        items:
+                          description: A resource instance that changed outside Ashlar.
+                          properties:
+                            address:
+                              description: Address of the resource instance.
+                              type: string
+                            attributes:
+                              description: Paths of the first 8 attributes that changed, without keys or indexes.
+                              items:
+                                type: string
+                              maxItems: 8
+                              type: array
+                            deleted:
+                              description: True if the object no longer exists.
+                              type: boolean
+                            type:
+                              description: Resource type.
+                              type: string
+                          required:
+                          - address
+                          - type
+                          type: object
+                        maxItems: 50
+                        type: array
+                    required:
+                    - count
+                    type: object
                   invokes:
                     description: >-
                       Actions from `spec.plan.invoke` that the plan invokes. If set, the plan changes
@@ -2260,6 +2541,9 @@ spec:
                   type: object
                 maxItems: 20
                 type: array
+              syncedInputs:
+                description: Value of `inputs.digest` when the infrastructure was last up to date.
+                type: string
             type: object
         required:
         - spec

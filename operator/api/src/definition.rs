@@ -107,8 +107,12 @@ mod tests {
         assert_eq!(serde_saphyr::from_multiple::<Json>(&text).unwrap(), definitions());
         // serde_json would read its private number encoding back, but no other parser would.
         assert!(!text.contains("$serde_json"));
-        // `kubectl apply` copies the object into an annotation, which is limited to 256 KiB.
-        assert!(text.len() < 200_000, "{}", text.len());
+        // `kubectl apply` copies each object into an annotation, which is limited to 256 KiB.
+        assert!(
+            definitions()
+                .iter()
+                .all(|definition| definition.to_string().len() < 200_000)
+        );
     }
 
     /// kubectl and Helm parse YAML 1.1, in which these scalars are not strings.

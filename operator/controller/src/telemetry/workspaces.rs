@@ -71,6 +71,11 @@ const GAUGES: &[Definition] = &[
         samples: |summary, _| single(summary.uncertain),
     },
     Definition {
+        name: "ashlar_drifted_resources",
+        help: "Resource instances with drift that is neither corrected nor ignored.",
+        samples: |summary, _| single(summary.drifted),
+    },
+    Definition {
         name: "ashlar_state_bytes",
         help: "Size of the uncompressed state.",
         samples: |summary, _| single(summary.state_bytes),
@@ -95,6 +100,7 @@ struct Summary {
     awaiting_approval_since: Option<Timestamp>,
     locked_out_since: Option<Timestamp>,
     uncertain: i64,
+    drifted: i64,
     state_bytes: i64,
 }
 
@@ -112,6 +118,11 @@ impl Summary {
             .plan
             .iter()
             .filter(|plan| plan.standing == Standing::Pending);
+        let drifted = pending
+            .clone()
+            .flat_map(|plan| &plan.drift)
+            .map(|drift| drift.count)
+            .sum();
         let planned = pending.map(|plan| &plan.summary).flat_map(|changes| {
             [
                 ("create", changes.creates),
@@ -139,6 +150,7 @@ impl Summary {
                 .filter(|ready| ready.reason == Reason::LockHeld.as_str())
                 .map(|_| wait_start),
             uncertain: run.map_or(0, |run| run.uncertain.len().try_into().unwrap_or(i64::MAX)),
+            drifted,
             state_bytes: status.state.as_ref().map_or(0, |state| state.bytes),
         }
     }

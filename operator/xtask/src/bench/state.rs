@@ -1,7 +1,8 @@
 //! `cargo xtask bench state`: saving, loading and restoring a large state in a cluster.
 
 use std::fmt::Write as _;
-use std::fs;
+use std::fs::{self, File};
+use std::io::{BufRead as _, BufReader, BufWriter, Write as _};
 use std::os::unix::process::CommandExt as _;
 use std::path::{Path, PathBuf};
 use std::process::Command;
@@ -70,8 +71,7 @@ impl Case<'_> {
     /// Returns a row of the table.
     fn measure(&self, testbed: &mut Testbed, resources: u32) -> Result<String> {
         let (namespace, file) = (self.namespace, self.directory.join("input.tfstate"));
-        let original = state(resources, 1);
-        fs::write(&file, serde_json::to_vec_pretty(&original)?)?;
+        write_state(&file, resources, 1)?;
         testbed.create_namespace(namespace)?;
         let mut spec = json!({"source": {"inline": {"files": {"main.tf": ""}}}, "suspend": true, "approval": {"policy": "Auto"}});
         if namespace == "encrypted" {
@@ -101,13 +101,19 @@ impl Case<'_> {
         let with_history = self.stored_bytes(testbed)?;
 
         let load = self.run("ashlar", &["state", "pull", "--suffix", NAME])?;
-        let output = fs::read(self.directory.join("output"))?;
-        let restored: Value = serde_json::from_slice(&output)?;
+        let output = self.directory.join("output");
+        let file_size = fs::metadata(&output)?.len();
+        let mut instances = 0;
+        for line in BufReader::new(File::open(output)?).lines() {
+            let line = line?;
+            ensure!(!line.contains("tainted"), "the earlier state was not restored");
+            instances += u32::from(line.contains("index_key"));
+        }
         ensure!(
-            restored["resources"] == original["resources"],
-            "the restored state differs from the original"
+            instances == resources,
+            "the restored state has {instances} instances"
         );
-        fs::write(&file, serde_json::to_vec_pretty(&state(resources, 10))?)?;
+        write_state(&file, resources, 10)?;
         let save = self.run("ashlar", &["state", "push", "--suffix", NAME, "input.tfstate"])?;
 
         let megabytes = |bytes: u64| format!("{:.1} MB", bytes as f64 / 1e6);
@@ -117,7 +123,7 @@ impl Case<'_> {
             (restore.wall, operator_peak),
         ]
         .map(|(wall, peak)| format!("{:.1} s, {:.0} MB", wall.as_secs_f64(), peak as f64 / 1e6));
-        let (size, costs) = (megabytes(output.len() as u64), costs.join(" | "));
+        let (size, costs) = (megabytes(file_size), costs.join(" | "));
         Ok(format!(
             "| {namespace} | {size} | {costs} | {} | {} |",
             megabytes(alone),
@@ -162,19 +168,28 @@ impl Case<'_> {
     }
 }
 
-/// Each instance has 32 random bytes, which do not compress.
-fn state(resources: u32, serial: u32) -> Value {
-    let instances = (0..resources).map(|index| {
-        let random = hex::encode(Sha256::digest(index.to_string()));
-        let input = json!({"value": format!("arn:example:service:region:account:item/{}", &random[32..]), "type": "string"});
-        json!({
-            "index_key": index, "schema_version": 0, "sensitive_attributes": [], "identity_schema_version": 0,
-            "attributes": {"id": &random[..32], "input": input, "output": input, "triggers_replace": null},
-        })
-    });
+/// Each instance has 32 random bytes, which do not compress. The file is streamed, because the kernel counts this process's peak
+/// memory for its children too.
+fn write_state(path: &Path, resources: u32, serial: u32) -> Result<()> {
     let resource = json!({
         "mode": "managed", "type": "terraform_data", "name": "item",
-        "provider": "provider[\"terraform.io/builtin/terraform\"]", "instances": Vec::from_iter(instances),
+        "provider": "provider[\"terraform.io/builtin/terraform\"]", "instances": ["INSTANCES"],
     });
-    json!({"version": 4, "terraform_version": "1.15.5", "serial": serial, "lineage": "benchmark", "outputs": {}, "resources": [resource]})
+    let state = json!({"version": 4, "serial": serial, "lineage": "benchmark", "outputs": {}, "resources": [resource]}).to_string();
+    let (start, end) = state
+        .split_once("\"INSTANCES\"")
+        .context("the template has no instances")?;
+    let mut file = BufWriter::new(File::create(path)?);
+    write!(file, "{start}")?;
+    for index in 0..resources {
+        let random = hex::encode(Sha256::digest(index.to_string()));
+        let input = json!({"value": format!("arn:example:service:region:account:item/{}", &random[32..]), "type": "string"});
+        let instance = json!({
+            "index_key": index, "schema_version": 0, "sensitive_attributes": [],
+            "attributes": {"id": &random[..32], "input": input, "output": input, "triggers_replace": null},
+        });
+        write!(file, "{}{instance:#}", if index == 0 { "" } else { "," })?;
+    }
+    write!(file, "{end}")?;
+    Ok(file.flush()?)
 }

@@ -76,7 +76,7 @@ pub(in crate::workspace) fn pending() -> Observation {
         is_cancelled: false,
         continues: Vec::new(),
         withholds_correction: false,
-        detects_drift: true,
+        detects_drift: false,
         blocker: None,
         dependents: Vec::new(),
         outputs_error: None,
@@ -285,11 +285,11 @@ fn a_targeted_destroy_does_not_complete_a_deletion() {
 }
 
 #[test]
-fn the_interval_replans_only_if_no_plan_is_pending() {
+fn the_interval_replans_even_a_pending_plan() {
     let late = |observed: &mut Observation| {
         observed.due = Some(at(900));
     };
-    check(&[&late], waiting(None));
+    check(&[&late], plan(PlanKind::Apply, Cause::Interval));
     for done in [Standing::Empty, Standing::Applied] {
         check(&[&standing(done)], Decision::Idle(Idle::InSync));
         check(&[&standing(done), &late], plan(PlanKind::Apply, Cause::Interval));
@@ -587,5 +587,6 @@ fn each_round_of_deferred_changes_passes_the_gate() {
             Decision::Idle(Idle::Suspended { up_to_date: false }),
         );
     }
-    check(&[&defers, &due], waiting(None));
+    check(&[&defers], waiting(None));
+    check(&[&defers, &due], plan(PlanKind::Apply, Cause::Interval));
 }

@@ -164,29 +164,23 @@ async fn an_installation_with_the_released_permissions_still_applies() {
 }
 
 #[tokio::test]
-async fn a_held_plan_is_refreshed_unless_it_was_reviewed() {
-    for (approval, expected) in [
-        (
-            json!({"policy": "Auto"}),
-            RunKind::Plan(PlanKind::Apply, Cause::Interval),
-        ),
-        (json!({"approvedPlan": DIGEST}), RunKind::Apply(PlanKind::Apply)),
-    ] {
+async fn a_held_plan_is_refreshed_before_it_is_applied() {
+    for approval in [json!({"policy": "Auto"}), json!({"approvedPlan": DIGEST})] {
         let fixture = Fixture::pending().await;
         fixture.set_policy(json!({"freeze": true}));
         fixture.edit(json!({"approval": approval}));
         fixture.held().await;
-        assert_eq!(
-            fixture.status().next_run_at.is_some(),
-            matches!(expected, RunKind::Plan(..))
-        );
+        assert!(fixture.status().next_run_at.is_some());
         fixture.api.patch(
             WORKSPACE,
             &json!({"status": {"nextRunAt": "2020-01-01T00:00:00Z"}}),
         );
         fixture.api.remove("planpolicies/p");
         fixture.reconcile().await;
-        assert_eq!(fixture.run_kind(), Some(expected));
+        assert_eq!(
+            fixture.run_kind(),
+            Some(RunKind::Plan(PlanKind::Apply, Cause::Interval))
+        );
     }
 }
 

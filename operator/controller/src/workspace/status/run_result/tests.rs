@@ -130,7 +130,7 @@ fn only_an_empty_plan_resets_the_failure_count() {
     let status = merged(failed.clone(), planned(Standing::Empty), None);
     assert_eq!((status.failures, due(&status)), (0, Some(1600)));
     let status = merged(failed, planned(Standing::Pending), None);
-    assert_eq!((status.failures, due(&status)), (3, None));
+    assert_eq!((status.failures, due(&status)), (3, Some(1600)));
 }
 
 #[test]
