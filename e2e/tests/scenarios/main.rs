@@ -14,6 +14,7 @@ mod deletion;
 mod encryption;
 mod evaluation_limits;
 mod failure;
+mod gitops;
 mod identity;
 mod installation;
 mod interchange;

@@ -54,6 +54,8 @@ fn validate(bench: &Bench, yaml: &str) -> Result<()> {
         let manifest = match document["apiVersion"].as_str() {
             // The Flux scenario validates these. It needs Flux's CRDs to be absent when it starts.
             Some(version) if version.starts_with("source.toolkit.fluxcd.io/") => continue,
+            // The tests do not install kustomize-controller's CRD.
+            Some(version) if version.starts_with("kustomize.toolkit.fluxcd.io/") => continue,
             Some(_) => {
                 document["metadata"]["namespace"] = json!("default");
                 document.to_string()

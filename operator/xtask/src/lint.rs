@@ -1,4 +1,4 @@
-//! Formatters and linters for the Go, Python and shell sources.
+//! Formatters and linters for the Go, Python, shell and Lua sources.
 
 use std::ffi::OsStr;
 use std::process::Command;
@@ -9,11 +9,11 @@ use ashlar_xtask::{layout, process};
 
 use crate::step::{self, Step};
 
-/// Check the Go, Python and shell sources.
+/// Check the Go, Python, shell and Lua sources.
 #[derive(clap::Args)]
 pub(crate) struct Args {}
 
-const GO_MODULES: [&str; 2] = ["tools/hosts", "tests/providers"];
+const GO_MODULES: [&str; 3] = ["tools/gitops", "tools/hosts", "tests/providers"];
 /// Git pathspecs. The recorders of Terraform's behaviour have no type annotations, and scripts in test cases are data.
 const PYTHON: &[&str] = &["*.py", ":!tests/lang", ":!tests/oracle"];
 const SHELL: &[&str] = &["*.sh", ".ci/run", ":!tests/lang", ":!tests/oracle"];
@@ -27,6 +27,7 @@ pub(crate) fn steps() -> Vec<Step> {
         Step::new("Go lints", || go().map(|()| None)),
         Step::new("Python lints", || python().map(|()| None)),
         Step::new("shell lints", || shell().map(|()| None)),
+        Step::new("Lua lints", || lua().map(|()| None)),
     ]
 }
 
@@ -58,6 +59,12 @@ fn python() -> Result<()> {
 fn shell() -> Result<()> {
     let tools = tools::build(&[Group::Linters])?;
     check(command(tools.path("ASHLAR_SHELLCHECK")?, ""), SHELL)
+}
+
+fn lua() -> Result<()> {
+    let tools = tools::build(&[Group::Linters])?;
+    let selene = command(tools.path("ASHLAR_SELENE")?, "--config tools/gitops/selene.toml");
+    check(selene, &["*.lua"])
 }
 
 /// Runs `linter` on the files that match `pathspecs`.

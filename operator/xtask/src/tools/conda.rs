@@ -48,7 +48,10 @@ pub(super) const CLOUD_PROVIDERS: Packages = Packages::new(
         "terraform-provider-kubernetes==3.1.0",
     ],
 );
-pub(super) const LINTERS: Packages = Packages::new("linters", &["ruff==0.16.9", "shellcheck==0.11.0"]);
+pub(super) const LINTERS: Packages = Packages::new(
+    "linters",
+    &["ruff==0.16.9", "selene==0.29.0", "shellcheck==0.11.0"],
+);
 
 impl Packages {
     const fn new(name: &'static str, specs: &'static [&'static str]) -> Self {

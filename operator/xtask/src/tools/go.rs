@@ -87,6 +87,16 @@ pub(super) const FLUX: Module = Module {
     }],
 };
 
+/// Evaluates objects as Flux and Argo CD do. Its Kubernetes libraries have the versions of [`FLUX`], so that Go compiles
+/// them once.
+pub(super) const GITOPS: Module = Module {
+    name: "gitops",
+    folder: "tools/gitops",
+    sources: Sources::Folder,
+    programs: &[plain("gitops", ".")],
+    copies: &[],
+};
+
 /// Servers of sources.
 pub(super) const HOSTS: Module = Module {
     name: "hosts",

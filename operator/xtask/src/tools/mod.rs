@@ -31,6 +31,8 @@ pub enum Group {
     Terraform,
     /// Flux's source-controller, with the definitions of its kinds.
     Flux,
+    /// A program that evaluates objects with kstatus and with the Lua scripts for Argo CD.
+    Gitops,
     /// Servers of sources on loopback: git over http and ssh, an OCI registry, and a fake module registry.
     Hosts,
     /// The providers kubernetes and aws in a plugin mirror with those of `Providers`, and moto, which answers as AWS does;
@@ -42,19 +44,20 @@ pub enum Group {
     Node,
     /// A plugin mirror with only the providers of the quickstart. It does not need Go.
     Quickstart,
-    /// ruff, mypy and shellcheck.
+    /// ruff, mypy, shellcheck and selene.
     Linters,
 }
 
 impl Group {
     /// What is built when no group is named.
-    pub const DEFAULT: [Group; 6] = [
+    pub const DEFAULT: [Group; 7] = [
         Group::Providers,
         Group::Kube,
         Group::Helm,
         Group::Terraform,
         Group::Hosts,
         Group::Flux,
+        Group::Gitops,
     ];
 
     fn build(self, files: &mut BTreeMap<&'static str, PathBuf>) -> Result<()> {
@@ -94,6 +97,9 @@ impl Group {
                 files.insert("ASHLAR_FLUX_SOURCE_CONTROLLER", entry.join("source-controller"));
                 files.insert("ASHLAR_FLUX_DEFINITIONS", entry.join("definitions"));
             }
+            Group::Gitops => {
+                files.insert("ASHLAR_GITOPS", go::build(&go::GITOPS)?.join("gitops"));
+            }
             Group::Hosts => {
                 files.insert("ASHLAR_HOSTS", go::build(&go::HOSTS)?.join("hosts"));
             }
@@ -108,6 +114,7 @@ impl Group {
             Group::Linters => {
                 files.insert("ASHLAR_RUFF", conda::LINTERS.program("ruff")?);
                 files.insert("ASHLAR_SHELLCHECK", conda::LINTERS.program("shellcheck")?);
+                files.insert("ASHLAR_SELENE", conda::LINTERS.program("selene")?);
                 // mypy reads the annotations of the libraries that the scripts import.
                 files.insert(
                     "ASHLAR_MYPY",

@@ -1,0 +1,76 @@
+//! Checks that the chart renders reproducibly, and generates the `argocd-cm` patch from its Lua scripts.
+
+use std::{env, fs, process::Command};
+
+use anyhow::{Context, Result};
+use ashlar_xtask::{layout, process};
+use expect_test::expect_file;
+
+const ACTIONS: [&str; 4] = ["approve", "reconcile", "suspend", "resume"];
+
+fn render(arguments: &[&str]) -> Result<String> {
+    process::output(
+        Command::new(env::var_os("ASHLAR_HELM").context("ASHLAR_HELM is not set: run `cargo xtask e2e`")?)
+            .args(["template", "ashlar", "charts/ashlar"])
+            .args(arguments)
+            .current_dir(layout::root()),
+    )
+}
+
+/// Argo CD renders the chart at each refresh, and reports any difference as `OutOfSync`.
+#[test]
+fn chart_renders_identically_every_time() -> Result<()> {
+    let customized = [
+        "--values=e2e/tests/upgrade/record/all-values.yaml",
+        "--set=approvals.restrictSpec=true,jobs.mode=default",
+    ];
+    for values in [&[], customized.as_slice()] {
+        let first = render(values)?;
+        assert!(first.contains("kind: Deployment"), "{first}");
+        for mode in ["--is-upgrade=false", "--is-upgrade=false", "--is-upgrade"] {
+            let again = render(&[values, &[mode]].concat())?;
+            let difference = first
+                .lines()
+                .zip(again.lines())
+                .find(|(left, right)| left != right);
+            assert!(first == again, "{values:?} {mode}: {difference:?}");
+        }
+    }
+    Ok(())
+}
+
+/// A Lua file of `examples/argocd` as a YAML block scalar.
+fn script(name: &str, indent: usize) -> Result<String> {
+    let source = fs::read_to_string(layout::root().join(format!("examples/argocd/{name}.lua")))?;
+    let mut block = "|\n".to_owned();
+    for line in source.lines() {
+        block += format!("{:indent$}{line}", "").trim_end();
+        block.push('\n');
+    }
+    Ok(block)
+}
+
+#[test]
+fn argocd_patch_is_current() -> Result<()> {
+    let mut patch = "\
+# Adds the Workspace health check and actions to Argo CD. See docs/gitops.md.
+# Generated from the Lua files in this directory by `cargo xtask gen`.
+apiVersion: v1
+kind: ConfigMap
+metadata:
+  name: argocd-cm
+data:
+"
+    .to_owned();
+    patch += "  resource.customizations.health.ashlar.dev_Workspace: ";
+    patch += &script("health", 4)?;
+    patch += "  resource.customizations.actions.ashlar.dev_Workspace: |\n    discovery.lua: ";
+    patch += &script("actions/discovery", 6)?;
+    patch += "    definitions:\n";
+    for action in ACTIONS {
+        patch += &format!("      - name: {action}\n        action.lua: ");
+        patch += &script(&format!("actions/{action}"), 10)?;
+    }
+    expect_file![layout::root().join("examples/argocd/argocd-cm.yaml")].assert_eq(&patch);
+    Ok(())
+}

@@ -1,0 +1,6 @@
+//! Workspaces as Flux and Argo CD see and change them. `tools/gitops` runs kstatus and the scripts in `examples/argocd`.
+
+mod argocd;
+mod evaluator;
+mod health;
+mod watch;

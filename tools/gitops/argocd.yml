@@ -1,0 +1,7 @@
+# The globals of a script in argocd-cm, for selene.
+base: lua51
+globals:
+  obj:
+    any: true
+  actionParams:
+    any: true
