@@ -16,6 +16,7 @@ mod drift;
 mod encryption;
 mod evaluation_limits;
 mod failure;
+mod gitops;
 mod identity;
 mod installation;
 mod interchange;

@@ -49,7 +49,10 @@ pub(super) const CLOUD_PROVIDERS: Packages = Packages::new(
     ],
 );
 pub(super) const PROMETHEUS: Packages = Packages::new("prometheus", &["prometheus==2.34.0"]);
-pub(super) const LINTERS: Packages = Packages::new("linters", &["ruff==0.16.9", "shellcheck==0.11.0"]);
+pub(super) const LINTERS: Packages = Packages::new(
+    "linters",
+    &["ruff==0.16.9", "selene==0.29.0", "shellcheck==0.11.0"],
+);
 
 impl Packages {
     const fn new(name: &'static str, specs: &'static [&'static str]) -> Self {
