@@ -53,7 +53,7 @@ pub struct DriftStatus {
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[schemars(length(max = 50))]
     pub resources: Vec<DriftedResource>,
-    /// True if the plan changes only drifted resources and those that depend on them.
+    /// True if the plan does nothing but revert the drift, and update what depends on it.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub explains_plan: bool,
 }

@@ -19,6 +19,7 @@ use crate::targets::Suite;
 #[derive(clap::Args)]
 pub(crate) struct Args {
     /// Run only the tests whose name contains this. `node` selects the tests in real Pods instead, which need root.
+    /// `long` selects the scenarios that CI skips.
     name: Option<String>,
     /// After `node`: run only the node tests whose name contains this.
     filter: Option<String>,
@@ -122,6 +123,9 @@ impl Bench {
         let mut command = Suite::EndToEnd.command()?;
         if std::env::var_os("RUST_TEST_THREADS").is_none() {
             command.args(["--test-threads", TEST_THREADS]);
+        }
+        if names == ["long"] {
+            command.arg("--ignored");
         }
         if jobs {
             command.env("ASHLAR_E2E_JOBS", "true");

@@ -2,5 +2,6 @@
 
 mod argocd;
 mod evaluator;
+mod flux;
 mod health;
 mod watch;

@@ -116,13 +116,15 @@ fn unreadiness(workspace: &Workspace) -> Option<String> {
     Some(problem.to_owned())
 }
 
-/// Searches breadth first, so the path is a shortest one.
+/// Searches breadth first, so the path is a shortest one. It omits the names that other tenants have not shared.
 async fn find_cycle(
     client: &Client,
     own: &WorkspaceKey,
     direct: &BTreeMap<WorkspaceKey, Workspace>,
 ) -> Result<Option<Vec<WorkspaceKey>>, String> {
-    let mut seen = BTreeSet::from_iter(direct.keys().cloned());
+    // Whether a Workspace is visible depends on the namespace that asks.
+    let mut seen = BTreeSet::from_iter(direct.keys().map(|key| (key.clone(), own.namespace.clone())));
+    let mut hidden = BTreeSet::new();
     let mut queue = VecDeque::from_iter(direct.iter().map(|(key, workspace)| {
         (
             vec![own.clone(), key.clone()],
@@ -132,14 +134,17 @@ async fn find_cycle(
     while let Some((path, next)) = queue.pop_front() {
         let Some(last) = path.last() else { continue };
         if last == own {
-            return Ok(Some(path));
+            let masked = |key| if hidden.contains(&key) { WorkspaceKey::new("(not shared)", None, "(another namespace)") } else { key };
+            return Ok(Some(path.into_iter().map(masked).collect()));
         }
         for key in next {
             if seen.len() < MAX_SEARCHED
-                && !seen.contains(&key)
+                && seen.insert((key.clone(), last.namespace.clone()))
                 && let Some(workspace) = visible(client, &key, &last.namespace).await?
             {
-                seen.insert(key.clone());
+                if key.namespace != own.namespace && !shares_with(&workspace, &own.namespace) && !workspace.spec.dependencies(&key.namespace).contains(own) {
+                    hidden.insert(key.clone());
+                }
                 let dependencies = workspace.spec.dependencies(&key.namespace);
                 queue.push_back(([&path[..], &[key]].concat(), dependencies));
             }

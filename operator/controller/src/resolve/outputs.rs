@@ -4,12 +4,12 @@ use std::collections::BTreeMap;
 
 use ashlar_api::{Workspace, WorkspaceKey, WorkspaceSpec};
 use ashlar_state::OutputState;
-use ashlar_store::kube::peek;
+use ashlar_store::{Recovered, kube::peek};
 use kube::Client;
 
 use crate::{
     cluster::dependencies::shares_with,
-    model::{message::format_errors, workspace_ref::WorkspaceRef},
+    model::{message::format_errors, state::state_identity, workspace_ref::WorkspaceRef},
 };
 
 /// The outputs of each dependency whose state is readable, or else why it is not.
@@ -36,9 +36,11 @@ pub(crate) async fn read(
             peek(if is_shared { operator } else { tenant }, &slot).await
         };
         let read = match read.await {
+            // An optional reference would otherwise take its default.
+            Ok(stored) if !is_current(producer, &stored) => Err("Its state is missing, or is not the one in its status.".to_owned()),
             // A Workspace can name any state in its namespace, but can share only its own.
             Ok(stored) if is_shared && stored.owner.as_ref().is_none_or(|owner| owner.name != key.name) => {
-                Ok(BTreeMap::new())
+                Err("It does not own a state yet.".to_owned())
             }
             Ok(stored) => Ok(stored.state.outputs),
             Err(_) if key.namespace != namespace => Err("Its state cannot be read.".to_owned()),
@@ -47,4 +49,9 @@ pub(crate) async fn read(
         outputs.insert(key, read);
     }
     outputs
+}
+
+fn is_current(producer: &Workspace, stored: &Recovered) -> bool {
+    let (expected, found) = (producer.status.as_ref().and_then(|status| status.state.as_ref()), state_identity(stored));
+    expected.is_none_or(|expected| expected.lineage == found.lineage && expected.serial <= found.serial)
 }

@@ -13,24 +13,33 @@ pub(super) fn mode(spec: &WorkspaceSpec) -> DriftMode {
         .unwrap_or_default()
 }
 
-/// Whether the pending plan only corrects drift that is ignored, or that is only to be reported.
-pub(super) fn is_withheld(spec: &WorkspaceSpec, status: &WorkspaceStatus) -> bool {
-    let Some(plan) = status
-        .plan
-        .as_ref()
-        .filter(|plan| plan.standing == Standing::Pending)
-    else {
-        return false;
+/// What drift means for the pending plan.
+#[derive(Clone, Copy, PartialEq)]
+pub(super) enum Correction {
+    /// The approval policy decides.
+    Allowed,
+    /// The plan has other changes too, and waits for an approval.
+    NeedsApproval,
+    /// The plan only reverts drift that is ignored, or is only to be reported.
+    Withheld,
+}
+
+pub(super) fn correction(spec: &WorkspaceSpec, status: &mut WorkspaceStatus) -> Correction {
+    let pending = status.plan.as_ref().filter(|plan| plan.standing == Standing::Pending && matches!(plan.kind, PlanKind::Apply | PlanKind::Refresh));
+    let Some((plan, drift)) = pending.and_then(|plan| Some((plan, plan.drift.as_ref()?))) else {
+        return Correction::Allowed;
     };
     // A restored Workspace does not know its last inputs, and must not start with a correction.
-    let has_same_inputs = status
-        .synced_inputs
-        .as_ref()
-        .is_none_or(|inputs| *inputs == plan.basis.inputs);
-    let is_correction = matches!(plan.kind, PlanKind::Apply | PlanKind::Refresh) && has_same_inputs;
-    plan.drift.as_ref().is_some_and(|drift| {
-        is_correction && drift.explains_plan && (drift.count == 0 || mode(spec) == DriftMode::Report)
-    })
+    if *status.synced_inputs.get_or_insert_with(|| plan.basis.inputs.clone()) != plan.basis.inputs {
+        return Correction::Allowed;
+    }
+    let is_reported = mode(spec) == DriftMode::Report && drift.count > 0;
+    match (drift.explains_plan, is_reported) {
+        (true, true) => Correction::Withheld,
+        (true, false) if drift.count == 0 => Correction::Withheld,
+        (false, true) => Correction::NeedsApproval,
+        _ => Correction::Allowed,
+    }
 }
 
 /// Keeps `status.nextRunAt` consistent with the current inputs and `spec.interval`.

@@ -271,7 +271,7 @@ pub(super) fn observe(snapshot: Snapshot<'_>) -> Observed {
                 .and_then(|source| source.last_handled_reconcile_at.as_ref());
             observe_source(source, is_requested(handled), &memo, schedule)
         });
-    let withholds_correction = drift::is_withheld(spec, &status);
+    let correction = drift::correction(spec, &mut status);
     let mut observation = Observation {
         now,
         deleting: workspace.metadata.deletion_timestamp.is_some(),
@@ -281,8 +281,8 @@ pub(super) fn observe(snapshot: Snapshot<'_>) -> Observed {
         deletion_protection: spec.deletion_protection,
         suspended: spec.suspend,
         mode: spec.mode,
-        gate: gate(&spec.approval, verdict.prevents_auto || withholds_correction),
-        withholds_correction,
+        gate: gate(&spec.approval, verdict.prevents_auto || correction != drift::Correction::Allowed),
+        withholds_correction: correction == drift::Correction::Withheld,
         detects_drift: drift::mode(spec) != DriftMode::Disabled
             && (spec.plan.refresh || spec.mode == Mode::Observe),
         blocker: others.blocker,

@@ -288,10 +288,12 @@ async fn read_neighbors(
         Some(_) => spec.deletion_policy == DeletionPolicy::Destroy,
         None => spec.mode == Mode::Destroy,
     };
-    let dependents = match is_destroyed {
+    let mut dependents = match is_destroyed {
         true => dependencies::dependents(&context.client, workspace).await?,
         false => Vec::new(),
     };
+    // The members of a cycle would wait for each other.
+    dependents.retain(|key| !matches!(&blocker, Some(Blocker::Cycle(path)) if path.contains(key)));
     Ok(Neighbors { blocker, dependents })
 }
 

@@ -87,6 +87,19 @@ pub(super) const FLUX: Module = Module {
     }],
 };
 
+/// The kustomize-controller of Flux.
+pub(super) const KUSTOMIZE: Module = Module {
+    name: "kustomize",
+    folder: "tools/kustomize",
+    sources: Sources::Pins,
+    programs: &[plain("kustomize-controller", "github.com/fluxcd/kustomize-controller")],
+    copies: &[Copied {
+        module: "github.com/fluxcd/kustomize-controller",
+        folder: "config/crd/bases",
+        name: "definitions",
+    }],
+};
+
 /// Evaluates objects as Flux and Argo CD do. Its Kubernetes libraries have the versions of [`FLUX`], so that Go compiles
 /// them once.
 pub(super) const GITOPS: Module = Module {

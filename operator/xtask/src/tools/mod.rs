@@ -33,6 +33,8 @@ pub enum Group {
     Terraform,
     /// Flux's source-controller, with the definitions of its kinds.
     Flux,
+    /// Flux's kustomize-controller, with its CRD; built only when named.
+    Kustomize,
     /// A program that evaluates objects with kstatus and with the Lua scripts for Argo CD.
     Gitops,
     /// Servers of sources on loopback: git over http and ssh, an OCI registry, and a fake module registry.
@@ -102,6 +104,11 @@ impl Group {
                 let entry = go::build(&go::FLUX)?;
                 files.insert("ASHLAR_FLUX_SOURCE_CONTROLLER", entry.join("source-controller"));
                 files.insert("ASHLAR_FLUX_DEFINITIONS", entry.join("definitions"));
+            }
+            Group::Kustomize => {
+                let entry = go::build(&go::KUSTOMIZE)?;
+                files.insert("ASHLAR_KUSTOMIZE_CONTROLLER", entry.join("kustomize-controller"));
+                files.insert("ASHLAR_KUSTOMIZE_DEFINITIONS", entry.join("definitions"));
             }
             Group::Gitops => {
                 files.insert("ASHLAR_GITOPS", go::build(&go::GITOPS)?.join("gitops"));

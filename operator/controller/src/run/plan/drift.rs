@@ -14,7 +14,7 @@ pub(super) fn drift_status(plan: &Plan, schemas: &Schemas, rules: &[DriftIgnore]
     let reported = Vec::from_iter(drift.iter().filter_map(|drifted| reported(drifted, rules)));
     (!drift.is_empty()).then(|| DriftStatus {
         count: api_int(reported.len()),
-        explains_plan: plan.is_explained_by(&drift),
+        explains_plan: plan.is_explained_by(&drift, schemas),
         resources: reported.into_iter().take(MAX_CHANGES).collect(),
     })
 }

@@ -57,12 +57,8 @@ async fn run_admitted(session: &RunSession, params: PlanParams) -> Result<RunRes
             deadline,
             create(session, state.slot(), state.stored(), &params, Vec::new()),
         )?;
-        if run_until(
-            session,
-            deadline,
-            retains_pending(session, &state, &params, &created),
-        )? {
-            let drift = drift::drift_status(&created.plan, &created.schemas, &session.settings.ignored_drift);
+        if let Some(pending) = run_until(session, deadline, retained_plan(session, &state, &params, &created))? {
+            let drift = drift::drift_status(&pending, &created.schemas, &session.settings.ignored_drift);
             return Ok(Outcome::Rechecked { drift });
         }
         // This is not cancelled, because an interrupted request could leave the state locked.
@@ -75,31 +71,31 @@ async fn run_admitted(session: &RunSession, params: PlanParams) -> Result<RunRes
     Ok(state.finish(outcome).await)
 }
 
-/// Whether the plan that awaits approval is retained instead of `created`.
+/// The plan that awaits approval, if it is retained instead of `created`.
 ///
 /// `plantimestamp()` and data sources that differ on every read change the digest each time, which would void every approval.
-async fn retains_pending(
+async fn retained_plan(
     session: &RunSession,
     state: &PlanState,
     params: &PlanParams,
     created: &Created,
-) -> Result<bool, RunError> {
+) -> Result<Option<Plan>, RunError> {
     let Some(digest) = params.recheck.as_ref().filter(|_| created.plan.wants_approval()) else {
-        return Ok(false);
+        return Ok(None);
     };
     let Ok(Some(pending)) = stored_plan::load(session, digest).await else {
-        return Ok(false);
+        return Ok(None);
     };
     let found_same = |other: &Plan, mode| created.plan.found_same_objects(other, mode);
     if pending.plan.providers != created.plan.providers || !found_same(&pending.plan, Mode::Managed) {
-        return Ok(false);
+        return Ok(None);
     }
     if found_same(&pending.plan, Mode::Data) {
-        return Ok(true);
+        return Ok(Some(pending.plan));
     }
     // A second plan shows whether the data has changed, or is different every time.
     let again = Box::pin(create(session, state.slot(), state.stored(), params, Vec::new())).await?;
-    Ok(!found_same(&again.plan, Mode::Data))
+    Ok((!found_same(&again.plan, Mode::Data)).then_some(pending.plan))
 }
 
 fn run_until<T>(

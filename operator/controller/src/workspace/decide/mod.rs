@@ -39,10 +39,11 @@ pub(super) fn decide(observed: &Observation) -> Decision {
 
 /// Decides again for a run that now holds the state lock.
 ///
-/// A source poll that became due in the meantime is ignored. Otherwise a run that queues for longer than the poll interval
+/// A source poll or drift check that became due in the meantime is ignored. Otherwise a run that queues for longer than the interval
 /// would never start.
 pub(super) fn decide_under_lock(observed: &Observation) -> Decision {
     let mut observed = observed.clone();
+    observed.due = None;
     if let Some(source) = &mut observed.source
         && matches!(source.freshness, Freshness::PollAt(_))
         && !source.requested

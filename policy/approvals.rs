@@ -1,0 +1,234 @@
+//! Counts the PlanApprovals of one plan.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use ashlar_api::{
+    ApprovalDecision, ApprovalRequirement, Approver, IgnoredApproval, PlanApprovalSpec, escape_line, parse_duration,
+};
+use jiff::Timestamp;
+
+const MAX_COMMENT_CHARS: usize = 200;
+
+/// A PlanApproval of the plan.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Review {
+    /// The name of the object.
+    pub name: String,
+    /// When the API server created the object.
+    pub created: Timestamp,
+    /// The content of the object.
+    pub spec: PlanApprovalSpec,
+    /// Set, with the cause, if the identity in `spec` is not proven.
+    pub unverified: Option<String>,
+}
+
+/// The users who wrote the change.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Authors {
+    /// Their usernames.
+    pub known: BTreeSet<String>,
+    /// Whether `known` contains all of them.
+    pub complete: bool,
+}
+
+/// A requirement that is not met.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Shortfall {
+    /// The index of the requirement.
+    pub requirement: usize,
+    /// The number of approvals that count.
+    pub present: usize,
+    /// The number of approvals that are needed.
+    pub needed: usize,
+}
+
+/// The state of a plan's approvals.
+#[derive(Clone, Debug, Default, PartialEq)]
+pub struct Tally {
+    /// Approvals that count towards at least one requirement.
+    pub approvers: Vec<Approver>,
+    /// Rejections that the same user has not replaced with an approval.
+    pub rejected_by: Vec<Approver>,
+    /// Approvals that count towards no requirement.
+    pub ignored: Vec<IgnoredApproval>,
+    /// Requirements that are not met.
+    pub shortfalls: Vec<Shortfall>,
+    /// When the next approval expires.
+    pub next_expiry: Option<Timestamp>,
+}
+
+/// Checks each requirement separately. Only a user's latest decision counts.
+///
+/// An unverified approval never counts. An unverified rejection does, because ignoring it could cause an apply.
+pub fn tally(reviews: &[Review], requirements: &[ApprovalRequirement], authors: &Authors, now: Timestamp) -> Tally {
+    let mut tally = Tally::default();
+    let mut counts = vec![0; requirements.len()];
+    for review in latest_by_user(reviews) {
+        if is_rejection(review) {
+            tally.rejected_by.push(approver(review));
+            continue;
+        }
+        let (mut counted, mut objection) = (false, None);
+        for (requirement, count) in requirements.iter().zip(&mut counts) {
+            match check(review, requirement, authors, now) {
+                Ok(expiry) => {
+                    (*count, counted) = (*count + 1, true);
+                    tally.next_expiry = tally.next_expiry.into_iter().chain(expiry).min();
+                }
+                Err(cause) => objection = objection.or(Some(cause)),
+            }
+        }
+        match objection.filter(|_| !counted) {
+            None => tally.approvers.push(approver(review)),
+            Some(message) => tally.ignored.push(IgnoredApproval {
+                username: escape_line(&review.spec.approver),
+                plan_approval: review.name.clone(),
+                message,
+            }),
+        }
+    }
+    for (index, (requirement, present)) in requirements.iter().zip(counts).enumerate() {
+        // One of the approvers may be the unknown author.
+        let extra = usize::from(requirement.exclude_author && !authors.complete);
+        let needed = usize::try_from(requirement.count).unwrap_or(0).max(1) + extra;
+        if present < needed {
+            tally.shortfalls.push(Shortfall {
+                requirement: index,
+                present,
+                needed,
+            });
+        }
+    }
+    tally
+}
+
+fn is_rejection(review: &Review) -> bool {
+    review.spec.decision == ApprovalDecision::Reject
+}
+
+/// Creation times are whole seconds, so a rejection wins a tie. An unverified approval replaces nothing.
+fn latest_by_user(reviews: &[Review]) -> impl Iterator<Item = &Review> {
+    let mut ordered: Vec<_> = reviews.iter().collect();
+    ordered.sort_by_key(|review| {
+        let is_effective = is_rejection(review) || review.unverified.is_none();
+        (is_effective, review.created, is_rejection(review), &review.name)
+    });
+    let mut latest = BTreeMap::new();
+    for review in ordered {
+        latest.insert(&review.spec.approver, review);
+    }
+    latest.into_values()
+}
+
+/// Returns when the approval expires, or why it does not count.
+fn check(review: &Review, requirement: &ApprovalRequirement, authors: &Authors, now: Timestamp) -> Result<Option<Timestamp>, String> {
+    if let Some(cause) = &review.unverified {
+        return Err(cause.clone());
+    }
+    if requirement.exclude_author && authors.known.contains(&review.spec.approver) {
+        return Err("the approver is an author of the change".to_owned());
+    }
+    let groups = &requirement.groups;
+    if !groups.is_empty() && !groups.iter().any(|group| review.spec.groups.contains(group)) {
+        return Err(format!("the approver is not in the group {:.200}", escape_line(&groups.join(" or "))));
+    }
+    let Some(lifetime) = &requirement.expire_after else {
+        return Ok(None);
+    };
+    let expiry = parse_duration(lifetime).and_then(|lifetime| review.created.checked_add(lifetime).ok());
+    match expiry {
+        Some(expiry) if expiry > now => Ok(Some(expiry)),
+        _ => Err(format!("it expired after {lifetime}")),
+    }
+}
+
+fn approver(review: &Review) -> Approver {
+    let comment = review.spec.comment.as_deref();
+    Approver {
+        username: escape_line(&review.spec.approver),
+        plan_approval: review.name.clone(),
+        time: review.created.into(),
+        comment: comment.map(|comment| escape_line(comment).chars().take(MAX_COMMENT_CHARS).collect()),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::{Value, json};
+
+    use super::*;
+
+    /// `alice` approves, `-alice` rejects and `?alice` is unverified. Entries are one second apart. Bob is in the group `sre`.
+    fn reviews(script: &str) -> Vec<Review> {
+        let review = |(second, word): (i64, &str)| Review {
+            name: format!("r{second}"),
+            created: Timestamp::from_second(second).unwrap(),
+            spec: PlanApprovalSpec {
+                approver: word.trim_start_matches(['-', '?']).to_owned(),
+                decision: if word.contains('-') { ApprovalDecision::Reject } else { ApprovalDecision::Approve },
+                groups: Vec::from_iter((word == "bob").then(|| "sre".to_owned())),
+                ..PlanApprovalSpec::default()
+            },
+            unverified: word.contains('?').then(|| "unverified".to_owned()),
+        };
+        (0..).zip(script.split_whitespace()).map(review).collect()
+    }
+
+    /// Alice is an author, and the time is 10.
+    fn count(reviews: &[Review], requirements: Value, complete: bool) -> Tally {
+        let requirements: Vec<_> = serde_json::from_value(requirements).unwrap();
+        let known = ["alice".to_owned()].into();
+        tally(reviews, &requirements, &Authors { known, complete }, Timestamp::from_second(10).unwrap())
+    }
+
+    fn passes(script: &str, requirements: Value) -> bool {
+        let tally = count(&reviews(script), requirements, true);
+        tally.shortfalls.is_empty() && tally.rejected_by.is_empty()
+    }
+
+    #[test]
+    fn only_distinct_verified_users_count() {
+        assert!(!passes("", json!([{}])));
+        assert!(passes("alice bob", json!([{"count": 2}])));
+        assert!(!passes("bob bob", json!([{"count": 2}])));
+        assert!(!passes("bob ?carol", json!([{"count": 2}])));
+        assert!(passes("bob ?bob", json!([{}])));
+    }
+
+    #[test]
+    fn each_requirement_must_be_met() {
+        let both = json!([{"count": 2}, {"groups": ["dba", "sre"]}]);
+        assert!(passes("alice bob", both.clone()));
+        assert!(!passes("alice carol", both.clone()));
+        assert!(!passes("bob", both));
+    }
+
+    #[test]
+    fn authors_do_not_count_and_an_unknown_author_needs_one_more() {
+        let requirement = json!([{"excludeAuthor": true}]);
+        assert!(passes("bob", requirement.clone()));
+        assert!(count(&reviews("alice"), requirement.clone(), true).ignored[0].message.contains("author"));
+        assert_eq!(count(&reviews("alice bob"), requirement.clone(), false).shortfalls[0].needed, 2);
+        assert!(count(&reviews("bob carol"), requirement, false).shortfalls.is_empty());
+    }
+
+    #[test]
+    fn approvals_expire_and_can_be_renewed() {
+        let requirement = json!([{"expireAfter": "10s"}]);
+        assert!(!passes("bob", requirement.clone()));
+        assert_eq!(count(&reviews("bob bob"), requirement.clone(), true).next_expiry, Timestamp::from_second(11).ok());
+        assert!(!passes("-bob carol", requirement));
+    }
+
+    #[test]
+    fn a_rejection_lasts_until_the_same_user_approves() {
+        assert!(!passes("bob -bob", json!([{}])));
+        assert!(!passes("-bob alice carol", json!([{}])));
+        assert!(!passes("-bob ?bob alice", json!([{}])));
+        assert!(!passes("?-bob alice", json!([{}])));
+        assert!(passes("-bob bob", json!([{}])));
+        let mut tie = reviews("-bob bob");
+        tie[1].created = tie[0].created;
+        assert_eq!(count(&tie, json!([{}]), true).rejected_by.len(), 1);
+    }
+}

@@ -1,0 +1,159 @@
+//! Checks the names in an expression, and wraps each operand in a call to the meter.
+
+use std::mem;
+
+use cel::{
+    IdedExpr,
+    common::ast::{CallExpr, ComprehensionExpr, EntryExpr, Expr, LiteralValue, operators},
+};
+
+use super::meter::{Access, IS_UNKNOWN, MATCHES, SPLIT};
+
+/// The evaluator is recursive, and its stack frames are large.
+const MAX_DEPTH: usize = 48;
+
+/// Functions whose time and result are linear in their arguments.
+const FUNCTIONS: &[&str] = &[
+    "bool", "contains", "double", "endsWith", "hasValue", "int", IS_UNKNOWN, "lowerAscii", "matches", "orValue", "size",
+    "split", "startsWith", "string", "trim", "type", "upperAscii",
+];
+const TYPES: &[&str] = &["bool", "double", "int", "list", "map", "null_type", "string"];
+
+pub(super) fn instrument(tree: &mut IdedExpr, variables: &[&str]) -> Result<(), String> {
+    let mut visitor = Visitor {
+        variables: variables.iter().map(|name| (*name).to_owned()).collect(),
+        depth: 0,
+    };
+    visitor.operand(tree, Access::Read)
+}
+
+struct Visitor {
+    variables: Vec<String>,
+    depth: usize,
+}
+
+impl Visitor {
+    fn operand(&mut self, node: &mut IdedExpr, access: Access) -> Result<(), String> {
+        // The evaluator recognizes the loops of macros by their unwrapped accumulator.
+        if is_accumulator(node) {
+            return Ok(());
+        }
+        self.visit(node)?;
+        wrap(node, access.function());
+        Ok(())
+    }
+
+    fn visit(&mut self, node: &mut IdedExpr) -> Result<(), String> {
+        self.depth += 1;
+        if self.depth > MAX_DEPTH {
+            return Err(format!("the expression is nested more than {MAX_DEPTH} levels deep"));
+        }
+        let is_optional = matches!(&node.expr, Expr::Call(call) if [operators::OPT_SELECT, operators::OPT_INDEX].contains(&&*call.func_name));
+        match &mut node.expr {
+            Expr::Literal(_) => {}
+            Expr::Ident(name) => self.check_variable(name)?,
+            Expr::Select(select) => self.operand(&mut select.operand, Access::Read)?,
+            Expr::Call(call) => self.call(call)?,
+            Expr::Comprehension(comprehension) => self.comprehension(comprehension)?,
+            Expr::List(list) => {
+                for element in &mut list.elements {
+                    self.operand(element, Access::Copy)?;
+                }
+            }
+            Expr::Map(map) => {
+                for entry in &mut map.entries {
+                    let EntryExpr::MapEntry(entry) = &mut entry.expr else {
+                        return Err(unsupported());
+                    };
+                    self.operand(&mut entry.key, Access::Use)?;
+                    self.operand(&mut entry.value, Access::Copy)?;
+                }
+            }
+            Expr::Struct(_) | Expr::Unspecified => return Err(unsupported()),
+        }
+        // An optional holds a copy of its value.
+        if is_optional {
+            wrap(node, Access::Copy.function());
+        }
+        self.depth -= 1;
+        Ok(())
+    }
+
+    fn check_variable(&self, name: &str) -> Result<(), String> {
+        if name.starts_with('@') || TYPES.contains(&name) || self.variables.iter().any(|known| known == name) {
+            return Ok(());
+        }
+        let mut known = self.variables.clone();
+        known.sort();
+        Err(format!("there is no variable {name:?}; use {}", known.join(" or ")))
+    }
+
+    fn call(&mut self, call: &mut CallExpr) -> Result<(), String> {
+        let name = call.func_name.as_str();
+        if name.chars().all(|letter| letter.is_ascii_alphanumeric() || "._".contains(letter)) && !FUNCTIONS.contains(&name) {
+            return Err(format!("there is no function {name:?}; use one of {}", FUNCTIONS.join(", ")));
+        }
+        let compares_with_null = call.args.iter().any(|argument| argument.expr == Expr::Literal(LiteralValue::Null));
+        let operands = call.target.iter_mut().map(|target| &mut **target).chain(&mut call.args);
+        let mut accumulates = false;
+        for (index, operand) in operands.enumerate() {
+            accumulates |= is_accumulator(operand);
+            let access = match (name, index) {
+                (IS_UNKNOWN, _) => None,
+                // The steps of `map` and `filter` append in place only if they keep their shape.
+                (operators::ADD, _) if accumulates => None,
+                (operators::CONDITIONAL, 1..) => None,
+                (operators::INDEX | operators::OPT_INDEX | operators::OPT_SELECT, 0) => Some(Access::Read),
+                (operators::EQUALS | operators::NOT_EQUALS, _) if compares_with_null => Some(Access::Read),
+                (operators::ADD | "hasValue" | "orValue" | "size" | "type", _) => Some(Access::Copy),
+                _ => Some(Access::Use),
+            };
+            match access {
+                Some(access) => self.operand(operand, access)?,
+                None => self.visit(operand)?,
+            }
+            if (name, index) == ("split", 0) {
+                wrap(operand, SPLIT);
+            }
+        }
+        if name == "matches" {
+            MATCHES.clone_into(&mut call.func_name);
+        }
+        Ok(())
+    }
+
+    fn comprehension(&mut self, comprehension: &mut ComprehensionExpr) -> Result<(), String> {
+        // Each element is copied into the loop variable.
+        self.operand(&mut comprehension.iter_range, Access::Copy)?;
+        let outer = self.variables.len();
+        self.variables.push(comprehension.iter_var.clone());
+        self.variables.extend(comprehension.iter_var2.clone());
+        self.visit(&mut comprehension.loop_step)?;
+        self.variables.truncate(outer);
+        // `all` and `exists` continue after an error in their step, but not after one in their condition.
+        if !matches!(comprehension.loop_cond.expr, Expr::Literal(_)) {
+            wrap(&mut comprehension.loop_cond, Access::Read.function());
+        }
+        Ok(())
+    }
+}
+
+fn is_accumulator(node: &IdedExpr) -> bool {
+    matches!(&node.expr, Expr::Ident(name) if name.starts_with('@'))
+}
+
+fn wrap(node: &mut IdedExpr, function: &str) {
+    let inner = mem::take(node);
+    *node = IdedExpr {
+        id: inner.id,
+        expr: Expr::Call(CallExpr {
+            func_name: function.to_owned(),
+            target: None,
+            args: vec![inner],
+        }),
+    };
+}
+
+fn unsupported() -> String {
+    "protocol buffer messages are not supported".to_owned()
+}

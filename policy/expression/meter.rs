@@ -1,0 +1,166 @@
+//! The functions that an instrumented expression calls. They count its cost and reject unavailable values.
+
+use std::{
+    collections::BTreeMap,
+    sync::{
+        Arc, Mutex, PoisonError,
+        atomic::{AtomicU64, Ordering},
+    },
+};
+
+use cel::{
+    Context, ExecutionError, FunctionContext,
+    common::{
+        types::{CelBool, CelString},
+        value::{CowVal, Val},
+    },
+};
+use regex::{Regex, RegexBuilder};
+
+use super::value::{Contents, as_unavailable};
+
+/// A program's size bounds the time of compiling it, and the time of matching per byte.
+const MAX_REGEX_BYTES: usize = 64 << 10;
+const REGEX_COMPILE_COST: u64 = 20_000;
+const REGEX_COST_PER_BYTE: u64 = 2;
+
+pub(super) const MATCHES: &str = "@matches";
+pub(super) const SPLIT: &str = "@split";
+pub(super) const IS_UNKNOWN: &str = "isUnknown";
+
+/// What an operation does with an operand.
+#[derive(Clone, Copy, PartialEq)]
+pub(super) enum Access {
+    /// Looks only at the top level, which must be available.
+    Read,
+    /// Copies the value. Only its top level must be available.
+    Copy,
+    /// Depends on the whole value, all of which must be available.
+    Use,
+}
+
+impl Access {
+    pub(super) fn function(self) -> &'static str {
+        match self {
+            Self::Read => "@read",
+            Self::Copy => "@copy",
+            Self::Use => "@use",
+        }
+    }
+}
+
+type Function = Box<
+    dyn for<'c, 'v> Fn(&mut FunctionContext<'c, 'v>) -> Result<CowVal<'c, 'v>, ExecutionError> + Send + Sync,
+>;
+
+pub(super) struct Meter {
+    limit: u64,
+    spent: AtomicU64,
+    patterns: Mutex<BTreeMap<String, Result<Regex, String>>>,
+}
+
+impl Meter {
+    pub(super) fn new(limit: u64) -> Self {
+        Self {
+            limit,
+            spent: AtomicU64::new(0),
+            patterns: Mutex::default(),
+        }
+    }
+
+    pub(super) fn register(self: &Arc<Self>, context: &mut Context<'_, '_>) {
+        // Registration fails only for the name of a standard function.
+        let mut add = |name: &str, function: Function| drop(context.add_function(name, function));
+        for access in [Access::Read, Access::Copy, Access::Use] {
+            let meter = self.clone();
+            add(access.function(), Box::new(move |call| {
+                let value = argument(call)?;
+                meter.access(&*value, access).map_err(|error| call.error(error))?;
+                Ok(value)
+            }));
+        }
+        let meter = self.clone();
+        add(SPLIT, Box::new(move |call| {
+            // Splitting can create one value per byte.
+            let value = argument(call)?;
+            let length = value.downcast_ref::<CelString>().map_or(0, |text| text.inner().len());
+            meter.charge(length as u64).map_err(|error| call.error(error))?;
+            Ok(value)
+        }));
+        let meter = self.clone();
+        add(MATCHES, Box::new(move |call| {
+            let mut texts = call.this.iter().chain(&call.args).map(|value| value.downcast_ref::<CelString>());
+            let matched = match (texts.next().flatten(), texts.next().flatten(), texts.next()) {
+                (Some(text), Some(pattern), None) => meter.matches(text.inner(), pattern.inner()),
+                _ => Err("matches needs a string and a pattern".to_owned()),
+            };
+            Ok(CowVal::owned(CelBool::from(matched.map_err(|error| call.error(error))?)))
+        }));
+        add(IS_UNKNOWN, Box::new(|call| match as_unavailable(&*argument(call)?) {
+            Some(masked) if !masked.unknown => Err(ExecutionError::function_error("@isUnknown", masked.message())),
+            unknown => Ok(CowVal::owned(CelBool::from(unknown.is_some()))),
+        }));
+    }
+
+    pub(super) fn check(&self) -> Result<(), String> {
+        if self.spent.load(Ordering::Relaxed) > self.limit {
+            return Err(format!("the expression exceeded its cost limit of {}; avoid nested loops over large lists", self.limit));
+        }
+        Ok(())
+    }
+
+    fn charge(&self, cost: u64) -> Result<(), String> {
+        self.spent.fetch_add(cost, Ordering::Relaxed);
+        self.check()
+    }
+
+    fn access(&self, value: &dyn Val, access: Access) -> Result<(), String> {
+        self.charge(1)?;
+        if let Some(unavailable) = as_unavailable(value) {
+            return Err(unavailable.message());
+        }
+        if access == Access::Read {
+            return Ok(());
+        }
+        let contents = Contents::of(value);
+        self.charge(contents.size)?;
+        match contents.unavailable {
+            Some(unavailable) if access == Access::Use => Err(unavailable.message()),
+            _ => Ok(()),
+        }
+    }
+
+    fn matches(&self, text: &str, pattern: &str) -> Result<bool, String> {
+        self.charge(text.len() as u64 * REGEX_COST_PER_BYTE)?;
+        let mut patterns = self.patterns.lock().unwrap_or_else(PoisonError::into_inner);
+        if !patterns.contains_key(pattern) {
+            self.charge(REGEX_COMPILE_COST + pattern.len() as u64 * REGEX_COST_PER_BYTE)?;
+        }
+        let regex = patterns.entry(pattern.to_owned()).or_insert_with(|| compile(pattern));
+        regex.as_ref().map(|regex| regex.is_match(text)).map_err(Clone::clone)
+    }
+}
+
+/// As in RE2, `\w` and `\d` match only ASCII. Their Unicode classes would exceed the size limit when repeated.
+fn compile(pattern: &str) -> Result<Regex, String> {
+    let mut ascii = String::with_capacity(pattern.len());
+    let mut characters = pattern.chars();
+    while let Some(character) = characters.next() {
+        match (character == '\\').then(|| characters.next()).flatten() {
+            Some('w') => ascii.push_str("[[:word:]]"),
+            Some('W') => ascii.push_str("[[:^word:]]"),
+            Some('d') => ascii.push_str("[0-9]"),
+            Some('D') => ascii.push_str("[^0-9]"),
+            escaped => ascii.extend([character].into_iter().chain(escaped)),
+        }
+    }
+    RegexBuilder::new(&ascii).size_limit(MAX_REGEX_BYTES).build().map_err(|error| match error {
+        regex::Error::CompiledTooBig(_) => "the pattern of matches is too complex".to_owned(),
+        _ => format!("{pattern:.80} is not a valid regular expression"),
+    })
+}
+
+fn argument<'c, 'v>(call: &mut FunctionContext<'c, 'v>) -> Result<CowVal<'c, 'v>, ExecutionError> {
+    let count = call.args.len();
+    call.args.pop().filter(|_| count == 1).ok_or(ExecutionError::invalid_argument_count(1, count))
+}

@@ -1,0 +1,148 @@
+//! CEL values for the parts of a plan, including those that are unknown or masked.
+
+use std::{any::Any, collections::HashMap, sync::{Arc, LazyLock}};
+
+use cel::common::{
+    types::{CelBool, CelBytes, CelDouble, CelInt, CelList, CelMap, CelMapKey, CelNull, CelOptional, CelString, Type},
+    value::{StaticVal, Val},
+};
+use serde_json::Value as Json;
+
+/// The text that replaces a sensitive value in the JSON of a Plan object.
+const MASK: &str = "(sensitive value)";
+const BYTES_PER_UNIT: usize = 32;
+
+pub(crate) type Value = Box<dyn Val>;
+
+/// A value that an expression cannot use.
+#[derive(Clone, Debug)]
+pub(super) struct Unavailable {
+    path: Arc<str>,
+    pub(super) unknown: bool,
+}
+
+impl Unavailable {
+    pub(super) fn message(&self) -> String {
+        let cause = if self.unknown { "known only after apply" } else { "masked as sensitive" };
+        format!("{} is {cause}", self.path)
+    }
+}
+
+impl Val for Unavailable {
+    fn get_type(&self) -> &Type {
+        Self::cel_type()
+    }
+
+    fn cel_type() -> &'static Type {
+        static TYPE: LazyLock<Type> = LazyLock::new(|| Type::new_opaque_type("unavailable"));
+        &TYPE
+    }
+
+    fn clone_as_boxed<'v>(&self) -> Box<dyn Val + 'v> {
+        Box::new(self.clone())
+    }
+
+    fn as_any(&self) -> Option<&dyn Any> {
+        Some(self)
+    }
+}
+
+impl StaticVal for Unavailable {}
+
+pub(crate) fn object<'a>(members: impl IntoIterator<Item = (&'a str, Value)>) -> Value {
+    let members = members
+        .into_iter()
+        .map(|(name, value)| (CelMapKey::String(CelString::from(name.to_owned())), value));
+    Box::new(CelMap::from(HashMap::from_iter(members)))
+}
+
+pub(crate) fn list(items: impl IntoIterator<Item = Value>) -> Value {
+    Box::new(CelList::from(Vec::from_iter(items)))
+}
+
+pub(crate) fn plain(json: &Json) -> Value {
+    match json {
+        Json::Null => Box::new(CelNull),
+        Json::Bool(boolean) => Box::new(CelBool::from(*boolean)),
+        Json::Number(number) => match number.as_i64() {
+            Some(integer) => Box::new(CelInt::from(integer)),
+            None => Box::new(CelDouble::from(number.as_f64().unwrap_or(f64::NAN))),
+        },
+        Json::String(text) => Box::new(CelString::from(text.clone())),
+        Json::Array(items) => list(items.iter().map(plain)),
+        Json::Object(members) => object(members.iter().map(|(name, member)| (&**name, plain(member)))),
+    }
+}
+
+/// Converts attribute values. `unknown` and `sensitive` are trees of the same shape, with `true` at the affected values.
+pub(crate) fn attributes(path: &str, json: &Json, unknown: &Json, sensitive: [&Json; 2]) -> Value {
+    if unknown == true || json == MASK || (!json.is_null() && sensitive.iter().any(|flag| *flag == true)) {
+        return Box::new(Unavailable {
+            path: path.into(),
+            unknown: unknown == true,
+        });
+    }
+    match json {
+        Json::Array(items) => list(items.iter().enumerate().map(|(index, item)| {
+            attributes(&format!("{path}[{index}]"), item, &unknown[index], sensitive.map(|flags| &flags[index]))
+        })),
+        Json::Object(members) => {
+            // An unknown attribute appears only in `unknown`.
+            let omitted = unknown.as_object().into_iter().flatten();
+            let omitted = omitted.filter(|(name, flag)| *flag == true && !members.contains_key(*name));
+            object(members.iter().chain(omitted).map(|(name, _)| {
+                let sensitive = sensitive.map(|flags| &flags[name]);
+                (&**name, attributes(&format!("{path}.{name}"), &json[name], &unknown[name], sensitive))
+            }))
+        }
+        _ => plain(json),
+    }
+}
+
+/// The value itself, or the content of an optional, if it is unavailable.
+pub(super) fn as_unavailable<'a>(value: &'a (dyn Val + '_)) -> Option<&'a Unavailable> {
+    match value.downcast_ref::<CelOptional>() {
+        Some(optional) => as_unavailable(optional.inner()?),
+        None => value.downcast_ref(),
+    }
+}
+
+/// The result of visiting a whole value.
+#[derive(Default)]
+pub(crate) struct Contents {
+    /// The cost of copying or comparing the value.
+    pub(crate) size: u64,
+    /// The unavailable part with the lowest path, so that messages do not depend on the order of a hash map.
+    pub(super) unavailable: Option<Unavailable>,
+}
+
+impl Contents {
+    pub(crate) fn of(value: &dyn Val) -> Self {
+        let mut contents = Self::default();
+        contents.visit(value);
+        contents
+    }
+
+    fn visit(&mut self, value: &dyn Val) {
+        self.size += 1;
+        if let Some(text) = value.downcast_ref::<CelString>() {
+            self.size += (text.inner().len() / BYTES_PER_UNIT) as u64;
+        } else if let Some(bytes) = value.downcast_ref::<CelBytes>() {
+            self.size += (bytes.inner().len() / BYTES_PER_UNIT) as u64;
+        } else if let Some(items) = value.downcast_ref::<CelList>() {
+            items.inner().iter().for_each(|item| self.visit(&**item));
+        } else if let Some(members) = value.downcast_ref::<CelMap>() {
+            #[expect(clippy::iter_over_hash_type, reason = "the result does not depend on the order")]
+            for (key, member) in members.inner() {
+                self.visit(key.inner());
+                self.visit(&**member);
+            }
+        } else if let Some(inner) = value.downcast_ref::<CelOptional>().and_then(CelOptional::inner) {
+            self.visit(inner);
+        } else if let Some(found) = value.downcast_ref::<Unavailable>()
+            && self.unavailable.as_ref().is_none_or(|first| found.path < first.path)
+        {
+            self.unavailable = Some(found.clone());
+        }
+    }
+}

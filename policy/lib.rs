@@ -1,0 +1,24 @@
+//! Decides what the rules of a cluster require of a plan. The operator and `kubectl ashlar policy test` share this code.
+//!
+//! - [`Rules`] holds the CEL rules of the PlanPolicies that [`cover`](covers) a Workspace, and its `autoWhen` expressions.
+//!   It evaluates them for a plan in the JSON format of `terraform show -json`.
+//! - [`tally`] counts PlanApprovals against approval requirements.
+//! - [`closure`] checks apply windows.
+//!
+//! # Invariants
+//!
+//! - This crate does no I/O and reads no clock.
+//! - An expression never sees a sensitive value, and its time and memory are limited in proportion to the plan's size.
+//! - A rule that cannot be evaluated is reported as inconclusive, never as not matching.
+
+mod approvals;
+mod document;
+mod expression;
+mod rules;
+mod selector;
+mod windows;
+
+pub use approvals::{Authors, Review, Shortfall, Tally, tally};
+pub use rules::{Rules, validate};
+pub use selector::covers;
+pub use windows::{Closure, closure};

@@ -1,0 +1,267 @@
+//! Evaluates the rules of PlanPolicies and a Workspace's `autoWhen` expressions for a plan.
+
+use ashlar_api::{ApprovalPolicy, ApprovalRequirement, Approval, PlanPolicySpec, PolicyRule, RuleEffect, RuleResult, escape_line};
+use jiff::Timestamp;
+use serde::{Deserialize, Serialize};
+use serde_json::Value as Json;
+
+use crate::{
+    document::Document,
+    expression::{Evaluator, Expression},
+    selector, windows,
+};
+
+/// The cost limit of a rule is `BASE_COST + COST_PER_PLAN_VALUE * size of the plan`.
+const BASE_COST: u64 = 1_000_000;
+const COST_PER_PLAN_VALUE: u64 = 10;
+const MAX_ADDRESSES: usize = 3;
+const MAX_MESSAGE_CHARS: usize = 600;
+
+/// The rules that apply to the plans of one Workspace.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+pub struct Rules {
+    /// Each rule with the name of its policy.
+    policy_rules: Vec<(String, PolicyRule)>,
+    auto_when: Vec<String>,
+}
+
+/// The outcome of a rule that did not simply pass.
+enum Finding {
+    /// Holds the addresses of the matching changes, if the rule selects changes.
+    Matched(Vec<String>),
+    Inconclusive(String),
+}
+
+impl Rules {
+    /// Collects the rules of these named policies, and the expressions of `approval` if its policy uses them.
+    pub fn new<'a>(policies: impl IntoIterator<Item = (&'a str, &'a PlanPolicySpec)>, approval: &Approval) -> Self {
+        let policy_rules = policies
+            .into_iter()
+            .flat_map(|(name, policy)| policy.rules.iter().map(|rule| (name.to_owned(), rule.clone())));
+        Self {
+            policy_rules: policy_rules.collect(),
+            auto_when: match approval.policy {
+                ApprovalPolicy::AutoWhen => approval.auto_when.clone(),
+                ApprovalPolicy::Manual | ApprovalPolicy::Auto => Vec::new(),
+            },
+        }
+    }
+
+    /// Whether there is nothing to evaluate.
+    pub fn is_empty(&self) -> bool {
+        self.policy_rules.is_empty() && self.auto_when.is_empty()
+    }
+
+    /// Encodes everything that can change the results of [`Self::evaluate`].
+    pub fn fingerprint(&self) -> String {
+        let mut rules = self.clone();
+        rules.policy_rules.iter_mut().for_each(|(_, rule)| rule.require = None);
+        serde_json::json!(rules).to_string()
+    }
+
+    /// The approvals that the rule of this result requires, if it is a `RequireApproval` rule of a policy.
+    pub fn requirement(&self, result: &RuleResult) -> Option<ApprovalRequirement> {
+        let (_, rule) = self
+            .policy_rules
+            .iter()
+            .find(|(policy, rule)| Some(policy) == result.policy.as_ref() && rule.name == result.rule)?;
+        (rule.effect == RuleEffect::RequireApproval).then(|| rule.require.clone().unwrap_or_default())
+    }
+
+    /// Returns the rules that match or are inconclusive, and the `autoWhen` expressions that are not true.
+    pub fn evaluate(&self, plan: &Json, namespace: &str, name: &str) -> Vec<RuleResult> {
+        let document = Document::new(plan, namespace, name);
+        let cost_limit = BASE_COST + COST_PER_PLAN_VALUE * document.size();
+        let mut results = Vec::new();
+        for (policy, rule) in &self.policy_rules {
+            let subject = format!("Rule {policy}/{}", rule.name);
+            let (inconclusive, message) = match evaluate_rule(rule, &document, cost_limit) {
+                None => continue,
+                Some(Finding::Inconclusive(cause)) => (true, format!("{subject} is inconclusive: {cause}.")),
+                Some(Finding::Matched(addresses)) => (false, describe_match(&subject, &addresses, rule)),
+            };
+            results.push(RuleResult {
+                policy: Some(policy.clone()),
+                rule: rule.name.clone(),
+                effect: rule.effect,
+                inconclusive,
+                message: bounded(&message),
+            });
+        }
+        // A tenant's expressions share one limit.
+        let evaluator = Evaluator::new(cost_limit);
+        for (index, source) in self.auto_when.iter().enumerate() {
+            let rule = format!("autoWhen[{index}]");
+            let outcome = compile(source, false)
+                .and_then(|expression| evaluator.evaluate(&expression, &document.variables(None)));
+            let message = match &outcome {
+                Ok(true) => continue,
+                Ok(false) => format!("{rule} is false: {:.200}.", source.trim()),
+                Err(cause) => format!("{rule} is inconclusive: {cause}."),
+            };
+            results.push(RuleResult {
+                policy: None,
+                rule,
+                effect: RuleEffect::RequireApproval,
+                inconclusive: outcome.is_err(),
+                message: bounded(&message),
+            });
+        }
+        results
+    }
+}
+
+/// Returns the mistakes in a policy that do not depend on a plan.
+pub fn validate(policy: &PlanPolicySpec) -> Vec<String> {
+    let rules = policy.rules.iter().filter_map(|rule| {
+        let error = compile_rule(rule).err()?;
+        Some(format!("rule {}: {error}", rule.name))
+    });
+    let windows = windows::closure(&policy.apply_windows, Timestamp::UNIX_EPOCH).err();
+    rules.chain(windows).chain(selector::covers(policy, &Default::default()).err()).collect()
+}
+
+fn compile(source: &str, has_change: bool) -> Result<Expression, String> {
+    let variables = ["plan", "workspace", "change"];
+    Expression::compile(source, &variables[..2 + usize::from(has_change)])
+}
+
+fn compile_rule(rule: &PolicyRule) -> Result<Expression, String> {
+    compile(rule.expression.as_deref().unwrap_or("true"), rule.changes.is_some())
+}
+
+/// A match on one change is conclusive, even if the expression fails for others.
+fn evaluate_rule(rule: &PolicyRule, document: &Document, cost_limit: u64) -> Option<Finding> {
+    let subjects: Vec<_> = match &rule.changes {
+        None => vec![None],
+        Some(selector) => document.changes.iter().filter(|change| change.is_selected(selector)).map(Some).collect(),
+    };
+    let expression = match compile_rule(rule) {
+        Ok(expression) => expression,
+        Err(error) => return (!subjects.is_empty()).then_some(Finding::Inconclusive(error)),
+    };
+    let evaluator = Evaluator::new(cost_limit);
+    let (mut matches, mut first_error) = (Vec::new(), None);
+    for change in subjects {
+        match (evaluator.evaluate(&expression, &document.variables(change)), change) {
+            (Ok(false), _) => {}
+            (Ok(true), None) => return Some(Finding::Matched(Vec::new())),
+            (Ok(true), Some(change)) => matches.push(change.address.clone()),
+            (Err(error), None) => first_error = Some(error),
+            (Err(error), Some(change)) => {
+                first_error.get_or_insert_with(|| format!("for {:.200}, {error}", change.address));
+            }
+        }
+    }
+    if matches.is_empty() { first_error.map(Finding::Inconclusive) } else { Some(Finding::Matched(matches)) }
+}
+
+fn describe_match(subject: &str, addresses: &[String], rule: &PolicyRule) -> String {
+    let mut text = format!("{subject} matches");
+    for (index, address) in addresses.iter().take(MAX_ADDRESSES).enumerate() {
+        text += &format!("{} {address:.100}", if index == 0 { "" } else { "," });
+    }
+    if addresses.len() > MAX_ADDRESSES {
+        text += &format!(" and {} more", addresses.len() - MAX_ADDRESSES);
+    }
+    match &rule.message {
+        Some(message) => format!("{text}: {}.", message.trim().trim_end_matches('.')),
+        None => text + ".",
+    }
+}
+
+fn bounded(message: &str) -> String {
+    escape_line(message).chars().take(MAX_MESSAGE_CHARS).collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::json;
+
+    use super::*;
+
+    fn plan() -> Json {
+        let change = |ty: &str, name: &str, actions: Json, after: Json| {
+            json!({"address": format!("{ty}.{name}"), "type": ty, "name": name, "mode": "managed",
+                   "change": {"actions": actions, "after": after, "after_unknown": {"id": true}}})
+        };
+        let mut moved = change("aws_vpc", "moved", json!(["no-op"]), json!({}));
+        moved["previous_address"] = json!("aws_vpc.old");
+        json!({
+            "resource_changes": [
+                change("aws_rule", "masked", json!(["update"]), json!({"port": "(sensitive value)"})),
+                change("aws_rule", "ssh", json!(["create"]), json!({"port": 22})),
+                change("aws_db", "main", json!(["create", "delete"]), json!({})),
+                change("aws_db", "same", json!(["no-op"]), json!({})),
+                moved,
+            ],
+            "action_invocations": [{"address": "action.aws_call.a", "type": "aws_call", "config_values": {"n": 1}}],
+            "output_changes": {"a": {"actions": ["no-op"]}, "b": {"actions": ["create"]}},
+        })
+    }
+
+    fn policy(mut rule: Json) -> PlanPolicySpec {
+        rule["name"] = json!("r");
+        rule["effect"] = json!("Deny");
+        serde_json::from_value(json!({"rules": [rule]})).unwrap()
+    }
+
+    #[track_caller]
+    fn check(rule: Json, expected: &str) {
+        let results = Rules::new([("p", &policy(rule))], &Approval::default()).evaluate(&plan(), "team", "app");
+        assert_eq!(results.iter().map(|result| &*result.message).collect::<String>(), expected);
+        assert!(results.iter().all(|result| result.inconclusive == expected.contains("inconclusive")));
+    }
+
+    #[test]
+    fn selectors_choose_changes() {
+        check(json!({"changes": {"actions": ["delete"]}}), "Rule p/r matches aws_db.main.");
+        check(json!({"changes": {"types": ["aws_d*"], "actions": ["replace"]}}), "Rule p/r matches aws_db.main.");
+        check(json!({"changes": {"actions": ["move", "invoke"]}}), "Rule p/r matches aws_vpc.moved, action.aws_call.a.");
+        check(json!({"changes": {"types": ["aws_d"]}}), "");
+        check(
+            json!({"changes": {}, "message": "No\nchanges."}),
+            "Rule p/r matches aws_rule.masked, aws_rule.ssh, aws_db.main and 2 more: No\\u000achanges.",
+        );
+    }
+
+    #[test]
+    fn a_replacement_counts_as_a_deletion() {
+        let counts = "[plan.creates, plan.updates, plan.deletes, plan.replaces, plan.moves, plan.invokes, plan.outputs]";
+        let expression = format!("{counts} == [2, 1, 1, 1, 1, 1, 1] && workspace.namespace == 'team'");
+        check(json!({"expression": expression}), "Rule p/r matches.");
+    }
+
+    #[test]
+    fn an_error_is_inconclusive_unless_another_change_matches() {
+        let rule = |port| json!({"changes": {"types": ["aws_rule"]}, "expression": format!("change.after.port == {port}")});
+        check(rule(22), "Rule p/r matches aws_rule.ssh.");
+        check(rule(80), "Rule p/r is inconclusive: for aws_rule.masked, change.after.port is masked as sensitive.");
+        check(
+            json!({"expression": "change.type == ''"}),
+            "Rule p/r is inconclusive: there is no variable \"change\"; use plan or workspace.",
+        );
+    }
+
+    #[test]
+    fn an_invalid_rule_affects_only_plans_that_it_selects() {
+        let rule = json!({"changes": {"types": ["other"]}, "expression": "("});
+        assert_eq!(validate(&policy(rule.clone())).len(), 1);
+        check(rule, "");
+    }
+
+    #[test]
+    fn auto_when_reports_expressions_that_are_not_true() {
+        let mut approval = Approval {
+            auto_when: ["plan.forgets == 0", "plan.deletes == 0", "plan.delets == 0"].map(String::from).into(),
+            ..Approval::default()
+        };
+        assert!(Rules::new([], &approval).is_empty());
+        approval.policy = ApprovalPolicy::AutoWhen;
+        let results = Rules::new([], &approval).evaluate(&plan(), "team", "app");
+        assert_eq!(
+            Vec::from_iter(results.iter().map(|result| &result.message)),
+            ["autoWhen[1] is false: plan.deletes == 0.", "autoWhen[2] is inconclusive: there is no field \"delets\"."]
+        );
+    }
+}
