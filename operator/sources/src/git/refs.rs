@@ -17,8 +17,7 @@ pub enum Reference {
     Commit(String),
     /// The newest version, as tags tell them, in a range as Flux has them: `>=1.0.0 <2.0.0`.
     Semver(String),
-    /// A tag, a branch or a commit, whichever there is, as `ref=` has it in a module's source; with `refs/…` that very
-    /// reference.
+    /// The `ref` parameter of a module source: a commit, or a name that `git checkout` resolves in a new clone.
     Name(String),
 }
 
@@ -53,12 +52,8 @@ impl Reference {
             Self::Branch(name) => vec![format!("refs/heads/{name}")],
             Self::Tag(name) => vec![format!("refs/tags/{name}")],
             Self::Semver(_) => vec!["refs/tags/".to_owned()],
-            Self::Name(name) if name.starts_with("refs/") => vec![name.clone()],
-            Self::Name(name) => vec![
-                "HEAD".to_owned(),
-                format!("refs/tags/{name}"),
-                format!("refs/heads/{name}"),
-            ],
+            Self::Name(name) if name.starts_with("refs/") => full_names(name),
+            Self::Name(name) => [vec!["HEAD".to_owned()], full_names(name)].concat(),
         }
     }
 
@@ -122,11 +117,9 @@ impl Refs {
             }
             Reference::Name(name) => full_id(name)
                 .map(|id| self.by_id(id))
-                .or_else(|| self.find(name).filter(|_| name.starts_with("refs/")))
-                .or_else(|| self.find(&format!("refs/tags/{name}")))
-                .or_else(|| self.find(&format!("refs/heads/{name}")))
+                .or_else(|| full_names(name).iter().find_map(|name| self.find(name)))
                 .or_else(|| {
-                    let short = (7..40).contains(&name.len()) && name.bytes().all(|b| b.is_ascii_hexdigit());
+                    let short = (4..40).contains(&name.len()) && name.bytes().all(|b| b.is_ascii_hexdigit());
                     short.then(|| Wanted::Short(name.to_ascii_lowercase()))
                 })
                 .ok_or_else(|| absent(format!("tag or branch {}", shown(name)))),
@@ -148,6 +141,29 @@ impl Refs {
             Wanted::Commit(id)
         }
     }
+}
+
+/// The references on the server that `name` can mean, in the order of gitrevisions(7).
+///
+/// Terraform resolves the name in a clone, where the server's branches also appear under the remote `origin`.
+fn full_names(name: &str) -> Vec<String> {
+    if matches!(name, "HEAD" | "@") {
+        return vec!["HEAD".to_owned()];
+    }
+    let mut names = if name.starts_with("refs/") {
+        vec![name.to_owned()]
+    } else {
+        Vec::from(["refs", "refs/tags", "refs/heads"].map(|prefix| format!("{prefix}/{name}")))
+    };
+    let remote_branch = ["refs/remotes/origin/", "remotes/origin/", "origin/"]
+        .into_iter()
+        .find_map(|prefix| name.strip_prefix(prefix))
+        .or((name == "origin").then_some("HEAD"));
+    names.extend(remote_branch.map(|branch| match branch {
+        "HEAD" => branch.to_owned(),
+        _ => format!("refs/heads/{branch}"),
+    }));
+    names
 }
 
 /// A whole name of a commit.

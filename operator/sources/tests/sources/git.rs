@@ -66,6 +66,29 @@ async fn every_kind_of_reference_is_found() {
     check(Reference::Commit(one.clone()), &one, "one").await;
     check(Reference::Name("v1.1.0".into()), &two, "two").await;
     check(Reference::Name("side".into()), &three, "three").await;
+    for name in [
+        "tags/v1.0.0",
+        "refs/tags/v1.0.0",
+        "heads/main",
+        "HEAD",
+        "@",
+        "origin",
+        "origin/HEAD",
+        "origin/side",
+        "remotes/origin/side",
+        "refs/remotes/origin/side",
+        &one[..5],
+    ] {
+        let clone = Work {
+            folder: place.root.path().join("clone"),
+        };
+        if !clone.folder.exists() {
+            work.git(&["clone", "--quiet", ".", clone.folder.to_str().unwrap()]);
+        }
+        let commit = clone.git(&["rev-parse", &format!("{name}^{{commit}}")]);
+        let text = clone.git(&["show", &format!("{commit}:main.tf")]);
+        check(Reference::Name(name.into()), &commit, &text).await;
+    }
     check(Reference::Name(two[..7].to_owned()), &two, "two").await;
     let absent = GitPlace::new(server.url("/r/.git"), Reference::Branch("nothing".into()));
     faulty(
@@ -259,6 +282,8 @@ async fn this_machines_git_fetches_the_same() {
             (Reference::Head, &two, "two"),
             (Reference::Tag("v1.0.0".into()), &one, "one"),
             (Reference::Name("main".into()), &two, "two"),
+            (Reference::Name("origin/main".into()), &two, "two"),
+            (Reference::Name("tags/v1.0.0".into()), &one, "one"),
             (Reference::Name(one[..9].to_owned()), &one, "one"),
             (Reference::Commit(one.clone()), &one, "one"),
             (Reference::Semver("1.x".into()), &one, "one"),
