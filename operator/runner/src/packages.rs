@@ -17,7 +17,7 @@ use ashlar_addr::{Module, Version};
 use ashlar_config::{FoundModule, ModuleRequest, source::clean};
 use ashlar_diag::{Diag, Diags};
 use ashlar_plan::PackagePin;
-use ashlar_sources::{Content, Fault, Fetcher, Keyring, ModuleFault, Pin, package_name};
+use ashlar_sources::{Content, Fault, Fetcher, Keyring, ModuleFault, Pin, check_unpacked, package_name};
 use ashlar_value::Dialect;
 use serde_json::Value as Json;
 
@@ -238,6 +238,9 @@ fn read(
         .strip_prefix(place)
         .unwrap_or(folder)
         .trim_start_matches('/');
+    check_unpacked(&content.folder.join(inner)).map_err(|error| {
+        Diags::from(Diag::error("Unreadable module directory", error.text).at(request.span))
+    })?;
     let files = read_folder(&content.folder.join(inner), folder, dialect).map_err(|error| {
         let detail = format!(
             "Cannot read the source directory {folder:?} of {}: {error}.",

@@ -86,7 +86,9 @@ pub fn unpack_into(folder: &Path, kind: &str, archive: File, limits: &Limits) ->
     })?;
     let mut tree = Tree::new(folder, limits, Instant::now() + limits.time);
     unpack(archive, kind, limits, &mut tree)?;
-    tree.finish()
+    let digest = tree.finish()?;
+    crate::check_unpacked(folder)?;
+    Ok(digest)
 }
 
 /// Unpacks an archive into a tree.

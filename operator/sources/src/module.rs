@@ -179,7 +179,10 @@ fn folder_of(source: &ModuleSource, package_folder: &str, content: &Content) -> 
         | ModuleSource::Remote(RemotePackage { folder, .. }) => folder,
     };
     let folder = format!("{package_folder}/{own}");
-    subfolder::expand(&content.folder, &folder).map_err(|fault| ModuleFault::new(Summary::NoFolder, fault))
+    let folder = subfolder::expand(&content.folder, &folder)
+        .map_err(|fault| ModuleFault::new(Summary::NoFolder, fault))?;
+    crate::check_unpacked(&content.folder.join(&folder))?;
+    Ok(folder)
 }
 
 /// A folder of this machine: whoever changes it wants that seen, as with Terraform, which makes a link.

@@ -15,6 +15,7 @@ use sha2::{Digest, Sha256};
 use crate::{
     fault::Fault,
     limits::{Limits, bytes},
+    omitted::MARKER,
 };
 
 /// Longest name of a file in bytes, as file systems have it, and longest path.
@@ -35,8 +36,8 @@ pub(crate) struct Tree {
     files: BTreeMap<String, Entry>,
     folders: BTreeSet<String>,
     links: BTreeMap<String, String>,
-    /// Names in lower case, for systems that do not tell cases apart, with the name as it was.
-    folded: BTreeMap<String, String>,
+    /// The symbolic links that could not be resolved safely.
+    omitted_links: BTreeSet<String>,
     entries: usize,
     /// Bytes that names may still come to, all together.
     names_left: usize,
@@ -59,7 +60,7 @@ impl Tree {
             files: BTreeMap::new(),
             folders: BTreeSet::new(),
             links: BTreeMap::new(),
-            folded: BTreeMap::new(),
+            omitted_links: BTreeSet::new(),
             entries: 0,
             names_left: limits
                 .files
@@ -72,6 +73,9 @@ impl Tree {
     /// Makes a folder, and those it is in.
     pub(crate) fn folder(&mut self, path: &str) -> Result<(), Fault> {
         let path = self.check(path)?;
+        if self.omit_invalid_name(&path)? {
+            return Ok(());
+        }
         // One that is made is counted there.
         if path.is_empty() || self.folders.contains(&path) {
             return self.count();
@@ -85,11 +89,14 @@ impl Tree {
         if path.is_empty() {
             return Err(Fault::refused("The package contains a file with an empty name."));
         }
+        if self.omit_invalid_name(&path)? {
+            return self.discard(content);
+        }
         self.count()?;
         if let Some((folder, _)) = path.rsplit_once('/') {
             self.make_folders(folder)?;
         }
-        self.fold(&path)?;
+        self.count_name(&path)?;
         if self.folders.contains(&path) || self.files.contains_key(&path) || self.links.contains_key(&path) {
             return Err(Fault::refused(format!(
                 "The package contains {} twice.",
@@ -103,7 +110,7 @@ impl Tree {
             .create_new(true)
             .mode(if program { 0o755 } else { 0o644 })
             .open(&target)
-            .map_err(unwritable)?;
+            .map_err(|error| creation_failed(&path, &error))?;
         let mut digest = Sha256::new();
         let mut buffer = vec![0; 64 << 10];
         let mut size = 0u64;
@@ -141,6 +148,9 @@ impl Tree {
     /// Notes a symbolic link; what it leads to takes its place in the end.
     pub(crate) fn link(&mut self, path: &str, target: &str) -> Result<(), Fault> {
         let path = self.check(path)?;
+        if self.omit_invalid_name(&path)? {
+            return Ok(());
+        }
         self.count()?;
         if target.len() > LONGEST_PATH {
             return Err(Fault::refused(format!(
@@ -152,7 +162,7 @@ impl Tree {
         if let Some((folder, _)) = path.rsplit_once('/') {
             self.make_folders(folder)?;
         }
-        self.fold(&path)?;
+        self.count_name(&path)?;
         if self.folders.contains(&path) || self.files.contains_key(&path) || self.links.contains_key(&path) {
             return Err(Fault::refused(format!(
                 "The package contains {} twice.",
@@ -161,6 +171,49 @@ impl Tree {
         }
         self.links.insert(path, target.to_owned());
         Ok(())
+    }
+
+    /// Records that an entry of `folder` is left out. The first message for a directory is retained.
+    pub(crate) fn omit(&mut self, folder: &str, message: &str) -> Result<(), Fault> {
+        let marker = self.check(&format!("./{folder}/{MARKER}"))?;
+        if self.files.contains_key(&marker) {
+            return self.count();
+        }
+        self.file(&marker, false, &mut message.as_bytes())
+    }
+
+    /// Omits a path that has a control character, and returns whether it did.
+    fn omit_invalid_name(&mut self, path: &str) -> Result<bool, Fault> {
+        let Some((before, _)) = path.split_once(char::is_control) else {
+            return Ok(false);
+        };
+        let message = format!(
+            "The package contains a path that includes a control character: {}. Rename it.",
+            shown(path)
+        );
+        self.omit(before.rsplit_once('/').map_or("", |(folder, _)| folder), &message)?;
+        Ok(true)
+    }
+
+    /// Reads the content of an omitted file, which still counts against the size limit.
+    fn discard(&mut self, content: &mut dyn Read) -> Result<(), Fault> {
+        let available = self.limits.unpacked_bytes.saturating_sub(self.written);
+        let mut limited = content.take(available.saturating_add(1));
+        self.written += io::copy(&mut limited, &mut io::sink()).map_err(broken)?;
+        if self.written > self.limits.unpacked_bytes {
+            return Err(too_large(&self.limits));
+        }
+        Ok(())
+    }
+
+    /// Omits a symbolic link. `problem` completes a sentence about it.
+    fn omit_link(&mut self, path: &str, problem: &str) -> Result<(), Fault> {
+        self.omitted_links.insert(path.to_owned());
+        let message = format!(
+            "The symbolic link {} {problem}. Remove the link, or replace it with a copy of its target.",
+            shown(path)
+        );
+        self.omit(path.rsplit_once('/').map_or("", |(folder, _)| folder), &message)
     }
 
     /// Takes in what lies in a folder of this machine, but entries with the names that are left out.
@@ -233,27 +286,16 @@ impl Tree {
         patient: bool,
     ) -> Result<bool, Fault> {
         let folder = path.rsplit_once('/').map_or("", |(folder, _)| folder);
-        let leads_out = || {
-            Fault::refused(format!(
-                "The symbolic link {} points outside the package, to {}.",
-                shown(path),
-                shown(target)
-            ))
+        let is_omitted = |target: &String| {
+            let ends = target.match_indices('/').map(|(end, _)| end);
+            ends.chain([target.len()])
+                .filter_map(|end| target.get(..end))
+                .any(|prefix| self.omitted_links.contains(prefix))
         };
-        if target.starts_with('/') {
-            return Err(leads_out());
-        }
-        let mut parts: Vec<&str> = folder.split('/').filter(|part| !part.is_empty()).collect();
-        for part in target.split('/') {
-            match part {
-                "" | "." => {}
-                ".." => {
-                    parts.pop().ok_or_else(leads_out)?;
-                }
-                part => parts.push(part),
-            }
-        }
-        let target = parts.join("/");
+        let Some(target) = resolve_link(folder, target).filter(|target| !is_omitted(target)) else {
+            let problem = format!("points outside the package, through {}", shown(target));
+            return self.omit_link(path, &problem).map(|()| true);
+        };
         if let Some(entry) = self.files.get(&target).cloned() {
             self.copy(&target, path, entry)?;
             return Ok(true);
@@ -269,11 +311,8 @@ impl Tree {
         }
         if found {
             if target.is_empty() || path.starts_with(&inside) {
-                return Err(Fault::refused(format!(
-                    "The symbolic link {} in the package points to one of its parent directories, which \
-                     creates a cycle.",
-                    shown(path)
-                )));
+                let problem = "points to one of its parent directories, which creates a cycle";
+                return self.omit_link(path, problem).map(|()| true);
             }
             self.make_folders(path)?;
             let below: Vec<(String, Entry)> = self
@@ -295,8 +334,6 @@ impl Tree {
         let source = self.folder.join(from);
         let mut content =
             fs::File::open(source).map_err(|error| Fault::local("Failed to unpack the package", &error))?;
-        // Its name was taken by the link already.
-        self.folded.remove(&to.to_lowercase());
         self.file(to, entry.program, &mut content)
     }
 
@@ -313,9 +350,6 @@ impl Tree {
         }
         if path.len() > LONGEST_PATH {
             return refuse("is longer than 4096 bytes");
-        }
-        if path.chars().any(|c| c == '\0' || c.is_control()) {
-            return refuse("includes a control character");
         }
         let mut parts = Vec::new();
         for part in path.split('/') {
@@ -370,32 +404,48 @@ impl Tree {
                 continue;
             }
             self.count()?;
-            self.fold(folder)?;
+            self.count_name(folder)?;
             if self.files.contains_key(folder) || self.links.contains_key(folder) {
                 let path = shown(folder);
                 return Err(Fault::refused(format!(
                     "The package contains {path} both as a directory and as a file or link."
                 )));
             }
-            fs::create_dir(self.folder.join(folder))
-                .map_err(|error| Fault::local("Failed to unpack the package", &error))?;
+            fs::create_dir(self.folder.join(folder)).map_err(|error| creation_failed(folder, &error))?;
             self.folders.insert(folder.to_owned());
         }
         Ok(())
     }
+}
 
-    /// Refuses two names that differ in case only: on some systems they are one file.
-    fn fold(&mut self, path: &str) -> Result<(), Fault> {
-        self.count_name(path)?;
-        match self.folded.insert(path.to_lowercase(), path.to_owned()) {
-            Some(other) if other != path => Err(Fault::refused(format!(
-                "The package contains two paths that differ only in case: {} and {}. Rename one of them.",
-                shown(&other),
-                shown(path)
-            ))),
-            _ => Ok(()),
+/// The path in the package of a link's target, or `None` if the target is outside.
+fn resolve_link(folder: &str, target: &str) -> Option<String> {
+    if target.starts_with('/') {
+        return None;
+    }
+    let mut parts: Vec<&str> = folder.split('/').filter(|part| !part.is_empty()).collect();
+    for part in target.split('/') {
+        match part {
+            "" | "." => {}
+            ".." => {
+                parts.pop()?;
+            }
+            part => parts.push(part),
         }
     }
+    Some(parts.join("/"))
+}
+
+/// Duplicates are rejected earlier, so an existing entry has a name that this file system treats as equal.
+fn creation_failed(path: &str, error: &io::Error) -> Fault {
+    if error.kind() != io::ErrorKind::AlreadyExists {
+        return Fault::local("Failed to unpack the package", error);
+    }
+    Fault::refused(format!(
+        "The package contains {} and another path that differs only in case. Rename one of them, or move the \
+         cache to a case-sensitive file system.",
+        shown(path)
+    ))
 }
 
 /// What stands for a file in the digest of its tree.

@@ -68,6 +68,7 @@ pub(crate) async fn run(args: &PlanArgs, printer: &Printer) -> anyhow::Result<Ex
         (None, None) => workdir::copy(&downloader.source().await?.folder, &workdir, printer)?,
     }
     let root = workdir::root_module(&workdir, spec.source.path.as_deref())?;
+    ashlar_sources::check_unpacked(&root)?;
     let files = inputs::files_in(&root, preview.options().dialect)?;
     ensure!(
         !files.is_empty(),

@@ -22,6 +22,7 @@ fn unpacked(bytes: &[u8], kind: Kind, limits: &Limits) -> Result<Vec<String>, St
         1,
         "nothing lies beside"
     );
+    let outcome = outcome.and_then(|_| crate::check_unpacked(&folder));
     outcome.map_err(|fault| fault.text)?;
     let mut names: Vec<String> = fs::read_dir(&folder)
         .unwrap()

@@ -142,12 +142,13 @@ impl Objects {
             }
             for entry in TreeRefIter::from_bytes(&data, gix_hash::Kind::Sha1) {
                 let entry = entry.map_err(|_| damaged())?;
-                let name = std::str::from_utf8(entry.filename).map_err(|_| {
+                let Ok(name) = std::str::from_utf8(entry.filename) else {
                     let name = shown(&String::from_utf8_lossy(entry.filename));
-                    Fault::refused(format!(
-                        "The repository contains a file name that is not UTF-8: {name}."
-                    ))
-                })?;
+                    let message =
+                        format!("The repository contains a file name that is not UTF-8: {name}. Rename it.");
+                    tree.omit(&folder, &message)?;
+                    continue;
+                };
                 // As git: nothing of its own can come out of a repository.
                 let own = name.trim_end_matches(['.', ' ']).eq_ignore_ascii_case(".git");
                 if own || name.contains('/') || matches!(name, "" | "." | "..") {

@@ -28,7 +28,7 @@ fn make_with(limits: &Limits, build: impl FnOnce(&mut Tree) -> Result<(), Fault>
     list(&folder, "", &mut names);
     Made {
         _place: place,
-        outcome: built.map(|_| names),
+        outcome: built.and_then(|_| crate::check_unpacked(&folder)).map(|()| names),
         digest: found,
     }
 }
@@ -100,12 +100,13 @@ fn nothing_is_there_twice() {
     refused("both as a directory", |tree| {
         tree.link("a", "b").and_then(|()| file(tree, "a/x"))
     });
-    refused("differ only in case", |tree| {
-        file(tree, "a/main.tf").and_then(|()| file(tree, "a/MAIN.tf"))
-    });
-    refused("differ only in case", |tree| {
-        file(tree, "A/x").and_then(|()| file(tree, "a/y"))
-    });
+    if cfg!(target_os = "linux") {
+        sound(&["A/x", "a/X", "a/x"], |tree| {
+            ["a/x", "a/X", "A/x"]
+                .into_iter()
+                .try_for_each(|name| file(tree, name))
+        });
+    }
     sound(&["a/x", "a/y"], |tree| {
         file(tree, "a/x").and_then(|()| file(tree, "a/y"))
     });
@@ -236,4 +237,28 @@ fn folders_that_are_only_implied_are_counted_and_so_are_names() {
     assert!(told.contains("combined length"), "{told}");
     let told = fails(&|tree| tree.link("l", &"n/".repeat(3000)));
     assert!(told.contains("longer than 4096 bytes"), "{told}");
+}
+
+#[test]
+fn an_omitted_entry_fails_only_the_directories_that_contain_it() {
+    let made = make(|tree| {
+        tree.file("good/main.tf", false, &mut &b"x"[..])?;
+        tree.file("icons/Icon\r", false, &mut &b"x"[..])?;
+        tree.link("shared/main.tf", "/opt/main.tf")?;
+        tree.link("chained/main.tf", "../shared/main.tf")?;
+        tree.link("copied", "shared")?;
+        tree.link("loop/up", "..")
+    });
+    let check = |directory: &str| crate::check_unpacked(&made._place.path().join("tree").join(directory));
+    assert_eq!(check("good"), Ok(()));
+    for (directory, part) in [
+        ("icons", "control character"),
+        ("shared", "\"shared/main.tf\" points outside"),
+        ("chained", "\"chained/main.tf\" points outside"),
+        ("copied", "\"shared/main.tf\" points outside"),
+        ("loop", "cycle"),
+    ] {
+        let error = check(directory).unwrap_err();
+        assert!(error.text.contains(part), "{directory}: {error}");
+    }
 }

@@ -483,13 +483,16 @@ async fn links_and_programs_keep_their_meaning() {
     assert_eq!(files(&content), some(&want));
     let mode = |name: &str| content.folder.join(name).metadata().unwrap().permissions().mode() & 0o111;
     assert!(mode("again/link") != 0 && mode("folder/a") == 0);
-    symlink("/etc/passwd", work.folder.join("out")).unwrap();
+    symlink(place.root.path(), work.folder.join("out")).unwrap();
+    let not_utf8 = <std::ffi::OsStr as std::os::unix::ffi::OsStrExt>::from_bytes(b"caf\xe9");
+    work.write("latin/a", "a");
+    std::fs::write(work.folder.join("latin").join(not_utf8), "").unwrap();
     work.commit();
-    faulty(
-        place.fetcher.git(&repository, &public()).await,
-        FaultKind::Refused,
-        "outside the package",
-    );
+    let content = place.fetcher.git(&repository, &public()).await.unwrap();
+    let check = |directory: &str| ashlar_sources::check_unpacked(&content.folder.join(directory));
+    assert_eq!(check("folder"), Ok(()));
+    faulty(check("."), FaultKind::Refused, "outside the package");
+    faulty(check("latin"), FaultKind::Refused, "not UTF-8");
 }
 
 #[tokio::test(flavor = "multi_thread")]

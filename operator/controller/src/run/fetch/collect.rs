@@ -92,6 +92,11 @@ pub(super) fn readable_directories(
     if !complete || reads_parent {
         return [".".to_owned()].into();
     }
+    module_paths(tree, root)
+}
+
+/// The directories of the root module and all child modules, relative to the source.
+pub(super) fn module_paths(tree: &Tree, root: &str) -> BTreeSet<String> {
     let directories = tree
         .members
         .values()

@@ -137,6 +137,7 @@ impl RootPackage {
                 revision,
             });
         }
+        ashlar_sources::check_unpacked(&directory)?;
         let unreadable = |error| FetchError::Unreadable(path.to_owned(), error);
         let files = read_folder(&directory, "", dialect).map_err(unreadable)?;
         if files.is_empty() {

@@ -17,11 +17,11 @@ use ashlar_config::{Tree, load};
 use ashlar_diag::Sources;
 use ashlar_eval::{Subject, references};
 use ashlar_runner::{Laid, bounded, until_stopped};
-use ashlar_sources::Fetcher;
+use ashlar_sources::{Fetcher, check_unpacked};
 use tokio::time::{Instant, timeout};
 
 use self::{
-    collect::{collect, readable_directories},
+    collect::{collect, find_mount, module_paths, readable_directories},
     download::{Download, RootPackage, download, latest_revision},
     error::FetchError,
     modules::ModuleLoader,
@@ -175,6 +175,11 @@ fn load_blocking(
     }
     if let Some(error) = loader.error {
         return Err(error);
+    }
+    for directory in module_paths(&tree, &request.path) {
+        if let Some((mount, inner)) = find_mount(&loader.mounts, &directory) {
+            check_unpacked(&mount.content.join(inner))?;
+        }
     }
     let mut bundle = match package {
         RootPackage::Inline(inline) => {
