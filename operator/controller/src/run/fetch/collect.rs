@@ -1,7 +1,9 @@
 //! Collects the files of a bundle from the source cache.
 //!
 //! A bundle holds everything below the root module and each child module, because functions and providers read there. It
-//! holds the whole source if a configuration file contains `..` outside a module's `source`.
+//! holds the whole source if one of the source's own files has a path with `..` outside a module's `source`.
+//!
+//! Downloaded packages are mounted below the root module, so a bundle always holds them completely.
 
 use std::{
     collections::{BTreeSet, HashSet},
@@ -83,11 +85,14 @@ pub(super) fn readable_directories(
         })
         .collect();
     let reads_parent = sources.iter().any(|(file, source)| {
-        parent_segments(&source.text).any(|offset| {
-            !local_sources
-                .iter()
-                .any(|span| span.file == file && (span.start as usize..span.end as usize).contains(&offset))
-        })
+        let is_downloaded = source.name.starts_with(".terraform/modules/");
+        parent_segments(&source.text)
+            .filter(|&offset| !is_downloaded || follows_root_path(&source.text, offset))
+            .any(|offset| {
+                !local_sources.iter().any(|span| {
+                    span.file == file && (span.start as usize..span.end as usize).contains(&offset)
+                })
+            })
     });
     if !complete || reads_parent {
         return [".".to_owned()].into();
@@ -104,15 +109,23 @@ pub(super) fn module_paths(tree: &Tree, root: &str) -> BTreeSet<String> {
     directories.chain([clean(root)]).collect()
 }
 
-/// The offsets of every run of exactly two dots. Three dots are HCL's expansion symbol.
+/// The offsets of every `..` that can be a path segment. Three dots are HCL's expansion symbol.
 fn parent_segments(text: &str) -> impl Iterator<Item = usize> {
-    let is_dot = |offset: usize| text.as_bytes().get(offset) == Some(&b'.');
-    (0..text.len()).filter(move |&offset| {
-        is_dot(offset)
-            && is_dot(offset + 1)
-            && !is_dot(offset + 2)
-            && !offset.checked_sub(1).is_some_and(is_dot)
-    })
+    let in_name = |offset: usize| {
+        let byte = text.as_bytes().get(offset);
+        byte.is_some_and(|byte| *byte == b'.' || byte.is_ascii_alphanumeric())
+    };
+    text.match_indices("..")
+        .map(|(offset, _)| offset)
+        .filter(move |&offset| !in_name(offset + 2) && !offset.checked_sub(1).is_some_and(in_name))
+}
+
+/// Whether the path segment at `offset` starts in the root module's directory.
+fn follows_root_path(text: &str, offset: usize) -> bool {
+    let before = text.get(..offset).unwrap_or_default();
+    ["${path.root}/", "${path.cwd}/", "file(\"", "fileset(\""]
+        .iter()
+        .any(|start| before.ends_with(start))
 }
 
 /// Reads all files below `directories`, including the packages that are mounted below them.

@@ -18,6 +18,7 @@ use crate::model::{
 };
 
 /// The package that contains the root module.
+#[derive(Clone)]
 pub(super) enum RootPackage {
     Inline(Arc<Bundle>),
     Cached(Content),

@@ -49,7 +49,8 @@ pub(crate) enum FetchError {
     TooManyPackages,
     #[error(
         "The files that a plan can read exceed {} MiB, or {} MiB including repeated modules. Move the root module \
-         to a directory without unrelated files, and set spec.source.path to it.",
+         to a directory without unrelated files, and set spec.source.path to it. The whole source counts if \
+         the configuration is invalid or has a file path that contains \"..\".",
         MAX_BUNDLE_BYTES >> 20,
         MAX_EXPANDED_BYTES >> 20
     )]

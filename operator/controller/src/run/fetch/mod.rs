@@ -86,7 +86,7 @@ async fn fetch(
         &request.source_credentials()?,
     )
     .await?;
-    let loaded = load_modules(session, package, request).await?;
+    let loaded = load_modules(session, package, request, Scope::Readable).await?;
     let fetched = FetchedRevision {
         revision,
         digest,
@@ -121,10 +121,27 @@ pub(super) async fn load_fetched(
             download.package
         }
     };
-    let bundle = load_modules(session, package, request).await?.bundle;
     let matches = |content: Vec<u8>| session.env.keys.keyed_hash(&content) == fetched.config_digest;
-    let unchanged = matches(canonical(bundle.parts())) || matches(canonical(bundle.parts_without_modes()));
-    if unchanged { Ok(bundle) } else { Err(changed()) }
+    let is_unchanged = |bundle: &Bundle| {
+        matches(canonical(bundle.parts())) || matches(canonical(bundle.parts_without_modes()))
+    };
+    let loaded = load_modules(session, package.clone(), request, Scope::Readable).await?;
+    if is_unchanged(&loaded.bundle) {
+        return Ok(loaded.bundle);
+    }
+    // Earlier releases selected the whole source in more cases, and their digests remain valid until the next fetch.
+    match load_modules(session, package, request, Scope::WholeSource).await {
+        Ok(loaded) if is_unchanged(&loaded.bundle) => Ok(loaded.bundle),
+        Ok(_) | Err(FetchError::TooLarge) => Err(changed()),
+        Err(error) => Err(error),
+    }
+}
+
+/// Which files of a downloaded source a bundle holds.
+#[derive(Clone, Copy)]
+enum Scope {
+    Readable,
+    WholeSource,
 }
 
 struct Loaded {
@@ -138,16 +155,20 @@ async fn load_modules(
     session: &RunSession,
     package: RootPackage,
     request: &FetchRequest,
+    scope: Scope,
 ) -> Result<Loaded, FetchError> {
     let (fetcher, request) = (session.env.shared.fetcher.clone(), request.clone());
     let deadline = Instant::now() + session.timeout;
-    tokio::task::spawn_blocking(move || bounded(|| load_blocking(&package, &request, fetcher, deadline)))
-        .await?
+    tokio::task::spawn_blocking(move || {
+        bounded(|| load_blocking(&package, &request, scope, fetcher, deadline))
+    })
+    .await?
 }
 
 fn load_blocking(
     package: &RootPackage,
     request: &FetchRequest,
+    scope: Scope,
     fetcher: Fetcher,
     deadline: Instant,
 ) -> Result<Loaded, FetchError> {
@@ -191,7 +212,10 @@ fn load_blocking(
             }
         }
         RootPackage::Cached(_) => {
-            let directories = readable_directories(&tree, &request.path, &sources, !diags.has_errors());
+            let directories = match scope {
+                Scope::Readable => readable_directories(&tree, &request.path, &sources, !diags.has_errors()),
+                Scope::WholeSource => [".".to_owned()].into(),
+            };
             let bundle = collect(&loader.mounts, &directories)?;
             if directories.contains(".") {
                 bundle
@@ -277,7 +301,14 @@ mod tests {
                 Reach::guarded(Vec::new()),
             )
             .unwrap();
-            load_blocking(&RootPackage::Inline(bundle), &request, fetcher, Instant::now()).map(|loaded| {
+            load_blocking(
+                &RootPackage::Inline(bundle),
+                &request,
+                Scope::Readable,
+                fetcher,
+                Instant::now(),
+            )
+            .map(|loaded| {
                 assert!(loaded.depends_on_variables);
                 Vec::from_iter(loaded.bundle.modules.unwrap().folders.into_values()).join(" ")
             })

@@ -13,10 +13,10 @@ struct Known(&'static [(&'static str, &'static str)]);
 
 impl Library for Known {
     fn find(&mut self, request: &ModuleRequest<'_>) -> Result<FoundModule, Diags> {
-        let ModuleSource::Local(path) = request.source else {
-            return Err(Diags::new());
+        let directory = match request.source {
+            ModuleSource::Local(path) => clean(&format!("{}/{path}", request.from)),
+            _ => ".terraform/modules/a".to_owned(),
         };
-        let directory = clean(&format!("{}/{path}", request.from));
         let found = self.0.iter().find(|(known, _)| **known == directory);
         let (_, text) = found.ok_or_else(|| Diags::from(Diag::error("Lost", "It is not there.")))?;
         let name = format!("{directory}/main.tf");
@@ -63,6 +63,24 @@ fn a_parent_path_makes_the_whole_source_readable() {
     check(
         "module \"a\" {\n  source = \"./a\"\n}\n",
         &[("a", "output \"x\" {\n  value = \"${path.module}/../x\"\n}\n")],
+        &["."],
+    );
+    check("# Ports 1..10, and so on..\n", &[], &["deploy/prod"]);
+    let remote = "module \"a\" {\n  source = \"example/a/aws\"\n}\n";
+    check(
+        remote,
+        &[(
+            ".terraform/modules/a",
+            "locals {\n  x = \"${path.module}/../../templates/x\"\n}\n",
+        )],
+        &["deploy/prod", "deploy/prod/.terraform/modules/a"],
+    );
+    check(
+        remote,
+        &[(
+            ".terraform/modules/a",
+            "locals {\n  x = \"${path.root}/../x\"\n}\n",
+        )],
         &["."],
     );
     check("output {", &[], &["."]);
