@@ -59,6 +59,8 @@ struct Inner {
     /// As Terraform lays it out: `plugin_cache_dir`.
     plugin_cache: Option<PathBuf>,
     digests: Digests,
+    /// Whether to reject the providers for which OpenTofu's registry has no key.
+    requires_signatures: bool,
     teller: Box<Teller>,
     lists: Mutex<Lists>,
     /// One permit per package that may be fetched at once, by all runs.
@@ -103,6 +105,7 @@ impl Installer {
             client,
             plugin_cache: None,
             digests: Digests::default(),
+            requires_signatures: false,
             teller: Box::new(|_| ()),
             lists: Mutex::default(),
             fetches: Arc::new(tokio::sync::Semaphore::new(Self::FETCHES)),
@@ -132,6 +135,12 @@ impl Installer {
     #[must_use]
     pub fn with_digests_in(self, folder: PathBuf) -> Self {
         self.with(|inner| inner.digests = Digests::kept_in(folder))
+    }
+
+    /// Rejects the providers for which OpenTofu's registry has no signing key. Call this before cloning the installer.
+    #[must_use]
+    pub fn with_required_signatures(self, required: bool) -> Self {
+        self.with(|inner| inner.requires_signatures = required)
     }
 
     fn with(mut self, change: impl FnOnce(&mut Inner)) -> Self {
@@ -287,7 +296,7 @@ impl Installer {
         let one = self.one(&source.0.join("\n"));
         // Whoever comes second finds what the first one kept.
         let _one = one.lock().await;
-        if let Some(found) = self.kept(&source, wanted).await? {
+        if let Some(found) = self.kept(&source, location, wanted).await? {
             return Ok(found);
         }
         Ok(self.fetch(&source, location, wanted).await?.0)

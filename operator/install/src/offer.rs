@@ -30,10 +30,10 @@ pub(crate) struct Offer {
 /// What a package must be, and who says so.
 #[derive(Clone, Debug)]
 pub(crate) enum Proof {
-    /// Whoever made it signed it.
-    Signed {
-        /// With which key.
-        key: String,
+    /// A registry lists its checksum.
+    Registry {
+        /// The key that signed the list, or `None` if OpenTofu's registry has no key for the provider.
+        key: Option<String>,
         /// `zh:` of this package.
         archive: String,
         /// `zh:` of the packages for all platforms.
@@ -48,10 +48,10 @@ impl Proof {
     /// fault is what it should have.
     pub(crate) fn judge_archive(&self, archive: &str) -> Result<(), String> {
         match self {
-            Self::Signed {
+            Self::Registry {
                 archive: promised, ..
             } if promised == archive => Ok(()),
-            Self::Signed {
+            Self::Registry {
                 archive: promised, ..
             } => Err(promised.clone()),
             Self::Told(told)
@@ -68,8 +68,8 @@ impl Proof {
     /// Is it the package with these hashes, which are all that it has? The fault is what it should have.
     pub(crate) fn judge(&self, hashes: &Hashes) -> Result<(), String> {
         let told = match self {
-            Self::Signed { archive, .. } if hashes.contains(archive) => return Ok(()),
-            Self::Signed { archive, .. } => return Err(archive.clone()),
+            Self::Registry { archive, .. } if hashes.contains(archive) => return Ok(()),
+            Self::Registry { archive, .. } => return Err(archive.clone()),
             Self::Told(told) => told,
         };
         let known: Vec<&str> = told
@@ -88,7 +88,7 @@ impl Proof {
     /// Whose key signed it, if one did.
     pub(crate) fn key(&self) -> Option<String> {
         match self {
-            Self::Signed { key, .. } => Some(key.clone()),
+            Self::Registry { key, .. } => key.clone(),
             Self::Told(_) => None,
         }
     }
@@ -96,7 +96,7 @@ impl Proof {
     /// Hashes that are as good as the package's own, for other platforms.
     pub(crate) fn vouched(&self) -> Hashes {
         match self {
-            Self::Signed { all, .. } => all.clone(),
+            Self::Registry { all, .. } => all.clone(),
             // A mirror's word is taken for what it hands out, not for what others do.
             Self::Told(_) => Hashes::new(),
         }

@@ -2,9 +2,11 @@
 //!
 //! Source: Terraform `internal/getproviders/registry_client.go`. A package's list of checksums must be signed by one of the keys
 //! that the registry names, and have the checksum that the registry tells; only then is the package fetched.
+//!
+//! OpenTofu's registry has no key for some providers. As in OpenTofu, their checksums are trusted without a signature.
 
 use ashlar_addr::{Provider, Version};
-use ashlar_sources::{Client, Endpoint, FaultKind};
+use ashlar_sources::{Client, Endpoint, FaultKind, PublicRegistry};
 use serde::Deserialize;
 
 use crate::{
@@ -49,15 +51,13 @@ struct Told {
     download_url: String,
     shasum: String,
     shasums_url: String,
-    shasums_signature_url: String,
-    #[serde(default)]
-    signing_keys: Keys,
+    shasums_signature_url: Option<String>,
+    signing_keys: Option<Keys>,
 }
 
-#[derive(Default, Deserialize)]
+#[derive(Deserialize)]
 struct Keys {
-    #[serde(default)]
-    gpg_public_keys: Vec<Key>,
+    gpg_public_keys: Option<Vec<Key>>,
 }
 
 #[derive(Deserialize)]
@@ -210,18 +210,20 @@ impl<'a> Registry<'a> {
         let named = |text: &str| reply.names(text).map_err(|fault| self.query(fault));
         let package = named(&told.download_url)?;
         let list = self.small(&named(&told.shasums_url)?).await?;
-        let seal = self.small(&named(&told.shasums_signature_url)?).await?;
-        let keys: Vec<String> = told
-            .signing_keys
-            .gpg_public_keys
-            .into_iter()
-            .map(|key| key.ascii_armor)
-            .collect();
-        let key = signature::check(&list, &seal, &keys).map_err(|error| InstallError::Signature {
-            provider: self.provider.clone(),
-            version: version.clone(),
-            error,
-        })?;
+        let keys = told.signing_keys.and_then(|keys| keys.gpg_public_keys);
+        let keys: Vec<String> = keys.into_iter().flatten().map(|key| key.ascii_armor).collect();
+        let key = if keys.is_empty() && *self.provider.host == *PublicRegistry::OpenTofu.host() {
+            None
+        } else {
+            let url = told.shasums_signature_url.as_deref();
+            let url = url.ok_or_else(|| self.nonsense("the shasums_signature_url field is missing"))?;
+            let signed = signature::check(&list, &self.small(&named(url)?).await?, &keys);
+            Some(signed.map_err(|error| InstallError::Signature {
+                provider: self.provider.clone(),
+                version: version.clone(),
+                error,
+            })?)
+        };
         sums::check(&list, &told.filename, &told.shasum).map_err(|error| InstallError::Sums {
             provider: self.provider.clone(),
             version: version.clone(),
@@ -229,7 +231,7 @@ impl<'a> Registry<'a> {
         })?;
         Ok(Offer {
             package: Parcel::Http(package),
-            proof: Proof::Signed {
+            proof: Proof::Registry {
                 key,
                 archive: hash::of_sum(&told.shasum),
                 all: sums::hashes(&list),

@@ -25,6 +25,11 @@ pub enum SignatureError {
     /// None of the keys made it.
     #[error("the checksum file is not signed by any key that the registry lists")]
     Unknown,
+    /// The registry has no key for the provider, and unsigned providers are not allowed.
+    #[error(
+        "the registry has no signing key for this provider, and OPENTOFU_ENFORCE_GPG_VALIDATION requires one"
+    )]
+    Required,
     /// The key was revoked.
     #[error("the checksum file is signed by the revoked key {0}")]
     Revoked(String),

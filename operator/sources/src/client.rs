@@ -14,6 +14,7 @@ use crate::{
     fault::Fault,
     http::{HttpClient, Request, Response},
     limits::Limits,
+    public_registry::PublicRegistry,
     reach::Reach,
 };
 
@@ -83,6 +84,11 @@ impl Client {
     /// Until when something that begins now must be done.
     pub fn deadline(&self) -> Instant {
         Instant::now() + self.web.limits.time
+    }
+
+    /// The host that serves the providers on `host`, given the choice of public registry.
+    pub fn registry_host<'a>(&self, host: &'a str, public: PublicRegistry) -> &'a str {
+        public.resolve(host, &self.ring)
     }
 
     /// Where a host has its registry of providers.

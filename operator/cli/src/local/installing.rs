@@ -25,7 +25,7 @@ pub(crate) fn installer(place: &Place, dir: &Path, printer: &Printer) -> anyhow:
         false => None,
     };
     let teller = *printer;
-    Ok(Installer::new(installation, cache, client)
+    Ok(configured(installation, cache, client)?
         .with_plugin_cache(config.plugin_cache)
         .with_digests_in(cache_folder(dir).join("digests"))
         .telling(move |notice| tell(&teller, &notice)))
@@ -43,7 +43,14 @@ pub(crate) fn from_one_place(location: Location, dir: &Path, printer: &Printer) 
         ..Installation::default()
     };
     let teller = *printer;
-    Ok(Installer::new(installation, cache, client).telling(move |notice| tell(&teller, &notice)))
+    Ok(configured(installation, cache, client)?.telling(move |notice| tell(&teller, &notice)))
+}
+
+/// An installer with the settings from the environment.
+fn configured(installation: Installation, cache: Cache, client: Option<Client>) -> anyhow::Result<Installer> {
+    let requires_signatures =
+        std::env::var("OPENTOFU_ENFORCE_GPG_VALIDATION").is_ok_and(|value| value == "true");
+    Ok(Installer::new(installation, cache, client).with_required_signatures(requires_signatures))
 }
 
 /// What talks to registries and mirrors, as patient as Terraform is told to be.
@@ -130,7 +137,7 @@ fn tell(printer: &Printer, notice: &Notice) {
         Notice::Fetched(provider, version, key) => {
             let by = match key {
                 Some(key) => format!("signed, key ID {key}"),
-                None => "unsigned, from a mirror".to_owned(),
+                None => "unsigned".to_owned(),
             };
             printer.note(&format!(
                 "Installed {} v{version} ({by}).",

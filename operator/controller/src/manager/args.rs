@@ -228,6 +228,9 @@ pub struct ProviderArgs {
     /// Allow provider downloads. If false, only filesystem mirrors and sidecars are used.
     #[arg(long, env = "ASHLAR_PROVIDER_DOWNLOADS", default_value_t = true, action = clap::ArgAction::Set)]
     pub provider_downloads: bool,
+    /// Reject the providers for which OpenTofu's registry has no signing key. Other registries always need a signature.
+    #[arg(long, env = "OPENTOFU_ENFORCE_GPG_VALIDATION")]
+    pub require_provider_signatures: bool,
     /// Mount path of a Secret for provider downloads. Its optional keys are terraformrc or terraformrc.json (CLI
     /// configuration), .dockerconfigjson (OCI credentials) and ca.crt (additional certificate authorities).
     #[arg(long, env = "ASHLAR_PROVIDER_SECRET_DIR")]

@@ -69,7 +69,9 @@ pub(super) fn installer(args: &OperatorArgs, cache: PathBuf) -> anyhow::Result<I
     } else {
         None
     };
-    let installer = Installer::new(installation, cache, client).with_digests_in(digests);
+    let installer = Installer::new(installation, cache, client)
+        .with_digests_in(digests)
+        .with_required_signatures(flags.require_provider_signatures);
     Ok(installer.telling(|notice| log_notice(&notice)))
 }
 

@@ -19,6 +19,7 @@ use crate::{
     offer::{Offer, Proof},
     platform::Platform,
     remote::Remote,
+    signature::SignatureError,
     wanted::{Source, Wanted},
 };
 
@@ -69,6 +70,10 @@ impl Installer {
         .await
     }
 
+    fn needs_signature(&self, location: &Location) -> bool {
+        self.0.requires_signatures && *location == Location::Direct
+    }
+
     /// Whoever fetches this: one at a time.
     pub(super) fn one(&self, key: &str) -> Arc<tokio::sync::Mutex<()>> {
         let mut busy = lock(&self.0.busy);
@@ -85,15 +90,18 @@ impl Installer {
     pub(super) async fn kept(
         &self,
         source: &Source,
+        location: &Location,
         wanted: &Wanted,
     ) -> Result<Option<Installed>, InstallError> {
+        let needs_signature = self.needs_signature(location);
         let (own, source, wanted) = (self.clone(), source.clone(), wanted.clone());
         blocking(move || {
             if let Some(found) = own.in_plugin_cache(&wanted) {
                 return Ok(Some(found));
             }
             let cache = &own.0.cache;
-            let Some(known) = cache.recall(&source.parts()) else {
+            let known = cache.recall(&source.parts());
+            let Some(known) = known.filter(|known| known.key.is_some() || !needs_signature) else {
                 return Ok(None);
             };
             // A cache that cannot be read is one without the package.
@@ -128,6 +136,13 @@ impl Installer {
         let client = self.client(provider)?;
         let remote = Remote::open(&client, location, provider).await?;
         let Offer { package, proof } = remote.offer(version, &wanted.platform).await?;
+        if self.needs_signature(location) && proof.key().is_none() {
+            return Err(InstallError::Signature {
+                provider: provider.clone(),
+                version: version.clone(),
+                error: SignatureError::Required,
+            });
+        }
         let place = location.place(provider);
         let tell = |notice| (self.0.teller)(notice);
         let permit = self.0.fetches.clone().acquire_owned().await;

@@ -12,4 +12,5 @@ mod server;
 
 mod direct;
 mod many;
+mod opentofu;
 mod site;

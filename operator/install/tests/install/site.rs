@@ -244,6 +244,33 @@ impl World {
         Installer::new(installation, self.cache(), Some(self.client(token)))
     }
 
+    /// An installer for which this server is OpenTofu's registry. Terraform's is an empty path on the same server.
+    pub(crate) fn public(&self, methods: Vec<Method>) -> Installer {
+        let services = [
+            ("registry.opentofu.org", "/p/"),
+            ("registry.terraform.io", "/empty/"),
+        ]
+        .map(|(host, path)| {
+            (
+                host.to_owned(),
+                [("providers.v1".to_owned(), self.server.url(path))].into(),
+            )
+        });
+        let trusting = Credentials {
+            authorities: Some(self.authority.clone()),
+            ..Credentials::default()
+        };
+        let keyring = Keyring::default()
+            .with_fallback(move |_| Some(trusting.clone()))
+            .with_services(services.into());
+        let client = Client::new(Limits::default(), Reach::everything(), keyring).unwrap();
+        let installation = Installation {
+            methods,
+            ..Installation::default()
+        };
+        Installer::new(installation, self.cache(), Some(client))
+    }
+
     /// From the registry.
     pub(crate) fn direct(&self) -> Installer {
         self.installer_of(vec![Method::of(Location::Direct)], None)

@@ -135,6 +135,10 @@ fn env(args: &OperatorArgs) -> Vec<Setting> {
             "ASHLAR_PROVIDER_UNPACKED_MIB",
             providers.provider_unpacked_mib.to_string(),
         ),
+        (
+            "OPENTOFU_ENFORCE_GPG_VALIDATION",
+            providers.require_provider_signatures.to_string(),
+        ),
         ("ASHLAR_PROVIDER_TIMEOUT", providers.provider_timeout.to_string()),
         ("ASHLAR_PERMIT_NETWORKS", join(&sources.permit_networks, ",")),
         ("ASHLAR_SOURCE_CACHE_MIB", sources.source_cache_mib.to_string()),
