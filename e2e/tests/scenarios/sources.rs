@@ -273,6 +273,13 @@ fn fluxs_objects_are_followed_and_their_artifacts_verified() -> Result<()> {
     namespace.approve(kiln::NAME, &digest)?;
     glazed(&namespace, "green")?;
 
+    // A source that starts to fail retains its artifact.
+    let missing_branch = r#"{"spec": {"ref": {"branch": "missing"}}}"#;
+    let kind = "gitrepositories.source.toolkit.fluxcd.io";
+    namespace.kubectl(&["patch", kind, "pots", "--type=merge", "-p", missing_branch])?;
+    refused(&namespace, "SourceNotReady", "its last artifact is used")?;
+    namespace.wait_for(kiln::NAME, "Ready", "True")?;
+
     // What is gone destroys nothing.
     namespace.kubectl(&["delete", "gitrepositories.source.toolkit.fluxcd.io", "pots"])?;
     refused(&namespace, "SourceNotReady", "does not exist")?;

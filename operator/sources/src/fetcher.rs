@@ -114,7 +114,8 @@ impl Fetcher {
             .web
             .without_proxy()
             .send(&address, &wallet, Request::get(deadline))
-            .await?;
+            .await
+            .map_err(suggest_network_policy)?;
         if !answer.status.is_success() {
             return Err(answer.failure());
         }
@@ -138,6 +139,17 @@ impl Fetcher {
         })
         .await
     }
+}
+
+/// Flux's default NetworkPolicies drop artifact downloads from other namespaces.
+fn suggest_network_policy(mut fault: Fault) -> Fault {
+    if fault.kind == FaultKind::Unreachable {
+        fault.text.push_str(
+            " By default, Flux blocks downloads from other namespaces. Add a NetworkPolicy that allows Ashlar's \
+             Pods to reach port 9090 of source-controller.",
+        );
+    }
+    fault
 }
 
 /// Runs what blocks on a thread of its own.

@@ -31,7 +31,7 @@ struct Discovery {
 }
 
 impl FluxSources {
-    /// The preferred version of a kind, or `None` if it is not installed.
+    /// The most stable version of a kind, or `None` if it is not installed.
     pub(crate) async fn discover(
         &self,
         client: &Client,
@@ -54,9 +54,15 @@ impl FluxSources {
         };
         let mut cache = self.cache();
         cache.refreshed = Some(Instant::now());
-        cache.kinds = SourceKind::ALL
-            .into_iter()
-            .filter_map(|kind| Some((kind, group.as_ref()?.recommended_kind(kind.as_str())?.0)))
+        // The kinds reached v1 in different Flux releases, so the group's preferred version can lack some.
+        let resources = group.iter().flat_map(|group| group.resources_by_stability());
+        cache.kinds = resources
+            .filter_map(|(resource, _)| {
+                let kind = SourceKind::ALL
+                    .into_iter()
+                    .find(|kind| kind.as_str() == resource.kind)?;
+                Some((kind, resource))
+            })
             .collect();
         Ok(cache.kinds.get(&kind).cloned())
     }
@@ -93,9 +99,14 @@ impl FluxSources {
             }
             Err(error) => return Err(error),
         };
-        Ok(artifact.map_err(|problem| {
-            InputError::SourceNotReady(format!("{kind} \"{namespace}/{}\" {problem}.", source.name))
-        }))
+        let describe = |problem: String| format!("{kind} \"{namespace}/{}\" {problem}.", source.name);
+        Ok(match artifact {
+            Ok(artifact) => Ok(Artifact {
+                source_error: artifact.source_error.map(describe),
+                ..artifact
+            }),
+            Err(problem) => Err(InputError::SourceNotReady(describe(problem))),
+        })
     }
 
     fn cache(&self) -> MutexGuard<'_, Discovery> {
@@ -107,12 +118,11 @@ impl FluxSources {
 fn parse_artifact(object: &serde_json::Value) -> Result<Artifact, String> {
     let status = &object["status"];
     let artifact = &status["artifact"];
+    let mut conditions = status["conditions"].as_array().into_iter().flatten();
+    let ready = conditions.find(|condition| condition["type"] == "Ready");
+    let message = ready.and_then(|ready| ready["message"].as_str());
+    let cause = message.map(|message| format!(": {message}")).unwrap_or_default();
     if !artifact.is_object() {
-        let conditions = status["conditions"].as_array().into_iter().flatten();
-        let message = conditions
-            .filter(|condition| condition["type"] == "Ready")
-            .find_map(|condition| condition["message"].as_str());
-        let cause = message.map(|message| format!(": {message}")).unwrap_or_default();
         return Err(format!("has no artifact yet{cause}"));
     }
     let field = |name: &str| {
@@ -124,6 +134,9 @@ fn parse_artifact(object: &serde_json::Value) -> Result<Artifact, String> {
         url: field("url")?,
         revision: field("revision")?,
         digest: field("digest")?,
+        source_error: ready
+            .filter(|ready| ready["status"] == "False")
+            .map(|_| format!("is not ready, so its last artifact is used{cause}")),
     })
 }
 
@@ -132,6 +145,61 @@ mod tests {
     use serde_json::json;
 
     use super::*;
+
+    #[tokio::test]
+    async fn a_kind_is_found_in_any_served_version() {
+        let version = |name: &str| json!({"groupVersion": format!("{GROUP}/{name}"), "version": name});
+        let resources = |name: &str, kinds: &[&str]| {
+            let resources = Vec::from_iter(kinds.iter().map(|kind| {
+                json!({"name": kind.to_lowercase(), "singularName": "", "namespaced": true, "kind": kind, "verbs": ["get"]})
+            }));
+            json!({"groupVersion": format!("{GROUP}/{name}"), "resources": resources})
+        };
+        let group = json!({"name": GROUP, "versions": [version("v1"), version("v1beta2")], "preferredVersion": version("v1")});
+        let responses = [
+            ("/apis".to_owned(), json!({"groups": [group]})),
+            (format!("/apis/{GROUP}/v1"), resources("v1", &["GitRepository"])),
+            (
+                format!("/apis/{GROUP}/v1beta2"),
+                resources("v1beta2", &["GitRepository", "OCIRepository"]),
+            ),
+        ];
+        let router = responses
+            .into_iter()
+            .fold(axum::Router::new(), |router, (path, body)| {
+                router.route(
+                    &path,
+                    axum::routing::get(move || std::future::ready(body.to_string())),
+                )
+            });
+        let (client, sources) = (Client::new(router, "team"), FluxSources::default());
+        for (kind, expected) in [
+            (SourceKind::GitRepository, Some("v1")),
+            (SourceKind::OCIRepository, Some("v1beta2")),
+            (SourceKind::Bucket, None),
+        ] {
+            let found = sources.discover(&client, kind).await.unwrap();
+            assert_eq!(found.map(|resource| resource.version).as_deref(), expected);
+        }
+    }
+
+    #[test]
+    fn a_failing_source_is_reported_with_its_last_artifact() {
+        for (status, expected) in [
+            ("True", None),
+            ("Unknown", None),
+            (
+                "False",
+                Some("is not ready, so its last artifact is used: cannot clone"),
+            ),
+        ] {
+            let object = json!({"status": {
+                "artifact": {"url": "u", "revision": "r", "digest": "d"},
+                "conditions": [{"type": "Ready", "status": status, "message": "cannot clone"}],
+            }});
+            assert_eq!(parse_artifact(&object).unwrap().source_error.as_deref(), expected);
+        }
+    }
 
     #[test]
     fn a_missing_artifact_is_explained() {

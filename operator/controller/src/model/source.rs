@@ -19,6 +19,9 @@ pub(crate) struct Artifact {
     pub(crate) url: String,
     pub(crate) revision: String,
     pub(crate) digest: String,
+    /// Why the source is not ready, in which case the artifact can be outdated.
+    #[serde(skip)]
+    pub(crate) source_error: Option<String>,
 }
 
 #[derive(Clone, Serialize, Deserialize)]

@@ -46,7 +46,13 @@ impl ResolvedSource {
 
     /// The error for the `SourceReady` condition.
     pub(crate) fn error(&self) -> Option<InputError> {
-        (self.outdated || self.failure.is_some()).then(|| self.unfetched())
+        match &self.request.location {
+            _ if self.outdated || self.failure.is_some() => Some(self.unfetched()),
+            SourceLocation::Artifact(artifact) => {
+                artifact.source_error.clone().map(InputError::SourceNotReady)
+            }
+            _ => None,
+        }
     }
 
     fn unfetched(&self) -> InputError {

@@ -46,3 +46,15 @@ async fn an_artifact_is_what_its_digest_says() {
     let fault = place.fetcher.artifact(&url, "md5:1", "r").await.unwrap_err();
     assert_eq!(fault.kind, FaultKind::Asked);
 }
+
+#[tokio::test(flavor = "multi_thread")]
+async fn an_unreachable_artifact_server_points_to_the_network_policy() {
+    let (place, (_reserved, closed)) = (place(), server::closed_port());
+    let (url, digest) = (
+        format!("http://{closed}/a.tar.gz"),
+        format!("sha256:{}", "0".repeat(64)),
+    );
+    let fault = place.fetcher.artifact(&url, &digest, "r").await.unwrap_err();
+    assert_eq!(fault.kind, FaultKind::Unreachable);
+    assert!(fault.text.contains("NetworkPolicy"), "{fault}");
+}

@@ -72,6 +72,7 @@ pub(super) async fn download(
             url,
             digest,
             revision,
+            ..
         }) => {
             return Ok(Download {
                 package: RootPackage::Cached(fetcher.artifact(url, digest, revision).await?),
