@@ -548,3 +548,46 @@ fn sources_on_loopback_addresses_are_blocked() -> Result<()> {
     }
     Ok(())
 }
+
+#[test]
+fn submodules_are_fetched_on_request_and_unrelated_files_are_ignored() -> Result<()> {
+    let bench = Bench::open()?;
+    let namespace = Namespace::new(&bench, "submodules")?;
+    let hosts = Hosts::start(&bench)?;
+    let _operator = Operator::start(&namespace, &[])?;
+    hosts.commit("shared", &[("glaze.txt", "blue")])?;
+    let main = MAIN.replace("/glaze.txt", "/shared/glaze.txt");
+    hosts.commit(
+        "pots",
+        &[("live/main.tf", &main), ("README.md", ""), ("readme.md", "")],
+    )?;
+    // Git records a nested repository as a submodule.
+    let nested = hosts.path("work/pots/live/shared");
+    std::fs::rename(hosts.path("work/shared"), &nested)?;
+    std::os::unix::fs::symlink(hosts.path("git"), hosts.path("work/pots/absolute"))?;
+    let modules = "[submodule \"shared\"]\npath = live/shared\nurl = ../shared.git\n";
+    hosts.commit("pots", &[(".gitmodules", modules)])?;
+
+    let url = format!("http://{}/git/pots.git", hosts.address("http"));
+    let apply = |submodules: bool| {
+        let source = json!({"git": {"url": url, "recurseSubmodules": submodules}, "path": "live"});
+        namespace.apply(&workspace(
+            &namespace,
+            source,
+            json!({"approval": {"policy": "Auto"}}),
+        ))
+    };
+    apply(false)?;
+    namespace.wait(kiln::NAME, "the submodule's file is missing", |workspace| {
+        message(workspace, "Ready").filter(|message| message.contains("glaze.txt"))
+    })?;
+    apply(true)?;
+    glazed(&namespace, "blue")?;
+
+    std::os::unix::fs::symlink(hosts.path("git"), hosts.path("work/pots/live/linked.tf"))?;
+    let commit = hosts.commit("pots", &[])?;
+    let pinned = json!({"spec": {"source": {"git": {"ref": {"commit": commit}}}}});
+    namespace.patch(kiln::NAME, &pinned)?;
+    refused(&namespace, "SourceFailed", "\"live/linked.tf\" points outside")?;
+    Ok(())
+}

@@ -136,9 +136,14 @@ pub struct GitSource {
     pub reference: Option<GitRef>,
     /// Secret with the repository's credentials. For HTTPS, use the keys `username` and `password`, or `bearerToken`,
     /// and `ca.crt` for a private CA. For SSH, use `identity` and `known_hosts`, and `password` if the key has a
-    /// passphrase. If omitted, access is anonymous.
+    /// passphrase. For a GitHub App, use `githubAppID`, `githubAppPrivateKey`, and `githubAppInstallationID` or
+    /// `githubAppInstallationOwner`. If omitted, access is anonymous.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub secret_ref: Option<SecretRef>,
+    /// Whether to fetch the repository's submodules. Those on the same server use `secretRef`. Defaults to false, which
+    /// leaves their directories out.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub recurse_submodules: Option<bool>,
     /// Time between checks for a new commit. The units are `ms`, `s`, `m` and `h`, and the range is `30s` to `8760h`.
     /// Defaults to `5m`.
     #[serde(default = "default_poll")]

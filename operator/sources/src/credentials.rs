@@ -4,7 +4,7 @@ use std::{collections::BTreeMap, fmt, sync::Arc};
 
 use base64::{Engine, engine::general_purpose::STANDARD};
 
-use crate::{address::Address, fault::Fault};
+use crate::{address::Address, fault::Fault, git::GitHubApp};
 
 /// What is shown to one place, and what it must show. Empty for a public one.
 #[derive(Clone, Default, PartialEq, Eq)]
@@ -27,6 +27,8 @@ pub struct Credentials {
     pub access_key: Option<(String, String, Option<String>)>,
     /// For Google's storage: a service account's key, in JSON.
     pub service_account: Option<String>,
+    /// For git over HTTPS: a GitHub App, which takes precedence over `username`, `password` and `bearer_token`.
+    pub github_app: Option<GitHubApp>,
 }
 
 impl fmt::Debug for Credentials {
@@ -37,8 +39,8 @@ impl fmt::Debug for Credentials {
 
 impl Credentials {
     /// Reads the data of a Secret, with Flux's keys: `username`, `password`, `bearerToken`, `identity`, `known_hosts`,
-    /// `.dockerconfigjson`, `ca.crt` or `caFile`, `accesskey`, `secretkey`, `sessiontoken`, `serviceaccount`. Other keys are
-    /// left aside.
+    /// `.dockerconfigjson`, `ca.crt` or `caFile`, `accesskey`, `secretkey`, `sessiontoken`, `serviceaccount`, `githubApp*`.
+    /// Other keys are ignored.
     pub fn from_secret(data: &BTreeMap<String, Vec<u8>>) -> Result<Self, Fault> {
         let text = |key: &str| -> Result<Option<String>, Fault> {
             let Some(bytes) = data.get(key) else {
@@ -74,6 +76,7 @@ impl Credentials {
             authorities: data.get("ca.crt").or_else(|| data.get("caFile")).cloned(),
             access_key,
             service_account: text("serviceaccount")?,
+            github_app: GitHubApp::from_secret(data)?,
         })
     }
 

@@ -57,7 +57,7 @@ pub use client::{Client, Endpoint, Reply};
 pub use credentials::{Credentials, Keyring};
 pub use fault::{Fault, FaultKind};
 pub use fetcher::Fetcher;
-pub use git::{GitPlace, Reference, rsa_key};
+pub use git::{GitHubApp, GitPlace, Reference, rsa_key};
 pub use http::kubernetes_proxy;
 pub use limits::Limits;
 pub use module::{ModuleFault, Notice, Summary, package_name};

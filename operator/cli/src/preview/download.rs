@@ -63,7 +63,8 @@ impl<'a> Downloader<'a> {
             .or(wanted.tag.map(Reference::Tag))
             .or(wanted.branch.map(Reference::Branch))
             .unwrap_or(Reference::Head);
-        let place = GitPlace::new(git.url.clone(), reference);
+        let mut place = GitPlace::new(git.url.clone(), reference);
+        place.submodules = git.recurse_submodules == Some(true);
         let credentials = self.credentials("spec.source.git", git.secret_ref.as_ref())?;
         let fetcher = self.fetcher(credentials.is_some());
         Ok(fetcher.git(&place, &credentials.unwrap_or_default()).await?)

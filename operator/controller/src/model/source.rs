@@ -32,6 +32,8 @@ pub(crate) enum SourceLocation {
     Git {
         url: String,
         reference: GitRef,
+        #[serde(default)]
+        submodules: bool,
     },
     Oci {
         url: String,

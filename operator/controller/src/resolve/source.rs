@@ -190,7 +190,15 @@ fn remote_location(
     } else if let Some(git) = &spec.source.git {
         let (url, reference) = (git.url.clone(), git.reference.clone().unwrap_or_default());
         let interval = poll(&reference.commit, &git.interval);
-        Ok((SourceLocation::Git { url, reference }, interval))
+        let submodules = git.recurse_submodules == Some(true);
+        Ok((
+            SourceLocation::Git {
+                url,
+                reference,
+                submodules,
+            },
+            interval,
+        ))
     } else if let Some(oci) = &spec.source.oci {
         let (url, reference) = (oci.url.clone(), oci.reference.clone().unwrap_or_default());
         let interval = poll(&reference.digest, &oci.interval);
@@ -214,7 +222,16 @@ fn selector(spec: &WorkspaceSpec, location: &SourceLocation) -> Vec<u8> {
     let source = &spec.source;
     let git = source.git.as_ref().map(|git| (&git.url, &git.reference));
     let oci = source.oci.as_ref().map(|oci| (&oci.url, &oci.reference));
-    json!([source.source_ref, git, oci, source.path, spec.dialect])
-        .to_string()
-        .into_bytes()
+    let mut fields = vec![
+        json!(source.source_ref),
+        json!(git),
+        json!(oci),
+        json!(source.path),
+        json!(spec.dialect),
+    ];
+    // Appended only when set, so that the MACs in existing statuses stay valid.
+    if matches!(location, SourceLocation::Git { submodules: true, .. }) {
+        fields.push(json!("submodules"));
+    }
+    json!(fields).to_string().into_bytes()
 }

@@ -220,6 +220,8 @@ fn a_fetch_is_valid_while_the_spec_selects_it_and_pins_outlast_it() {
         ),
         (json!({"git": {"url": url, "ref": {"branch": "b"}}}), true),
         (json!({"git": {"url": url}, "path": "b"}), true),
+        (json!({"git": {"url": url, "recurseSubmodules": false}}), false),
+        (json!({"git": {"url": url, "recurseSubmodules": true}}), true),
     ] {
         let source = source(&workspace(json!({"source": spec})), Some(&status));
         assert_eq!(

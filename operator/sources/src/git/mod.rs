@@ -4,6 +4,7 @@
 //! agent, SSH configuration and credential helpers (`program`).
 
 mod checkout;
+mod github_app;
 mod http;
 mod known_hosts;
 mod program;
@@ -17,13 +18,13 @@ use std::{path::Path, time::Instant};
 use gix_hash::ObjectId;
 use tokio::runtime::Handle;
 
-pub use self::refs::Reference;
 use self::{
     checkout::{Objects, Submodule},
     program::Program,
     refs::{Refs, Wanted},
     remote::{Alarm, Meter, Remote},
 };
+pub use self::{github_app::GitHubApp, refs::Reference};
 use crate::{
     address::Address,
     cache::{Cache, Content},
@@ -188,6 +189,16 @@ impl Git {
         Program::new(address, identity.as_deref(), self.deadline, &self.web.limits)
     }
 
+    /// The credentials for HTTP, with a GitHub App's key exchanged for a token.
+    fn http_wallet(&self, address: &Address) -> Result<Wallet, Fault> {
+        let credentials = self.wallet.of(address);
+        let Some(app) = credentials.github_app.filter(|_| address.password.is_none()) else {
+            return Ok(self.wallet.clone());
+        };
+        let log_in = app.log_in(&self.web, address, credentials.authorities, self.deadline);
+        Ok(Wallet::place(address, self.handle.block_on(log_in)?))
+    }
+
     fn open(&self, address: &Address) -> Result<Remote, Fault> {
         let meter = Meter::new();
         let transport = if address.scheme == "ssh" {
@@ -202,7 +213,7 @@ impl Git {
         } else {
             http::transport(
                 &self.web,
-                &self.wallet,
+                &self.http_wallet(address)?,
                 address,
                 self.deadline,
                 &self.handle,

@@ -11,6 +11,7 @@ mod backends;
 mod buckets;
 mod git;
 mod git_server;
+mod github_app;
 mod hostile;
 mod modules;
 mod oci;

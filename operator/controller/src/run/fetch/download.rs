@@ -38,7 +38,7 @@ pub(super) async fn latest_revision(
 ) -> Result<Option<String>, FetchError> {
     Ok(match location {
         SourceLocation::Inline(_) | SourceLocation::Artifact(_) => None,
-        SourceLocation::Git { url, reference } => Some(
+        SourceLocation::Git { url, reference, .. } => Some(
             fetcher
                 .git_revision(&git_location(url, reference), credentials)
                 .await?,
@@ -80,8 +80,14 @@ pub(super) async fn download(
                 digest: digest.clone(),
             });
         }
-        SourceLocation::Git { url, reference } => {
-            fetcher.git(&git_location(url, reference), credentials).await?
+        SourceLocation::Git {
+            url,
+            reference,
+            submodules,
+        } => {
+            let mut place = git_location(url, reference);
+            place.submodules = *submodules;
+            fetcher.git(&place, credentials).await?
         }
         SourceLocation::Oci { url, reference } => {
             fetcher.oci(&oci_location(url, reference), credentials).await?
