@@ -1,6 +1,6 @@
 //! An SSH session with a machine: reached within the time it has, over a bastion where one is named.
 //!
-//! Source: Terraform `communicator/ssh`. Keys of machines are Ed25519 or ECDSA; users' may be RSA, too.
+//! Source: Terraform `communicator/ssh`. Host keys and user keys are Ed25519, ECDSA or RSA.
 
 use std::{sync::Arc, time::Duration};
 
@@ -193,10 +193,8 @@ async fn over<S>(stream: S, place: &Place) -> Result<Handle<Machine>, Failure>
 where
     S: tokio::io::AsyncRead + tokio::io::AsyncWrite + Unpin + Send + 'static,
 {
-    let mut config = client::Config {
-        keepalive_interval: Some(Duration::from_secs(15)),
-        ..client::Config::default()
-    };
+    let mut config = client::Config::default();
+    config.keepalive_interval = Some(Duration::from_secs(15));
     let key = match &place.host_key {
         None => None,
         Some(text) => {
@@ -206,7 +204,7 @@ where
                 ))
             })?;
             // So that the machine shows this one, if it has several, or a certificate that may be signed by it.
-            config.preferred.key = vec![key.algorithm()].into();
+            config.preferred.key = rsa_key::host_key_algorithms(&key).into();
             config.preferred.host_key_certificates = CERTIFIED.to_vec().into();
             Some(key)
         }
@@ -281,11 +279,9 @@ async fn by_key(handle: &mut Handle<Machine>, place: &Place) -> Result<bool, Fai
         return rsa_key::log_in(handle, &place.user, key).await.map_err(broke);
     }
     let key = Arc::new(decode_secret_key(pem, None).map_err(|_| unsound())?);
+    let key = PrivateKeyWithHashAlg::new(key, Some(russh::keys::HashAlg::Sha256));
     let answer = match &place.certificate {
-        None => {
-            let key = PrivateKeyWithHashAlg::new(key, None);
-            handle.authenticate_publickey(&*place.user, key).await
-        }
+        None => handle.authenticate_publickey(&*place.user, key).await,
         Some(text) => {
             let certificate = Certificate::from_openssh(text).map_err(|_| {
                 Failure::Final(format!("The certificate for {place} is not in OpenSSH format."))

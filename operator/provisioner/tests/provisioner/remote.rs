@@ -246,3 +246,28 @@ async fn a_command_that_says_nothing_is_an_error() {
         assert!(told.as_ref().is_err_and(|told| told.contains(word)), "{told:?}");
     }
 }
+
+#[tokio::test(flavor = "multi_thread")]
+async fn an_rsa_host_key_is_verified() {
+    let (private, public) = key("ed25519");
+    let server = SshServer::with_host_key(public, "rsa", Manner::Fair, None).await;
+    let other = key("rsa").1.to_openssh().unwrap();
+    for (host_key, trusted) in [(&server.host_key, true), (&other, false)] {
+        let connection = reached(
+            &server,
+            &[("private_key", text(&private)), ("host_key", text(host_key))],
+        );
+        let bench = Bench::new();
+        let script = bench.folder.path().join("sent");
+        let file = [
+            ("content", text("x")),
+            ("destination", text(script.to_str().unwrap())),
+        ];
+        let result = bench.run("file", &file, &connection).await.1;
+        assert_eq!(
+            (result.is_ok(), script.exists()),
+            (trusted, trusted),
+            "{result:?}"
+        );
+    }
+}

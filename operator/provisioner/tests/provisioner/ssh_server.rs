@@ -96,18 +96,26 @@ impl SshServer {
     }
 
     pub(crate) async fn start_as(user: PublicKey, manner: Manner, name: Option<&str>) -> Self {
-        let (host, public) = key("ed25519");
+        Self::with_host_key(user, "ed25519", manner, name).await
+    }
+
+    pub(crate) async fn with_host_key(
+        user: PublicKey,
+        kind: &str,
+        manner: Manner,
+        name: Option<&str>,
+    ) -> Self {
+        let (host, public) = key(kind);
         let certificate = name.map(|name| certified(&public, name));
         let (certificates, host_key) = match certificate {
             Some((certificate, signer)) => (vec![certificate], signer),
             None => (Vec::new(), public.to_openssh().unwrap()),
         };
-        let config = Arc::new(Config {
-            keys: vec![russh::keys::decode_secret_key(&host, None).unwrap()],
-            certificates,
-            auth_rejection_time: std::time::Duration::ZERO,
-            ..Config::default()
-        });
+        let mut config = Config::default();
+        config.keys = vec![russh::keys::decode_secret_key(&host, None).unwrap()];
+        config.certificates = certificates;
+        config.auth_rejection_time = std::time::Duration::ZERO;
+        let config = Arc::new(config);
         let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
         let address = listener.local_addr().unwrap();
         let tunnels = Arc::new(AtomicUsize::new(0));

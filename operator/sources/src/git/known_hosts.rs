@@ -27,7 +27,7 @@ pub(crate) fn keys_of(known_hosts: &str, host: &str, port: u16) -> Result<Vec<Pu
         match entry.marker() {
             Some(Marker::Revoked) => revoked.push(key.key_data().clone()),
             Some(Marker::CertAuthority) => {}
-            None if matches!(key.algorithm(), Algorithm::Rsa { .. } | Algorithm::Dsa) => only_other = true,
+            None if key.algorithm() == Algorithm::Dsa => only_other = true,
             None => keys.push(key.clone()),
         }
     }
@@ -36,12 +36,12 @@ pub(crate) fn keys_of(known_hosts: &str, host: &str, port: u16) -> Result<Vec<Pu
         return Ok(keys);
     }
     let why = if only_other {
-        "only an unsupported key (RSA or DSA)"
+        "only an unsupported DSA key"
     } else {
         "no key"
     };
     Err(Fault::denied(format!(
-        "known_hosts has {why} for {host}, port {port}. Add the server's Ed25519 or ECDSA host key, or use \
+        "known_hosts has {why} for {host}, port {port}. Add the server's Ed25519, ECDSA or RSA host key, or use \
          an HTTPS URL."
     )))
 }

@@ -1,6 +1,6 @@
 //! Git over SSH: a server that proves to be the known one runs `git-upload-pack`, whose streams the protocol is spoken over.
 //!
-//! Keys of servers and of their users are Ed25519 or ECDSA; users' may be RSA, too (`rsa_key`).
+//! Host keys and user keys are Ed25519, ECDSA or RSA.
 
 use std::{
     io::{self, Read, Write},
@@ -19,7 +19,7 @@ use gix_transport::{
 use russh::{
     ChannelMsg, ChannelReadHalf, ChannelWriteHalf,
     client::{self, AuthResult, Msg},
-    keys::{Algorithm, PrivateKeyWithHashAlg, PublicKey, PublicKeyOrCertificate, decode_secret_key},
+    keys::{Algorithm, HashAlg, PrivateKeyWithHashAlg, PublicKey, PublicKeyOrCertificate, decode_secret_key},
 };
 use tokio::runtime::Handle;
 
@@ -88,11 +88,12 @@ async fn open(web: &HttpClient, credentials: &Credentials, address: &Address) ->
         ))
     })?;
     let keys = known_hosts::keys_of(known, &address.host, address.port())?;
-    let mut config = client::Config {
-        keepalive_interval: Some(Duration::from_secs(15)),
-        ..client::Config::default()
-    };
-    let mut algorithms: Vec<Algorithm> = keys.iter().map(PublicKey::algorithm).collect();
+    let mut config = client::Config::default();
+    config.keepalive_interval = Some(Duration::from_secs(15));
+    let mut algorithms: Vec<Algorithm> = keys
+        .iter()
+        .flat_map(super::rsa_key::host_key_algorithms)
+        .collect();
     algorithms.dedup();
     config.preferred.key = algorithms.into();
     let unreachable = |error: &dyn std::error::Error| {
@@ -176,7 +177,7 @@ async fn log_in(
                      unencrypted RSA key in PEM format, and check its passphrase (password)."
                 ))
             })?;
-            let key = PrivateKeyWithHashAlg::new(Arc::new(key), None);
+            let key = PrivateKeyWithHashAlg::new(Arc::new(key), Some(HashAlg::Sha256));
             session.authenticate_publickey(user, key).await.map_err(broke)?
         }
         (None, Some(password)) => session

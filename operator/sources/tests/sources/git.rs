@@ -226,14 +226,14 @@ async fn over_ssh_both_sides_prove_who_they_are() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn users_keys_may_be_of_any_usual_kind() {
+async fn host_and_user_keys_may_be_of_any_common_type() {
     let place = place();
     let work = Work::new(place.root.path().join("r"));
     work.write("a", "a");
     let commit = work.commit();
-    for kind in ["ecdsa", "ed25519"] {
+    for kind in ["ecdsa", "ed25519", "rsa"] {
         let (identity, user) = key(kind);
-        let server = SshServer::start(user).await;
+        let server = SshServer::with_host_key(user, kind).await;
         let url = format!("ssh://git@{}{}", server.address, work.folder.display());
         let credentials = Credentials {
             identity: Some(identity),

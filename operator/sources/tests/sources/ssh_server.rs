@@ -46,13 +46,17 @@ pub(crate) fn key(kind: &str) -> (String, PublicKey) {
 impl SshServer {
     /// Lets in who has the key.
     pub(crate) async fn start(user: PublicKey) -> Self {
-        let (host, public) = key("ed25519");
+        Self::with_host_key(user, "ed25519").await
+    }
+
+    /// The same, with a host key of this type.
+    pub(crate) async fn with_host_key(user: PublicKey, kind: &str) -> Self {
+        let (host, public) = key(kind);
         let public = public.to_openssh().unwrap();
-        let config = Arc::new(Config {
-            keys: vec![russh::keys::decode_secret_key(&host, None).unwrap()],
-            auth_rejection_time: std::time::Duration::ZERO,
-            ..Config::default()
-        });
+        let mut config = Config::default();
+        config.keys = vec![russh::keys::decode_secret_key(&host, None).unwrap()];
+        config.auth_rejection_time = std::time::Duration::ZERO;
+        let config = Arc::new(config);
         let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
         let address = listener.local_addr().unwrap();
         let task = tokio::spawn(async move {
