@@ -125,14 +125,24 @@ pub(super) async fn load_fetched(
     let is_unchanged = |bundle: &Bundle| {
         matches(canonical(bundle.parts())) || matches(canonical(bundle.parts_without_modes()))
     };
-    let loaded = load_modules(session, package.clone(), request, Scope::Readable).await?;
-    if is_unchanged(&loaded.bundle) {
-        return Ok(loaded.bundle);
+    let load = |scope| load_modules(session, package.clone(), request, scope);
+    load_matching(load, is_unchanged).await?.ok_or_else(changed)
+}
+
+/// Loads the bundle that has the expected digest.
+///
+/// Earlier releases selected the whole source in more cases, and their digests remain valid until the next fetch.
+async fn load_matching<F: Future<Output = Result<Loaded, FetchError>>>(
+    load: impl Fn(Scope) -> F,
+    is_expected: impl Fn(&Bundle) -> bool,
+) -> Result<Option<Bundle>, FetchError> {
+    let bundle = load(Scope::Readable).await?.bundle;
+    if is_expected(&bundle) {
+        return Ok(Some(bundle));
     }
-    // Earlier releases selected the whole source in more cases, and their digests remain valid until the next fetch.
-    match load_modules(session, package, request, Scope::WholeSource).await {
-        Ok(loaded) if is_unchanged(&loaded.bundle) => Ok(loaded.bundle),
-        Ok(_) | Err(FetchError::TooLarge) => Err(changed()),
+    match load(Scope::WholeSource).await {
+        Ok(loaded) => Ok(Some(loaded.bundle).filter(is_expected)),
+        Err(FetchError::TooLarge) => Ok(None),
         Err(error) => Err(error),
     }
 }
@@ -266,6 +276,49 @@ mod tests {
         inputs::InputError,
         variables::{RawValue, RawValues},
     };
+
+    #[tokio::test]
+    async fn a_digest_of_the_whole_source_still_verifies() {
+        let (source, cache) = (tempfile::tempdir().unwrap(), tempfile::tempdir().unwrap());
+        std::fs::create_dir(source.path().join("live")).unwrap();
+        std::fs::write(source.path().join("live/main.tf"), "# Ports 1..10\n").unwrap();
+        std::fs::write(source.path().join("README.md"), "").unwrap();
+        let fetcher = Fetcher::new(cache.path().to_owned(), Limits::default(), Reach::everything()).unwrap();
+        let address = format!("file://{}", source.path().display());
+        let address = ashlar_config::source::ModuleSource::parse(&address, false).unwrap();
+        let (content, _) = fetcher
+            .module(
+                &address,
+                &Default::default(),
+                &Default::default(),
+                None,
+                &|_, _| {},
+            )
+            .await
+            .unwrap();
+        let package = RootPackage::Cached(content);
+        let request = FetchRequest {
+            path: "live".to_owned(),
+            ..FetchRequest::inline(Arc::default())
+        };
+        let load = |scope| {
+            std::future::ready(load_blocking(
+                &package,
+                &request,
+                scope,
+                fetcher.clone(),
+                Instant::now(),
+            ))
+        };
+        for (files, is_found) in [
+            (&["live/main.tf"][..], true),
+            (&["README.md", "live/main.tf"], true),
+            (&["README.md"], false),
+        ] {
+            let found = load_matching(load, |bundle| bundle.files.keys().eq(files)).await;
+            assert_eq!(found.unwrap().is_some(), is_found, "{files:?}");
+        }
+    }
 
     #[test]
     fn variables_and_files_can_select_modules() {
