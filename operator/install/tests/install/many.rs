@@ -259,7 +259,10 @@ async fn no_more_archives_lie_here_than_may_be_fetched_at_once() {
             told.verdict = Some(told.fetching > Installer::FETCHES);
             changed.notify_all();
         }
-        drop(changed.wait_while(told, |told| told.verdict.is_none()).unwrap());
+        // The other downloads may be queued on this worker.
+        tokio::task::block_in_place(|| {
+            drop(changed.wait_while(told, |told| told.verdict.is_none()).unwrap())
+        });
     });
     let lay = |at: usize| {
         let (installer, provider) = (installer.clone(), world.provider.clone());
