@@ -864,6 +864,11 @@ spec:
                           rule: >-
                             self.matches('^([0-9]+([.][0-9]+)?(ms|s|m|h))+$') && duration(self) >=
                             duration('30s') && duration(self) <= duration('8760h')
+                      recurseSubmodules:
+                        description: >-
+                          Whether to fetch the repository's submodules. Those on the same server use
+                          `secretRef`. Defaults to false, which leaves their directories out.
+                        type: boolean
                       ref:
                         description: >-
                           Revision to fetch. Set at most one of `branch`, `tag`, `semver` and `commit`.
@@ -899,8 +904,9 @@ spec:
                         description: >-
                           Secret with the repository's credentials. For HTTPS, use the keys `username`
                           and `password`, or `bearerToken`, and `ca.crt` for a private CA. For SSH, use
-                          `identity` and `known_hosts`, and `password` if the key has a passphrase. If omitted,
-                          access is anonymous.
+                          `identity` and `known_hosts`, and `password` if the key has a passphrase. For a GitHub
+                          App, use `githubAppID`, `githubAppPrivateKey`, and `githubAppInstallationID` or
+                          `githubAppInstallationOwner`. If omitted, access is anonymous.
                         properties:
                           name:
                             description: Name of the Secret, in the Workspace's namespace.
