@@ -96,6 +96,9 @@ sources:
   # Allow `spec.source.sourceRef` to refer to another namespace. Any Workspace author can then read every Flux source.
   # For a namespace outside `watchNamespaces`, also grant the operator get, list and watch on its Flux sources.
   allowCrossNamespaceRefs: false
+  # Registry for the providers and modules on registry.terraform.io, the default host: `terraform` or `opentofu`. Each
+  # registry has its own terms of use.
+  publicRegistry: terraform
   # Volume that caches sources and modules.
   cache:
     # PersistentVolumeClaim for the source cache, which replicas can share. If empty, an emptyDir is used.

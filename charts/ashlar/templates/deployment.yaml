@@ -221,6 +221,10 @@ spec:
             - name: ASHLAR_PERMIT_NETWORKS
               value: {{ join "," . | quote }}
             {{- end }}
+            {{- with .Values.sources.publicRegistry }}
+            - name: ASHLAR_PUBLIC_REGISTRY
+              value: {{ . | quote }}
+            {{- end }}
             - name: ASHLAR_ALLOW_CROSS_NAMESPACE_REFS
               value: {{ .Values.sources.allowCrossNamespaceRefs | quote }}
             {{- with .Values.sources.limits }}

@@ -47,9 +47,14 @@ impl Person {
     }
 
     fn run(&self, arguments: &[&str], config: Option<&Path>) -> Output {
+        self.command(arguments, config).output().unwrap()
+    }
+
+    fn command(&self, arguments: &[&str], config: Option<&Path>) -> Command {
         let mut command = Command::new(env!("CARGO_BIN_EXE_ashlar"));
         for name in [
             "ASHLAR_PLUGIN_MIRROR",
+            "ASHLAR_PUBLIC_REGISTRY",
             "TF_WORKSPACE",
             "XDG_CACHE_HOME",
             "XDG_DATA_HOME",
@@ -64,9 +69,8 @@ impl Person {
             .args(arguments)
             .current_dir(&self.folder)
             .env("HOME", &self.home)
-            .env("SSL_CERT_FILE", self.home.join("ca.pem"))
-            .output()
-            .unwrap()
+            .env("SSL_CERT_FILE", self.home.join("ca.pem"));
+        command
     }
 
     fn config(&self, text: &str) -> PathBuf {
@@ -241,4 +245,125 @@ async fn processes_that_share_a_cache_install_at_once() {
     let before = person.world.server.asked().len();
     person.run(&["plan", "--dir", "a"], None);
     assert_eq!(person.world.server.asked().len(), before);
+}
+
+/// Publishes the provider as `hashicorp/kiln` in a mock of OpenTofu's registry. Terraform's registry is empty.
+fn public_registries(person: &Person) -> PathBuf {
+    person.world.change(|site| {
+        let copies = site.files.clone().into_iter();
+        site.files
+            .extend(copies.map(|(path, body)| (path.replace("/p/studio/", "/p/hashicorp/"), body)));
+    });
+    fs::write(person.folder.join("main.tf"), "provider \"kiln\" {}\n").unwrap();
+    let hosts = [
+        ("registry.opentofu.org", "/p/"),
+        ("registry.terraform.io", "/empty/"),
+    ]
+    .map(|(host, path)| {
+        let url = person.world.server.url(path);
+        format!("host \"{host}\" {{\n  services = {{ \"providers.v1\" = \"{url}\" }}\n}}\n")
+    });
+    person.config(&hosts.concat())
+}
+
+fn write_lock(person: &Person, host: &str, hash: &str) {
+    let entry = format!(
+        "provider \"{host}/hashicorp/kiln\" {{\n  version = \"1.0.0\"\n  hashes = [\"zh:{hash}\"]\n}}\n"
+    );
+    fs::write(person.folder.join(".terraform.lock.hcl"), entry).unwrap();
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 4)]
+async fn the_opentofu_dialect_obeys_opentofus_lock_file() {
+    let person = Person::new().await;
+    let config = public_registries(&person);
+    let plan = |more: &[&str]| {
+        told(&person.run(
+            &[&["plan", "--dialect", "opentofu"], more].concat(),
+            Some(&config),
+        ))
+    };
+    write_lock(&person, "registry.opentofu.org", &sum(b"another build"));
+    let errors = plan(&[]);
+    assert!(
+        errors.contains("Failed to install provider") && !person.lock().contains("h1:"),
+        "{errors}"
+    );
+
+    write_lock(&person, "registry.opentofu.org", &sum(&package("1.0.0")));
+    for (arguments, version) in [(&[][..], "1.0.0"), (&["--upgrade"], "1.1.0")] {
+        let (errors, lock) = (plan(arguments), person.lock());
+        assert!(
+            lock.contains(&format!("\"{version}\"")) && lock.contains("h1:"),
+            "{errors}{lock}"
+        );
+        assert!(!lock.contains("registry.terraform.io"), "{lock}");
+    }
+    assert!(
+        person
+            .world
+            .server
+            .asked()
+            .iter()
+            .all(|request| !request.path.starts_with("/empty/"))
+    );
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 4)]
+async fn the_public_registry_setting_retains_terraforms_locked_version() {
+    let person = Person::new().await;
+    let config = public_registries(&person);
+    let run = |arguments: &[&str], registry: &str| {
+        let mut command = person.command(arguments, Some(&config));
+        told(&command.env("ASHLAR_PUBLIC_REGISTRY", registry).output().unwrap())
+    };
+    assert!(run(&["plan"], "tofu").contains("use terraform or opentofu"));
+    for arguments in [&["plan"][..], &["providers", "lock"]] {
+        let terraforms = sum(b"another build");
+        write_lock(&person, "registry.terraform.io", &terraforms);
+        let (errors, lock) = (run(arguments, "opentofu"), person.lock());
+        assert_eq!(errors.contains("do not apply"), arguments == ["plan"], "{errors}");
+        let (opentofu, terraform) = lock.split_once("registry.terraform.io").unwrap();
+        assert!(
+            opentofu.contains("registry.opentofu.org") && opentofu.contains(&sum(&package("1.0.0"))),
+            "{lock}"
+        );
+        assert!(
+            terraform.contains(&terraforms) && !terraform.contains("h1:"),
+            "{lock}"
+        );
+        assert!(!run(&["plan"], "opentofu").contains("do not apply"));
+    }
+    assert!(
+        person
+            .world
+            .server
+            .asked()
+            .iter()
+            .all(|request| !request.path.starts_with("/empty/"))
+    );
+}
+
+#[test]
+fn a_saved_plan_is_applied_with_the_package_of_opentofus_lock_entry() {
+    let folder = kiln::Folder::new("");
+    let text = "terraform {\n  required_providers {\n    kiln = { source = \"studio/kiln\" }\n  }\n}\n\
+                resource \"kiln_pot\" \"a\" { name = \"a\" }\n";
+    fs::write(folder.path().join("main.tf"), text).unwrap();
+    let (host, mirror) = (kiln::MIRROR.join("forge.test"), folder.path().join("mirror"));
+    fs::create_dir(&mirror).unwrap();
+    std::os::unix::fs::symlink(&host, mirror.join("registry.opentofu.org")).unwrap();
+    folder.install(&format!("filesystem_mirror {{ path = {mirror:?} }}"));
+    let version = fs::read_dir(host.join("studio/kiln"))
+        .unwrap()
+        .next()
+        .unwrap()
+        .unwrap()
+        .file_name();
+    let entry = format!("provider \"registry.opentofu.org/studio/kiln\" {{\n  version = {version:?}\n}}\n");
+    fs::write(folder.path().join(".terraform.lock.hcl"), entry).unwrap();
+    folder.run("plan --dialect opentofu --out saved", true);
+    folder.run("apply saved", true);
+    assert_eq!(folder.pots(), ["pot-a-1"]);
+    folder.tells("state pull", "registry.terraform.io/studio/kiln");
 }

@@ -7,6 +7,7 @@
 
 mod fetch;
 mod plugin_cache;
+mod public;
 mod versions;
 
 use std::{
@@ -17,8 +18,9 @@ use std::{
 };
 
 use ashlar_addr::{Provider, Version};
-use ashlar_sources::Client;
+use ashlar_sources::{Client, PublicRegistry};
 
+pub use self::public::{opentofu_address, portable_hashes};
 use self::versions::Lists;
 use crate::{
     cache::{Cache, InUse},
@@ -49,7 +51,7 @@ type Teller = dyn Fn(Notice) + Send + Sync;
 
 /// Installs providers. Cheap to clone; one for all runs of a process.
 #[derive(Clone)]
-pub struct Installer(Arc<Inner>);
+pub struct Installer(Arc<Inner>, PublicRegistry);
 
 struct Inner {
     installation: Installation,
@@ -99,7 +101,7 @@ impl Installer {
 
     /// One that keeps packages in a cache. Without a client it uses no network.
     pub fn new(installation: Installation, cache: Cache, client: Option<Client>) -> Self {
-        Self(Arc::new(Inner {
+        let inner = Inner {
             installation,
             cache,
             client,
@@ -110,7 +112,8 @@ impl Installer {
             lists: Mutex::default(),
             fetches: Arc::new(tokio::sync::Semaphore::new(Self::FETCHES)),
             busy: Mutex::default(),
-        }))
+        };
+        Self(Arc::new(inner), PublicRegistry::default())
     }
 
     /// Folders alone, in order of precedence.
@@ -174,7 +177,11 @@ impl Installer {
     pub fn places(&self, provider: &Provider) -> Vec<String> {
         let methods = self.methods(provider);
         methods
-            .map(|(_, method)| method.location.place(provider))
+            .map(|(_, method)| {
+                method
+                    .location
+                    .place(&self.address_at(&method.location, provider))
+            })
             .collect()
     }
 
@@ -265,7 +272,7 @@ impl Installer {
     async fn at(&self, location: &Location, wanted: &Wanted) -> Result<Installed, InstallError> {
         match location {
             Location::Filesystem(folder) => self.in_folder(folder, wanted).await,
-            location => self.at_remote(location, wanted).await,
+            location => self.at_remote(location, &self.wanted_at(location, wanted)).await,
         }
     }
 

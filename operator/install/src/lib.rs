@@ -44,7 +44,7 @@ pub use cli_config::{CliConfig, ConfigError};
 pub use digests::Digests;
 pub use error::InstallError;
 pub use hash::Hashes;
-pub use installer::{Installed, Installer, Notice};
+pub use installer::{Installed, Installer, Notice, opentofu_address, portable_hashes};
 pub use lay::{LayError, write_index};
 pub use method::{Installation, Location, Method, Pattern, PatternError};
 pub use mirror::{MirrorError, Mirrors, Package, providers_in};

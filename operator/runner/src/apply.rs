@@ -18,6 +18,7 @@ use crate::{
     files::Files,
     functions::ProviderFunctions,
     limits::report,
+    lock_file::LockFile,
     modules::{Laid, Modules},
     outside::SystemOutside,
     plan::{Around, bounded, home, load_from, load_module},
@@ -179,8 +180,13 @@ async fn attempt(
         budget: budget.clone(),
         functions: None,
     };
+    let locks = match request.confines {
+        Some(_) => LockFile::read_confined(&caps, &mut Sources::new()),
+        None => LockFile::read(&request.folder, &mut Sources::new()),
+    }
+    .unwrap_or_default();
     // Nothing is begun yet, and packages may take long to come.
-    let Some(chosen) = until_stopped(request.stop, find_pinned(settings, &plan.providers)).await else {
+    let Some(chosen) = until_stopped(request.stop, find_pinned(settings, &plan, &locks)).await else {
         outcome.interrupted = true;
         return Ok(());
     };

@@ -51,7 +51,8 @@ pub async fn schemas_of_plan(
     plan: &Plan,
 ) -> Result<(Tree, Schemas), Diags> {
     let tree = config_of_plan(folder, plan)?;
-    let chosen = find_pinned(settings, &plan.providers).await?;
+    let locks = LockFile::read(folder, &mut Sources::new()).unwrap_or_default();
+    let chosen = find_pinned(settings, plan, &locks).await?;
     let schemas = fetch(settings, folder, chosen, &tree, &plan.prior_state).await?;
     Ok((tree, schemas))
 }

@@ -26,6 +26,7 @@ mod lock_file;
 mod lock_providers;
 mod look;
 mod modules;
+mod origin;
 mod outside;
 mod packages;
 mod plan;

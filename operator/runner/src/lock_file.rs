@@ -14,6 +14,7 @@ use ashlar_addr::{Provider, Version};
 use ashlar_diag::{Diag, Diags, Sources};
 use ashlar_eval::{Shape, evaluate_constant};
 use ashlar_funcs::{Caps, CapsError};
+use ashlar_sources::PublicRegistry;
 use ashlar_syntax::{Block, parse_file};
 use ashlar_value::Value;
 use hcl::edit::{
@@ -64,6 +65,11 @@ impl LockFile {
                 Err(Diag::error("Failed to read dependency lock file", detail).into())
             }
         }
+    }
+
+    /// Whether any entry is for a provider in this registry.
+    pub(crate) fn uses(&self, registry: PublicRegistry) -> bool {
+        self.0.keys().any(|provider| *provider.host == *registry.host())
     }
 
     fn parse(text: String, sources: &mut Sources) -> Result<Self, Diags> {

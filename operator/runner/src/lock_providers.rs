@@ -12,6 +12,7 @@ use ashlar_install::{Hashes, Installer, Platform};
 
 use crate::{
     lock_file::{LockFile, Locked},
+    origin::Origin,
     providers::asks,
 };
 
@@ -63,35 +64,39 @@ pub async fn lock_providers(
     let mut after = before.clone();
     let mut done = Vec::new();
     for (provider, constraints) in wanted {
-        let old = before.0.get(&provider);
+        let origin = Origin::new(installer, &provider, tree.root().dialect, &before);
         let asks = asks.get(&provider).map(Vec::as_slice).unwrap_or_default();
-        let version = version_of(installer, &provider, &constraints, old, asks).await?;
-        let mut hashes = old.map_or_else(Hashes::new, |old| old.hashes.clone());
+        let version = version_of(&origin, &constraints, asks).await?;
         for platform in platforms {
             // Whoever publishes it has the last word here, not what was settled.
-            let installed = installer
-                .install_for(&provider, &version, platform, &Hashes::new())
-                .await;
+            let installed = origin.install_unlocked(&version, platform).await;
             let installed = installed.map_err(|error| unavailable(error.into()))?;
             let own: Hashes = installed.hashes.into_iter().chain(installed.vouched).collect();
-            let news = match old {
+            let news = match before.0.get(&installed.provider) {
                 None => LockNews::Provider,
                 Some(old) if !own.is_subset(&old.hashes) => LockNews::Checksums,
                 Some(_) => LockNews::Nothing,
             };
-            hashes.extend(own);
+            let earlier = after
+                .0
+                .remove(&installed.provider)
+                .filter(|earlier| earlier.version == version);
+            let locked = Locked {
+                version: version.clone(),
+                constraints: constraints.canonical(),
+                hashes: earlier
+                    .into_iter()
+                    .flat_map(|earlier| earlier.hashes)
+                    .chain(own)
+                    .collect(),
+            };
+            after.0.insert(installed.provider, locked);
             done.push(LockedPackage {
                 provider: provider.clone(),
                 platform: platform.clone(),
                 news,
             });
         }
-        let locked = Locked {
-            version,
-            constraints: constraints.canonical(),
-            hashes,
-        };
-        after.0.insert(provider, locked);
     }
     if after != before {
         after.write(folder)?;
@@ -113,25 +118,21 @@ pub async fn versions_of(
         if provider.is_builtin() {
             continue;
         }
-        let old = locks.0.get(&provider);
+        let origin = Origin::new(installer, &provider, tree.root().dialect, &locks);
         let asks = asks.get(&provider).map(Vec::as_slice).unwrap_or_default();
-        let version = version_of(installer, &provider, &constraints, old, asks).await?;
-        let settled = old.map_or_else(Hashes::new, |old| old.hashes.clone());
-        found.push((provider, version, settled));
+        let version = version_of(&origin, &constraints, asks).await?;
+        found.push(match origin.entry() {
+            Some((address, locked)) => (address.clone(), version, locked.hashes.clone()),
+            None => (provider, version, Hashes::new()),
+        });
     }
     Ok(found)
 }
 
-async fn version_of(
-    installer: &Installer,
-    provider: &Provider,
-    constraints: &Constraints,
-    old: Option<&Locked>,
-    asks: &[String],
-) -> Result<Version, Diags> {
-    match old {
-        Some(old) if constraints.allow_provider(&old.version) => Ok(old.version.clone()),
-        Some(old) => {
+async fn version_of(origin: &Origin, constraints: &Constraints, asks: &[String]) -> Result<Version, Diags> {
+    match origin.entry() {
+        Some((_, old)) if constraints.allow_provider(&old.version) => Ok(old.version.clone()),
+        Some((provider, old)) => {
             let detail = format!(
                 ".terraform.lock.hcl locks provider {provider} to version {}, but the configuration \
                  requires {constraints}. Remove the provider's block from the lock file, then run the \
@@ -141,7 +142,7 @@ async fn version_of(
             Err(Diag::error("Could not retrieve providers for locking", detail).into())
         }
         None => {
-            let chosen = installer.choose(provider, constraints, asks).await;
+            let chosen = origin.installer.choose(&origin.provider, constraints, asks).await;
             chosen.map_err(|error| unavailable(error.into()))
         }
     }

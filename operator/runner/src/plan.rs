@@ -25,6 +25,7 @@ use crate::{
     limits::{process_budget, report},
     lock_file::LockFile,
     modules::{Folders, Given, Keeping, Modules, early_files},
+    origin::installer_for_upgrade,
     outside::SystemOutside,
     providers::{Place, choose, plugins},
     provisioners::refused,
@@ -244,13 +245,18 @@ async fn attempt(
     // In a cluster a plan pins its providers: what the source settles is obeyed, and nothing is kept in its folder.
     let is_kept = request.confines.is_none();
     let mut locks = LockFile::default();
-    if !request.upgrade {
+    let mut selecting = settings.clone();
+    if request.upgrade {
+        // An upgrade discards the locked versions, but stays with their registry.
+        let earlier = LockFile::read(&request.folder, &mut Sources::new()).unwrap_or_default();
+        selecting.installer = installer_for_upgrade(&settings.installer, tree.root().dialect, &earlier);
+    } else {
         locks = diags.take(match request.confines {
             Some(_) => LockFile::read_confined(&caps, sources),
             None => LockFile::read(&request.folder, sources),
         })?;
     }
-    let chosen = diags.take(choose(settings, &tree, sources, &request.state, locks.clone()).await)?;
+    let chosen = diags.take(choose(&selecting, &tree, sources, &request.state, locks.clone()).await)?;
     if is_kept && chosen.locks != locks {
         diags.take(chosen.locks.write(&request.folder))?;
     }

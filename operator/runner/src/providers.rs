@@ -5,8 +5,8 @@ use std::{collections::BTreeMap, ffi::OsString, path::Path, sync::Arc, time::Dur
 use ashlar_addr::{Constraints, Provider, Version};
 use ashlar_config::Tree;
 use ashlar_diag::{Diag, Diags, Sources, Span};
-use ashlar_install::{Hashes, InUse, InstallError, Installed, Installer};
-use ashlar_plan::ProviderPin;
+use ashlar_install::{InUse, InstallError, Installed, Platform};
+use ashlar_plan::{Plan, ProviderPin};
 use ashlar_port::Outside;
 use ashlar_provider::{
     Binary, Environment, LaunchOptions, PluginOptions, Plugins, Redactor, Sidecar, Timeouts,
@@ -17,6 +17,7 @@ use futures::{StreamExt, stream};
 use crate::{
     files::Files,
     lock_file::{LockFile, Locked},
+    origin::Origin,
     redact::Redaction,
     settings::{Settings, Warm},
     states::{Backends, OtherStates},
@@ -43,6 +44,15 @@ pub(crate) struct Chosen {
 }
 
 impl Chosen {
+    fn retain_entries(&mut self, origin: &Origin) {
+        for (address, locked) in origin.entries() {
+            self.locks
+                .0
+                .entry(address.clone())
+                .or_insert_with(|| locked.clone());
+        }
+    }
+
     fn attach(&mut self, provider: Provider, sidecar: &Sidecar) {
         self.pins.push(ProviderPin {
             provider: provider.clone(),
@@ -82,7 +92,7 @@ pub(crate) async fn choose(
     tree: &Tree,
     sources: &Sources,
     state: &State,
-    mut locks: LockFile,
+    locks: LockFile,
 ) -> Result<Chosen, Diags> {
     let mut wanted = tree.requirements();
     for resource in state.resources.values() {
@@ -92,16 +102,14 @@ pub(crate) async fn choose(
     settings.allowed_providers.check(wanted.keys())?;
     let mut chosen = Chosen::default();
     let mut diags = Diags::new();
+    let origin_of =
+        |provider: &Provider| Origin::new(&settings.installer, provider, tree.root().dialect, &locks);
     for (provider, sidecar) in settings.sidecars.iter() {
         let Some(constraints) = wanted.remove(provider) else {
             continue;
         };
         // What is settled of it stays so, for when it is started here again.
-        let locked = locks.0.remove(provider);
-        chosen
-            .locks
-            .0
-            .extend(locked.map(|locked| (provider.clone(), locked)));
+        chosen.retain_entries(&origin_of(provider));
         if diags.take(fits(provider, sidecar, &constraints)).is_some() {
             chosen.attach(provider.clone(), sidecar);
         }
@@ -110,50 +118,37 @@ pub(crate) async fn choose(
     let asks = asks(tree, sources);
     let found: Vec<_> = stream::iter(wanted)
         .map(|(provider, constraints)| {
-            let locked = locks.0.remove(&provider);
+            let origin = origin_of(&provider);
             let asks = asks.get(&provider).map(Vec::as_slice).unwrap_or_default();
             async move {
                 let pinned = settings.pinned_versions.get(&provider);
-                let pinned = pinned.filter(|version| locked.is_none() && constraints.allow_provider(version));
+                let pinned =
+                    pinned.filter(|version| origin.entry().is_none() && constraints.allow_provider(version));
                 let installed = match pinned.filter(|_| !installer.overrides().contains_key(&provider)) {
-                    Some(version) => install_pinned(installer, &provider, version).await?,
-                    None => find(installer, &provider, &constraints, locked.as_ref(), asks).await?,
+                    Some(version) => install_pinned(&origin, version).await?,
+                    None => find(&origin, &constraints, asks).await?,
                 };
-                let (binary, pin) = pin(installer, &installed).await?;
-                Ok::<_, Diag>((installed, binary, pin, constraints, locked))
+                let (binary, pin) = pin(&origin, &installed).await?;
+                Ok::<_, Diag>((installed, binary, pin, constraints, origin))
             }
         })
         .buffered(AT_ONCE)
         .collect()
         .await;
     for found in found {
-        let Some((installed, binary, pin, constraints, before)) = diags.take(found.map_err(Diags::from))
+        let Some((installed, binary, pin, constraints, origin)) = diags.take(found.map_err(Diags::from))
         else {
             continue;
         };
-        let provider = installed.provider;
-        let locked = match installed.version {
-            Some(version) => {
-                let before = before.filter(|before| before.version == version);
-                let before = before.map_or_else(Hashes::new, |before| before.hashes);
-                let hashes = installed
-                    .hashes
-                    .into_iter()
-                    .chain(installed.vouched)
-                    .chain(before);
-                Some(Locked {
-                    version,
-                    constraints: constraints.canonical(),
-                    hashes: hashes.collect(),
-                })
-            }
-            // What stands for it now says nothing of what is settled.
-            None => before,
-        };
-        chosen.binaries.insert(provider.clone(), binary);
+        chosen.retain_entries(&origin);
+        chosen
+            .locks
+            .0
+            .extend(origin.updated_entry(&installed, constraints.canonical()));
+        chosen.warnings.extend(origin.warning(&installed));
+        chosen.binaries.insert(origin.provider, binary);
         chosen.pins.push(pin);
         chosen.in_use.extend(installed.in_use);
-        chosen.locks.0.extend(locked.map(|locked| (provider, locked)));
     }
     if diags.has_errors() {
         return Err(diags);
@@ -176,19 +171,15 @@ pub(crate) async fn choose(
     Ok(chosen)
 }
 
-async fn install_pinned(
-    installer: &Installer,
-    provider: &Provider,
-    version: &Version,
-) -> Result<Installed, Diag> {
-    installer.install(provider, version, &Hashes::new()).await.map_err(|error| {
+async fn install_pinned(origin: &Origin, version: &Version) -> Result<Installed, Diag> {
+    origin.install(version).await.map_err(|error| {
         let is_absent = error.is_absence();
         let mut diag = Diag::from(error);
         if is_absent {
             diag.detail = format!(
                 "Provider {} is pinned to version {version}. To select another, set the annotation ashlar.dev/upgradeProviders \
                  to a new value. Cause: {}",
-                provider.for_display(),
+                origin.provider.for_display(),
                 diag.detail
             );
         }
@@ -196,25 +187,20 @@ async fn install_pinned(
     })
 }
 
-async fn find(
-    installer: &Installer,
-    provider: &Provider,
-    constraints: &Constraints,
-    locked: Option<&Locked>,
-    asks: &[String],
-) -> Result<Installed, Diag> {
+async fn find(origin: &Origin, constraints: &Constraints, asks: &[String]) -> Result<Installed, Diag> {
+    let (installer, provider) = (&origin.installer, &origin.provider);
     if let Some(overridden) = installer.overridden(provider).await {
         return overridden.map_err(Diag::from);
     }
-    let Some(locked) = locked else {
+    let Some((address, locked)) = origin.entry() else {
         let version = installer.choose(provider, constraints, asks).await?;
-        let installed = installer.install(provider, &version, &Hashes::new()).await;
+        let installed = origin.install(&version).await;
         return installed.map_err(|error| error.asked(&constraints.to_string()).into());
     };
     if !constraints.allow_provider(&locked.version) {
-        return Err(out_of_range(provider, constraints, locked, asks));
+        return Err(out_of_range(address, constraints, locked, asks));
     }
-    let installed = installer.install(provider, &locked.version, &locked.hashes).await;
+    let installed = origin.install(&locked.version).await;
     match installed {
         Err(error) if error.is_absence() => {
             // Is there no such version, or only no package of it?
@@ -271,8 +257,9 @@ fn gone(wanted: &ProviderPin, why: &str) -> Diag {
     Diag::error("Provider changed since the plan was made", detail)
 }
 
-/// Finds the very binaries that a plan was made with.
-pub(crate) async fn find_pinned(settings: &Settings, pins: &[ProviderPin]) -> Result<Chosen, Diags> {
+/// Finds the binaries that a plan was created with. `locks` only selects their registry; the plan's digests verify them.
+pub(crate) async fn find_pinned(settings: &Settings, plan: &Plan, locks: &LockFile) -> Result<Chosen, Diags> {
+    let pins = &plan.providers;
     settings
         .allowed_providers
         .check(pins.iter().map(|pin| &pin.provider))?;
@@ -290,11 +277,9 @@ pub(crate) async fn find_pinned(settings: &Settings, pins: &[ProviderPin]) -> Re
     }
     let found: Vec<_> = stream::iter(here)
         .map(|wanted| async move {
+            let origin = Origin::new(installer, &wanted.provider, plan.options.dialect, locks);
             let installed = match wanted.version.parse::<Version>() {
-                Ok(version) => match installer
-                    .install(&wanted.provider, &version, &Hashes::new())
-                    .await
-                {
+                Ok(version) => match origin.install_unlocked(&version, &Platform::here()).await {
                     Err(error) if error.is_absence() => {
                         return Err(gone(
                             &wanted,
@@ -308,7 +293,7 @@ pub(crate) async fn find_pinned(settings: &Settings, pins: &[ProviderPin]) -> Re
                     None => return Err(gone(&wanted, "its dev_overrides entry has been removed")),
                 },
             };
-            let (binary, pin) = pin(installer, &installed).await?;
+            let (binary, pin) = pin(&origin, &installed).await?;
             if pin.digest != wanted.digest {
                 return Err(gone(&wanted, "the provider's executable has changed"));
             }
@@ -319,7 +304,7 @@ pub(crate) async fn find_pinned(settings: &Settings, pins: &[ProviderPin]) -> Re
         .await;
     for found in found {
         let (installed, binary, pin) = found.map_err(|diag: Diag| Diags::from(diag))?;
-        chosen.binaries.insert(installed.provider, binary);
+        chosen.binaries.insert(pin.provider.clone(), binary);
         chosen.pins.push(pin);
         chosen.in_use.extend(installed.in_use);
     }
@@ -337,8 +322,12 @@ fn out_of_range(provider: &Provider, constraints: &Constraints, locked: &Locked,
     Diag::error("Failed to query available provider packages", detail)
 }
 
-async fn pin(installer: &Installer, installed: &Installed) -> Result<(Binary, ProviderPin), Diag> {
-    let (installer, installed) = (installer.clone(), installed.clone());
+async fn pin(origin: &Origin, installed: &Installed) -> Result<(Binary, ProviderPin), Diag> {
+    let (installer, provider, installed) = (
+        origin.installer.clone(),
+        origin.provider.clone(),
+        installed.clone(),
+    );
     let work = move || {
         let path = installed.binary()?;
         // A mirror can be relative to the current directory, but the provider starts in the root module.
@@ -350,7 +339,7 @@ async fn pin(installer: &Installer, installed: &Installed) -> Result<(Binary, Pr
         let digest = format!("sha256:{digest}");
         let version = installed.version.as_ref().map(Version::to_string);
         let pin = ProviderPin {
-            provider: installed.provider,
+            provider,
             version: version.unwrap_or_else(|| OVERRIDDEN.to_owned()),
             digest: digest.clone(),
         };

@@ -14,6 +14,7 @@ use crate::{
     git::{Git, GitPlace},
     http::{HttpClient, Request},
     limits::Limits,
+    public_registry::PublicRegistry,
     reach::Reach,
     tree::Tree,
 };
@@ -24,6 +25,7 @@ pub struct Fetcher {
     pub(crate) web: HttpClient,
     pub(crate) cache: Cache,
     pub(crate) git_program: bool,
+    pub(crate) public_registry: PublicRegistry,
 }
 
 impl Fetcher {
@@ -33,6 +35,7 @@ impl Fetcher {
             cache: Cache::new(cache, limits.clone())?,
             web: HttpClient::new(reach, limits)?,
             git_program: false,
+            public_registry: PublicRegistry::default(),
         })
     }
 
@@ -40,6 +43,13 @@ impl Fetcher {
     /// helpers. Credentials that are passed are not used for git then.
     pub fn with_git_program(mut self) -> Self {
         self.git_program = true;
+        self
+    }
+
+    /// Selects the registry for modules on the default host. Their pins retain that host.
+    #[must_use]
+    pub fn with_public_registry(mut self, registry: PublicRegistry) -> Self {
+        self.public_registry = registry;
         self
     }
 

@@ -132,6 +132,10 @@ impl Fetcher {
             }
             ModuleSource::Registry(module) => {
                 let (version, remote) = {
+                    let module = &RegistryModule {
+                        host: self.public_registry.resolve(&module.host, credentials).into(),
+                        ..module.clone()
+                    };
                     let registry = Registry::discover(&package, &module.host).await?;
                     let version = match pin.and_then(pinned_version) {
                         Some(version) => version,

@@ -11,8 +11,22 @@ use std::{
 use anyhow::Context;
 use ashlar_diag::{Diag, Sources, decode};
 use ashlar_install::CliConfig;
+use ashlar_sources::PublicRegistry;
 
 use crate::printer::Printer;
+
+/// The registry for public providers and modules, from `ASHLAR_PUBLIC_REGISTRY`.
+pub(crate) fn public_registry() -> anyhow::Result<PublicRegistry> {
+    match std::env::var("ASHLAR_PUBLIC_REGISTRY")
+        .unwrap_or_default()
+        .as_str()
+    {
+        "" => Ok(PublicRegistry::default()),
+        name => name
+            .parse()
+            .map_err(|error| anyhow::anyhow!("Invalid ASHLAR_PUBLIC_REGISTRY: {error}.")),
+    }
+}
 
 /// What all files and the environment say together.
 pub(crate) fn load(printer: &Printer) -> anyhow::Result<CliConfig> {

@@ -50,7 +50,9 @@ pub(crate) fn from_one_place(location: Location, dir: &Path, printer: &Printer) 
 fn configured(installation: Installation, cache: Cache, client: Option<Client>) -> anyhow::Result<Installer> {
     let requires_signatures =
         std::env::var("OPENTOFU_ENFORCE_GPG_VALIDATION").is_ok_and(|value| value == "true");
-    Ok(Installer::new(installation, cache, client).with_required_signatures(requires_signatures))
+    Ok(Installer::new(installation, cache, client)
+        .with_required_signatures(requires_signatures)
+        .with_public_registry(cli_config::public_registry()?))
 }
 
 /// What talks to registries and mirrors, as patient as Terraform is told to be.

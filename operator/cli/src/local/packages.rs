@@ -44,9 +44,13 @@ impl Fetched {
         let cache = session::cache_folder(dir).join("sources");
         let teller = *printer;
         let config = cli_config::load(printer)?;
+        let registry = cli_config::public_registry()?;
         let opener = move || {
             let fetcher = Fetcher::new(cache.clone(), Limits::default(), Reach::everything())?;
-            Ok((fetcher.with_git_program(), credentials::keyring(&config)))
+            Ok((
+                fetcher.with_git_program().with_public_registry(registry),
+                credentials::keyring(&config),
+            ))
         };
         let notice = move |package: &str, version: Option<&ashlar_addr::Version>, call: &str| {
             let version = version.map_or(String::new(), |version| format!(" {version}"));

@@ -32,7 +32,8 @@ impl<'a> Downloader<'a> {
         let cache = session::cache_folder(scratch).join("sources");
         Ok(Self {
             manifests,
-            fetcher: Fetcher::new(cache, Limits::default(), Reach::everything())?,
+            fetcher: Fetcher::new(cache, Limits::default(), Reach::everything())?
+                .with_public_registry(cli_config::public_registry()?),
             local_credentials: credentials::keyring(&cli_config::load(printer)?),
             printer: *printer,
         })

@@ -193,6 +193,10 @@ pub struct SourceArgs {
         value_delimiter = ','
     )]
     pub permit_networks: Vec<ipnet::IpNet>,
+    /// Registry for the providers and modules on registry.terraform.io, the default host: terraform or opentofu. Each
+    /// registry has its own terms of use.
+    #[arg(long, env = "ASHLAR_PUBLIC_REGISTRY", default_value = "terraform")]
+    pub public_registry: ashlar_sources::PublicRegistry,
     /// Directory of the source cache, which replicas may share. Defaults to `sources` in --cache-dir.
     #[arg(long, env = "ASHLAR_SOURCE_CACHE_DIR")]
     pub source_cache_dir: Option<PathBuf>,

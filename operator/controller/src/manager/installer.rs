@@ -71,7 +71,8 @@ pub(super) fn installer(args: &OperatorArgs, cache: PathBuf) -> anyhow::Result<I
     };
     let installer = Installer::new(installation, cache, client)
         .with_digests_in(digests)
-        .with_required_signatures(flags.require_provider_signatures);
+        .with_required_signatures(flags.require_provider_signatures)
+        .with_public_registry(args.sources.public_registry);
     Ok(installer.telling(|notice| log_notice(&notice)))
 }
 
@@ -207,6 +208,10 @@ mod tests {
     fn registries_are_used_only_if_no_source_is_configured() {
         let registry = Ok(vec!["the registry registry.terraform.io".to_owned()]);
         assert_eq!(places(&[]), registry);
+        assert_eq!(
+            places(&["--public-registry", "opentofu"]),
+            Ok(vec!["the registry registry.opentofu.org".to_owned()])
+        );
         assert_eq!(places(&["--provider-installation", " "]), registry);
         assert_eq!(
             places(&["--mirror", "/m"]),

@@ -183,6 +183,7 @@ fn fetcher(args: &OperatorArgs) -> anyhow::Result<Fetcher> {
         sources.limits(),
         Reach::guarded(sources.permit_networks.clone()),
     )
+    .map(|fetcher| fetcher.with_public_registry(sources.public_registry))
     .context("failed to set up source downloads")
 }
 

@@ -53,8 +53,9 @@ impl Installer {
         folder: &Path,
         wanted: &Wanted,
     ) -> Result<PathBuf, InstallError> {
-        let source = Source::of(location, wanted);
-        let (_, archive) = self.fetch(&source, location, wanted).await?;
+        let requested = self.wanted_at(location, wanted);
+        let source = Source::of(location, &requested);
+        let (_, archive) = self.fetch(&source, location, &requested).await?;
         let (folder, wanted) = (folder.to_owned(), wanted.clone());
         blocking(move || {
             // All of it, so that its permit is held as long as its file.

@@ -107,6 +107,7 @@ impl Installer {
                 warnings: Vec::new(),
             }));
         }
+        let provider = &self.address_at(&method.location, provider);
         let key = (at, provider.clone());
         if let Some((when, listed)) = lock(&self.0.lists).get(&key)
             && when.elapsed() < FRESH

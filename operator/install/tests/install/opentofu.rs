@@ -72,3 +72,28 @@ async fn a_listed_key_and_the_checksum_are_still_verified() {
     let error = install(&direct(&world), OPENTOFU).await.unwrap_err();
     assert!(matches!(error, InstallError::Checksum { .. }), "{error}");
 }
+
+#[tokio::test(flavor = "multi_thread")]
+async fn the_public_registry_redirects_only_the_direct_method() {
+    let world = World::new().await;
+    let default = "registry.terraform.io/studio/kiln";
+    assert!(install(&direct(&world), default).await.unwrap_err().is_absence());
+
+    let only_default = Method {
+        include: vec!["studio/*".parse().unwrap()],
+        ..Method::of(Location::Direct)
+    };
+    let installer = world
+        .public(vec![Method::of(Location::Network(world.mirror())), only_default])
+        .with_public_registry(ashlar_sources::PublicRegistry::OpenTofu);
+    let provider = default.parse().unwrap();
+    assert_eq!(installer.versions(&provider).await.unwrap().len(), 2);
+    assert_eq!(world.times(&format!("/m/{default}/index.json")), 1);
+    assert_eq!(
+        install(&installer, default).await.unwrap().provider.to_string(),
+        OPENTOFU
+    );
+    let (version, other) = ("1.1.0".parse().unwrap(), ["zh:other".to_owned()].into());
+    let error = installer.install(&provider, &version, &other).await.unwrap_err();
+    assert!(matches!(error, InstallError::Locked { .. }), "{error}");
+}

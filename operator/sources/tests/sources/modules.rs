@@ -418,3 +418,45 @@ async fn secrets_of_a_source_are_not_told() {
     }
     assert_eq!(notices.lock().unwrap().len(), 3);
 }
+
+#[tokio::test(flavor = "multi_thread")]
+async fn public_modules_can_come_from_opentofus_registry_with_the_same_pin() {
+    let (server, authority) = Server::start_tls(|asked| match asked.path.rsplit('/').next() {
+        Some("versions") => answer(200, r#"{"modules": [{"versions": [{"version": "1.0.0"}]}]}"#),
+        Some("download") => answer(200, r#"{"location": "/m.tar.gz"}"#),
+        _ => answer(200, tar_gz(&[("main.tf", "x")])),
+    })
+    .await;
+    let services = ["registry.terraform.io", "registry.opentofu.org"].map(|host| {
+        (
+            host.to_owned(),
+            [("modules.v1".to_owned(), server.url(&format!("/{host}/")))].into(),
+        )
+    });
+    let trusting = Credentials {
+        authorities: Some(authority),
+        ..Credentials::default()
+    };
+    let ring = Keyring::default()
+        .with_fallback(move |_| Some(trusting.clone()))
+        .with_tokens(|host| Some(host.to_owned()))
+        .with_services(services.into());
+    let (_, pin) = module(&place(), "team/vpc/aws", "1.0.0", &ring, None)
+        .await
+        .unwrap();
+
+    let (mut opentofu, before) = (place(), server.asked().len());
+    opentofu.fetcher = opentofu
+        .fetcher
+        .with_public_registry(ashlar_sources::PublicRegistry::OpenTofu);
+    let (_, again) = module(&opentofu, "team/vpc/aws", "1.0.0", &ring, Some(&pin))
+        .await
+        .unwrap();
+    assert_eq!(again, pin);
+    let request = &server.asked()[before];
+    assert_eq!(request.path, "/registry.opentofu.org/team/vpc/aws/1.0.0/download");
+    assert_eq!(
+        request.header("authorization"),
+        Some("Bearer registry.opentofu.org")
+    );
+}

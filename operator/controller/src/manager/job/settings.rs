@@ -141,6 +141,7 @@ fn env(args: &OperatorArgs) -> Vec<Setting> {
         ),
         ("ASHLAR_PROVIDER_TIMEOUT", providers.provider_timeout.to_string()),
         ("ASHLAR_PERMIT_NETWORKS", join(&sources.permit_networks, ",")),
+        ("ASHLAR_PUBLIC_REGISTRY", sources.public_registry.to_string()),
         ("ASHLAR_SOURCE_CACHE_MIB", sources.source_cache_mib.to_string()),
         (
             "ASHLAR_SOURCE_PACKAGE_MIB",

@@ -1,0 +1,84 @@
+//! Downloads providers on the default host from OpenTofu's registry.
+//!
+//! Only the `direct` method is redirected. Mirrors, `include` and `exclude` patterns, and states use the original address.
+
+use std::borrow::Cow;
+
+use ashlar_addr::{Provider, Version};
+use ashlar_sources::PublicRegistry;
+
+use super::{Installed, Installer};
+use crate::{error::InstallError, hash::Hashes, method::Location, platform::Platform, wanted::Wanted};
+
+/// The address under which OpenTofu knows a provider on the default host.
+pub fn opentofu_address(provider: &Provider) -> Option<Provider> {
+    (*provider.host == *Provider::DEFAULT_HOST).then(|| Provider {
+        host: PublicRegistry::OpenTofu.host().into(),
+        ..provider.clone()
+    })
+}
+
+/// The checksums from one public registry that are valid for the other.
+///
+/// OpenTofu compiles the `hashicorp` providers itself. For all others, both registries link to the author's packages.
+pub fn portable_hashes(provider: &Provider, hashes: &Hashes) -> Hashes {
+    if &*provider.namespace == "hashicorp" {
+        Hashes::new()
+    } else {
+        hashes.clone()
+    }
+}
+
+impl Installer {
+    /// Selects the registry for providers on the default host. [`Installed::provider`] has the host that was used.
+    #[must_use]
+    pub fn with_public_registry(self, registry: PublicRegistry) -> Self {
+        Self(self.0, registry)
+    }
+
+    /// The registry for providers on the default host.
+    pub fn public_registry(&self) -> PublicRegistry {
+        self.1
+    }
+
+    /// Whether a `direct` method applies to this address.
+    pub fn uses_registry_for(&self, provider: &Provider) -> bool {
+        self.methods(provider)
+            .any(|(_, method)| method.location == Location::Direct)
+    }
+
+    /// Like [`Self::install_for`], but without the `direct` method.
+    pub async fn install_from_mirror(
+        &self,
+        provider: &Provider,
+        version: &Version,
+        platform: &Platform,
+        hashes: &Hashes,
+    ) -> Result<Installed, InstallError> {
+        let wanted = Wanted::new(provider, version, platform, hashes);
+        let is_mirror = |location: &Location| *location != Location::Direct;
+        self.of_first(&wanted, is_mirror, |location| self.at(location, &wanted))
+            .await
+    }
+
+    /// The address to request from a location.
+    pub(super) fn address_at(&self, location: &Location, provider: &Provider) -> Provider {
+        match (location, &self.0.client) {
+            (Location::Direct, Some(client)) => Provider {
+                host: client.registry_host(&provider.host, self.1).into(),
+                ..provider.clone()
+            },
+            _ => provider.clone(),
+        }
+    }
+
+    /// The package to request from a location.
+    pub(super) fn wanted_at<'a>(&self, location: &Location, wanted: &'a Wanted) -> Cow<'a, Wanted> {
+        let provider = self.address_at(location, &wanted.provider);
+        if provider == wanted.provider {
+            return Cow::Borrowed(wanted);
+        }
+        let hashes = portable_hashes(&provider, &wanted.settled);
+        Cow::Owned(Wanted::new(&provider, &wanted.version, &wanted.platform, &hashes))
+    }
+}
