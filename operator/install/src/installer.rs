@@ -7,6 +7,7 @@
 
 mod fetch;
 mod plugin_cache;
+mod public;
 mod versions;
 
 use std::{
@@ -17,8 +18,9 @@ use std::{
 };
 
 use ashlar_addr::{Provider, Version};
-use ashlar_sources::Client;
+use ashlar_sources::{Client, PublicRegistry};
 
+pub use self::public::{opentofu_address, portable_hashes};
 use self::versions::Lists;
 use crate::{
     cache::{Cache, InUse},
@@ -49,7 +51,7 @@ type Teller = dyn Fn(Notice) + Send + Sync;
 
 /// Installs providers. Cheap to clone; one for all runs of a process.
 #[derive(Clone)]
-pub struct Installer(Arc<Inner>);
+pub struct Installer(Arc<Inner>, PublicRegistry);
 
 struct Inner {
     installation: Installation,
@@ -59,6 +61,8 @@ struct Inner {
     /// As Terraform lays it out: `plugin_cache_dir`.
     plugin_cache: Option<PathBuf>,
     digests: Digests,
+    /// Whether to reject the providers for which OpenTofu's registry has no key.
+    requires_signatures: bool,
     teller: Box<Teller>,
     lists: Mutex<Lists>,
     /// One permit per package that may be fetched at once, by all runs.
@@ -97,17 +101,19 @@ impl Installer {
 
     /// One that keeps packages in a cache. Without a client it uses no network.
     pub fn new(installation: Installation, cache: Cache, client: Option<Client>) -> Self {
-        Self(Arc::new(Inner {
+        let inner = Inner {
             installation,
             cache,
             client,
             plugin_cache: None,
             digests: Digests::default(),
+            requires_signatures: false,
             teller: Box::new(|_| ()),
             lists: Mutex::default(),
             fetches: Arc::new(tokio::sync::Semaphore::new(Self::FETCHES)),
             busy: Mutex::default(),
-        }))
+        };
+        Self(Arc::new(inner), PublicRegistry::default())
     }
 
     /// Folders alone, in order of precedence.
@@ -132,6 +138,12 @@ impl Installer {
     #[must_use]
     pub fn with_digests_in(self, folder: PathBuf) -> Self {
         self.with(|inner| inner.digests = Digests::kept_in(folder))
+    }
+
+    /// Rejects the providers for which OpenTofu's registry has no signing key. Call this before cloning the installer.
+    #[must_use]
+    pub fn with_required_signatures(self, required: bool) -> Self {
+        self.with(|inner| inner.requires_signatures = required)
     }
 
     fn with(mut self, change: impl FnOnce(&mut Inner)) -> Self {
@@ -165,7 +177,11 @@ impl Installer {
     pub fn places(&self, provider: &Provider) -> Vec<String> {
         let methods = self.methods(provider);
         methods
-            .map(|(_, method)| method.location.place(provider))
+            .map(|(_, method)| {
+                method
+                    .location
+                    .place(&self.address_at(&method.location, provider))
+            })
             .collect()
     }
 
@@ -256,7 +272,7 @@ impl Installer {
     async fn at(&self, location: &Location, wanted: &Wanted) -> Result<Installed, InstallError> {
         match location {
             Location::Filesystem(folder) => self.in_folder(folder, wanted).await,
-            location => self.at_remote(location, wanted).await,
+            location => self.at_remote(location, &self.wanted_at(location, wanted)).await,
         }
     }
 
@@ -287,7 +303,7 @@ impl Installer {
         let one = self.one(&source.0.join("\n"));
         // Whoever comes second finds what the first one kept.
         let _one = one.lock().await;
-        if let Some(found) = self.kept(&source, wanted).await? {
+        if let Some(found) = self.kept(&source, location, wanted).await? {
             return Ok(found);
         }
         Ok(self.fetch(&source, location, wanted).await?.0)

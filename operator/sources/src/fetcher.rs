@@ -14,6 +14,7 @@ use crate::{
     git::{Git, GitPlace},
     http::{HttpClient, Request},
     limits::Limits,
+    public_registry::PublicRegistry,
     reach::Reach,
     tree::Tree,
 };
@@ -24,6 +25,7 @@ pub struct Fetcher {
     pub(crate) web: HttpClient,
     pub(crate) cache: Cache,
     pub(crate) git_program: bool,
+    pub(crate) public_registry: PublicRegistry,
 }
 
 impl Fetcher {
@@ -33,6 +35,7 @@ impl Fetcher {
             cache: Cache::new(cache, limits.clone())?,
             web: HttpClient::new(reach, limits)?,
             git_program: false,
+            public_registry: PublicRegistry::default(),
         })
     }
 
@@ -40,6 +43,13 @@ impl Fetcher {
     /// helpers. Credentials that are passed are not used for git then.
     pub fn with_git_program(mut self) -> Self {
         self.git_program = true;
+        self
+    }
+
+    /// Selects the registry for modules on the default host. Their pins retain that host.
+    #[must_use]
+    pub fn with_public_registry(mut self, registry: PublicRegistry) -> Self {
+        self.public_registry = registry;
         self
     }
 
@@ -114,7 +124,8 @@ impl Fetcher {
             .web
             .without_proxy()
             .send(&address, &wallet, Request::get(deadline))
-            .await?;
+            .await
+            .map_err(suggest_network_policy)?;
         if !answer.status.is_success() {
             return Err(answer.failure());
         }
@@ -138,6 +149,17 @@ impl Fetcher {
         })
         .await
     }
+}
+
+/// Flux's default NetworkPolicies drop artifact downloads from other namespaces.
+fn suggest_network_policy(mut fault: Fault) -> Fault {
+    if fault.kind == FaultKind::Unreachable {
+        fault.text.push_str(
+            " By default, Flux blocks downloads from other namespaces. Add a NetworkPolicy that allows Ashlar's \
+             Pods to reach port 9090 of source-controller.",
+        );
+    }
+    fault
 }
 
 /// Runs what blocks on a thread of its own.

@@ -132,6 +132,10 @@ impl Fetcher {
             }
             ModuleSource::Registry(module) => {
                 let (version, remote) = {
+                    let module = &RegistryModule {
+                        host: self.public_registry.resolve(&module.host, credentials).into(),
+                        ..module.clone()
+                    };
                     let registry = Registry::discover(&package, &module.host).await?;
                     let version = match pin.and_then(pinned_version) {
                         Some(version) => version,
@@ -179,7 +183,10 @@ fn folder_of(source: &ModuleSource, package_folder: &str, content: &Content) -> 
         | ModuleSource::Remote(RemotePackage { folder, .. }) => folder,
     };
     let folder = format!("{package_folder}/{own}");
-    subfolder::expand(&content.folder, &folder).map_err(|fault| ModuleFault::new(Summary::NoFolder, fault))
+    let folder = subfolder::expand(&content.folder, &folder)
+        .map_err(|fault| ModuleFault::new(Summary::NoFolder, fault))?;
+    crate::check_unpacked(&content.folder.join(&folder))?;
+    Ok(folder)
 }
 
 /// A folder of this machine: whoever changes it wants that seen, as with Terraform, which makes a link.

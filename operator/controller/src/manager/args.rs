@@ -197,6 +197,10 @@ pub struct SourceArgs {
         value_delimiter = ','
     )]
     pub permit_networks: Vec<ipnet::IpNet>,
+    /// Registry for the providers and modules on registry.terraform.io, the default host: terraform or opentofu. Each
+    /// registry has its own terms of use.
+    #[arg(long, env = "ASHLAR_PUBLIC_REGISTRY", default_value = "terraform")]
+    pub public_registry: ashlar_sources::PublicRegistry,
     /// Directory of the source cache, which replicas may share. Defaults to `sources` in --cache-dir.
     #[arg(long, env = "ASHLAR_SOURCE_CACHE_DIR")]
     pub source_cache_dir: Option<PathBuf>,
@@ -232,6 +236,9 @@ pub struct ProviderArgs {
     /// Allow provider downloads. If false, only filesystem mirrors and sidecars are used.
     #[arg(long, env = "ASHLAR_PROVIDER_DOWNLOADS", default_value_t = true, action = clap::ArgAction::Set)]
     pub provider_downloads: bool,
+    /// Reject the providers for which OpenTofu's registry has no signing key. Other registries always need a signature.
+    #[arg(long, env = "OPENTOFU_ENFORCE_GPG_VALIDATION")]
+    pub require_provider_signatures: bool,
     /// Mount path of a Secret for provider downloads. Its optional keys are terraformrc or terraformrc.json (CLI
     /// configuration), .dockerconfigjson (OCI credentials) and ca.crt (additional certificate authorities).
     #[arg(long, env = "ASHLAR_PROVIDER_SECRET_DIR")]

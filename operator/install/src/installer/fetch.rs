@@ -19,6 +19,7 @@ use crate::{
     offer::{Offer, Proof},
     platform::Platform,
     remote::Remote,
+    signature::SignatureError,
     wanted::{Source, Wanted},
 };
 
@@ -52,8 +53,9 @@ impl Installer {
         folder: &Path,
         wanted: &Wanted,
     ) -> Result<PathBuf, InstallError> {
-        let source = Source::of(location, wanted);
-        let (_, archive) = self.fetch(&source, location, wanted).await?;
+        let requested = self.wanted_at(location, wanted);
+        let source = Source::of(location, &requested);
+        let (_, archive) = self.fetch(&source, location, &requested).await?;
         let (folder, wanted) = (folder.to_owned(), wanted.clone());
         blocking(move || {
             // All of it, so that its permit is held as long as its file.
@@ -67,6 +69,10 @@ impl Installer {
             Ok(lay::put(&folder, provider, version, platform, &mut archive.file)?)
         })
         .await
+    }
+
+    fn needs_signature(&self, location: &Location) -> bool {
+        self.0.requires_signatures && *location == Location::Direct
     }
 
     /// Whoever fetches this: one at a time.
@@ -85,15 +91,18 @@ impl Installer {
     pub(super) async fn kept(
         &self,
         source: &Source,
+        location: &Location,
         wanted: &Wanted,
     ) -> Result<Option<Installed>, InstallError> {
+        let needs_signature = self.needs_signature(location);
         let (own, source, wanted) = (self.clone(), source.clone(), wanted.clone());
         blocking(move || {
             if let Some(found) = own.in_plugin_cache(&wanted) {
                 return Ok(Some(found));
             }
             let cache = &own.0.cache;
-            let Some(known) = cache.recall(&source.parts()) else {
+            let known = cache.recall(&source.parts());
+            let Some(known) = known.filter(|known| known.key.is_some() || !needs_signature) else {
                 return Ok(None);
             };
             // A cache that cannot be read is one without the package.
@@ -128,6 +137,13 @@ impl Installer {
         let client = self.client(provider)?;
         let remote = Remote::open(&client, location, provider).await?;
         let Offer { package, proof } = remote.offer(version, &wanted.platform).await?;
+        if self.needs_signature(location) && proof.key().is_none() {
+            return Err(InstallError::Signature {
+                provider: provider.clone(),
+                version: version.clone(),
+                error: SignatureError::Required,
+            });
+        }
         let place = location.place(provider);
         let tell = |notice| (self.0.teller)(notice);
         let permit = self.0.fetches.clone().acquire_owned().await;

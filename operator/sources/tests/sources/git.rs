@@ -66,6 +66,29 @@ async fn every_kind_of_reference_is_found() {
     check(Reference::Commit(one.clone()), &one, "one").await;
     check(Reference::Name("v1.1.0".into()), &two, "two").await;
     check(Reference::Name("side".into()), &three, "three").await;
+    for name in [
+        "tags/v1.0.0",
+        "refs/tags/v1.0.0",
+        "heads/main",
+        "HEAD",
+        "@",
+        "origin",
+        "origin/HEAD",
+        "origin/side",
+        "remotes/origin/side",
+        "refs/remotes/origin/side",
+        &one[..5],
+    ] {
+        let clone = Work {
+            folder: place.root.path().join("clone"),
+        };
+        if !clone.folder.exists() {
+            work.git(&["clone", "--quiet", ".", clone.folder.to_str().unwrap()]);
+        }
+        let commit = clone.git(&["rev-parse", &format!("{name}^{{commit}}")]);
+        let text = clone.git(&["show", &format!("{commit}:main.tf")]);
+        check(Reference::Name(name.into()), &commit, &text).await;
+    }
     check(Reference::Name(two[..7].to_owned()), &two, "two").await;
     let absent = GitPlace::new(server.url("/r/.git"), Reference::Branch("nothing".into()));
     faulty(
@@ -203,14 +226,14 @@ async fn over_ssh_both_sides_prove_who_they_are() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn users_keys_may_be_of_any_usual_kind() {
+async fn host_and_user_keys_may_be_of_any_common_type() {
     let place = place();
     let work = Work::new(place.root.path().join("r"));
     work.write("a", "a");
     let commit = work.commit();
-    for kind in ["ecdsa", "ed25519"] {
+    for kind in ["ecdsa", "ed25519", "rsa"] {
         let (identity, user) = key(kind);
-        let server = SshServer::start(user).await;
+        let server = SshServer::with_host_key(user, kind).await;
         let url = format!("ssh://git@{}{}", server.address, work.folder.display());
         let credentials = Credentials {
             identity: Some(identity),
@@ -259,6 +282,8 @@ async fn this_machines_git_fetches_the_same() {
             (Reference::Head, &two, "two"),
             (Reference::Tag("v1.0.0".into()), &one, "one"),
             (Reference::Name("main".into()), &two, "two"),
+            (Reference::Name("origin/main".into()), &two, "two"),
+            (Reference::Name("tags/v1.0.0".into()), &one, "one"),
             (Reference::Name(one[..9].to_owned()), &one, "one"),
             (Reference::Commit(one.clone()), &one, "one"),
             (Reference::Semver("1.x".into()), &one, "one"),
@@ -458,13 +483,16 @@ async fn links_and_programs_keep_their_meaning() {
     assert_eq!(files(&content), some(&want));
     let mode = |name: &str| content.folder.join(name).metadata().unwrap().permissions().mode() & 0o111;
     assert!(mode("again/link") != 0 && mode("folder/a") == 0);
-    symlink("/etc/passwd", work.folder.join("out")).unwrap();
+    symlink(place.root.path(), work.folder.join("out")).unwrap();
+    let not_utf8 = <std::ffi::OsStr as std::os::unix::ffi::OsStrExt>::from_bytes(b"caf\xe9");
+    work.write("latin/a", "a");
+    std::fs::write(work.folder.join("latin").join(not_utf8), "").unwrap();
     work.commit();
-    faulty(
-        place.fetcher.git(&repository, &public()).await,
-        FaultKind::Refused,
-        "outside the package",
-    );
+    let content = place.fetcher.git(&repository, &public()).await.unwrap();
+    let check = |directory: &str| ashlar_sources::check_unpacked(&content.folder.join(directory));
+    assert_eq!(check("folder"), Ok(()));
+    faulty(check("."), FaultKind::Refused, "outside the package");
+    faulty(check("latin"), FaultKind::Refused, "not UTF-8");
 }
 
 #[tokio::test(flavor = "multi_thread")]

@@ -18,6 +18,7 @@ use crate::model::{
 };
 
 /// The package that contains the root module.
+#[derive(Clone)]
 pub(super) enum RootPackage {
     Inline(Arc<Bundle>),
     Cached(Content),
@@ -37,7 +38,7 @@ pub(super) async fn latest_revision(
 ) -> Result<Option<String>, FetchError> {
     Ok(match location {
         SourceLocation::Inline(_) | SourceLocation::Artifact(_) => None,
-        SourceLocation::Git { url, reference } => Some(
+        SourceLocation::Git { url, reference, .. } => Some(
             fetcher
                 .git_revision(&git_location(url, reference), credentials)
                 .await?,
@@ -71,6 +72,7 @@ pub(super) async fn download(
             url,
             digest,
             revision,
+            ..
         }) => {
             return Ok(Download {
                 package: RootPackage::Cached(fetcher.artifact(url, digest, revision).await?),
@@ -78,8 +80,14 @@ pub(super) async fn download(
                 digest: digest.clone(),
             });
         }
-        SourceLocation::Git { url, reference } => {
-            fetcher.git(&git_location(url, reference), credentials).await?
+        SourceLocation::Git {
+            url,
+            reference,
+            submodules,
+        } => {
+            let mut place = git_location(url, reference);
+            place.submodules = *submodules;
+            fetcher.git(&place, credentials).await?
         }
         SourceLocation::Oci { url, reference } => {
             fetcher.oci(&oci_location(url, reference), credentials).await?
@@ -137,6 +145,7 @@ impl RootPackage {
                 revision,
             });
         }
+        ashlar_sources::check_unpacked(&directory)?;
         let unreadable = |error| FetchError::Unreadable(path.to_owned(), error);
         let files = read_folder(&directory, "", dialect).map_err(unreadable)?;
         if files.is_empty() {

@@ -17,11 +17,11 @@ use ashlar_config::{Tree, load};
 use ashlar_diag::Sources;
 use ashlar_eval::{Subject, references};
 use ashlar_runner::{Laid, bounded, until_stopped};
-use ashlar_sources::Fetcher;
+use ashlar_sources::{Fetcher, check_unpacked};
 use tokio::time::{Instant, timeout};
 
 use self::{
-    collect::{collect, readable_directories},
+    collect::{collect, find_mount, module_paths, readable_directories},
     download::{Download, RootPackage, download, latest_revision},
     error::FetchError,
     modules::ModuleLoader,
@@ -86,7 +86,7 @@ async fn fetch(
         &request.source_credentials()?,
     )
     .await?;
-    let loaded = load_modules(session, package, request).await?;
+    let loaded = load_modules(session, package, request, Scope::Readable).await?;
     let fetched = FetchedRevision {
         revision,
         digest,
@@ -121,10 +121,37 @@ pub(super) async fn load_fetched(
             download.package
         }
     };
-    let bundle = load_modules(session, package, request).await?.bundle;
     let matches = |content: Vec<u8>| session.env.keys.keyed_hash(&content) == fetched.config_digest;
-    let unchanged = matches(canonical(bundle.parts())) || matches(canonical(bundle.parts_without_modes()));
-    if unchanged { Ok(bundle) } else { Err(changed()) }
+    let is_unchanged = |bundle: &Bundle| {
+        matches(canonical(bundle.parts())) || matches(canonical(bundle.parts_without_modes()))
+    };
+    let load = |scope| load_modules(session, package.clone(), request, scope);
+    load_matching(load, is_unchanged).await?.ok_or_else(changed)
+}
+
+/// Loads the bundle that has the expected digest.
+///
+/// Earlier releases selected the whole source in more cases, and their digests remain valid until the next fetch.
+async fn load_matching<F: Future<Output = Result<Loaded, FetchError>>>(
+    load: impl Fn(Scope) -> F,
+    is_expected: impl Fn(&Bundle) -> bool,
+) -> Result<Option<Bundle>, FetchError> {
+    let bundle = load(Scope::Readable).await?.bundle;
+    if is_expected(&bundle) {
+        return Ok(Some(bundle));
+    }
+    match load(Scope::WholeSource).await {
+        Ok(loaded) => Ok(Some(loaded.bundle).filter(is_expected)),
+        Err(FetchError::TooLarge) => Ok(None),
+        Err(error) => Err(error),
+    }
+}
+
+/// Which files of a downloaded source a bundle holds.
+#[derive(Clone, Copy)]
+enum Scope {
+    Readable,
+    WholeSource,
 }
 
 struct Loaded {
@@ -138,16 +165,20 @@ async fn load_modules(
     session: &RunSession,
     package: RootPackage,
     request: &FetchRequest,
+    scope: Scope,
 ) -> Result<Loaded, FetchError> {
     let (fetcher, request) = (session.env.shared.fetcher.clone(), request.clone());
     let deadline = Instant::now() + session.timeout;
-    tokio::task::spawn_blocking(move || bounded(|| load_blocking(&package, &request, fetcher, deadline)))
-        .await?
+    tokio::task::spawn_blocking(move || {
+        bounded(|| load_blocking(&package, &request, scope, fetcher, deadline))
+    })
+    .await?
 }
 
 fn load_blocking(
     package: &RootPackage,
     request: &FetchRequest,
+    scope: Scope,
     fetcher: Fetcher,
     deadline: Instant,
 ) -> Result<Loaded, FetchError> {
@@ -176,6 +207,11 @@ fn load_blocking(
     if let Some(error) = loader.error {
         return Err(error);
     }
+    for directory in module_paths(&tree, &request.path) {
+        if let Some((mount, inner)) = find_mount(&loader.mounts, &directory) {
+            check_unpacked(&mount.content.join(inner))?;
+        }
+    }
     let mut bundle = match package {
         RootPackage::Inline(inline) => {
             let packages = loader.mounts.iter().map(|mount| mount.path.clone()).collect();
@@ -186,7 +222,10 @@ fn load_blocking(
             }
         }
         RootPackage::Cached(_) => {
-            let directories = readable_directories(&tree, &request.path, &sources, !diags.has_errors());
+            let directories = match scope {
+                Scope::Readable => readable_directories(&tree, &request.path, &sources, !diags.has_errors()),
+                Scope::WholeSource => [".".to_owned()].into(),
+            };
             let bundle = collect(&loader.mounts, &directories)?;
             if directories.contains(".") {
                 bundle
@@ -238,6 +277,49 @@ mod tests {
         variables::{RawValue, RawValues},
     };
 
+    #[tokio::test]
+    async fn a_digest_of_the_whole_source_still_verifies() {
+        let (source, cache) = (tempfile::tempdir().unwrap(), tempfile::tempdir().unwrap());
+        std::fs::create_dir(source.path().join("live")).unwrap();
+        std::fs::write(source.path().join("live/main.tf"), "# Ports 1..10\n").unwrap();
+        std::fs::write(source.path().join("README.md"), "").unwrap();
+        let fetcher = Fetcher::new(cache.path().to_owned(), Limits::default(), Reach::everything()).unwrap();
+        let address = format!("file://{}", source.path().display());
+        let address = ashlar_config::source::ModuleSource::parse(&address, false).unwrap();
+        let (content, _) = fetcher
+            .module(
+                &address,
+                &Default::default(),
+                &Default::default(),
+                None,
+                &|_, _| {},
+            )
+            .await
+            .unwrap();
+        let package = RootPackage::Cached(content);
+        let request = FetchRequest {
+            path: "live".to_owned(),
+            ..FetchRequest::inline(Arc::default())
+        };
+        let load = |scope| {
+            std::future::ready(load_blocking(
+                &package,
+                &request,
+                scope,
+                fetcher.clone(),
+                Instant::now(),
+            ))
+        };
+        for (files, is_found) in [
+            (&["live/main.tf"][..], true),
+            (&["README.md", "live/main.tf"], true),
+            (&["README.md"], false),
+        ] {
+            let found = load_matching(load, |bundle| bundle.files.keys().eq(files)).await;
+            assert_eq!(found.unwrap().is_some(), is_found, "{files:?}");
+        }
+    }
+
     #[test]
     fn variables_and_files_can_select_modules() {
         let main = r#"
@@ -272,7 +354,14 @@ mod tests {
                 Reach::guarded(Vec::new()),
             )
             .unwrap();
-            load_blocking(&RootPackage::Inline(bundle), &request, fetcher, Instant::now()).map(|loaded| {
+            load_blocking(
+                &RootPackage::Inline(bundle),
+                &request,
+                Scope::Readable,
+                fetcher,
+                Instant::now(),
+            )
+            .map(|loaded| {
                 assert!(loaded.depends_on_variables);
                 Vec::from_iter(loaded.bundle.modules.unwrap().folders.into_values()).join(" ")
             })
