@@ -2090,7 +2090,9 @@ spec:
                         format: int64
                         type: integer
                       explainsPlan:
-                        description: True if the plan changes only drifted resources and those that depend on them.
+                        description: >-
+                          True if the plan does nothing but revert the drift, and update what depends on
+                          it.
                         type: boolean
                       resources:
                         description: First 50 of them.

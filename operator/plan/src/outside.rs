@@ -60,21 +60,47 @@ impl Plan {
 
     /// Whether the plan only reverts this drift, and updates the values that are unknown until it has.
     pub fn is_explained_by(&self, drift: &[Drifted], schemas: &Schemas) -> bool {
-        let instances = BTreeMap::from_iter(drift.iter().map(|drifted| (&drifted.address, &drifted.attributes)));
+        let instances = BTreeMap::from_iter(
+            drift
+                .iter()
+                .map(|drifted| (&drifted.address, &drifted.attributes)),
+        );
         let resources = BTreeSet::from_iter(instances.keys().map(|address| address.resource.config()));
         let is_explained = |change: &Change| {
             let drifted = instances.get(&change.address);
             if change.action == Action::Create || change.action == Action::Delete {
                 return drifted.is_some();
             }
-            let is_reverted = |path: &str| drifted.into_iter().copied().flatten().any(|other| is_within(path, other) || is_within(other, path));
-            let is_affected = drifted.is_some() || change.dependencies.iter().any(|resource| resources.contains(resource));
+            let is_reverted = |path: &str| {
+                drifted
+                    .into_iter()
+                    .copied()
+                    .flatten()
+                    .any(|other| is_within(path, other) || is_within(other, path))
+            };
+            let is_affected = drifted.is_some()
+                || change
+                    .dependencies
+                    .iter()
+                    .any(|resource| resources.contains(resource));
             let paths = schema_of(change, schemas).map(|schema| changed_attributes(change, schema));
-            is_affected && paths.is_some_and(|paths| paths.iter().all(|path| is_reverted(path) || is_unknown_at(&change.after, path)))
+            is_affected
+                && paths.is_some_and(|paths| {
+                    paths
+                        .iter()
+                        .all(|path| is_reverted(path) || is_unknown_at(&change.after, path))
+                })
         };
-        let mut changes = self.changes.iter().filter(|change| change.is_effective() && change.action != Action::Read);
-        let mut outputs = self.outputs.values().filter(|output| output.action != Action::NoOp);
-        self.options.mode == Mode::RefreshOnly || (changes.all(is_explained) && outputs.all(|output| !output.after.is_wholly_known()))
+        let mut changes = self
+            .changes
+            .iter()
+            .filter(|change| change.is_effective() && change.action != Action::Read);
+        let mut outputs = self
+            .outputs
+            .values()
+            .filter(|output| output.action != Action::NoOp);
+        self.options.mode == Mode::RefreshOnly
+            || (changes.all(is_explained) && outputs.all(|output| !output.after.is_wholly_known()))
     }
 
     /// Whether both plans found the same objects of this mode.
@@ -100,7 +126,12 @@ pub fn is_within(path: &str, parent: &str) -> bool {
 
 fn is_unknown_at(value: &Value, path: &str) -> bool {
     let mut found = Vec::new();
-    collect_leaves(&unmarked(value), &Vec::from_iter(path.split('.')), String::new(), &mut found);
+    collect_leaves(
+        &unmarked(value),
+        &Vec::from_iter(path.split('.')),
+        String::new(),
+        &mut found,
+    );
     found.iter().any(|(_, leaf)| !leaf.is_known())
 }
 
@@ -196,12 +227,18 @@ mod tests {
 
     #[test]
     fn drift_does_not_explain_another_change_to_the_same_resource() {
-        let (stored, found) = (r#"{"id": "1", "size": 1, "name": "a"}"#, r#"{"id": "1", "size": 2, "name": "a"}"#);
+        let (stored, found) = (
+            r#"{"id": "1", "size": 1, "name": "a"}"#,
+            r#"{"id": "1", "size": 2, "name": "a"}"#,
+        );
         for (name, expected) in [("a", true), ("b", false)] {
             let wanted = format!(r#"{{"id": "?", "size": 1, "name": "{name}"}}"#);
             let mut plan = plan(vec![change("kiln_pot.a", Action::Update, found, &wanted)]);
             plan.drift = vec![change("kiln_pot.a", Action::Update, stored, found)];
-            assert_eq!(plan.is_explained_by(&plan.relevant_drift(&schemas()), &schemas()), expected);
+            assert_eq!(
+                plan.is_explained_by(&plan.relevant_drift(&schemas()), &schemas()),
+                expected
+            );
         }
     }
 

@@ -24,8 +24,15 @@ impl KustomizeController {
         namespace.kubectl(&["wait", "--for=condition=Established", "--filename", &definitions])?;
         let log = File::create(namespace.world.path().join("kustomize-controller.log"))?;
         let mut command = Command::new(tools.path("ASHLAR_KUSTOMIZE_CONTROLLER")?);
-        command.env_clear().env("KUBECONFIG", &namespace.bench.kubeconfig).env("RUNTIME_NAMESPACE", &namespace.name);
-        command.args(["--watch-all-namespaces=false", "--metrics-addr=0", "--health-addr=0"]);
+        command
+            .env_clear()
+            .env("KUBECONFIG", &namespace.bench.kubeconfig)
+            .env("RUNTIME_NAMESPACE", &namespace.name);
+        command.args([
+            "--watch-all-namespaces=false",
+            "--metrics-addr=0",
+            "--health-addr=0",
+        ]);
         // Otherwise an approval commit waits until the health check of the previous commit has timed out.
         command.arg("--feature-gates=CancelHealthCheckOnNewRevision=true");
         Ok(Self(command.stdout(log.try_clone()?).stderr(log).spawn()?))
@@ -40,7 +47,9 @@ impl Drop for KustomizeController {
 }
 
 fn example(path: &str) -> Result<String> {
-    Ok(fs::read_to_string(layout::root().join("examples/gitops").join(path))?)
+    Ok(fs::read_to_string(
+        layout::root().join("examples/gitops").join(path),
+    )?)
 }
 
 #[test]
@@ -49,33 +58,69 @@ fn long_flux_drives_three_dependent_workspaces() -> Result<()> {
     let _exclusive = Flux::lock();
     let bench = Bench::open()?;
     let (namespace, hosts) = (Namespace::new(&bench, "gitops")?, Hosts::start(&bench)?);
-    let _controllers = (Flux::start(&namespace)?, KustomizeController::start(&namespace)?, Operator::start(&namespace, &[])?);
+    let _controllers = (
+        Flux::start(&namespace)?,
+        KustomizeController::start(&namespace)?,
+        Operator::start(&namespace, &[])?,
+    );
     let inventory = namespace.world.path().join("inventory");
-    let commit = |name: &str, text: &str| hosts.commit("infrastructure", &[(&format!("workspaces/{name}.yaml"), text)]);
+    let commit = |name: &str, text: &str| {
+        hosts.commit("infrastructure", &[(&format!("workspaces/{name}.yaml"), text)])
+    };
     let wait_synced = |revision: String| {
         eventually("the Kustomization is ready", || {
-            let object = namespace.get("kustomization", "infrastructure")?.context("there is no Kustomization")?;
-            let is_current = object["status"]["lastAppliedRevision"].as_str().is_some_and(|applied| applied.ends_with(&revision));
+            let object = namespace
+                .get("kustomization", "infrastructure")?
+                .context("there is no Kustomization")?;
+            let is_current = object["status"]["lastAppliedRevision"]
+                .as_str()
+                .is_some_and(|applied| applied.ends_with(&revision));
             Ok(is_current && condition(&object, "Ready").as_deref() == Some("True"))
         })
     };
-    let wait_nodes = |count| eventually("the inventory is written", || Ok(fs::read_to_string(&inventory).unwrap_or_default().lines().count() == count));
-    let approved = |text: &str, digest: &str| text.replace("policy: Manual", &format!("policy: Manual\n    approvedPlan: {digest}"));
+    let wait_nodes = |count| {
+        eventually("the inventory is written", || {
+            Ok(fs::read_to_string(&inventory).unwrap_or_default().lines().count() == count)
+        })
+    };
+    let approved = |text: &str, digest: &str| {
+        text.replace(
+            "policy: Manual",
+            &format!("policy: Manual\n    approvedPlan: {digest}"),
+        )
+    };
 
     let network = example("workspaces/network.yaml")?;
     let app = example("workspaces/app.yaml")?.replace("/data", &namespace.world.path().display().to_string());
-    for (name, text) in NAMES.into_iter().zip([&network, &example("workspaces/cluster.yaml")?, &app]) {
+    for (name, text) in NAMES
+        .into_iter()
+        .zip([&network, &example("workspaces/cluster.yaml")?, &app])
+    {
         commit(name, text)?;
     }
     let flux = example("flux.yaml")?
-        .replace("https://git.example.com/platform", &format!("http://{}/git", hosts.address("http")))
-        .replace("targetNamespace: default", &format!("targetNamespace: {}", namespace.name))
+        .replace(
+            "https://git.example.com/platform",
+            &format!("http://{}/git", hosts.address("http")),
+        )
+        .replace(
+            "targetNamespace: default",
+            &format!("targetNamespace: {}", namespace.name),
+        )
         .replace("interval: 1m", "interval: 2s");
     namespace.apply(&flux)?;
-    eventually("Flux has created the Workspaces", || Ok(namespace.kubectl(&["get", "workspaces", "--output=name"])?.lines().count() == 3))?;
+    eventually("Flux has created the Workspaces", || {
+        Ok(namespace
+            .kubectl(&["get", "workspaces", "--output=name"])?
+            .lines()
+            .count()
+            == 3)
+    })?;
     let first = namespace.pending("network", "")?;
     namespace.wait_reason("app", "DependencyNotReady")?;
-    let kustomization = namespace.get("kustomization", "infrastructure")?.unwrap_or_default();
+    let kustomization = namespace
+        .get("kustomization", "infrastructure")?
+        .unwrap_or_default();
     assert_ne!(condition(&kustomization, "Ready").as_deref(), Some("True"));
     wait_synced(commit("network", &approved(&network, &first))?)?;
     assert_eq!(fs::read_to_string(&inventory)?.lines().count(), 2);
@@ -88,7 +133,10 @@ fn long_flux_drives_three_dependent_workspaces() -> Result<()> {
 
     namespace.wait_reason("app", "Applied")?;
     fs::remove_file(&inventory)?;
-    assert!(message(&namespace.wait_reason("app", "DriftDetected")?, "Drifted").contains("local_file.inventory (deleted)"));
+    assert!(
+        message(&namespace.wait_reason("app", "DriftDetected")?, "Drifted")
+            .contains("local_file.inventory (deleted)")
+    );
     wait_synced(commit("app", &app.replace("mode: Report", "mode: Correct"))?)?;
     wait_nodes(3)?;
 
@@ -100,7 +148,13 @@ fn long_flux_drives_three_dependent_workspaces() -> Result<()> {
     // The network's destroy is planned only after its dependents are destroyed.
     assert!(!inventory.exists());
     namespace.wait_gone("cluster")?;
-    let applied = namespace.kubectl(&["get", "events", "--field-selector=reason=Applied", "--sort-by=.eventTime", "--output=jsonpath={.items[*].involvedObject.name}"])?;
+    let applied = namespace.kubectl(&[
+        "get",
+        "events",
+        "--field-selector=reason=Applied",
+        "--sort-by=.eventTime",
+        "--output=jsonpath={.items[*].involvedObject.name}",
+    ])?;
     assert!(applied.ends_with("app cluster"), "{applied}");
     namespace.approve("network", &destroy)?;
     namespace.wait_gone("network")

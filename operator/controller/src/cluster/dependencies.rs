@@ -134,7 +134,13 @@ async fn find_cycle(
     while let Some((path, next)) = queue.pop_front() {
         let Some(last) = path.last() else { continue };
         if last == own {
-            let masked = |key| if hidden.contains(&key) { WorkspaceKey::new("(not shared)", None, "(another namespace)") } else { key };
+            let masked = |key| {
+                if hidden.contains(&key) {
+                    WorkspaceKey::new("(not shared)", None, "(another namespace)")
+                } else {
+                    key
+                }
+            };
             return Ok(Some(path.into_iter().map(masked).collect()));
         }
         for key in next {
@@ -142,7 +148,10 @@ async fn find_cycle(
                 && seen.insert((key.clone(), last.namespace.clone()))
                 && let Some(workspace) = visible(client, &key, &last.namespace).await?
             {
-                if key.namespace != own.namespace && !shares_with(&workspace, &own.namespace) && !workspace.spec.dependencies(&key.namespace).contains(own) {
+                if key.namespace != own.namespace
+                    && !shares_with(&workspace, &own.namespace)
+                    && !workspace.spec.dependencies(&key.namespace).contains(own)
+                {
                     hidden.insert(key.clone());
                 }
                 let dependencies = workspace.spec.dependencies(&key.namespace);

@@ -37,7 +37,9 @@ pub(crate) async fn read(
         };
         let read = match read.await {
             // An optional reference would otherwise take its default.
-            Ok(stored) if !is_current(producer, &stored) => Err("Its state is missing, or is not the one in its status.".to_owned()),
+            Ok(stored) if !is_current(producer, &stored) => {
+                Err("Its state is missing, or is not the one in its status.".to_owned())
+            }
             // A Workspace can name any state in its namespace, but can share only its own.
             Ok(stored) if is_shared && stored.owner.as_ref().is_none_or(|owner| owner.name != key.name) => {
                 Err("It does not own a state yet.".to_owned())
@@ -52,6 +54,9 @@ pub(crate) async fn read(
 }
 
 fn is_current(producer: &Workspace, stored: &Recovered) -> bool {
-    let (expected, found) = (producer.status.as_ref().and_then(|status| status.state.as_ref()), state_identity(stored));
+    let (expected, found) = (
+        producer.status.as_ref().and_then(|status| status.state.as_ref()),
+        state_identity(stored),
+    );
     expected.is_none_or(|expected| expected.lineage == found.lineage && expected.serial <= found.serial)
 }

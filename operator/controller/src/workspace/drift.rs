@@ -25,12 +25,18 @@ pub(super) enum Correction {
 }
 
 pub(super) fn correction(spec: &WorkspaceSpec, status: &mut WorkspaceStatus) -> Correction {
-    let pending = status.plan.as_ref().filter(|plan| plan.standing == Standing::Pending && matches!(plan.kind, PlanKind::Apply | PlanKind::Refresh));
+    let pending = status.plan.as_ref().filter(|plan| {
+        plan.standing == Standing::Pending && matches!(plan.kind, PlanKind::Apply | PlanKind::Refresh)
+    });
     let Some((plan, drift)) = pending.and_then(|plan| Some((plan, plan.drift.as_ref()?))) else {
         return Correction::Allowed;
     };
     // A restored Workspace does not know its last inputs, and must not start with a correction.
-    if *status.synced_inputs.get_or_insert_with(|| plan.basis.inputs.clone()) != plan.basis.inputs {
+    if *status
+        .synced_inputs
+        .get_or_insert_with(|| plan.basis.inputs.clone())
+        != plan.basis.inputs
+    {
         return Correction::Allowed;
     }
     let is_reported = mode(spec) == DriftMode::Report && drift.count > 0;

@@ -281,7 +281,10 @@ pub(super) fn observe(snapshot: Snapshot<'_>) -> Observed {
         deletion_protection: spec.deletion_protection,
         suspended: spec.suspend,
         mode: spec.mode,
-        gate: gate(&spec.approval, verdict.prevents_auto || correction != drift::Correction::Allowed),
+        gate: gate(
+            &spec.approval,
+            verdict.prevents_auto || correction != drift::Correction::Allowed,
+        ),
         withholds_correction: correction == drift::Correction::Withheld,
         detects_drift: drift::mode(spec) != DriftMode::Disabled
             && (spec.plan.refresh || spec.mode == Mode::Observe),

@@ -92,7 +92,10 @@ pub(super) const KUSTOMIZE: Module = Module {
     name: "kustomize",
     folder: "tools/kustomize",
     sources: Sources::Pins,
-    programs: &[plain("kustomize-controller", "github.com/fluxcd/kustomize-controller")],
+    programs: &[plain(
+        "kustomize-controller",
+        "github.com/fluxcd/kustomize-controller",
+    )],
     copies: &[Copied {
         module: "github.com/fluxcd/kustomize-controller",
         folder: "config/crd/bases",

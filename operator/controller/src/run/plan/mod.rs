@@ -57,7 +57,11 @@ async fn run_admitted(session: &RunSession, params: PlanParams) -> Result<RunRes
             deadline,
             create(session, state.slot(), state.stored(), &params, Vec::new()),
         )?;
-        if let Some(pending) = run_until(session, deadline, retained_plan(session, &state, &params, &created))? {
+        if let Some(pending) = run_until(
+            session,
+            deadline,
+            retained_plan(session, &state, &params, &created),
+        )? {
             let drift = drift::drift_status(&pending, &created.schemas, &session.settings.ignored_drift);
             return Ok(Outcome::Rechecked { drift });
         }
