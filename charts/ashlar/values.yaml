@@ -257,6 +257,12 @@ otel:
   # traces are sent.
   endpoint: ""
 
+# Events for Flux alerts. See docs/gitops.md.
+notifications:
+  # URL of Flux's notification-controller, such as `http://notification-controller.flux-system.svc`. If empty, no events
+  # are posted.
+  address: ""
+
 # NetworkPolicy for the operator's Pods, including their providers. It does not select Jobs.
 networkPolicy:
   # Create the NetworkPolicy. It denies all ingress except to `metrics.port`.

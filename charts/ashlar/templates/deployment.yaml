@@ -267,6 +267,10 @@ spec:
             - name: ASHLAR_OTLP_ENDPOINT
               value: {{ quote . }}
             {{- end }}
+            {{- with ($values.notifications | default dict).address }}
+            - name: ASHLAR_EVENTS_ADDRESS
+              value: {{ quote . }}
+            {{- end }}
             {{- if $healthPort }}
             - name: ASHLAR_HEALTH_ADDRESS
               value: {{ printf "[::]:%d" $healthPort | quote }}

@@ -66,6 +66,14 @@ fn a_metrics_port_alone_creates_no_objects() -> Result<()> {
 }
 
 #[test]
+fn the_notification_address_reaches_the_operator() -> Result<()> {
+    let deployment = Deployment::render("notifications: {address: 'http://flux.test'}")?;
+    let variables = deployment.container()["env"].as_array().context("no variables")?;
+    assert!(variables.contains(&json!({"name": "ASHLAR_EVENTS_ADDRESS", "value": "http://flux.test"})));
+    Ok(())
+}
+
+#[test]
 fn the_service_monitor_selects_the_metrics_port() -> Result<()> {
     let (objects, deployment) = (render(ENABLED)?, Deployment::render(ENABLED)?);
     let (service, monitor) = (&objects["Service"], &objects["ServiceMonitor"]);

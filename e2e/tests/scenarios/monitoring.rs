@@ -248,7 +248,11 @@ fn a_failing_collector_causes_one_warning_and_does_not_affect_runs() -> Result<(
     let mut log = File::open(operator.log())?;
     assert!(operator.stop()?.success());
     let log = std::io::read_to_string(&mut log)?;
-    assert_eq!(log.matches("failed to export spans").count(), 1, "{log}");
+    assert_eq!(
+        log.matches("failed to send to --otlp-endpoint").count(),
+        1,
+        "{log}"
+    );
     Ok(())
 }
 

@@ -4,4 +4,5 @@ mod argocd;
 mod evaluator;
 mod flux;
 mod health;
+mod notifications;
 mod watch;

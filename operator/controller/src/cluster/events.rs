@@ -1,4 +1,4 @@
-//! Publishes Kubernetes Events about Workspaces.
+//! Publishes events about Workspaces, to Kubernetes and optionally to Flux's notification-controller.
 //!
 //! kube's `Recorder` is not used: it merges events whose messages differ, and its event names can exceed the length limit.
 
@@ -17,7 +17,8 @@ use kube::{
     Api, Client, Resource, ResourceExt,
     api::{ObjectMeta, Patch},
 };
-use serde_json::json;
+use serde_json::{Value, json};
+use tokio::sync::mpsc;
 
 use crate::model::{
     field_manager::{patch_params, post_params},
@@ -60,15 +61,17 @@ struct Series {
 pub(crate) struct Events {
     client: Client,
     replica: String,
+    notifications: Option<mpsc::Sender<Value>>,
     /// The latest series of each Workspace, by UID.
     latest: Mutex<BTreeMap<String, Series>>,
 }
 
 impl Events {
-    pub(crate) fn new(client: Client, replica: &str) -> Self {
+    pub(crate) fn new(client: Client, replica: &str, notifications: Option<mpsc::Sender<Value>>) -> Self {
         Self {
             client,
             replica: replica.to_owned(),
+            notifications,
             latest: Mutex::default(),
         }
     }
@@ -86,12 +89,39 @@ impl Events {
             .latest()
             .remove(&uid)
             .filter(|series| series.notice == notice);
+        if let Some(notifications) = &self.notifications
+            && repeated.is_none()
+            && notifications
+                .try_send(self.flux_event(workspace, &notice, Timestamp::now()))
+                .is_err()
+        {
+            tracing::debug!(
+                namespace,
+                name,
+                reason,
+                "dropped a notification because the queue is full"
+            );
+        }
         match self.write(workspace, notice, repeated).await {
             Ok(series) => {
                 self.latest().insert(uid, series);
             }
             Err(error) => tracing::debug!(error = api_error(&error), "failed to publish an event"),
         }
+    }
+
+    fn flux_event(&self, workspace: &Workspace, notice: &Notice, now: Timestamp) -> Value {
+        json!({
+            "involvedObject": workspace.object_ref(&()),
+            "severity": if notice.warning { "error" } else { "info" },
+            "timestamp": now.to_string(),
+            "reason": notice.reason.as_str(),
+            "message": truncate(&notice.message),
+            // Without a distinct token, Flux drops the event of a second run as a duplicate of the first.
+            "metadata": {"ashlar.dev/token": now.to_string()},
+            "reportingController": "ashlar",
+            "reportingInstance": self.replica,
+        })
     }
 
     async fn write(

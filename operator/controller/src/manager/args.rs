@@ -80,6 +80,10 @@ pub struct OperatorArgs {
     /// Disabled by default.
     #[arg(long, env = "ASHLAR_OTLP_ENDPOINT")]
     pub otlp_endpoint: Option<String>,
+    /// URL of Flux's notification-controller, such as `http://notification-controller.flux-system.svc`, which then
+    /// receives the events of Workspaces. Disabled by default.
+    #[arg(long, env = "ASHLAR_EVENTS_ADDRESS")]
+    pub events_address: Option<String>,
     /// Address that serves the liveness probe (/healthz) and the readiness probe (/readyz), such as 0.0.0.0:9440. Disabled by default.
     #[arg(long, env = "ASHLAR_HEALTH_ADDRESS")]
     pub health_address: Option<SocketAddr>,

@@ -2,13 +2,13 @@
 
 pub(crate) mod args;
 pub(crate) mod evaluation;
+mod export;
 mod http;
 mod installer;
 pub(crate) mod job;
 mod process;
 mod rescue;
 mod settings;
-mod trace_export;
 mod watches;
 
 use std::{
@@ -24,10 +24,10 @@ use tokio::{sync::watch, task::JoinSet};
 
 use self::{
     args::OperatorArgs,
+    export::Exporter,
     http::Readiness,
     process::{clients, shutdown_signal, store_error},
     settings::{LocalSettings, WorkRoot},
-    trace_export::TraceExporter,
     watches::Watches,
 };
 use crate::{
@@ -49,7 +49,7 @@ use crate::{
         execution::{JobMode, JobPolicy},
     },
     run::{credentials::CredentialStore, env::SharedResources, queue::FairQueue},
-    telemetry::metrics::Metrics,
+    telemetry::{metrics::Metrics, otlp::TraceSpan},
     workspace::{
         context::{Context, Options},
         reconcile,
@@ -70,11 +70,8 @@ pub async fn run(args: OperatorArgs) -> anyhow::Result<()> {
     let warm_limits = args.warm.limits();
     let pool = warm_limits.map(|limits| WarmPool::new(limits.within(container_memory_limit())));
     let metrics = Arc::new(Metrics::new(pool.clone()));
-    let traces = args
-        .otlp_endpoint
-        .as_deref()
-        .map(TraceExporter::start)
-        .transpose()?;
+    let traces = args.otlp_endpoint.as_deref().map(Exporter::traces).transpose()?;
+    let events = args.events_address.as_deref().map(Exporter::events).transpose()?;
     let scopes = scopes(&args);
     let readiness = Readiness::new(scopes.clone());
     let _servers = http::serve([
@@ -152,6 +149,7 @@ pub async fn run(args: OperatorArgs) -> anyhow::Result<()> {
         admission_policy: args.approvals.admission_policy.clone(),
         require_policy_access: args.approvals.require_policy_access,
         metrics,
+        notifications: events.as_ref().map(|events| events.queue.clone()),
     };
     let context = Arc::new(Context::new(
         client.clone(),
@@ -227,6 +225,9 @@ pub async fn run(args: OperatorArgs) -> anyhow::Result<()> {
     if let Some(traces) = traces {
         traces.close().await;
     }
+    if let Some(events) = events {
+        events.close().await;
+    }
     tracing::info!("the operator has stopped");
     Ok(())
 }
@@ -235,7 +236,7 @@ fn executor(
     args: &OperatorArgs,
     resources: SharedResources,
     metrics: &Metrics,
-    traces: Option<&TraceExporter>,
+    traces: Option<&Exporter<TraceSpan>>,
     trigger: ReconcileTrigger,
 ) -> Arc<InProcessExecutor> {
     let slots = |lane, count: u16| FairQueue::with_metrics(count.into(), Some(metrics.queue(lane)));
@@ -244,7 +245,7 @@ fn executor(
         plan: slots("plan", args.concurrency_plan),
         apply: slots("apply", args.concurrency_apply),
     };
-    let spans = traces.map(|traces| traces.spans.clone());
+    let spans = traces.map(|traces| traces.queue.clone());
     Arc::new(InProcessExecutor::new(
         resources,
         limits,

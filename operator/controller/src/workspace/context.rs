@@ -39,6 +39,8 @@ pub(crate) struct Options {
     /// Whether plans are held if the operator may not list PlanPolicies or PlanApprovals.
     pub(crate) require_policy_access: bool,
     pub(crate) metrics: Arc<Metrics>,
+    /// Receives events in the format of Flux's notification-controller.
+    pub(crate) notifications: Option<tokio::sync::mpsc::Sender<serde_json::Value>>,
 }
 
 pub(crate) struct Context {
@@ -70,7 +72,7 @@ impl Context {
         options: Options,
     ) -> Self {
         Self {
-            events: Events::new(client.clone(), &options.replica),
+            events: Events::new(client.clone(), &options.replica, options.notifications.clone()),
             policies: PolicyReader::new(options.require_policy_access),
             approvals: Approvals::new(&options.admission_policy, options.require_policy_access),
             operations: Operations::new(&options.admission_policy),

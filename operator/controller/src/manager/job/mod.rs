@@ -22,9 +22,9 @@ use tokio::{sync::Notify, time::Instant};
 
 use super::{
     args::OperatorArgs,
+    export::Exporter,
     process::{clients, shutdown_signal, store_error},
     settings::{LocalSettings, WorkRoot},
-    trace_export::TraceExporter,
 };
 use crate::{
     executor::{
@@ -75,12 +75,8 @@ pub async fn run_job(mut args: OperatorArgs) -> anyhow::Result<()> {
         plan: FairQueue::new(1),
         apply: FairQueue::new(1),
     };
-    let traces = args
-        .otlp_endpoint
-        .as_deref()
-        .map(TraceExporter::start)
-        .transpose()?;
-    let spans = traces.as_ref().map(|traces| traces.spans.clone());
+    let traces = args.otlp_endpoint.as_deref().map(Exporter::traces).transpose()?;
+    let spans = traces.as_ref().map(|traces| traces.queue.clone());
     let executor = InProcessExecutor::new(resources, limits, spans, move |_| notify.notify_one());
     mailbox.claim().await?;
     executor.start(request, keys).await?;
