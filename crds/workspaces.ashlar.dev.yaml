@@ -412,6 +412,11 @@ spec:
                           maxLength: 1024
                           minLength: 1
                           type: string
+                          x-kubernetes-validations:
+                          - message: >-
+                              must be an address such as module.a, aws_instance.a or aws_instance.a["key"],
+                              with * only at the end
+                            rule: self.matches(r'^([^*"\[\]]|\[([0-9]+|"([^"\\]|\\.)*")\])*(\[?\*|\["[^"]*\*)?$')
                         attributes:
                           description: >-
                             Attributes to ignore, as `status.plan.drift` names them, including those nested
@@ -422,6 +427,9 @@ spec:
                             type: string
                           maxItems: 64
                           type: array
+                          x-kubernetes-validations:
+                          - message: attribute paths have no keys, indexes or wildcards; write tags for the whole map
+                            rule: self.all(path, !path.contains('[') && !path.contains('*'))
                       required:
                       - address
                       type: object

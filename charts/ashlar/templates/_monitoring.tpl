@@ -3,7 +3,7 @@
 {{- $rule := dict "applyMinutes" 120 "lockMinutes" 60 "approvalMinutes" 1440 "driftMinutes" 30 "disabled" list }}
 {{- $defaults := dict "service" dict "serviceMonitor" dict "prometheusRule" $rule "dashboard" dict }}
 {{- $metrics := mergeOverwrite $defaults (include "ashlar.values" . | fromJson).metrics }}
-{{- range list "service" "serviceMonitor" }}
+{{- range list "service" "serviceMonitor" "prometheusRule" }}
 {{- if and (get $metrics .).enabled (not $metrics.port) }}
 {{- fail (printf "metrics.%s needs the metrics endpoint: set metrics.port, for example to 8080" .) }}
 {{- end }}

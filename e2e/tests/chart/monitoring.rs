@@ -125,7 +125,7 @@ fn promtool_tests_each_alert() -> Result<()> {
 
 #[test]
 fn alerts_can_be_disabled_and_tuned() -> Result<()> {
-    let values = "metrics: {prometheusRule: {enabled: true, disabled: [AshlarDown], approvalMinutes: 43200}}";
+    let values = "metrics: {port: 8080, prometheusRule: {enabled: true, disabled: [AshlarDown], approvalMinutes: 43200}}";
     let rule = &render(values)?["PrometheusRule"];
     assert!(!alert_names(rule).contains(&"AshlarDown"));
     assert!(rule.to_string().contains("> 2592000 "), "{rule}");

@@ -38,6 +38,35 @@ fn references(name: &str) -> Value {
 }
 
 #[test]
+fn malformed_drift_rules_are_rejected() -> Result<()> {
+    let bench = Bench::open()?;
+    let error = |rule: Value| rejection(&bench, &manifest(json!({"driftDetection": {"ignore": [rule]}})));
+    for address in [
+        "*",
+        "a.*",
+        "a.b[0]",
+        "a.b[*",
+        r#"a.b["x*"#,
+        r#"module.m["*\""].a.b"#,
+    ] {
+        assert_eq!(error(json!({"address": address, "attributes": ["a.b"]})), "");
+    }
+    for address in ["a.b[*]", "a.*.b", "a.b[x]"] {
+        assert!(
+            error(json!({"address": address})).contains("only at the end"),
+            "{address}"
+        );
+    }
+    for path in ["*", r#"tags["Name"]"#] {
+        assert!(
+            error(json!({"address": "*", "attributes": [path]})).contains("whole map"),
+            "{path}"
+        );
+    }
+    Ok(())
+}
+
+#[test]
 fn duration_errors_show_the_accepted_form() -> Result<()> {
     let bench = Bench::open()?;
     for (duration, errors) in [

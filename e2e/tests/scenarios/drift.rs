@@ -35,6 +35,23 @@ resource "kiln_pot" "a" {
 }"#;
 
 #[test]
+fn a_rule_that_matches_nothing_causes_a_warning() -> Result<()> {
+    let team = Team::new("drift-typo", &[])?;
+    for (name, address, warns) in [("typo", "kiln_pot.aa", true), ("valid", "kiln_pot.a", false)] {
+        write(
+            &team.namespace,
+            name,
+            POT,
+            json!({"driftDetection": {"ignore": [{"address": address}]}}),
+        )?;
+        team.namespace.pending(name, "")?;
+        let status = team.namespace.workspace(name)?["status"].to_string();
+        assert_eq!(status.contains("matches no resource instance"), warns, "{status}");
+    }
+    Ok(())
+}
+
+#[test]
 fn drift_is_corrected_reported_or_ignored() -> Result<()> {
     let team = Team::new("drift", &[])?;
     let namespace = &team.namespace;

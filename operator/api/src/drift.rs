@@ -4,6 +4,8 @@ use kube::KubeSchema;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
+use crate::rules;
+
 /// How the Workspace responds to changes that were made outside Ashlar.
 #[derive(KubeSchema, Clone, Debug, Default, Deserialize, Serialize, PartialEq)]
 pub struct DriftDetection {
@@ -35,11 +37,13 @@ pub enum DriftMode {
 pub struct DriftIgnore {
     /// Address of a resource instance, a resource or a module. A final `*` matches any text, as in `aws_instance.*`.
     #[schemars(length(min = 1, max = 1024))]
+    #[x_kube(validation = rules::address_pattern())]
     pub address: String,
     /// Attributes to ignore, as `status.plan.drift` names them, including those nested in them. If empty, all drift is
     /// ignored, including a deletion.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[schemars(length(max = 64), inner(length(min = 1, max = 256)))]
+    #[x_kube(validation = rules::attribute_paths())]
     pub attributes: Vec<String>,
 }
 

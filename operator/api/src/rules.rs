@@ -219,6 +219,20 @@ pub(crate) fn output_key() -> Rule {
     )
 }
 
+pub(crate) fn address_pattern() -> Rule {
+    rule(
+        r#"self.matches(r'^([^*"\[\]]|\[([0-9]+|"([^"\\]|\\.)*")\])*(\[?\*|\["[^"]*\*)?$')"#,
+        r#"must be an address such as module.a, aws_instance.a or aws_instance.a["key"], with * only at the end"#,
+    )
+}
+
+pub(crate) fn attribute_paths() -> Rule {
+    rule(
+        "self.all(path, !path.contains('[') && !path.contains('*'))",
+        "attribute paths have no keys, indexes or wildcards; write tags for the whole map",
+    )
+}
+
 pub(crate) fn no_output_ref() -> Rule {
     rule(
         "!has(self.valueFrom) || !has(self.valueFrom.outputRef)",

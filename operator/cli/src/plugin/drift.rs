@@ -22,7 +22,11 @@ pub(super) async fn run(client: Client, args: &Args, printer: &Printer) -> anyho
     let workspaces = cluster::workspaces(&client, args.all_namespaces).await?;
     let (rows, omitted) = group(&workspaces, args.all_namespaces);
     if rows.is_empty() {
-        printer.note("No drift was detected.");
+        printer.note(if workspaces.is_empty() {
+            "No resources found"
+        } else {
+            "No drift was detected."
+        });
         return Ok(());
     }
     let heading = Vec::from(["TYPE", "ATTRIBUTE", "RESOURCES", "WORKSPACES"].map(str::to_owned));

@@ -110,7 +110,12 @@ fn unreadiness(workspace: &Workspace) -> Option<String> {
     let problem = match () {
         () if workspace.metadata.deletion_timestamp.is_some() => "is being deleted",
         () if is_destroyed => "has been destroyed",
-        () if !is_ready => "is not ready",
+        () if !is_ready => {
+            let reason = ready
+                .filter(|ready| ready.status != "True")
+                .map(|ready| format!(" ({:.64})", ready.reason));
+            return Some(format!("is not ready{}", reason.unwrap_or_default()));
+        }
         () => return None,
     };
     Some(problem.to_owned())

@@ -1,6 +1,7 @@
 //! Summarizes the drift of a plan for the status, without the drift that the Workspace ignores. Pure.
 
 use ashlar_api::{DriftIgnore, DriftStatus, DriftedResource};
+use ashlar_diag::Diag;
 use ashlar_plan::{Drifted, Mode, Plan, Schemas, is_within};
 
 use super::summary::{MAX_CHANGES, MAX_PATHS, clip};
@@ -17,6 +18,22 @@ pub(super) fn drift_status(plan: &Plan, schemas: &Schemas, rules: &[DriftIgnore]
         explains_plan: plan.is_explained_by(&drift, schemas),
         resources: reported.into_iter().take(MAX_CHANGES).collect(),
     })
+}
+
+/// Warns about rules that select no resource, which is usually a typo.
+pub(super) fn unmatched_rules(plan: &Plan, rules: &[DriftIgnore]) -> Option<Diag> {
+    if rules.is_empty() || plan.options.mode != Mode::Normal || !plan.is_complete() {
+        return None;
+    }
+    let addresses = Vec::from_iter(plan.changes.iter().map(|change| change.address.to_string()));
+    let rule = rules
+        .iter()
+        .find(|rule| !addresses.iter().any(|address| selects(&rule.address, address)))?;
+    let detail = format!(
+        "spec.driftDetection.ignore names {}, which matches no resource instance.",
+        rule.address
+    );
+    Some(Diag::warning("Nothing to ignore", detail))
 }
 
 fn reported(Drifted { address, attributes }: &Drifted, rules: &[DriftIgnore]) -> Option<DriftedResource> {

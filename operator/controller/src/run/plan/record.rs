@@ -12,7 +12,7 @@ use ashlar_store::Recovered;
 
 use super::{
     diff,
-    drift::drift_status,
+    drift::{drift_status, unmatched_rules},
     publish,
     state::PlanState,
     summary::{plan_status, plan_warnings},
@@ -118,6 +118,7 @@ pub(super) async fn record(
     let outputs = (!has_changes).then(|| outputs::status_outputs(&stored.state));
 
     let mut warnings = stored.warnings.clone();
+    warnings.extend(unmatched_rules(&plan, &session.settings.ignored_drift));
     warnings.extend(plan_warnings(&plan).chain(diags));
     let mut status = plan_status(
         &plan,

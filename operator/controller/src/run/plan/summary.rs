@@ -129,7 +129,7 @@ fn missing_objects(plan: &Plan) -> Option<Diag> {
         more => format!(" and {more} more"),
     };
     let detail = format!(
-        "The providers did not find {}{more}. Applying this plan removes them from the state. If they should \
+        "The providers did not find {}{more}. This plan treats them as deleted. If they should \
          exist, check the account, region and credentials before you approve.",
         names.join(", ")
     );

@@ -6,6 +6,25 @@ use ashlar_api::Outputs;
 use ashlar_state::OutputState;
 use ashlar_value::{Data, Value, json};
 
+/// Finds a selection that would silently lose an output.
+pub(super) fn check(spec: &Outputs, outputs: &BTreeMap<Arc<str>, OutputState>) -> Result<(), String> {
+    let mut names = BTreeMap::new();
+    for entry in &spec.include {
+        let (name, key) = (&entry.name, entry.key.as_ref().unwrap_or(&entry.name));
+        if let Some(other) = names.insert(key, name).filter(|other| *other != name) {
+            return Err(format!(
+                "spec.outputs.include gives the key {key} to both {other} and {name}. Choose another key."
+            ));
+        }
+        if spec.secret_ref.is_none() && outputs.get(&**name).is_some_and(|output| output.sensitive) {
+            return Err(format!(
+                "spec.outputs.include selects the sensitive output {name}, which needs spec.outputs.secretRef."
+            ));
+        }
+    }
+    Ok(())
+}
+
 /// An output that is missing or null has no entry.
 pub(super) fn entries(
     spec: &Outputs,
@@ -53,6 +72,26 @@ fn also_valid_as_hcl(json: &str) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_selection_that_loses_an_output_is_an_error() {
+        let password = OutputState {
+            value: Value::string("p"),
+            sensitive: true,
+        };
+        let outputs = BTreeMap::from([("password".into(), password)]);
+        let error = |spec| {
+            check(&serde_json::from_value(spec).unwrap(), &outputs)
+                .err()
+                .unwrap_or_default()
+        };
+        let twice = serde_json::json!({"include": [{"name": "a", "key": "b"}, {"name": "b"}]});
+        assert!(error(twice).contains("the key b to both a and b"));
+        let mut spec = serde_json::json!({"include": [{"name": "password"}]});
+        assert!(error(spec.clone()).contains("needs spec.outputs.secretRef"));
+        spec["secretRef"] = serde_json::json!({"name": "s"});
+        assert_eq!(error(spec), "");
+    }
 
     #[test]
     fn escaping_preserves_the_json_value() {

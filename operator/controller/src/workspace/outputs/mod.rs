@@ -25,6 +25,7 @@ pub(super) async fn publish(context: &Context, observed: &Observed) -> Result<()
     let (Some(spec), Some(outputs)) = (&observed.workspace.spec.outputs, &observed.outputs) else {
         return Ok(());
     };
+    data::check(spec, outputs)?;
     let (workspace, account) = (
         &observed.reference,
         observed.workspace.spec.service_account_name.as_deref(),
@@ -38,21 +39,22 @@ pub(super) async fn publish(context: &Context, observed: &Observed) -> Result<()
         let client = client
             .map_err(|error| api_error(&error))?
             .map_err(|error| error.to_string())?;
+        let mut result = Ok(());
         if let Some(target) = &spec.secret_ref {
             let entries = data::entries(spec, outputs, true).into_iter();
             let entries =
                 BTreeMap::from_iter(entries.map(|(key, text)| (key, ByteString(text.into_bytes()))));
             let fill = |secret: &mut Secret| secret.data = (!entries.is_empty()).then_some(entries);
-            write(&client, workspace, spec, &target.name, fill).await?;
+            result = write(&client, workspace, spec, &target.name, fill).await;
         }
         if let Some(target) = &spec.config_map_ref {
             let entries = data::entries(spec, outputs, false);
             let fill = |map: &mut ConfigMap| {
                 (map.data, map.binary_data) = ((!entries.is_empty()).then_some(entries), None)
             };
-            write(&client, workspace, spec, &target.name, fill).await?;
+            result = result.and(write(&client, workspace, spec, &target.name, fill).await);
         }
-        Ok(())
+        result
     };
     // A write that is based on an outdated copy fails.
     match write_all(&context.cached_client).await {

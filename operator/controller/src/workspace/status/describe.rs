@@ -127,7 +127,7 @@ fn describe_idle(conditions: &mut Conditions<'_>, idle: Idle, status: &Workspace
                 True,
                 Reason::DriftDetected,
                 &*format!(
-                    "{} To correct this, run `kubectl ashlar approve`.",
+                    "{} To correct this, approve the pending plan.",
                     drift::message(found)
                 ),
             ),
