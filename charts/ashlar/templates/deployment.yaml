@@ -221,10 +221,8 @@ spec:
             - name: ASHLAR_PERMIT_NETWORKS
               value: {{ join "," . | quote }}
             {{- end }}
-            {{- with .Values.sources.publicRegistry }}
             - name: ASHLAR_PUBLIC_REGISTRY
-              value: {{ . | quote }}
-            {{- end }}
+              value: {{ .Values.sources.publicRegistry | default "terraform" | quote }}
             - name: ASHLAR_ALLOW_CROSS_NAMESPACE_REFS
               value: {{ .Values.sources.allowCrossNamespaceRefs | quote }}
             {{- with .Values.sources.limits }}
