@@ -16,12 +16,14 @@
 )]
 
 mod chance;
+mod compare;
 mod corpus;
 mod exception;
 mod expressions;
 mod functions;
 mod lang;
 mod modules;
+mod moto;
 mod reference;
 mod report;
 mod scenarios;
@@ -58,6 +60,10 @@ enum Suite {
     Scenarios(Run),
     /// Run randomly generated configurations in Ashlar and Terraform.
     Random(scenarios::RandomArgs),
+    /// Compare the plans and provider requests of Terraform and Ashlar for root modules.
+    Compare(compare::directories::Args),
+    /// Compare them for configurations that are generated from provider schemas.
+    Schemas(compare::generated::Args),
     /// Reproduce the differences that `random` accepts, to check that each exception is still needed.
     Differences(Options),
     /// Check the complete `show -json` output for plans and states.
@@ -126,6 +132,8 @@ fn run(suite: Suite) -> anyhow::Result<ExitCode> {
         Suite::Corpus(args) => return corpus::run(args),
         Suite::Modules(args) => return modules::run(args),
         Suite::Random(args) => return scenarios::run_random(args),
+        Suite::Compare(args) => return compare::directories::run(args),
+        Suite::Schemas(args) => return compare::generated::run(args),
         Suite::Differences(options) => return scenarios::run_differences(options),
         Suite::Record(args) => return scenarios::record(args),
         Suite::ShowJson(args) => return scenarios::run_documents(args),
@@ -151,6 +159,8 @@ fn run(suite: Suite) -> anyhow::Result<ExitCode> {
         | Suite::Reference
         | Suite::Modules(_)
         | Suite::Random(_)
+        | Suite::Compare(_)
+        | Suite::Schemas(_)
         | Suite::Differences(_)
         | Suite::Record(_)
         | Suite::ShowJson(_) => {}

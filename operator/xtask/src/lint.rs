@@ -13,7 +13,7 @@ use crate::step::{self, Step};
 #[derive(clap::Args)]
 pub(crate) struct Args {}
 
-const GO_MODULES: [&str; 3] = ["tools/gitops", "tools/hosts", "tests/providers"];
+const GO_MODULES: [&str; 4] = ["tools/gitops", "tools/hosts", "tools/recorder", "tests/providers"];
 /// Git pathspecs. The recorders of Terraform's behaviour have no type annotations, and scripts in test cases are data.
 const PYTHON: &[&str] = &["*.py", ":!tests/lang", ":!tests/oracle"];
 const SHELL: &[&str] = &["*.sh", ".ci/run", ":!tests/lang", ":!tests/oracle"];

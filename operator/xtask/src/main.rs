@@ -11,6 +11,7 @@ mod bench;
 mod cargo;
 mod chaos;
 mod check;
+mod compare;
 mod control_plane;
 mod dist;
 mod e2e;
@@ -46,6 +47,7 @@ enum Task {
     Chaos(chaos::Args),
     Check(check::Args),
     Cluster(control_plane::Args),
+    Compare(compare::Args),
     Dist(dist::Args),
     E2e(e2e::Args),
     Faults(faults::Args),
@@ -66,6 +68,7 @@ fn main() -> ExitCode {
         Task::Chaos(args) => chaos::run(&args),
         Task::Check(args) => check::run(&args),
         Task::Cluster(args) => control_plane::run(&args),
+        Task::Compare(args) => compare::run(&args),
         Task::Dist(args) => dist::run(&args),
         Task::E2e(args) => e2e::run(&args),
         Task::Faults(args) => faults::run(&args),

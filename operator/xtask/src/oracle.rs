@@ -35,6 +35,12 @@ enum What {
         #[arg(trailing_var_arg = true, allow_hyphen_values = true)]
         words: Vec<String>,
     },
+    /// Compare the plans and provider requests for configurations that are generated from provider schemas.
+    Schemas {
+        /// Arguments for `ashlar-conformance schemas`: --seed S, --count N, --providers LIST, --filter TEXT, --out DIR.
+        #[arg(trailing_var_arg = true, allow_hyphen_values = true)]
+        words: Vec<String>,
+    },
 }
 
 pub(crate) fn run(args: &Args) -> Result<()> {
@@ -44,6 +50,7 @@ pub(crate) fn run(args: &Args) -> Result<()> {
             command.args(["show-json", "tests/oracle/scenarios"]).args(words)
         }
         (Some(What::Random { words }), _) => command.arg("random").args(words),
+        (Some(What::Schemas { words }), _) => command.arg("schemas").args(words),
         (None, Some(tofu)) => command
             .args(["functions", "--tofu"])
             .arg(std::path::absolute(tofu)?),

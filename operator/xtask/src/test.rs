@@ -48,6 +48,9 @@ pub(crate) fn run(Args {}: &Args) -> Result<()> {
         Step::new("conformance random", || {
             conformance("random --seed 1 --count 4 --no-shrink")
         }),
+        Step::new("conformance schemas", || {
+            conformance("schemas --seed 1 --count 60 --providers kilnv5")
+        }),
         Step::new("real providers", || with_plugins(Suite::Providers.command()?)),
         // The aws case takes six CPU-minutes and is run separately. The node tests also compare that provider with Terraform.
         Step::new("offline providers against Terraform", || {

@@ -5,7 +5,7 @@ use std::path::PathBuf;
 use clap::Args;
 
 /// Options that the manifest replaces, or that would write a file.
-const CONFLICTS: [&str; 15] = [
+const CONFLICTS: [&str; 16] = [
     "dir",
     "vars",
     "var_files",
@@ -20,6 +20,7 @@ const CONFLICTS: [&str; 15] = [
     "excludes",
     "destroy",
     "out",
+    "compare",
     "generate_config_out",
 ];
 

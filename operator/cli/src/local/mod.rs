@@ -4,6 +4,7 @@ pub(crate) mod apply;
 pub(crate) mod asking;
 pub(crate) mod backend;
 pub(crate) mod cli_config;
+mod compare;
 pub(crate) mod console;
 pub(crate) mod credentials;
 mod data_dir;

@@ -6,13 +6,14 @@ use ashlar_config::Files;
 
 use super::{
     apply::UNSETTLED,
-    saved,
+    compare, saved,
     session::{Asked, Session},
 };
 use crate::{args::PlanArgs, printer::Printer};
 
 /// Runs the command.
 pub(crate) async fn run(args: &PlanArgs, printer: &Printer) -> anyhow::Result<ExitCode> {
+    let compared = args.compare.as_deref().map(compare::read).transpose()?;
     let session = Session::open(&args.basics.place, printer)?;
     let (store, recovered) = session
         .lock("OperationTypePlan", args.basics.lock_timeout)
@@ -56,6 +57,9 @@ pub(crate) async fn run(args: &PlanArgs, printer: &Printer) -> anyhow::Result<Ex
     }
     if ready.plan.errored {
         return Ok(ExitCode::FAILURE);
+    }
+    if let Some(terraform) = &compared {
+        return compare::report(&session, terraform, &ready.plan).await;
     }
     let wants_apply = ready.plan.wants_apply();
     let settles = !wants_apply && !recovered.uncertain.is_empty();

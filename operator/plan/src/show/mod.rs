@@ -8,6 +8,7 @@
 
 mod change;
 mod checks;
+mod compare;
 mod configuration;
 mod counts;
 mod invocations;
@@ -24,6 +25,7 @@ use ashlar_value::schema::Schema;
 use crate::{Action, Change, Reason, Schemas};
 
 pub use checks::declaration;
+pub use compare::{Difference, compare_plans, compare_values};
 pub use counts::{Counts, summary};
 pub(crate) use invocations::action_schema_of;
 pub use plan::{plan_json, whole_plan_json};

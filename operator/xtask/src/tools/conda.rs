@@ -48,6 +48,15 @@ pub(super) const CLOUD_PROVIDERS: Packages = Packages::new(
         "terraform-provider-kubernetes==3.1.0",
     ],
 );
+pub(super) const COMPARISON_PROVIDERS: Packages = Packages::new(
+    "comparison-providers",
+    &[
+        "terraform-provider-cloudinit==2.4.0",
+        "terraform-provider-google==7.33.0",
+        "terraform-provider-helm==3.1.2",
+        "terraform-provider-null==3.3.0",
+    ],
+);
 pub(super) const PROMETHEUS: Packages = Packages::new("prometheus", &["prometheus==2.34.0"]);
 pub(super) const LINTERS: Packages = Packages::new(
     "linters",

@@ -122,6 +122,15 @@ pub(super) const HOSTS: Module = Module {
     copies: &[],
 };
 
+/// Records the requests that an engine sends to a provider.
+pub(super) const RECORDER: Module = Module {
+    name: "recorder",
+    folder: "tools/recorder",
+    sources: Sources::Folder,
+    programs: &[plain("recorder", ".")],
+    copies: &[],
+};
+
 /// Providers of our own, for what no published one shows.
 pub(super) const TEST_PROVIDERS: Module = Module {
     name: "testproviders",

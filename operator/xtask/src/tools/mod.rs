@@ -42,6 +42,10 @@ pub enum Group {
     /// The providers kubernetes and aws in a plugin mirror with those of `Providers`, and moto, which answers as AWS does;
     /// built where they are needed.
     Clouds,
+    /// The tools of `Clouds`, and a mirror that also has google, helm, null and cloudinit; built only when named.
+    Comparison,
+    /// A proxy that records the requests to a provider; built where it is needed.
+    Recorder,
     /// cargo-fuzz; built only when named.
     Fuzz,
     /// kubelet, kube-scheduler and kube-proxy; built only when named.
@@ -123,6 +127,18 @@ impl Group {
                 files.insert("ASHLAR_CLOUD_MIRROR", plugins);
                 files.insert("ASHLAR_CLOUD_TERRAFORM_CONFIG", settings);
                 files.insert("ASHLAR_MOTO", python::install("moto", &[python::MOTO])?);
+            }
+            Group::Comparison => {
+                Group::Clouds.build(files)?;
+                let mut providers = offline_providers()?;
+                providers.extend([
+                    conda::CLOUD_PROVIDERS.plugins()?,
+                    conda::COMPARISON_PROVIDERS.plugins()?,
+                ]);
+                files.insert("ASHLAR_COMPARISON_MIRROR", mirror::join(&providers)?.0);
+            }
+            Group::Recorder => {
+                files.insert("ASHLAR_RECORDER", go::build(&go::RECORDER)?.join("recorder"));
             }
             Group::Linters => {
                 files.insert("ASHLAR_RUFF", conda::LINTERS.program("ruff")?);

@@ -1,0 +1,213 @@
+//! Compares the engines on copies of existing root modules.
+
+use std::{
+    collections::BTreeMap,
+    fs,
+    path::{Path, PathBuf},
+    process::ExitCode,
+    sync::{Mutex, PoisonError, mpsc},
+};
+
+use anyhow::{Context, Result, ensure};
+
+use super::{
+    differences,
+    engines::{Engine, Engines, Site},
+    is_replacement, judge,
+};
+use crate::{
+    exception::{Exception, Exceptions},
+    report::{Miss, Options, Report, Verdict},
+};
+
+const STATE_FILE: &str = "terraform.tfstate";
+/// The lock file is omitted because the engines run the pinned providers through the recorder.
+const NOT_COPIED: [&str; 5] = [".git", ".terraform", ".ashlar", ".terraform.lock.hcl", STATE_FILE];
+
+#[derive(clap::Args)]
+pub(crate) struct Args {
+    /// Root modules. The engines run in a copy, with an empty local state.
+    #[arg(required = true, value_name = "DIR")]
+    directories: Vec<PathBuf>,
+    /// Directory to copy, which must contain the root modules and their local modules. Defaults to each one's Git work
+    /// tree, or else the root module itself.
+    #[arg(long, value_name = "DIR")]
+    root: Option<PathBuf>,
+    /// Also apply with each engine against moto, and compare the next plans. This runs provisioners.
+    #[arg(long)]
+    apply: bool,
+    /// Number of directories to compare at the same time.
+    #[arg(long, default_value = "2")]
+    jobs: std::num::NonZeroUsize,
+    /// Time limit of each command, in seconds.
+    #[arg(long, default_value_t = 180)]
+    timeout: u32,
+    #[command(flatten)]
+    options: Options,
+}
+
+pub(crate) fn run(args: &Args) -> Result<ExitCode> {
+    let (mut report, scratch) = (Report::new(&args.options)?, tempfile::tempdir()?);
+    let mut copies = copy_all(args, scratch.path())?;
+    copies.retain(|(id, _)| report.wants(id));
+    let engines = Engines::install(true, args.timeout)?;
+    let moto = engines.start_moto()?;
+    let (queue, (sender, results)) = (Mutex::new(copies.iter()), mpsc::channel());
+    let next = || queue.lock().unwrap_or_else(PoisonError::into_inner).next();
+    std::thread::scope(|scope| {
+        for sender in vec![sender; args.jobs.get()] {
+            let (engines, moto) = (&engines, Some(&moto));
+            scope.spawn(move || {
+                while let Some((id, directory)) = next() {
+                    let site = Site {
+                        engines,
+                        directory,
+                        moto,
+                        is_lenient: false,
+                    };
+                    let verdict = compare(id, site, args.apply);
+                    let verdict =
+                        verdict.unwrap_or_else(|error| Err(Miss::new("a run", format!("{error:#}"))));
+                    drop(sender.send((id, verdict)));
+                }
+            });
+        }
+        for (id, verdict) in results {
+            if verdict
+                .as_ref()
+                .is_ok_and(|used| !used.contains(&Exception::NoReferenceResult))
+            {
+                println!("{id}: same");
+            }
+            report.case("directories", id, verdict);
+        }
+    });
+    Ok(report.finish())
+}
+
+fn compare(id: &str, site: Site<'_>, applies: bool) -> Result<Verdict> {
+    let local_backend = "terraform {\n  backend \"local\" {}\n}\n";
+    fs::write(site.directory.join("zz_comparison_override.tf"), local_backend)?;
+    if let Err(error) = site.init()? {
+        return Ok(Ok(inconclusive(id, "init", &error)));
+    }
+    let mut used = match compare_plans(id, site)? {
+        Ok(used) if applies && !used.contains(&Exception::NoReferenceResult) => used,
+        verdict => return Ok(verdict),
+    };
+    for engine in [Engine::Terraform, Engine::Ashlar] {
+        let moto = site.engines.start_moto()?;
+        let site = Site {
+            moto: Some(&moto),
+            ..site
+        };
+        let result = site.run(engine, &["apply", "-no-color", "-input=false", "-auto-approve"])?;
+        match (engine, result) {
+            (Engine::Terraform, Err(error)) => return Ok(Ok(inconclusive(id, "apply", &error))),
+            (Engine::Ashlar, Err(error)) => return Ok(Err(Miss::new("a successful apply", error))),
+            (_, Ok(_)) => {}
+        }
+        match compare_plans(id, site)? {
+            Ok(more) => used.extend(more),
+            Err(miss) => {
+                return Ok(Err(Miss::new(
+                    format!("{} after {engine:?} applied", miss.expected),
+                    miss.got,
+                )));
+            }
+        }
+        fs::remove_file(site.directory.join(STATE_FILE))?;
+    }
+    Ok(Ok(used))
+}
+
+fn compare_plans(id: &str, site: Site<'_>) -> Result<Verdict> {
+    let (terraform, ashlar) = (
+        site.plan(Engine::Terraform, &[])?,
+        site.plan(Engine::Ashlar, &[])?,
+    );
+    match (&terraform.error, &ashlar.error) {
+        (None, None) => {}
+        (Some(error), Some(_)) => return Ok(Ok(inconclusive(id, "plan", error))),
+        (Some(error), None) => return Ok(Err(Miss::new(error, "a plan"))),
+        (None, Some(error)) => return Ok(Err(Miss::new("a plan", error))),
+    }
+    let found = differences(&terraform, &ashlar);
+    let replaces = terraform.plan["resource_changes"]
+        .as_array()
+        .into_iter()
+        .flatten()
+        .any(is_replacement);
+    if let Ok(used) = judge(&found, &[], replaces) {
+        return Ok(Ok(used));
+    }
+    let again = site.plan(Engine::Terraform, &[])?;
+    let unstable = if again.error.is_none() {
+        differences(&terraform, &again)
+    } else {
+        Vec::new()
+    };
+    Ok(judge(&found, &unstable, replaces))
+}
+
+fn inconclusive(id: &str, command: &str, error: &str) -> Exceptions {
+    println!(
+        "{id}: terraform {command} failed: {}",
+        error.replace(char::is_control, " ")
+    );
+    [Exception::NoReferenceResult].into()
+}
+
+/// Returns the name and the copy of each root module.
+fn copy_all(args: &Args, scratch: &Path) -> Result<Vec<(String, PathBuf)>> {
+    let resolve =
+        |path: &PathBuf| fs::canonicalize(path).with_context(|| format!("failed to open {}", path.display()));
+    let (mut roots, mut copies) = (BTreeMap::new(), Vec::new());
+    for name in &args.directories {
+        let directory = resolve(name)?;
+        ensure!(directory.is_dir(), "{} is not a directory", name.display());
+        let work_tree = directory
+            .ancestors()
+            .find(|ancestor| ancestor.join(".git").exists());
+        let root = args
+            .root
+            .as_ref()
+            .map_or_else(|| Ok(work_tree.unwrap_or(&directory).to_owned()), resolve)?;
+        let relative = directory
+            .strip_prefix(&root)
+            .with_context(|| format!("{} is not in --root", name.display()))?;
+        let unused = scratch.join(roots.len().to_string());
+        let copy = roots.entry(root.clone()).or_insert(unused);
+        if !copy.exists() {
+            copy_tree(&root, copy, scratch)?;
+        }
+        let copy = copy.join(relative);
+        if copies.iter().all(|(_, other)| *other != copy) {
+            copies.push((name.display().to_string(), copy));
+        }
+    }
+    Ok(copies)
+}
+
+fn copy_tree(from: &Path, to: &Path, scratch: &Path) -> Result<()> {
+    fs::create_dir(to)?;
+    for entry in fs::read_dir(from)? {
+        let entry = entry?;
+        let (source, target, kind) = (entry.path(), to.join(entry.file_name()), entry.file_type()?);
+        // Cargo's build directories have this tag.
+        if NOT_COPIED.iter().any(|name| entry.file_name() == *name)
+            || source == scratch
+            || source.join("CACHEDIR.TAG").exists()
+        {
+            continue;
+        }
+        if kind.is_symlink() {
+            std::os::unix::fs::symlink(fs::read_link(source)?, target)?;
+        } else if kind.is_dir() {
+            copy_tree(&source, &target, scratch)?;
+        } else if kind.is_file() {
+            fs::copy(&source, target).with_context(|| format!("failed to copy {}", source.display()))?;
+        }
+    }
+    Ok(())
+}
