@@ -36,8 +36,9 @@ impl fmt::Display for InstanceKey {
                         '\r' => f.write_str("\\r")?,
                         '\t' => f.write_str("\\t")?,
                         '$' | '%' if rest[1..].starts_with('{') => write!(f, "{c}{c}")?,
-                        c if c.is_control() => write!(f, "\\u{:04x}", u32::from(c))?,
-                        c => write!(f, "{c}")?,
+                        c if is_printable(c) => write!(f, "{c}")?,
+                        '\0'..='\u{ffff}' => write!(f, "\\u{:04x}", u32::from(c))?,
+                        _ => write!(f, "\\U{:08x}", u32::from(c))?,
                     }
                     rest = &rest[c.len_utf8()..];
                 }
@@ -45,6 +46,15 @@ impl fmt::Display for InstanceKey {
             }
         }
     }
+}
+
+/// Whether `c` is a letter, mark, number, punctuation, symbol or the ASCII space. Terraform escapes all other characters.
+pub(crate) fn is_printable(c: char) -> bool {
+    if c.is_ascii() {
+        return !c.is_ascii_control();
+    }
+    // `escape_debug` applies the same rule, except that it escapes a combining mark at the start of a string.
+    String::from_iter([' ', c]).escape_debug().count() == 2
 }
 
 /// A module in the configuration: names of calls from the root. The root has none.

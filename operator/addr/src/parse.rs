@@ -2,7 +2,9 @@
 
 use std::{fmt, sync::Arc};
 
-use crate::{InstanceKey, Mode, Module, ModuleInstance, Provider, ProviderConfig, Resource};
+use crate::{
+    InstanceKey, Mode, Module, ModuleInstance, Provider, ProviderConfig, Resource, module::is_printable,
+};
 
 /// A text that is no address of the kind wanted.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -88,11 +90,13 @@ impl<'a> Reader<'a> {
 
     fn name(&mut self) -> Result<Arc<str>, ParseError> {
         let rest = self.rest();
+        // Identifiers also contain combining marks and connectors. The configuration parser has the exact sets.
+        let is_extended = |c: char| !c.is_ascii() && !c.is_numeric() && is_printable(c);
         let end = rest
-            .find(|c: char| !(c.is_alphanumeric() || matches!(c, '_' | '-')))
+            .find(|c: char| !(c.is_alphanumeric() || matches!(c, '_' | '-') || is_extended(c)))
             .unwrap_or(rest.len());
         match rest[..end].chars().next() {
-            Some(first) if first.is_alphabetic() || first == '_' => {
+            Some(first) if first.is_alphabetic() || first == '_' || is_extended(first) => {
                 self.at += end;
                 Ok(rest[..end].into())
             }
@@ -299,6 +303,7 @@ mod tests {
             "data.a.b[0]",
             "module.x[\"a\\\"b\"].module.y.ephemeral.t.n[\"$${x} $ %%{ \\n\\\\\"]",
             "a.b[\"\u{e4}\"]",
+            "a.ชื่อ[\"\\u00a0\\U000e0001x\u{301}\"]",
         ]);
         check::<ModuleInstance>(&["", "module.a", "module.a[1].module.b[\"k\"]"]);
         check::<ProviderConfig>(&[

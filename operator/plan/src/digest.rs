@@ -6,7 +6,7 @@
 //! identity and the last plan whose apply began, so an approval is spent once. Two plans with one digest do the same; whoever
 //! has no key learns nothing of the values.
 
-use std::collections::HashSet;
+use std::{collections::HashSet, fmt};
 
 use ashlar_addr::{ConfigResource, DeposedKey, Mode as ResourceMode, ResourceInstance, Target};
 use ashlar_state::Object;
@@ -151,7 +151,7 @@ fn canonical(plan: &Plan, seed: Seed<'_>) -> Json {
     let vanished: Vec<Json> = plan
         .vanished()
         .iter()
-        .map(|(address, deposed)| json!([address.to_string(), deposed.map(|key| key.to_string())]))
+        .map(|(address, deposed)| json!([stable_text(address), deposed.map(|key| key.to_string())]))
         .collect();
     // The order depends on what state holds of dependencies, which the changes do not tell.
     let steps: Vec<String> = plan
@@ -165,7 +165,7 @@ fn canonical(plan: &Plan, seed: Seed<'_>) -> Json {
                 changes: &plan.changes,
                 invocations: &plan.invocations,
             };
-            line.to_string()
+            stable_text(&line)
         })
         .collect();
     let mut all = json!({
@@ -186,10 +186,10 @@ fn canonical(plan: &Plan, seed: Seed<'_>) -> Json {
                 Mode::RefreshOnly => "refresh-only",
             },
             "refresh": plan.options.refresh,
-            "replace": plan.options.replace.iter().map(ToString::to_string).collect::<Vec<_>>(),
+            "replace": plan.options.replace.iter().map(stable_text).collect::<Vec<_>>(),
             "workspace": plan.options.workspace,
             "dialect": plan.options.dialect.name(),
-            "invoke": plan.options.invoke.iter().map(ToString::to_string).collect::<Vec<_>>(),
+            "invoke": plan.options.invoke.iter().map(stable_text).collect::<Vec<_>>(),
             "targets": addresses(&plan.options.selection.targets),
             "excludes": addresses(&plan.options.selection.excludes),
         },
@@ -204,14 +204,40 @@ fn canonical(plan: &Plan, seed: Seed<'_>) -> Json {
         // What is left out, not its preview: nothing of that is done.
         let left = plan.deferred.iter();
         all["deferred"] = left
-            .map(|left| json!([left.change.address.to_string(), left.reason.as_str()]))
+            .map(|left| json!([stable_text(&left.change.address), left.reason.as_str()]))
             .collect();
     }
     all
 }
 
+/// Formats text that contains addresses, and undoes the Unicode escapes of all but control characters.
+///
+/// Which characters an instance key escapes depends on the Unicode version, but the digest of a stored plan must not change.
+fn stable_text(addresses: &impl fmt::Display) -> String {
+    let text = addresses.to_string();
+    let (mut stable, mut rest) = (String::new(), text.as_str());
+    while let Some((before, escape)) = rest.split_once('\\') {
+        stable.push_str(before);
+        let length = match escape.as_bytes().first() {
+            Some(b'u') => 5,
+            Some(b'U') => 9,
+            _ => 1,
+        };
+        let (sequence, after) = escape.split_at_checked(length).unwrap_or(("", escape));
+        let code = sequence
+            .get(1..)
+            .and_then(|digits| u32::from_str_radix(digits, 16).ok());
+        match code.and_then(char::from_u32).filter(|c| !c.is_control()) {
+            Some(c) => stable.push(c),
+            None => stable.extend(["\\", sequence]),
+        }
+        rest = after;
+    }
+    stable + rest
+}
+
 fn addresses(named: &[Target]) -> Vec<String> {
-    named.iter().map(ToString::to_string).collect()
+    named.iter().map(stable_text).collect()
 }
 
 /// What apply evaluates anew, of which the changes do not tell all: the objects, read or kept, that stand behind the
@@ -274,22 +300,22 @@ fn object_json(address: &ResourceInstance, deposed: Option<DeposedKey>, object: 
         Ok(read) => keyed_bytes(key, read.to_string().as_bytes()),
         Err(_) => keyed_bytes(key, &object.attributes),
     };
-    json!([address.to_string(), deposed, attributes])
+    json!([stable_text(address), deposed, attributes])
 }
 
 fn invocation_json(invocation: &Invocation, key: &[u8]) -> Json {
     let trigger = invocation.trigger.as_ref().map(|trigger| {
         json!([
-            trigger.resource.to_string(),
+            stable_text(&trigger.resource),
             trigger.block,
             trigger.at,
             trigger.event.word()
         ])
     });
     json!({
-        "action": invocation.action.to_string(),
+        "action": stable_text(&invocation.action),
         "trigger": trigger,
-        "provider": invocation.provider.to_string(),
+        "provider": stable_text(&invocation.provider),
         "config": keyed_hash(key, &invocation.config),
     })
 }
@@ -298,13 +324,13 @@ fn change_json(change: &Change, key: &[u8]) -> Json {
     let hash = |value: &Value| keyed_hash(key, value);
     let dependencies: Vec<String> = change.dependencies.iter().map(ToString::to_string).collect();
     json!({
-        "address": change.address.to_string(),
+        "address": stable_text(&change.address),
         "deposed": change.deposed.map(|key| key.to_string()),
-        "previous": change.previous_address.as_ref().map(ToString::to_string),
+        "previous": change.previous_address.as_ref().map(stable_text),
         "importing": change.importing.as_ref().map(|importing| match importing {
             Importing::Id(of) | Importing::Identity(of) => hash(of),
         }),
-        "provider": change.provider.to_string(),
+        "provider": stable_text(&change.provider),
         "action": change.action.words(),
         "reason": change.reason.map(crate::model::Reason::as_str),
         "before": hash(&change.before),
@@ -324,7 +350,7 @@ mod tests {
     use ashlar_config::TriggerEvent;
     use ashlar_value::{Marks, Value};
 
-    use super::{Seed, digest};
+    use super::{Seed, digest, stable_text};
     use crate::{
         Action, Invocation, Op, Plan, Step, StepId, Trigger,
         text::sample::{change, plan},
@@ -344,6 +370,12 @@ mod tests {
             change("kiln_pot.a", Action::Create, "", r#"{"name": "a"}"#),
             change("kiln_pot.b", Action::Delete, r#"{"name": "b"}"#, ""),
         ])
+    }
+
+    #[test]
+    fn digests_escape_only_control_characters_in_keys() {
+        let key = ashlar_addr::InstanceKey::String("\u{a0}\u{e0001}\u{7f}\n\\u00a0".into());
+        assert_eq!(stable_text(&key), "[\"\u{a0}\u{e0001}\\u007f\\n\\\\u00a0\"]");
     }
 
     #[test]
