@@ -7,7 +7,7 @@ use std::{collections::BTreeMap, sync::Arc};
 use ashlar_diag::{Diag, Diags, Severity, Sources, Span};
 use ashlar_eval::{Given, Shape, evaluate_constant, only_arguments};
 use ashlar_syntax::parse_file;
-use ashlar_value::Value;
+use ashlar_value::{Dialect, Value};
 
 use crate::Module;
 
@@ -152,6 +152,12 @@ pub fn resolve_variables(
         });
         if let Some(given) = given.as_ref().filter(|_| !variable.ephemeral) {
             all_given.insert(name.clone(), variable.marked(given.value.clone()));
+        }
+        if let (Dialect::Terraform, Some(message), Some(span)) =
+            (module.dialect, &variable.deprecated, variable.deprecated_span)
+            && given.as_ref().is_some_and(|given| !given.value.is_null())
+        {
+            diags.push(Diag::warning("Deprecated variable got a value", message.clone()).at(span));
         }
         if given.is_none() && variable.default.is_none() {
             if absent == Absent::Refused {

@@ -76,6 +76,8 @@ pub struct Variable {
     pub never_constant: bool,
     /// What to tell who sets it.
     pub deprecated: Option<String>,
+    /// The range of the `deprecated` argument.
+    pub deprecated_span: Option<Span>,
     /// Custom checks.
     pub validations: Vec<CheckRule>,
     /// The block's header.
@@ -209,6 +211,7 @@ impl Variable {
             constant: false,
             never_constant: false,
             deprecated: None,
+            deprecated_span: None,
             validations: Vec::new(),
             declared: block.header(),
         };
@@ -238,6 +241,7 @@ impl Variable {
         let flag = |name, diags: &mut Diags| constant(given(name)?, &Type::Bool, diags)?.as_bool();
         self.description = text("description", diags);
         self.deprecated = text("deprecated", diags);
+        self.deprecated_span = body.attribute("deprecated").map(|attribute| attribute.span);
         if let Some(expr) = given("type") {
             self.parse = ParseMode::Expression;
             match constraint(expr) {

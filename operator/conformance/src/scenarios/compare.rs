@@ -34,6 +34,7 @@ pub(super) fn compare(expected: &Json, got: &[Json]) -> Verdict {
 }
 
 fn compare_step(wanted: &Json, got: &Json, used: &mut Exceptions) -> Result<(), Miss> {
+    let wanted = &without_repeated_warnings(wanted, got, used);
     for phase in PHASES {
         match (wanted.get(*phase), got.get(*phase)) {
             (None, None) => {}
@@ -65,6 +66,35 @@ fn compare_step(wanted: &Json, got: &Json, used: &mut Exceptions) -> Result<(), 
         used.insert(Exception::EmptyResource);
     }
     same("world", &wanted["world"], &got["world"])
+}
+
+/// Removes the deprecation warnings that Terraform reports in both phases and Ashlar reports only in the plan.
+fn without_repeated_warnings(wanted: &Json, got: &Json, used: &mut Exceptions) -> Json {
+    const SUMMARIES: [&str; 4] = [
+        "Quoted references are deprecated",
+        "Quoted keywords are deprecated",
+        "Version constraints inside provider configuration blocks are deprecated",
+        "Deprecated variable got a value",
+    ];
+    let contains = |phase: &Json, warning: &Json| {
+        let mut diags = phase["diagnostics"].as_array().into_iter().flatten();
+        diags.any(|diag| {
+            ["severity", "summary", "range"]
+                .iter()
+                .all(|name| diag[name] == warning[name])
+        })
+    };
+    let mut step = wanted.clone();
+    if let Some(Json::Array(diags)) = step.pointer_mut("/apply/diagnostics") {
+        diags.retain(|diag| {
+            let is_repeat = SUMMARIES.iter().any(|summary| diag["summary"] == *summary)
+                && contains(&wanted["plan"], diag)
+                && !contains(&got["apply"], diag);
+            used.extend(is_repeat.then_some(Exception::WarningRepeatedByApply));
+            !is_repeat
+        });
+    }
+    step
 }
 
 /// A failed run of Terraform leaves resources without any instance in state, until the next that succeeds. They say nothing,

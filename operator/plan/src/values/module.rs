@@ -10,7 +10,7 @@ use std::{
 
 use ashlar_addr::{InstanceKey, ModuleInstance, Resource};
 use ashlar_config::Member;
-use ashlar_value::Value;
+use ashlar_value::{Data, Dialect, Type, Value};
 
 use super::{
     Common,
@@ -172,10 +172,15 @@ impl<'a> ModuleValues<'a> {
         {
             return Some(value.clone());
         }
+        let instance_type = self.instance_type(name);
         let of = |module: &Arc<ModuleValues<'a>>| {
             // One that is not filled in yet is none that is asked for.
             let output = |(name, cell): (&Arc<str>, &OnceLock<Value>)| {
-                (name.clone(), cell.get().cloned().unwrap_or_else(Value::dynamic))
+                let unknown = || {
+                    let declared = module.module().outputs.get(name);
+                    Value::unknown(declared.map_or(Type::Dynamic, |output| output.ty.without_optional()))
+                };
+                (name.clone(), cell.get().cloned().unwrap_or_else(unknown))
             };
             Value::object(module.outputs.iter().map(output).collect::<Vec<_>>())
         };
@@ -184,8 +189,35 @@ impl<'a> ModuleValues<'a> {
             .iter()
             .map(|(key, module)| (key.clone(), of(module)))
             .collect();
-        let value = combine(&called.expansion, instances);
+        let mut value = combine(&called.expansion, instances);
+        if let (Expansion::Count(_) | Expansion::ForEach(_), Some(ty)) = (&called.expansion, instance_type) {
+            value = as_collection(value, ty);
+        }
         *seen = Some((count, value.clone()));
         Some(value)
+    }
+
+    /// The type of each instance of a call, if every output of the called module declares a type without `any`.
+    fn instance_type(&self, call: &str) -> Option<Type> {
+        let module = &self
+            .common
+            .tree
+            .members
+            .get(&self.address.config().child(call))?
+            .module;
+        let outputs = module.outputs.iter();
+        let ty = Type::object(outputs.map(|(name, output)| (name.clone(), output.ty.without_optional())));
+        (module.dialect == Dialect::Terraform && !ty.has_dynamic()).then_some(ty)
+    }
+}
+
+/// Converts a tuple of instances to a list, or an object of instances to a map, if they all have the type `ty`.
+fn as_collection(instances: Value, ty: Type) -> Value {
+    match instances.data() {
+        Data::Tuple(items) if items.iter().all(|item| item.ty() == ty) => Value::list(ty, items.to_vec()),
+        Data::Object(attrs) if attrs.values().all(|item| item.ty() == ty) => {
+            Value::map_of(ty, BTreeMap::clone(attrs))
+        }
+        _ => instances,
     }
 }

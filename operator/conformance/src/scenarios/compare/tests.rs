@@ -107,6 +107,23 @@ fn extra_reads_and_orderings_are_accepted_but_extra_writes_are_not() {
 }
 
 #[test]
+fn apply_may_omit_only_deprecation_warnings_that_the_plan_reported() {
+    let step =
+        |plan: &Json, apply: &Json| json!({"plan": {"diagnostics": plan}, "apply": {"diagnostics": apply}});
+    let quoted = json!([{"severity": "warning", "summary": "Quoted keywords are deprecated"}]);
+    let other = json!([{"severity": "warning", "summary": "Check block assertion failed"}]);
+    let none = json!([]);
+    check(
+        &step(&quoted, &quoted),
+        &step(&quoted, &none),
+        &[Exception::WarningRepeatedByApply],
+        &[("/plan/diagnostics", json!([]))],
+    );
+    assert!(compare(&json!([step(&none, &quoted)]), &[step(&none, &none)]).is_err());
+    assert!(compare(&json!([step(&other, &other)]), &[step(&other, &none)]).is_err());
+}
+
+#[test]
 fn the_preamble_is_ignored_only_in_init() {
     let error = json!({"summary": "Invalid block"});
     let both = json!([{"summary": "Terraform encountered problems during initialisation"}, error]);

@@ -1,0 +1,97 @@
+title: Action blocks and action_trigger, in native syntax.
+steps:
+- name: create
+  files:
+    versions.tf: |
+      terraform {
+        required_providers { kiln = { source = "forge.test/studio/kiln" } }
+      }
+    main.tf: |
+      variable "v" { type = string }
+      provider "kiln" {
+        alias = "south"
+        region = "south"
+      }
+      action "kiln_fire" "alias" {
+        provider = kiln.south
+        config {
+          target = "alias-${var.v}"
+          stages = 1
+        }
+      }
+      action "kiln_fire" "quoted" {
+        provider = "kiln.south"
+        config { target = "quoted" }
+      }
+      action "kiln_fire" "counted" {
+        count = 2
+        config { target = "counted${count.index}" }
+      }
+      action "kiln_fire" "keyed" {
+        for_each = toset(["x"])
+        config { target = each.key }
+      }
+      resource "terraform_data" "events" {
+        input = var.v
+        lifecycle {
+          action_trigger {
+            events = [before_create, after_update]
+            actions = [action.kiln_fire.alias]
+          }
+          action_trigger {
+            events = [after_create, before_update]
+            actions = [action.kiln_fire.quoted]
+            condition = var.v == "b"
+          }
+        }
+      }
+      resource "terraform_data" "counted" {
+        count = 2
+        lifecycle {
+          action_trigger {
+            events = [after_create]
+            actions = [action.kiln_fire.counted[count.index]]
+            condition = count.index == 1
+          }
+        }
+      }
+      resource "terraform_data" "keyed" {
+        for_each = toset(["x"])
+        lifecycle {
+          action_trigger {
+            events = [after_create]
+            actions = [action.kiln_fire.keyed[each.key]]
+            condition = true
+          }
+        }
+      }
+  vars:
+    v: a
+  action: apply
+- name: update
+  vars:
+    v: b
+  action: apply
+- name: invoke
+  vars:
+    v: b
+  options:
+    invoke:
+    - action.kiln_fire.keyed["x"]
+  action: plan
+- name: quoted event and action
+  files:
+    main.tf: |
+      action "kiln_fire" "a" {
+        config { target = "a" }
+      }
+      resource "terraform_data" "a" {
+        lifecycle {
+          action_trigger {
+            events = ["after_create"]
+            actions = ["action.kiln_fire.a"]
+          }
+        }
+      }
+  action: plan
+  expect: fail-init
