@@ -94,6 +94,29 @@ fn written_files_are_covered_by_the_digest_and_limited() -> Result<()> {
 }
 
 #[test]
+fn a_file_that_changes_after_planning_is_not_applied() -> Result<()> {
+    let namespace = Namespace::new(&Bench::open()?, "edited")?;
+    let _operator = Operator::start(&namespace, &["--allow-local-exec"])?;
+    let module = r#"
+resource "terraform_data" "a" {
+  provisioner "local-exec" { command = "echo edited > f" }
+}
+resource "terraform_data" "b" { input = "${terraform_data.a.id} ${file("f")}" }
+"#;
+    namespace.apply_workspace(
+        "w",
+        &inline("Manual", &json!({"main.tf": module, "f": "reviewed"})),
+    )?;
+    namespace.approve("w", &namespace.pending("w", "")?)?;
+    let failed = namespace.wait_reason("w", "ApplyFailed")?;
+    assert!(
+        message(&failed, "Ready").contains("inconsistent result"),
+        "{failed:#}"
+    );
+    Ok(())
+}
+
+#[test]
 fn scripts_binary_files_and_lock_files_reach_the_run() -> Result<()> {
     let bench = Bench::open()?;
     let namespace = Namespace::new(&bench, "files")?;

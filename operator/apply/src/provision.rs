@@ -30,7 +30,8 @@ impl Run<'_> {
     ) -> Result<Diags, Diags> {
         let scope = instance
             .module
-            .instance_scope(instance.repetition.clone(), Some(live.value.clone()));
+            .instance_scope(instance.repetition.clone(), Some(live.value.clone()))
+            .with_changing_files();
         let config = instance.config;
         let mut diags = Diags::new();
         for provisioner in config.provisioners.iter().filter(|one| !one.on_destroy) {
@@ -74,7 +75,9 @@ impl Run<'_> {
             .values
             .bare(member, change.address.resource.module.clone());
         let repetition = Repetition::of_key(&change.address.key);
-        let scope = module.instance_scope(repetition, Some(value.clone()));
+        let scope = module
+            .instance_scope(repetition, Some(value.clone()))
+            .with_changing_files();
         for provisioner in provisioners.iter().filter(|one| one.on_destroy) {
             diags.extend(self.provision(&change.address, provisioner, around, &scope).await);
             if diags.has_errors() {

@@ -56,13 +56,20 @@ pub fn main(arguments: Vec<OsString>) -> ExitCode {
         Printer::new(true).error(&format!("{:#}", anyhow::Error::new(error)));
         return ExitCode::from(126);
     }
-    let words = Words::of(arguments, |name| std::env::var(name).ok());
+    let unreadable = std::cell::Cell::new(None);
+    let words = Words::of(arguments, |name| {
+        let value = std::env::var_os(name)?.into_string();
+        value
+            .inspect_err(|_| unreadable.set(Some(not_unicode(name))))
+            .ok()
+    });
+    let words = unreadable.take().map_or(words, Err);
     let words = match words {
         Ok(Words { chdir: None, words }) => Ok(words),
         Ok(Words {
             chdir: Some(folder),
             words,
-        }) => match std::env::set_current_dir(&folder) {
+        }) => match ashlar_runner::change_directory(&folder) {
             Ok(()) => Ok(words),
             Err(error) => Err(format!(
                 "Failed to change directory for -chdir={}: {error}.",
@@ -121,6 +128,11 @@ pub fn main(arguments: Vec<OsString>) -> ExitCode {
             ExitCode::FAILURE
         }
     }
+}
+
+/// The error for an environment variable that cannot be ignored. It omits the value, which may be a secret.
+fn not_unicode(name: &str) -> String {
+    format!("The environment variable {name} is not valid UTF-8. Correct its encoding or unset it.")
 }
 
 async fn run(command: Command, printer: &Printer) -> anyhow::Result<ExitCode> {

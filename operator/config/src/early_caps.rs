@@ -31,7 +31,7 @@ impl EarlyFiles {
 
     /// The working folder, where that is known.
     pub(crate) fn known_cwd(&self) -> Option<String> {
-        self.files.as_ref()?.cwd().ok()
+        self.files.as_ref()?.original_cwd().ok()
     }
 
     fn ask(&self) -> Constants {

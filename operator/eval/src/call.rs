@@ -43,6 +43,10 @@ impl Eval<'_> {
         } else {
             self.unknown_function(expr, call, &mut faults)
         };
+        if result.is_none() && call.expand_last {
+            // An unknown expanded argument skips the other arguments.
+            self.read_early(expr, frame);
+        }
         diags.extend(faults);
         result.unwrap_or_else(Value::dynamic)
     }
@@ -79,7 +83,7 @@ impl Eval<'_> {
             return None;
         }
         let values: Vec<Value> = args.iter().map(|arg| arg.value.clone()).collect();
-        match ashlar_funcs::call_redacted(builtin, &values, self.caps(), self.inherited.get()) {
+        match self.call_builtin(builtin, &values) {
             Ok(value) => Some(value),
             Err(errors) => {
                 for error in &errors {

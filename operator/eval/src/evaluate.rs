@@ -18,6 +18,7 @@ use ashlar_value::{Dialect, Marks, Type, Value, convert::convert_described};
 use crate::{
     Blame, Reference, Scope, access,
     budget::Constants,
+    file_calls::FileCalls,
     finder,
     limits::{CLOCK_INTERVAL, start_timer},
     named,
@@ -105,18 +106,7 @@ pub(crate) fn evaluate_plain(
     functions: Functions,
 ) -> (Value, Diags) {
     let mut diags = Diags::new();
-    let root = Root::Plain {
-        names,
-        scope: caller.scope(),
-    };
-    let eval = Eval {
-        steps: caller.steps.clone(),
-        refused: caller.refused.clone(),
-        depth: caller.depth.clone(),
-        inherited: caller.inherited.clone(),
-        out_of_memory: caller.out_of_memory.clone(),
-        ..Eval::new(root, functions)
-    };
+    let eval = caller.for_template(names, functions);
     let value = eval.expr(expr, &Frame::EMPTY, &mut diags);
     (value, diags)
 }
@@ -208,6 +198,7 @@ pub(crate) struct Eval<'a> {
     pub(crate) timer: Option<Timer>,
     /// The work done since the clock was last read. See [`CLOCK_INTERVAL`].
     pub(crate) work: Cell<u64>,
+    pub(crate) file_calls: Rc<FileCalls>,
     /// The size of the block being decoded.
     pub(crate) block_bytes: Cell<u64>,
 }
@@ -280,10 +271,29 @@ impl<'a> Eval<'a> {
             inherited: Cell::default(),
             timer: None,
             work: Cell::new(CLOCK_INTERVAL),
+            file_calls: Rc::default(),
             block_bytes: Cell::default(),
         };
         eval.timer = start_timer(eval.caps());
         eval
+    }
+
+    /// The evaluation of a template that this evaluation renders.
+    pub(crate) fn for_template<'t>(
+        &'t self,
+        names: &'t BTreeMap<Arc<str>, Value>,
+        functions: Functions,
+    ) -> Eval<'t> {
+        let scope = self.scope();
+        Eval {
+            steps: self.steps.clone(),
+            refused: self.refused.clone(),
+            depth: self.depth.clone(),
+            inherited: self.inherited.clone(),
+            out_of_memory: self.out_of_memory.clone(),
+            file_calls: self.file_calls.clone(),
+            ..Eval::new(Root::Plain { names, scope }, functions)
+        }
     }
 
     /// Ends an evaluation: one that went on for too long is a fault, whatever became of it inside (`try` must not make a

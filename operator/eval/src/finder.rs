@@ -87,6 +87,21 @@ struct Hidden<'a> {
 
 /// As [`traversals`], leaving out those of the names in `hidden`.
 pub(crate) fn traversals_without<'h, 'a: 'h>(expr: &'a Expr, hidden: &[&'h str]) -> Vec<&'a Traversal> {
+    walk(expr, hidden, |_| {})
+}
+
+/// Every function call in an expression.
+pub(crate) fn calls(expr: &Expr) -> Vec<&Expr> {
+    let mut calls = Vec::new();
+    walk(expr, &[], |call| calls.push(call));
+    calls
+}
+
+fn walk<'h, 'a: 'h>(
+    expr: &'a Expr,
+    hidden: &[&'h str],
+    mut on_call: impl FnMut(&'a Expr),
+) -> Vec<&'a Traversal> {
     let mut found = Vec::new();
     let mut scopes = vec![Hidden {
         names: hidden.to_vec(),
@@ -111,7 +126,10 @@ pub(crate) fn traversals_without<'h, 'a: 'h>(expr: &'a Expr, hidden: &[&'h str])
             ExprKind::Relative { source, .. } => then(&[source]),
             ExprKind::Index { collection, key, .. } => then(&[collection, key]),
             ExprKind::Splat { source, each, .. } => then(&[source, each]),
-            ExprKind::Call(call) => left.extend(call.args.iter().rev().map(|arg| (arg, scope))),
+            ExprKind::Call(call) => {
+                on_call(expr);
+                left.extend(call.args.iter().rev().map(|arg| (arg, scope)));
+            }
             ExprKind::Conditional { condition, yes, no } => then(&[condition, yes, no]),
             ExprKind::Binary {
                 left: a, right: b, ..

@@ -119,12 +119,17 @@ impl Comprehension<'_, '_> {
         self.require_iterable(source)?;
         let filter_marks = self.check_filter(frame)?;
         if !source.is_known() {
+            self.read_files_early(frame);
             return Some(Value::dynamic().with_marks(self.marks.union(filter_marks)));
         }
         for (key, value) in ops::elements(source) {
             let bindings = self.bindings(key, value);
             let reported = self.diags.len();
-            let added = self.add_element(&frame.child(Binding::List(&bindings)));
+            let frame = frame.child(Binding::List(&bindings));
+            let added = self.add_element(&frame);
+            if added.is_none() {
+                self.read_files_early(&frame);
+            }
             self.eval.charge_diagnostics(reported, self.span, self.diags);
             if self.eval.is_exhausted() {
                 return None;
@@ -132,6 +137,12 @@ impl Comprehension<'_, '_> {
             self.output.incomplete |= added.is_none();
         }
         Some(self.output.into_value(self.syntax).with_marks(self.marks))
+    }
+
+    fn read_files_early(&self, frame: &Frame<'_>) {
+        for skipped in self.syntax.key.iter().chain([&self.syntax.value]) {
+            self.eval.read_early(skipped, frame);
+        }
     }
 
     fn report(&mut self, error: Diag, subject: &Expr) {

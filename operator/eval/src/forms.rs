@@ -61,8 +61,8 @@ impl Eval<'_> {
         let names = Parameters::of(builtin);
         let args = self.form_arguments(&names, expr, call, frame, diags)?;
         let result = match builtin.name {
-            "try" => self.try_form(&args, frame).map_err(Failure::Func),
-            "can" => Ok(self.can_form(&args, frame)),
+            "try" => self.try_form(&args, frame, diags),
+            "can" => self.can_form(&args, frame, diags),
             "convert" => self.convert_form(&args, frame, diags),
             "templatefile" => self.templatefile(builtin, &args, frame, diags),
             "templatestring" => match self.dialect() {
@@ -125,23 +125,45 @@ impl Eval<'_> {
         }
     }
 
+    /// Evaluates an argument of `try` or `can`. Returns its errors, unless a changed file may have caused them.
+    fn attempt(
+        &self,
+        arg: &Given<'_>,
+        frame: &Frame<'_>,
+        diags: &mut Diags,
+    ) -> Result<Result<Value, Diags>, Failure> {
+        let changed = self.file_calls.changed.get();
+        let mut errors = Diags::new();
+        let value = self.given(arg, frame, &mut errors);
+        if !errors.has_errors() {
+            Ok(Ok(value))
+        } else if self.file_calls.changed.get() == changed {
+            Ok(Err(errors))
+        } else {
+            diags.extend(errors);
+            Err(Failure::Told)
+        }
+    }
+
     /// The first expression without a fault. What is not wholly known may yet fail, so nothing is promised of it.
-    fn try_form(&self, args: &[Given<'_>], frame: &Frame<'_>) -> Result<Value, FuncError> {
+    fn try_form(&self, args: &[Given<'_>], frame: &Frame<'_>, diags: &mut Diags) -> Result<Value, Failure> {
         if args.is_empty() {
-            return Err(call_error("at least one argument is required"));
+            return Err(call_error("at least one argument is required").into());
         }
         let mut faults = Diags::new();
-        for arg in args {
-            let mut diags = Diags::new();
-            let value = self.given(arg, frame, &mut diags);
-            if !diags.has_errors() {
-                return Ok(if value.is_wholly_known() {
-                    value
-                } else {
-                    Value::dynamic()
-                });
+        for (at, arg) in args.iter().enumerate() {
+            match self.attempt(arg, frame, diags)? {
+                Ok(value) if value.is_wholly_known() => return Ok(value),
+                Ok(_) => {
+                    for fallback in args.iter().skip(at + 1) {
+                        if let Given::Written(skipped) = fallback {
+                            self.read_early(skipped, frame);
+                        }
+                    }
+                    return Ok(Value::dynamic());
+                }
+                Err(errors) => faults.extend(errors),
             }
-            faults.extend(diags);
         }
         let mut message = "every expression failed:".to_owned();
         for fault in &faults {
@@ -153,7 +175,7 @@ impl Eval<'_> {
             }
         }
         message.push_str("\n\nFix one of the expressions, or add a fallback value as the last argument");
-        Err(call_error(message))
+        Err(call_error(message).into())
     }
 
     fn type_form(&self, args: &[Given<'_>], frame: &Frame<'_>, diags: &mut Diags) -> Value {
@@ -162,19 +184,15 @@ impl Eval<'_> {
         })
     }
 
-    fn can_form(&self, args: &[Given<'_>], frame: &Frame<'_>) -> Value {
-        let mut diags = Diags::new();
+    fn can_form(&self, args: &[Given<'_>], frame: &Frame<'_>, diags: &mut Diags) -> Result<Value, Failure> {
         let Some(arg) = args.first() else {
-            return Value::bool(false);
+            return Ok(Value::bool(false));
         };
-        let value = self.given(arg, frame, &mut diags);
-        if diags.has_errors() {
-            Value::bool(false)
-        } else if value.is_wholly_known() {
-            Value::bool(true)
-        } else {
-            Value::unknown(Type::Bool)
-        }
+        Ok(match self.attempt(arg, frame, diags)? {
+            Err(_) => Value::bool(false),
+            Ok(value) if value.is_wholly_known() => Value::bool(true),
+            Ok(_) => Value::unknown(Type::Bool),
+        })
     }
 
     fn convert_form(
@@ -261,6 +279,7 @@ impl Eval<'_> {
                 return Err(arg_error(at, "argument must not be null").into());
             }
             if is_dynamic_unknown(value) {
+                self.read_template_early(&path);
                 return Ok(Value::dynamic());
             }
         }
@@ -270,9 +289,10 @@ impl Eval<'_> {
         let path_marks = path.marks();
         let (vars, vars_marks) = vars.unmark_deep();
         if !path.is_known() || !vars.is_known() {
+            self.read_template_early(&path);
             return Ok(Value::dynamic().with_marks(path_marks.union(vars_marks)));
         }
-        let text = self.read(&path)?;
+        let text = self.read_template(&path, !vars.is_wholly_known())?;
         let (text, text_marks) = text.unmark();
         let source_marks = path_marks.union(self.inherited.get());
         let name = path.as_str().map_or("", |path| &**path);
@@ -327,25 +347,6 @@ impl Eval<'_> {
         .map_err(|why| call_error(format!("invalid template: {why}")))?;
         let value = render::run(&template, &vars, vars_marks, self, Functions::All)?;
         Ok(value.with_marks(marks))
-    }
-
-    /// The file's text, by the builtin that reads files, with its checks.
-    fn read(&self, path: &Value) -> Result<Value, FuncError> {
-        let Some(file) = ashlar_funcs::find("file", self.dialect()) else {
-            return Err(call_error("file access is not available in this context"));
-        };
-        ashlar_funcs::call_redacted(
-            file,
-            std::slice::from_ref(path),
-            self.caps(),
-            self.inherited.get(),
-        )
-        .map_err(|errors| {
-            errors
-                .into_iter()
-                .next()
-                .unwrap_or_else(|| call_error("the file cannot be read"))
-        })
     }
 
     fn templatestring(

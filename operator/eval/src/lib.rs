@@ -33,6 +33,7 @@ mod dynamic;
 #[cfg(test)]
 mod error_tests;
 mod evaluate;
+mod file_calls;
 mod finder;
 #[cfg(test)]
 mod fixture;

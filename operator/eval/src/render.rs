@@ -17,7 +17,7 @@ use crate::{
 
 /// A parsed template with the text it came from.
 pub(crate) struct Template {
-    expr: Expr,
+    pub(crate) expr: Expr,
     sources: Sources,
     /// The marks of the template text, which error details can quote.
     marks: Marks,

@@ -32,6 +32,11 @@ pub trait Scope: Sync {
     /// Files, time and randomness for functions.
     fn caps(&self) -> &dyn Caps;
 
+    /// Whether filesystem functions must return the same results during planning and apply.
+    fn tracks_files(&self) -> bool {
+        false
+    }
+
     /// Whose language the expressions are in.
     fn dialect(&self) -> Dialect;
 

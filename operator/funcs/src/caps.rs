@@ -41,6 +41,19 @@ pub enum FileKind {
     Other,
 }
 
+/// A call of a filesystem function with known arguments.
+#[derive(Clone, Copy)]
+pub struct FileCall<'a> {
+    /// The function's name. `templatefile` reads its template with `file`.
+    pub function: &'static str,
+    /// The path, followed by the pattern for `fileset`.
+    pub args: &'a [Arc<str>],
+    /// The result, or `None` if the call failed.
+    pub result: Option<&'a Value>,
+    /// Whether the result is not needed until an unknown value is known.
+    pub is_early: bool,
+}
+
 /// The outside as functions see it. Paths come cleaned and with `~` expanded; relative ones count from [`Caps::cwd`].
 pub trait Caps: Send + Sync {
     /// The whole content of a file.
@@ -54,6 +67,16 @@ pub trait Caps: Send + Sync {
 
     /// The working folder, absolute: where relative paths begin.
     fn cwd(&self) -> Result<String, CapsError>;
+
+    /// The value of `path.cwd`: the working directory before `-chdir`.
+    fn original_cwd(&self) -> Result<String, CapsError> {
+        self.cwd()
+    }
+
+    /// Records the call, and returns whether its result agrees with the earlier calls of this run and its plan.
+    fn is_consistent(&self, _call: FileCall<'_>) -> bool {
+        true
+    }
 
     /// The home folder that `~` stands for.
     fn home(&self) -> Result<String, CapsError>;

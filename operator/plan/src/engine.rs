@@ -215,7 +215,7 @@ impl<'a> Engine<'a> {
         let (value, mut diags) = decode_block(
             body,
             &schema.provider.block,
-            &module.instance_scope(repetition, None),
+            &module.instance_scope(repetition, None).with_changing_files(),
         );
         if diags.has_errors() {
             return Err(diags);

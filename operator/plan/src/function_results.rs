@@ -1,4 +1,4 @@
-//! What functions of providers gave, so that one and the same call gives one and the same result in all of a run.
+//! The results of provider and filesystem functions, so that a call has the same result throughout a plan and its apply.
 //!
 //! Hashes alone are kept: results may be large, and arguments secret. Source: Terraform `lang/function_results.go`.
 
@@ -39,6 +39,29 @@ impl FunctionResults {
         *self.0.entry(call.finalize().into()).or_insert(result) == result
     }
 
+    /// Records the result of a filesystem function. `call` identifies the call, and `None` means that it failed.
+    pub fn record_file(&mut self, call: &[&str], result: Option<&Value>) {
+        self.0.insert(hash_file_call(call), hash_file_result(result));
+    }
+
+    /// Whether this is the recorded result, or `None` if the call is not recorded.
+    pub fn matches_file(&self, call: &[&str], result: Option<&Value>) -> Option<bool> {
+        let recorded = self.0.get(&hash_file_call(call))?;
+        Some(*recorded == hash_file_result(result))
+    }
+
+    /// Adds the calls of another table.
+    pub fn merge(&mut self, other: Self) {
+        self.0.extend(other.0);
+    }
+
+    /// Whether a call in both tables has different results.
+    pub(crate) fn contradicts(&self, other: &Self) -> bool {
+        self.0
+            .iter()
+            .any(|(call, result)| other.0.get(call).is_some_and(|theirs| theirs != result))
+    }
+
     /// All of them as bytes, to be stored.
     pub fn to_bytes(&self) -> Vec<u8> {
         let pairs = self.0.iter().flat_map(|(call, result)| [*call, *result]);
@@ -54,9 +77,35 @@ impl FunctionResults {
     }
 }
 
+/// The empty first part takes the place of the provider's address.
+fn hash_file_call(call: &[&str]) -> Hash {
+    let mut hash = Sha256::new();
+    for part in [""].iter().chain(call) {
+        hash.update((part.len() as u64).to_be_bytes());
+        hash.update(part);
+    }
+    hash.finalize().into()
+}
+
+fn hash_file_result(result: Option<&Value>) -> Hash {
+    Sha256::digest(result.map(fingerprint_bytes).unwrap_or_default()).into()
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn only_a_shared_call_can_contradict() {
+        let table = |path, text| {
+            let mut results = FunctionResults::default();
+            results.record_file(&["file", path], Some(&Value::string(text)));
+            results
+        };
+        assert!(table("f", "reviewed").contradicts(&table("f", "edited")));
+        assert!(!table("f", "reviewed").contradicts(&table("f", "reviewed")));
+        assert!(!table("f", "reviewed").contradicts(&table("g", "edited")));
+    }
 
     #[test]
     fn another_result_of_the_same_call_is_noticed_also_once_stored() {

@@ -21,7 +21,7 @@ use crate::{
     engine::Schemas,
     ephemeral::is_ephemeral,
     function_results::FunctionResults,
-    generate::{generated_file, remark},
+    generate::{generated_file, locate, remark},
     model::{Action, Change, CheckStatus, Mode, Options, PackagePin, Plan, ProviderPin},
     moves,
     node::{Node, Sight, build, build_whole, cycle_faults, missing_provider, provider_faults},
@@ -370,6 +370,7 @@ fn finish(inputs: Inputs<'_>, found: Found, steps: Vec<Step>) -> Planned {
         // Where it stands once it is among the module's files, so that the plan that is made then is the same.
         let before = |(file, _): &&(Arc<str>, Arc<str>)| !file.contains('/') && *file < name;
         let at = plan.config.iter().take_while(before).count();
+        diags = locate::in_file(diags, &plan.generated, &text);
         plan.config.insert(at, (name, text.into()));
         diags.push(remark());
     }

@@ -137,7 +137,7 @@ pub struct Plan {
     pub steps: Vec<Step>,
     /// The providers it was made with.
     pub providers: Vec<ProviderPin>,
-    /// What functions of providers gave, which must be the same at apply.
+    /// The results of provider and filesystem functions, which must be the same during apply.
     pub functions: FunctionResults,
     /// When it was made: the value of `plantimestamp()`.
     pub timestamp: String,

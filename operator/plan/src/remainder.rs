@@ -36,6 +36,7 @@ impl Plan {
             missing.contains(object) || change.is_some_and(|change| deletes(change.action))
         };
         self.has_same_inputs(approved)
+            && !self.functions.contradicts(&approved.functions)
             && self.invocations.is_empty()
             && self.has_only_outputs_of(approved)
             && changes.all(is_covered)

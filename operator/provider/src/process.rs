@@ -1,8 +1,8 @@
 //! One plugin process: its start, its handshake, its standard streams, and its certain end.
 //!
 //! A process never outlives its [`Process`]: dropping that ends all that it started, within a fence wherever that went, without one its
-//! process group. Whoever waits for an answer
-//! can wait for the process's end beside it. Nothing here speaks gRPC.
+//! process group. The exception is a CLI plugin that exits normally: its background
+//! processes survive, as in Terraform. A caller that waits for an answer can also wait for the process to end. Nothing here speaks gRPC.
 
 use std::{
     ffi::OsString,
@@ -173,8 +173,10 @@ impl Process {
         let (report, ended) = watch::channel(None);
         let pid = running.child.id();
         let last_words = log.clone();
+        // Only the CLI passes on its environment.
+        let spares_children = matches!(options.environment, Environment::Inherited(_));
         tokio::spawn(async move {
-            let (status, was_killed_externally) = until_end(running, killed).await;
+            let (status, was_killed_externally) = until_end(running, killed, spares_children).await;
             let mut streams: Vec<Following> = stderr.into_iter().chain(following.try_recv()).collect();
             let read = async {
                 for stream in &mut streams {
@@ -395,9 +397,16 @@ pub(crate) async fn spawn(command: Command) -> io::Result<Child> {
 }
 
 /// Waits until the process ended, ending it when asked. Also returns whether it received a SIGKILL from elsewhere.
-async fn until_end(mut running: Running, killed: oneshot::Receiver<()>) -> (io::Result<ExitStatus>, bool) {
+async fn until_end(
+    mut running: Running,
+    killed: oneshot::Receiver<()>,
+    spares_children: bool,
+) -> (io::Result<ExitStatus>, bool) {
     tokio::select! {
         status = running.child.wait() => {
+            if spares_children && status.as_ref().is_ok_and(ExitStatus::success) {
+                running.group.release();
+            }
             let signal = status.as_ref().ok().and_then(ExitStatus::signal);
             (status, signal == Some(Signal::KILL.as_raw()))
         }

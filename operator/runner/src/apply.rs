@@ -15,6 +15,7 @@ use ashlar_state::State;
 use ashlar_value::Value;
 
 use crate::{
+    file_results::FileResults,
     files::Files,
     functions::ProviderFunctions,
     limits::report,
@@ -179,6 +180,7 @@ async fn attempt(
         made: Arc::default(),
         budget: budget.clone(),
         functions: None,
+        results: Some(FileResults::for_apply(&plan, &settings.scratch)),
     };
     let locks = match request.confines {
         Some(_) => LockFile::read_confined(&caps, &mut Sources::new()),

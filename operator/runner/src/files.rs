@@ -14,12 +14,14 @@ use std::{
 };
 
 use ashlar_addr::Provider;
-use ashlar_funcs::{Budget, Caps, CapsError, FileKind, FuncError, NoCaps};
+use ashlar_funcs::{Budget, Caps, CapsError, FileCall, FileKind, FuncError, NoCaps};
 use ashlar_value::Value;
 
 use crate::{
     beneath::{entry_names, open_beneath},
+    file_results::FileResults,
     functions::ProviderFunctions,
+    paths,
 };
 
 /// Largest file a function reads in a confined run, in bytes.
@@ -47,6 +49,8 @@ pub struct Files {
     pub budget: Arc<Budget>,
     /// Functions of providers, once these are at hand.
     pub functions: Option<Arc<ProviderFunctions>>,
+    /// The results of filesystem functions, in a plan or apply.
+    pub results: Option<Arc<FileResults>>,
 }
 
 impl Files {
@@ -162,6 +166,11 @@ fn failed(error: std::io::Error) -> CapsError {
     }
 }
 
+fn directory_text(directory: &Path) -> Result<String, CapsError> {
+    let invalid = || CapsError::Failed("the path of the working directory is not valid UTF-8".to_owned());
+    directory.to_str().map(str::to_owned).ok_or_else(invalid)
+}
+
 fn kind_of(kind: std::fs::FileType) -> FileKind {
     if kind.is_dir() {
         FileKind::Directory
@@ -244,12 +253,20 @@ impl Caps for Files {
         let folder = if self.confines.is_some() {
             self.folder.clone()
         } else {
-            self.folder.canonicalize().map_err(failed)?
+            paths::absolute(&self.folder).map_err(failed)?
         };
-        folder
-            .into_os_string()
-            .into_string()
-            .map_err(|_| CapsError::Failed("the path of the working directory is not valid UTF-8".to_owned()))
+        directory_text(&folder)
+    }
+
+    fn original_cwd(&self) -> Result<String, CapsError> {
+        let original = paths::before_chdir(&self.folder).filter(|_| self.confines.is_none());
+        original.map_or_else(|| self.cwd(), directory_text)
+    }
+
+    fn is_consistent(&self, call: FileCall<'_>) -> bool {
+        self.results
+            .as_ref()
+            .is_none_or(|results| results.is_consistent(self, call))
     }
 
     fn home(&self) -> Result<String, CapsError> {

@@ -94,6 +94,7 @@ async fn fetch(
         made: Arc::default(),
         budget: Arc::default(),
         functions: None,
+        results: None,
     };
     let _in_use = chosen.in_use.clone();
     let plugins = plugins(

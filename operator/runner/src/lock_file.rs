@@ -72,6 +72,24 @@ impl LockFile {
         self.0.keys().any(|provider| *provider.host == *registry.host())
     }
 
+    /// Adds the entries of `earlier` for providers that this run does not use. Tests, queries or the state of another
+    /// workspace may need them. A provider in both public registries counts as one.
+    pub(crate) fn with_unused(mut self, earlier: &Self) -> Self {
+        let is_public = |provider: &Provider| {
+            [PublicRegistry::Terraform, PublicRegistry::OpenTofu]
+                .iter()
+                .any(|registry| *provider.host == *registry.host())
+        };
+        let is_same = |one: &Provider, other: &Provider| {
+            (&one.namespace, &one.name) == (&other.namespace, &other.name)
+                && (one.host == other.host || is_public(one) && is_public(other))
+        };
+        let mut unused = earlier.0.clone();
+        unused.retain(|provider, _| !self.0.keys().any(|used| is_same(used, provider)));
+        self.0.extend(unused);
+        self
+    }
+
     fn parse(text: String, sources: &mut Sources) -> Result<Self, Diags> {
         let file = sources.add(NAME, text);
         let (body, mut diags) = parse_file(sources, file);

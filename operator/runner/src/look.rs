@@ -139,6 +139,7 @@ pub async fn look(
         made: Arc::default(),
         budget: budget.clone(),
         functions: None,
+        results: None,
     };
     let (resolved, faults) = with_run_budget(&budget, || {
         resolve_variables(tree.root(), &request.inputs, Absent::Unknown, sources)

@@ -17,7 +17,10 @@ use ashlar_plan::{PackagePin, Plan};
 use ashlar_sources::package_name;
 use ashlar_value::Dialect;
 
-use crate::packages::{INSTALLED, Packages};
+use crate::{
+    packages::{INSTALLED, Packages},
+    paths::resolve_links,
+};
 
 /// Where the modules that a run's root module calls are found.
 #[derive(Clone, Debug, Default)]
@@ -131,7 +134,12 @@ impl Library for Folders {
                 return found;
             }
         }
-        let folder = beside(request)?;
+        let mut folder = beside(request)?;
+        // A Workspace's source has copies in place of links.
+        if self.confines.is_none() {
+            folder = resolve_links(&self.root, &folder)
+                .map_err(|error| unreadable_folder(request, &folder, &error))?;
+        }
         let unreadable = |error: std::io::Error| {
             let detail = format!(
                 "Cannot read the source directory {:?} of {}: {error}. The source path is relative to the \
@@ -229,6 +237,29 @@ impl Library for Given<'_> {
                 }
             },
         };
+        self.read(request, folder)
+    }
+}
+
+/// Finds the modules of a local plan. Their directories may be the targets of symbolic links that have changed since.
+pub(crate) struct Planned<'f>(pub(crate) Given<'f>);
+
+impl Library for Planned<'_> {
+    fn files(&self) -> Option<Arc<dyn Caps>> {
+        self.0.files()
+    }
+
+    fn find(&mut self, request: &ModuleRequest<'_>) -> Result<FoundModule, Diags> {
+        let planned = self.0.laid.and_then(|laid| laid.folders.get(request.path));
+        match (request.source, planned) {
+            (ModuleSource::Local(_), Some(folder)) => self.0.read(request, folder.clone()),
+            _ => self.0.find(request),
+        }
+    }
+}
+
+impl Given<'_> {
+    fn read(&self, request: &ModuleRequest<'_>, folder: Arc<str>) -> Result<FoundModule, Diags> {
         let is_inside = |name: &str| {
             // The names of the root module's files have no directory prefix.
             let rest = match &*folder {
@@ -269,6 +300,7 @@ pub(crate) fn early_files(root: &Path, confines: Option<&Path>, held: &[PathBuf]
         made: Arc::default(),
         budget: Arc::default(),
         functions: None,
+        results: None,
     })
 }
 

@@ -3,13 +3,17 @@
 //! A package is laid where Terraform installs it, `.terraform/modules/CALL` below the root module: there functions and
 //! plugins read its files, and that is what `path.module` tells. The configuration itself is read from the cache, so that it
 //! is what the pin says whatever becomes of the folder. What a module leaves in its folder stays as long as its package does.
+//!
+//! A module that `terraform init` installed can be adopted instead. It is then read in place and never modified.
+
+mod manifest;
 
 use std::{
     collections::BTreeMap,
     fmt,
     fs::{self, File},
     io::{self, Read},
-    path::{Path, PathBuf},
+    path::Path,
     sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError},
 };
 
@@ -19,7 +23,6 @@ use ashlar_diag::{Diag, Diags};
 use ashlar_plan::PackagePin;
 use ashlar_sources::{Content, Fault, Fetcher, Keyring, ModuleFault, Pin, check_unpacked, package_name};
 use ashlar_value::Dialect;
-use serde_json::Value as Json;
 
 use crate::modules::read_folder;
 
@@ -36,7 +39,10 @@ type Notice = dyn Fn(&str, Option<&Version>, &str) + Send + Sync;
 
 /// Fetches packages of modules, and remembers which. Cheap to clone: clones are the same.
 #[derive(Clone)]
-pub struct Packages(Arc<Inner>);
+pub struct Packages {
+    inner: Arc<Inner>,
+    adopts: bool,
+}
 
 /// Makes ready to fetch, once something is to be fetched.
 type Opener = dyn Fn() -> Result<(Fetcher, Keyring), Fault> + Send + Sync;
@@ -53,14 +59,15 @@ struct Inner {
 #[derive(Default)]
 struct Found {
     pins: Pins,
-    /// Where the packages of calls are installed, and what they hold.
-    places: BTreeMap<Module, (String, Content)>,
+    /// Where the packages of calls are installed, and what they hold unless they are adopted.
+    places: BTreeMap<Module, (String, Option<Content>)>,
+    adopted: BTreeMap<Module, PackagePin>,
 }
 
 impl fmt::Debug for Packages {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.debug_struct("Packages")
-            .field("known", &self.0.known)
+            .field("known", &self.inner.known)
             .finish_non_exhaustive()
     }
 }
@@ -84,14 +91,21 @@ impl Packages {
         known: Pins,
         notice: impl Fn(&str, Option<&Version>, &str) + Send + Sync + 'static,
     ) -> Self {
-        Self(Arc::new(Inner {
+        let inner = Arc::new(Inner {
             directory: directory.to_owned(),
             opener: Box::new(opener),
             opened: OnceLock::new(),
             known,
             notice: Box::new(notice),
             found: Mutex::default(),
-        }))
+        });
+        Self { inner, adopts: false }
+    }
+
+    /// Uses the modules that `terraform init` installed for the same source and an allowed version, in place of any pin.
+    #[must_use]
+    pub fn adopting_installed(self) -> Self {
+        Self { adopts: true, ..self }
     }
 
     /// The pins of all packages that were found so far.
@@ -111,11 +125,12 @@ impl Packages {
             };
             (path, kept)
         };
-        self.pins().into_iter().map(pin).collect()
+        let adopted = self.found().adopted.clone();
+        self.pins().into_iter().map(pin).chain(adopted).collect()
     }
 
     fn found(&self) -> MutexGuard<'_, Found> {
-        self.0.found.lock().unwrap_or_else(PoisonError::into_inner)
+        self.inner.found.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
     /// A module that lies elsewhere. Blocks; must run where that is allowed (`block_in_place`).
@@ -126,22 +141,11 @@ impl Packages {
         dialect: Dialect,
     ) -> Result<FoundModule, Diags> {
         let call = key(request.path);
-        let pin = self.pin_for(&call, request);
-        let notice = |package: &str, version: Option<&Version>| (self.0.notice)(package, version, &call);
-        let inner = &*self.0;
-        let opened = inner.opened.get_or_init(|| (inner.opener)()).as_ref();
-        let fetched = opened
-            .map_err(|fault| fault.clone().into())
-            .and_then(|(fetcher, credentials)| {
-                let asked = fetcher.module(
-                    request.source,
-                    request.version,
-                    credentials,
-                    pin.as_ref(),
-                    &notice,
-                );
-                tokio::task::block_in_place(|| tokio::runtime::Handle::current().block_on(asked))
-            });
+        let inner = &*self.inner;
+        if let Some(found) = self.adopt(request, root, dialect) {
+            return found;
+        }
+        let fetched = self.download(request, &call, self.pin_for(&call, request).as_ref());
         let (content, pin) = fetched.map_err(|fault: ModuleFault| {
             let detail = format!("{} (required by module {call:?})", fault.fault.text);
             Diags::from(Diag::error(fault.summary.text(), detail).at(request.span))
@@ -153,7 +157,7 @@ impl Packages {
         };
         let changed = install(&content, &root.join(&inner.directory), &call).map_err(unwritable)?;
         if changed {
-            forget_record(&root.join(&inner.directory), &call).map_err(unwritable)?;
+            manifest::forget(&root.join(&inner.directory), &call).map_err(unwritable)?;
         }
         let folder = match &*pin.folder {
             "" => place.clone(),
@@ -172,9 +176,62 @@ impl Packages {
         let found = read(&content, &place, &folder, dialect, request);
         let mut all = self.found();
         all.pins.insert(call, pin);
-        all.places.insert(request.path.clone(), (place, content));
+        all.places.insert(request.path.clone(), (place, Some(content)));
         drop(all);
         found
+    }
+
+    fn download(
+        &self,
+        request: &ModuleRequest<'_>,
+        call: &str,
+        pin: Option<&Pin>,
+    ) -> Result<(Content, Pin), ModuleFault> {
+        let inner = &*self.inner;
+        let notice = |package: &str, version: Option<&Version>| (inner.notice)(package, version, call);
+        let opened = inner.opened.get_or_init(|| (inner.opener)()).as_ref();
+        let (fetcher, credentials) = opened.map_err(Fault::clone)?;
+        let asked = fetcher.module(request.source, request.version, credentials, pin, &notice);
+        tokio::task::block_in_place(|| tokio::runtime::Handle::current().block_on(asked))
+    }
+
+    /// Reads the module that Terraform installed for this call. Returns `None` if there is none, or if it has the pinned content.
+    fn adopt(
+        &self,
+        request: &ModuleRequest<'_>,
+        root: &Path,
+        dialect: Dialect,
+    ) -> Option<Result<FoundModule, Diags>> {
+        if !self.adopts {
+            return None;
+        }
+        let call = key(request.path);
+        let installed = root.join(&self.inner.directory);
+        let record = manifest::find(&installed, &call, request)?;
+        let source = package_name(request.source);
+        if let Some(pin) = self.inner.known.get(&call)
+            && (&pin.source, &pin.version) == (&source, &record.version)
+            && fs::read_to_string(installed.join(LAID).join(&call)).is_ok_and(|digest| digest == pin.digest)
+            && let Ok((content, _)) = self.download(request, &call, Some(pin))
+            && content.digest == pin.digest
+            && holds(&installed.join(&call), &content.folder).unwrap_or(false)
+        {
+            return None;
+        }
+        let place = format!("{}/{call}", self.inner.directory);
+        let folder = clean(&format!("{place}/{}", record.subdirectory));
+        // As for a local module, the plan covers the configuration and the results of filesystem functions.
+        let package = PackagePin {
+            source,
+            version: record.version,
+            revision: String::new(),
+            digest: String::new(),
+        };
+        let mut found = self.found();
+        found.adopted.insert(request.path.clone(), package);
+        found.places.insert(request.path.clone(), (place, None));
+        drop(found);
+        Some(read_module(&root.join(&folder), &folder, dialect, request))
     }
 
     /// The call's own pin; else that of another call of this run, so that one package is the same for all its callers.
@@ -187,11 +244,11 @@ impl Packages {
                 .and_then(|version| version.parse::<Version>().ok());
             pin.source == name && version.is_none_or(|version| request.version.allow(&version))
         };
-        let own = self.0.known.get(call).filter(fits).cloned();
+        let own = self.inner.known.get(call).filter(fits).cloned();
         own.or_else(|| self.found().pins.values().find(fits).cloned())
     }
 
-    /// A module in the package that its caller is part of; none if the caller is part of no package.
+    /// A module in the package that its caller is part of; none if the caller is part of no package, or of an adopted one.
     pub(crate) fn beside(
         &self,
         request: &ModuleRequest<'_>,
@@ -208,7 +265,9 @@ impl Packages {
         drop(found);
         let (place, content) = above?;
         let folder = clean(&format!("{}/{path}", request.from));
-        if folder != place && !folder.starts_with(&format!("{place}/")) {
+        let is_inside = |folder: &str| Path::new(folder).starts_with(&place);
+        // In an adopted package, the caller's directory may be the target of a symbolic link.
+        if is_inside(request.from) && !is_inside(&folder) {
             let detail = format!(
                 "The source path {path:?} of module {name:?} is outside the package that contains module \
                  {:?}. Use a path inside the package, or a remote module address.",
@@ -217,7 +276,7 @@ impl Packages {
             let diag = Diag::error("Local module path escapes module package", detail);
             return Some(Err(diag.at(request.span).into()));
         }
-        Some(read(&content, &place, &folder, dialect, request))
+        Some(read(&content?, &place, &folder, dialect, request))
     }
 }
 
@@ -241,7 +300,17 @@ fn read(
     check_unpacked(&content.folder.join(inner)).map_err(|error| {
         Diags::from(Diag::error("Unreadable module directory", error.text).at(request.span))
     })?;
-    let files = read_folder(&content.folder.join(inner), folder, dialect).map_err(|error| {
+    read_module(&content.folder.join(inner), folder, dialect, request)
+}
+
+/// Reads the module at `path`, whose `path.module` is `folder`.
+fn read_module(
+    path: &Path,
+    folder: &str,
+    dialect: Dialect,
+    request: &ModuleRequest<'_>,
+) -> Result<FoundModule, Diags> {
+    let files = read_folder(path, folder, dialect).map_err(|error| {
         let detail = format!(
             "Cannot read the source directory {folder:?} of {}: {error}.",
             request.path
@@ -345,33 +414,6 @@ fn are_same(one: &Path, other: &Path) -> io::Result<bool> {
             _ => return Ok(false),
         }
     }
-}
-
-/// Takes a call and those below it out of Terraform's own record: what lies there is no longer what it installed, so that
-/// Terraform says that `terraform init` is needed.
-fn forget_record(installed: &Path, call: &str) -> io::Result<()> {
-    let path = installed.join("modules.json");
-    let Ok(text) = fs::read_to_string(&path) else {
-        return Ok(());
-    };
-    let Ok(mut record) = serde_json::from_str::<Json>(&text) else {
-        return Ok(());
-    };
-    let Some(modules) = record.get_mut("Modules").and_then(Json::as_array_mut) else {
-        return Ok(());
-    };
-    let before = modules.len();
-    let below = format!("{call}.");
-    modules.retain(|module| {
-        let key = module.get("Key").and_then(Json::as_str).unwrap_or_default();
-        key != call && !key.starts_with(&below)
-    });
-    if modules.len() == before {
-        return Ok(());
-    }
-    let half: PathBuf = installed.join(format!(".modules.json-{}", std::process::id()));
-    fs::write(&half, record.to_string())?;
-    fs::rename(half, path)
 }
 
 #[cfg(test)]

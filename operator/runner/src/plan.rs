@@ -13,18 +13,19 @@ use ashlar_config::{
 use ashlar_diag::{Diags, Sources};
 use ashlar_eval::{Constants, with_run_budget};
 use ashlar_funcs::{Budget, Caps};
-use ashlar_plan::{FunctionResults, Inputs, Options, Plan, Schemas, fetch_schemas, wire};
+use ashlar_plan::{FunctionResults, Inputs, Options, Plan, Schemas, fetch_schemas, locate_generated, wire};
 use ashlar_port::{Outside, Progress};
 use ashlar_provider::Redactor;
 use ashlar_state::State;
 use ashlar_value::Dialect;
 
 use crate::{
+    file_results::FileResults,
     files::Files,
     functions::ProviderFunctions,
     limits::{process_budget, report},
     lock_file::LockFile,
-    modules::{Folders, Given, Keeping, Modules, early_files},
+    modules::{Folders, Given, Keeping, Modules, Planned, early_files},
     origin::installer_for_upgrade,
     outside::SystemOutside,
     providers::{Place, choose, plugins},
@@ -151,7 +152,10 @@ pub(crate) fn load_from(
                 caps: Some(early_files(folder, confines, held)),
                 dialect,
             };
-            load_module(files, dialect, given, &mut library, sources)
+            match confines {
+                Some(_) => load_module(files, dialect, given, &mut library, sources),
+                None => load_module(files, dialect, given, &mut Planned(library), sources),
+            }
         }
     }
 }
@@ -222,6 +226,7 @@ async fn attempt(
     }
     let outside = Arc::new(SystemOutside::default());
     let timestamp = outside.now();
+    let file_results = FileResults::for_plan(request.options.dialect);
     let mut caps = Files {
         folder: request.folder.clone(),
         confines: request.confines.clone(),
@@ -232,6 +237,7 @@ async fn attempt(
         made: Arc::default(),
         budget: budget.clone(),
         functions: None,
+        results: Some(file_results.clone()),
     };
     let (resolved, faults) = with_run_budget(budget, || {
         resolve_variables(tree.root(), &request.inputs, Absent::Refused, sources)
@@ -245,11 +251,13 @@ async fn attempt(
     // In a cluster a plan pins its providers: what the source settles is obeyed, and nothing is kept in its folder.
     let is_kept = request.confines.is_none();
     let mut locks = LockFile::default();
+    let mut earlier = None;
     let mut selecting = settings.clone();
     if request.upgrade {
         // An upgrade discards the locked versions, but stays with their registry.
-        let earlier = LockFile::read(&request.folder, &mut Sources::new()).unwrap_or_default();
-        selecting.installer = installer_for_upgrade(&settings.installer, tree.root().dialect, &earlier);
+        let earlier =
+            earlier.insert(LockFile::read(&request.folder, &mut Sources::new()).unwrap_or_default());
+        selecting.installer = installer_for_upgrade(&settings.installer, tree.root().dialect, earlier);
     } else {
         locks = diags.take(match request.confines {
             Some(_) => LockFile::read_confined(&caps, sources),
@@ -257,8 +265,10 @@ async fn attempt(
         })?;
     }
     let chosen = diags.take(choose(&selecting, &tree, sources, &request.state, locks.clone()).await)?;
-    if is_kept && chosen.locks != locks {
-        diags.take(chosen.locks.write(&request.folder))?;
+    let earlier = earlier.unwrap_or(locks);
+    let updated = chosen.locks.clone().with_unused(&earlier);
+    if is_kept && updated != earlier {
+        diags.take(updated.write(&request.folder))?;
     }
     diags.extend(chosen.warnings.clone());
     let pins = chosen.pins.clone();
@@ -308,17 +318,21 @@ async fn attempt(
                 outside: &*outside,
                 progress,
                 timestamp,
-                generate: request.generate,
+                generate: request.generate.clone(),
                 checked,
                 query: false,
             };
             let planned = ashlar_plan::plan(inputs).await;
-            diags.extend(planned.diags);
+            diags.extend(match &request.generate {
+                Some(name) => locate_generated(planned.diags, planned.plan.as_ref(), name, sources),
+                None => planned.diags,
+            });
             planned.plan
         }
     };
     if let Some(plan) = &mut planned {
         plan.functions = functions.results();
+        plan.functions.merge(file_results.finish(&caps));
         plan.given = given;
     }
     functions.close().await;

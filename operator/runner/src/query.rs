@@ -128,6 +128,7 @@ async fn attempt(
         made: Arc::default(),
         budget: budget.clone(),
         functions: None,
+        results: None,
     };
     let locks = diags.take(LockFile::read(&request.folder, sources))?;
     let chosen = diags.take(choose(settings, &tree, sources, &request.state, locks).await)?;

@@ -199,6 +199,7 @@ mod tests {
             made: Arc::default(),
             budget: Arc::default(),
             functions: None,
+            results: None,
         }
     }
 

@@ -91,6 +91,7 @@ async fn attempt(
         made: Arc::default(),
         budget: budget.clone(),
         functions: None,
+        results: None,
     };
     let Some(locks) = diags.take(LockFile::read(&folder, sources)) else {
         return diags;

@@ -172,7 +172,8 @@ fn tell_end(printer: &Printer, counts: Counts, destroy: bool, end: End, state: &
         return;
     }
     printer.result(&words);
-    if !outputs.is_empty() {
+    // Outputs would push the errors off the screen.
+    if matches!(end, End::Complete) && !destroy && !outputs.is_empty() {
         printer.result(&format!("\n{outputs}"));
     }
 }

@@ -62,7 +62,8 @@ pub(crate) fn load(printer: &Printer) -> anyhow::Result<CliConfig> {
             .context("Invalid CLI configuration")?;
         all = read;
     }
-    let tokens = std::env::vars().filter_map(|(name, value)| Some((token_host(&name)?, value)));
+    let tokens = std::env::vars_os()
+        .filter_map(|(name, value)| Some((token_host(name.to_str()?)?, value.into_string().ok()?)));
     all.tokens.extend(tokens);
     if let Some(folder) = all.plugin_cache.as_ref().filter(|folder| !folder.is_dir()) {
         anyhow::bail!(

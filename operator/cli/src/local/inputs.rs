@@ -8,7 +8,7 @@ use std::{collections::BTreeMap, path::Path, sync::Arc};
 use anyhow::{Context, bail};
 use ashlar_config::{Files, Input, InputValue, Origin, parse_values_file};
 use ashlar_diag::{Diags, Sources, decode};
-use ashlar_runner::read_folder;
+use ashlar_runner::{load_module, read_folder};
 use ashlar_value::Dialect;
 
 use crate::args::Values;
@@ -38,16 +38,22 @@ pub(crate) fn gather(
 ) -> anyhow::Result<(BTreeMap<Arc<str>, Input>, Diags)> {
     let mut inputs = BTreeMap::new();
     let mut diags = Diags::new();
-    for (name, text) in std::env::vars() {
-        if let Some(variable) = name.strip_prefix("TF_VAR_") {
-            inputs.insert(
-                variable.into(),
-                Input {
-                    value: InputValue::Text(text.into()),
-                    origin: Origin::Shared,
-                },
-            );
-        }
+    let mut unreadable = Vec::new();
+    for (name, text) in std::env::vars_os() {
+        let Some(variable) = name.to_str().and_then(|name| name.strip_prefix("TF_VAR_")) else {
+            continue;
+        };
+        let Some(text) = text.to_str() else {
+            unreadable.push(variable.to_owned());
+            continue;
+        };
+        inputs.insert(
+            variable.into(),
+            Input {
+                value: InputValue::Text(text.into()),
+                origin: Origin::Shared,
+            },
+        );
     }
     let mut files = vec![dir.join("terraform.tfvars"), dir.join("terraform.tfvars.json")];
     let mut automatic: Vec<_> = std::fs::read_dir(dir)
@@ -80,7 +86,20 @@ pub(crate) fn gather(
             },
         );
     }
+    let is_needed = |name: &&String| !inputs.contains_key(name.as_str()) && is_declared(dir, name);
+    if let Some(name) = unreadable.iter().find(is_needed) {
+        bail!("{}", crate::not_unicode(&format!("TF_VAR_{name}")));
+    }
     Ok((inputs, diags))
+}
+
+/// Whether the root module declares this variable in either dialect.
+fn is_declared(dir: &Path, name: &str) -> bool {
+    Dialect::ALL.into_iter().any(|dialect| {
+        let files = files_in(dir, dialect).unwrap_or_default();
+        let (tree, _, _) = load_module(&files, dialect, &BTreeMap::new(), &mut (), &mut Sources::new());
+        tree.root().variables.contains_key(name)
+    })
 }
 
 /// Is it the name of a file of values that is read without being named?

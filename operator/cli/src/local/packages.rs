@@ -58,7 +58,10 @@ impl Fetched {
         };
         let directory = data_dir::path().join("modules");
         let directory = directory.to_str().context("TF_DATA_DIR must be valid UTF-8")?;
-        let packages = Packages::in_directory(directory, opener, before.clone(), notice);
+        let mut packages = Packages::in_directory(directory, opener, before.clone(), notice);
+        if !fetching.upgrade {
+            packages = packages.adopting_installed();
+        }
         Ok(Self {
             packages,
             path,

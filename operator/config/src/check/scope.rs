@@ -386,7 +386,7 @@ impl Scope for StaticScope<'_, '_> {
                 "cwd" => Ok(self
                     .check
                     .caps
-                    .cwd()
+                    .original_cwd()
                     .map_or_else(|_| Value::unknown(Type::String), Value::string)),
                 _ => Err(undeclared::path(reference, name).into()),
             },

@@ -253,6 +253,7 @@ fn files_of(folder: &Path) -> Files {
         made: Arc::default(),
         budget: Arc::default(),
         functions: None,
+        results: None,
     }
 }
 

@@ -4,6 +4,7 @@
 //! `internal/terraform/node_resource_plan_instance.go`.
 
 mod hcl;
+pub(crate) mod locate;
 
 use std::{collections::BTreeMap, sync::Arc};
 
@@ -105,18 +106,21 @@ impl<'a> PlanWalk<'_, 'a> {
             let (value, is_state) = &of_object;
             hcl::body(&schema.block, value, *is_state, named)
         };
-        let config = read(address, provider_config, &written(None))?;
+        let body = written(None);
+        let text = block(address, &written(named(address, provider_config).as_deref()));
+        // The block is written even if it is invalid, so that the user can correct it.
+        crate::lock(&self.found)
+            .generated
+            .insert(address.clone(), text.as_str().into());
+        let config = read(address, provider_config, &body)?;
+        let located = |diags| locate::in_block(diags, address, &block(address, &body), &text);
         let instance = self.made_up(address, &config, schema);
         let outcome = instance
             .plan_managed(None, Some(of), Some(found), self.options, Ok(false), false)
             .await
-            .map_err(nowhere)?;
-        let (_, remarks) = self.keep(&instance, outcome).map_err(nowhere)?;
-        diags.extend(nowhere(remarks));
-        crate::lock(&self.found).generated.insert(
-            address.clone(),
-            block(address, &written(named(address, provider_config).as_deref())).into(),
-        );
+            .map_err(located)?;
+        let (_, remarks) = self.keep(&instance, outcome).map_err(located)?;
+        diags.extend(located(remarks));
         Ok(diags)
     }
 

@@ -172,8 +172,17 @@ impl Instance<'_, '_> {
         self.refuse_ephemeral(&config, &mut diags)?;
         let _permit = self.engine.permit().await;
         let response = provider.validate_resource(self.kind(), &unmarked(&config)).await;
-        self.add(&mut diags, response)
-            .inspect_err(|_| self.engine.refuse(&self.config.body, &self.schema.block))?;
+        self.add(&mut diags, response).inspect_err(|_| {
+            // Invalid generated configuration still needs a plan, which carries it to the user.
+            if self
+                .engine
+                .tree
+                .resource(&self.address.resource.config())
+                .is_some()
+            {
+                self.engine.refuse(&self.config.body, &self.schema.block);
+            }
+        })?;
         Ok((config, diags))
     }
 

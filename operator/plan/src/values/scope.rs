@@ -16,6 +16,7 @@ pub struct InstanceScope<'v, 'a> {
     repetition: Repetition,
     this: Option<Value>,
     absent: bool,
+    tracks_files: bool,
 }
 
 impl<'v, 'a> InstanceScope<'v, 'a> {
@@ -25,6 +26,16 @@ impl<'v, 'a> InstanceScope<'v, 'a> {
             repetition,
             this,
             absent: false,
+            tracks_files: true,
+        }
+    }
+
+    /// The scope of a `provider` block or provisioner, which may read files that changed after planning.
+    #[must_use]
+    pub fn with_changing_files(self) -> Self {
+        Self {
+            tracks_files: false,
+            ..self
         }
     }
 
@@ -56,7 +67,7 @@ impl Scope for InstanceScope<'_, '_> {
             Subject::Path(name) => match &**name {
                 "module" => Some(Value::string(&values.member.folder)),
                 "root" => Some(Value::string(".")),
-                "cwd" => values.common.caps.cwd().ok().map(Value::string),
+                "cwd" => values.common.caps.original_cwd().ok().map(Value::string),
                 _ => None,
             },
             Subject::Terraform(name) => match &**name {
@@ -85,6 +96,10 @@ impl Scope for InstanceScope<'_, '_> {
 
     fn caps(&self) -> &dyn Caps {
         self.values.common.caps
+    }
+
+    fn tracks_files(&self) -> bool {
+        self.tracks_files
     }
 
     fn dialect(&self) -> Dialect {

@@ -23,6 +23,7 @@ fn confined(folder: &Path) -> Files {
         made: Arc::default(),
         budget: Arc::default(),
         functions: None,
+        results: None,
     }
 }
 

@@ -58,6 +58,7 @@ impl EarlyFiles {
                     made: Arc::default(),
                     budget: Arc::default(),
                     functions: None,
+                    results: None,
                 };
                 Ok(Location::Cache(Box::new(files), inner.to_owned()))
             }

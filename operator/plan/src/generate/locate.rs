@@ -1,0 +1,59 @@
+//! Points diagnostics about generated configuration at the file that it is written to.
+//!
+//! Each block is planned before that file exists. A diagnostic therefore first refers to a line of its block, then to a
+//! position in the complete text, and finally to the source that the caller registers for that text.
+
+use ashlar_addr::ResourceInstance;
+use ashlar_diag::{Diag, Diags, FileId, Sources, Span};
+
+use super::{Generated, generated_file};
+use crate::Plan;
+
+/// Stands for the generated file until it is registered.
+const PENDING: FileId = FileId(u32::MAX);
+
+/// Replaces positions in the `planned` block with line numbers of the `written` one, which may have an additional
+/// `provider` argument at its start.
+pub(super) fn in_block(diags: Diags, address: &ResourceInstance, planned: &str, written: &str) -> Diags {
+    let added = written.lines().count().saturating_sub(planned.lines().count());
+    let address = Some(address.to_string());
+    diags.map(|mut diag| {
+        let subject = diag.subject.filter(|_| diag.address == address);
+        let before = subject.and_then(|span| planned.get(..span.start as usize));
+        diag.context = None;
+        diag.subject = before.map(|before| match before.matches('\n').count() {
+            0 => Span::new(PENDING, 0, 0),
+            line => Span::new(PENDING, line + added, line + added),
+        });
+        diag
+    })
+}
+
+/// Replaces the line numbers from [`in_block`] with positions in `text`, the whole generated file.
+pub(crate) fn in_file(diags: Diags, generated: &Generated, text: &str) -> Diags {
+    let find = |diag: &Diag, line: usize| {
+        let mut blocks = generated.iter();
+        let (_, block) = blocks.find(|(address, _)| diag.address == Some(address.to_string()))?;
+        let skipped: usize = block.split_inclusive('\n').take(line).map(str::len).sum();
+        let line = block.lines().nth(line)?;
+        let end = text.find(&**block)? + skipped + line.len();
+        Some(Span::new(PENDING, end - line.trim_start().len(), end))
+    };
+    diags.map(|mut diag| {
+        if let Some(span) = diag.subject.filter(|span| span.file == PENDING) {
+            diag.subject = find(&diag, span.start as usize);
+        }
+        diag
+    })
+}
+
+/// Adds the plan's generated configuration to `sources` under `name`, and points the diagnostics about it there.
+pub fn locate_generated(diags: Diags, plan: Option<&Plan>, name: &str, sources: &mut Sources) -> Diags {
+    let file = plan.and_then(generated_file).map(|text| sources.add(name, text));
+    diags.map(|mut diag| {
+        if let Some(span) = diag.subject.filter(|span| span.file == PENDING) {
+            diag.subject = file.map(|file| Span { file, ..span });
+        }
+        diag
+    })
+}
