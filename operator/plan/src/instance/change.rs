@@ -92,7 +92,10 @@ impl Instance<'_, '_> {
                 .or((!replace_paths.is_empty()).then_some(Reason::ReplaceBecauseCannotUpdate)),
         };
         let needs_successor = reason.is_some() && updatable.is_some();
+        // As in Terraform, an ignored attribute keeps its prior marks even if the object is replaced.
+        let mut earlier_marks = Vec::new();
         if needs_successor {
+            earlier_marks = std::mem::take(&mut draft.marks);
             let base = Base {
                 value: &null,
                 private: &draft.response.private,
@@ -101,7 +104,11 @@ impl Instance<'_, '_> {
             // The warnings of this call would repeat those of the first.
             draft = self.draft(provider, base, &original, &mut Diags::new()).await?;
         }
-        let configured = draft.state.clone().mark_paths(&draft.marks);
+        let configured = draft
+            .state
+            .clone()
+            .mark_paths(&earlier_marks)
+            .mark_paths(&draft.marks);
         let watched = needs_successor.then(|| configured.clone());
         let after = mark_sensitive(&self.schema.block, configured);
         let planned = draft.response;
