@@ -12,7 +12,7 @@ use anyhow::{Context, Result, ensure};
 
 use super::{
     differences,
-    engines::{Engine, Engines, Site},
+    engines::{Engine, Engines, Failure, Site},
     is_replacement, judge,
 };
 use crate::{
@@ -104,7 +104,9 @@ fn compare(id: &str, site: Site<'_>, applies: bool) -> Result<Verdict> {
         let result = site.run(engine, &["apply", "-no-color", "-input=false", "-auto-approve"])?;
         match (engine, result) {
             (Engine::Terraform, Err(error)) => return Ok(Ok(inconclusive(id, "apply", &error))),
-            (Engine::Ashlar, Err(error)) => return Ok(Err(Miss::new("a successful apply", error))),
+            (Engine::Ashlar, Err(error)) => {
+                return Ok(Err(Miss::new("a successful apply", error.to_string())));
+            }
             (_, Ok(_)) => {}
         }
         match compare_plans(id, site)? {
@@ -128,9 +130,15 @@ fn compare_plans(id: &str, site: Site<'_>) -> Result<Verdict> {
     );
     match (&terraform.error, &ashlar.error) {
         (None, None) => {}
-        (Some(error), Some(_)) => return Ok(Ok(inconclusive(id, "plan", error))),
-        (Some(error), None) => return Ok(Err(Miss::new(error, "a plan"))),
-        (None, Some(error)) => return Ok(Err(Miss::new("a plan", error))),
+        // The engines can stop at different errors, but must have one in common. A timeout has none.
+        (Some(error), Some(other))
+            if error.summaries.is_empty() || !error.summaries.is_disjoint(&other.summaries) =>
+        {
+            return Ok(Ok(inconclusive(id, "plan", error)));
+        }
+        (Some(error), Some(other)) => return Ok(Err(Miss::new(error.to_string(), other.to_string()))),
+        (Some(error), None) => return Ok(Err(Miss::new(error.to_string(), "a plan"))),
+        (None, Some(error)) => return Ok(Err(Miss::new("a plan", error.to_string()))),
     }
     let found = differences(&terraform, &ashlar);
     let replaces = terraform.plan["resource_changes"]
@@ -150,11 +158,8 @@ fn compare_plans(id: &str, site: Site<'_>) -> Result<Verdict> {
     Ok(judge(&found, &unstable, replaces))
 }
 
-fn inconclusive(id: &str, command: &str, error: &str) -> Exceptions {
-    println!(
-        "{id}: terraform {command} failed: {}",
-        error.replace(char::is_control, " ")
-    );
+fn inconclusive(id: &str, command: &str, error: &Failure) -> Exceptions {
+    println!("{id}: terraform {command} failed: {error}");
     [Exception::NoReferenceResult].into()
 }
 

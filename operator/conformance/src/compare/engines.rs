@@ -1,7 +1,8 @@
 //! Runs both engines with recorded providers, in an environment that directs cloud APIs to local stand-ins.
 
 use std::{
-    fs,
+    collections::BTreeSet,
+    fmt, fs,
     io::{BufRead, BufReader, Write},
     net::{SocketAddr, TcpListener},
     os::unix::fs::PermissionsExt,
@@ -9,7 +10,7 @@ use std::{
     process::{Command, Stdio},
 };
 
-use anyhow::{Context, Result};
+use anyhow::{Context, Result, ensure};
 use ashlar_xtask::{
     layout,
     tools::{self, Group, Tools},
@@ -20,6 +21,7 @@ use tempfile::{NamedTempFile, TempDir};
 use super::requests::{self, Requests};
 use crate::{moto::Moto, scenarios::COMMAND_LINE};
 
+const BUILT_IN_PROVIDER: &str = "terraform.io/builtin/terraform";
 const PLAN_FILE: &str = "comparison.tfplan";
 /// The exit status of `timeout` when it has stopped a command.
 const TIMED_OUT: i32 = 124;
@@ -54,8 +56,25 @@ pub(super) struct Planned {
     /// The output of `show -json`, or null if no plan was saved.
     pub(super) plan: Json,
     pub(super) requests: Requests,
-    pub(super) error: Option<String>,
+    pub(super) error: Option<Failure>,
 }
+
+/// Why an engine's command failed.
+#[derive(Debug)]
+pub(super) struct Failure {
+    /// The summaries of its errors, which are the same in both engines.
+    pub(super) summaries: BTreeSet<String>,
+    /// The start of its errors, on one line.
+    excerpt: String,
+}
+
+impl fmt::Display for Failure {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(&self.excerpt)
+    }
+}
+
+impl std::error::Error for Failure {}
 
 impl Engines {
     /// Without `all_providers`, only those that need no server are available.
@@ -91,7 +110,7 @@ impl Engines {
 
 impl Site<'_> {
     /// Installs modules and providers. This is the only command that keeps the caller's environment and network access.
-    pub(super) fn init(self) -> Result<Result<String, String>> {
+    pub(super) fn init(self) -> Result<Result<String, Failure>> {
         let mut command = self.command(Engine::Terraform)?;
         command
             .args(["init", "-no-color", "-input=false"])
@@ -100,8 +119,8 @@ impl Site<'_> {
         finish(command.envs(self.settings()))
     }
 
-    /// Returns the standard output, or a summary of the errors.
-    pub(super) fn run(self, engine: Engine, arguments: &[&str]) -> Result<Result<String, String>> {
+    /// Returns the standard output.
+    pub(super) fn run(self, engine: Engine, arguments: &[&str]) -> Result<Result<String, Failure>> {
         finish(self.isolated(engine)?.args(arguments))
     }
 
@@ -121,6 +140,12 @@ impl Site<'_> {
             fs::remove_file(file)?;
         }
         let requests = requests::parse(&fs::read_to_string(log)?)?;
+        let mut changes = plan["resource_changes"].as_array().into_iter().flatten();
+        let has_plugin = changes.any(|change| change["provider_name"] != BUILT_IN_PROVIDER);
+        ensure!(
+            !has_plugin || !requests.is_empty(),
+            "the requests of {engine:?} were not recorded"
+        );
         Ok(Planned {
             plan,
             requests,
@@ -183,7 +208,7 @@ impl Site<'_> {
     }
 }
 
-fn finish(command: &mut Command) -> Result<Result<String, String>> {
+fn finish(command: &mut Command) -> Result<Result<String, Failure>> {
     let output = command
         .output()
         .context("failed to run an engine with `timeout`")?;
@@ -192,14 +217,16 @@ fn finish(command: &mut Command) -> Result<Result<String, String>> {
         .find("Error: ")
         .and_then(|start| errors.get(start..))
         .unwrap_or(&errors);
-    Ok(match output.status.code() {
-        Some(0) => Ok(String::from_utf8(output.stdout)?),
-        Some(TIMED_OUT) => Err("timed out".to_owned()),
-        _ => Err(format!(
-            "{:.500}",
-            Vec::from_iter(first.split_whitespace()).join(" ")
-        )),
-    })
+    let excerpt = match output.status.code() {
+        Some(0) => return Ok(Ok(String::from_utf8(output.stdout)?)),
+        Some(TIMED_OUT) => "timed out".to_owned(),
+        _ => format!("{:.500}", first.replace(char::is_control, " ")),
+    };
+    let summaries = errors.lines().filter_map(|line| line.strip_prefix("Error: "));
+    Ok(Err(Failure {
+        summaries: summaries.map(str::to_owned).collect(),
+        excerpt,
+    }))
 }
 
 /// Copies a mirror, replacing each provider with a script that starts it through the recorder.

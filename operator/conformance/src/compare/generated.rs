@@ -115,10 +115,8 @@ pub(crate) fn run(args: &Args) -> Result<ExitCode> {
             is_lenient: true,
         };
         fs::write(site.directory.join("main.tf"), header(provider))?;
-        site.init()?.map_err(anyhow::Error::msg)?;
-        let schemas = site
-            .run(Engine::Terraform, &["providers", "schema", "-json"])?
-            .map_err(anyhow::Error::msg)?;
+        site.init()??;
+        let schemas = site.run(Engine::Terraform, &["providers", "schema", "-json"])??;
         let schemas: Json = serde_json::from_str(&schemas)?;
         let types = schemas["provider_schemas"][provider.source()]["resource_schemas"].as_object();
         let types = Vec::from_iter(types.context("the provider has no resource types")?);
@@ -161,18 +159,14 @@ fn compare_batch(
         let terraform = site.plan(Engine::Terraform, &["-refresh=false"])?;
         if terraform.plan["resource_changes"].is_null() {
             bail!(
-                "Terraform rejected the batch of {}: {}",
+                "Terraform rejected the batch of {}: {:?}",
                 cases[0].id,
-                terraform.error.unwrap_or_default()
+                terraform.error
             );
         }
         let ashlar = site.plan(Engine::Ashlar, &["-refresh=false"])?;
         if ashlar.plan["resource_changes"].is_null() {
-            bail!(
-                "Ashlar rejected the batch of {}: {}",
-                cases[0].id,
-                ashlar.error.unwrap_or_default()
-            );
+            bail!("Ashlar rejected the batch of {}: {:?}", cases[0].id, ashlar.error);
         }
         let found = differences(&terraform, &ashlar);
         Ok((terraform, found))

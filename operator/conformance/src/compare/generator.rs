@@ -31,8 +31,8 @@ fn entries(object: &Json) -> impl Iterator<Item = (&String, &Json)> {
 }
 
 fn is_settable(name: &str, attribute: &Json) -> bool {
-    // The plugin SDK declares `id` as optional, but rejects a value.
-    attribute["required"] == true || attribute["optional"] == true && name != "id"
+    // The plugin SDK declares `id` as optional, but rejects a value. The aws provider cannot plan in an invalid region.
+    attribute["required"] == true || attribute["optional"] == true && name != "id" && name != "region"
 }
 
 impl Generator {
