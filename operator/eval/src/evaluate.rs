@@ -97,6 +97,16 @@ pub fn evaluate_constant(expr: &Expr) -> (Value, Diags) {
     (value, diags)
 }
 
+/// Returns the errors of an expression that may refer only to `name`, whose value is unknown, and may not call functions.
+pub fn check_restricted(expr: &Expr, name: &str) -> Diags {
+    let mut diags = Diags::new();
+    let names = &BTreeMap::from([(name.into(), Value::dynamic())]);
+    let eval = Eval::new(Root::Plain { names, scope: None }, Functions::None);
+    eval.expr(expr, &Frame::EMPTY, &mut diags);
+    eval.close(expr.span, &mut diags);
+    diags
+}
+
 /// Evaluates a template with its own names and no others, as a part of the evaluation that calls for it: its steps and
 /// its depth count on.
 pub(crate) fn evaluate_plain(

@@ -82,6 +82,10 @@ pub(crate) fn targets(
                 .as_ref()
                 .map_or_else(Repetition::default, |expansion| expansion.repetition(&key));
             let scope = root.instance_scope(repetition, None);
+            let errors = import.key_errors(engine.tree.root().dialect);
+            if errors.has_errors() {
+                return Err(errors);
+            }
             let one = address(&import.to, &scope)
                 .and_then(|to| Ok((to, object(engine, import, resource, provider, &scope)?)));
             if let Some((to, object)) = diags.take(one) {

@@ -4,9 +4,9 @@
 
 use ashlar_addr::{InstanceKey, Module as ModuleAddr, Resource};
 use ashlar_diag::{Diag, Diags};
-use ashlar_eval::{Subject, evaluate, evaluate_as, references};
-use ashlar_syntax::Expr;
-use ashlar_value::{Mark, Type, ops, schema::IdentitySchema};
+use ashlar_eval::{Subject, check_restricted, evaluate, evaluate_as, references};
+use ashlar_syntax::{Expr, ExprKind};
+use ashlar_value::{Dialect, Mark, Type, ops, schema::IdentitySchema};
 
 use super::{
     Check,
@@ -46,6 +46,25 @@ fn no_target(import: &Import) -> Diag {
     );
     let summary = "Configuration for import target does not exist";
     Diag::error(summary, detail).at(import.to.span)
+}
+
+impl Import {
+    /// Checks the instance keys in `to`. Terraform allows only `each` there, and no function calls.
+    pub fn key_errors(&self, dialect: Dialect) -> Diags {
+        let mut diags = Diags::new();
+        let mut next = Some(&self.to).filter(|_| dialect == Dialect::Terraform);
+        while let Some(expr) = next {
+            next = match &expr.kind {
+                ExprKind::Relative { source, .. } => Some(source),
+                ExprKind::Index { collection, key, .. } => {
+                    diags.extend(check_restricted(key, "each"));
+                    Some(collection)
+                }
+                _ => None,
+            };
+        }
+        diags
+    }
 }
 
 impl<'t> Check<'t> {
@@ -145,6 +164,10 @@ impl<'t> Check<'t> {
                 }
                 if diags.has_errors() || value.is_null() || ops::elements(&value).next().is_none() {
                     return diags;
+                }
+                let errors = import.key_errors(self.tree.root().dialect);
+                if errors.has_errors() {
+                    return errors;
                 }
                 scope.repeated(Repeated::ForEach)
             }
