@@ -16,7 +16,7 @@ use serde_json::{Value as Json, json};
 use super::{
     differences,
     engines::{Engine, Engines, Planned, Site},
-    generator::{Generator, PRELUDE},
+    generator::Generator,
     is_replacement, judge,
 };
 use crate::{
@@ -141,7 +141,7 @@ pub(crate) fn run(args: &Args) -> Result<ExitCode> {
 
 fn header(provider: Provider) -> String {
     let (name, source) = (provider.name(), provider.source());
-    format!("terraform {{\nrequired_providers {{\n{name} = {{ source = \"{source}\" }}\n}}\n}}\n{PRELUDE}")
+    format!("terraform {{\nrequired_providers {{\n{name} = {{ source = \"{source}\" }}\n}}\n}}\n")
 }
 
 fn compare_batch(

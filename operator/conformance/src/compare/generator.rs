@@ -7,14 +7,10 @@ use serde_json::{Map, Value as Json, json};
 
 use crate::chance::Chance;
 
-/// Declares the unknown values that the configurations refer to.
-pub(super) const PRELUDE: &str = r#"resource "terraform_data" "unknown" { input = 0 }
-locals {
-  unknown      = terraform_data.unknown.output
-  unknown_text = terraform_data.unknown.id
-  unknown_bool = terraform_data.unknown.id == ""
-}
-"#;
+/// Unknown values. They use no references, which Terraform misses in nested `dynamic` blocks of attributes-as-blocks fields.
+const UNKNOWN: &str = "jsondecode(timestamp())";
+const UNKNOWN_STRING: &str = "timestamp()";
+const UNKNOWN_BOOL: &str = "timestamp() == \"\"";
 
 /// Optional blocks below this depth are omitted, because some schemas have thousands.
 const MAX_DEPTH: usize = 4;
@@ -112,7 +108,7 @@ impl Generator {
             )
         };
         match chance.below(10) {
-            0 => dynamic("local.unknown"),
+            0 => dynamic(UNKNOWN),
             1 => dynamic(&format!("sensitive(range({count}))")),
             2 | 3 => dynamic(&format!("range({min})")),
             4 | 5 => dynamic(&format!("range({count})")),
@@ -164,12 +160,12 @@ fn expression(ty: &Json, may_be_null: bool, chance: &mut Chance) -> String {
     match chance.below(20) {
         0 | 1 if may_be_null => "null".to_owned(),
         2 | 3 => literal(ty, true, chance),
-        4 => "local.unknown".to_owned(),
-        5 if ty == "string" => "\"prefix-${local.unknown_text}\"".to_owned(),
-        5 if ty == "number" => "length(local.unknown_text)".to_owned(),
-        5 if ty == "bool" => "local.unknown_bool".to_owned(),
+        4 => UNKNOWN.to_owned(),
+        5 if ty == "string" => format!("\"prefix-${{{UNKNOWN_STRING}}}\""),
+        5 if ty == "number" => format!("length({UNKNOWN_STRING})"),
+        5 if ty == "bool" => UNKNOWN_BOOL.to_owned(),
         5 if ty[1].is_string() && ty[1] != "dynamic" => format!(
-            "(local.unknown_bool ? {} : {})",
+            "({UNKNOWN_BOOL} ? {} : {})",
             literal(ty, false, chance),
             literal(ty, true, chance)
         ),
