@@ -22,6 +22,14 @@ impl Provider {
     /// The host meant where a source names none.
     pub const DEFAULT_HOST: &'static str = "registry.terraform.io";
 
+    /// The namespace of providers in states from Terraform 0.12 and earlier, which had no source addresses.
+    pub const LEGACY_NAMESPACE: &'static str = "-";
+
+    /// Whether the address has the legacy namespace. Such a provider cannot be installed.
+    pub fn is_legacy(&self) -> bool {
+        &*self.namespace == Self::LEGACY_NAMESPACE
+    }
+
     /// The provider meant where a module says nothing of `name`.
     pub fn implied(name: &str) -> Self {
         if name == "terraform" {
@@ -99,7 +107,8 @@ impl std::str::FromStr for Provider {
             && host
                 .chars()
                 .all(|c| c.is_alphanumeric() || matches!(c, '.' | '-' | ':'));
-        if !valid_part(namespace) || !valid_part(name) || !valid_host {
+        let is_legacy = (host, namespace) == (Self::DEFAULT_HOST, Self::LEGACY_NAMESPACE);
+        if !(is_legacy || valid_part(namespace)) || !valid_part(name) || !valid_host {
             return Err(ParseError::new(
                 text,
                 0,

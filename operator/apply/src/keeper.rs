@@ -254,6 +254,7 @@ mod tests {
             dependencies: Arc::default(),
             create_before_destroy: false,
             skip_destroy: false,
+            is_flat: false,
             identity: None,
         })
     }

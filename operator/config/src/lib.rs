@@ -27,6 +27,7 @@ mod early_caps;
 #[cfg(test)]
 mod fixture;
 mod forms;
+mod import_target;
 mod inputs;
 mod inputs_again;
 mod lifecycle;
@@ -57,6 +58,7 @@ pub use ashlar_eval::Shape;
 pub use check::{About, Ask, Question, ask_nobody, check_schemas, ephemeral_faults};
 pub use cycle::{cycle_error, is_cycle};
 pub use forms::{FORMS, Form};
+pub use import_target::{import_elements, import_target, resolve_traversal};
 pub use inputs::{Absent, Input, InputValue, Origin, Resolved, parse_values_file, resolve_variables};
 pub use inputs_again::{to_be_given_again, variables_at_apply};
 pub use limits::limits;
@@ -66,6 +68,7 @@ pub use model::{
     Local, LocalBackend, Module, ModuleCall, Moved, Output, PassedProvider, ProviderBlock, ProviderMeta,
     ProviderRef, Provisioner, Removed, RequiredProvider, ResourceConfig, TriggerEvent,
 };
+pub use passing::{missing_configurations, missing_provider};
 pub use provisioner_form::{connection_schema, provisioner_forms, provisioner_schema};
 pub use query_file::is_query;
 pub use reference::{check_reference, self_references, self_repetitions};

@@ -1,8 +1,10 @@
 //! Which provider configuration each resource uses, through calls of modules that hand configurations over.
 //!
-//! `bindings` checks each configuration name, `names` checks local provider names, and `resolve` follows the calls.
+//! `bindings` checks each configuration name, `names` checks local provider names, `resolve` follows the calls, and
+//! `missing` reports the configurations that it did not find.
 
 mod bindings;
+mod missing;
 mod names;
 mod resolve;
 
@@ -11,6 +13,7 @@ use ashlar_diag::{Diag, Diags, Span};
 use ashlar_syntax::{Expr, Step};
 use ashlar_value::Dialect;
 
+pub use self::missing::{missing_configurations, missing_provider};
 pub(crate) use self::resolve::resolve;
 use crate::{Module, model::ProviderBlock, tree::Tree};
 

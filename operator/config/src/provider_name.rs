@@ -41,7 +41,8 @@ pub(crate) fn source(text: &str, span: Span) -> Result<Provider, Diag> {
         .enumerate()
         .any(|(index, name)| index > 2 || name.is_empty());
     let misspelled = segments().zip(["type", "namespace"]).find_map(|(name, role)| {
-        let why = type_fault(name)?;
+        // The legacy namespace has an error of its own.
+        let why = type_fault(name).filter(|_| (role, name) != ("namespace", Provider::LEGACY_NAMESPACE))?;
         Some((role, format!("The {role} {name:?} is invalid: {why}.")))
     });
     let package = segments().next().filter(|kind| kind.starts_with("terraform-"));

@@ -149,6 +149,11 @@ mod tests {
             &mut (),
             &mut sources,
         );
+        let diags = if diags.has_errors() {
+            diags
+        } else {
+            crate::missing_configurations(&tree)
+        };
         let told: Vec<&str> = diags.iter().map(|diag| &*diag.summary).collect();
         let lists = tree.root().resources.keys().filter(|one| one.mode == Mode::List);
         match expected {

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use ashlar_addr::Provider;
+use ashlar_addr::{Constraints, Provider};
 use ashlar_diag::{Diag, Diags};
 use ashlar_eval::evaluate_constant;
 use ashlar_syntax::{Attribute, Expr, Step};
@@ -13,9 +13,11 @@ use crate::{
     provider_name,
     static_expr::{self, Item},
     terraform_block::{BAD_CONSTRAINT, parse_constraints},
+    tree::Tree,
 };
 
 const KEYS: [&str; 3] = ["source", "version", "configuration_aliases"];
+const BAD_BUILTIN: &str = "Invalid dependency on built-in provider";
 const BAD_OBJECT: &str = "Invalid required_providers object";
 
 impl Loader {
@@ -56,6 +58,52 @@ impl Loader {
             declared,
         })
     }
+}
+
+/// Reports requirements that no installation can satisfy.
+pub(crate) fn unavailable_providers(tree: &Tree) -> Diags {
+    let check = |(provider, constraints): (Provider, Constraints)| {
+        let (summary, problem) = if provider.is_legacy() {
+            (
+                "Invalid legacy provider address",
+                format!(
+                    "has no namespace. Use its full source address, such as hashicorp/{}",
+                    provider.name
+                ),
+            )
+        } else if provider.is_builtin() && provider != Provider::builtin() {
+            (
+                BAD_BUILTIN,
+                format!(
+                    "does not exist. The only built-in provider is {}",
+                    Provider::builtin()
+                ),
+            )
+        } else if provider.is_builtin() && !constraints.is_empty() {
+            (
+                BAD_BUILTIN,
+                "is built in and has no versions. Remove its version constraint".to_owned(),
+            )
+        } else {
+            return None;
+        };
+        let mut members = tree.members.iter();
+        let (path, _) = members.find(|(_, member)| {
+            let found = member.module.requirements().remove(&provider);
+            found.is_some_and(|found| found.is_empty() == constraints.is_empty())
+        })?;
+        let module = if path.is_root() {
+            "the root module".to_owned()
+        } else {
+            path.to_string()
+        };
+        let detail = format!(
+            "Provider {}, required by {module}, {problem}.",
+            provider.for_display()
+        );
+        Some(Diag::error(summary, detail))
+    };
+    tree.requirements().into_iter().filter_map(check).collect()
 }
 
 /// The fields of an entry in source order. As in Terraform, fields after an unsupported key are ignored.

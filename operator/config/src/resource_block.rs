@@ -171,6 +171,8 @@ impl Loader {
                 "lifecycle" if in_check => {
                     let detail = "A data block inside a check block cannot have a lifecycle block.";
                     diags.push(Diag::error("Invalid lifecycle block", detail).at(inner.header()));
+                    // Terraform also reports the errors inside the block.
+                    Lifecycle::read(inner, &resource, overriding, dialect, diags);
                 }
                 "lifecycle" if lifecycle.is_some() => {
                     let detail = "Only one lifecycle block is allowed here. Merge the blocks.";

@@ -96,6 +96,9 @@ impl Loader {
         self.module.backend = Some(block.header());
         let (arguments, faults) = backend_arguments(block);
         self.module.backend_faults = faults;
+        self.module
+            .backend_faults
+            .extend(unsupported_backend(block, self.module.dialect));
         self.module.local_backend = is_local(block).then(|| local_backend(&arguments));
         // OpenTofu's may refer to variables and locals, which are not all read yet.
         match self.module.dialect {
@@ -272,6 +275,35 @@ pub(crate) fn core_version_faults(module: &Module) -> Diags {
         Some(diag.at(*span))
     };
     module.core_versions.iter().filter_map(fault).collect()
+}
+
+/// Ashlar does not use most backends, but rejects the types that Terraform does not have.
+fn unsupported_backend(block: &Block, dialect: Dialect) -> Option<Diag> {
+    let mut types = vec![
+        "azurerm",
+        "consul",
+        "cos",
+        "gcs",
+        "http",
+        "inmem",
+        "kubernetes",
+        "local",
+        "oss",
+        "pg",
+        "remote",
+        "s3",
+    ];
+    types.extend((dialect == Dialect::Terraform).then_some("oci"));
+    let label = block
+        .labels
+        .first()
+        .filter(|label| !types.contains(&&*label.name))?;
+    let detail = format!(
+        "{dialect} has no backend type {:?}. Remove the block, or use one of {}.",
+        &*label.name,
+        types.join(", ")
+    );
+    Some(Diag::error("Unsupported backend type", detail).at(label.span))
 }
 
 fn is_local(block: &Block) -> bool {

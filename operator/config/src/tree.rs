@@ -23,6 +23,7 @@ use crate::{
     load::{Files, read_module},
     model::{ActionConfig, ModuleCall, ProviderBlock, Removed, ResourceConfig},
     passing,
+    requirement::unavailable_providers,
     source::ModuleSource,
     terraform_block::core_version_faults,
 };
@@ -252,7 +253,10 @@ pub fn load_query(
     if sound {
         diags.extend(told);
     }
-    diags.extend(passing::resolve(&mut tree, diags.has_errors()));
+    passing::resolve(&mut tree);
+    if !diags.has_errors() {
+        diags.extend(unavailable_providers(&tree));
+    }
     (tree, diags)
 }
 

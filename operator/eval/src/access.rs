@@ -6,24 +6,25 @@ use ashlar_diag::{Diag, Span};
 use ashlar_syntax::{Literal, Step};
 use ashlar_value::{Data, Marks, Type, Value, convert, describe};
 
-/// A constant's value.
-pub(crate) fn literal(literal: &Literal) -> Value {
-    match literal {
+/// The value of a constant at `span`. The parser accepts larger exponents than a number can have.
+pub(crate) fn literal(literal: &Literal, span: Span) -> Result<Value, Diag> {
+    Ok(match literal {
         Literal::Null => Value::null(Type::Dynamic),
         Literal::Bool(value) => Value::bool(*value),
-        Literal::Number(text) => match ashlar_value::Number::parse(text) {
-            Some(number) => Value::number(number),
-            None => Value::unknown(Type::Number),
-        },
+        Literal::Number(text) => Value::number(ashlar_value::Number::parse(text).ok_or_else(|| {
+            let detail = "The number is out of range. Use an exponent between -78000 and 78000, or add \
+                quotes for a string.";
+            Diag::error("Invalid number literal", detail).at(span)
+        })?),
         Literal::String(text) => Data::String(text.clone()).into(),
-    }
+    })
 }
 
 /// Takes one static step.
 pub(crate) fn step(value: &Value, step: &Step) -> Result<Value, Diag> {
     match step {
         Step::Attr { name, span } => get_attr(value, name, *span),
-        Step::Index { key, span } => index(value, &literal(key), *span),
+        Step::Index { key, span } => index(value, &literal(key, *span)?, *span),
     }
 }
 

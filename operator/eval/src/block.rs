@@ -5,7 +5,7 @@
 
 mod as_attribute;
 
-use std::{collections::BTreeMap, sync::Arc};
+use std::{cell::OnceCell, collections::BTreeMap, sync::Arc};
 
 use ashlar_diag::{Diag, Diags, Span};
 use ashlar_syntax::{Attribute, Block, Body};
@@ -35,7 +35,7 @@ pub fn decode_block(body: &Body, schema: &schema::Block, scope: &dyn Scope) -> (
         return (Value::unknown(schema.ty()), diags);
     };
     let eval = Eval::new(Root::Module { scope, found }, Functions::All);
-    let decoder = Decoder { eval: Some(eval) };
+    let decoder = Decoder::new(Some(eval), schema);
     let value = decoder.body(&Source::whole(body), schema, &mut diags);
     if let (Some(eval), Some(span)) = (&decoder.eval, body.span) {
         eval.close(span, &mut diags);
@@ -45,7 +45,11 @@ pub fn decode_block(body: &Body, schema: &schema::Block, scope: &dyn Scope) -> (
 
 /// Evaluates a body, or only looks at its names.
 pub(crate) struct Decoder<'e> {
-    pub(crate) eval: Option<Eval<'e>>,
+    eval: Option<Eval<'e>>,
+    /// The schema of the outermost block.
+    schema: &'e schema::Block,
+    /// Caches [`Decoder::marks_whole_blocks`], which walks the schema.
+    marks_whole_blocks: OnceCell<bool>,
 }
 
 /// A body with what surrounds it.
@@ -81,9 +85,29 @@ struct Child<'b> {
     uncounted: bool,
 }
 
-impl Decoder<'_> {
+impl<'e> Decoder<'e> {
+    pub(crate) fn new(eval: Option<Eval<'e>>, schema: &'e schema::Block) -> Self {
+        Self {
+            eval,
+            schema,
+            marks_whole_blocks: OnceCell::new(),
+        }
+    }
+
     pub(crate) fn body(&self, source: &Source<'_>, schema: &schema::Block, diags: &mut Diags) -> Value {
-        Value::object_of(self.fields(source, schema, diags)).with_marks(source.marks)
+        let value = Value::object_of(self.fields(source, schema, diags));
+        if !source.marks.is_empty() && self.marks_whole_blocks() {
+            return value.with_marks(source.marks);
+        }
+        value
+    }
+
+    /// A marked `for_each` always marks the arguments that are set. Terraform also marks the generated block, unless the
+    /// schema could come from the legacy plugin SDK.
+    fn marks_whole_blocks(&self) -> bool {
+        *self
+            .marks_whole_blocks
+            .get_or_init(|| body::is_modern(self.schema))
     }
 
     fn fields(

@@ -52,9 +52,7 @@ pub fn block_attributes<'b>(body: &'b Body, schema: &schema::Block) -> Vec<Block
 
 /// What of the blocks can be told without anything that they refer to.
 fn constant(blocks: &[&Block], schema: &schema::Block) -> Value {
-    let decoder = Decoder {
-        eval: Some(Eval::new(Root::Constant, Functions::None)),
-    };
+    let decoder = Decoder::new(Some(Eval::new(Root::Constant, Functions::None)), schema);
     // What is at fault is unknown then.
     let mut faults = Diags::new();
     let items = blocks

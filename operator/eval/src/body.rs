@@ -236,7 +236,7 @@ pub(crate) fn may_be_blocks(schema: &schema::Block, name: &str) -> bool {
 }
 
 /// Certainly not of the old SDK, and so without attributes written as blocks (Terraform `AssertNoLegacyBehavior`).
-fn is_modern(schema: &schema::Block) -> bool {
+pub(crate) fn is_modern(schema: &schema::Block) -> bool {
     let modern = |ty: &Type| match ty {
         Type::Tuple(_) | Type::Object(_) => true,
         Type::Map(element) if matches!(&**element, Type::Object(_)) => true,

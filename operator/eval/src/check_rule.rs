@@ -4,9 +4,12 @@
 
 use ashlar_diag::{Diag, Diags, Span};
 use ashlar_syntax::{Block, Expr};
-use ashlar_value::{Mark, Type, Value, convert};
+use ashlar_value::{Dialect, Mark, Type, Value, convert};
 
-use crate::{Blame, Scope, Shape, body, check_references, evaluate, finder, named, variable::arguments};
+use crate::{
+    Blame, Scope, Shape, body, check_references, evaluate, evaluate::evaluate_tolerantly, finder, named,
+    variable::arguments,
+};
 
 /// What a block with a condition holds.
 pub const CONDITION: Shape = Shape {
@@ -55,6 +58,58 @@ impl CheckRule {
         let mut diags = check_references(&self.condition, scope);
         let message = Message::evaluate(&self.error_message, scope, &mut diags);
         diags.extend(message.error);
+        diags
+    }
+
+    /// Validates a resource's precondition or postcondition. Its result matters only during planning.
+    pub fn validate_for_resource(&self, scope: &dyn Scope) -> Diags {
+        let validate = |expr| match scope.dialect() {
+            Dialect::Terraform => evaluate_tolerantly(expr, &[expr], scope).1,
+            Dialect::OpenTofu => evaluate(expr, scope).1,
+        };
+        [&self.condition, &self.error_message]
+            .into_iter()
+            .flat_map(validate)
+            .collect()
+    }
+
+    /// Validates an output's precondition, including its result if that is already known.
+    pub fn validate_for_output(&self, scope: &dyn Scope) -> Diags {
+        if scope.dialect() == Dialect::OpenTofu {
+            return self.validate_for_resource(scope);
+        }
+        let parts = [&self.condition, &self.error_message];
+        let [(condition, mut diags), (_, message_diags)] =
+            parts.map(|expr| evaluate_tolerantly(expr, &parts, scope));
+        diags.extend(message_diags);
+        if diags.has_errors() {
+            return diags;
+        }
+        let message = Message::evaluate(&self.error_message, scope, &mut Diags::new());
+        let error = match is_violated(&condition) {
+            _ if message
+                .error
+                .as_ref()
+                .is_some_and(|error| error.summary == INVALID_MESSAGE) =>
+            {
+                message.error
+            }
+            Ok(false) => None,
+            Ok(true) => {
+                let text = message.text.unwrap_or_else(|| UNAVAILABLE.to_owned());
+                let error = Diag::error("Module output value precondition failed", text);
+                Some(
+                    error
+                        .at(self.condition.span)
+                        .naming(named(&self.condition, scope, Blame::Content)),
+                )
+            }
+            Err(reason) => {
+                let detail = format!("The condition must be true or false: {reason}.");
+                Some(Diag::error("Invalid condition result", detail).at(self.condition.span))
+            }
+        };
+        diags.extend(error);
         diags
     }
 

@@ -12,7 +12,7 @@ use std::{
 
 use ashlar_diag::{Diag, Diags, Span};
 use ashlar_funcs::{Caps, Timer};
-use ashlar_syntax::{Expr, ExprKind, Step, Traversal};
+use ashlar_syntax::{Expr, ExprKind, Literal, Step, Traversal};
 use ashlar_value::{Dialect, Marks, Type, Value, convert::convert_described};
 
 use crate::{
@@ -79,6 +79,54 @@ pub fn evaluate_with(expr: &Expr, scope: &dyn Scope, locals: &[(Arc<str>, Value)
     (value, diags)
 }
 
+/// Evaluates part of a condition. Unlike [`evaluate`], it continues after an invalid reference in any of the `related`
+/// expressions, and so reports the same follow-up errors as Terraform.
+pub(crate) fn evaluate_tolerantly(expr: &Expr, related: &[&Expr], scope: &dyn Scope) -> (Value, Diags) {
+    let _timer = start_timer(scope.caps());
+    let (mut found, mut diags) = (Found::new(), Diags::new());
+    let mut is_resolvable = true;
+    let traversals = |owner| {
+        finder::traversals(owner)
+            .into_iter()
+            .map(move |found| (owner, found))
+    };
+    for (owner, traversal) in related.iter().copied().flat_map(traversals) {
+        let mut errors = Diags::new();
+        let mut value = Some((Value::dynamic(), traversal.steps.len()));
+        if let Some(Some(reference)) = errors.take(Reference::parse(traversal).map_err(Diags::from)) {
+            errors.extend(scope.check(&reference));
+            if errors.has_errors() {
+                // A misplaced `self` hides only itself. Any other static error hides all names.
+                let misplaced = crate::undeclared::no_self(&reference).summary;
+                is_resolvable &= errors.iter().any(|error| error.summary == misplaced);
+                value = None;
+            } else if let Some(known) = errors.take(scope.lookup(&reference)) {
+                value = Some((known, reference.consumed));
+            }
+        }
+        found.extend(value.map(|value| (address(traversal), value)));
+        if std::ptr::eq(owner, expr) {
+            diags.extend(errors);
+        }
+    }
+    if !is_resolvable {
+        found.clear();
+    }
+    let eval = Eval::new(Root::Module { scope, found }, Functions::All);
+    let value = eval.expr(expr, &Frame::EMPTY, &mut diags);
+    eval.close(expr.span, &mut diags);
+    (value, diags)
+}
+
+/// Evaluates an expression that can refer only to `names` and cannot call functions.
+pub fn evaluate_with_only(expr: &Expr, names: &BTreeMap<Arc<str>, Value>) -> (Value, Diags) {
+    let mut diags = Diags::new();
+    let eval = Eval::new(Root::Plain { names, scope: None }, Functions::None);
+    let value = eval.expr(expr, &Frame::EMPTY, &mut diags);
+    eval.close(expr.span, &mut diags);
+    (value, diags)
+}
+
 /// Looks an expression's references up without evaluating it.
 pub fn check_references(expr: &Expr, scope: &dyn Scope) -> Diags {
     let mut diags = Diags::new();
@@ -95,16 +143,6 @@ pub fn evaluate_constant(expr: &Expr) -> (Value, Diags) {
     let value = eval.expr(expr, &Frame::EMPTY, &mut diags);
     eval.close(expr.span, &mut diags);
     (value, diags)
-}
-
-/// Returns the errors of an expression that may refer only to `name`, whose value is unknown, and may not call functions.
-pub fn check_restricted(expr: &Expr, name: &str) -> Diags {
-    let mut diags = Diags::new();
-    let names = &BTreeMap::from([(name.into(), Value::dynamic())]);
-    let eval = Eval::new(Root::Plain { names, scope: None }, Functions::None);
-    eval.expr(expr, &Frame::EMPTY, &mut diags);
-    eval.close(expr.span, &mut diags);
-    diags
 }
 
 /// Evaluates a template with its own names and no others, as a part of the evaluation that calls for it: its steps and
@@ -412,7 +450,7 @@ impl<'a> Eval<'a> {
         self.depth.set(depth + 1);
         let told = diags.len();
         let value = match &expr.kind {
-            ExprKind::Literal(literal) | ExprKind::JsonScalar(literal) => access::literal(literal),
+            ExprKind::Literal(literal) | ExprKind::JsonScalar(literal) => self.literal(literal, expr.span),
             ExprKind::Traversal(traversal) => self.traversal(traversal, frame, diags),
             ExprKind::Relative { source, steps } => {
                 let value = self.expr(source, frame, diags);
@@ -485,6 +523,16 @@ impl<'a> Eval<'a> {
         self.bounded(value, expr.span, diags)
     }
 
+    /// Terraform accepts the numbers that are out of range here, so `try` must not recover from that error.
+    fn literal(&self, literal: &Literal, span: Span) -> Value {
+        access::literal(literal, span).unwrap_or_else(|error| {
+            if self.refused.borrow().is_empty() {
+                self.refuse(error);
+            }
+            Value::dynamic()
+        })
+    }
+
     fn traversal(&self, traversal: &Traversal, frame: &Frame<'_>, diags: &mut Diags) -> Value {
         let root = &traversal.root;
         if let Some(value) = frame.name(&root.name) {
@@ -498,7 +546,11 @@ impl<'a> Eval<'a> {
                     diags,
                 ),
                 None => {
-                    diags.push(unknown_name(&root.name, [].into_iter()).at(root.span));
+                    let detail = format!(
+                        "The name {:?} is not available here. Correct any invalid references in this block first.",
+                        &*root.name
+                    );
+                    diags.push(Diag::error("Unknown variable", detail).at(root.span));
                     Value::dynamic()
                 }
             },

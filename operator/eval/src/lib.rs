@@ -70,7 +70,7 @@ pub use console::evaluate_for_console;
 pub use constraint::type_constraint;
 pub use defaults::Defaults;
 pub use evaluate::{
-    check_references, check_restricted, evaluate, evaluate_as, evaluate_constant, evaluate_with,
+    check_references, evaluate, evaluate_as, evaluate_constant, evaluate_with, evaluate_with_only,
 };
 pub use finder::{block_references, references, traversals, traversals_in_block};
 pub use locate::locate;

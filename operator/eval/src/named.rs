@@ -109,7 +109,9 @@ fn written(traversal: &Traversal, count: usize) -> String {
     for step in traversal.steps.iter().take(count) {
         match step {
             Step::Attr { name, .. } => text.push_str(&format!(".{name}")),
-            Step::Index { key, .. } => text.push_str(&format!("[{}]", compact(&access::literal(key)))),
+            Step::Index { key, span } => {
+                text.extend(access::literal(key, *span).map(|key| format!("[{}]", compact(&key))));
+            }
         }
     }
     text

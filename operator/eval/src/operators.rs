@@ -12,6 +12,9 @@ use ashlar_value::{
 
 use crate::evaluate::{Eval, Frame};
 
+/// Limits the diagnostics of one operator chain, because reporting each takes time proportional to its length.
+const MAX_CHAIN_DIAGS: usize = 100;
+
 /// An evaluated subexpression whose diagnostics have not been reported yet.
 pub(crate) struct Operand {
     pub(crate) value: Value,
@@ -32,6 +35,9 @@ impl Eval<'_> {
         while let Some((op, right, span)) = spine.pop() {
             let right = self.operand(right, frame);
             left.combine(self, op, right, span);
+            if left.diags.len() > MAX_CHAIN_DIAGS {
+                left.diags = left.diags.into_iter().take(MAX_CHAIN_DIAGS).collect();
+            }
         }
         diags.extend(left.diags);
         left.value

@@ -9,7 +9,7 @@ use crate::block::{Decoder, Source};
 /// Checks a body's items against the schema; values of arguments are not looked at.
 pub fn validate_block(body: &Body, schema: &schema::Block) -> Diags {
     let mut diags = Diags::new();
-    let decoder = Decoder { eval: None };
+    let decoder = Decoder::new(None, schema);
     let _ = decoder.body(&Source::whole(body), schema, &mut diags);
     diags
 }

@@ -37,7 +37,7 @@ pub enum FileKind {
     Regular,
     /// A folder.
     Directory,
-    /// A device, pipe or socket.
+    /// A device, pipe or socket. In a directory listing, also a broken link.
     Other,
 }
 

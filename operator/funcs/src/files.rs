@@ -278,7 +278,13 @@ fn file_set(args: &Args<'_>) -> Result<Value, FuncError> {
     })?;
     let mut files = Vec::new();
     for found in matches {
-        if args.caps().file_kind(&found) == Ok(FileKind::Regular) {
+        let kind = args.caps().file_kind(&found).map_err(|_| {
+            let shown = args.show(0, args.show(1, format!("{found:?}")));
+            FuncError::call(format!(
+                "{shown} matches the pattern but is a broken symbolic link; remove it or narrow the pattern"
+            ))
+        })?;
+        if kind == FileKind::Regular {
             let relative = path::relative(&folder, &found).ok_or_else(|| {
                 FuncError::call("a matching path cannot be expressed relative to the directory")
             })?;

@@ -21,8 +21,6 @@ pub(crate) enum Defect {
     Negative,
     /// A number that is not a 64-bit integer.
     NotInteger,
-    /// Neither a known string nor a known number.
-    NotInstanceKey,
     /// Not a 32-bit integer.
     OutOfRange,
     /// Not a map, an object or a set.
@@ -93,7 +91,6 @@ impl Argument {
             (Defect::PartlyUnknown, _) => !value.is_wholly_known(),
             (Defect::EmptyString, data) => matches!(data, Data::String(text) if text.is_empty()),
             (Defect::NotInteger, data) => matches!(data, Data::Number(_)) && self.integer().is_none(),
-            (Defect::NotInstanceKey, data) => !matches!(data, Data::String(_) | Data::Number(_)),
             (Defect::Negative, _) => self.integer().is_some_and(i64::is_negative),
             (Defect::OutOfRange, _) => self.integer().is_none_or(|n| i32::try_from(n).is_err()),
             (Defect::UnknownKeys, Data::Set(..)) => !value.is_wholly_known(),

@@ -7,9 +7,9 @@
 use std::collections::BTreeMap;
 
 use ashlar_addr::{ConfigResource, ModuleInstance, ProviderConfig, ResourceInstance};
-use ashlar_config::{Import, Tree, import_address};
+use ashlar_config::{Import, Tree, import_elements, import_target};
 use ashlar_diag::{Diag, Diags};
-use ashlar_eval::{Scope, evaluate_as};
+use ashlar_eval::{Blame, Scope, evaluate_as, named};
 use ashlar_graph::Graph;
 use ashlar_port::{Activity, ImportRequest, Imported, KnownBy, Provider};
 use ashlar_state::{State, Status};
@@ -19,7 +19,6 @@ use ashlar_value::{Marks, Type, Value};
 use crate::{
     argument::{Argument, Defect, Rule},
     engine::{Engine, lock, resource_schema},
-    expand::expand,
     instance::{
         Instance, Live,
         refresh::{deferred_fault, refresh},
@@ -29,8 +28,7 @@ use crate::{
     node::Node,
     objchange::{mark_sensitive, non_null_write_only},
     provider_diags::place_all,
-    static_traversal::resolve_traversal,
-    values::{Expansion, InstanceScope, Repetition},
+    values::{Expansion, Repetition},
     watch::identity_text,
 };
 
@@ -69,24 +67,36 @@ pub(crate) fn targets(
             name: &name,
             span: import.to.span,
         };
-        let expansion = match &import.for_each {
-            Some(for_each) => diags.take(expand(block, None, Some(for_each), root, engine.defers)),
-            None => Some(Expansion::Single),
+        let elements = match &import.for_each {
+            None => vec![None],
+            Some(for_each) => match import_elements(for_each, &root.scope()) {
+                Ok(Some(elements)) => {
+                    let count = Expansion::Count(i64::try_from(elements.len()).unwrap_or(i64::MAX));
+                    let span = for_each.span;
+                    root.charge_instances(BlockRef { span, ..block }, &count)?;
+                    elements.into_iter().map(Some).collect()
+                }
+                Ok(None) if engine.defers => {
+                    found.open = true;
+                    continue;
+                }
+                Ok(None) => {
+                    diags.push(unknown_for_each(for_each, &root.scope()));
+                    continue;
+                }
+                Err(errors) => {
+                    diags.extend(errors);
+                    continue;
+                }
+            },
         };
-        if let Some(Expansion::Unknown) = expansion {
-            found.open = true;
-            continue;
-        }
-        for key in expansion.iter().flat_map(Expansion::keys) {
-            let repetition = expansion
-                .as_ref()
-                .map_or_else(Repetition::default, |expansion| expansion.repetition(&key));
+        for each in elements {
+            let repetition = Repetition {
+                count_index: None,
+                each: each.clone(),
+            };
             let scope = root.instance_scope(repetition, None);
-            let errors = import.key_errors(engine.tree.root().dialect);
-            if errors.has_errors() {
-                return Err(errors);
-            }
-            let one = address(&import.to, &scope)
+            let one = import_target(&import.to, each.as_ref(), &scope)
                 .and_then(|to| Ok((to, object(engine, import, resource, provider, &scope)?)));
             if let Some((to, object)) = diags.take(one) {
                 let (Importing::Id(value) | Importing::Identity(value)) = &object;
@@ -97,6 +107,14 @@ pub(crate) fn targets(
     }
     found.known.retain(|address, _| !is_managed(address));
     if diags.has_errors() { Err(diags) } else { Ok(found) }
+}
+
+fn unknown_for_each(for_each: &Expr, scope: &dyn Scope) -> Diag {
+    let detail = "The for_each value contains values that are unknown until apply, so Ashlar cannot determine \
+        what to import. Use values that are known during planning, or defer the import with \
+        --allow-deferral (spec.plan.allowDeferral in a Workspace).";
+    let error = Diag::error("Invalid for_each argument", detail).at(for_each.span);
+    error.naming(named(for_each, scope, Blame::Unknown))
 }
 
 /// The resource that an import is into.
@@ -155,17 +173,6 @@ pub(crate) fn missing<'a>(targets: impl IntoIterator<Item = &'a ResourceInstance
     fault.into_iter().collect()
 }
 
-const KEY_RULES: &[Rule] = &[
-    (
-        Defect::Sensitive,
-        "The instance key is sensitive, and the resource address would reveal it. Use a non-sensitive key.",
-    ),
-    (
-        Defect::NotInstanceKey,
-        "The instance key must be a string or a whole number that is known during planning.",
-    ),
-];
-
 const ID_RULES: &[Rule] = &[
     (
         Defect::Null,
@@ -192,27 +199,6 @@ const IDENTITY_RULES: &[Rule] = &[
         "The import identity is unknown until apply. Use a value that is known during planning.",
     ),
 ];
-
-/// The instance that `to` names, its keys evaluated.
-fn address(to: &Expr, scope: &InstanceScope<'_, '_>) -> Result<ResourceInstance, Diags> {
-    let unexpected = |expr: &Expr| {
-        let detail = "Expected the address of a resource instance.";
-        Diag::error("Invalid import 'to' expression", detail)
-            .at(expr.span)
-            .into()
-    };
-    let traversal = resolve_traversal(to, unexpected, |expr| {
-        let key = Argument::evaluate(expr, scope, None)?;
-        match key.violation(KEY_RULES) {
-            None => Ok(key.value),
-            Some((_, detail)) => Err(Diag::error("Invalid index expression", detail)
-                .at(expr.span)
-                .into()),
-        }
-    })?;
-    let (calls, resource, key) = import_address(&traversal)?;
-    Ok(resource.within(ModuleInstance(calls.into())).instance(key))
-}
 
 /// Evaluates the `id` or `identity` argument, which selects the remote object.
 fn object(

@@ -13,6 +13,7 @@ use std::{
 use ashlar_addr::{
     AbsResource, ActionInstance, ConfigAction, ConfigResource, Mode, Module as ModuleAddr, ProviderConfig,
 };
+pub use ashlar_config::missing_provider;
 use ashlar_config::{Member, Tree};
 use ashlar_diag::{Diag, Diags};
 use ashlar_graph::Graph;
@@ -203,43 +204,6 @@ pub fn provider_faults(graph: &Graph<Node>, sight: &Sight<'_>) -> Diags {
         }
     }
     faults
-}
-
-/// The first provider configuration that a called module hands on though it has none itself: only what is inherited without
-/// a word goes through a module that says nothing of it.
-///
-/// Source: Terraform `transform_provider.go` (`addProxyProviders`).
-pub fn missing_provider(tree: &Tree) -> Option<Diag> {
-    tree.members.iter().find_map(|(path, member)| {
-        let (parent, call) = tree.call(path)?;
-        let (_, calling) = tree.call(&parent)?;
-        let own = &tree.members.get(&parent)?.module.providers;
-        let missing = call.providers.iter().find(|passed| {
-            let local = &passed.parent.local;
-            !own.contains_key(local)
-                && !calling
-                    .providers
-                    .iter()
-                    .any(|handed| handed.child.local == *local)
-        })?;
-        let local = &missing.child.local.name;
-        let provider = member.module.required_providers.get(local).map_or_else(
-            || ashlar_addr::Provider::implied(local),
-            |required| required.source.clone(),
-        );
-        let provider = ProviderConfig {
-            module: parent.clone(),
-            provider,
-            alias: missing.parent.local.alias.clone(),
-            key: ashlar_addr::InstanceKey::None,
-        };
-        let detail = format!(
-            "{parent} passes this provider configuration to {path} but does not have it. Add {} to the \
-             providers argument of the block that calls {parent}.",
-            missing.parent.local
-        );
-        Some(Diag::error(format!("missing provider {provider}"), detail))
-    })
 }
 
 /// Does the configuration hold this provider configuration? The default one of each provider is always there, empty if it has

@@ -153,8 +153,8 @@ fn judged(rule: &CheckRule, told: &Diags, scope: &dyn Scope) -> Check {
             check.status = CheckStatus::Fail;
             check.problems.push(fault.detail.to_string());
         }
+        (None, _) if !evaluate(&rule.condition, scope).0.is_known() => check.status = CheckStatus::Unknown,
         (None, Some(_)) => check.status = CheckStatus::Error,
-        (None, None) if !evaluate(&rule.condition, scope).0.is_known() => check.status = CheckStatus::Unknown,
         (None, None) => {}
     }
     check

@@ -2,10 +2,9 @@
 //!
 //! The expression is read as a template of fixed steps and keys. The caller supplies the value of each key.
 
-use std::iter::successors;
-
+use ashlar_config::resolve_traversal;
 use ashlar_diag::{Diag, Diags};
-use ashlar_syntax::{Expr, ExprKind, Literal, Step, Traversal};
+use ashlar_syntax::{Expr, ExprKind, Step, Traversal};
 use ashlar_value::Value;
 
 use crate::values::Repetition;
@@ -65,38 +64,4 @@ pub(crate) fn static_traversal(
         let value = Placeholder::parse(key).and_then(|placeholder| placeholder.fill(repetition));
         value.map_err(|error| error.at(key.span).into())
     })
-}
-
-/// Resolves `expr` to a traversal with constant keys. `unexpected` reports an expression that is not a reference.
-pub(crate) fn resolve_traversal(
-    expr: &Expr,
-    unexpected: fn(&Expr) -> Diags,
-    key_value: impl Fn(&Expr) -> Result<Value, Diags>,
-) -> Result<Traversal, Diags> {
-    let mut suffixes: Vec<&Expr> = successors(Some(expr), |&expr| operand(expr)).collect();
-    let head = suffixes.pop().unwrap_or(expr);
-    let ExprKind::Traversal(mut path) = head.kind.clone() else {
-        return Err(unexpected(head));
-    };
-    for suffix in suffixes.into_iter().rev() {
-        if let ExprKind::Index { key, .. } = &suffix.kind {
-            let (value, span) = (key_value(key)?, key.span);
-            let number = value.as_number().map(|n| Literal::Number(n.to_string().into()));
-            let string = value.as_str().cloned().map(Literal::String);
-            let key = number.or(string).unwrap_or(Literal::Null);
-            path.steps.push(Step::Index { key, span });
-        } else if let ExprKind::Relative { steps, .. } = &suffix.kind {
-            path.steps.extend_from_slice(steps);
-        }
-    }
-    Ok(path)
-}
-
-/// The expression to the left of an attribute or index suffix.
-fn operand(expr: &Expr) -> Option<&Expr> {
-    match &expr.kind {
-        ExprKind::Relative { source, .. } => Some(source),
-        ExprKind::Index { collection, .. } => Some(collection),
-        _ => None,
-    }
 }

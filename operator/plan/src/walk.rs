@@ -95,6 +95,39 @@ impl<'a> PlanWalk<'_, 'a> {
             drop(found);
             walk.done(&node, succeeded);
         }
+        if !self.state_alone && lock(&self.found).diags.has_errors() {
+            self.list_skipped_checks();
+        }
+    }
+
+    /// Lists the check blocks and root variables that an error prevented from being checked.
+    fn list_skipped_checks(&self) {
+        for (module, member) in &self.engine.tree.members {
+            for name in member.module.checks.keys() {
+                self.expect_check(&Node::Check(module.clone(), name.clone()));
+            }
+            for name in member.module.variables.keys().filter(|_| module.is_root()) {
+                self.expect_check(&Node::Validation(module.clone(), name.clone()));
+            }
+        }
+    }
+
+    /// Gives the instances of a check block or a validation the status "unknown" until they have a result.
+    fn expect_check(&self, node: &Node) {
+        let (module, word, name) = match node {
+            _ if !self.graph.contains(node) => return,
+            Node::Check(module, name) => (module, "check", name),
+            Node::Validation(module, name) => (module, "var", name),
+            _ => return,
+        };
+        for instance in self.engine.values.known_instances(module) {
+            let address = parts::checked_address(&instance.address, word, name);
+            let mut found = lock(&self.found);
+            found
+                .checks
+                .entry(address)
+                .or_insert_with(|| Check::of(CheckStatus::Unknown));
+        }
     }
 
     async fn visit(&self, node: &Node) -> Result<Diags, Diags> {
@@ -106,7 +139,10 @@ impl<'a> PlanWalk<'_, 'a> {
             Node::Variable(module, name) if module.is_root() => {
                 Err(self.refused.get(name).cloned().unwrap_or_default())
             }
-            Node::Variable(module, name) => parts::variable(tree, values, module, name),
+            Node::Variable(module, name) => {
+                self.expect_check(&Node::Validation(module.clone(), name.clone()));
+                parts::variable(tree, values, module, name)
+            }
             Node::Validation(module, name) => {
                 parts::validation(tree, values, module, name, self.places, |address, check| {
                     lock(&self.found).checks.insert(address, check);
@@ -179,10 +215,9 @@ impl<'a> PlanWalk<'_, 'a> {
         });
         let told = gather(visited.into_iter().chain(removed))?;
         let found = lock(&self.found);
-        let is_missing = |address: &&ResourceInstance| match found.expanded.get(&address.resource) {
-            Some(Expansion::Unknown) => false,
-            Some(expansion) => !expansion.contains(&address.key),
-            None => !values.is_undecided(&address.resource.module),
+        // A missing instance key was reported above. What remains is a missing module instance.
+        let is_missing = |address: &&ResourceInstance| {
+            !found.expanded.contains_key(&address.resource) && !values.is_undecided(&address.resource.module)
         };
         let missing = imports::missing(imports.known.keys().filter(is_missing));
         if missing.has_errors() {
@@ -212,6 +247,13 @@ impl<'a> PlanWalk<'_, 'a> {
             .insert(address.clone(), expansion.clone());
         if let Expansion::Unknown = expansion {
             return self.visit_placeholder(module, address, config).await;
+        }
+        let targets = imports.known.range(address.instance(InstanceKey::None)..);
+        let targets = targets.map(|(target, _)| target);
+        let targets = targets.take_while(|target| target.resource == *address);
+        let missing = imports::missing(targets.filter(|target| !expansion.contains(&target.key)));
+        if missing.has_errors() {
+            return Err(missing);
         }
         let all = expansion.keys();
         let unmatched = self.unmatched_replace(address, &all);

@@ -83,6 +83,8 @@ pub struct UpgradeRequest<'a> {
     pub version: i64,
     /// The object as JSON by that schema.
     pub json: &'a [u8],
+    /// Whether `json` is a flat map of strings from Terraform 0.11 or earlier.
+    pub is_flat: bool,
 }
 
 /// Asks to make an object of another type, or of another provider, one of a type of this provider.

@@ -242,8 +242,9 @@ impl Caps for Files {
             };
             // A link counts as what it leads to; one that leads out of a confined bundle is left out.
             let inside = Path::new(path).join(&name);
-            if let Some(kind) = inside.to_str().and_then(|inside| self.file_kind(inside).ok()) {
-                found.push((name, kind));
+            match self.file_kind(&inside.to_string_lossy()) {
+                Err(CapsError::Refused(_)) => {}
+                kind => found.push((name, kind.unwrap_or(FileKind::Other))),
             }
         }
         Ok(found)

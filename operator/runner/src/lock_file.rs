@@ -12,16 +12,15 @@ use std::{
 
 use ashlar_addr::{Provider, Version};
 use ashlar_diag::{Diag, Diags, Sources};
-use ashlar_eval::{Shape, evaluate_constant};
 use ashlar_funcs::{Caps, CapsError};
 use ashlar_sources::PublicRegistry;
-use ashlar_syntax::{Block, parse_file};
-use ashlar_value::Value;
 use hcl::edit::{
     Decorate, Decorated, Ident,
     expr::{Array, Expression},
     structure::{self, Attribute},
 };
+
+mod parse;
 
 /// What it is called.
 const NAME: &str = ".terraform.lock.hcl";
@@ -92,24 +91,7 @@ impl LockFile {
 
     fn parse(text: String, sources: &mut Sources) -> Result<Self, Diags> {
         let file = sources.add(NAME, text);
-        let (body, mut diags) = parse_file(sources, file);
-        let shape = Shape {
-            required: &[],
-            optional: &[],
-            blocks: &[("provider", &["source"])],
-        };
-        let found = shape.split(body, None, &mut diags);
-        let mut locks = BTreeMap::new();
-        for block in found.blocks {
-            let Some((provider, locked)) = diags.take(entry(block)) else {
-                continue;
-            };
-            locks.insert(provider, locked);
-        }
-        if diags.has_errors() {
-            return Err(diags);
-        }
-        Ok(Self(locks))
+        parse::entries(sources, file).map(Self)
     }
 
     /// Writes it into a folder, whole or not at all.
@@ -180,65 +162,6 @@ pub fn locked_versions(folder: &Path) -> Result<BTreeMap<Provider, Version>, Dia
     Ok(locks.into_iter().map(version).collect())
 }
 
-fn entry(block: Block) -> Result<(Provider, Locked), Diags> {
-    let header = block.header();
-    let fault = |summary: &'static str, detail: String| Diags::from(Diag::error(summary, detail).at(header));
-    let source = block
-        .labels
-        .first()
-        .map(|label| label.name.clone())
-        .unwrap_or_default();
-    let provider: Provider = source.parse().map_err(|_| {
-        let detail = format!(
-            "{source:?} is not a provider source address. Use the form \
-             registry.terraform.io/hashicorp/random."
-        );
-        fault("Invalid provider source address", detail)
-    })?;
-    let mut diags = Diags::new();
-    let shape = Shape {
-        required: &["version"],
-        optional: &["constraints", "hashes"],
-        blocks: &[],
-    };
-    let mut found = shape.split(block.body, Some(block.close), &mut diags);
-    let mut value = |name: &str| {
-        let attribute = found.take(name)?;
-        let (value, told) = evaluate_constant(&attribute.expr);
-        diags.extend(told);
-        Some(value)
-    };
-    let version = value("version");
-    let constraints = value("constraints");
-    let hashes = value("hashes");
-    if diags.has_errors() {
-        return Err(diags);
-    }
-    let text = |value: Option<Value>| value.and_then(|value| value.as_str().map(ToString::to_string));
-    let version = text(version)
-        .and_then(|version| version.parse().ok())
-        .ok_or_else(|| {
-            fault(
-                "Invalid provider version number",
-                format!(
-                    "The locked version of {provider} must be an exact version, such as \"1.2.3\". Correct \
-                     it, or run `ashlar plan --upgrade` to recreate the lock file."
-                ),
-            )
-        })?;
-    let hashes = hashes.as_ref().and_then(Value::as_items).unwrap_or_default();
-    let hashes = hashes
-        .iter()
-        .filter_map(|hash| text(Some(hash.clone())))
-        .collect();
-    let locked = Locked {
-        version,
-        constraints: text(constraints).unwrap_or_default(),
-        hashes,
-    };
-    Ok((provider, locked))
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -282,5 +205,41 @@ mod tests {
             "Invalid provider version number",
         );
         check("provider \"h.test/a/b\" {\n", "Unclosed configuration block");
+        check(&TEXT.repeat(2), "Duplicate provider lock");
+        // The summaries are those of `terraform init`.
+        let (source, hashes) = (
+            "registry.terraform.io/hashicorp/random",
+            "[\n    \"h1:b\",\n    \"zh:a\",\n  ]",
+        );
+        for (valid, invalid, summary) in [
+            ("provider", "other", "Unsupported block type"),
+            ("provider", "a = 1\nprovider", "Unsupported argument"),
+            ("constraints", "other", "Unsupported argument"),
+            (
+                source,
+                "hashicorp/random",
+                "Non-normalized provider source address",
+            ),
+            (
+                source,
+                "terraform.io/builtin/terraform",
+                "Invalid provider source address",
+            ),
+            (
+                source,
+                "registry.terraform.io/-/random",
+                "Invalid provider source address",
+            ),
+            ("3.9.0", "3.9", "Invalid provider version number"),
+            ("\"3.9.0\"", "null", "Missing required argument"),
+            (">= 3.0.0", "new", "Invalid provider version constraints"),
+            (">= 3.0.0", ">=3", "Invalid provider version constraints"),
+            (hashes, "[]", "Invalid provider hash set"),
+            (hashes, "\"h1:b\"", "Invalid expression"),
+            ("h1:b", "b", "Invalid provider hash string"),
+            ("\"h1:b\"", "[]", "Unsuitable value type"),
+        ] {
+            check(&TEXT.replacen(valid, invalid, 1), summary);
+        }
     }
 }

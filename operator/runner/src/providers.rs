@@ -99,6 +99,14 @@ pub(crate) async fn choose(
         wanted.entry(resource.provider.provider.clone()).or_default();
     }
     wanted.retain(|provider, _| !provider.is_builtin());
+    if let Some(legacy) = wanted.keys().find(|provider| provider.is_legacy()) {
+        let detail = format!(
+            "The state uses the provider address {legacy}, from Terraform 0.12 or earlier. Replace it with the \
+             provider's source address, for example with `ashlar state replace-provider {legacy} hashicorp/{}`.",
+            legacy.name
+        );
+        return Err(Diag::error("Invalid legacy provider address", detail).into());
+    }
     settings.allowed_providers.check(wanted.keys())?;
     let mut chosen = Chosen::default();
     let mut diags = Diags::new();

@@ -9,33 +9,32 @@ use std::{borrow::Cow, collections::BTreeMap, sync::Arc};
 use ashlar_addr::{AbsResource, Mode};
 use ashlar_diag::{Diag, Diags};
 use ashlar_value::json;
+use sha2::{Digest, Sha256};
 
 use crate::{
-    OutputState, State, layout, read_error, resource,
+    OutputState, State, layout, legacy, read_error, resource,
     wire::{CheckResult, File, Output, Raw, Sniff},
 };
 
 const UNSUPPORTED: &str = "Unsupported state file format";
 pub(crate) const INVALID: &str = "Invalid state file format";
-/// The one version that is read and written.
+/// The format version that is written.
 const VERSION: u64 = 4;
 
 /// Reads a state file. A file of no bytes is damaged too: whoever holds one must know what it means there.
 pub fn read(bytes: &[u8]) -> Result<State, Diags> {
-    check_version(bytes)?;
+    let upgraded = match format_version(bytes)? {
+        VERSION => None,
+        older => Some(legacy::upgrade(bytes, older)?),
+    };
+    let bytes = upgraded.as_deref().unwrap_or(bytes);
     let file: File<'_> = serde_json::from_slice(bytes)
         .map_err(|error| Diag::error(INVALID, read_error::describe(bytes, &error)))?;
     let mut diags = Diags::new();
-    // Empty is well: a state that was never saved has none yet.
-    if file.lineage.is_none() {
-        diags.push(Diag::error(
-            INVALID,
-            "The state file has no \"lineage\" field. Restore it from a backup, or add the lineage of the \
-             state it was copied from.",
-        ));
-    }
     let mut state = State {
-        lineage: file.lineage.unwrap_or_default().into_owned(),
+        lineage: file
+            .lineage
+            .map_or_else(|| derived_lineage(bytes), Cow::into_owned),
         serial: file.serial,
         ..State::default()
     };
@@ -54,7 +53,17 @@ pub fn read(bytes: &[u8]) -> Result<State, Diags> {
     if diags.has_errors() { Err(diags) } else { Ok(state) }
 }
 
-fn check_version(bytes: &[u8]) -> Result<(), Diags> {
+/// Identifies a file that has no lineage by its content. An empty lineage would mean that no state was ever saved.
+fn derived_lineage(bytes: &[u8]) -> String {
+    let mut lineage = String::new();
+    for (at, byte) in Sha256::digest(bytes).iter().take(16).enumerate() {
+        let dash = if matches!(at, 4 | 6 | 8 | 10) { "-" } else { "" };
+        lineage.push_str(&format!("{dash}{byte:02x}"));
+    }
+    lineage
+}
+
+fn format_version(bytes: &[u8]) -> Result<u64, Diags> {
     let unsupported = |detail: String| Err(Diag::error(UNSUPPORTED, detail).into());
     let sniff: Sniff<'_> = match serde_json::from_slice(bytes) {
         Ok(sniff) => sniff,
@@ -72,16 +81,12 @@ fn check_version(bytes: &[u8]) -> Result<(), Diags> {
         .map(|version| format!(" It was written by Terraform {version}."))
         .unwrap_or_default();
     match version.text().parse::<u64>() {
-        Ok(VERSION) => Ok(()),
+        Ok(version @ 1..=VERSION) => Ok(version),
         Ok(0) => unsupported(
             "The state file has format version 0, which is not valid for a JSON state.".to_owned(),
         ),
-        Ok(version @ 1..VERSION) => unsupported(format!(
-            "The state file has format version {version}, used by Terraform 0.11 and earlier, but Ashlar \
-             only reads version 4.{writer} Upgrade the state with Terraform first."
-        )),
         Ok(version) => unsupported(format!(
-            "The state file has format version {version}, but Ashlar only reads version 4.{writer} \
+            "The state file has format version {version}, but Ashlar only reads versions up to 4.{writer} \
              Upgrade Ashlar, or restore a backup in version 4."
         )),
         Err(_) => unsupported(

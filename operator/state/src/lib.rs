@@ -3,7 +3,7 @@
 //! A [`State`] maps resource addresses to instances. Each instance has at most one current [`Object`], plus any
 //! deposed objects that are waiting to be destroyed.
 //!
-//! - [`read`] and [`write()`] convert between a state and its file.
+//! - [`read`] and [`write()`] convert between a state and its file. Older formats are upgraded when read.
 //! - [`decode_object`] and [`encode_object`] convert between stored attributes and typed values.
 //! - A [`Journal`] records changes between two saves. After a crash, [`replay`] recovers the completed changes and
 //!   [`doubts`] lists the operations whose outcome is unknown.
@@ -18,8 +18,10 @@
 
 pub mod edit;
 mod file;
+mod flat;
 mod journal;
 mod layout;
+mod legacy;
 mod model;
 mod object;
 mod read_error;

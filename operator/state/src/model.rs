@@ -61,6 +61,8 @@ pub struct Object {
     pub schema_version: i64,
     /// The attributes as JSON by that schema (compact or not).
     pub attributes: Arc<[u8]>,
+    /// Whether `attributes` is a flat map of strings from Terraform 0.11 or earlier, which the provider must upgrade.
+    pub is_flat: bool,
     /// Where the attributes are sensitive.
     pub sensitive: Vec<Path>,
     /// What the provider stored with it.

@@ -14,7 +14,7 @@ use ashlar_value::{
     schema::{IdentitySchema, Schema},
 };
 
-use crate::{Identity, Object, Status, layout};
+use crate::{Identity, Object, Status, flat, layout};
 
 /// What an object has beside its attributes.
 #[derive(Clone, Debug)]
@@ -74,6 +74,7 @@ pub fn encode_object(value: &Value, schema: &Schema, parts: ObjectParts<'_>) -> 
     Ok(Object {
         schema_version: schema.version,
         attributes,
+        is_flat: false,
         sensitive: sensitive.into_iter().map(|(_, path)| path).collect(),
         private: parts.private,
         status: parts.status,
@@ -116,7 +117,9 @@ fn without_unknown(value: Value) -> Result<Value, Diags> {
 
 /// The value an object has by the present schema, sensitive where it was. The schema version is the caller's business.
 pub fn decode_object(object: &Object, schema: &Schema) -> Result<Value, Diags> {
-    let value = decode(&object.attributes, &schema.block.ty())?;
+    let ty = schema.block.ty();
+    let nested = object.is_flat.then(|| flat::nested(&object.attributes, &ty));
+    let value = decode(nested.as_deref().unwrap_or(&object.attributes), &ty)?;
     let marks: Vec<(Path, Marks)> = object
         .sensitive
         .iter()

@@ -5,8 +5,8 @@
 use std::{borrow::Cow, sync::Arc};
 
 use ashlar_addr::{
-    AbsResource, ConfigResource, DeposedKey, InstanceKey, Mode, ModuleInstance, ProviderConfig, Resource,
-    ResourceInstance,
+    AbsResource, ConfigResource, DeposedKey, InstanceKey, Mode, ModuleInstance, Provider, ProviderConfig,
+    Resource, ResourceInstance,
 };
 use ashlar_diag::{Diag, Diags};
 use ashlar_value::{Path, PathStep, Type, json};
@@ -114,18 +114,35 @@ fn read_address(found: &wire::Resource<'_>) -> Result<(AbsResource, ProviderConf
 }
 
 fn read_provider(address: &AbsResource, written: &str) -> Result<ProviderConfig, Diags> {
-    written.parse().map_err(|_| {
+    let parsed = written.parse().ok().or_else(|| read_legacy_provider(written));
+    parsed.ok_or_else(|| {
         Diag::error(
             INVALID,
             format!(
-                "{address} has the invalid provider address {:?} in the state file. If Terraform 0.12 \
-                 wrote this state, update it with `terraform state replace-provider`.",
+                "{address} has the invalid provider address {:?} in the state file. Use the form \
+                 provider[\"HOST/NAMESPACE/TYPE\"].",
                 shown(written)
             ),
         )
         .about(address)
         .into()
     })
+}
+
+/// Reads `[MODULE.]provider.TYPE[.ALIAS]`, the form of Terraform 0.12 and earlier.
+fn read_legacy_provider(written: &str) -> Option<ProviderConfig> {
+    let mut rest = written;
+    while let Some(call) = rest.strip_prefix("module.") {
+        rest = call.split_once('.')?.1;
+    }
+    let module = written.strip_suffix(rest)?;
+    let local = rest.strip_prefix("provider.")?;
+    let (name, alias) = local.split_at(local.find('.').unwrap_or(local.len()));
+    let source = match name {
+        "terraform" => Provider::builtin().to_string(),
+        name => format!("{}/{name}", Provider::LEGACY_NAMESPACE),
+    };
+    format!("{module}provider[\"{source}\"]{alias}").parse().ok()
 }
 
 /// Which of a repeated provider configuration an instance has.
@@ -173,13 +190,11 @@ fn read_instance(
     };
     let name = format!("{address}{key}");
     let fault = |detail: String| Diag::error(INVALID_INSTANCE, detail).about(&name);
-    if found.attributes.is_none() && found.attributes_flat.is_some() {
-        return Err(fault(format!(
-            "{name} uses attributes_flat, a Terraform 0.11 format that Ashlar cannot read. Upgrade the \
-             state with `terraform apply -refresh-only` using Terraform 1.x."
-        ))
-        .into());
-    }
+    let flat = found
+        .attributes_flat
+        .as_ref()
+        .filter(|_| found.attributes.is_none());
+    let flat = flat.and_then(|flat| Raw::owned(serde_json::to_vec(flat).ok()?).ok());
     let status = match found.status.as_deref() {
         None | Some("") => Status::Ready,
         Some("tainted") => Status::Tainted,
@@ -247,7 +262,8 @@ fn read_instance(
     };
     let object = Object {
         schema_version: version(found.schema_version)?,
-        attributes: json(found.attributes.as_ref())?,
+        attributes: json(found.attributes.as_ref().or(flat.as_ref()))?,
+        is_flat: flat.is_some(),
         sensitive,
         private: private.into(),
         status,
@@ -370,8 +386,15 @@ fn instance_to_wire<'a>(
         deposed: deposed.map(|key| key.to_string().into()),
         provider: provider.map(|provider| provider.to_string().into()),
         schema_version: u64::try_from(object.schema_version).ok()?,
-        attributes: Some(Raw::borrowed(&object.attributes).ok()?),
-        attributes_flat: None,
+        attributes: (!object.is_flat)
+            .then(|| Raw::borrowed(&object.attributes))
+            .transpose()
+            .ok()?,
+        attributes_flat: object
+            .is_flat
+            .then(|| serde_json::from_slice(&object.attributes))
+            .transpose()
+            .ok()?,
         sensitive_attributes: Some(sensitive),
         identity_schema_version: identity.map_or(Some(0), |identity| u64::try_from(identity.version).ok())?,
         identity: identity

@@ -52,9 +52,9 @@ pub(crate) struct Sniff<'a> {
 #[derive(Serialize, Deserialize)]
 pub(crate) struct File<'a> {
     pub(crate) version: u64,
-    #[serde(borrow, default)]
+    #[serde(borrow, default, deserialize_with = "nullable")]
     pub(crate) terraform_version: Cow<'a, str>,
-    #[serde(default)]
+    #[serde(default, deserialize_with = "nullable")]
     pub(crate) serial: u64,
     #[serde(borrow, default)]
     pub(crate) lineage: Option<Cow<'a, str>>,
@@ -72,13 +72,18 @@ pub(crate) struct Output<'a> {
     pub(crate) value: Raw<'a>,
     #[serde(rename = "type", borrow)]
     pub(crate) ty: Raw<'a>,
-    #[serde(default, skip_serializing_if = "is_false")]
+    #[serde(default, skip_serializing_if = "is_false", deserialize_with = "nullable")]
     pub(crate) sensitive: bool,
 }
 
 #[derive(Serialize, Deserialize)]
 pub(crate) struct Resource<'a> {
-    #[serde(borrow, default, skip_serializing_if = "str::is_empty")]
+    #[serde(
+        borrow,
+        default,
+        skip_serializing_if = "str::is_empty",
+        deserialize_with = "nullable"
+    )]
     pub(crate) module: Cow<'a, str>,
     #[serde(borrow)]
     pub(crate) mode: Cow<'a, str>,
@@ -87,9 +92,14 @@ pub(crate) struct Resource<'a> {
     #[serde(borrow)]
     pub(crate) name: Cow<'a, str>,
     /// Empty where each instance has its own. (OpenTofu)
-    #[serde(borrow, default, skip_serializing_if = "str::is_empty")]
+    #[serde(
+        borrow,
+        default,
+        skip_serializing_if = "str::is_empty",
+        deserialize_with = "nullable"
+    )]
     pub(crate) provider: Cow<'a, str>,
-    #[serde(borrow, default)]
+    #[serde(borrow, default, deserialize_with = "nullable")]
     pub(crate) instances: Vec<Instance<'a>>,
 }
 
@@ -104,16 +114,16 @@ pub(crate) struct Instance<'a> {
     /// OpenTofu's, where provider configurations are repeated.
     #[serde(borrow, default, skip_serializing_if = "Option::is_none")]
     pub(crate) provider: Option<Cow<'a, str>>,
-    #[serde(default)]
+    #[serde(default, deserialize_with = "nullable")]
     pub(crate) schema_version: u64,
-    #[serde(borrow, default)]
+    #[serde(borrow, default, skip_serializing_if = "Option::is_none")]
     pub(crate) attributes: Option<Raw<'a>>,
-    /// Written by Terraform before 0.12; only ever read.
-    #[serde(default, skip_serializing)]
-    pub(crate) attributes_flat: Option<serde::de::IgnoredAny>,
+    /// Replaces `attributes` in an object from Terraform 0.11 or earlier that no provider has upgraded yet.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(crate) attributes_flat: Option<BTreeMap<String, String>>,
     #[serde(borrow, default)]
     pub(crate) sensitive_attributes: Option<Vec<Vec<Step<'a>>>>,
-    #[serde(default)]
+    #[serde(default, deserialize_with = "nullable")]
     pub(crate) identity_schema_version: u64,
     #[serde(borrow, default, skip_serializing_if = "Option::is_none")]
     pub(crate) identity: Option<Raw<'a>>,
@@ -121,10 +131,10 @@ pub(crate) struct Instance<'a> {
     pub(crate) private: Option<Cow<'a, str>>,
     #[serde(borrow, default, skip_serializing_if = "Option::is_none")]
     pub(crate) dependencies: Option<Vec<Cow<'a, str>>>,
-    #[serde(default, skip_serializing_if = "is_false")]
+    #[serde(default, skip_serializing_if = "is_false", deserialize_with = "nullable")]
     pub(crate) create_before_destroy: bool,
     /// Written by OpenTofu.
-    #[serde(default, skip_serializing_if = "is_false")]
+    #[serde(default, skip_serializing_if = "is_false", deserialize_with = "nullable")]
     pub(crate) skip_destroy: bool,
 }
 
@@ -150,8 +160,15 @@ pub(crate) struct CheckResult {
 pub(crate) struct CheckedObject {
     pub(crate) object_addr: String,
     pub(crate) status: String,
-    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[serde(default, skip_serializing_if = "Vec::is_empty", deserialize_with = "nullable")]
     pub(crate) failure_messages: Vec<String>,
+}
+
+/// Reads null as the default value, as Terraform does.
+pub(crate) fn nullable<'de, D: serde::Deserializer<'de>, T: Deserialize<'de> + Default>(
+    from: D,
+) -> Result<T, D::Error> {
+    Option::deserialize(from).map(Option::unwrap_or_default)
 }
 
 #[expect(clippy::trivially_copy_pass_by_ref, reason = "serde wants a reference")]

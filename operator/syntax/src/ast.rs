@@ -170,9 +170,9 @@ pub enum ExprKind {
         /// The operator.
         op: BinaryOp,
         /// Left operand.
-        left: Box<Expr>,
+        left: crate::Operand,
         /// Right operand.
-        right: Box<Expr>,
+        right: crate::Operand,
     },
     /// `-operand` or `!operand` (UnaryOpExpr).
     Unary {
@@ -391,7 +391,13 @@ impl Expr {
             ExprKind::Splat { marker, .. } => *marker,
             ExprKind::Call(call) => call.name.span.to(call.open),
             ExprKind::Conditional { condition, .. } => condition.start(),
-            ExprKind::Binary { left, .. } => left.start(),
+            ExprKind::Binary { left, .. } => {
+                let mut first: &Expr = left;
+                while let ExprKind::Binary { left, .. } = &first.kind {
+                    first = left;
+                }
+                first.start()
+            }
             ExprKind::Unary { symbol, .. } => *symbol,
             ExprKind::Parens(inner) => inner.start(),
             ExprKind::Tuple { open, .. } | ExprKind::Object { open, .. } => *open,

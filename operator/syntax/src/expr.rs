@@ -163,7 +163,10 @@ impl Parser<'_> {
             return State::Done(operand);
         };
         self.leave(1);
-        self.merge(height);
+        let extends_chain =
+            matches!(&pending, Pending::Infix(left, ..) if matches!(left.kind, ExprKind::Binary { .. }));
+        // The height of a chain already includes its operators, so `node` must not count this one again.
+        self.merge(height.saturating_sub(u32::from(extends_chain)));
         let end = operand.span;
         let operand = Box::new(operand);
         let (start, kind) = match pending {
@@ -189,8 +192,8 @@ impl Parser<'_> {
                 left.span,
                 ExprKind::Binary {
                     op,
-                    left,
-                    right: operand,
+                    left: left.into(),
+                    right: operand.into(),
                 },
             ),
             Pending::Else(condition, yes) => (

@@ -29,7 +29,7 @@ fn read(text: String) -> Diags {
 type Nest = (&'static str, &'static str, &'static str);
 
 /// One level of depth each.
-const SINGLE: [Nest; 13] = [
+const SINGLE: [Nest; 11] = [
     ("(", "1", ")"),
     ("[", "1", "]"),
     ("{ a = ", "1", "}"),
@@ -41,8 +41,6 @@ const SINGLE: [Nest; 13] = [
     ("a[", "b", "]"),
     ("", "a", "[b]"),
     ("", "a", "[*]"),
-    ("a || ", "b", ""),
-    ("", "a", " + b"),
 ];
 
 /// Two or three.
@@ -107,6 +105,17 @@ fn deeper_nesting_is_one_error() {
         check(levels, false, &SINGLE);
         check(levels, false, &DOUBLE);
         check(levels, false, &HEAVY);
+    }
+}
+
+#[test]
+fn operator_chains_are_not_nesting() {
+    for link in ["a || ", "1 * 2 - ", "-(a + b) == "] {
+        let mut sources = Sources::new();
+        let text = format!("a = {}b\n", link.repeat(30_000));
+        let file = sources.add("case.tf", text.clone());
+        drop(parse_file(&sources, file).0.clone());
+        assert!(read(text).is_empty(), "{link}");
     }
 }
 

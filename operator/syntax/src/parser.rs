@@ -13,8 +13,8 @@ use crate::{
     token::{self, Kind, Token},
 };
 
-/// How deep constructs may nest, and how high the tree of an expression may be (a chain of operators adds one for
-/// each). Bounds the stack that reading, walking and dropping a tree need: reading takes less than 1.5 MiB in a build
+/// How deep constructs may nest, and how high the tree of an expression may be (a chain of binary operators is
+/// one level). Bounds the stack that reading, walking and dropping a tree need: reading takes less than 1.5 MiB in a build
 /// without optimisation.
 pub(crate) const DEPTH_LIMIT: u32 = 400;
 
@@ -410,8 +410,7 @@ impl<'t> Parser<'t> {
         if !self.halted {
             let at = self.next_span();
             let detail = format!(
-                "Nesting and operator chains are limited to {DEPTH_LIMIT} levels. Move parts of this \
-                 expression into local values."
+                "Nesting is limited to {DEPTH_LIMIT} levels. Move parts of this expression into local values."
             );
             self.error(at, None, "Excessive nesting", detail);
         }

@@ -27,8 +27,6 @@ HERE = pathlib.Path(__file__).resolve().parent
 OPENTOFU = HERE.parent / "validate-opentofu"
 TOOLS = os.path.expanduser("~/.cache/ashlar/tools")
 EXPECTED = "expected.json"
-# Recorded for an error inside Terraform that nobody made words for.
-ANY = "*"
 LIMIT_S = 120
 
 
@@ -110,8 +108,7 @@ def facts(diagnostics, root):
 
 def diagnostic(d, root):
     """A diagnostic without its sentences."""
-    internal = not d.get("range") and not d.get("detail") and d["summary"][:1].islower()
-    out = {"severity": d["severity"], "summary": ANY if internal else summary(d["summary"]).replace(root, "<root>")}
+    out = {"severity": d["severity"], "summary": summary(d["summary"]).replace(root, "<root>")}
     # A range without a file is one that the oracle failed to fill in.
     if d.get("range") and d["range"]["filename"]:
         r = d["range"]

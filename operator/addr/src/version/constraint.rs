@@ -137,13 +137,18 @@ impl Constraint {
             Operator::AtLeast => order.is_ge(),
             Operator::AtMost => order.is_le(),
             Operator::Pessimistic => {
+                // The upper limit is a release, so its own prereleases are below it.
                 let kept = if self.written >= 3 { 2 } else { 1 };
-                order.is_ge()
-                    && version
-                        .numbers
-                        .iter()
-                        .take(kept)
-                        .eq(self.bound.numbers.iter().take(kept))
+                let number = |at: usize| match self.bound.numbers.get(at) {
+                    Some(number) if at < kept => number.saturating_add(u64::from(at + 1 == kept)),
+                    _ => 0,
+                };
+                let limit = Version {
+                    numbers: (0..3).map(number).collect(),
+                    pre: "".into(),
+                    build: "".into(),
+                };
+                order.is_ge() && version.precedence(&limit).is_lt()
             }
         }
     }

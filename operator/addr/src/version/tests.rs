@@ -59,6 +59,9 @@ fn prereleases() {
         "1.0.0-beta1 1.0.0-beta2 1.0.0 1.1.0",
     );
     check("~> 1.0.0-beta1", all, "1.0.0", "1.0.0-beta1 1.0.0-beta2");
+    check("~> 1.0.0, 1.1.0-rc.1", all, "1.1.0-rc.1", "");
+    check("~> 0.9, 1.0.0-beta1", all, "1.0.0-beta1", "");
+    check("~> 0.9.0, 1.0.0-beta1", all, "", "");
     check("= 1.0.0-beta1, >= 0.1", all, "1.0.0-beta1", "");
 }
 

@@ -58,7 +58,7 @@ pub(crate) async fn pulled(place: &StatePlace, printer: &Printer) -> anyhow::Res
     };
     let pulled = pulled.map_err(told(printer))?;
     printer.diags(&pulled.recovered.warnings, &Sources::new());
-    if pulled.bytes.is_none() {
+    if pulled.bytes.as_ref().is_none_or(Vec::is_empty) {
         let options = match place.namespace {
             Some(_) => "--namespace, --suffix and the Terraform workspace",
             None => "--dir and the selected workspace",

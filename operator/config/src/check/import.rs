@@ -4,15 +4,14 @@
 
 use ashlar_addr::{InstanceKey, Module as ModuleAddr, Resource};
 use ashlar_diag::{Diag, Diags};
-use ashlar_eval::{Subject, check_restricted, evaluate, evaluate_as, references};
-use ashlar_syntax::{Expr, ExprKind};
-use ashlar_value::{Dialect, Mark, Type, ops, schema::IdentitySchema};
+use ashlar_eval::{Scope, Subject, evaluate_as, references};
+use ashlar_syntax::Expr;
+use ashlar_value::{Dialect, Type, schema::IdentitySchema};
 
-use super::{
-    Check,
-    scope::{Repeated, StaticScope},
+use super::{Check, scope::StaticScope};
+use crate::{
+    address, import_elements, import_target, model::Import, reference::schema_of, static_expr, tree::Tree,
 };
-use crate::{address, model::Import, reference::schema_of, static_expr, tree::Tree};
 
 /// What is told of imports before anything is evaluated: modules that are not called, and providers that are not for them
 /// to say.
@@ -46,25 +45,6 @@ fn no_target(import: &Import) -> Diag {
     );
     let summary = "Configuration for import target does not exist";
     Diag::error(summary, detail).at(import.to.span)
-}
-
-impl Import {
-    /// Checks the instance keys in `to`. Terraform allows only `each` there, and no function calls.
-    pub fn key_errors(&self, dialect: Dialect) -> Diags {
-        let mut diags = Diags::new();
-        let mut next = Some(&self.to).filter(|_| dialect == Dialect::Terraform);
-        while let Some(expr) = next {
-            next = match &expr.kind {
-                ExprKind::Relative { source, .. } => Some(source),
-                ExprKind::Index { collection, key, .. } => {
-                    diags.extend(check_restricted(key, "each"));
-                    Some(collection)
-                }
-                _ => None,
-            };
-        }
-        diags
-    }
 }
 
 impl<'t> Check<'t> {
@@ -127,7 +107,7 @@ impl<'t> Check<'t> {
         if let Some(diag) = of_id {
             return diag.into();
         }
-        let scope = match &import.for_each {
+        match &import.for_each {
             None => {
                 // Without for_each the target is named by constants.
                 let found = static_expr::traversal(&import.to).and_then(|to| address::endpoint(&to));
@@ -140,40 +120,48 @@ impl<'t> Check<'t> {
                 if diags.has_errors() {
                     return diags;
                 }
-                scope
+                self.remote_object(import, resource, path, &scope)
             }
             Some(for_each) => {
                 if let Some(diag) = own(for_each, "Invalid for_each argument") {
                     return diag.into();
                 }
-                let (value, mut diags) = evaluate(for_each, &scope);
-                // What is imported is not known yet, so nothing can be said of it.
-                if diags.has_errors() || !value.is_known() {
-                    return diags;
-                }
-                let mut fail = |detail: &str| {
-                    diags.push(Diag::error("Invalid for_each argument", detail).at(for_each.span));
+                // Planning reports an unknown collection.
+                let elements = match import_elements(for_each, &scope) {
+                    Ok(elements) => elements.unwrap_or_default(),
+                    Err(diags) => return diags,
                 };
-                if value.marks().contains(Mark::Ephemeral) {
-                    fail(
-                        "The value is ephemeral and could change between plan and apply. Use a non-ephemeral value.",
-                    );
-                }
-                if !value.is_null() && value.ty().is_primitive() {
-                    fail("The value must be a collection: a list, a set, a map or an object.");
-                }
-                if diags.has_errors() || value.is_null() || ops::elements(&value).next().is_none() {
-                    return diags;
-                }
-                let errors = import.key_errors(self.tree.root().dialect);
-                if errors.has_errors() {
-                    return errors;
-                }
-                scope.repeated(Repeated::ForEach)
+                let mut results = elements.into_iter().map(|each| {
+                    let scope = scope.clone().with_each(each.clone());
+                    // OpenTofu's keys can refer to values that only a plan knows.
+                    let diags = match scope.dialect() {
+                        Dialect::Terraform => match import_target(&import.to, Some(&each), &scope) {
+                            Ok(target) => self.expansion(import, resource, path, &target.key),
+                            Err(diags) => diags,
+                        },
+                        Dialect::OpenTofu => Diags::new(),
+                    };
+                    if diags.has_errors() {
+                        diags
+                    } else {
+                        self.remote_object(import, resource, path, &scope)
+                    }
+                });
+                results.find(Diags::has_errors).unwrap_or_default()
             }
-        };
+        }
+    }
+
+    /// Validates the `id` or `identity` argument.
+    fn remote_object(
+        &self,
+        import: &Import,
+        resource: &Resource,
+        path: &ModuleAddr,
+        scope: &StaticScope<'_, 't>,
+    ) -> Diags {
         if let Some(id) = &import.id {
-            return id_faults(id, &scope);
+            return id_faults(id, scope);
         }
         let (Some(identity), Some(config)) = (
             &import.identity,
@@ -190,7 +178,7 @@ impl<'t> Check<'t> {
             .and_then(|schemas| schema_of(schemas, resource))
             .and_then(|schema| schema.identity.as_ref());
         let ty = schema.map_or(Type::Dynamic, IdentitySchema::import_type);
-        let (value, mut diags) = evaluate_as(identity, &ty, &scope);
+        let (value, mut diags) = evaluate_as(identity, &ty, scope);
         if !diags.has_errors() && value.is_null() {
             let detail = "The import identity is null. Set it to the identity of an existing object.";
             diags.push(Diag::error("Invalid import identity argument", detail).at(identity.span));

@@ -83,6 +83,10 @@ pub fn check_schemas(
     if unknown.has_errors() {
         return unknown;
     }
+    let missing = crate::missing_configurations(tree);
+    if missing.has_errors() {
+        return missing;
+    }
     let mut early = import::early_faults(tree);
     for member in tree.members.values() {
         for config in member.module.resources.values() {

@@ -26,8 +26,7 @@ impl<'t> Check<'t> {
         let [declaration, conditions, content, persistence, deprecation] = &mut tiers;
 
         let rules = output.preconditions.iter();
-        let expressions = rules.flat_map(|rule| [&rule.condition, &rule.error_message]);
-        conditions.extend(expressions.flat_map(|expr| evaluate(expr, scope).1));
+        conditions.extend(rules.flat_map(|rule| rule.validate_for_output(scope)));
         let marks = exported_marks(name, output, scope, content).unwrap_or(Marks::NONE);
         content.extend(scope.depends_on(&output.depends_on, &output.depends_on_faults));
 

@@ -37,6 +37,7 @@ impl<'t> Check<'t> {
             return Diags::new();
         };
         let (value, mut diags) = decode_block(&provisioner.body, schema, scope);
+        let value = scope.used_in(value, &provisioner.body, schema, &mut diags);
         let set = |name: &str| {
             value
                 .attr(name)
@@ -64,7 +65,9 @@ impl<'t> Check<'t> {
             }
         }
         if let Some(connection) = provisioner.connection_within(around) {
-            diags.extend(decode_block(&connection, connection_schema(), scope).1);
+            let (value, errors) = decode_block(&connection, connection_schema(), scope);
+            diags.extend(errors);
+            scope.used_in(value, &connection, connection_schema(), &mut diags);
         }
         diags
     }

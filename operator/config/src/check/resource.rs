@@ -36,12 +36,10 @@ impl<'t> Check<'t> {
             diags.extend(prevention_fault(expr));
         }
         for rule in &config.lifecycle.preconditions {
-            diags.extend(evaluate(&rule.condition, &outside).1);
-            diags.extend(evaluate(&rule.error_message, &outside).1);
+            diags.extend(rule.validate_for_resource(&outside));
         }
         for rule in &config.lifecycle.postconditions {
-            diags.extend(evaluate(&rule.condition, &inside).1);
-            diags.extend(evaluate(&rule.error_message, &inside).1);
+            diags.extend(rule.validate_for_resource(&inside));
         }
         for provisioner in &config.provisioners {
             diags.extend(self.provisioner(provisioner, config.connection.as_ref(), &inside));

@@ -31,11 +31,14 @@ pub(super) enum Repeated {
 }
 
 /// The scope of one block.
+#[derive(Clone)]
 pub(super) struct StaticScope<'c, 't> {
     check: &'c Check<'t>,
     path: &'t ModuleAddr,
     member: &'t Member,
     repeated: Repeated,
+    /// `each.key` and `each.value`, if they are known.
+    each: Option<(Value, Value)>,
     /// What `self` means.
     this: Option<&'t Resource>,
     /// The check block around.
@@ -51,6 +54,7 @@ impl<'c, 't> StaticScope<'c, 't> {
             path,
             member,
             repeated: Repeated::No,
+            each: None,
             this: None,
             inside: None,
             validated: None,
@@ -59,6 +63,13 @@ impl<'c, 't> StaticScope<'c, 't> {
 
     pub(super) fn repeated(self, repeated: Repeated) -> Self {
         Self { repeated, ..self }
+    }
+
+    pub(super) fn with_each(self, each: (Value, Value)) -> Self {
+        Self {
+            each: Some(each),
+            ..self.repeated(Repeated::ForEach)
+        }
     }
 
     pub(super) fn with_self(self, this: &'t Resource) -> Self {
@@ -397,10 +408,12 @@ impl Scope for StaticScope<'_, '_> {
             },
             Subject::Each(name) => {
                 let known = matches!(self.repeated, Repeated::ForEach | Repeated::Unknown);
+                let unknown = || (Value::unknown(Type::String), Value::dynamic());
+                let (key, value) = self.each.clone().unwrap_or_else(unknown);
                 match undeclared::each(reference, name, known) {
                     Some(diag) => Err(diag.into()),
-                    None if &**name == "key" => Ok(Value::unknown(Type::String)),
-                    None => Ok(Value::dynamic()),
+                    None if &**name == "key" => Ok(key),
+                    None => Ok(value),
                 }
             }
             Subject::Count(name) => {
@@ -412,9 +425,8 @@ impl Scope for StaticScope<'_, '_> {
             }
             Subject::Module { call, .. } => Ok(self.called(call)),
             Subject::Resource(resource) => Ok(self.resource(resource)),
-            Subject::SelfRef | Subject::List { .. } | Subject::Caller | Subject::Action { .. } => {
-                Ok(Value::dynamic())
-            }
+            Subject::SelfRef => Ok(self.this.map_or_else(Value::dynamic, |this| self.resource(this))),
+            Subject::List { .. } | Subject::Caller | Subject::Action { .. } => Ok(Value::dynamic()),
         }
     }
 

@@ -13,6 +13,7 @@ fn read(text: &str) -> (Module, Vec<String>) {
     let (tree, diags) = load_text(text, &mut sources);
     let limits = crate::limits(&tree);
     // What cannot be planned is told of a sound configuration.
+    let limits = limits.into_iter().chain(crate::missing_configurations(&tree));
     let limits = (!diags.has_errors()).then_some(limits).into_iter().flatten();
     let diags: Vec<Diag> = diags.into_iter().chain(limits).collect();
     let show = |diag: &Diag| {

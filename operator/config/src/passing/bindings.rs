@@ -6,6 +6,7 @@ use std::collections::BTreeMap;
 
 use ashlar_addr::{LocalProvider, Module as ModuleAddr, Provider};
 use ashlar_diag::{Diag, Diags, Span};
+use ashlar_value::Dialect;
 
 use super::is_proxy;
 use crate::{Module, model::PassedProvider, tree::Tree};
@@ -90,7 +91,13 @@ fn collect<'t>(tree: &'t Tree, path: &ModuleAddr, module: &Module) -> BTreeMap<L
         && let Some(parent) = tree.members.get(&parent)
     {
         for passed in &call.providers {
-            let provider = parent.module.source_of(&passed.parent.local.name);
+            // If the caller also declares the child's name for the provider, Terraform checks that entry instead.
+            let child = &passed.child.local;
+            let is_shadowed = module.dialect == Dialect::Terraform
+                && child.alias.is_none()
+                && parent.module.required_providers.contains_key(&child.name);
+            let local = if is_shadowed { child } else { &passed.parent.local };
+            let provider = parent.module.source_of(&local.name);
             table.entry(passed.child.local.clone()).or_default().received = Some((passed, provider));
         }
     }
@@ -165,6 +172,9 @@ impl Binding<'_> {
             );
             match (&*expected.host, &*expected.namespace) {
                 (Provider::DEFAULT_HOST, "hashicorp") => Diag::warning(UNDEFINED, detail).at(child.span),
+                _ if !module.required_providers.contains_key(&local.name) => {
+                    Diag::warning(UNDEFINED, detail).at(child.span)
+                }
                 _ => Diag::error(UNDEFINED, detail).at(child.span),
             }
         });

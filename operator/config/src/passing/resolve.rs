@@ -3,15 +3,12 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use ashlar_addr::{LocalProvider, Module as ModuleAddr, Provider, ProviderConfig};
-use ashlar_diag::{Diag, Diags};
 use ashlar_syntax::Expr;
 
 use crate::tree::Tree;
 
-/// Finds the configuration that each resource and action uses; tells of those that are nowhere, unless there are other
-/// faults (`silent`).
-pub(crate) fn resolve(tree: &mut Tree, silent: bool) -> Diags {
-    let mut diags = Diags::new();
+/// Finds the configuration that each resource and action uses, or the address of the missing one.
+pub(crate) fn resolve(tree: &mut Tree) {
     let paths: Vec<ModuleAddr> = tree.members.keys().cloned().collect();
     for path in paths {
         let Some(member) = tree.members.get(&path) else {
@@ -34,19 +31,6 @@ pub(crate) fn resolve(tree: &mut Tree, silent: bool) -> Diags {
             .into_iter()
             .map(|local| (local.clone(), find(tree, &path, &local)))
             .collect();
-        if !silent {
-            for (resource, config) in &member.module.resources {
-                if let Some(Err(_)) = found.get(&config.local_provider) {
-                    let name = resource.within_config(path.clone()).to_string();
-                    diags.push(not_present(&name, &config.local_provider));
-                }
-            }
-            for (local, resource) in member.module.made_up().filter(|_| path.is_root()) {
-                if find(tree, &path, &local).is_err() {
-                    diags.push(not_present(&resource.to_string(), &local));
-                }
-            }
-        }
         let Some(member) = tree.members.get_mut(&path) else {
             continue;
         };
@@ -66,15 +50,6 @@ pub(crate) fn resolve(tree: &mut Tree, silent: bool) -> Diags {
             }
         }
     }
-    diags
-}
-
-fn not_present(name: &str, local: &LocalProvider) -> Diag {
-    let detail = format!(
-        "{name} uses the provider configuration {local}, which no provider block declares. Add the block, or change the \
-         provider argument."
-    );
-    Diag::error("Provider configuration not present", detail)
 }
 
 /// A configuration that a module means by a local name.
@@ -123,16 +98,9 @@ fn find(tree: &Tree, path: &ModuleAddr, local: &LocalProvider) -> Result<Found, 
             if let Some(expr) = &handed.parent.key {
                 key = Some((wanted.module.clone(), expr.clone()));
             }
-            let provider = module(&parent).map_or_else(
-                || Provider::implied(&given.name),
-                |parent| parent.source_of(&given.name),
-            );
-            wanted = ProviderConfig {
-                module: parent,
-                provider,
-                alias: given.alias.clone(),
-                key: ashlar_addr::InstanceKey::None,
-            };
+            // Only the alias selects the caller's configuration. The provider remains the one that the child expects.
+            wanted.module = parent;
+            wanted.alias.clone_from(&given.alias);
             continue;
         }
         if here.own_block(&wanted).is_some() {

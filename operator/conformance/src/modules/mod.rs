@@ -41,9 +41,6 @@ pub(crate) struct Args {
     jobs: usize,
 }
 
-/// Told by Terraform only once it has the schemas of providers.
-const WITH_SCHEMAS: &str = "error: Provider configuration not present";
-
 /// What came of one folder.
 struct Outcome {
     files: usize,
@@ -231,8 +228,7 @@ fn one(folder: &Path, terraform: Option<&Path>) -> anyhow::Result<Outcome> {
 }
 
 /// The diagnostics that only Terraform reports and those that only Ashlar reports, if there are any.
-fn difference(theirs: &BTreeSet<String>, mut ours: BTreeSet<String>) -> Option<(Vec<String>, Vec<String>)> {
-    ours.retain(|fact| !fact.starts_with(WITH_SCHEMAS) || theirs.contains(fact));
+fn difference(theirs: &BTreeSet<String>, ours: BTreeSet<String>) -> Option<(Vec<String>, Vec<String>)> {
     (*theirs != ours).then(|| {
         (
             theirs.difference(&ours).cloned().collect(),
@@ -286,17 +282,4 @@ fn gather(folder: &Path, found: &mut BTreeSet<PathBuf>) -> anyhow::Result<()> {
         }
     }
     Ok(())
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn only_the_error_that_needs_schemas_may_be_extra() {
-        let set = |fact: &str| BTreeSet::from([fact.to_owned()]);
-        assert!(difference(&BTreeSet::new(), set(WITH_SCHEMAS)).is_none());
-        assert!(difference(&BTreeSet::new(), set("error: Provider configuration is invalid")).is_some());
-        assert!(difference(&set(WITH_SCHEMAS), BTreeSet::new()).is_some());
-    }
 }

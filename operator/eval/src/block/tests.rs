@@ -159,10 +159,7 @@ fn dynamic_blocks_expand() {
         )],
     );
     let hidden = Value::object([("number", Value::number(1i64).with_marks(Marks::SENSITIVE))]);
-    check(
-        &dynamic("var.secret"),
-        &[("port", ports(vec![hidden.with_marks(Marks::SENSITIVE)]))],
-    );
+    check(&dynamic("var.secret"), &[("port", ports(vec![hidden]))]);
     check_faults(&dynamic("null"), &["Invalid dynamic for_each value @ null"]);
     check_faults(&dynamic("1"), &["Invalid dynamic for_each value @ 1"]);
     check(

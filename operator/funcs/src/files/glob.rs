@@ -32,7 +32,7 @@ enum Step<'a> {
     Select(Wildcard, usize),
 }
 
-/// Returns the existing paths that match a normalized pattern.
+/// Returns the paths that match a normalized pattern. They include broken links, unless the pattern ends with `**`.
 pub(super) fn matches(caps: &dyn Caps, pattern: &str) -> Result<Vec<String>, Fault> {
     let steps = compile(pattern)?;
     let root = if pattern.starts_with('/') { "/" } else { "." };
@@ -44,13 +44,22 @@ pub(super) fn matches(caps: &dyn Caps, pattern: &str) -> Result<Vec<String>, Fau
         };
     }
     let listed = matches!(steps.last(), Some(Step::Select(..)));
+    let keeps_broken_links = !pattern.ends_with("/**") && pattern != "**";
     let mut found = Vec::new();
     for path in paths {
-        if listed || permitted(caps.file_kind(&path))?.is_some() {
+        let exists = permitted(caps.file_kind(&path))?.is_some();
+        if exists || keeps_broken_links && (listed || is_listed(caps, &path)) {
             found.push(path);
         }
     }
     Ok(found)
+}
+
+/// Whether the parent directory has an entry for `path`, which is true of a broken link.
+fn is_listed(caps: &dyn Caps, path: &str) -> bool {
+    let name = path.rsplit('/').next().unwrap_or(path);
+    let entries = caps.list_dir(&path::join(path, "..")).unwrap_or_default();
+    entries.iter().any(|(entry, _)| entry == name)
 }
 
 fn compile(pattern: &str) -> Result<Vec<Step<'_>>, Fault> {

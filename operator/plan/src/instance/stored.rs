@@ -66,8 +66,10 @@ pub async fn read_stored(
             Document::Attributes => ("schema", schema.version),
             Document::Identity(schema) => ("identity", schema.version),
         };
+        let is_flat = object.is_flat && matches!(document, Document::Attributes);
         let json = match (version.cmp(&current), document) {
             (Ordering::Less, _) => Cow::Borrowed(json),
+            (Ordering::Equal, _) if is_flat => Cow::Borrowed(json),
             (Ordering::Equal, Document::Attributes) => declared_only(json, &schema.block.ty()),
             // Providers reject a request to upgrade an identity that is already current.
             (Ordering::Equal, Document::Identity(schema)) => {
@@ -80,6 +82,7 @@ pub async fn read_stored(
             kind: &address.resource.resource.kind,
             version,
             json: &json,
+            is_flat,
         };
         let answer = {
             let _permit = engine.permit().await;

@@ -55,6 +55,13 @@ impl<'p> Across<'p> {
     pub(super) async fn convert(&mut self, conversion: Conversion<'_>) -> Result<Arc<Object>, Diags> {
         let Conversion { from, to, object, .. } = conversion;
         let schema = conversion.target_schema(self.schemas)?;
+        if object.is_flat {
+            let detail = format!(
+                "{from} is stored in the format of Terraform 0.11, which providers cannot move to another \
+                 type. Apply once without the moved block to upgrade it."
+            );
+            return Err(ashlar_diag::Diag::error("Unsupported state for a move", detail).into());
+        }
         let request = MoveRequest {
             source_provider: &conversion.source.to_string(),
             source_kind: &from.resource.resource.kind,

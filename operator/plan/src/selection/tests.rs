@@ -181,6 +181,7 @@ fn state(objects: &[(&str, &[&str])]) -> State {
             dependencies: dependencies.iter().map(|text| text.parse().unwrap()).collect(),
             create_before_destroy: false,
             skip_destroy: false,
+            is_flat: false,
             identity: None,
         };
         let provider = "provider[\"terraform.io/builtin/terraform\"]".parse().unwrap();

@@ -219,6 +219,7 @@ fn state(attributes: &str, version: i64) -> State {
         dependencies: vec!["kiln_pot.b".parse().unwrap()].into(),
         create_before_destroy: false,
         skip_destroy: false,
+        is_flat: false,
         identity: None,
     };
     let mut state = State::default();

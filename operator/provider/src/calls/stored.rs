@@ -22,6 +22,13 @@ fn raw(json: &[u8]) -> RawState {
     }
 }
 
+fn flat(json: &[u8]) -> RawState {
+    RawState {
+        json: Vec::new(),
+        flatmap: serde_json::from_slice(json).unwrap_or_default(),
+    }
+}
+
 impl Plugin {
     pub(crate) async fn try_upgrade_state(
         &self,
@@ -32,7 +39,11 @@ impl Plugin {
         let request = tfplugin::upgrade_resource_state::Request {
             type_name: asked.kind.to_owned(),
             version: asked.version,
-            raw_state: Some(raw(asked.json)),
+            raw_state: Some(if asked.is_flat {
+                flat(asked.json)
+            } else {
+                raw(asked.json)
+            }),
         };
         let response = self.answer(CALL, self.client.upgrade_state(request).await)?;
         let mut diags = wire::diags(response.diagnostics);

@@ -132,6 +132,7 @@ async fn objects_come_by_id_by_identity_and_from_elsewhere() {
         assert_eq!(moved.private, b"p-moved");
         assert_eq!(moved.identity.unwrap().attr("name"), Some(text("a")));
         let request = UpgradeRequest {
+            is_flat: false,
             kind: THING,
             version: 0,
             json: STORED,
@@ -140,6 +141,7 @@ async fn objects_come_by_id_by_identity_and_from_elsewhere() {
         assert!(moved.state == Some(upgraded.clone()));
         assert_eq!(upgraded.attr("id"), Some(text("old")));
         let request = UpgradeRequest {
+            is_flat: false,
             kind: THING,
             version: 0,
             json: br#"{"name":"a"}"#,

@@ -68,6 +68,7 @@ pub(crate) async fn drive(call: &str, provider: &dyn Provider) -> Vec<ProviderDi
         }
         "UpgradeResourceState" => {
             let request = UpgradeRequest {
+                is_flat: false,
                 kind: THING,
                 version: 0,
                 json: STORED,
@@ -76,6 +77,7 @@ pub(crate) async fn drive(call: &str, provider: &dyn Provider) -> Vec<ProviderDi
         }
         "UpgradeResourceIdentity" => {
             let request = UpgradeRequest {
+                is_flat: false,
                 kind: THING,
                 version: 0,
                 json: br#"{"name":"a"}"#,

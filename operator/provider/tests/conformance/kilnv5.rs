@@ -115,6 +115,7 @@ async fn identities(provider: &dyn Provider) {
     }
     let json = json::encode(&named, &identity.ty()).unwrap();
     let request = UpgradeRequest {
+        is_flat: false,
         kind,
         version: identity.version,
         json: &json,
@@ -124,6 +125,7 @@ async fn identities(provider: &dyn Provider) {
 
 async fn older_and_other_types(provider: &dyn Provider) {
     let request = UpgradeRequest {
+        is_flat: false,
         kind: "kilnv5_tile",
         version: 0,
         json: br#"{"id":"tile-t-1","name":"t","dims":"3x4"}"#,

@@ -54,6 +54,7 @@ async fn life(source: &str, kind: &str, given: &[(&str, Value)], computed: &[&st
 
     let stored = json::encode(&found.state, &ty).unwrap();
     let request = UpgradeRequest {
+        is_flat: false,
         kind,
         version: resource.version,
         json: &stored,

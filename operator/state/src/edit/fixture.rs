@@ -26,6 +26,7 @@ pub(crate) fn state(addresses: &[&str]) -> State {
             dependencies: Default::default(),
             create_before_destroy: false,
             skip_destroy: false,
+            is_flat: false,
             identity: None,
         };
         state.set(&address, None, &provider, Some(object.into()));

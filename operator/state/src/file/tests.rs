@@ -88,7 +88,7 @@ fn which_of_a_repeated_provider_configuration_an_instance_has_is_kept_with_it() 
 }
 
 #[test]
-fn a_file_that_is_no_version_4_is_refused() {
+fn an_unsupported_format_is_rejected() {
     for text in [
         "",
         "{",
@@ -103,29 +103,14 @@ fn a_file_that_is_no_version_4_is_refused() {
         refuse(text, UNSUPPORTED, "");
     }
     refuse(
-        "{\"version\":3,\"terraform_version\":\"0.11.14\"}",
-        UNSUPPORTED,
-        "0.11.14",
-    );
-    refuse(
         "{\"version\":5,\"terraform_version\":\"9.0.0\"}",
         UNSUPPORTED,
         "9.0.0",
-    );
-    refuse(
-        &format!(
-            "{{\"version\":4,\"x\":{}1{}}}",
-            "[".repeat(100_000),
-            "]".repeat(100_000)
-        ),
-        INVALID,
-        "lineage",
     );
 }
 
 #[test]
 fn what_is_damaged_inside_is_refused() {
-    refuse("{\"version\":4,\"serial\":1}", INVALID, "lineage");
     refuse(
         "{\"version\":4,\"serial\":-1,\"lineage\":\"l\"}",
         INVALID,
@@ -158,11 +143,6 @@ fn what_is_damaged_inside_is_refused() {
         &with_instances("{\"private\":\"*\"}"),
         "Invalid resource instance metadata in state",
         "base64",
-    );
-    refuse(
-        &with_instances("{\"attributes_flat\":{}}"),
-        "Invalid resource instance metadata in state",
-        "0.11",
     );
     refuse(
         &with_instances("{\"dependencies\":[\"x\"]}"),
@@ -232,4 +212,36 @@ fn modules_are_sorted_by_their_printed_address() {
             "\"module\": \"module.a[2]\","
         ]
     );
+}
+
+/// Each `NAME.upgraded.json` is the output of `terraform state pull` for `NAME.json`.
+#[test]
+fn old_states_are_upgraded_as_in_terraform() {
+    macro_rules! recorded {
+        ($($name:literal),*) => {[$((
+            include_str!(concat!("../../../../tests/oracle/states/", $name, ".json")),
+            include_str!(concat!("../../../../tests/oracle/states/", $name, ".upgraded.json")),
+        )),*]};
+    }
+    for (old, upgraded) in recorded!("v1", "v2", "v3", "v4") {
+        let state = read(old.as_bytes()).unwrap();
+        let mut expected = check(upgraded);
+        expected.lineage.clone_from(&state.lineage);
+        expected.serial = state.serial;
+        let text = |state| String::from_utf8(write(state, "").unwrap()).unwrap();
+        assert_eq!(text(&state), text(&expected));
+    }
+}
+
+#[test]
+fn a_missing_lineage_is_derived_from_the_content() {
+    let lineage = |text: &str| read(text.as_bytes()).unwrap().lineage;
+    let deep = format!(
+        "{{\"version\":4,\"x\":{}1{}}}",
+        "[".repeat(100_000),
+        "]".repeat(100_000)
+    );
+    assert_eq!(lineage(&deep).len(), 36);
+    assert_eq!(lineage(&deep), lineage(&deep));
+    assert_ne!(lineage(&deep), lineage("{\"version\":4}"));
 }

@@ -31,6 +31,7 @@ fn object(id: &str) -> Object {
         dependencies: Arc::default(),
         create_before_destroy: false,
         skip_destroy: false,
+        is_flat: false,
         identity: None,
     }
 }

@@ -32,6 +32,7 @@ fn outcome(address: &str) -> Record {
         dependencies: Arc::default(),
         create_before_destroy: false,
         skip_destroy: false,
+        is_flat: false,
         identity: None,
     };
     let provider = "provider[\"h.example/n/t\"]".parse().unwrap();

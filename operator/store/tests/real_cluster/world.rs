@@ -174,6 +174,7 @@ pub(crate) fn object(attributes: Vec<u8>) -> Object {
         dependencies: Arc::default(),
         create_before_destroy: false,
         skip_destroy: false,
+        is_flat: false,
         identity: None,
     }
 }

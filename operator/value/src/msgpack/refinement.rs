@@ -19,6 +19,8 @@ pub(super) fn read(payload: &[u8], ty: &Type) -> Result<(Value, u64), WireError>
         return Ok((Value::dynamic(), 0));
     }
     let mut known = Refinement::default();
+    // `known` omits an infinite bound that excludes nothing, but that bound can still contradict the other one.
+    let mut written = Refinement::default();
     let mut is_null = false;
     for _ in 0..count {
         let facts = match i64::try_from(decoder.integer()?).unwrap_or(0) {
@@ -65,7 +67,11 @@ pub(super) fn read(payload: &[u8], ty: &Type) -> Result<(Value, u64), WireError>
                 continue;
             }
         };
-        ops::narrow(ty, &mut known, &facts).map_err(|error| decoder.fail(error.message()))?;
+        written.min = facts.min.clone().or(written.min);
+        written.max = facts.max.clone().or(written.max);
+        ops::check_bounds(&written)
+            .and_then(|()| ops::narrow(ty, &mut known, &facts))
+            .map_err(|error| decoder.fail(error.message()))?;
     }
     if is_null {
         if known.not_null {

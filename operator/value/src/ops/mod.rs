@@ -24,7 +24,7 @@ pub use equal::{conforms, equal, not_equal};
 pub use logic::{and, not, or};
 pub use prefix::safe_prefix;
 pub(crate) use prefix::shorten_prefix;
-pub(crate) use refine::{narrow, settle};
+pub(crate) use refine::{check_bounds, narrow, settle};
 pub use refine::{range, refine, refine_not_null, unknown_refined};
 pub(crate) use set_order::set_elements;
 

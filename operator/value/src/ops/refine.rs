@@ -114,7 +114,7 @@ fn narrow_max(known: &mut Refinement, bound: &Bound) {
 }
 
 /// As in cty 1.18, equal bounds are refused only if exactly one of them is inclusive.
-fn check_bounds(known: &Refinement) -> Result<(), OpError> {
+pub(crate) fn check_bounds(known: &Refinement) -> Result<(), OpError> {
     let (Some(min), Some(max)) = (&known.min, &known.max) else {
         return Ok(());
     };

@@ -165,6 +165,7 @@ fn outcome(address: &str, id: u64) -> Record {
         dependencies: Arc::default(),
         create_before_destroy: false,
         skip_destroy: false,
+        is_flat: false,
         identity: None,
     };
     let provider = r#"provider["h.example/n/t"]"#.parse().unwrap();

@@ -1,0 +1,106 @@
+//! Old and incomplete states, broken links and numbers out of range, compared with Terraform where it accepts them.
+
+#![allow(clippy::unwrap_used)]
+
+#[path = "setup/project.rs"]
+mod project;
+
+use project::Project;
+
+const CONFIG: &str = r#"
+terraform {
+  required_providers {
+    kilnv5 = { source = "forge.test/studio/kilnv5" }
+  }
+}
+resource "kilnv5_pot" "a" {
+  name  = "a"
+  parts = ["x"]
+  tags  = { "k.1" = "v" }
+}
+"#;
+
+const VERSION_3: &str = r#"{"version": 3, "serial": 1, "modules": [{
+  "path": ["root"],
+  "outputs": {"o": {"type": "list", "value": ["old"]}},
+  "resources": {"kilnv5_pot.a": {"provider": "provider.kilnv5", "primary": {"id": "pot-a-1", "attributes": {
+    "name": "a", "size": "10", "parts.#": "1", "parts.0": "x", "tags.%": "1", "tags.k.1": "v"
+  }}}}
+}]}"#;
+
+#[test]
+fn a_version_3_state_is_planned_once_its_provider_is_replaced() {
+    let project = Project::new(&[("main.tf", CONFIG), ("old.json", VERSION_3)]);
+    let run = |script: &str| project.run(&format!("export KILN_DIR=$HOME; {script}"));
+    run("terraform init; terraform apply -auto-approve; cp old.json terraform.tfstate");
+    assert_eq!(run("ashlar state list"), "kilnv5_pot.a");
+    let error = project.fail("ashlar plan");
+    assert!(error.contains("Invalid legacy provider address"), "{error}");
+
+    run("$ASHLAR state replace-provider -auto-approve -- -/kilnv5 forge.test/studio/kilnv5");
+    run("grep attributes_flat terraform.tfstate");
+    let shown = run("ashlar state show kilnv5_pot.a");
+    assert!(
+        shown.contains("size = 10") && shown.contains(r#""k.1" = "v""#),
+        "{shown}"
+    );
+    for tool in ["terraform", "ashlar"] {
+        let plan = run(&format!("{tool} plan"));
+        assert!(!plan.contains("kilnv5_pot.a will"), "{plan}");
+    }
+    run("ashlar apply -auto-approve; terraform plan -detailed-exitcode");
+    project.fail("grep attributes_flat terraform.tfstate");
+}
+
+#[test]
+fn the_outputs_of_a_version_3_state_can_be_read_remotely() {
+    let config = r#"
+        data "terraform_remote_state" "a" {
+          backend = "local"
+          config  = { path = "old.json" }
+        }
+        output "o" { value = data.terraform_remote_state.a.outputs.o[0] }
+    "#;
+    let plan = Project::new(&[("main.tf", config), ("old.json", VERSION_3)]).run("ashlar plan");
+    assert!(plan.contains(r#"o = "old""#), "{plan}");
+}
+
+#[test]
+fn state_list_accepts_a_minimal_state_but_not_an_empty_file() {
+    for tool in ["terraform", "ashlar"] {
+        let command = format!("{tool} state list");
+        Project::new(&[("terraform.tfstate", r#"{"version":4}"#)]).run(&command);
+        Project::new(&[("terraform.tfstate", "")]).fail(&command);
+    }
+}
+
+#[test]
+fn fileset_fails_if_a_broken_link_matches() {
+    for (pattern, succeeds) in [
+        ("*", false),
+        ("**/*", false),
+        ("b.lnk", false),
+        ("**", true),
+        ("*.txt", true),
+    ] {
+        let config = format!("output \"o\" {{ value = fileset(\"d\", {pattern:?}) }}");
+        let project = Project::new(&[("main.tf", &config), ("d/a.txt", "")]);
+        project.run("ln -s missing d/b.lnk");
+        for command in ["terraform plan", "ashlar plan"] {
+            let (output, expected) = match succeeds {
+                true => (project.run(command), "a.txt"),
+                false => (project.fail(command), "d/b.lnk"),
+            };
+            assert!(output.contains(expected), "{output}");
+        }
+    }
+}
+
+#[test]
+fn a_number_out_of_range_is_an_error() {
+    for value in ["\"n${1e999999999}\"", "try(1e-999999999, 0)", "[1][1e100000]"] {
+        let config = format!("output \"o\" {{ value = {value} }}");
+        let error = Project::new(&[("main.tf", &config)]).fail("ashlar plan");
+        assert!(error.contains("Invalid number literal"), "{error}");
+    }
+}

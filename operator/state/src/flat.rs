@@ -1,0 +1,85 @@
+//! Flat attributes, the encoding of objects before Terraform 0.12.
+//!
+//! Every primitive value is a string under a dotted key such as `rule.0.port`. The keys `#` and `%` hold the length of a
+//! list or set and of a map. Providers upgrade such objects during planning; this module decodes them for display.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use ashlar_value::Type;
+use serde_json::Value as Json;
+
+type Attributes = BTreeMap<String, String>;
+
+/// The remainder of each key that starts with `prefix`, except for lengths directly under it.
+pub(crate) fn members<'a>(attributes: &'a Attributes, prefix: &str) -> Vec<&'a str> {
+    let keys = attributes
+        .range(prefix.to_owned()..)
+        .map_while(|(key, _)| key.strip_prefix(prefix));
+    keys.filter(|rest| !matches!(*rest, "#" | "%")).collect()
+}
+
+/// Returns the object as nested JSON. Numbers and bools remain strings, which the JSON decoder converts.
+pub(crate) fn nested(flat: &[u8], ty: &Type) -> Vec<u8> {
+    let attributes = serde_json::from_slice(flat).unwrap_or_default();
+    value(&attributes, "", ty).to_string().into_bytes()
+}
+
+/// `prefix` is the key of the value followed by a dot, or empty for the whole object.
+fn value(attributes: &Attributes, prefix: &str, ty: &Type) -> Json {
+    let member = |name: &str, ty: &Type| value(attributes, &format!("{prefix}{name}."), ty);
+    let has = |length: char| attributes.contains_key(&format!("{prefix}{length}"));
+    let names = |whole: bool| -> BTreeSet<&str> {
+        let name = |rest| {
+            if whole {
+                rest
+            } else {
+                str::split(rest, '.').next().unwrap_or(rest)
+            }
+        };
+        members(attributes, prefix).into_iter().map(name).collect()
+    };
+    match ty {
+        Type::Object(object) => {
+            let fields = object.attrs().iter();
+            fields
+                .map(|field| (field.name.to_string(), member(&field.name, &field.ty)))
+                .collect()
+        }
+        Type::Map(element) if has('%') => {
+            // The key of a primitive element can contain dots.
+            let names = names(element.is_primitive()).into_iter();
+            names.map(|name| (name, member(name, element))).collect()
+        }
+        Type::List(element) | Type::Set(element) if has('#') => {
+            let mut indexes = Vec::from_iter(names(false));
+            indexes.sort_by_key(|index| index.len());
+            indexes.into_iter().map(|index| member(index, element)).collect()
+        }
+        _ if ty.is_primitive() => attributes
+            .get(prefix.strip_suffix('.').unwrap_or(prefix))
+            .cloned()
+            .into(),
+        _ => Json::Null,
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use serde_json::json;
+
+    #[test]
+    fn keys_are_nested_by_type() {
+        let ty = Type::object([
+            ("absent", Type::list(Type::String)),
+            ("rules", Type::list(Type::object([("port", Type::Number)]))),
+            ("tags", Type::map(Type::String)),
+        ]);
+        let flat = json!({"rules.#": "2", "rules.2.port": "1", "rules.10.port": "2", "tags.%": "1", "tags.a.b": "c"});
+        let got: Json = serde_json::from_slice(&nested(flat.to_string().as_bytes(), &ty)).unwrap();
+        assert_eq!(
+            got,
+            json!({"absent": null, "rules": [{"port": "1"}, {"port": "2"}], "tags": {"a.b": "c"}})
+        );
+    }
+}

@@ -1,0 +1,5 @@
+terraform {
+  required_providers {
+    nope = { source = "terraform.io/builtin/nope" }
+  }
+}

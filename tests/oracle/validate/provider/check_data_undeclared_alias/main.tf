@@ -1,0 +1,15 @@
+terraform {
+  required_providers {
+    kiln = { source = "forge.test/studio/kiln" }
+  }
+}
+check "a" {
+  data "kiln_pot" "a" {
+    name = "a"
+    provider = kiln.b
+  }
+  assert {
+    condition     = data.kiln_pot.a.id != ""
+    error_message = "No."
+  }
+}

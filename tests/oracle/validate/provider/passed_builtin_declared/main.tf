@@ -1,0 +1,9 @@
+terraform {
+  required_providers {
+    terraform = { source = "terraform.io/builtin/terraform" }
+  }
+}
+module "m" {
+  source    = "./m"
+  providers = { terraform = terraform }
+}

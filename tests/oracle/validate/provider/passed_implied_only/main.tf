@@ -1,0 +1,6 @@
+resource "random_pet" "a" {
+}
+module "m" {
+  source    = "./m"
+  providers = { random = random }
+}

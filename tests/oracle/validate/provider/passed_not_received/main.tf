@@ -1,0 +1,8 @@
+terraform {
+  required_providers {
+    kiln = { source = "forge.test/studio/kiln" }
+  }
+}
+module "m" {
+  source = "./m"
+}

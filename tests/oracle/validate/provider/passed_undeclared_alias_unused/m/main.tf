@@ -1,0 +1,5 @@
+terraform {
+  required_providers {
+    kiln = { source = "forge.test/studio/kiln" }
+  }
+}

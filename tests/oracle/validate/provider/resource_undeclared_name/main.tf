@@ -1,0 +1,9 @@
+terraform {
+  required_providers {
+    kiln = { source = "forge.test/studio/kiln" }
+  }
+}
+resource "kiln_pot" "a" {
+  provider = random
+  name     = "a"
+}
