@@ -21,9 +21,15 @@ fn attributes(random: &mut Random) -> Arc<[u8]> {
 }
 
 fn object(random: &mut Random) -> Arc<Object> {
+    let is_flat = random.below(8) == 0;
     Arc::new(Object {
         schema_version: random.natural(),
-        attributes: attributes(random),
+        attributes: if is_flat {
+            Arc::from(*br#"{"id":"a","tags.%":"0"}"#)
+        } else {
+            attributes(random)
+        },
+        is_flat,
         sensitive: random.up_to(2, path),
         private: random.bytes(),
         status: random.pick(&[Status::Ready, Status::Tainted]),

@@ -107,11 +107,15 @@ steps:
       {
         "terraform": {"required_providers": {"kiln": {"source": "forge.test/studio/kiln"}}},
         "provider": {"kiln": {"alias": "south", "region": "south"}},
+        "resource": {
+          "kiln_brick": {
+            "a": {"provider": "kiln.south", "name": "y"},
+            "b": {"provider": "kiln.south", "name": "x", "site": "north"}
+          }
+        },
         "import": [
           {"to": "kiln_brick.a", "identity": {"name": "y"}, "provider": "kiln.south"},
           {"to": "kiln_brick.b", "identity": {"name": "x", "site": "north"}, "provider": "kiln.south"}
         ]
       }
-  options:
-    generate_config_out: generated.tf
   action: plan

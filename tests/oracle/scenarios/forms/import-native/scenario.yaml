@@ -169,6 +169,15 @@ steps:
         alias = "south"
         region = "south"
       }
+      resource "kiln_brick" "a" {
+        provider = kiln.south
+        name = "y"
+      }
+      resource "kiln_brick" "b" {
+        provider = kiln.south
+        name = "x"
+        site = "north"
+      }
       import {
         to = kiln_brick.a
         identity = { name = "y" }
@@ -179,6 +188,4 @@ steps:
         identity = { name = "x", site = "north" }
         provider = "kiln.south"
       }
-  options:
-    generate_config_out: generated.tf
   action: plan
