@@ -104,3 +104,25 @@ fn a_number_out_of_range_is_an_error() {
         assert!(error.contains("Invalid number literal"), "{error}");
     }
 }
+
+#[test]
+fn nested_blocks_mask_what_they_take_from_a_sensitive_for_each() {
+    let stand = r#"
+resource "kilnv5_stand" "s" {
+  name = "s"
+  dynamic "bar" {
+    for_each = sensitive(["secret"])
+    content {
+      slot { key = bar.value }
+      hook { key = "constant" }
+    }
+  }
+}"#;
+    let project = Project::new(&[("main.tf", &format!("{CONFIG}{stand}"))]);
+    let plan =
+        project.run("export KILN_DIR=$HOME; ashlar plan -out=saved >/dev/null; ashlar show -json saved");
+    let plan: serde_json::Value = serde_json::from_str(plan.lines().last().unwrap()).unwrap();
+    let marks = &plan["resource_changes"][1]["change"]["after_sensitive"]["bar"][0];
+    assert_eq!(marks["slot"][0]["key"], true, "{marks}");
+    assert_ne!(marks["hook"], true, "{marks}");
+}

@@ -193,6 +193,10 @@ impl<'e> Decoder<'e> {
         diags: &mut Diags,
     ) -> BTreeMap<Arc<str>, Vec<Child<'b>>> {
         let mut children: BTreeMap<Arc<str>, Vec<Child<'b>>> = BTreeMap::new();
+        if content.blocks.is_empty() {
+            return children;
+        }
+        let source = &self.for_nested_blocks(source);
         for item in &content.blocks {
             let into = children.entry(item.kind().name.clone()).or_default();
             match item {
@@ -203,6 +207,19 @@ impl<'e> Decoder<'e> {
             }
         }
         children
+    }
+
+    /// Marks the iterator of a generated block that is not marked as a whole. Terraform does not, and so reveals the elements
+    /// of a sensitive `for_each` that nested blocks use.
+    fn for_nested_blocks<'b>(&self, source: &Source<'b>) -> Source<'b> {
+        let mut locals = source.locals.clone();
+        if let Some((_, iterator)) = locals.last_mut()
+            && !source.marks.is_empty()
+            && !self.marks_whole_blocks()
+        {
+            *iterator = iterator.clone().with_marks(source.marks);
+        }
+        Source { locals, ..*source }
     }
 
     fn expand<'b>(&self, spec: &Spec<'b>, source: &Source<'_>, into: &mut Vec<Child<'b>>, diags: &mut Diags) {

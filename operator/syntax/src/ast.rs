@@ -112,7 +112,7 @@ impl Block {
 }
 
 /// An expression with its place.
-#[derive(Clone, Debug)]
+#[derive(Debug)]
 pub struct Expr {
     /// What it is.
     pub kind: ExprKind,
@@ -170,9 +170,9 @@ pub enum ExprKind {
         /// The operator.
         op: BinaryOp,
         /// Left operand.
-        left: crate::Operand,
+        left: Box<Expr>,
         /// Right operand.
-        right: crate::Operand,
+        right: Box<Expr>,
     },
     /// `-operand` or `!operand` (UnaryOpExpr).
     Unary {
@@ -365,6 +365,29 @@ pub enum UnaryOp {
     Negate,
     /// `!`
     Not,
+}
+
+/// Follows a chain of binary operators in a loop, because its tree is as deep as the chain is long.
+impl Clone for Expr {
+    fn clone(&self) -> Self {
+        let (mut first, mut links) = (self, Vec::new());
+        while let ExprKind::Binary { op, left, right } = &first.kind {
+            links.push((*op, right.clone(), first.span));
+            first = left;
+        }
+        let first = Self {
+            kind: first.kind.clone(),
+            span: first.span,
+        };
+        links.into_iter().rfold(first, |left, (op, right, span)| Self {
+            kind: ExprKind::Binary {
+                op,
+                left: Box::new(left),
+                right,
+            },
+            span,
+        })
+    }
 }
 
 impl Expr {

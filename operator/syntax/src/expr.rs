@@ -10,7 +10,7 @@ use crate::{
     ast::{BinaryOp, Expr, ExprKind, Literal, Traversal, UnaryOp},
     expect::Message,
     literal,
-    parser::{Newlines, Parser, broken},
+    parser::{Newlines, Parser, UNITS_PER_LEVEL, broken},
     token::Kind,
 };
 
@@ -165,8 +165,8 @@ impl Parser<'_> {
         self.leave(1);
         let extends_chain =
             matches!(&pending, Pending::Infix(left, ..) if matches!(left.kind, ExprKind::Binary { .. }));
-        // The height of a chain already includes its operators, so `node` must not count this one again.
-        self.merge(height.saturating_sub(u32::from(extends_chain)));
+        // `node` adds a whole level, but a further operator in a chain counts as only one unit.
+        self.merge(height.saturating_sub(if extends_chain { UNITS_PER_LEVEL - 1 } else { 0 }));
         let end = operand.span;
         let operand = Box::new(operand);
         let (start, kind) = match pending {
@@ -192,8 +192,8 @@ impl Parser<'_> {
                 left.span,
                 ExprKind::Binary {
                     op,
-                    left: left.into(),
-                    right: operand.into(),
+                    left,
+                    right: operand,
                 },
             ),
             Pending::Else(condition, yes) => (

@@ -109,13 +109,19 @@ fn deeper_nesting_is_one_error() {
 }
 
 #[test]
-fn operator_chains_are_not_nesting() {
+fn operator_chains_can_be_much_longer_than_the_nesting_limit() {
     for link in ["a || ", "1 * 2 - ", "-(a + b) == "] {
+        let chain = |length| format!("a = {}b\n", link.repeat(length));
         let mut sources = Sources::new();
-        let text = format!("a = {}b\n", link.repeat(30_000));
-        let file = sources.add("case.tf", text.clone());
+        let file = sources.add("case.tf", chain(12_000));
         drop(parse_file(&sources, file).0.clone());
-        assert!(read(text).is_empty(), "{link}");
+        assert!(read(chain(12_000)).is_empty(), "{link}");
+        assert!(
+            read(chain(100_000))
+                .iter()
+                .any(|diag| &*diag.summary == "Excessive nesting"),
+            "{link}"
+        );
     }
 }
 

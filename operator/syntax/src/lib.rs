@@ -28,7 +28,6 @@ mod ident;
 mod json;
 mod lexer;
 mod literal;
-mod operand;
 mod overlay;
 mod parser;
 mod postfix;
@@ -46,7 +45,6 @@ pub use ast::{
 pub use enclosing::enclosing_block;
 pub use ident::is_identifier;
 pub use json::{JsonItem, JsonObject, JsonString, Reading, Unread, Wanted};
-pub use operand::Operand;
 pub use unfinished::is_unfinished;
 
 use ashlar_diag::{Diags, FileId, Source, Sources};

@@ -13,10 +13,13 @@ use crate::{
     token::{self, Kind, Token},
 };
 
-/// How deep constructs may nest, and how high the tree of an expression may be (a chain of binary operators is
-/// one level). Bounds the stack that reading, walking and dropping a tree need: reading takes less than 1.5 MiB in a build
+/// How deep constructs may nest, and how high the tree of an expression may be (see
+/// [`UNITS_PER_LEVEL`]). Bounds the stack that reading, walking and dropping a tree need: reading takes less than 1.5 MiB in a build
 /// without optimisation.
 pub(crate) const DEPTH_LIMIT: u32 = 400;
+
+/// Heights are measured in units. An operator that extends a chain adds one unit, because only dropping a chain recurses.
+pub(crate) const UNITS_PER_LEVEL: u32 = 32;
 
 /// Where a text stands in its file.
 #[derive(Clone, Copy)]
@@ -391,8 +394,8 @@ impl<'t> Parser<'t> {
 
     /// A node was put on top of what was measured.
     pub(crate) fn grow(&mut self, by: u32) {
-        self.height = self.height.saturating_add(by);
-        if self.height > DEPTH_LIMIT {
+        self.height = self.height.saturating_add(by.saturating_mul(UNITS_PER_LEVEL));
+        if self.height > DEPTH_LIMIT * UNITS_PER_LEVEL {
             self.halt();
         }
     }
@@ -410,7 +413,8 @@ impl<'t> Parser<'t> {
         if !self.halted {
             let at = self.next_span();
             let detail = format!(
-                "Nesting is limited to {DEPTH_LIMIT} levels. Move parts of this expression into local values."
+                "Nesting is limited to {DEPTH_LIMIT} levels, and {UNITS_PER_LEVEL} chained operators count as one level. Move \
+                 parts of this expression into local values."
             );
             self.error(at, None, "Excessive nesting", detail);
         }

@@ -12,7 +12,7 @@ use super::shared::{Backends, Language, Place};
 pub(crate) enum StateCommand {
     /// Print the state file, including sensitive values, to standard output.
     ///
-    /// The output uses state format version 4 and includes changes recovered from the journal of an interrupted run.
+    /// The output includes changes recovered from the journal of an interrupted run.
     /// A state that is split across several Secrets is printed as one file.
     Pull(StatePlace),
     /// List the resource instances in the state.
@@ -90,7 +90,7 @@ pub(crate) struct PushArgs {
     /// different content. Resources that are missing from FILE are no longer managed.
     #[arg(long)]
     pub(crate) force: bool,
-    /// State file in format version 4, or `-` for standard input.
+    /// State file, or `-` for standard input.
     pub(crate) file: PathBuf,
 }
 

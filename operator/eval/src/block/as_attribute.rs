@@ -25,18 +25,9 @@ impl Decoder<'_> {
         };
         let items: Vec<Value> = blocks
             .iter()
-            .map(|block| self.element(block, &inner, diags))
+            .map(|block| self.body(&block.source, &inner, diags))
             .collect();
         let items = Value::list(inner.ty(), items);
         convert(&items, &attribute.ty()).unwrap_or_else(|_| Value::unknown(attribute.ty()))
-    }
-
-    /// A sensitive `for_each` marks the fields that are set, not the whole element. The state records these paths.
-    fn element(&self, block: &Child<'_>, schema: &schema::Block, diags: &mut Diags) -> Value {
-        let mut fields = self.fields(&block.source, schema, diags);
-        for value in fields.values_mut().filter(|value| !value.is_null()) {
-            *value = value.clone().with_marks(block.source.marks);
-        }
-        Value::object_of(fields)
     }
 }
