@@ -10,7 +10,10 @@ use ashlar_xtask::{
 };
 
 const MODULE: &str = r#"
-variable "size" { default = 1 }
+variable "size" {
+  type    = number
+  default = 1
+}
 variable "token" {
   default   = "first-secret"
   sensitive = true

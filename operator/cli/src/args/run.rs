@@ -127,7 +127,7 @@ pub(crate) struct PlanArgs {
     pub(crate) detailed_exitcode: bool,
     /// Compare the plan with this output of `terraform show -json`, masking sensitive values. Exit with status 0 if the
     /// changes are the same, 1 for errors and 2 if they differ.
-    #[arg(long, value_name = "FILE", conflicts_with = "detailed_exitcode")]
+    #[arg(long, value_name = "FILE", conflicts_with_all = ["detailed_exitcode", "refresh_only"])]
     pub(crate) compare: Option<PathBuf>,
     /// Save the plan for `ashlar apply FILE` or `ashlar show FILE`. The file contains unencrypted sensitive values.
     #[arg(long, value_name = "FILE")]

@@ -9,10 +9,12 @@ use std::{
 };
 
 use anyhow::{Context, Result, ensure};
+use ashlar_plan::show::compare_values;
+use serde_json::Value as Json;
 
 use super::{
     differences,
-    engines::{Engine, Engines, Failure, Site},
+    engines::{Engine, Engines, Failure, Planned, Site},
     is_replacement, judge,
 };
 use crate::{
@@ -91,10 +93,11 @@ fn compare(id: &str, site: Site<'_>, applies: bool) -> Result<Verdict> {
     if let Err(error) = site.init()? {
         return Ok(Ok(inconclusive(id, "init", &error)));
     }
-    let mut used = match compare_plans(id, site)? {
+    let mut used = match compare_plans(id, site, &site.plan(Engine::Terraform, &[])?)? {
         Ok(used) if applies && !used.contains(&Exception::NoReferenceResult) => used,
         verdict => return Ok(verdict),
     };
+    let mut outcomes = Vec::new();
     for engine in [Engine::Terraform, Engine::Ashlar] {
         let moto = site.engines.start_moto()?;
         let site = Site {
@@ -109,7 +112,8 @@ fn compare(id: &str, site: Site<'_>, applies: bool) -> Result<Verdict> {
             }
             (_, Ok(_)) => {}
         }
-        match compare_plans(id, site)? {
+        let terraform = site.plan(Engine::Terraform, &[])?;
+        match compare_plans(id, site, &terraform)? {
             Ok(more) => used.extend(more),
             Err(miss) => {
                 return Ok(Err(Miss::new(
@@ -118,16 +122,30 @@ fn compare(id: &str, site: Site<'_>, applies: bool) -> Result<Verdict> {
                 )));
             }
         }
+        outcomes.push(actions(&terraform));
         fs::remove_file(site.directory.join(STATE_FILE))?;
     }
-    Ok(Ok(used))
+    // After a wrong apply, both engines would plan the same repair.
+    let found = compare_values(
+        "Terraform's plan after each engine's apply",
+        &outcomes[0],
+        &outcomes[1],
+    );
+    Ok(judge(&found, &[], false).map(|_| used))
 }
 
-fn compare_plans(id: &str, site: Site<'_>) -> Result<Verdict> {
-    let (terraform, ashlar) = (
-        site.plan(Engine::Terraform, &[])?,
-        site.plan(Engine::Ashlar, &[])?,
-    );
+fn resource_changes(planned: &Planned) -> impl Iterator<Item = &Json> {
+    planned.plan["resource_changes"].as_array().into_iter().flatten()
+}
+
+/// The planned actions by address.
+fn actions(planned: &Planned) -> Json {
+    let entry = |change: &Json| (change["address"].to_string(), change["change"]["actions"].clone());
+    Json::Object(resource_changes(planned).map(entry).collect())
+}
+
+fn compare_plans(id: &str, site: Site<'_>, terraform: &Planned) -> Result<Verdict> {
+    let ashlar = site.plan(Engine::Ashlar, &[])?;
     match (&terraform.error, &ashlar.error) {
         (None, None) => {}
         // The engines can stop at different errors, but must have one in common. A timeout has none.
@@ -136,22 +154,23 @@ fn compare_plans(id: &str, site: Site<'_>) -> Result<Verdict> {
         {
             return Ok(Ok(inconclusive(id, "plan", error)));
         }
-        (Some(error), Some(other)) => return Ok(Err(Miss::new(error.to_string(), other.to_string()))),
-        (Some(error), None) => return Ok(Err(Miss::new(error.to_string(), "a plan"))),
+        (Some(error), Some(other)) => {
+            return Ok(Err(Miss::new(
+                format!("as in Terraform: {error}"),
+                other.to_string(),
+            )));
+        }
+        (Some(error), None) => return Ok(Err(Miss::new(format!("as in Terraform: {error}"), "a plan"))),
         (None, Some(error)) => return Ok(Err(Miss::new("a plan", error.to_string()))),
     }
-    let found = differences(&terraform, &ashlar);
-    let replaces = terraform.plan["resource_changes"]
-        .as_array()
-        .into_iter()
-        .flatten()
-        .any(is_replacement);
+    let found = differences(terraform, &ashlar);
+    let replaces = resource_changes(terraform).any(is_replacement);
     if let Ok(used) = judge(&found, &[], replaces) {
         return Ok(Ok(used));
     }
     let again = site.plan(Engine::Terraform, &[])?;
     let unstable = if again.error.is_none() {
-        differences(&terraform, &again)
+        differences(terraform, &again)
     } else {
         Vec::new()
     };
@@ -170,7 +189,17 @@ fn copy_all(args: &Args, scratch: &Path) -> Result<Vec<(String, PathBuf)>> {
     let (mut roots, mut copies) = (BTreeMap::new(), Vec::new());
     for name in &args.directories {
         let directory = resolve(name)?;
-        ensure!(directory.is_dir(), "{} is not a directory", name.display());
+        let mut files = fs::read_dir(&directory).into_iter().flatten().flatten();
+        let is_configuration = |file: fs::DirEntry| {
+            [".tf", ".tf.json"]
+                .iter()
+                .any(|suffix| file.file_name().to_string_lossy().ends_with(suffix))
+        };
+        ensure!(
+            files.any(is_configuration),
+            "{} is not a directory with .tf or .tf.json files",
+            name.display()
+        );
         let work_tree = directory
             .ancestors()
             .find(|ancestor| ancestor.join(".git").exists());

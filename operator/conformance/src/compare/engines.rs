@@ -212,7 +212,7 @@ fn finish(command: &mut Command) -> Result<Result<String, Failure>> {
     let output = command
         .output()
         .context("failed to run an engine with `timeout`")?;
-    let errors = String::from_utf8_lossy(&output.stderr);
+    let errors = String::from_utf8_lossy(&output.stderr).replace(['╷', '│', '╵'], "");
     let first = errors
         .find("Error: ")
         .and_then(|start| errors.get(start..))
@@ -222,7 +222,9 @@ fn finish(command: &mut Command) -> Result<Result<String, Failure>> {
         Some(TIMED_OUT) => "timed out".to_owned(),
         _ => format!("{:.500}", first.replace(char::is_control, " ")),
     };
-    let summaries = errors.lines().filter_map(|line| line.strip_prefix("Error: "));
+    let summaries = errors
+        .lines()
+        .filter_map(|line| line.trim_start().strip_prefix("Error: "));
     Ok(Err(Failure {
         summaries: summaries.map(str::to_owned).collect(),
         excerpt,

@@ -10,7 +10,7 @@ use std::{
 };
 
 use anyhow::{Context, Result, bail};
-use ashlar_plan::show::Difference;
+use ashlar_plan::show::{Difference, compare_values};
 use serde_json::{Value as Json, json};
 
 use super::{
@@ -168,7 +168,22 @@ fn compare_batch(
         if ashlar.plan["resource_changes"].is_null() {
             bail!("Ashlar rejected the batch of {}: {:?}", cases[0].id, ashlar.error);
         }
-        let found = differences(&terraform, &ashlar);
+        let mut found = differences(&terraform, &ashlar);
+        // The comparison of plans does not distinguish an unchanged resource from one that failed.
+        for case in cases {
+            let outcomes = [&terraform, &ashlar].map(|planned| {
+                if case.change(planned).is_some() {
+                    json!("planned")
+                } else {
+                    json!("failed")
+                }
+            });
+            found.extend(compare_values(
+                &format!("{}.{}", case.ty, case.name),
+                &outcomes[0],
+                &outcomes[1],
+            ));
+        }
         Ok((terraform, found))
     };
     let (first, mut found) = plan(

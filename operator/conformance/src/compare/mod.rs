@@ -26,12 +26,15 @@ fn differences(terraform: &Planned, ashlar: &Planned) -> Vec<Difference> {
 /// replaces a resource.
 fn judge(found: &[Difference], unstable: &[Difference], replaces: bool) -> Verdict {
     let (mut used, mut remaining) = (Exceptions::new(), Vec::new());
+    // Each unstable value excuses one difference, because the requests for one resource type share their subject.
+    let mut unstable = Vec::from_iter(unstable);
     for difference in found {
         let is_same =
-            |other: &Difference| (&other.subject, &other.path) == (&difference.subject, &difference.path);
+            |other: &&Difference| (&other.subject, &other.path) == (&difference.subject, &difference.path);
         if difference.is_extra_masking && replaces {
             used.insert(Exception::ReplacementSensitivity);
-        } else if unstable.iter().any(is_same) {
+        } else if let Some(index) = unstable.iter().position(is_same) {
+            unstable.swap_remove(index);
             used.insert(Exception::GeneratedValue);
         } else {
             remaining.push(format!("\n    {difference}"));
@@ -75,6 +78,7 @@ mod tests {
             [Exception::GeneratedValue].into()
         );
         assert!(judge(&found, &difference("b", false), true).is_err());
+        assert!(judge(&[found.clone(), found.clone()].concat(), &found, false).is_err());
     }
 
     #[test]

@@ -8,6 +8,8 @@ use std::{
 use serde_json::Value as Json;
 
 const MAX_VALUE_CHARS: usize = 200;
+/// A shorter string occurs in too many unrelated values to count as a copy.
+const MIN_SECRET_BYTES: usize = 4;
 const SENSITIVE: &str = "(sensitive value)";
 
 /// One way in which two plans differ.
@@ -43,11 +45,13 @@ impl fmt::Display for Difference {
 
 /// Compares the actions, values, moves, imports and action invocations of two plans. Objects that do not change are ignored.
 pub fn compare_plans(terraform: &Json, ashlar: &Json) -> Vec<Difference> {
+    let secrets = &BTreeSet::from_iter([terraform, ashlar].into_iter().flat_map(sensitive_strings));
     let (terraform, ashlar) = (changes(terraform), changes(ashlar));
     let mut differences = Vec::new();
     for subject in BTreeSet::from_iter(terraform.keys().chain(ashlar.keys())) {
         let mut comparison = Comparison {
             subject,
+            secrets,
             differences: &mut differences,
         };
         comparison.changes([&terraform, &ashlar].map(|changes| changes.get(subject)));
@@ -61,6 +65,7 @@ pub fn compare_values(subject: &str, terraform: &Json, ashlar: &Json) -> Vec<Dif
     let parts = [terraform, ashlar].map(|value| Part::new(Some(value), &Json::Null, [&Json::Null; 2]));
     Comparison {
         subject,
+        secrets: &BTreeSet::new(),
         differences: &mut differences,
     }
     .values("", parts);
@@ -77,6 +82,23 @@ struct Change<'a> {
 
 fn elements(list: &Json) -> impl Iterator<Item = &Json> {
     list.as_array().into_iter().flatten()
+}
+
+/// The strings that are marked in any resource. Providers copy such strings to attributes that are not marked.
+fn sensitive_strings(plan: &Json) -> Vec<&str> {
+    let mut parts = Vec::new();
+    for change in elements(&plan["resource_changes"]).map(|resource| &resource["change"]) {
+        for (value, marks) in [("before", "before_sensitive"), ("after", "after_sensitive")] {
+            parts.push(Part::new(change.get(value), &Json::Null, [&change[marks]; 2]));
+        }
+    }
+    let mut found = Vec::new();
+    while let Some(part) = parts.pop() {
+        let text = part.value.and_then(Json::as_str);
+        found.extend(text.filter(|text| part.sensitive[0] == true && text.len() >= MIN_SECRET_BYTES));
+        parts.extend(part.steps().into_iter().map(|step| part.child(step)));
+    }
+    found
 }
 
 fn changes(plan: &Json) -> BTreeMap<String, Change<'_>> {
@@ -234,6 +256,7 @@ impl<'a> Part<'a> {
 
 struct Comparison<'a> {
     subject: &'a str,
+    secrets: &'a BTreeSet<&'a str>,
     differences: &'a mut Vec<Difference>,
 }
 
@@ -264,6 +287,9 @@ impl Comparison<'_> {
             .any(|marks| marks == true);
         let descriptions = parts.map(Part::describe);
         if descriptions[0] != descriptions[1] {
+            let mut texts = parts.iter().filter_map(|part| part.value?.as_str());
+            let is_masked =
+                is_masked || texts.any(|text| self.secrets.iter().any(|secret| text.contains(secret)));
             let masked = [SENSITIVE, "a different value"].map(str::to_owned);
             return self.report(
                 path,
@@ -381,6 +407,16 @@ mod tests {
             check(marked.clone(), plain.clone(), &[masked]);
             check(plain, marked, &[masked]);
         }
+    }
+
+    #[test]
+    fn an_unmarked_copy_of_a_sensitive_string_is_masked() {
+        let change = |output| json!({"after": {"input": "secret", "output": output}, "after_sensitive": {"input": true}});
+        check(
+            change("a secret"),
+            change("other"),
+            &["a.b: after.output: Terraform has (sensitive value), Ashlar has a different value"],
+        );
     }
 
     #[test]

@@ -118,7 +118,7 @@ pub(super) const CHAPTERS: &[Chapter] = &[
         schema: "",
         about: "Sets the location of the state file. The [CLI](command-line.md) uses it; the operator \
                  stores state in the cluster. For other backends, validation checks only that the \
-                 arguments are constant.",
+                 type exists and the arguments are constant.",
         read: "",
         example: "terraform {\n  backend \"local\" {\n    path = \"a.tfstate\"\n  }\n}\n",
         rows: &[row("path", "", "", ""), row("workspace_dir", "", "", "")],
