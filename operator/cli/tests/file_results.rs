@@ -29,6 +29,7 @@ resource "terraform_data" "b" {{ input = jsonencode([local.id, {expression}]) }}
         ("f", "reviewed"),
         ("nested", r#"${x} ${file("f")}"#),
         ("loop", r#"%{ for y in x }${file("f")}%{ endfor }"#),
+        ("indirect", "${file(p)}"),
         ("d/one", ""),
     ])
 }
@@ -68,23 +69,82 @@ fn every_function_is_checked() {
             r#"[for x in local.all : templatefile("nested", { x = x })]"#,
             EDIT,
         ),
+        (r#"[for x in local.all : [for n in ["f"] : file(n)]]"#, EDIT),
+        (
+            r#"[for x in local.all : templatefile("indirect", { p = "f" })]"#,
+            EDIT,
+        ),
         (r#"[for x in ["f"] : file(x) if local.id != ""]"#, EDIT),
         (r#"[for x in local.all : fileset("d", "*")]"#, "touch d/two"),
     ] {
-        let project = project(expression, "true");
+        let project = project(expression, "chmod 644 f || true");
         let plan = project.run("ashlar plan -out=saved");
         assert_eq!(digest(&project.run("ashlar plan")), digest(&plan), "{expression}");
-        project.run(&format!("{edit}; sleep 0.02"));
+        project.run(&format!("{edit}"));
         project.fail(&format!("ashlar apply --approve {}", digest(&plan)));
         let error = project.fail("ashlar apply saved");
         assert!(error.contains("on main.tf line 10"), "{expression}: {error}");
-        assert_eq!(
-            project.run("ashlar state list"),
-            "terraform_data.a",
-            "{expression}"
-        );
+        project.run("test ! -s terraform.tfstate");
         project.run("ashlar apply -auto-approve");
     }
+}
+
+#[test]
+fn a_plan_can_be_applied_after_the_file_is_restored() {
+    for (path, shown) in [
+        (r#""f""#, r#"file("f")"#),
+        (r#"sensitive("f")"#, "file((sensitive value))"),
+    ] {
+        let project = project(&format!("file({path})"), "true");
+        project.run("ashlar apply -auto-approve; ashlar plan -replace=terraform_data.b -out=saved");
+        let error = project.fail(&format!(
+            "cp terraform.tfstate before; {EDIT}; ashlar apply saved"
+        ));
+        assert!(error.contains(&format!("{shown} on main.tf line 10")), "{error}");
+        project.run("cmp terraform.tfstate before; printf reviewed > f; ashlar apply saved");
+    }
+}
+
+#[test]
+fn a_plan_from_an_earlier_build_is_checked() {
+    let fixture = concat!(env!("CARGO_MANIFEST_DIR"), "/../../tests/upgrade/v4/file-calls");
+    let project = Project::new(&[]);
+    let error = project.fail(&format!("cp '{fixture}'/* .; {EDIT}; ashlar apply saved"));
+    assert!(error.contains(r#"file("f") on main.tf line 1 "#), "{error}");
+    project.run("printf reviewed > f; ashlar apply saved");
+}
+
+#[test]
+fn paths_that_are_unknown_during_planning_are_checked_by_time() {
+    let file = r#"file(local.id == "" ? "" : "f")"#;
+    for (expression, edit) in [
+        (file, EDIT),
+        (file, "ln -sf nested f"),
+        (r#"try(file(local.id == "" ? "" : "f"), "")"#, "mv nested f"),
+        (r#"templatefile("indirect", merge({ p = "f" }, local.all))"#, EDIT),
+        (r#"fileset(local.id == "" ? "" : "d", "*")"#, "touch d/two"),
+    ] {
+        let command = if edit == EDIT { "chmod 644 f" } else { "true" };
+        let project = project(expression, command);
+        project.run(&format!("ashlar plan -out=saved; {edit}"));
+        let error = project.fail("ashlar apply saved");
+        assert!(error.contains("changed after planning"), "{expression}: {error}");
+        project.run("ashlar apply -auto-approve");
+    }
+    project(file, "true").run(
+        "mkdir one; mv main.tf f one; ashlar plan --dir one -out=saved
+         cp -R one two; rm -r one; ashlar apply --dir two saved",
+    );
+}
+
+#[test]
+fn an_ephemeral_path_is_not_stored() {
+    let main = r#"
+variable "path" { ephemeral = true }
+locals { texts = [file(var.path), templatefile("t", { p = var.path })] }
+"#;
+    Project::new(&[("main.tf", main), ("t", "${file(p)}"), ("hidden-name", "")])
+        .run("ashlar plan -var path=hidden-name -out=saved; ! grep -q hidden-name saved");
 }
 
 #[test]
@@ -116,6 +176,14 @@ fn files_that_the_apply_writes_are_treated_as_in_terraform() {
         (r#"file(local.id == "" ? "" : "f")"#, EDIT, true),
         (r#"[for x in local.all : file("f")]"#, EDIT, true),
         (r#"[for x in local.all : fileset("d", "*")]"#, "touch d/two", true),
+        (
+            r#"[for x in local.all : fileset("d", "*")]"#,
+            "touch d/one d/two",
+            true,
+        ),
+        (r#"[for x in local.all : fileexists("f")]"#, "rm f", true),
+        (r#"[for x in local.all : file("l")]"#, "ln -s f l", true),
+        (r#"[for x in local.all : file("n/one")]"#, "mv d n", true),
         (r#"templatefile("f", local.all)"#, EDIT, true),
         (r#"true ? "" : file("f")"#, EDIT, true),
         (
@@ -137,8 +205,9 @@ fn files_that_the_apply_writes_are_treated_as_in_terraform() {
 fn opentofu_modules_may_write_the_files_that_they_read() {
     let plan = "ashlar plan --dialect opentofu -out=saved";
     project(r#"file("f")"#, EDIT).run(&format!("{plan}; ashlar apply saved"));
-    let project = project(r#"file("f")"#, "true");
-    project.run(&format!("{plan}; {EDIT}; sleep 0.02"));
+    project(r#"fileset("d", "*")"#, "touch d/one d/two").run(&format!("{plan}; ashlar apply saved"));
+    let project = project(r#"file("f")"#, "chmod 644 f");
+    project.run(&format!("{plan}; {EDIT}"));
     assert!(project.fail("ashlar apply saved").contains("inconsistent result"));
 }
 

@@ -33,11 +33,14 @@ impl Eval<'_> {
         let name = &*call.name.name;
         let builtin = ashlar_funcs::find(name, self.dialect()).filter(|builtin| self.offers(builtin));
         let result = if let Some(builtin) = builtin {
-            if matches!(builtin.code, Code::Form) {
+            let is_outermost = self.file_calls.enter(builtin, expr.span);
+            let result = if matches!(builtin.code, Code::Form) {
                 self.form(builtin, expr, call, frame, &mut faults)
             } else {
                 self.builtin(builtin, expr, call, frame, &mut faults)
-            }
+            };
+            self.file_calls.leave(is_outermost);
+            result
         } else if name.starts_with(PREFIX) {
             self.provider_function(expr, call, frame, &mut faults)
         } else {

@@ -6,7 +6,7 @@
 
 use std::{cell::Cell, collections::BTreeMap, sync::Arc};
 
-use ashlar_diag::Diags;
+use ashlar_diag::{Diags, Span};
 use ashlar_funcs::{Builtin, FileCall, FuncError, Purity};
 use ashlar_syntax::{Expr, ExprKind};
 use ashlar_value::{Mark, Marks, Type, Value, convert, describe};
@@ -25,6 +25,27 @@ pub(crate) struct FileCalls {
     pub(crate) changed: Cell<usize>,
     /// See [`FileCall::is_early`].
     is_early: Cell<bool>,
+    /// See [`FileCall::span`].
+    span: Cell<Option<Span>>,
+}
+
+impl FileCalls {
+    /// Starts a call, and returns whether it is the outermost one that can read files.
+    pub(crate) fn enter(&self, builtin: &Builtin, span: Span) -> bool {
+        let reads_files = builtin.purity == Purity::Files || builtin.name == "templatestring";
+        let is_outermost = reads_files && self.span.get().is_none();
+        if is_outermost {
+            self.span.set(Some(span));
+        }
+        is_outermost
+    }
+
+    /// Ends a call, given the result of [`Self::enter`].
+    pub(crate) fn leave(&self, is_outermost: bool) {
+        if is_outermost {
+            self.span.set(None);
+        }
+    }
 }
 
 impl Eval<'_> {
@@ -34,7 +55,10 @@ impl Eval<'_> {
         if builtin.purity != Purity::Files || !self.tracks_files() {
             return result;
         }
-        let marks = args.iter().map(Value::marks).fold(Marks::NONE, Marks::union);
+        let marks = args
+            .iter()
+            .map(Value::marks)
+            .fold(self.inherited.get(), Marks::union);
         let text = |arg: &Value| convert(arg, &Type::String).ok()?.unmark().0.as_str().cloned();
         let texts: Option<Vec<Arc<str>>> = args.iter().map(text).collect();
         // An ephemeral path may differ in each run, and must not affect the plan.
@@ -46,15 +70,17 @@ impl Eval<'_> {
             args: &texts,
             result: result.as_ref().ok(),
             is_early: self.file_calls.is_early.get(),
+            is_sensitive: !marks.is_empty(),
+            span: self.file_calls.span.get(),
         }) {
             return result;
         }
         self.file_calls.changed.update(|count| count + 1);
         result?;
-        let path = describe::string(&texts.join("/"), marks.union(self.inherited.get()));
+        let path = describe::string(&texts.join("/"), marks);
         Err(vec![call_error(format!(
-            "inconsistent result: {path} changed after this function first read it. Restore it or create a \
-             new plan. To read a file that the run itself writes, use a data source with depends_on"
+            "inconsistent result: {path} changed after planning. Create a new plan. To read a file that the \
+             run itself writes, use a data source with depends_on"
         ))])
     }
 
@@ -94,19 +120,29 @@ impl Eval<'_> {
     }
 
     fn evaluate_file_calls(&self, within: &Expr, frame: &Frame<'_>) {
+        let mut reads_files = false;
         for expr in finder::calls(within) {
             let ExprKind::Call(call) = &expr.kind else {
                 continue;
             };
             let builtin = ashlar_funcs::find(&call.name.name, self.dialect());
-            let builtin = builtin.filter(|builtin| builtin.purity == Purity::Files);
-            match builtin.map(|builtin| builtin.name).zip(call.args.first()) {
-                None | Some(("templatestring", _)) => {}
-                Some(("templatefile", path)) => {
+            let Some(builtin) = builtin.filter(|builtin| builtin.purity == Purity::Files) else {
+                continue;
+            };
+            reads_files = true;
+            let is_outermost = self.file_calls.enter(builtin, expr.span);
+            match (builtin.name, call.args.first()) {
+                ("templatestring", _) | (_, None) => {}
+                ("templatefile", Some(path)) => {
                     self.read_template_early(&self.expr(path, frame, &mut Diags::new()));
                 }
-                Some(_) => drop(self.expr(expr, frame, &mut Diags::new())),
+                _ => drop(self.expr(expr, frame, &mut Diags::new())),
             }
+            self.file_calls.leave(is_outermost);
+        }
+        // This finds the paths that come from the variables of an inner `for` expression or of a template.
+        if reads_files {
+            self.expr(within, frame, &mut Diags::new());
         }
     }
 

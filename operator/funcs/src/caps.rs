@@ -6,6 +6,7 @@
 use std::{fmt, sync::Arc};
 
 use ashlar_addr::Provider;
+use ashlar_diag::Span;
 use ashlar_value::Value;
 
 use crate::{Budget, Fault, FuncError};
@@ -52,6 +53,10 @@ pub struct FileCall<'a> {
     pub result: Option<&'a Value>,
     /// Whether the result is not needed until an unknown value is known.
     pub is_early: bool,
+    /// Whether messages must omit the arguments.
+    pub is_sensitive: bool,
+    /// The call in the configuration. Inside a template, this is the call that renders it.
+    pub span: Option<Span>,
 }
 
 /// The outside as functions see it. Paths come cleaned and with `~` expanded; relative ones count from [`Caps::cwd`].

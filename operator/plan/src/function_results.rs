@@ -1,6 +1,6 @@
 //! The results of provider and filesystem functions, so that a call has the same result throughout a plan and its apply.
 //!
-//! Hashes alone are kept: results may be large, and arguments secret. Source: Terraform `lang/function_results.go`.
+//! Results are kept as hashes, because they may be large or secret. Source: Terraform `lang/function_results.go`.
 
 use std::collections::BTreeMap;
 
@@ -16,7 +16,31 @@ type Hash = [u8; HASH];
 
 /// Results by calls.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct FunctionResults(BTreeMap<Hash, Hash>);
+pub struct FunctionResults {
+    hashes: BTreeMap<Hash, Hash>,
+    /// Present if the files can be edited between plan and apply. It is not part of the digest.
+    pub local_files: Option<LocalFiles>,
+}
+
+/// What is needed to detect edits in the directory of a local plan.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct LocalFiles {
+    /// The end of planning, in nanoseconds since the Unix epoch.
+    pub planned_at: i64,
+    /// Distinguishes the root module's directory from its copies.
+    pub directory_id: String,
+    /// The calls of filesystem functions, by name and arguments.
+    pub calls: BTreeMap<(String, Vec<String>), CallSite>,
+}
+
+/// Where a filesystem function was called.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct CallSite {
+    /// The configuration file and line.
+    pub location: Option<(String, usize)>,
+    /// Whether messages must omit the arguments.
+    pub is_sensitive: bool,
+}
 
 impl FunctionResults {
     /// Is the result the one that the same call gave before, if it was made before? One that is not known yet may become
@@ -36,35 +60,36 @@ impl FunctionResults {
             call.update(bytes);
         }
         let result = Sha256::digest(fingerprint_bytes(result)).into();
-        *self.0.entry(call.finalize().into()).or_insert(result) == result
+        *self.hashes.entry(call.finalize().into()).or_insert(result) == result
     }
 
     /// Records the result of a filesystem function. `call` identifies the call, and `None` means that it failed.
     pub fn record_file(&mut self, call: &[&str], result: Option<&Value>) {
-        self.0.insert(hash_file_call(call), hash_file_result(result));
+        self.hashes.insert(hash_file_call(call), hash_file_result(result));
     }
 
     /// Whether this is the recorded result, or `None` if the call is not recorded.
     pub fn matches_file(&self, call: &[&str], result: Option<&Value>) -> Option<bool> {
-        let recorded = self.0.get(&hash_file_call(call))?;
+        let recorded = self.hashes.get(&hash_file_call(call))?;
         Some(*recorded == hash_file_result(result))
     }
 
     /// Adds the calls of another table.
     pub fn merge(&mut self, other: Self) {
-        self.0.extend(other.0);
+        self.hashes.extend(other.hashes);
+        self.local_files = other.local_files.or(self.local_files.take());
     }
 
     /// Whether a call in both tables has different results.
-    pub(crate) fn contradicts(&self, other: &Self) -> bool {
-        self.0
+    pub fn contradicts(&self, other: &Self) -> bool {
+        self.hashes
             .iter()
-            .any(|(call, result)| other.0.get(call).is_some_and(|theirs| theirs != result))
+            .any(|(call, result)| other.hashes.get(call).is_some_and(|theirs| theirs != result))
     }
 
-    /// All of them as bytes, to be stored.
+    /// The hashes as bytes, to be stored.
     pub fn to_bytes(&self) -> Vec<u8> {
-        let pairs = self.0.iter().flat_map(|(call, result)| [*call, *result]);
+        let pairs = self.hashes.iter().flat_map(|(call, result)| [*call, *result]);
         pairs.flatten().collect()
     }
 
@@ -73,7 +98,10 @@ impl FunctionResults {
         let (hashes, rest) = bytes.as_chunks::<HASH>();
         let (pairs, odd) = hashes.as_chunks::<2>();
         let whole = rest.is_empty() && odd.is_empty();
-        whole.then(|| Self(pairs.iter().map(|[call, result]| (*call, *result)).collect()))
+        whole.then(|| Self {
+            hashes: pairs.iter().map(|[call, result]| (*call, *result)).collect(),
+            local_files: None,
+        })
     }
 }
 

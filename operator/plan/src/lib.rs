@@ -66,7 +66,7 @@ pub mod wire;
 
 pub use engine::{Engine, Schemas, lock, unmarked};
 pub use expand::expand_resource;
-pub use function_results::FunctionResults;
+pub use function_results::{CallSite, FunctionResults, LocalFiles};
 pub use generate::{generated_file, locate::locate_generated};
 pub use look::look;
 pub use make::{Inputs, Planned, fetch_schemas, fetch_schemas_of, in_source_order, plan};

@@ -11,7 +11,7 @@ use ashlar_value::Dialect;
 use serde::{Deserialize, Serialize};
 
 use crate::{
-    function_results::FunctionResults,
+    function_results::{CallSite, FunctionResults, LocalFiles},
     model::{Check, CheckStatus, Mode, Options, PackagePin, Plan, ProviderPin},
     selection::Selection,
     steps::{Step, StepId},
@@ -77,6 +77,23 @@ struct PlanWire {
     allow_deferral: bool,
     #[serde(default)]
     deferred: Vec<(u8, ChangeWire)>,
+    #[serde(default)]
+    local_files: Option<LocalFilesWire>,
+}
+
+#[derive(Serialize, Deserialize)]
+struct LocalFilesWire {
+    planned_at: i64,
+    directory_id: String,
+    calls: Vec<FileCallWire>,
+}
+
+#[derive(Serialize, Deserialize)]
+struct FileCallWire {
+    function: String,
+    args: Vec<String>,
+    location: Option<(String, usize)>,
+    is_sensitive: bool,
 }
 
 #[derive(Serialize, Deserialize)]
@@ -189,6 +206,7 @@ fn write(plan: &Plan, terraform_version: &str) -> Result<Vec<u8>, Diags> {
             .map(|pin| (pin.provider.to_string(), pin.version.clone(), pin.digest.clone()))
             .collect(),
         functions: plan.functions.to_bytes(),
+        local_files: plan.functions.local_files.clone().map(local_files_out),
         timestamp: plan.timestamp.clone(),
         errored: plan.errored,
         invoke: plan.options.invoke.iter().map(ToString::to_string).collect(),
@@ -279,6 +297,9 @@ pub fn decode(bytes: &[u8]) -> Result<Plan, Diags> {
             after: after.into_iter().map(StepId).collect(),
         })
     });
+    let mut functions = FunctionResults::from_bytes(&wire.functions)
+        .ok_or_else(|| damaged("the recorded function results are truncated"))?;
+    functions.local_files = wire.local_files.map(local_files_in);
     Ok(Plan {
         options: Options {
             mode: decode_code(&MODES, wire.mode)?,
@@ -327,8 +348,7 @@ pub fn decode(bytes: &[u8]) -> Result<Plan, Diags> {
         checks,
         steps: steps.collect::<Result<_, Diags>>()?,
         providers: providers.collect::<Result<_, Diags>>()?,
-        functions: FunctionResults::from_bytes(&wire.functions)
-            .ok_or_else(|| damaged("the recorded function results are truncated"))?,
+        functions,
         timestamp: wire.timestamp,
         errored: wire.errored,
         invocations: wire
@@ -349,6 +369,38 @@ pub fn decode(bytes: &[u8]) -> Result<Plan, Diags> {
             .map(|(module, names)| Ok((parse(&module)?, names.into_iter().map(Arc::from).collect())))
             .collect::<Result<_, Diags>>()?,
     })
+}
+
+fn local_files_out(files: LocalFiles) -> LocalFilesWire {
+    let calls = files
+        .calls
+        .into_iter()
+        .map(|((function, args), site)| FileCallWire {
+            function,
+            args,
+            location: site.location,
+            is_sensitive: site.is_sensitive,
+        });
+    LocalFilesWire {
+        planned_at: files.planned_at,
+        directory_id: files.directory_id,
+        calls: calls.collect(),
+    }
+}
+
+fn local_files_in(wire: LocalFilesWire) -> LocalFiles {
+    let calls = wire.calls.into_iter().map(|call| {
+        let site = CallSite {
+            location: call.location,
+            is_sensitive: call.is_sensitive,
+        };
+        ((call.function, call.args), site)
+    });
+    LocalFiles {
+        planned_at: wire.planned_at,
+        directory_id: wire.directory_id,
+        calls: calls.collect(),
+    }
 }
 
 fn package_out(pin: PackagePin) -> PackageWire {

@@ -75,7 +75,7 @@ pub struct ApplyOutcome {
     pub redact: Redactor,
 }
 
-/// Applies a stored plan.
+/// Applies a stored plan. If its files can have been edited, call [`check_files`](crate::check_files) first.
 pub async fn apply(settings: &Settings, request: ApplyRequest<'_>, progress: &dyn Progress) -> ApplyOutcome {
     apply_with_public_env(settings, request, progress, &[]).await
 }
@@ -180,7 +180,7 @@ async fn attempt(
         made: Arc::default(),
         budget: budget.clone(),
         functions: None,
-        results: Some(FileResults::for_apply(&plan, &settings.scratch)),
+        results: Some(FileResults::for_apply(&plan, &request.folder)),
     };
     let locks = match request.confines {
         Some(_) => LockFile::read_confined(&caps, &mut Sources::new()),

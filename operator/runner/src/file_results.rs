@@ -1,32 +1,43 @@
-//! Checks that filesystem functions return during apply what they returned during planning.
+//! Prevents a file that was edited after planning from being applied.
 //!
-//! The plan stores a hash of each result, in one of two classes. An *exact* result must never change, as in Terraform. An
-//! *expected* result is one that Terraform or OpenTofu would not check: a failed call, an early read, or any call in the
-//! OpenTofu dialect. It may change only through a file that is written while the apply runs.
+//! There are three checks:
+//!
+//! - [`check_files`] repeats every call of the plan before the apply starts, and compares the *final* results: those at
+//!   the end of planning, after data sources have written their files.
+//! - An *exact* result must not change during the apply either. These are the results that Terraform checks: not those of
+//!   failed calls, early reads or the OpenTofu dialect.
+//! - A call that the plan could not make fails if its file has a timestamp between the plan and the apply.
 
 use std::{
-    collections::BTreeSet,
+    collections::BTreeMap,
     fs,
+    ops::Range,
     os::unix::fs::MetadataExt,
     path::Path,
     sync::{Arc, Mutex},
+    time::{Duration, SystemTime, UNIX_EPOCH},
 };
 
+use ashlar_diag::{Diag, Diags, Sources, Span};
 use ashlar_funcs::{Caps, FileCall, clean_path};
-use ashlar_plan::{FunctionResults, Plan, lock};
+use ashlar_plan::{CallSite, FunctionResults, LocalFiles, Plan, lock};
+use ashlar_port::StopFlag;
 use ashlar_value::{Dialect, Type, Value};
 
-use crate::files::Files;
+use crate::{files::Files, plan::home, settings::Settings};
 
 // These are hashed into stored plans.
 const EXACT: &str = "exact";
-const EXPECTED: &str = "expected";
+const FINAL: &str = "final";
 
-/// A file's status change time, in seconds and nanoseconds. Unlike the modification time, `mv` and `cp -p` update it.
-type ChangeTime = (i64, i64);
+/// The maximum number of changed results to report.
+const MAX_ERRORS: usize = 10;
 
-/// A function's name and arguments.
-type Call = (&'static str, Vec<Arc<str>>);
+/// How far file timestamps can lag behind the system time: two ticks of the slowest kernel timer.
+const FILE_TIME_LAG: Duration = Duration::from_millis(20);
+
+/// A function's name and arguments. The path is normalized by [`relative_path`].
+type Call = (String, Vec<String>);
 
 /// The results of the filesystem functions in one run.
 #[derive(Debug)]
@@ -38,10 +49,10 @@ pub struct FileResults {
 
 #[derive(Debug)]
 enum Phase {
-    /// Holds the calls with expected results. They are recorded at the end, after data sources have written their files.
-    Plan(Mutex<BTreeSet<Call>>),
-    /// Holds the start of the apply, if the filesystem could report it.
-    Apply(Option<ChangeTime>),
+    /// Holds each call with its first location, and whether it is sensitive anywhere.
+    Plan(Mutex<BTreeMap<Call, (Option<Span>, bool)>>),
+    /// Holds the time between the plan and the apply, unless the apply runs in a copy, whose files are all new.
+    Apply(Option<Range<i64>>),
 }
 
 impl FileResults {
@@ -53,87 +64,143 @@ impl FileResults {
         })
     }
 
-    pub(crate) fn for_apply(plan: &Plan, scratch: &Path) -> Arc<Self> {
-        // File times come from a coarser clock than the system time, so the start is read from a new file.
-        let marker = tempfile::tempfile_in(scratch).and_then(|file| file.metadata());
+    pub(crate) fn for_apply(plan: &Plan, folder: &Path) -> Arc<Self> {
+        let local = plan.functions.local_files.as_ref();
+        let local = local.filter(|local| local.directory_id == directory_id(folder));
+        let interval = local.map(|local| local.planned_at..file_time_boundary());
         Arc::new(Self {
             dialect: plan.options.dialect,
             results: Mutex::new(plan.functions.clone()),
-            phase: Phase::Apply(marker.ok().as_ref().map(change_time)),
+            phase: Phase::Apply(interval),
         })
     }
 
-    pub(crate) fn is_consistent(&self, files: &Files, call: FileCall<'_>) -> bool {
-        let path = relative_path(files, call.args);
-        let key = |class| key(class, call.function, &path, call.args);
-        let result = call.result.map(comparable);
+    pub(crate) fn is_consistent(&self, files: &Files, made: FileCall<'_>) -> bool {
+        let mut args = made.args.iter();
+        let path = relative_path(files, args.next().map_or("", |path| &**path));
+        let args = [path.clone()].into_iter().chain(args.map(ToString::to_string));
+        let call: Call = (made.function.to_owned(), args.collect());
+        let result = made.result.map(comparable);
         let mut results = lock(&self.results);
-        if let Some(matches) = results.matches_file(&key(EXACT), result.as_ref()) {
-            return matches;
-        }
-        let is_exact = result.is_some() && !call.is_early && self.dialect == Dialect::Terraform;
         match &self.phase {
-            Phase::Plan(_) if is_exact => {}
-            Phase::Plan(expected) => drop(lock(expected).insert((call.function, call.args.to_vec()))),
-            Phase::Apply(started) => {
-                let differs =
-                    |result: Option<&Value>| results.matches_file(&key(EXPECTED), result) == Some(false);
-                let is_new = |path: &str| was_written_since(files, path, *started);
-                let is_changed = differs(result.as_ref())
-                    && match result.as_ref().and_then(Value::as_items) {
-                        Some(names) => {
-                            differs(Some(&select(names, |name| !is_new(&format!("{path}/{name}")))))
-                        }
-                        None => !is_new(&path),
-                    };
-                if is_changed {
+            Phase::Plan(calls) => {
+                lock(calls).entry(call.clone()).or_insert((made.span, false)).1 |= made.is_sensitive;
+            }
+            Phase::Apply(Some(interval)) => {
+                let is_planned = results.matches_file(&key(FINAL, &call), None).is_some();
+                if !is_planned && was_edited(files, &path, result.as_ref(), interval) {
                     return false;
                 }
             }
+            Phase::Apply(None) => {}
         }
-        if is_exact {
-            results.record_file(&key(EXACT), result.as_ref());
+        if let Some(matches) = results.matches_file(&key(EXACT, &call), result.as_ref()) {
+            return matches;
+        }
+        if result.is_some() && !made.is_early && self.dialect == Dialect::Terraform {
+            results.record_file(&key(EXACT, &call), result.as_ref());
         }
         true
     }
 
     /// Returns the results to store in the plan.
-    pub(crate) fn finish(&self, files: &Files) -> FunctionResults {
+    pub(crate) fn finish(&self, files: &Files, sources: &Sources) -> FunctionResults {
         let mut results = lock(&self.results).clone();
-        let Phase::Plan(expected) = &self.phase else {
+        let Phase::Plan(calls) = &self.phase else {
             return results;
         };
-        for (function, args) in &*lock(expected) {
-            // The run has already been charged for this call.
-            let files = Files {
-                made: Arc::default(),
-                ..files.clone()
-            };
-            let values: Vec<Value> = args.iter().map(Value::string).collect();
-            let result = ashlar_funcs::find(function, self.dialect)
-                .and_then(|builtin| ashlar_funcs::call(builtin, &values, &files).ok());
-            let path = relative_path(&files, args);
-            results.record_file(
-                &key(EXPECTED, function, &path, args),
-                result.as_ref().map(comparable).as_ref(),
+        // A confined plan is stored with its files.
+        let planned_at = files.confines.is_none().then(file_time_boundary);
+        let mut sites = BTreeMap::new();
+        for (call, (span, is_sensitive)) in std::mem::take(&mut *lock(calls)) {
+            results.record_file(&key(FINAL, &call), repeat(&call, self.dialect, files).as_ref());
+            let location = span.and_then(|span| {
+                let source = sources.get(span.file)?;
+                Some((source.name.to_string(), source.line_of(span.start as usize)))
+            });
+            sites.insert(
+                call,
+                CallSite {
+                    location,
+                    is_sensitive,
+                },
             );
         }
+        results.local_files = planned_at.map(|planned_at| LocalFiles {
+            planned_at,
+            directory_id: directory_id(&files.folder),
+            calls: sites,
+        });
         results
     }
 }
 
-fn key<'a>(class: &'a str, function: &'a str, path: &'a str, args: &'a [Arc<str>]) -> [&'a str; 4] {
-    [
-        class,
-        function,
-        path,
-        args.get(1).map_or("", |pattern| &**pattern),
-    ]
+/// Fails if a filesystem function that a local plan called now has a different result in `folder`.
+pub fn check_files(settings: &Settings, plan: &Plan, folder: &Path) -> Result<(), Diags> {
+    let Some(local) = &plan.functions.local_files else {
+        return Ok(());
+    };
+    let files = Files {
+        folder: folder.to_owned(),
+        confines: None,
+        held: Vec::new(),
+        home: home(false),
+        plan_timestamp: plan.timestamp.clone(),
+        applying: false,
+        made: Arc::default(),
+        budget: settings.evaluation.apply_budget(&StopFlag::new()),
+        functions: None,
+        results: None,
+    };
+    // In a copy, an expression such as `abspath("../x")` no longer refers to the path that was planned.
+    let is_copy = local.directory_id != directory_id(folder);
+    let has_moved = |path: &Path| is_copy && path.is_absolute() && !path.exists();
+    let changed = local.calls.iter().filter(|(call, _)| {
+        let result = repeat(call, plan.options.dialect, &files);
+        plan.functions.matches_file(&key(FINAL, call), result.as_ref()) == Some(false)
+            && !call.1.first().is_some_and(|path| has_moved(Path::new(path)))
+    });
+    let errors: Diags = changed
+        .take(MAX_ERRORS)
+        .map(|(call, site)| changed_error(call, site))
+        .collect();
+    if errors.is_empty() { Ok(()) } else { Err(errors) }
+}
+
+fn changed_error((function, args): &Call, site: &CallSite) -> Diag {
+    let args = match site.is_sensitive {
+        true => "(sensitive value)".to_owned(),
+        false => Vec::from_iter(args.iter().map(|arg| format!("{arg:?}"))).join(", "),
+    };
+    let location = site.location.as_ref();
+    let location = location.map_or_else(String::new, |(file, line)| format!(" on {file} line {line}"));
+    let detail = format!(
+        "The call {function}({args}){location} returned an inconsistent result, so nothing was applied. \
+         Undo the change or create a new plan."
+    );
+    Diag::error("File changed after planning", detail)
+}
+
+fn key<'a>(class: &'a str, (function, args): &'a Call) -> Vec<&'a str> {
+    let args = args.iter().map(String::as_str);
+    [class, function.as_str()].into_iter().chain(args).collect()
+}
+
+/// Makes a call again. Returns `None` if it fails.
+fn repeat((function, args): &Call, dialect: Dialect, files: &Files) -> Option<Value> {
+    // The run has already been charged for this call.
+    let files = Files {
+        made: Arc::default(),
+        ..files.clone()
+    };
+    let args: Vec<Value> = args.iter().map(|arg| Value::string(arg.as_str())).collect();
+    let result = ashlar_funcs::call(ashlar_funcs::find(function, dialect)?, &args, &files);
+    result.ok().as_ref().map(comparable)
 }
 
 /// The call's path, relative to the root module if it is inside. A plan can be applied in a copy of its directory.
-fn relative_path(files: &Files, args: &[Arc<str>]) -> String {
-    let path = clean_path(args.first().map_or("", |path| &**path));
+fn relative_path(files: &Files, path: &str) -> String {
+    let path = clean_path(path);
     if !path.starts_with('/') {
         return path;
     }
@@ -150,28 +217,102 @@ fn comparable(result: &Value) -> Value {
     let is_own =
         |part: &str| part == ".ashlar" || part.trim_start_matches('.').starts_with("terraform.tfstate");
     let (result, _) = result.clone().unmark_deep();
-    match result.as_items() {
-        Some(names) => select(names, |name| !name.split('/').any(is_own)),
-        None => result,
+    let Some(names) = result.as_items() else {
+        return result;
+    };
+    let others = names
+        .iter()
+        .filter(|name| name.as_str().is_some_and(|name| !name.split('/').any(is_own)));
+    Value::set(Type::String, others.cloned().collect::<Vec<_>>())
+}
+
+/// Whether the file at `path`, or a file that `fileset` found there, has a timestamp in `interval`.
+fn was_edited(files: &Files, path: &str, result: Option<&Value>, interval: &Range<i64>) -> bool {
+    let in_home = path.strip_prefix("~/").zip(files.home.as_ref());
+    let path = in_home.map_or_else(|| files.folder.join(path), |(rest, home)| home.join(rest));
+    // `mv` and `cp -p` retain the modification time, and a later `chmod` replaces the change time.
+    let is_edited = |path: &Path| {
+        let entries = [fs::metadata(path), fs::symlink_metadata(path)];
+        entries.iter().flatten().any(|entry| {
+            interval.contains(&change_time(entry))
+                || entry
+                    .modified()
+                    .is_ok_and(|time| interval.contains(&nanoseconds(time)))
+        })
+    };
+    match result.and_then(Value::as_items) {
+        Some(names) => names
+            .iter()
+            .filter_map(Value::as_str)
+            .any(|name| is_edited(&path.join(&**name))),
+        None => is_edited(&path),
     }
 }
 
-fn select(names: &[Value], is_wanted: impl Fn(&str) -> bool) -> Value {
-    let wanted = names
-        .iter()
-        .filter(|name| name.as_str().is_some_and(|name| is_wanted(name)));
-    Value::set(Type::String, wanted.cloned().collect::<Vec<_>>())
+/// Stays the same if the directory is renamed. The creation time is included because inode numbers are reused.
+fn directory_id(folder: &Path) -> String {
+    let id = |entry: fs::Metadata| format!("{}-{}", entry.ino(), entry.created().map_or(0, nanoseconds));
+    fs::metadata(folder).map(id).unwrap_or_default()
 }
 
-fn was_written_since(files: &Files, path: &str, started: Option<ChangeTime>) -> bool {
-    let in_home = path.strip_prefix("~/").zip(files.home.as_ref());
-    let path = in_home.map_or_else(|| files.folder.join(path), |(rest, home)| home.join(rest));
-    let written = fs::metadata(path).ok().filter(fs::Metadata::is_file);
-    written
-        .zip(started)
-        .is_some_and(|(file, started)| change_time(&file) >= started)
+/// Returns a time that separates the timestamps of earlier writes from those of writes after this call.
+fn file_time_boundary() -> i64 {
+    let now = nanoseconds(SystemTime::now());
+    std::thread::sleep(FILE_TIME_LAG);
+    now
 }
 
-fn change_time(metadata: &fs::Metadata) -> ChangeTime {
-    (metadata.ctime(), metadata.ctime_nsec())
+fn change_time(entry: &fs::Metadata) -> i64 {
+    entry
+        .ctime()
+        .saturating_mul(1_000_000_000)
+        .saturating_add(entry.ctime_nsec())
+}
+
+fn nanoseconds(time: SystemTime) -> i64 {
+    let elapsed = time.duration_since(UNIX_EPOCH).unwrap_or_default();
+    i64::try_from(elapsed.as_nanos()).unwrap_or(i64::MAX)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// After an interrupted apply, the next plan may know a value that postponed a call in the approved plan.
+    #[test]
+    fn an_edit_is_detected_between_early_and_exact_reads() {
+        let folder = tempfile::tempdir().unwrap();
+        let files = Files {
+            folder: folder.path().to_owned(),
+            confines: Some(folder.path().to_owned()),
+            held: Vec::new(),
+            home: None,
+            plan_timestamp: String::new(),
+            applying: false,
+            made: Arc::default(),
+            budget: Arc::default(),
+            functions: None,
+            results: None,
+        };
+        let plan = |text: &str, is_early| {
+            fs::write(folder.path().join("f"), text).unwrap();
+            let results = FileResults::for_plan(Dialect::Terraform);
+            let (args, result) = ([Arc::from("f")], Value::string(text));
+            let call = FileCall {
+                function: "file",
+                args: &args,
+                result: Some(&result),
+                is_early,
+                is_sensitive: false,
+                span: None,
+            };
+            assert!(results.is_consistent(&files, call));
+            results.finish(&files, &Sources::new())
+        };
+        for is_early in [true, false] {
+            let approved = plan("reviewed", is_early);
+            assert!(plan("edited", !is_early).contradicts(&approved));
+            assert!(!plan("reviewed", !is_early).contradicts(&approved));
+        }
+    }
 }

@@ -46,7 +46,7 @@ pub use apply::{ApplyOutcome, ApplyRequest, apply, apply_with_public_env, check_
 pub use ashlar_apply::{Counts, Kept, Patience};
 pub use ashlar_funcs::{EvaluationLimits, is_limit_error, is_memory_shortage};
 pub use beneath::{entry_names, open_beneath};
-pub use file_results::FileResults;
+pub use file_results::{FileResults, check_files};
 pub use files::Files;
 pub use functions::ProviderFunctions;
 pub use inspect::{config_of_plan, schemas_of_plan, schemas_of_state};

@@ -332,7 +332,7 @@ async fn attempt(
     };
     if let Some(plan) = &mut planned {
         plan.functions = functions.results();
-        plan.functions.merge(file_results.finish(&caps));
+        plan.functions.merge(file_results.finish(&caps, sources));
         plan.given = given;
     }
     functions.close().await;

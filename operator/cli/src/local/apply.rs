@@ -7,7 +7,7 @@ use ashlar_config::Files;
 use ashlar_diag::{Diag, Diags, Sources};
 use ashlar_plan::text;
 use ashlar_port::{Record, RunStore, StopFlag};
-use ashlar_runner::{ApplyRequest, Counts, Kept, Patience, apply};
+use ashlar_runner::{ApplyRequest, Counts, Kept, Patience, apply, check_files};
 use ashlar_state::State;
 use ashlar_store::{Recovered, file::FileStore};
 use tokio::signal::unix::{SignalKind, signal};
@@ -81,6 +81,11 @@ async fn perform(args: &ApplyArgs, destroy: bool, printer: &Printer) -> anyhow::
         if args.plan.is_none() {
             gate::pass(args, &ready.plan, &ready.digest, printer)?;
         }
+    }
+    // Nothing is recorded yet, so the plan remains usable if the files are restored.
+    check_files(&session.settings, &ready.plan, &session.dir)
+        .map_err(|diags| session.told(&diags, &Sources::new()))?;
+    if wants_apply || is_doubtful {
         settle(args, &recovered, &ready.plan, &store)
             .await
             .map_err(|diags| session.told(&diags, &Sources::new()))?;
