@@ -119,8 +119,8 @@ resource "kilnv5_stand" "s" {
   }
 }"#;
     let project = Project::new(&[("main.tf", &format!("{CONFIG}{stand}"))]);
-    let plan =
-        project.run("export KILN_DIR=$HOME; $ASHLAR plan -out=saved >/dev/null 2>&1; $ASHLAR show -json saved");
+    let plan = project
+        .run("export KILN_DIR=$HOME; $ASHLAR plan -out=saved >/dev/null 2>&1; $ASHLAR show -json saved");
     let plan: serde_json::Value = serde_json::from_str(&plan).unwrap();
     let marks = &plan["resource_changes"][1]["change"]["after_sensitive"]["bar"][0];
     assert_eq!(marks["slot"][0]["key"], true, "{marks}");

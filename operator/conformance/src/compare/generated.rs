@@ -239,18 +239,47 @@ fn compare_batch(
 fn state(provider: Provider, cases: &[&Case<'_>], planned: &Planned) -> Json {
     let resources = cases.iter().filter_map(|case| {
         let change = &case.change(planned)?["change"];
-        let (mut attributes, mut sensitive) = (change["after"].clone(), Vec::new());
+        let mut attributes = change["after"].clone();
+let sensitive = sensitive_paths(&case.schema["block"], &change["after_sensitive"], &[]);
         for (name, attribute) in case.schema["block"]["attributes"].as_object()? {
             if change["after_unknown"][name] == true && attribute["type"] == "string" {
                 attributes[name] = json!("computed");
             }
-            if change["after_sensitive"][name] == true {
-                sensitive.push(json!([{"type": "get_attr", "value": name}]));
+        }
+        let instance = json!({
+            "schema_version": case.schema["version"], "attributes": attributes, "sensitive_attributes": sensitive,
+        });
+        let provider = format!("provider[\"{}\"]", provider.source());
+        Some(json!({
+            "mode": "managed", "type": case.ty, "name": case.name, "provider": provider, "instances": [instance],
+        }))
+    });
+    json!({
+        "version": 4, "terraform_version": "1.15.5", "serial": 1, "lineage": "generated", "outputs": {},
+        "resources": Vec::from_iter(resources),
+    })
+}
+
+/// The paths of the attributes and blocks that are marked as a whole, in the format of a state file.
+fn sensitive_paths(block: &Json, marks: &Json, parent: &[Json]) -> Vec<Vec<Json>> {
+    let mut paths = Vec::new();
+    for (name, marks) in marks.as_object().into_iter().flatten() {
+        let path = [parent, &[json!({"type": "get_attr", "value": name})]].concat();
+        let nested = &block["block_types"][name];
+        if marks == true {
+            paths.push(path);
+        } else if nested["nesting_mode"] == "single" {
+            paths.extend(sensitive_paths(&nested["block"], marks, &path));
+        } else if nested["nesting_mode"] == "list" {
+            for (index, marks) in marks.as_array().into_iter().flatten().enumerate() {
+                let step = json!({"type": "index", "value": {"type": "number", "value": index}});
+                paths.extend(sensitive_paths(
+                    &nested["block"],
+                    marks,
+                    &[&path[..], &[step]].concat(),
+                ));
             }
         }
-        let instance = json!({"schema_version": case.schema["version"], "attributes": attributes, "sensitive_attributes": sensitive});
-        let provider = format!("provider[\"{}\"]", provider.source());
-        Some(json!({"mode": "managed", "type": case.ty, "name": case.name, "provider": provider, "instances": [instance]}))
-    });
-    json!({"version": 4, "terraform_version": "1.15.5", "serial": 1, "lineage": "generated", "outputs": {}, "resources": Vec::from_iter(resources)})
+    }
+    paths
 }
