@@ -56,6 +56,8 @@ fn validate(bench: &Bench, yaml: &str) -> Result<()> {
             Some(version) if version.starts_with("source.toolkit.fluxcd.io/") => continue,
             // The tests do not install kustomize-controller's CRD.
             Some(version) if version.starts_with("kustomize.toolkit.fluxcd.io/") => continue,
+            // Kustomize's own file is not an API object.
+            Some(version) if version.starts_with("kustomize.config.k8s.io/") => continue,
             Some(_) => {
                 document["metadata"]["namespace"] = json!("default");
                 document.to_string()
