@@ -80,7 +80,7 @@ fn every_function_is_checked() {
         let project = project(expression, "chmod 644 f || true");
         let plan = project.run("ashlar plan -out=saved");
         assert_eq!(digest(&project.run("ashlar plan")), digest(&plan), "{expression}");
-        project.run(&format!("{edit}"));
+        project.run(edit);
         project.fail(&format!("ashlar apply --approve {}", digest(&plan)));
         let error = project.fail("ashlar apply saved");
         assert!(error.contains("on main.tf line 10"), "{expression}: {error}");
