@@ -16,7 +16,7 @@ use ashlar_syntax::{Expr, ExprKind, Literal, Step, Traversal};
 use ashlar_value::{Dialect, Marks, Type, Value, convert::convert_described};
 
 use crate::{
-    Blame, Reference, Scope, access,
+    Blame, ExprCache, Reference, Scope, access,
     budget::Constants,
     file_calls::FileCalls,
     finder,
@@ -232,14 +232,7 @@ pub(crate) enum Functions {
 pub(crate) struct Eval<'a> {
     pub(crate) root: Root<'a>,
     pub(crate) functions: Functions,
-    /// How deep it stands in expressions, templates rendered on the way included.
-    depth: Rc<Cell<u32>>,
-    /// Nodes visited so far, those of templates rendered on the way included.
-    steps: Rc<Cell<u32>>,
-    /// Faults that end the evaluation whatever became of them inside.
-    refused: Rc<RefCell<Vec<Diag>>>,
-    /// The memory limit that stopped the evaluation, if any.
-    out_of_memory: Rc<RefCell<Option<Diag>>>,
+    progress: Rc<Progress>,
     /// Marks that enclosing constructs removed from their input. See [`Eval::redact`].
     pub(crate) inherited: Cell<Marks>,
     /// Charges the time of this evaluation to the run's budget, if there is one.
@@ -249,6 +242,23 @@ pub(crate) struct Eval<'a> {
     pub(crate) file_calls: Rc<FileCalls>,
     /// The size of the block being decoded.
     pub(crate) block_bytes: Cell<u64>,
+    /// The total work, in the units of [`CLOCK_INTERVAL`].
+    pub(crate) total_work: Cell<u64>,
+    /// The cache for loops, if the scope has none.
+    pub(crate) loop_cache: ExprCache,
+}
+
+/// Shared by an evaluation and the templates that it renders.
+#[derive(Default)]
+struct Progress {
+    /// The current nesting of expressions.
+    depth: Cell<u32>,
+    /// The number of nodes visited.
+    steps: Cell<u32>,
+    /// Errors that `try` and `can` cannot suppress.
+    refused: RefCell<Vec<Diag>>,
+    /// The memory limit that stopped the evaluation, if any.
+    out_of_memory: RefCell<Option<Diag>>,
 }
 
 /// Local names, innermost first.
@@ -312,15 +322,14 @@ impl<'a> Eval<'a> {
         let mut eval = Self {
             root,
             functions,
-            depth: Rc::default(),
-            steps: Rc::default(),
-            refused: Rc::default(),
-            out_of_memory: Rc::default(),
+            progress: Rc::default(),
             inherited: Cell::default(),
             timer: None,
             work: Cell::new(CLOCK_INTERVAL),
             file_calls: Rc::default(),
             block_bytes: Cell::default(),
+            total_work: Cell::default(),
+            loop_cache: ExprCache::default(),
         };
         eval.timer = start_timer(eval.caps());
         eval
@@ -334,11 +343,8 @@ impl<'a> Eval<'a> {
     ) -> Eval<'t> {
         let scope = self.scope();
         Eval {
-            steps: self.steps.clone(),
-            refused: self.refused.clone(),
-            depth: self.depth.clone(),
+            progress: self.progress.clone(),
             inherited: self.inherited.clone(),
-            out_of_memory: self.out_of_memory.clone(),
             file_calls: self.file_calls.clone(),
             ..Eval::new(Root::Plain { names, scope }, functions)
         }
@@ -348,25 +354,25 @@ impl<'a> Eval<'a> {
     /// value of it).
     pub(crate) fn close(&self, span: Span, diags: &mut Diags) {
         self.charge_diagnostics(0, span, diags);
-        if let Some(limit) = self.out_of_memory.take() {
+        if let Some(limit) = self.progress.out_of_memory.take() {
             // The error may have been repeated by enclosing expressions, or discarded by `try`.
             *diags = std::mem::take(diags)
                 .into_iter()
                 .filter(|diag| diag.summary != MEMORY && diag.summary != limit.summary)
                 .chain([limit.clone()])
                 .collect();
-        } else if self.steps.get() >= MAX_STEPS {
+        } else if self.progress.steps.get() >= MAX_STEPS {
             let detail = format!(
                 "Evaluation exceeded the limit of {MAX_STEPS} steps. Reduce the size or nesting of the loops."
             );
             diags.push(Diag::error("Expression takes too long", detail).at(span));
         }
-        diags.extend(self.refused.take());
+        diags.extend(self.progress.refused.take());
     }
 
     /// A fault that nothing inside the expression can make good: `try` and `can` would decide by what Ashlar cannot do.
     pub(crate) fn refuse(&self, diag: Diag) {
-        self.refused.borrow_mut().push(diag);
+        self.progress.refused.borrow_mut().push(diag);
     }
 
     /// The module's scope, of which a template sees the functions.
@@ -389,20 +395,20 @@ impl<'a> Eval<'a> {
 
     /// Stops the evaluation at a memory limit. Only the first limit reached is reported.
     pub(crate) fn exhaust(&self, limit: Diag, diags: &mut Diags) {
-        if self.steps.replace(MAX_STEPS) < MAX_STEPS {
+        if self.progress.steps.replace(MAX_STEPS) < MAX_STEPS {
             // The budget's error has the numbers and the name of the setting.
             let recorded = self.timer.as_ref().zip(limit.subject);
             let limit = recorded
                 .and_then(|(timer, span)| timer.budget().error_at(span))
                 .unwrap_or(limit);
-            self.out_of_memory.replace(Some(limit.clone()));
+            self.progress.out_of_memory.replace(Some(limit.clone()));
             diags.push(limit);
         }
     }
 
     /// Whether a step or memory limit has stopped the evaluation.
     pub(crate) fn is_exhausted(&self) -> bool {
-        self.steps.get() >= MAX_STEPS
+        self.progress.steps.get() >= MAX_STEPS
     }
 
     /// Accounts for a text or collection that was made. `false`, with a diagnostic, if it is one too many.
@@ -431,9 +437,42 @@ impl<'a> Eval<'a> {
         Value::dynamic()
     }
 
+    /// Whether an error is waiting for [`Eval::close`].
+    pub(crate) fn has_failed(&self) -> bool {
+        self.is_exhausted() || !self.progress.refused.borrow().is_empty()
+    }
+
     /// The value of any expression.
     pub(crate) fn expr(&self, expr: &Expr, frame: &Frame<'_>, diags: &mut Diags) -> Value {
-        let depth = self.depth.get();
+        let Some(cache) = self.cache_for(expr, frame) else {
+            return self.compute(expr, frame, diags);
+        };
+        if let Some(value) = self.recall(cache, expr, frame) {
+            return match self.take_step(expr.span, diags) {
+                true => self.checked(value, expr, diags),
+                false => Value::dynamic(),
+            };
+        }
+        let (work_before, reported) = (self.total_work.get(), diags.len());
+        let value = self.compute(expr, frame, diags);
+        if diags.len() == reported {
+            self.remember(cache, expr, frame, &value, self.total_work.get() - work_before);
+        }
+        value
+    }
+
+    /// Counts a step. Returns `false` if a limit has stopped the evaluation.
+    fn take_step(&self, span: Span, diags: &mut Diags) -> bool {
+        if self.is_exhausted() || !self.check_time(span, diags) {
+            return false;
+        }
+        self.progress.steps.update(|steps| steps + 1);
+        true
+    }
+
+    /// Like [`Eval::expr`], but only the subexpressions can come from a cache.
+    pub(crate) fn compute(&self, expr: &Expr, frame: &Frame<'_>, diags: &mut Diags) -> Value {
+        let depth = self.progress.depth.get();
         if depth >= MAX_DEPTH {
             let detail = format!(
                 "Expressions can be nested at most {MAX_DEPTH} levels deep. Move parts of this \
@@ -442,12 +481,10 @@ impl<'a> Eval<'a> {
             diags.push(Diag::error("Expression nested too deeply", detail).at(expr.span));
             return Value::dynamic();
         }
-        let steps = self.steps.get();
-        if steps >= MAX_STEPS || !self.check_time(expr.span, diags) {
+        if !self.take_step(expr.span, diags) {
             return Value::dynamic();
         }
-        self.steps.set(steps + 1);
-        self.depth.set(depth + 1);
+        self.progress.depth.set(depth + 1);
         let told = diags.len();
         let value = match &expr.kind {
             ExprKind::Literal(literal) | ExprKind::JsonScalar(literal) => self.literal(literal, expr.span),
@@ -490,7 +527,7 @@ impl<'a> Eval<'a> {
             ExprKind::JsonObject(object) => self.json_object(object, frame, diags),
             ExprKind::Broken => Value::dynamic(),
         };
-        self.depth.set(depth);
+        self.progress.depth.set(depth);
         if diags.len() > told {
             self.name_values(expr, frame, told, diags);
         }
@@ -508,6 +545,11 @@ impl<'a> Eval<'a> {
                 diags,
             );
         }
+        self.checked(value, expr, diags)
+    }
+
+    /// Applies the limits on one value and its type to the result of an expression.
+    fn checked(&self, value: Value, expr: &Expr, diags: &mut Diags) -> Value {
         let derives_type = match expr.kind {
             ExprKind::Conditional { .. } => true,
             ExprKind::Call(_) => {
@@ -526,7 +568,7 @@ impl<'a> Eval<'a> {
     /// Terraform accepts the numbers that are out of range here, so `try` must not recover from that error.
     fn literal(&self, literal: &Literal, span: Span) -> Value {
         access::literal(literal, span).unwrap_or_else(|error| {
-            if self.refused.borrow().is_empty() {
+            if self.progress.refused.borrow().is_empty() {
                 self.refuse(error);
             }
             Value::dynamic()

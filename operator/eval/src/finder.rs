@@ -103,18 +103,16 @@ fn walk<'h, 'a: 'h>(
     mut on_call: impl FnMut(&'a Expr),
 ) -> Vec<&'a Traversal> {
     let mut found = Vec::new();
-    let mut scopes = vec![Hidden {
-        names: hidden.to_vec(),
-        outer: None,
-    }];
-    let mut left: Vec<(&Expr, usize)> = vec![(expr, 0)];
-    while let Some((expr, scope)) = left.pop() {
+    let mut scopes: Vec<Hidden<'a>> = Vec::new();
+    let mut left: Vec<(&Expr, Option<usize>)> = Vec::new();
+    let mut first = Some((expr, None));
+    while let Some((expr, scope)) = first.take().or_else(|| left.pop()) {
         // Pushed in reverse, so that parts are visited in order.
         let mut then = |parts: &[&'a Expr]| left.extend(parts.iter().rev().map(|part| (*part, scope)));
         match &expr.kind {
             ExprKind::Traversal(traversal) => {
-                let mut at = Some(scope);
-                let mut local = false;
+                let mut at = scope;
+                let mut local = hidden.contains(&&*traversal.root.name);
                 while let Some(here) = at.and_then(|at| scopes.get(at)) {
                     local |= here.names.contains(&&*traversal.root.name);
                     at = here.outer;
@@ -154,11 +152,8 @@ fn walk<'h, 'a: 'h>(
                     .chain([&for_.value_name])
                     .map(|name| &*name.name)
                     .collect();
-                scopes.push(Hidden {
-                    names,
-                    outer: Some(scope),
-                });
-                let inner = scopes.len() - 1;
+                scopes.push(Hidden { names, outer: scope });
+                let inner = Some(scopes.len() - 1);
                 left.extend(for_.condition.iter().map(|expr| (expr, inner)));
                 left.push((&for_.value, inner));
                 left.extend(for_.key.iter().map(|expr| (expr, inner)));

@@ -162,6 +162,9 @@ impl Comprehension<'_, '_> {
 
     /// Returns `None` unless the source is known to have an iterable type.
     fn require_iterable(&mut self, source: &Value) -> Option<()> {
+        if source.depth() > 0 {
+            return Some(());
+        }
         let error = match (source.is_null(), source.ty()) {
             (false, ty) if !ty.is_primitive() => return (ty != Type::Dynamic).then_some(()),
             (false, ty) => Diag::error(
@@ -221,6 +224,8 @@ impl Comprehension<'_, '_> {
     }
 
     /// Processes the element that `frame` binds. Returns `None` if a clause is unknown or invalid.
+    ///
+    /// The value itself never comes from the cache, so that each element counts towards the memory limit.
     fn add_element(&mut self, frame: &Frame<'_>) -> Option<()> {
         let syntax = self.syntax;
         let included = match &syntax.condition {
@@ -234,12 +239,12 @@ impl Comprehension<'_, '_> {
             (true, None) => self
                 .output
                 .unkeyed
-                .push(self.eval.expr(&syntax.value, frame, self.diags)),
+                .push(self.eval.compute(&syntax.value, frame, self.diags)),
             (true, Some(key_expr)) => {
                 let key = self.evaluate(&Clause::KEY, key_expr, frame)?;
                 let key = key.as_str()?;
                 let group = self.output.keyed.entry(key.clone()).or_default();
-                group.push(self.eval.expr(&syntax.value, frame, self.diags));
+                group.push(self.eval.compute(&syntax.value, frame, self.diags));
                 if group.len() > 1 && !syntax.group {
                     self.report_duplicate(key, key_expr);
                 }

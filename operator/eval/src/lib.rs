@@ -12,7 +12,8 @@
 //!
 //! # Invariants
 //!
-//! - The evaluator retains no state between calls. All I/O goes through [`ashlar_funcs::Caps`].
+//! - The evaluator retains no state between calls, except in the scope's [`ExprCache`]. All I/O goes through
+//!   [`ashlar_funcs::Caps`].
 //! - Steps, memory, nesting and time are limited. `try` and `can` cannot suppress these limits.
 //! - Diagnostics never show sensitive or ephemeral values, even in loops and templates that remove their marks.
 
@@ -22,6 +23,7 @@ mod block;
 mod block_attributes;
 mod body;
 mod budget;
+mod cache;
 mod call;
 mod check_rule;
 mod conditional;
@@ -65,6 +67,7 @@ pub use block::decode_block;
 pub use block_attributes::{BlockAttribute, block_attributes};
 pub use body::{made_blocks, written};
 pub use budget::{Constants, with_budget, with_run_budget};
+pub use cache::ExprCache;
 pub use check_rule::{CONDITION, CheckRule};
 pub use console::evaluate_for_console;
 pub use constraint::type_constraint;

@@ -58,6 +58,7 @@ impl Eval<'_> {
     pub(crate) fn check_value(&self, value: &Value, span: Span, diags: &mut Diags) -> bool {
         let weight = value.weight();
         self.work.set(self.work.get().saturating_add(weight / 64));
+        self.total_work.update(|total| total.saturating_add(weight / 64));
         self.enforce(span, diags, |budget| budget.check_value(weight, value.depth()))
     }
 
@@ -123,7 +124,7 @@ mod tests {
     #[test]
     fn long_computations_stop_at_the_limit_and_on_cancellation() {
         for text in [
-            "[for a in range(1000) : a if [for b in range(1000) : b if false] == []]",
+            "[for a in range(1000) : a if [for b in range(1000) : a if false] == []]",
             "try(distinct(range(1000)), [])",
         ] {
             for (cancel_after, summary) in [

@@ -13,7 +13,7 @@ use ashlar_funcs::{Caps, NoCaps};
 use ashlar_syntax::Step;
 use ashlar_value::{Dialect, Value, schema::ProviderSchema};
 
-use crate::{Reference, access};
+use crate::{ExprCache, Reference, access};
 
 /// Where references get their values.
 pub trait Scope: Sync {
@@ -35,6 +35,12 @@ pub trait Scope: Sync {
     /// Whether filesystem functions must return the same results during planning and apply.
     fn tracks_files(&self) -> bool {
         false
+    }
+
+    /// The cache for expressions that are evaluated once per instance. All scopes that share a cache must have the same
+    /// [`Scope::caps`].
+    fn cache(&self) -> Option<&ExprCache> {
+        None
     }
 
     /// Whose language the expressions are in.

@@ -238,6 +238,11 @@ fn contains(args: &Args<'_>) -> Result<Value, FuncError> {
     let Some(items) = list.as_items() else {
         return Err(FuncError::call("a list, tuple or set is required"));
     };
+    if let Some(wanted) = wanted.as_str()
+        && let Some(positions) = list.string_positions()
+    {
+        return Ok(Value::bool(positions.contains_key(wanted)));
+    }
     let mut unsure = false;
     for item in items {
         match ops::equal(wanted, item).as_bool() {
@@ -300,6 +305,12 @@ fn index(args: &Args<'_>) -> Result<Value, FuncError> {
     if items.is_empty() {
         return Err(FuncError::call("the list must not be empty"));
     }
+    let missing = || FuncError::call("the list does not contain the value");
+    if let Some(wanted) = wanted.as_str()
+        && let Some(positions) = list.string_positions()
+    {
+        return Ok(Value::number(*positions.get(wanted).ok_or_else(missing)? as u64));
+    }
     for (at, item) in items.iter().enumerate() {
         match ops::equal(item, wanted).as_bool() {
             Some(true) => return Ok(Value::number(at as u64)),
@@ -307,7 +318,7 @@ fn index(args: &Args<'_>) -> Result<Value, FuncError> {
             None => return Ok(Value::unknown(Type::Number)),
         }
     }
-    Err(FuncError::call("the list does not contain the value"))
+    Err(missing())
 }
 
 fn length(args: &Args<'_>) -> Result<Value, FuncError> {

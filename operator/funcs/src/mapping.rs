@@ -102,8 +102,10 @@ fn keys_type(args: &Args<'_>) -> Result<Type, FuncError> {
 fn keys(args: &Args<'_>) -> Result<Value, FuncError> {
     let given = args.get(0);
     let result = match given.data() {
-        Data::Map(_, entries) => Value::list(Type::String, entries.keys().map(Value::string).collect()),
-        Data::Object(attrs) => Value::tuple(attrs.keys().map(Value::string).collect()),
+        Data::Map(_, entries) => {
+            Value::list(Type::String, entries.keys().map(Value::shared_string).collect())
+        }
+        Data::Object(attrs) => Value::tuple(attrs.keys().map(Value::shared_string).collect()),
         Data::Unknown(Type::Object(object), _) => Value::tuple(
             object
                 .attrs()

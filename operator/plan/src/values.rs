@@ -10,11 +10,12 @@ mod scope;
 
 use std::{
     collections::{BTreeMap, HashMap},
-    sync::{Arc, Mutex, PoisonError, RwLock},
+    sync::{Arc, Mutex, PoisonError, RwLock, atomic::AtomicUsize},
 };
 
 use ashlar_addr::{AbsResource, ConfigResource, Module as ModuleAddr, ModuleInstance};
 use ashlar_config::{Member, Tree};
+use ashlar_eval::ExprCache;
 use ashlar_funcs::Caps;
 use ashlar_value::Value;
 
@@ -29,7 +30,7 @@ use crate::engine::Schemas;
 
 /// The values of all module instances.
 pub struct Values<'a> {
-    common: Common<'a>,
+    common: Arc<Common<'a>>,
     root: Arc<ModuleValues<'a>>,
     /// The instances of each called module, once its call is expanded.
     expanded: RwLock<HashMap<ModuleAddr, Instances<'a>>>,
@@ -39,7 +40,6 @@ pub struct Values<'a> {
 pub type Instances<'a> = Arc<[Arc<ModuleValues<'a>>]>;
 
 /// What all modules share.
-#[derive(Clone, Copy)]
 struct Common<'a> {
     tree: &'a Tree,
     schemas: &'a Schemas,
@@ -48,6 +48,7 @@ struct Common<'a> {
     caps: &'a dyn Caps,
     /// While applying.
     final_ones: Option<&'a FinalValues>,
+    cache: ExprCache,
 }
 
 impl<'a> Values<'a> {
@@ -86,19 +87,21 @@ impl<'a> Values<'a> {
         if let Some(budget) = caps.budget() {
             budget.start_walk();
         }
-        let common = Common {
+        let common = Arc::new(Common {
             tree,
             schemas,
             workspace,
             console,
             caps,
             final_ones,
-        };
+            cache: ExprCache::default(),
+        });
         let root = ModuleValues::new(
             tree.root_member(),
             ModuleInstance::root(),
             Repetition::default(),
-            common,
+            common.clone(),
+            Arc::default(),
         );
         for (name, value) in variables {
             root.set_variable(name, value.clone());
@@ -175,13 +178,15 @@ impl<'a> Values<'a> {
         };
         let mut all = Vec::new();
         for (caller, expansion) in expansions {
+            let filled = Arc::<AtomicUsize>::default();
             let instances: BTreeMap<_, _> = expansion
                 .keys()
                 .into_iter()
                 .map(|key| {
                     let address = caller.address.child(name.clone(), key.clone());
                     let repetition = expansion.repetition(&key);
-                    let values = ModuleValues::new(member, address, repetition, self.common);
+                    let values =
+                        ModuleValues::new(member, address, repetition, self.common.clone(), filled.clone());
                     (key, Arc::new(values))
                 })
                 .collect();
@@ -190,6 +195,7 @@ impl<'a> Values<'a> {
                 let _ = cell.set(Called {
                     expansion,
                     instances,
+                    filled,
                     seen: Mutex::default(),
                 });
             }
@@ -200,7 +206,13 @@ impl<'a> Values<'a> {
 
     /// A module instance in which nothing is filled in, for what refers to its own object alone: the instance may be gone.
     pub fn bare(&self, member: &'a Member, address: ModuleInstance) -> ModuleValues<'a> {
-        ModuleValues::new(member, address, Repetition::default(), self.common)
+        ModuleValues::new(
+            member,
+            address,
+            Repetition::default(),
+            self.common.clone(),
+            Arc::default(),
+        )
     }
 
     /// Is there such an instance of the resource's module?

@@ -20,6 +20,7 @@ pub mod convert;
 pub mod describe;
 mod dialect;
 pub mod json;
+mod large;
 mod marks;
 pub mod msgpack;
 mod number;

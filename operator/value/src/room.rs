@@ -50,6 +50,7 @@ impl Room {
     }
 
     /// So much of it.
+    #[cfg(test)]
     pub(crate) fn of(bytes: u64) -> Self {
         Self(bytes)
     }

@@ -103,6 +103,28 @@ impl TypeExtent {
     }
 
     fn add_value(&mut self, value: &Value, depth: u32) -> bool {
+        let Some(derived) = value.derived_of_structure() else {
+            return self.count_value(value, depth);
+        };
+        if let Some(&(bytes, levels)) = derived.type_extent.get()
+            && self.bytes.saturating_add(bytes) <= self.max_bytes
+        {
+            self.bytes += bytes;
+            self.depth = self.depth.max(depth + levels);
+            return true;
+        }
+        let (bytes_before, depth_before) = (self.bytes, std::mem::replace(&mut self.depth, depth));
+        let is_complete = self.count_value(value, depth);
+        if is_complete {
+            let _ = derived
+                .type_extent
+                .set((self.bytes - bytes_before, self.depth - depth));
+        }
+        self.depth = self.depth.max(depth_before);
+        is_complete
+    }
+
+    fn count_value(&mut self, value: &Value, depth: u32) -> bool {
         match value.data() {
             Data::Null(ty) | Data::Unknown(ty, _) => self.add_type(ty, depth),
             Data::List(ty, _) | Data::Set(ty, _) | Data::Map(ty, _) => self.add_type(ty, depth + 1),

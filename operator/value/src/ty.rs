@@ -46,11 +46,13 @@ impl ObjectType {
     /// An object type; of a name given twice the last one counts.
     pub fn new(attrs: impl IntoIterator<Item = ObjectAttr>) -> Self {
         let mut attrs: Vec<ObjectAttr> = attrs.into_iter().collect();
-        attrs.sort_by(|a, b| a.name.cmp(&b.name));
-        // Stable sort keeps the given order among equals; the reverse pass keeps the last of them.
-        attrs.reverse();
-        attrs.dedup_by(|a, b| a.name == b.name);
-        attrs.reverse();
+        if !attrs.is_sorted_by(|a, b| a.name < b.name) {
+            attrs.sort_by(|a, b| a.name.cmp(&b.name));
+            // Stable sort keeps the given order among equals; the reverse pass keeps the last of them.
+            attrs.reverse();
+            attrs.dedup_by(|a, b| a.name == b.name);
+            attrs.reverse();
+        }
         Self { attrs: attrs.into() }
     }
 
@@ -65,6 +67,12 @@ impl ObjectType {
             .binary_search_by(|attr| (*attr.name).cmp(name))
             .ok()
             .and_then(|at| self.attrs.get(at))
+    }
+
+    /// Like [`Self::get`], but tries the position `expected` first. Encoded attributes are usually in order.
+    pub(crate) fn get_at(&self, expected: usize, name: &str) -> Option<&ObjectAttr> {
+        let in_order = self.attrs.get(expected).filter(|attr| &*attr.name == name);
+        in_order.or_else(|| self.get(name))
     }
 }
 

@@ -4,7 +4,10 @@ use std::{collections::BTreeMap, fmt, ops::Deref, sync::Arc};
 
 use unicode_normalization::{UnicodeNormalization, is_nfc_quick};
 
-use crate::{Marks, Number, Refinement, Type};
+use crate::{
+    Marks, Number, Refinement, Type,
+    large::{Derived, LazyDerived},
+};
 
 /// An immutable value with its marks. Cloning is cheap. `==` is cty's RawEquals: type, content, marks and refinements.
 #[derive(Clone, PartialEq)]
@@ -41,18 +44,18 @@ pub enum Data {
 
 /// Elements of a list, set or tuple, knowing at no cost how large they are and whether something inside is marked or
 /// unknown.
-#[derive(PartialEq)]
 pub struct Items {
     values: Vec<Value>,
     inside: Inside,
+    derived: LazyDerived,
 }
 
 /// Elements of a map or object by key, knowing at no cost how large they are and whether something inside is marked or
 /// unknown.
-#[derive(PartialEq)]
 pub struct Entries {
     values: BTreeMap<Arc<str>, Value>,
     inside: Inside,
+    derived: LazyDerived,
 }
 
 /// Facts about the whole tree below.
@@ -78,7 +81,17 @@ impl Inside {
 impl Items {
     fn new(values: Vec<Value>) -> Arc<Self> {
         let inside = Inside::of(values.iter());
-        Arc::new(Self { values, inside })
+        Arc::new(Self {
+            values,
+            inside,
+            derived: LazyDerived::default(),
+        })
+    }
+}
+
+impl PartialEq for Items {
+    fn eq(&self, other: &Self) -> bool {
+        std::ptr::eq(self, other) || (self.inside == other.inside && self.values == other.values)
     }
 }
 
@@ -95,7 +108,11 @@ impl Entries {
         let mut inside = Inside::of(values.values());
         let keys: u64 = values.keys().map(|key| key.len() as u64).sum();
         inside.weight = inside.weight.saturating_add(keys);
-        Arc::new(Self { values, inside })
+        Arc::new(Self {
+            values,
+            inside,
+            derived: LazyDerived::default(),
+        })
     }
 }
 
@@ -113,6 +130,12 @@ impl Entries {
     }
 }
 
+impl PartialEq for Entries {
+    fn eq(&self, other: &Self) -> bool {
+        std::ptr::eq(self, other) || (self.inside == other.inside && self.values == other.values)
+    }
+}
+
 impl Deref for Entries {
     type Target = BTreeMap<Arc<str>, Value>;
 
@@ -121,9 +144,19 @@ impl Deref for Entries {
     }
 }
 
+/// Whether the text is certainly in NFC.
+fn is_nfc(text: &str) -> bool {
+    text.is_ascii() || is_nfc_quick(text.chars()) == unicode_normalization::IsNormalized::Yes
+}
+
+/// Like [`nfc`], but shares text that is already normalized.
+fn shared_nfc(text: &Arc<str>) -> Arc<str> {
+    if is_nfc(text) { text.clone() } else { nfc(text) }
+}
+
 /// The text in NFC.
 pub(crate) fn nfc(text: &str) -> Arc<str> {
-    if is_nfc_quick(text.chars()) == unicode_normalization::IsNormalized::Yes {
+    if is_nfc(text) {
         text.into()
     } else {
         text.nfc().collect::<String>().into()
@@ -169,6 +202,11 @@ impl Value {
     /// Text, normalised to NFC.
     pub fn string(text: impl AsRef<str>) -> Self {
         Data::String(nfc(text.as_ref())).into()
+    }
+
+    /// Like [`Value::string`], but does not copy text that is already in NFC.
+    pub fn shared_string(text: &Arc<str>) -> Self {
+        Data::String(shared_nfc(text)).into()
     }
 
     /// The empty value of a list, set, map, tuple or object type; null of a type that has none.
@@ -225,6 +263,12 @@ impl Value {
         Data::Object(Entries::new(attrs)).into()
     }
 
+    /// Like [`Value::object`], but does not copy names that are already in NFC.
+    pub fn shared_object<'n>(attrs: impl IntoIterator<Item = (&'n Arc<str>, Value)>) -> Self {
+        let attrs = attrs.into_iter().map(|(name, value)| (shared_nfc(name), value));
+        Self::object_of(attrs.collect())
+    }
+
     /// An object whose names are in NFC already.
     pub fn object_of(attrs: BTreeMap<Arc<str>, Value>) -> Self {
         Data::Object(Entries::new(attrs)).into()
@@ -238,8 +282,34 @@ impl Value {
         &self.data
     }
 
-    /// Its type; built on demand for tuples and objects.
+    /// The cached properties of a large collection. Other values have none.
+    pub(crate) fn derived(&self) -> Option<&Derived> {
+        match &self.data {
+            Data::List(_, items) | Data::Set(_, items) | Data::Tuple(items) => {
+                items.derived.get(items.weight())
+            }
+            Data::Map(_, entries) | Data::Object(entries) => entries.derived.get(entries.weight()),
+            _ => None,
+        }
+    }
+
+    /// Like [`Value::derived`], for tuples and objects, whose type follows from their contents alone.
+    pub(crate) fn derived_of_structure(&self) -> Option<&Derived> {
+        match &self.data {
+            Data::Tuple(_) | Data::Object(_) => self.derived(),
+            _ => None,
+        }
+    }
+
+    /// Its type. That of a tuple or object is built on demand, and only once if the value is large.
     pub fn ty(&self) -> Type {
+        match self.derived_of_structure() {
+            Some(derived) => derived.ty.get_or_init(|| self.build_type()).clone(),
+            None => self.build_type(),
+        }
+    }
+
+    fn build_type(&self) -> Type {
         match &self.data {
             Data::Null(ty) | Data::Unknown(ty, _) => ty.clone(),
             Data::Bool(_) => Type::Bool,
@@ -251,6 +321,25 @@ impl Value {
             Data::Tuple(items) => Type::tuple(items.iter().map(Value::ty)),
             Data::Object(attrs) => Type::object(attrs.iter().map(|(name, value)| (name.clone(), value.ty()))),
         }
+    }
+
+    /// Whether no operation can tell the values apart, judged without comparing elements. Collections are identical
+    /// only if one is a clone of the other.
+    pub fn is_identical(&self, other: &Self) -> bool {
+        self.marks == other.marks
+            && match (&self.data, &other.data) {
+                (Data::Number(a), Data::Number(b)) => a.is_identical(b),
+                (Data::String(a), Data::String(b)) => Arc::ptr_eq(a, b) || a == b,
+                (Data::Unknown(a_type, Some(a)), Data::Unknown(b_type, Some(b))) => {
+                    Arc::ptr_eq(a, b) && a_type == b_type
+                }
+                (Data::List(a_type, a), Data::List(b_type, b))
+                | (Data::Set(a_type, a), Data::Set(b_type, b)) => Arc::ptr_eq(a, b) && a_type == b_type,
+                (Data::Map(a_type, a), Data::Map(b_type, b)) => Arc::ptr_eq(a, b) && a_type == b_type,
+                (Data::Tuple(a), Data::Tuple(b)) => Arc::ptr_eq(a, b),
+                (Data::Object(a), Data::Object(b)) => Arc::ptr_eq(a, b),
+                (a, b) => a == b,
+            }
     }
 
     /// The number of collection levels in the value: 0 for a string, 1 for a list of strings. Constant time.

@@ -255,9 +255,9 @@ fn deep_nesting_needs_no_deep_stack() {
 
 #[test]
 fn nested_loops_end() {
-    // Each level looks at its condition twice, so this would take 2^60 steps.
+    // Each level looks at its condition twice, so this would take 2^60 steps. `uuid` prevents caching.
     let text = format!(
-        "{}true{}",
+        "{}uuid(){}",
         "[for x in [1] : x if can(".repeat(60),
         ")]".repeat(60)
     );

@@ -51,7 +51,9 @@ impl Expansion {
             },
             (Expansion::ForEach(each), InstanceKey::String(key)) => Repetition {
                 count_index: None,
-                each: each.get(key).map(|value| (Value::string(key), value.clone())),
+                each: each
+                    .get(key)
+                    .map(|value| (Value::shared_string(key), value.clone())),
             },
             (Expansion::Unknown, key) => Repetition::of_key(key),
             _ => Repetition::default(),
@@ -83,7 +85,7 @@ impl Repetition {
             },
             InstanceKey::String(key) => Self {
                 count_index: None,
-                each: Some((Value::string(key), Value::dynamic())),
+                each: Some((Value::shared_string(key), Value::dynamic())),
             },
         }
     }
@@ -112,8 +114,7 @@ pub fn combine(expansion: &Expansion, mut instances: BTreeMap<InstanceKey, Value
                     .remove(&InstanceKey::String(key.clone()))
                     .unwrap_or_else(Value::dynamic)
             };
-            let attrs: Vec<(Arc<str>, Value)> = each.keys().map(|key| (key.clone(), of(key))).collect();
-            Value::object(attrs)
+            Value::shared_object(each.keys().map(|key| (key, of(key))))
         }
     }
 }

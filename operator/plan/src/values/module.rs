@@ -26,14 +26,14 @@ pub struct ModuleValues<'a> {
     /// The call's instance that it is; nothing for the root module.
     pub repetition: Repetition,
     pub(super) member: &'a Member,
-    pub(super) common: Common<'a>,
+    pub(super) common: Arc<Common<'a>>,
     pub(super) variables: HashMap<Arc<str>, OnceLock<Value>>,
     pub(super) locals: HashMap<Arc<str>, OnceLock<Value>>,
     resources: HashMap<Resource, OnceLock<Value>>,
     actions: HashMap<ActionKey, OnceLock<BTreeMap<InstanceKey, Value>>>,
     outputs: BTreeMap<Arc<str>, OnceLock<Value>>,
-    /// How many outputs are filled in.
-    filled: AtomicUsize,
+    /// [`Called::filled`] of the call that this is an instance of.
+    filled: Arc<AtomicUsize>,
     pub(super) calls: HashMap<Arc<str>, OnceLock<Called<'a>>>,
 }
 
@@ -44,6 +44,8 @@ type ActionKey = (Arc<str>, Arc<str>);
 pub(super) struct Called<'a> {
     pub(super) expansion: Expansion,
     pub(super) instances: BTreeMap<InstanceKey, Arc<ModuleValues<'a>>>,
+    /// The number of outputs that are set, in all instances together.
+    pub(super) filled: Arc<AtomicUsize>,
     /// What references see, with the number of outputs that were there when it was made up.
     pub(super) seen: Mutex<Option<(usize, Value)>>,
 }
@@ -53,7 +55,8 @@ impl<'a> ModuleValues<'a> {
         member: &'a Member,
         address: ModuleInstance,
         repetition: Repetition,
-        common: Common<'a>,
+        common: Arc<Common<'a>>,
+        filled: Arc<AtomicUsize>,
     ) -> Self {
         fn cells<'k, K: Clone + 'k, V, C: FromIterator<(K, OnceLock<V>)>>(
             keys: impl Iterator<Item = &'k K>,
@@ -71,7 +74,7 @@ impl<'a> ModuleValues<'a> {
             resources: cells(module.resources.keys()),
             actions: cells(module.actions.keys()),
             outputs: cells(module.outputs.keys()),
-            filled: AtomicUsize::new(0),
+            filled,
             calls: cells(module.calls.keys()),
         }
     }
@@ -130,9 +133,9 @@ impl<'a> ModuleValues<'a> {
 
     /// What is final of a resource that is not filled in yet. Where nothing is, as in an instance of the module that has none of the
     /// instances that were waited for, what is not final is not there.
-    pub(super) fn final_part(&self, resource: &Resource) -> Option<Value> {
+    pub(super) fn final_part(&self, resource: &Resource, key: &InstanceKey) -> Option<Value> {
         let address = resource.within(self.address.clone());
-        self.common.final_ones?.seen(&address).or_else(|| {
+        self.common.final_ones?.seen(&address, key).or_else(|| {
             let config = self.module().resources.get(resource)?;
             if config.for_each.is_some() {
                 return Some(Value::object(Vec::<(Arc<str>, Value)>::new()));
@@ -164,8 +167,7 @@ impl<'a> ModuleValues<'a> {
     /// What references to a call see: its outputs, by instance.
     pub(super) fn called(&self, name: &str) -> Option<Value> {
         let called = self.calls.get(name)?.get()?;
-        let filled = |module: &Arc<ModuleValues<'a>>| module.filled.load(Ordering::Acquire);
-        let count: usize = called.instances.values().map(filled).sum();
+        let count = called.filled.load(Ordering::Acquire);
         let mut seen = lock(&called.seen);
         if let Some((before, value)) = &*seen
             && *before == count
@@ -175,14 +177,13 @@ impl<'a> ModuleValues<'a> {
         let instance_type = self.instance_type(name);
         let of = |module: &Arc<ModuleValues<'a>>| {
             // One that is not filled in yet is none that is asked for.
-            let output = |(name, cell): (&Arc<str>, &OnceLock<Value>)| {
+            Value::shared_object(module.outputs.iter().map(|(name, cell)| {
                 let unknown = || {
                     let declared = module.module().outputs.get(name);
                     Value::unknown(declared.map_or(Type::Dynamic, |output| output.ty.without_optional()))
                 };
-                (name.clone(), cell.get().cloned().unwrap_or_else(unknown))
-            };
-            Value::object(module.outputs.iter().map(output).collect::<Vec<_>>())
+                (name, cell.get().cloned().unwrap_or_else(unknown))
+            }))
         };
         let instances = called
             .instances

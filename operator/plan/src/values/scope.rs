@@ -2,9 +2,9 @@
 
 use std::sync::Arc;
 
-use ashlar_addr::{Mode, Provider, Resource};
+use ashlar_addr::{InstanceKey, Mode, Provider, Resource};
 use ashlar_diag::{Diag, Diags};
-use ashlar_eval::{Reference, Scope, Subject, undeclared};
+use ashlar_eval::{ExprCache, Reference, Scope, Subject, undeclared};
 use ashlar_funcs::Caps;
 use ashlar_value::{Dialect, Marks, Value, schema::ProviderSchema};
 
@@ -58,7 +58,7 @@ impl Scope for InstanceScope<'_, '_> {
             Subject::Resource(resource) => values
                 .resource(resource)
                 .cloned()
-                .or_else(|| values.final_part(resource)),
+                .or_else(|| values.final_part(resource, &reference.key)),
             Subject::List { kind, name } => {
                 let list = Resource::new(Mode::List, kind.clone(), name.clone());
                 values.resource(&list).cloned()
@@ -100,6 +100,14 @@ impl Scope for InstanceScope<'_, '_> {
 
     fn tracks_files(&self) -> bool {
         self.tracks_files
+    }
+
+    fn cache(&self) -> Option<&ExprCache> {
+        let mut path = self.values.address.0.iter();
+        let is_repeated = self.repetition.count_index.is_some()
+            || self.repetition.each.is_some()
+            || path.any(|(_, key)| *key != InstanceKey::None);
+        is_repeated.then_some(&self.values.common.cache)
     }
 
     fn dialect(&self) -> Dialect {

@@ -38,6 +38,9 @@ impl std::error::Error for ConvertError {}
 /// Converts with unsafe conversions allowed; marks are kept. `to` may have optional attributes, left out ones become
 /// null, and dynamic parts, which stay as they are. The result's type has neither.
 pub fn convert(value: &Value, to: &Type) -> Result<Value, ConvertError> {
+    if *to == Type::Dynamic || value.has_cached_type(to) {
+        return Ok(value.clone());
+    }
     let has_type = if to.has_optional() {
         crate::ops::is_of(value, &to.without_optional())
     } else {

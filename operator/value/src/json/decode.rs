@@ -233,21 +233,23 @@ impl<'t> Decoder<'t> {
         let mut attrs: BTreeMap<Arc<str>, Value> = BTreeMap::new();
         let mut count = 0;
         while self.read(|reader| reader.more(count, b'}'))? {
-            count += 1;
             let name = self.read(Reader::key)?;
             // Names are compared as they are written, before normalisation.
-            let Some(attr) = object.get(&name) else {
+            let Some(attr) = object.get_at(count, &name) else {
                 return Err(self.fail(format!("unsupported attribute {name:?}")));
             };
+            count += 1;
             let value = self.inside(PathStep::Attr(attr.name.clone()), |decoder| {
                 decoder.value(&attr.ty)
             })?;
             attrs.insert(attr.name.clone(), value);
         }
-        for attr in object.attrs() {
-            attrs
-                .entry(attr.name.clone())
-                .or_insert_with(|| Value::null(attr.ty.clone()));
+        if attrs.len() < object.attrs().len() {
+            for attr in object.attrs() {
+                attrs
+                    .entry(attr.name.clone())
+                    .or_insert_with(|| Value::null(attr.ty.clone()));
+            }
         }
         Ok(Value::object_of(attrs))
     }
@@ -281,17 +283,12 @@ impl<'t> Decoder<'t> {
         if self.depth >= DEPTH_LIMIT {
             return Err(self.fail("the value is nested too deeply"));
         }
-        let reader = Reader::new(body.as_bytes()).map_err(|fault| self.fail(fault))?;
-        let mut inner = Decoder {
-            reader,
-            path: self.path.clone(),
-            depth: self.depth + 1,
-            // What is left is this value's, and then the next one's.
-            room: std::mem::replace(&mut self.room, Room::of(0)),
-        };
-        let value = inner.value(&ty)?;
-        self.room = inner.room;
-        Ok(value)
+        let outer = std::mem::replace(&mut self.reader, Reader::of_text(body));
+        self.depth += 1;
+        let value = self.value(&ty);
+        self.depth -= 1;
+        self.reader = outer;
+        value
     }
 
     fn implied(&mut self) -> Result<Value, WireError> {

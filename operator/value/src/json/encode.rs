@@ -4,14 +4,17 @@ use std::{collections::BTreeMap, fmt::Write, sync::Arc};
 
 use crate::{Data, PathStep, Type, Value, ops};
 
-use super::{DEPTH_LIMIT, WireError, types};
+use super::{DEPTH_LIMIT, WireError, string::quote, types};
+
+/// Enough for a small resource, so that its buffer does not grow several times.
+const INITIAL_CAPACITY: usize = 128;
 
 /// Writes a wholly known value as JSON of type `ty` (dynamic places as `{"value":…,"type":…}`), converting it first if
 /// it is of another type. Marks are dropped. Fails for unknown values and infinities.
 pub fn encode(value: &Value, ty: &Type) -> Result<Vec<u8>, WireError> {
     let value = to_type(value, ty)?;
     let mut encoder = Encoder {
-        text: String::new(),
+        text: String::with_capacity(INITIAL_CAPACITY),
         path: Vec::new(),
     };
     encoder.value(&value, ty)?;
@@ -20,7 +23,7 @@ pub fn encode(value: &Value, ty: &Type) -> Result<Vec<u8>, WireError> {
 
 /// The value, converted if it does not conform to the type.
 pub(crate) fn to_type(value: &Value, ty: &Type) -> Result<Value, WireError> {
-    if ops::conforms(&value.ty(), ty) {
+    if ops::value_conforms(value, ty) {
         return Ok(value.clone());
     }
     crate::convert(value, ty).map_err(|error| WireError {
@@ -47,7 +50,7 @@ impl Encoder {
             self.text.push_str("{\"value\":");
             self.value(value, &own)?;
             self.text.push_str(",\"type\":");
-            types::write_type(&own, &mut self.text);
+            types::write_with(&own, &mut self.text, quote);
             self.text.push('}');
             return Ok(());
         }
@@ -68,14 +71,14 @@ impl Encoder {
             (Data::Map(_, entries), Type::Map(element)) => {
                 self.entries(
                     entries,
-                    |_| Some(element),
+                    |_, _| Some(element),
                     |name| PathStep::Index(Data::String(name).into()),
                 )?;
             }
             (Data::Object(attrs), Type::Object(object)) => {
                 self.entries(
                     attrs,
-                    |name| object.get(name).map(|attr| &attr.ty),
+                    |at, name| object.get_at(at, name).map(|attr| &attr.ty),
                     PathStep::Attr,
                 )?;
             }
@@ -110,7 +113,7 @@ impl Encoder {
     fn entries<'t>(
         &mut self,
         entries: &BTreeMap<Arc<str>, Value>,
-        type_of: impl Fn(&str) -> Option<&'t Type>,
+        type_of: impl Fn(usize, &str) -> Option<&'t Type>,
         step: fn(Arc<str>) -> PathStep,
     ) -> Result<(), WireError> {
         self.text.push('{');
@@ -120,31 +123,9 @@ impl Encoder {
             }
             quote(name, &mut self.text);
             self.text.push(':');
-            self.inside(item, type_of(name), step(name.clone()))?;
+            self.inside(item, type_of(at, name), step(name.clone()))?;
         }
         self.text.push('}');
         Ok(())
     }
-}
-
-/// Writes text as Go's `encoding/json` quotes it: `<`, `>`, `&` and the two line separators are escaped too.
-pub(crate) fn quote(text: &str, to: &mut String) {
-    to.push('"');
-    for c in text.chars() {
-        match c {
-            '"' => to.push_str("\\\""),
-            '\\' => to.push_str("\\\\"),
-            '\x08' => to.push_str("\\b"),
-            '\x0c' => to.push_str("\\f"),
-            '\n' => to.push_str("\\n"),
-            '\r' => to.push_str("\\r"),
-            '\t' => to.push_str("\\t"),
-            '\0'..='\x1f' | '<' | '>' | '&' | '\u{2028}' | '\u{2029}' => {
-                // Writing to a String cannot fail.
-                let _ = write!(to, "\\u{:04x}", u32::from(c));
-            }
-            _ => to.push(c),
-        }
-    }
-    to.push('"');
 }

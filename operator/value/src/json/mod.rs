@@ -6,6 +6,7 @@
 mod decode;
 mod encode;
 mod reader;
+mod string;
 mod types;
 
 use std::fmt;
@@ -17,7 +18,7 @@ pub(crate) use decode::decode_within;
 pub use decode::{decode, decode_implied, decode_implied_located};
 pub use encode::encode;
 pub(crate) use encode::to_type;
-pub use types::{type_from_json, type_from_text, type_to_json, type_to_text};
+pub use types::{type_from_json, type_from_text, type_to_json, type_to_text, write_type};
 
 /// How deep values and types from outside may be nested.
 pub(crate) const DEPTH_LIMIT: usize = 512;

@@ -2,7 +2,7 @@
 
 use std::borrow::Cow;
 
-use super::DEPTH_LIMIT;
+use super::{DEPTH_LIMIT, string::find_special};
 
 /// What is wrong with the text, in words.
 pub(super) type Fault = &'static str;
@@ -32,8 +32,12 @@ impl<'t> Reader<'t> {
     /// Fails if the bytes are not UTF-8.
     pub(super) fn new(bytes: &'t [u8]) -> Result<Self, Fault> {
         std::str::from_utf8(bytes)
-            .map(|text| Self { text, at: 0 })
+            .map(Self::of_text)
             .map_err(|_| "the JSON input is not valid UTF-8")
+    }
+
+    pub(super) fn of_text(text: &'t str) -> Self {
+        Self { text, at: 0 }
     }
 
     /// The byte offset of the next token or, after an error, of the offending character.
@@ -139,7 +143,7 @@ impl<'t> Reader<'t> {
             return Err("expected a double-quoted JSON string");
         }
         let rest = self.text.get(self.at..).ok_or(ENDED)?;
-        let plain = rest.find(|c| c == '"' || c == '\\' || c < ' ').ok_or(ENDED)?;
+        let plain = find_special(rest).ok_or(ENDED)?;
         let (before, mut rest) = rest.split_at(plain);
         if rest.starts_with('"') {
             self.at += plain + 1;
@@ -147,7 +151,7 @@ impl<'t> Reader<'t> {
         }
         let mut text = before.to_owned();
         loop {
-            let next = rest.find(|c| c == '"' || c == '\\' || c < ' ').ok_or(ENDED)?;
+            let next = find_special(rest).ok_or(ENDED)?;
             let (plain, special) = rest.split_at(next);
             text.push_str(plain);
             self.at = self.text.len() - special.len();

@@ -6,8 +6,8 @@ use crate::{ObjectAttr, ObjectType, Type, value::nfc};
 
 use super::{
     DEPTH_LIMIT, WireError,
-    encode::quote,
     reader::{Fault, Reader, Start},
+    string::{quote, quote_minimally},
 };
 
 /// Writes a type in cty's JSON form.
@@ -49,24 +49,35 @@ fn optional_names(object: &ObjectType) -> Vec<&str> {
 /// Writes a type in cty's JSON form, byte for byte as go-cty does: attributes by name, no white space.
 pub fn type_to_text(ty: &Type) -> String {
     let mut text = String::new();
-    write_type(ty, &mut text);
+    write_with(ty, &mut text, quote);
     text
 }
 
-pub(super) fn write_type(ty: &Type, to: &mut String) {
+/// Appends the same bytes as `type_to_json(ty).to_string()`. Unlike [`type_to_text`], it does not escape `<`, `>`, `&`
+/// and line separators in attribute names.
+pub fn write_type(ty: &Type, to: &mut Vec<u8>) {
+    let mut text = String::with_capacity(128);
+    write_with(ty, &mut text, quote_minimally);
+    to.extend_from_slice(text.as_bytes());
+}
+
+/// Writes an attribute name as a JSON string.
+type Quote = fn(&str, &mut String);
+
+pub(super) fn write_with(ty: &Type, to: &mut String, quote: Quote) {
     match ty {
         Type::Dynamic => to.push_str("\"dynamic\""),
         Type::Bool => to.push_str("\"bool\""),
         Type::Number => to.push_str("\"number\""),
         Type::String => to.push_str("\"string\""),
-        Type::List(element) => write_collection("list", element, to),
-        Type::Set(element) => write_collection("set", element, to),
-        Type::Map(element) => write_collection("map", element, to),
+        Type::List(element) => write_collection("list", element, to, quote),
+        Type::Set(element) => write_collection("set", element, to, quote),
+        Type::Map(element) => write_collection("map", element, to, quote),
         Type::Tuple(items) => {
             to.push_str("[\"tuple\",[");
             for (at, item) in items.iter().enumerate() {
                 to.push_str(if at > 0 { "," } else { "" });
-                write_type(item, to);
+                write_with(item, to, quote);
             }
             to.push_str("]]");
         }
@@ -76,7 +87,7 @@ pub(super) fn write_type(ty: &Type, to: &mut String) {
                 to.push_str(if at > 0 { "," } else { "" });
                 quote(&attr.name, to);
                 to.push(':');
-                write_type(&attr.ty, to);
+                write_with(&attr.ty, to, quote);
             }
             to.push('}');
             let optional = optional_names(object);
@@ -93,11 +104,11 @@ pub(super) fn write_type(ty: &Type, to: &mut String) {
     }
 }
 
-fn write_collection(kind: &str, element: &Type, to: &mut String) {
+fn write_collection(kind: &str, element: &Type, to: &mut String, quote: Quote) {
     to.push_str("[\"");
     to.push_str(kind);
     to.push_str("\",");
-    write_type(element, to);
+    write_with(element, to, quote);
     to.push(']');
 }
 
@@ -108,6 +119,9 @@ pub fn type_from_json(json: &serde_json::Value) -> Result<Type, WireError> {
 
 /// Reads a type from the text of cty's JSON form; the text may be hostile.
 pub fn type_from_text(text: &[u8]) -> Result<Type, WireError> {
+    if text == b"\"string\"" {
+        return Ok(Type::String);
+    }
     let read = || -> Result<Type, Fault> {
         let mut reader = Reader::new(text)?;
         let ty = read_type(&mut reader, 0)?;

@@ -318,10 +318,10 @@ impl<'b> Decoder<'b> {
         }
         self.reserve(|room| room.container().and_then(|()| room.attributes(length)))?;
         let mut attrs: BTreeMap<Arc<str>, Value> = BTreeMap::new();
-        for _ in 0..length {
+        for at in 0..length {
             let name = self.text("a string key")?;
             // Names are compared as they are written, before normalisation.
-            let Some(attr) = object.get(name) else {
+            let Some(attr) = object.get_at(at, name) else {
                 return Err(self.fail(format!("unsupported attribute {name:?}")));
             };
             let value = self.inside(PathStep::Attr(attr.name.clone()), &attr.ty)?;

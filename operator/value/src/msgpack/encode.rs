@@ -22,7 +22,7 @@ const LONGEST_PREFIX: usize = 256;
 pub fn encode(value: &Value, ty: &Type) -> Result<Vec<u8>, WireError> {
     let value = json::to_type(value, ty)?;
     let mut encoder = Encoder {
-        bytes: ByteBuf::new(),
+        bytes: ByteBuf::with_capacity(64),
         path: Vec::new(),
     };
     encoder.value(&value, ty)?;
@@ -69,14 +69,14 @@ impl Encoder {
             (Data::Map(_, entries), Type::Map(element)) => {
                 self.entries(
                     entries,
-                    |_| Some(element),
+                    |_, _| Some(element),
                     |name| PathStep::Index(Data::String(name).into()),
                 )?;
             }
             (Data::Object(attrs), Type::Object(object)) => {
                 self.entries(
                     attrs,
-                    |name| object.get(name).map(|attr| &attr.ty),
+                    |at, name| object.get_at(at, name).map(|attr| &attr.ty),
                     PathStep::Attr,
                 )?;
             }
@@ -119,14 +119,14 @@ impl Encoder {
     fn entries<'t>(
         &mut self,
         entries: &BTreeMap<Arc<str>, Value>,
-        type_of: impl Fn(&str) -> Option<&'t Type>,
+        type_of: impl Fn(usize, &str) -> Option<&'t Type>,
         step: fn(Arc<str>) -> PathStep,
     ) -> Result<(), WireError> {
         let length = self.length(entries.len())?;
         let Ok(()) = encode::write_map_len(&mut self.bytes, length).map(drop);
-        for (name, item) in entries {
+        for (at, (name, item)) in entries.iter().enumerate() {
             let Ok(()) = encode::write_str(&mut self.bytes, name);
-            self.inside(item, type_of(name), step(name.clone()))?;
+            self.inside(item, type_of(at, name), step(name.clone()))?;
         }
         Ok(())
     }

@@ -367,6 +367,15 @@ impl From<usize> for Number {
     }
 }
 
+impl Number {
+    /// Unlike `==`, this also compares the precision and the sign of zero.
+    pub(crate) fn is_identical(&self, other: &Self) -> bool {
+        self.precision == other.precision
+            && self.is_negative_zero() == other.is_negative_zero()
+            && self.compare(other) == Ordering::Equal
+    }
+}
+
 impl PartialEq for Number {
     fn eq(&self, other: &Self) -> bool {
         match (&self.kind, &other.kind) {

@@ -20,12 +20,11 @@ pub fn set_of(items: Vec<Value>) -> Option<Value> {
 }
 
 /// A map of these, keys in NFC; `None` if they are not all of one type.
-pub fn map_of(entries: BTreeMap<Arc<str>, Value>) -> Option<Value> {
+pub fn map_of(mut entries: BTreeMap<Arc<str>, Value>) -> Option<Value> {
     let element = common_type(entries.values())?;
-    let entries = entries
-        .into_iter()
-        .map(|(key, item)| (key, typed(item, &element)))
-        .collect();
+    for item in entries.values_mut() {
+        *item = typed(std::mem::replace(item, Value::dynamic()), &element);
+    }
     Some(Value::map_of(element, entries))
 }
 

@@ -251,6 +251,35 @@ pub fn conforms(given: &Type, want: &Type) -> bool {
     }
 }
 
+/// Equals `conforms(&value.ty(), want)`, but builds no type.
+pub(crate) fn value_conforms(value: &Value, want: &Type) -> bool {
+    match (value.data(), want) {
+        (_, Type::Dynamic)
+        | (Data::Bool(_), Type::Bool)
+        | (Data::Number(_), Type::Number)
+        | (Data::String(_), Type::String) => true,
+        (Data::Null(given) | Data::Unknown(given, _), _) => conforms(given, want),
+        (Data::List(given, _), Type::List(want))
+        | (Data::Set(given, _), Type::Set(want))
+        | (Data::Map(given, _), Type::Map(want)) => conforms(given, want),
+        (Data::Tuple(items), Type::Tuple(want)) => {
+            items.len() == want.len()
+                && items
+                    .iter()
+                    .zip(want.iter())
+                    .all(|(item, want)| value_conforms(item, want))
+        }
+        (Data::Object(attrs), Type::Object(want)) => {
+            attrs.len() == want.attrs().len()
+                && attrs
+                    .iter()
+                    .zip(want.attrs())
+                    .all(|((name, item), want)| *name == want.name && value_conforms(item, &want.ty))
+        }
+        _ => false,
+    }
+}
+
 /// Is the member in the set, given what is known? For [`super::has_element`].
 pub(super) fn is_member(set: &[Value], member: &Value) -> bool {
     if let Some(wanted) = member.as_str() {

@@ -20,6 +20,7 @@ pub use arithmetic::{absolute, add, divide, modulo, multiply, negate, subtract};
 pub(crate) use build::is_of;
 pub use build::{list_of, map_of, set_of};
 pub use compare::{greater, greater_or_equal, less, less_or_equal};
+pub(crate) use equal::value_conforms;
 pub use equal::{conforms, equal, not_equal};
 pub use logic::{and, not, or};
 pub use prefix::safe_prefix;

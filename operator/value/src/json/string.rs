@@ -1,0 +1,107 @@
+//! Scans and quotes the text of JSON strings.
+
+use std::fmt::Write;
+
+/// The length of the longest prefix without a special byte.
+#[inline]
+fn plain_prefix(text: &str, is_special: impl Fn(u8) -> bool) -> usize {
+    // Testing a whole chunk without branches lets the compiler use vector instructions.
+    const CHUNK: usize = 16;
+    let (chunks, _) = text.as_bytes().as_chunks::<CHUNK>();
+    let is_plain = |chunk: &&[u8; CHUNK]| !chunk.iter().fold(false, |found, byte| found | is_special(*byte));
+    let skipped = chunks.iter().take_while(is_plain).count() * CHUNK;
+    skipped
+        + text.as_bytes()[skipped..]
+            .iter()
+            .take_while(|byte| !is_special(**byte))
+            .count()
+}
+
+#[inline]
+fn needs_escape(byte: u8) -> bool {
+    (byte < b' ') | (byte == b'"') | (byte == b'\\')
+}
+
+/// The offset of the first quote, backslash or control character.
+pub(super) fn find_special(text: &str) -> Option<usize> {
+    Some(plain_prefix(text, needs_escape)).filter(|at| *at < text.len())
+}
+
+/// Writes text as Go's `encoding/json` quotes it: `<`, `>`, `&` and the two line separators are escaped too.
+pub(super) fn quote(text: &str, to: &mut String) {
+    // The line separators start with the byte 0xe2.
+    quote_where(text, to, |byte| {
+        needs_escape(byte) | (byte == b'<') | (byte == b'>') | (byte == b'&') | (byte == 0xe2)
+    });
+}
+
+/// Writes text with only the escapes that JSON requires, as `serde_json` does.
+pub(super) fn quote_minimally(text: &str, to: &mut String) {
+    quote_where(text, to, needs_escape);
+}
+
+/// `is_special` selects the characters that may need an escape, by their first byte.
+fn quote_where(mut text: &str, to: &mut String, is_special: impl Fn(u8) -> bool + Copy) {
+    to.reserve(text.len() + 2);
+    to.push('"');
+    loop {
+        let (plain, rest) = text.split_at(plain_prefix(text, is_special));
+        to.push_str(plain);
+        let mut chars = rest.chars();
+        match chars.next() {
+            None => return to.push('"'),
+            Some('"') => to.push_str("\\\""),
+            Some('\\') => to.push_str("\\\\"),
+            Some('\x08') => to.push_str("\\b"),
+            Some('\x0c') => to.push_str("\\f"),
+            Some('\n') => to.push_str("\\n"),
+            Some('\r') => to.push_str("\\r"),
+            Some('\t') => to.push_str("\\t"),
+            Some(c @ ('\0'..='\x1f' | '<' | '>' | '&' | '\u{2028}' | '\u{2029}')) => {
+                // Writing to a String cannot fail.
+                let _ = write!(to, "\\u{:04x}", u32::from(c));
+            }
+            Some(c) => to.push(c),
+        }
+        text = chars.as_str();
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::{ObjectAttr, ObjectType, Type, json};
+
+    #[test]
+    fn escapes_are_found_at_every_offset() {
+        for (c, escaped) in [
+            ('"', "\\\""),
+            ('\x01', "\\u0001"),
+            ('<', "\\u003c"),
+            ('\u{2028}', "\\u2028"),
+            ('€', "€"),
+        ] {
+            for offset in 0..40 {
+                let plain = "é".repeat(offset / 2) + &"x".repeat(offset % 2);
+                let (text, mut quoted) = (format!("{plain}{c}{plain}"), String::new());
+                quote(&text, &mut quoted);
+                assert_eq!(quoted, format!("\"{plain}{escaped}{plain}\""));
+                assert_eq!(find_special(&text), (c <= '"').then_some(offset));
+            }
+        }
+    }
+
+    #[test]
+    fn write_type_agrees_with_serde() {
+        let names = (0..=0x80).chain([0x2028, 0x20ac]).filter_map(char::from_u32);
+        let attrs = names.map(|c| ObjectAttr {
+            name: c.to_string().into(),
+            ty: Type::tuple([Type::set(Type::Bool), Type::Dynamic]),
+            optional: c < 'a',
+        });
+        let ty = Type::map(Type::Object(ObjectType::new(attrs).into()));
+        let mut bytes = b"[".to_vec();
+        json::write_type(&ty, &mut bytes);
+        assert_eq!(bytes, format!("[{}", json::type_to_json(&ty)).into_bytes());
+    }
+}

@@ -1,0 +1,109 @@
+//! Properties of large collections that are computed once, because every instance of a resource can ask for them.
+
+use std::{
+    collections::HashMap,
+    sync::{Arc, OnceLock},
+};
+
+use crate::{Type, Value};
+
+/// The least [`Value::weight`] of the elements of a large collection. That is at most 256 values.
+const LARGE: u64 = 16 << 10;
+
+/// Allocates a [`Derived`] on first use.
+#[derive(Default)]
+pub(crate) struct LazyDerived(OnceLock<Box<Derived>>);
+
+#[derive(Default)]
+pub(crate) struct Derived {
+    /// The type of a tuple or object.
+    pub(crate) ty: OnceLock<Type>,
+    /// The [`Value::type_extent`] of a tuple or object.
+    pub(crate) type_extent: OnceLock<(u64, u32)>,
+    /// See [`Value::string_positions`].
+    positions: OnceLock<Option<HashMap<Arc<str>, usize>>>,
+}
+
+impl LazyDerived {
+    pub(crate) fn get(&self, weight: u64) -> Option<&Derived> {
+        (weight >= LARGE).then(|| &**self.0.get_or_init(Box::default))
+    }
+}
+
+impl Value {
+    /// The first position of each string in a list, set or tuple. Returns `None` if an element is not a known string,
+    /// or if the collection is small enough to search.
+    pub fn string_positions(&self) -> Option<&HashMap<Arc<str>, usize>> {
+        let items = self.as_items()?;
+        let positions = self.derived()?.positions.get_or_init(|| {
+            let last_first = items.iter().enumerate().rev();
+            last_first
+                .map(|(at, item)| Some((item.as_str()?.clone(), at)))
+                .collect()
+        });
+        positions.as_ref()
+    }
+
+    /// Whether `ty` is a clone of the type that [`Value::ty`] cached. If not, the types can still be equal.
+    pub(crate) fn has_cached_type(&self, ty: &Type) -> bool {
+        match (
+            self.derived_of_structure().and_then(|derived| derived.ty.get()),
+            ty,
+        ) {
+            (Some(Type::Tuple(a)), Type::Tuple(b)) => Arc::ptr_eq(a, b),
+            (Some(Type::Object(a)), Type::Object(b)) => Arc::ptr_eq(a, b),
+            _ => false,
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::{Marks, Number};
+
+    fn strings(count: usize) -> Value {
+        Value::tuple((0..count).map(|at| Value::string((at / 2).to_string())).collect())
+    }
+
+    #[test]
+    fn only_a_large_type_is_cached() {
+        let (small, large) = (strings(10), strings(1000));
+        assert!(!small.has_cached_type(&small.ty()));
+        assert!(large.has_cached_type(&large.ty()));
+        assert_eq!(large.ty(), Type::tuple(vec![Type::String; 1000]));
+        assert_eq!(large, strings(1000));
+    }
+
+    #[test]
+    fn a_cached_extent_equals_the_counted_one() {
+        let nested = |inner: Value| Value::tuple(vec![inner.clone(), Value::tuple(vec![inner])]);
+        let cached = nested(strings(1000));
+        assert_eq!(cached.type_extent(u64::MAX), (2004 * 64, 3));
+        for limit in [100, 70_000, u64::MAX] {
+            assert_eq!(
+                cached.type_extent(limit),
+                nested(strings(1000)).type_extent(limit)
+            );
+        }
+    }
+
+    #[test]
+    fn positions_are_those_of_the_first_occurrence() {
+        assert_eq!(strings(1000).string_positions().unwrap().get("7"), Some(&14));
+        let mut mixed = vec![Value::string("a"); 1000];
+        mixed.push(Value::unknown(Type::String));
+        assert!(Value::tuple(mixed).string_positions().is_none());
+    }
+
+    #[test]
+    fn identity_is_stricter_than_equality() {
+        let list = strings(2);
+        assert!(list.is_identical(&list.clone()) && !list.is_identical(&strings(2)));
+        assert!(!list.is_identical(&list.clone().with_marks(Marks::SENSITIVE)));
+        let parsed = |text| Value::number(Number::parse(text).unwrap());
+        assert!(parsed("0.1").is_identical(&parsed("0.1")));
+        assert!(!parsed("0").is_identical(&parsed("-0")));
+        assert!(!parsed("1").is_identical(&Value::number(1)));
+    }
+}
