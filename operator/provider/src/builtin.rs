@@ -9,7 +9,7 @@ mod remote_state;
 
 use std::{
     collections::BTreeMap,
-    sync::{Arc, OnceLock},
+    sync::{Arc, LazyLock, OnceLock},
 };
 
 use ashlar_diag::Diags;
@@ -105,6 +105,12 @@ fn data_schema() -> Schema {
     }
 }
 
+/// The type of a `terraform_data` object.
+static DATA_TYPE: LazyLock<Type> = LazyLock::new(|| data_schema().block.ty());
+
+/// The ID of a planned object. All objects share its refinement.
+static UNKNOWN_ID: LazyLock<Value> = LazyLock::new(|| ops::refine_not_null(Value::unknown(Type::String)));
+
 fn remote_state_schema() -> Schema {
     schema([
         ("backend", attribute(Type::String, |it| it.required = true)),
@@ -130,45 +136,47 @@ fn get(object: &Value, name: &str) -> Value {
     object.attr(name).unwrap_or_else(|| Value::null(Type::Dynamic))
 }
 
-fn unknown_id() -> Value {
-    ops::refine_not_null(Value::unknown(Type::String))
+/// Returns `object` with some attributes replaced. It shares the other values and the attribute names.
+fn with_attributes<const N: usize>(object: &Value, changes: [(&str, Option<Value>); N]) -> Value {
+    let is_changed = changes.iter().any(|(_, value)| value.is_some());
+    let Some(attributes) = object.as_entries().filter(|_| is_changed) else {
+        return object.clone();
+    };
+    let mut attributes = attributes.clone();
+    for (name, value) in changes {
+        if let Some((attribute, value)) = attributes.get_mut(name).zip(value) {
+            *attribute = value;
+        }
+    }
+    Value::object_of(attributes)
 }
 
 /// The planned state, and whether the instance must be replaced.
 fn plan_data(prior: &Value, proposed: &Value) -> (Value, bool) {
-    let Some(attributes) = proposed.as_entries() else {
+    if proposed.as_entries().is_none() {
         return (proposed.clone(), false);
-    };
-    let mut planned = attributes.clone();
+    }
     let input = get(proposed, "input");
     let replaced = !prior.is_null() && get(prior, "triggers_replace") != get(proposed, "triggers_replace");
-    if prior.is_null() || replaced {
+    let is_new = prior.is_null() || replaced;
+    let output = if is_new && input.is_null() {
         // A null input is its own output at once: its type is known.
-        let output = if input.is_null() {
-            input
-        } else {
-            Value::unknown(input.ty())
-        };
-        planned.insert("id".into(), unknown_id());
-        planned.insert("output".into(), output);
-    } else if get(prior, "input") != input {
-        planned.insert("output".into(), Value::unknown(input.ty()));
-    }
-    (Value::object_of(planned), replaced)
+        Some(input)
+    } else {
+        (is_new || get(prior, "input") != input).then(|| Value::unknown(input.ty()))
+    };
+    let id = is_new.then(|| UNKNOWN_ID.clone());
+    (
+        with_attributes(proposed, [("id", id), ("output", output)]),
+        replaced,
+    )
 }
 
 fn apply_data(planned: &Value, uuids: &dyn Fn() -> String) -> Value {
-    let Some(attributes) = planned.as_entries() else {
-        return planned.clone();
-    };
-    let mut state = attributes.clone();
-    if !get(planned, "output").is_known() {
-        state.insert("output".into(), get(planned, "input"));
-    }
-    if !get(planned, "id").is_known() {
-        state.insert("id".into(), Value::string(uuids()));
-    }
-    Value::object_of(state)
+    let is_unknown = |name| !get(planned, name).is_known();
+    let id = is_unknown("id").then(|| Value::string(uuids()));
+    let output = is_unknown("output").then(|| get(planned, "input"));
+    with_attributes(planned, [("id", id), ("output", output)])
 }
 
 #[async_trait]
@@ -253,7 +261,7 @@ impl Provider for Builtin {
                 diags: vec![diag],
             };
         }
-        match json::decode(request.json, &data_schema().block.ty()) {
+        match json::decode(request.json, &DATA_TYPE) {
             Ok(value) => Answer::ok(Some(value)),
             Err(wrong) => {
                 let detail = format!(
@@ -379,14 +387,32 @@ mod tests {
     }
 
     #[test]
+    fn an_unchanged_object_is_shared() {
+        let text = Value::string("a");
+        let object = object(Value::string(ID), text.clone(), text, null());
+        let (planned, _) = plan_data(&object, &object);
+        for result in [planned, apply_data(&object, &|| ID.to_owned())] {
+            assert!(std::ptr::eq(
+                result.as_entries().unwrap(),
+                object.as_entries().unwrap()
+            ));
+        }
+    }
+
+    #[test]
     fn life() {
-        let gone = Value::null(data_schema().block.ty());
+        let gone = Value::null(DATA_TYPE.clone());
         let (a, b, one) = (Value::string("a"), Value::string("b"), Value::string("1"));
         let id = Value::string(ID);
         let no_id = Value::null(Type::String);
         // Create.
         let proposed = object(no_id.clone(), a.clone(), null(), null());
-        let planned = object(unknown_id(), a.clone(), Value::unknown(Type::String), null());
+        let planned = object(
+            UNKNOWN_ID.clone(),
+            a.clone(),
+            Value::unknown(Type::String),
+            null(),
+        );
         let made = check(&gone, &proposed, &planned, false);
         assert!(made == object(id.clone(), a.clone(), a.clone(), null()));
         // Nothing to do.
@@ -398,7 +424,12 @@ mod tests {
         assert!(changed == object(id.clone(), b.clone(), b.clone(), null()));
         // Another trigger.
         let proposed = object(id.clone(), b.clone(), b.clone(), one.clone());
-        let planned = object(unknown_id(), b.clone(), Value::unknown(Type::String), one.clone());
+        let planned = object(
+            UNKNOWN_ID.clone(),
+            b.clone(),
+            Value::unknown(Type::String),
+            one.clone(),
+        );
         check(&changed, &proposed, &planned, true);
         // A trigger of equal text but another type is another trigger.
         let number = Value::number(1_i64);
@@ -406,7 +437,7 @@ mod tests {
         assert!(plan_data(&with(one), &with(number)).1);
         // Without input.
         let proposed = object(no_id, null(), null(), null());
-        let planned = object(unknown_id(), null(), null(), null());
+        let planned = object(UNKNOWN_ID.clone(), null(), null(), null());
         check(&gone, &proposed, &planned, false);
         // Delete.
         assert!(plan_data(&made, &gone) == (gone.clone(), false));
