@@ -11,7 +11,7 @@ use std::{
     fs::{self, File},
     io,
     os::unix::fs::FileExt,
-    path::PathBuf,
+    path::{Path, PathBuf},
     sync::Arc,
 };
 
@@ -19,6 +19,7 @@ use ashlar_sources::shelf::{Half, Shelf, note_of};
 use serde::{Deserialize, Serialize};
 
 use crate::{
+    digests::{self, Digests},
     hash::{self, Hashes},
     room::{Reserved, Room},
     unpack::{Packed, UnpackError},
@@ -42,6 +43,20 @@ pub(crate) struct Kept {
     pub(crate) h1: Option<String>,
     /// Holds the lock that keeps it in the cache.
     pub(crate) in_use: InUse,
+    /// Empty unless the package was just unpacked.
+    file_digests: FileDigests,
+}
+
+/// The digests of a package's files, by their paths in the package.
+type FileDigests = Vec<(PathBuf, digests::Known)>;
+
+impl Kept {
+    /// Adds the digests that were computed during unpacking, so that the files are not read again.
+    pub(crate) fn share_digests(&self, digests: &Digests) {
+        for (file, known) in &self.file_digests {
+            digests.insert(&self.folder.join(file), known);
+        }
+    }
 }
 
 /// Keeps a package in the cache.
@@ -67,6 +82,7 @@ pub(crate) struct Draft {
     size: u64,
     /// `h1:` of its files.
     pub(crate) h1: String,
+    file_digests: FileDigests,
     reserved: Reserved,
 }
 
@@ -125,7 +141,12 @@ impl Cache {
         }
         let h1 = note_of(&folder).split_whitespace().nth(1).map(str::to_owned);
         let in_use = InUse(Arc::new(in_use));
-        Ok(Some(Kept { folder, h1, in_use }))
+        Ok(Some(Kept {
+            folder,
+            h1,
+            in_use,
+            file_digests: Vec::new(),
+        }))
     }
 
     /// Takes a package in: unpacks the archive, which has this hash (`zh:…`) and was judged by it.
@@ -152,13 +173,22 @@ impl Cache {
         let files = half.path().join("files");
         fs::create_dir(&files).map_err(unwritable)?;
         packed.extract(&files)?;
-        let h1 = hash::of_folder(&files, &hash::sum_of).map_err(unwritable)?;
+        let root = files.canonicalize().map_err(unwritable)?;
+        let mut file_digests = Vec::new();
+        let digest = |path: &Path| {
+            let known = digests::Known::of(path)?;
+            let file = path.strip_prefix(&root).map_err(io::Error::other)?;
+            file_digests.push((file.to_owned(), known.clone()));
+            Ok(known.digest)
+        };
+        let h1 = hash::of_folder(&root, digest).map_err(unwritable)?;
         Ok(Draft {
             half,
             files,
             target,
             size,
             h1,
+            file_digests,
             reserved,
         })
     }
@@ -171,6 +201,7 @@ impl Cache {
             target,
             size,
             h1,
+            file_digests,
             reserved,
         } = draft;
         let attempt = || {
@@ -195,6 +226,7 @@ impl Cache {
             folder: target,
             h1: Some(h1),
             in_use: InUse(Arc::new(mark)),
+            file_digests,
         })
     }
 

@@ -8,7 +8,7 @@ use std::{
     fs, io,
     os::unix::fs::{MetadataExt, OpenOptionsExt},
     path::{Path, PathBuf},
-    sync::{Mutex, PoisonError},
+    sync::{Mutex, MutexGuard, PoisonError},
 };
 
 use sha2::{Digest, Sha256};
@@ -29,8 +29,22 @@ pub struct Digests {
     folder: Option<PathBuf>,
 }
 
-/// What tells that a file was not written since, and its digest.
-type Known = (String, String);
+/// The digest of a file, with the metadata that the file had before it was read.
+#[derive(Clone, Debug)]
+pub(crate) struct Known {
+    mark: String,
+    pub(crate) digest: String,
+}
+
+impl Known {
+    /// Reads the whole file.
+    pub(crate) fn of(path: &Path) -> io::Result<Self> {
+        Ok(Self {
+            mark: mark(path)?,
+            digest: hash::sum_of(path)?,
+        })
+    }
+}
 
 impl Digests {
     /// Keeps what is known in this folder, too, which others may use at the same time. It is made when it is needed.
@@ -43,31 +57,44 @@ impl Digests {
 
     /// 64 hex digits. Reads the whole file the first time: call it where blocking is allowed.
     pub fn of(&self, path: &Path) -> io::Result<String> {
-        let mark = mark(path)?;
-        let known = || self.known.lock().unwrap_or_else(PoisonError::into_inner);
-        if let Some((then, digest)) = known().get(path)
-            && *then == mark
-        {
-            return Ok(digest.clone());
+        // All symbolic links to a file share one entry.
+        let path = path.canonicalize()?;
+        let mark = mark(&path)?;
+        if let Some(known) = self.known().get(&path).filter(|known| known.mark == mark) {
+            return Ok(known.digest.clone());
         }
-        let large = fs::metadata(path)?.len() >= WORTH_A_NOTE;
-        let folder = self.folder.as_ref().filter(|_| large);
-        let note = folder.map(|folder| folder.join(name(path)));
-        let kept = note.as_deref().and_then(|note| read(note, path, &mark));
-        let digest = match kept {
-            Some(digest) => digest,
-            None => {
-                let digest = hash::sum_of(path)?;
-                if let Some(note) = &note
-                    && let Err(error) = write(note, path, &mark, &digest)
-                {
-                    tracing::debug!(%error, note = %note.display(), "failed to cache the digest of a provider binary");
-                }
-                digest
-            }
-        };
-        known().insert(path.to_owned(), (mark, digest.clone()));
-        Ok(digest)
+        if let Some(digest) = self.note_of(&path).and_then(|note| read(&note, &path, &mark)) {
+            let known = Known {
+                mark,
+                digest: digest.clone(),
+            };
+            self.known().insert(path, known);
+            return Ok(digest);
+        }
+        let known = Known::of(&path)?;
+        self.insert(&path, &known);
+        Ok(known.digest)
+    }
+
+    /// Caches a digest for `path`. It is used only while the file there has the recorded metadata.
+    pub(crate) fn insert(&self, path: &Path, known: &Known) {
+        let Ok(path) = path.canonicalize() else { return };
+        if let Some(note) = self.note_of(&path)
+            && let Err(error) = write(&note, &path, &known.mark, &known.digest)
+        {
+            tracing::debug!(%error, note = %note.display(), "failed to cache the digest of a provider binary");
+        }
+        self.known().insert(path, known.clone());
+    }
+
+    /// Returns where the digest of `path` is stored, unless the file is small.
+    fn note_of(&self, path: &Path) -> Option<PathBuf> {
+        let folder = self.folder.as_ref()?;
+        (fs::metadata(path).ok()?.len() >= WORTH_A_NOTE).then(|| folder.join(name(path)))
+    }
+
+    fn known(&self) -> MutexGuard<'_, HashMap<PathBuf, Known>> {
+        self.known.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }
 
@@ -128,9 +155,34 @@ mod tests {
     use super::*;
 
     #[test]
+    fn a_digest_follows_links_and_a_renamed_directory() {
+        let root = tempfile::tempdir().unwrap();
+        let path = |name: &str| root.path().join(name);
+        fs::create_dir(path("draft")).unwrap();
+        fs::write(path("draft/binary"), "one").unwrap();
+        fs::write(path("other"), "two").unwrap();
+        // A wrong digest shows that the file is not read again.
+        let known = Known {
+            digest: "cached".to_owned(),
+            ..Known::of(&path("draft/binary")).unwrap()
+        };
+        fs::rename(path("draft"), path("package")).unwrap();
+        std::os::unix::fs::symlink(path("package"), path("link")).unwrap();
+        let digests = Digests::default();
+        digests.insert(&path("package/binary"), &known);
+        assert_eq!(digests.of(&path("link/binary")).unwrap(), "cached");
+        digests.insert(&path("other"), &known);
+        assert_eq!(
+            digests.of(&path("other")).unwrap(),
+            hex::encode(Sha256::digest("two"))
+        );
+    }
+
+    #[test]
     fn a_digest_is_taken_anew_only_of_another_file() {
         let root = tempfile::tempdir().unwrap();
-        let (binary, notes) = (root.path().join("binary"), root.path().join("notes"));
+        let folder = root.path().canonicalize().unwrap();
+        let (binary, notes) = (folder.join("binary"), folder.join("notes"));
         let of = || Digests::kept_in(notes.clone()).of(&binary).unwrap();
         fs::write(&binary, "one").unwrap();
         let first = of();

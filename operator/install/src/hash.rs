@@ -13,11 +13,17 @@ use std::{
 use base64::prelude::{BASE64_STANDARD, Engine as _};
 use sha2::{Digest, Sha256};
 
+/// Bytes per read or write of a package's file. A provider can exceed a gigabyte.
+pub(crate) const BUFFER_SIZE: usize = 128 << 10;
+
 /// Hashes, each with its scheme.
 pub type Hashes = BTreeSet<String>;
 
 /// `h1:` of a folder. `digest` gives the SHA-256 of a file in 64 hex digits.
-pub(crate) fn of_folder(folder: &Path, digest: &dyn Fn(&Path) -> io::Result<String>) -> io::Result<String> {
+pub(crate) fn of_folder(
+    folder: &Path,
+    mut digest: impl FnMut(&Path) -> io::Result<String>,
+) -> io::Result<String> {
     // A mirror may have linked the folder itself.
     let folder = folder.canonicalize()?;
     let mut files = Vec::new();
@@ -38,9 +44,7 @@ pub(crate) fn of_files_in(archive: &File) -> io::Result<String> {
     for at in 0..zip.len() {
         let mut entry = zip.by_index(at)?;
         if entry.is_file() {
-            let mut hash = Sha256::new();
-            io::copy(&mut entry, &mut hash)?;
-            sums.insert(entry.name().to_owned(), hex::encode(hash.finalize()));
+            sums.insert(entry.name().to_owned(), sha256(&mut entry)?);
         }
     }
     let mut hash = Sha256::new();
@@ -53,10 +57,9 @@ pub(crate) fn of_files_in(archive: &File) -> io::Result<String> {
 /// `zh:` of an archive, which is at its beginning after that.
 pub(crate) fn of_archive(file: &mut File) -> io::Result<String> {
     file.rewind()?;
-    let mut hash = Sha256::new();
-    io::copy(file, &mut hash)?;
+    let sum = sha256(&*file)?;
     file.rewind()?;
-    Ok(of_sum(&hex::encode(hash.finalize())))
+    Ok(of_sum(&sum))
 }
 
 /// `zh:` of an archive whose SHA-256 is known, in hex digits.
@@ -66,8 +69,12 @@ pub(crate) fn of_sum(sum: &str) -> String {
 
 /// The SHA-256 of a file, in hex digits.
 pub(crate) fn sum_of(path: &Path) -> io::Result<String> {
+    sha256(File::open(path)?)
+}
+
+fn sha256(reader: impl io::Read) -> io::Result<String> {
     let mut hash = Sha256::new();
-    io::copy(&mut File::open(path)?, &mut hash)?;
+    io::copy(&mut io::BufReader::with_capacity(BUFFER_SIZE, reader), &mut hash)?;
     Ok(hex::encode(hash.finalize()))
 }
 
@@ -116,7 +123,7 @@ mod tests {
              2c8b08da5ce60398e1f19af0e5dccc744df274b826abe585eaba68c525434806  docs/a\n",
         );
         assert_eq!(
-            of_folder(root.path(), &sum_of).unwrap(),
+            of_folder(root.path(), sum_of).unwrap(),
             format!("h1:{}", BASE64_STANDARD.encode(want))
         );
     }

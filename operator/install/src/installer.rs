@@ -291,7 +291,7 @@ impl Installer {
             let package = packages
                 .remove(&wanted.version)
                 .ok_or_else(|| wanted.absent(format!("the directory {place}")))?;
-            let (files, hashes) = mirrors.open(&package, &|path| own.0.digests.of(path))?;
+            let (files, hashes) = mirrors.open(&package, &own.0.digests)?;
             wanted.check(&hashes)?;
             Ok(wanted.installed(files.folder, hashes, Hashes::new(), files.in_use))
         })
@@ -310,7 +310,7 @@ impl Installer {
     }
 
     fn h1(&self, folder: &Path) -> std::io::Result<String> {
-        hash::of_folder(folder, &|path| self.0.digests.of(path))
+        hash::of_folder(folder, |path| self.0.digests.of(path))
     }
 }
 

@@ -16,6 +16,7 @@ use ashlar_diag::Diag;
 
 use crate::{
     cache::{Cache, InUse},
+    digests::Digests,
     hash::{self, Hashes},
     platform::Platform,
     unpack::UnpackError,
@@ -221,16 +222,12 @@ impl Mirrors {
 
     /// The program of a package, unpacked if need be. Blocks while it unpacks.
     pub fn binary(&self, provider: &Provider, package: &Package) -> Result<PathBuf, MirrorError> {
-        find_binary(&self.open(package, &hash::sum_of)?.0.folder, &provider.name)
+        find_binary(&self.open(package, &Digests::default())?.0.folder, &provider.name)
     }
 
     /// The files of a package, unpacked if need be, and the hashes by which lock files name it: `h1:` of its files, and of a packed
-    /// one `zh:` of the archive. `digest` gives the SHA-256 of a file in 64 hex digits.
-    pub(crate) fn open(
-        &self,
-        package: &Package,
-        digest: &dyn Fn(&Path) -> io::Result<String>,
-    ) -> Result<(Files, Hashes), MirrorError> {
+    /// one `zh:` of the archive.
+    pub(crate) fn open(&self, package: &Package, digests: &Digests) -> Result<(Files, Hashes), MirrorError> {
         let mut hashes = Hashes::new();
         let files = match &package.location {
             Location::Folder(folder) => Files {
@@ -239,7 +236,7 @@ impl Mirrors {
             },
             Location::Zip(zip) => {
                 let unpack = || {
-                    let sum = hash::of_sum(&digest(zip).map_err(UnpackError::Read)?);
+                    let sum = hash::of_sum(&digests.of(zip).map_err(UnpackError::Read)?);
                     if let Some(kept) = self.cache.find(&sum).map_err(UnpackError::Read)? {
                         return Ok((kept, sum));
                     }
@@ -249,6 +246,7 @@ impl Mirrors {
                     Ok((self.cache.take_in(&file, &sum)?, sum))
                 };
                 let (kept, sum) = unpack().map_err(|error| MirrorError::Unpack(zip.clone(), error))?;
+                kept.share_digests(digests);
                 hashes.insert(sum);
                 Files {
                     folder: kept.folder,
@@ -257,7 +255,7 @@ impl Mirrors {
             }
         };
         let unreadable = |error| MirrorError::Read(files.folder.clone(), error);
-        hashes.insert(hash::of_folder(&files.folder, digest).map_err(unreadable)?);
+        hashes.insert(hash::of_folder(&files.folder, |path| digests.of(path)).map_err(unreadable)?);
         Ok((files, hashes))
     }
 }

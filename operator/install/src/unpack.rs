@@ -15,6 +15,8 @@ use std::{
 use ashlar_sources::{Limits, check_zip};
 use zip::{ZipArchive, result::ZipError};
 
+use crate::hash::BUFFER_SIZE;
+
 /// Most files and folders a package may hold.
 const MOST_FILES: usize = 10_000;
 
@@ -166,7 +168,11 @@ impl<'a> Packed<'a> {
             let name = shown(entry.name());
             // Room was made for what the list says, which may lie.
             let mut bounded = entry.take(bytes);
-            io::copy(&mut bounded, &mut output).map_err(|error| UnpackError::Zip(ZipError::Io(error)))?;
+            let mut buffered = io::BufWriter::with_capacity(BUFFER_SIZE, &mut output);
+            io::copy(&mut bounded, &mut buffered).map_err(|error| UnpackError::Zip(ZipError::Io(error)))?;
+            buffered
+                .into_inner()
+                .map_err(|error| unwritable(error.into_error()))?;
             let mut rest = bounded.into_inner();
             let more = rest
                 .read(&mut [0])

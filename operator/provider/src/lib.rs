@@ -76,7 +76,7 @@ pub use process::{Environment, LaunchOptions, Launcher};
 pub use program::{Ending, Program};
 pub use relay::{Listen, ProviderLog, Served, relay, relay_with_log};
 pub use sandbox::{Sandbox, SandboxError};
-pub use schema_cache::{Binary, SchemaCache};
+pub use schema_cache::{Binary, FileDigest, SchemaCache};
 pub use sidecar::{REATTACH, Sidecar, Taken, Turns};
 pub use validation::Validation;
 pub use warm::{Anchor, WarmPool};

@@ -27,7 +27,7 @@ use crate::{
     plugin::{OneConfig, Plugin, PluginOptions},
     private_inputs::PrivateInputs,
     process::Environment,
-    schema_cache::{Binary, BinaryId, SchemaCache},
+    schema_cache::{Binary, BinaryId, FileDigest, SchemaCache, read_digest},
     sidecar::{Sidecar, Taken, Turns},
     validation::{Validation, ValidationCache},
     warm::{Anchor, Idle, Key, Voice, WarmPool, digest_of, place_of},
@@ -39,6 +39,7 @@ pub struct Plugins {
     options: PluginOptions,
     private: BTreeMap<ashlar_addr::Provider, PrivateInputs>,
     schemas: Arc<SchemaCache>,
+    file_digest: FileDigest,
     uuids: Uuids,
     states: Arc<dyn States>,
     warm: Option<Warmth>,
@@ -109,6 +110,7 @@ impl Plugins {
             options,
             private: BTreeMap::new(),
             schemas,
+            file_digest: Arc::new(read_digest),
             uuids: Arc::new(move || outside.uuid()),
             states,
             warm: None,
@@ -116,6 +118,12 @@ impl Plugins {
             turns: Arc::default(),
             taken: tokio::sync::Mutex::default(),
         }
+    }
+
+    /// Uses `file_digest` to verify a binary before its schema is cached, instead of reading the binary again.
+    pub fn with_file_digest(mut self, file_digest: FileDigest) -> Self {
+        self.file_digest = file_digest;
+        self
     }
 
     /// Admits starts through `gate` instead of the gate for this process's cgroup.
@@ -392,7 +400,9 @@ impl Plugins {
             plugin.inherit(known.clone());
             *spare = Some(Arc::new(plugin));
         }
-        self.schemas.put(binary, id, known.clone(), packed).await;
+        self.schemas
+            .put(binary, id, known.clone(), packed, self.file_digest.clone())
+            .await;
         Ok(known)
     }
 }

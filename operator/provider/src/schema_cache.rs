@@ -48,6 +48,16 @@ impl From<PathBuf> for Binary {
     }
 }
 
+/// Returns the SHA-256 of a file's current contents, in hex. It may block.
+pub type FileDigest = Arc<dyn Fn(&Path) -> io::Result<String> + Send + Sync>;
+
+/// A [`FileDigest`] that always reads the file.
+pub(crate) fn read_digest(path: &Path) -> io::Result<String> {
+    let mut hash = Sha256::new();
+    io::copy(&mut fs::File::open(path)?, &mut hash)?;
+    Ok(hex::encode(hash.finalize()))
+}
+
 /// Schemas known already; shared by all runs of a process.
 #[derive(Default)]
 pub struct SchemaCache {
@@ -183,13 +193,26 @@ impl SchemaCache {
     }
 
     /// Takes in what a process of this binary told, and how that is packed.
-    pub(crate) async fn put(&self, binary: &Binary, id: BinaryId, known: Arc<KnownSchema>, packed: Bytes) {
+    pub(crate) async fn put(
+        &self,
+        binary: &Binary,
+        id: BinaryId,
+        known: Arc<KnownSchema>,
+        packed: Bytes,
+        digest: FileDigest,
+    ) {
         self.note(&id, known);
         let Some((folder, file)) = self.folder.clone().zip(self.file(binary, &id)) else {
             return;
         };
         let binary = binary.clone();
-        let kept = tokio::task::spawn_blocking(move || keep(&folder, &file, &binary, &id, &packed)).await;
+        let kept = tokio::task::spawn_blocking(move || {
+            if is_unchanged(&binary, &id, &digest)? {
+                keep(&folder, &file, &packed)?;
+            }
+            io::Result::Ok(())
+        })
+        .await;
         match kept {
             Ok(Ok(())) => {}
             Ok(Err(error)) => {
@@ -238,15 +261,14 @@ fn read(file: &Path) -> Option<ProviderSchema> {
     None
 }
 
-/// Keeps it under its name, if the binary is still the one of that digest, and makes room.
-fn keep(folder: &Path, file: &Path, binary: &Binary, id: &BinaryId, packed: &[u8]) -> io::Result<()> {
-    // The process that told it was started from what lies there now; the digest may have been taken of what was there before.
-    let mut hash = Sha256::new();
-    io::copy(&mut fs::File::open(&binary.path)?, &mut hash)?;
-    let digest = format!("sha256:{}", hex::encode(hash.finalize()));
-    if binary.digest.as_deref() != Some(&*digest) || !BinaryId::of(&binary.path)?.is_file_of(id) {
-        return Ok(());
-    }
+/// Checks that the binary that returned a schema has the expected digest. It may have been replaced after it was hashed.
+fn is_unchanged(binary: &Binary, id: &BinaryId, digest: &FileDigest) -> io::Result<bool> {
+    let digest = format!("sha256:{}", digest(&binary.path)?);
+    Ok(binary.digest.as_deref() == Some(&*digest) && BinaryId::of(&binary.path)?.is_file_of(id))
+}
+
+/// Makes room for a schema and writes it atomically.
+fn keep(folder: &Path, file: &Path, packed: &[u8]) -> io::Result<()> {
     fs::create_dir_all(folder)?;
     make_room(folder, packed.len() as u64)?;
     // Of a name that no other replica has, whatever their process ids are.
@@ -331,7 +353,15 @@ mod tests {
             let packed: Bytes = pack(sent, HashMap::new()).unwrap().into();
             let known = KnownSchema::new(unpack(packed.clone()).unwrap()).unwrap();
             let cache = SchemaCache::kept_in(self.folder());
-            cache.put(&self.binary, self.id(), known.into(), packed).await;
+            cache
+                .put(
+                    &self.binary,
+                    self.id(),
+                    known.into(),
+                    packed,
+                    Arc::new(read_digest),
+                )
+                .await;
         }
 
         /// Does a new process know the schema?

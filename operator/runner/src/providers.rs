@@ -434,7 +434,9 @@ pub(crate) fn plugins(
     let states = OtherStates::new(place.files.clone(), settings.states.clone(), redaction.secrets)
         .with_backends(Backends::new(settings, place.files.clone(), env));
     let in_use = chosen.in_use;
+    let installer = settings.installer.clone();
     let plugins = Plugins::new(chosen.binaries, options, schemas, outside, Arc::new(states))
+        .with_file_digest(Arc::new(move |path| installer.digests().of(path)))
         .with_private_inputs(
             settings
                 .credentials

@@ -214,6 +214,7 @@ impl Installer {
                 .map_err(|error| wanted.unkept(error))?;
             let hashes = judge(&draft.h1)?;
             let kept = cache.keep(draft).map_err(|error| wanted.unkept(error))?;
+            kept.share_digests(&self.0.digests);
             Ok::<_, InstallError>((kept, hashes))
         };
         let (kept, hashes) = match cache.find(&archive).map_err(unread)? {
