@@ -1,21 +1,24 @@
-//! `cargo xtask bench`: what Ashlar costs, beside a peer that does the same work in the same minutes.
-//!
-//! Figures of two runs at different times say little on a machine that does other things as well, so nothing here
-//! compares with a figure that was kept.
+//! `cargo xtask bench`: the time and memory that Ashlar needs, beside Terraform and OpenTofu on the same machine.
 
 mod backend;
 mod engine;
 mod eval;
 mod eval_rows;
 mod fleet;
+mod instructions;
 mod layers;
 mod measure;
+mod provider_configs;
+mod providers;
 mod schema;
+mod shapes;
 mod state;
 mod table;
 mod tree;
 mod tree_config;
 mod warm;
+mod watch;
+mod workdir;
 
 use anyhow::Result;
 
@@ -31,6 +34,8 @@ enum What {
     Engine(engine::Args),
     Eval(eval::Args),
     Fleet(fleet::Args),
+    Instructions(instructions::Args),
+    Providers(providers::Args),
     Schema(schema::Args),
     State(state::Args),
     Tree(tree::Args),
@@ -42,6 +47,8 @@ pub(crate) fn run(args: &Args) -> Result<()> {
         What::Engine(args) => engine::run(args),
         What::Eval(args) => eval::run(args),
         What::Fleet(args) => fleet::run(args),
+        What::Instructions(args) => instructions::run(args),
+        What::Providers(args) => providers::run(args),
         What::Schema(args) => schema::run(args),
         What::State(args) => state::run(args),
         What::Tree(args) => tree::run(args),

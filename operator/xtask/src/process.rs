@@ -26,6 +26,7 @@ const SOURCES: &[(&str, &str)] = &[
         "install kubectl 1.32 or newer (kubernetes.io/docs/tasks/tools)",
     ),
     ("git", "install git"),
+    ("valgrind", "install Valgrind (Debian: apt-get install valgrind)"),
 ];
 
 /// Looks `program` up on PATH.

@@ -1,10 +1,12 @@
-//! The state of one Terraform run, kept in memory and served on loopback as its backend "http" asks for it.
+//! An `http` state backend on loopback, for Terraform and OpenTofu.
 //!
-//! With a backend Terraform writes a state at intervals, as it does for its users who keep states in a cluster; into a
-//! file it would write it after each resource, and we would measure that.
+//! With the local backend, the peers rewrite the state file after each resource. With a remote backend, they write it at
+//! intervals. The state is streamed to and from a file, because this process's memory counts towards the peak of its children.
 
-use std::io::{BufRead as _, BufReader, Read as _, Write as _};
+use std::fs::{self, File};
+use std::io::{self, BufRead as _, BufReader, Read, Write};
 use std::net::{SocketAddr, TcpListener, TcpStream};
+use std::path::PathBuf;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::thread::{self, JoinHandle};
@@ -19,25 +21,23 @@ const LONGEST_HEAD: u64 = 1 << 16;
 /// Serves until it is dropped.
 pub(super) struct Backend {
     address: SocketAddr,
-    kept: Arc<Mutex<Kept>>,
     ended: Arc<AtomicBool>,
     thread: Option<JoinHandle<()>>,
 }
 
 impl Backend {
-    /// Starts with no state, on a free port.
-    pub(super) fn start() -> Result<Self> {
+    /// Serves the file `state`, which need not exist yet, on a free port.
+    pub(super) fn start(state: PathBuf) -> Result<Self> {
         let listener = TcpListener::bind(("127.0.0.1", 0)).context("no port on loopback")?;
         let address = listener.local_addr()?;
-        let kept = Arc::new(Mutex::new(Kept::default()));
+        let kept = Arc::new(Mutex::new(Kept { state, lock: None }));
         let ended = Arc::new(AtomicBool::new(false));
         let thread = thread::spawn({
-            let (kept, ended) = (kept.clone(), ended.clone());
+            let ended = ended.clone();
             move || accept(&listener, &kept, &ended)
         });
         Ok(Self {
             address,
-            kept,
             ended,
             thread: Some(thread),
         })
@@ -50,11 +50,6 @@ impl Backend {
             "terraform {{\n  backend \"http\" {{\n    address        = \"{url}\"\n    lock_address   = \"{url}\"\n    \
              unlock_address = \"{url}\"\n  }}\n}}\n"
         )
-    }
-
-    /// Puts a state in place.
-    pub(super) fn seed(&self, state: Vec<u8>) {
-        lock(&self.kept).state = Some(state);
     }
 }
 
@@ -70,42 +65,46 @@ impl Drop for Backend {
 }
 
 /// What is kept.
-#[derive(Default)]
 struct Kept {
-    state: Option<Vec<u8>>,
+    state: PathBuf,
     /// What the holder of the lock sent.
     lock: Option<Vec<u8>>,
 }
 
 impl Kept {
-    /// Status and body of the answer to one request.
-    fn answer(&mut self, method: &str, body: Vec<u8>) -> (u16, Vec<u8>) {
-        match method {
-            "GET" => match &self.state {
-                Some(state) => (200, state.clone()),
-                None => (404, Vec::new()),
-            },
-            "POST" => {
-                self.state = Some(body);
-                (200, Vec::new())
-            }
-            "DELETE" => {
-                self.state = None;
-                (200, Vec::new())
-            }
-            "LOCK" => match &self.lock {
-                Some(holder) => (423, holder.clone()),
-                None => {
-                    self.lock = Some(body);
-                    (200, Vec::new())
-                }
-            },
-            "UNLOCK" => {
-                self.lock = None;
-                (200, Vec::new())
-            }
-            _ => (405, Vec::new()),
+    /// Handles one request and writes the response.
+    fn answer(&mut self, method: &str, mut body: impl Read, out: &mut impl Write) -> io::Result<()> {
+        let mut respond = |status: u16, length: u64, content: &mut dyn Read| {
+            let head =
+                format!("HTTP/1.1 {status} -\r\nContent-Length: {length}\r\nConnection: close\r\n\r\n");
+            out.write_all(head.as_bytes())?;
+            io::copy(content, out).map(drop)
+        };
+        if method == "POST" {
+            io::copy(&mut body, &mut File::create(&self.state)?)?;
         }
+        let mut request = Vec::new();
+        body.read_to_end(&mut request)?;
+        let status = match (method, &self.lock) {
+            ("GET", _) if self.state.exists() => {
+                let mut file = File::open(&self.state)?;
+                return respond(200, file.metadata()?.len(), &mut file);
+            }
+            ("GET", _) => 404,
+            ("POST", _) => 200,
+            ("DELETE", _) => fs::remove_file(&self.state).map(|()| 200)?,
+            ("LOCK", Some(holder)) => return respond(423, holder.len() as u64, &mut holder.as_slice()),
+            ("LOCK", None) => {
+                self.lock = Some(request);
+                200
+            }
+            ("UNLOCK", _) => {
+                self.lock = None;
+                200
+            }
+            _ => 405,
+        };
+        respond(status, 0, &mut io::empty())
     }
 }
 
@@ -150,18 +149,7 @@ fn serve(mut stream: &TcpStream, kept: &Mutex<Kept>) -> Result<()> {
     if length > LONGEST_BODY {
         bail!("a request with a body of {length} bytes");
     }
-    let mut body = Vec::new();
-    if reader.take(length).read_to_end(&mut body)? as u64 != length {
-        bail!("a request ended within its body");
-    }
-    let (status, answer) = lock(kept).answer(method, body);
-    let head = format!(
-        "HTTP/1.1 {status} -\r\nContent-Length: {}\r\nConnection: close\r\n\r\n",
-        answer.len()
-    );
-    stream.write_all(head.as_bytes())?;
-    stream.write_all(&answer)?;
-    Ok(())
+    Ok(lock(kept).answer(method, reader.take(length), &mut stream)?)
 }
 
 /// Method, and length of the body.
@@ -192,12 +180,20 @@ mod tests {
 
     #[test]
     fn a_state_is_kept_and_locked() {
-        let mut kept = Kept::default();
+        let dir = tempfile::tempdir().unwrap();
+        let mut kept = Kept {
+            state: dir.path().join("state"),
+            lock: None,
+        };
         let mut check = |method: &str, body: &str, status: u16, answer: &str| {
-            assert_eq!(
-                kept.answer(method, body.into()),
-                (status, answer.as_bytes().to_vec()),
-                "{method} {body}"
+            let mut response = Vec::new();
+            kept.answer(method, body.as_bytes(), &mut response).unwrap();
+            let response = String::from_utf8(response).unwrap();
+            let head = format!("HTTP/1.1 {status} -\r\nContent-Length: {}\r\n", answer.len());
+            assert!(response.starts_with(&head), "{method} {body}: {response}");
+            assert!(
+                response.ends_with(&format!("\r\n\r\n{answer}")),
+                "{method} {body}: {response}"
             );
         };
         check("GET", "", 404, "");

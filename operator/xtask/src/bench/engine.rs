@@ -1,37 +1,71 @@
-//! `cargo xtask bench engine`: plan, apply and a plan without changes of many resources, by `ashlar` and by Terraform.
+//! `cargo xtask bench engine`: plan, apply, no-change plan and destroy of large configurations, beside Terraform and OpenTofu.
 //!
-//! Each measures the same text from an empty state, one after the other and never at once, so that they share the
-//! machine's mood but not its cores.
+//! The programs run one at a time. Each measurement is saved at once, so a run can be split or resumed.
+
+mod report;
+mod results;
 
 use std::fs;
 use std::path::{Path, PathBuf};
-use std::process::Command;
+use std::time::Duration;
 
 use anyhow::{Context, Result};
+use ashlar_xtask::layout;
 use ashlar_xtask::tools::{self, Group};
-use ashlar_xtask::{layout, process};
+use clap::ValueEnum as _;
+use clap::builder::RangedU64ValueParser;
+use sha2::{Digest as _, Sha256};
 
-use super::backend::Backend;
-use super::layers;
+use self::results::{Key, Outcome, Results};
 use super::measure::{self, Cost};
-use super::table::{self, Row};
+use super::shapes::Shape;
+use super::workdir::{self, Program, Step, Workdir};
+use super::{table, watch};
 use crate::cargo::{Profile, ashlar_or_build};
 
-/// Terraform takes many minutes to apply more; its plan without changes then starts from the state that we made.
+const LARGEST_PEER_PLAN: usize = 10_000;
+/// Larger applies take the peers many minutes, and need `--peer-apply`.
 const LARGEST_PEER_APPLY: usize = 1000;
-/// From this size on, one run is made where no number is given.
-const ONE_RUN_FROM: usize = 10_000;
-const WARM_UP: usize = 10;
 
-/// Measure an initial plan, an apply and a plan without changes.
+/// Measure plan, apply, no-change plan and destroy for several shapes of configuration.
 #[derive(clap::Args)]
 pub(crate) struct Args {
-    /// Resource counts to measure.
-    #[arg(long, value_delimiter = ',', default_value = "100,1000,10000")]
+    /// Shapes to measure [default: all].
+    #[arg(long, value_delimiter = ',')]
+    shapes: Vec<Shape>,
+    /// Resource counts to measure. The peers run up to 10,000.
+    #[arg(long, value_delimiter = ',', default_value = "1000,10000,50000", value_parser = positive())]
     sizes: Vec<usize>,
-    /// Runs per size; the median is reported [default: 3, or 1 for 10,000 resources or more].
-    #[arg(long, value_parser = clap::value_parser!(u32).range(1..))]
-    runs: Option<u32>,
+    /// Programs to measure. Figures of the others come from the results file.
+    #[arg(long, value_delimiter = ',', default_value = "ashlar,terraform,tofu")]
+    programs: Vec<Program>,
+    /// Runs of Ashlar; the median is reported.
+    #[arg(long, default_value_t = 3, value_parser = positive())]
+    runs: usize,
+    /// Runs of each peer; the median is reported.
+    #[arg(long, default_value_t = 1, value_parser = positive())]
+    peer_runs: usize,
+    /// Kill a peer after this time, and report a lower bound.
+    #[arg(long, value_name = "SECONDS", default_value_t = 60, value_parser = clap::value_parser!(u64).range(1..))]
+    peer_timeout: u64,
+    /// Shapes that the peers also apply and destroy above 1,000 resources.
+    #[arg(long, value_name = "SHAPES", value_delimiter = ',')]
+    peer_apply: Vec<Shape>,
+    /// Run a peer's step even if its plan, or the same step at a smaller size, timed out.
+    #[arg(long)]
+    no_skip: bool,
+    /// File that collects the measurements [default: bench/engine.json in the tool cache].
+    #[arg(long, value_name = "FILE")]
+    results: Option<PathBuf>,
+    /// Keep the measurements in the results file, and take only the missing ones.
+    #[arg(long)]
+    resume: bool,
+    /// Print the tables from the results file without measuring.
+    #[arg(long, conflicts_with = "resume")]
+    render: bool,
+    /// Write the configurations to DIR/SHAPE-SIZE without measuring.
+    #[arg(long, value_name = "DIR", conflicts_with_all = ["render", "resume", "write"])]
+    emit: Option<PathBuf>,
     /// Update the results in benches/README.md.
     #[arg(long)]
     write: bool,
@@ -40,161 +74,143 @@ pub(crate) struct Args {
     ashlar: Option<PathBuf>,
 }
 
+fn positive() -> RangedU64ValueParser<usize> {
+    RangedU64ValueParser::new().range(1..)
+}
+
 pub(super) fn run(args: &Args) -> Result<()> {
-    let bench = Bench {
-        ashlar: ashlar_or_build(args.ashlar.as_deref(), Profile::Optimized)?,
-        terraform: tools::build(&[Group::Terraform])?
-            .path("ASHLAR_TERRAFORM")?
-            .to_path_buf(),
-        scratch: layout::cache()?
-            .join("bench")
-            .join(std::process::id().to_string()),
+    let mut shapes = Shape::value_variants().to_vec();
+    shapes.retain(|shape| args.shapes.is_empty() || args.shapes.contains(shape));
+    let mut sizes = args.sizes.clone();
+    sizes.sort_unstable();
+    sizes.dedup();
+    let mut cases = shapes
+        .iter()
+        .flat_map(|&shape| sizes.iter().map(move |&size| (shape, size)));
+    if let Some(dir) = &args.emit {
+        return cases.try_for_each(|(shape, size)| {
+            workdir::write_files(&dir.join(format!("{}-{size}", shape.name())), &shape.files(size))
+        });
+    }
+
+    let file = match &args.results {
+        Some(file) => file.clone(),
+        None => layout::cache()?.join("bench/engine.json"),
     };
-    let machine = measure::machine()?;
-    let outcome = bench.all(&args.sizes, args.runs);
-    process::remove_folder(&bench.scratch)?;
-    let section = format!("{machine}\n\n{}", table::markdown(&outcome?));
+    let mut results = Results::load(&file)?;
+    if !args.render {
+        let ashlar = ashlar_or_build(args.ashlar.as_deref(), Profile::Optimized)?;
+        let tools = tools::build(&[Group::Terraform])?;
+        results.machine = measure::machine()?;
+        let mut bench = Bench {
+            args,
+            ashlar: &ashlar,
+            results: &mut results,
+            file: &file,
+        };
+        for (shape, size) in cases {
+            for &program in &args.programs {
+                match program {
+                    Program::Ashlar => bench.measure_ashlar(shape, size)?,
+                    peer => bench.measure_peer(peer, peer.binary(&ashlar, &tools)?, shape, size)?,
+                }
+            }
+        }
+    }
+    let section = report::markdown(&results, &shapes, &sizes)
+        .with_context(|| format!("{} has no measurements of these shapes and sizes", file.display()))?;
     table::publish("engine", &section, args.write)
 }
 
-/// What is done, in order.
-#[derive(Clone, Copy)]
-enum Step {
-    Plan,
-    Apply,
-    Unchanged,
+struct Bench<'a> {
+    args: &'a Args,
+    ashlar: &'a Path,
+    results: &'a mut Results,
+    file: &'a Path,
 }
 
-impl Step {
-    const IN_ORDER: [Step; 3] = [Step::Plan, Step::Apply, Step::Unchanged];
-
-    fn name(self) -> &'static str {
-        match self {
-            Step::Plan => "plan",
-            Step::Apply => "apply",
-            Step::Unchanged => "plan, no change",
+impl Bench<'_> {
+    fn measure_ashlar(&mut self, shape: Shape, size: usize) -> Result<()> {
+        let key = |step| Key::new(shape, size, step, Program::Ashlar);
+        let done = |step| self.results.is_done(key(step), self.args.runs, Duration::MAX);
+        if self.args.resume && Step::ALL.into_iter().all(done) {
+            return Ok(());
         }
-    }
-
-    /// Arguments that both programs take, but for the number of hyphens. With `detailed-exitcode` a plan that changes
-    /// anything ends with another status than 0, and the run fails.
-    fn line(self) -> &'static [&'static str] {
-        match self {
-            Step::Plan => &["plan"],
-            Step::Apply => &["apply", "auto-approve"],
-            Step::Unchanged => &["plan", "detailed-exitcode"],
-        }
-    }
-}
-
-/// The costs of one run, by step.
-type Costs = [Option<Cost>; Step::IN_ORDER.len()];
-
-struct Bench {
-    ashlar: PathBuf,
-    terraform: PathBuf,
-    scratch: PathBuf,
-}
-
-impl Bench {
-    fn all(&self, sizes: &[usize], runs: Option<u32>) -> Result<Vec<Row>> {
-        eprintln!("warming up");
-        self.both(WARM_UP)?;
-        let mut rows = Vec::new();
-        for &size in sizes {
-            let runs = runs.unwrap_or(if size < ONE_RUN_FROM { 3 } else { 1 });
-            let costs = (1..=runs)
-                .map(|run| {
-                    eprintln!("{size} resources, run {run} of {runs}");
-                    self.both(size)
-                })
-                .collect::<Result<Vec<_>>>()?;
-            for (index, step) in Step::IN_ORDER.into_iter().enumerate() {
-                let median = |pick: fn(&(Costs, Costs)) -> &Costs| {
-                    let costs: Vec<Cost> = costs.iter().filter_map(|run| pick(run)[index]).collect();
-                    measure::median(&costs)
-                };
-                rows.push(Row {
-                    resources: size,
-                    step: step.name(),
-                    ours: median(|run| &run.0).context("nothing was measured")?,
-                    peer: median(|run| &run.1),
-                });
+        let mut costs = Step::ALL.map(|step| (step, Vec::new()));
+        for _ in 0..self.args.runs {
+            let dir = Workdir::new(Program::Ashlar, self.ashlar, &shape.files(size), size)?;
+            for (step, costs) in &mut costs {
+                costs.push(dir.run(*step, watch::Options::default())?.cost);
+                if *step == Step::Apply {
+                    self.results
+                        .set_state_bytes(shape, size, fs::metadata(dir.state())?.len());
+                }
+                self.record(key(*step), Outcome::Finished(costs.clone()))?;
             }
         }
-        Ok(rows)
+        Ok(())
     }
 
-    /// One run of each, ours first.
-    fn both(&self, size: usize) -> Result<(Costs, Costs)> {
-        let module = layers::module(size);
-        let folder = |name: &str| -> Result<PathBuf> {
-            let folder = self.scratch.join(name);
-            process::remove_folder(&folder)?;
-            fs::create_dir_all(&folder).with_context(|| format!("cannot make {}", folder.display()))?;
-            fs::write(folder.join("main.tf"), &module)?;
-            Ok(folder)
+    fn measure_peer(&mut self, peer: Program, binary: &Path, shape: Shape, size: usize) -> Result<()> {
+        let args = self.args;
+        let timeout = Duration::from_secs(args.peer_timeout);
+        let options = watch::Options {
+            timeout: Some(timeout),
+            providers: false,
         };
-        let ours = folder("ashlar")?;
-        let costs = self.run_ashlar(&ours)?;
-        let state = fs::read(ours.join("terraform.tfstate")).context("ashlar left no state")?;
-        let peer = self.run_terraform(&folder("terraform")?, size, state)?;
-        Ok((costs, peer))
-    }
-
-    fn run_ashlar(&self, folder: &Path) -> Result<Costs> {
-        let mut costs = Costs::default();
-        for (cost, step) in costs.iter_mut().zip(Step::IN_ORDER) {
-            let [word, flags @ ..] = step.line() else { continue };
-            let mut command = Command::new(&self.ashlar);
-            command
-                .arg(word)
-                .args(flags.iter().map(|flag| format!("--{flag}")))
-                .arg("--dir")
-                .arg(folder);
-            *cost = Some(self.measured("ashlar", step, &mut command)?);
-        }
-        Ok(costs)
-    }
-
-    fn run_terraform(&self, folder: &Path, size: usize, our_state: Vec<u8>) -> Result<Costs> {
-        let backend = Backend::start()?;
-        fs::write(folder.join("backend.tf"), backend.configuration())?;
-        let settings = self.scratch.join("terraformrc");
-        fs::write(&settings, "disable_checkpoint = true\n")?;
-        let terraform = || {
-            let mut command = Command::new(&self.terraform);
-            command
-                .current_dir(folder)
-                .env("TF_CLI_CONFIG_FILE", &settings)
-                .env("CHECKPOINT_DISABLE", "1");
-            command
-        };
-        process::output(terraform().args(["init", "-input=false", "-no-color"]))?;
-        let mut costs = Costs::default();
-        for (cost, step) in costs.iter_mut().zip(Step::IN_ORDER) {
-            if matches!(step, Step::Apply) && size > LARGEST_PEER_APPLY {
-                backend.seed(our_state.clone());
+        let applies = size <= LARGEST_PEER_APPLY || args.peer_apply.contains(&shape);
+        for step in Step::ALL {
+            let key = Key::new(shape, size, step, peer);
+            let wanted = size <= LARGEST_PEER_PLAN && (applies || !step.writes_state());
+            if !wanted || args.resume && self.results.is_done(key, args.peer_runs, timeout) {
                 continue;
             }
-            let [word, flags @ ..] = step.line() else { continue };
-            let mut command = terraform();
-            command
-                .arg(word)
-                .args(flags.iter().map(|flag| format!("-{flag}")))
-                .args(["-input=false", "-no-color"]);
-            *cost = Some(self.measured("terraform", step, &mut command)?);
+            if !args.no_skip && self.results.would_time_out(key, timeout) {
+                self.record(key, Outcome::Skipped)?;
+                continue;
+            }
+            let mut costs = Vec::new();
+            for _ in 0..args.peer_runs {
+                let dir = Workdir::new(peer, binary, &shape.files(size), size)?;
+                if step.needs_state() {
+                    fs::copy(self.applied_state(shape, size)?, dir.state())?;
+                }
+                let usage = dir.run(step, options)?;
+                if usage.timed_out {
+                    self.record(key, Outcome::TimedOut(usage.cost))?;
+                    break;
+                }
+                costs.push(usage.cost);
+                self.record(key, Outcome::Finished(costs.clone()))?;
+            }
         }
-        Ok(costs)
+        Ok(())
     }
 
-    fn measured(&self, program: &str, step: Step, command: &mut Command) -> Result<Cost> {
-        let cost = measure::run(command, &self.scratch.join("log"))?;
-        eprintln!(
-            "  {program:<10} {:<16} {:>8.2} s",
-            step.name(),
-            cost.wall.as_secs_f64()
-        );
-        Ok(cost)
+    /// The state after an apply by Ashlar. It is cached by the digest of the configuration.
+    fn applied_state(&self, shape: Shape, size: usize) -> Result<PathBuf> {
+        let files = shape.files(size);
+        let digest = hex::encode(Sha256::digest(serde_json::to_vec(&files)?));
+        let file = layout::cache()?.join(format!("bench/{}-{size}-{digest:.16}.tfstate", shape.name()));
+        if !file.exists() {
+            let dir = Workdir::new(Program::Ashlar, self.ashlar, &files, size)?;
+            dir.run(Step::Apply, watch::Options::default())?;
+            fs::rename(dir.state(), &file)?;
+        }
+        Ok(file)
+    }
+
+    fn record(&mut self, key: Key, outcome: Outcome) -> Result<()> {
+        let describe =
+            |cost: &Cost| format!("{}, {}", table::seconds(cost.wall), table::megabytes(cost.peak));
+        let text = match &outcome {
+            Outcome::Finished(costs) => costs.last().map(describe).unwrap_or_default(),
+            Outcome::TimedOut(cost) => format!("killed at {}", describe(cost)),
+            Outcome::Skipped => "skipped".into(),
+        };
+        let (shape, program, step) = (key.shape.name(), key.program.name(), key.step.name());
+        eprintln!("{shape:<12} {:>6} {program:<10} {step:<15} {text}", key.size);
+        self.results.set(key, outcome);
+        self.results.save(self.file)
     }
 }

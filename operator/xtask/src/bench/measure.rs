@@ -13,7 +13,7 @@ use ashlar_xtask::process;
 use wait4::{ResUse, Wait4 as _};
 
 /// The cost of one command.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
 pub(super) struct Cost {
     pub(super) wall: Duration,
     /// Of the program in user mode and in the kernel, with the children that it waited for.
@@ -105,35 +105,45 @@ fn look(top: u32, peaks: &mut BTreeMap<u32, u64>) {
     let mut next = 0;
     while let Some(parent) = family.get(next).copied() {
         next += 1;
-        let tasks = fs::read_dir(format!("/proc/{parent}/task"))
-            .into_iter()
-            .flatten()
-            .flatten();
-        for task in tasks {
-            let children = fs::read_to_string(task.path().join("children")).unwrap_or_default();
-            family.extend(
-                children
-                    .split_whitespace()
-                    .filter_map(|id| id.parse::<u32>().ok()),
-            );
-        }
-        let status = fs::read_to_string(format!("/proc/{parent}/status")).unwrap_or_default();
-        let peak = status.lines().find_map(|line| line.strip_prefix("VmHWM:"));
-        let kilobytes = peak.and_then(|peak| peak.trim().strip_suffix(" kB")?.parse::<u64>().ok());
-        if let Some(kilobytes) = kilobytes {
-            peaks.insert(parent, kilobytes * 1024);
+        family.extend(children(parent));
+        if let Some(peak) = peak(parent) {
+            peaks.insert(parent, peak);
         }
     }
 }
 
+/// The IDs of a process's children.
+pub(super) fn children(parent: u32) -> Vec<u32> {
+    let tasks = fs::read_dir(format!("/proc/{parent}/task"))
+        .into_iter()
+        .flatten()
+        .flatten();
+    let lists: String = tasks
+        .filter_map(|task| fs::read_to_string(task.path().join("children")).ok())
+        .collect();
+    lists
+        .split_whitespace()
+        .filter_map(|id| id.parse().ok())
+        .collect()
+}
+
+/// The maximum resident memory of a running process so far, in bytes.
+pub(super) fn peak(id: u32) -> Option<u64> {
+    let status = fs::read_to_string(format!("/proc/{id}/status")).ok()?;
+    let peak = status.lines().find_map(|line| line.strip_prefix("VmHWM:"))?;
+    Some(peak.trim().strip_suffix(" kB")?.parse::<u64>().ok()? * 1024)
+}
+
+/// The median, or the lower of the two middle figures.
+pub(super) fn middle<T: Ord>(figures: impl Iterator<Item = T>) -> Option<T> {
+    let mut sorted: Vec<T> = figures.collect();
+    sorted.sort_unstable();
+    let middle = sorted.len().checked_sub(1)? / 2;
+    sorted.into_iter().nth(middle)
+}
+
 /// The median of each figure by itself; the lower one of the two in the middle. `None` without costs.
 pub(super) fn median(costs: &[Cost]) -> Option<Cost> {
-    fn middle<T: Ord>(figures: impl Iterator<Item = T>) -> Option<T> {
-        let mut sorted: Vec<T> = figures.collect();
-        sorted.sort_unstable();
-        let middle = sorted.len().checked_sub(1)? / 2;
-        sorted.into_iter().nth(middle)
-    }
     Some(Cost {
         wall: middle(costs.iter().map(|cost| cost.wall))?,
         cpu: middle(costs.iter().map(|cost| cost.cpu))?,

@@ -1,6 +1,5 @@
-//! Figures as a table in Markdown, and its place in a page.
+//! Formats figures, and puts a section into its place in the page.
 
-use std::fmt::Write as _;
 use std::fs;
 use std::time::Duration;
 
@@ -8,59 +7,36 @@ use anyhow::{Context, Result};
 
 use ashlar_xtask::layout;
 
-use super::measure::Cost;
-
 const PAGE: &str = "benches/README.md";
 
-/// What was measured of one step at one size.
-pub(super) struct Row {
-    pub(super) resources: usize,
-    pub(super) step: &'static str,
-    pub(super) ours: Cost,
-    /// `None` where the peer was not asked to.
-    pub(super) peer: Option<Cost>,
+pub(super) fn seconds(time: Duration) -> String {
+    let seconds = time.as_secs_f64();
+    let decimals = match seconds {
+        ..1.0 => 3,
+        ..10.0 => 2,
+        _ => 1,
+    };
+    format!("{seconds:.decimals$} s")
 }
 
-/// The table. A ratio is the peer's figure divided by ours: above 1, ours is the smaller one.
-pub(super) fn markdown(rows: &[Row]) -> String {
-    let mut text = String::from(
-        "| resources | step | Ashlar: wall | CPU | peak | Terraform: wall | CPU | peak | ratio: wall | CPU | peak |\n\
-         |---:|---|---:|---:|---:|---:|---:|---:|---:|---:|---:|\n",
-    );
-    for row in rows {
-        let Row {
-            resources,
-            step,
-            ours,
-            peer,
-        } = row;
-        let _ = write!(text, "| {resources} | {step} | {} |", cost(ours));
-        let _ = match peer {
-            Some(peer) => writeln!(text, " {} | {} |", cost(peer), ratios(peer, ours)),
-            None => writeln!(text, " - | - | - | - | - | - |"),
-        };
+pub(super) fn megabytes(bytes: u64) -> String {
+    format!("{:.0} MB", bytes as f64 / 1e6)
+}
+
+pub(super) fn thousands(number: usize) -> String {
+    match number / 1000 {
+        0 => number.to_string(),
+        high => format!("{},{:03}", thousands(high), number % 1000),
     }
-    text
 }
 
-fn cost(cost: &Cost) -> String {
-    let seconds = |time: Duration| format!("{:.2} s", time.as_secs_f64());
-    format!(
-        "{} | {} | {:.0} MB",
-        seconds(cost.wall),
-        seconds(cost.cpu),
-        cost.peak as f64 / 1e6
-    )
-}
-
-fn ratios(peer: &Cost, ours: &Cost) -> String {
-    let times = |a: Duration, b: Duration| a.as_secs_f64() / b.as_secs_f64();
-    format!(
-        "{:.1} | {:.1} | {:.1}",
-        times(peer.wall, ours.wall),
-        times(peer.cpu, ours.cpu),
-        peer.peak as f64 / ours.peak as f64
-    )
+/// Highlights a figure that missed its target.
+pub(super) fn mark(figure: String, missed: bool) -> String {
+    if missed {
+        format!("**{figure} (missed)**")
+    } else {
+        figure
+    }
 }
 
 /// Prints a section, and puts it into its place in the page if that is wanted.
@@ -90,26 +66,12 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_row_has_both_and_their_ratios() {
-        let cost = |wall, cpu, peak| Cost {
-            wall: Duration::from_millis(wall),
-            cpu: Duration::from_millis(cpu),
-            peak,
-        };
-        let row = |peer| Row {
-            resources: 100,
-            step: "plan",
-            ours: cost(500, 250, 20_000_000),
-            peer,
-        };
-        let last = |row| markdown(&[row]).lines().last().unwrap().to_string();
+    fn formats_figures() {
+        let times = [45, 1234, 61_270].map(|time| seconds(Duration::from_millis(time)));
+        assert_eq!(times, ["0.045 s", "1.23 s", "61.3 s"]);
         assert_eq!(
-            last(row(Some(cost(1000, 2000, 90_000_000)))),
-            "| 100 | plan | 0.50 s | 0.25 s | 20 MB | 1.00 s | 2.00 s | 90 MB | 2.0 | 8.0 | 4.5 |"
-        );
-        assert_eq!(
-            last(row(None)),
-            "| 100 | plan | 0.50 s | 0.25 s | 20 MB | - | - | - | - | - | - |"
+            [999, 10_050, 1_000_000].map(thousands),
+            ["999", "10,050", "1,000,000"]
         );
     }
 
