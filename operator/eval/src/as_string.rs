@@ -16,6 +16,9 @@ pub(crate) enum AsString {
 
 impl AsString {
     pub(crate) fn of(value: &Value) -> Self {
+        if let Some(text) = value.as_str() {
+            return Self::Known(text.clone());
+        }
         match convert(value, &Type::String) {
             Ok(text) if text.is_null() => Self::Null,
             Ok(text) => text.as_str().cloned().map_or(Self::Unknown, Self::Known),

@@ -31,14 +31,27 @@ const MAX_RESULTS: usize = 8;
 pub struct ExprCache(Mutex<BTreeMap<Key, Entry>>);
 
 /// The address and the source range of an expression. The range guards against the reuse of an address.
-type Key = (usize, Span);
+type Key = (usize, Span, Product);
+
+/// What is cached for an expression.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) enum Product {
+    Value,
+    /// A null of the common type of a conditional's branches.
+    CommonType,
+    /// A branch of a conditional, converted to the common type.
+    Branch(bool),
+}
 
 enum Entry {
     /// The inputs do not determine the result.
     Uncacheable,
-    /// The newest comes first.
-    Results(VecDeque<Evaluation>),
+    Results(Results),
 }
+
+/// The newest comes first.
+#[derive(Default)]
+struct Results(VecDeque<Evaluation>);
 
 struct Evaluation {
     inputs: Inputs,
@@ -59,14 +72,43 @@ impl Inputs {
     }
 }
 
+impl Results {
+    /// Calls `inputs` only if there is a result to compare with.
+    fn get(&self, inputs: impl FnOnce() -> Inputs) -> Option<Value> {
+        if self.0.iter().all(|earlier| earlier.result.is_none()) {
+            return None;
+        }
+        let inputs = inputs();
+        let earlier = self
+            .0
+            .iter()
+            .find(|earlier| earlier.inputs.is_identical(&inputs))?;
+        earlier.result.clone()
+    }
+
+    fn record(&mut self, inputs: Inputs, result: &Value) {
+        match self
+            .0
+            .iter_mut()
+            .find(|earlier| earlier.inputs.is_identical(&inputs))
+        {
+            Some(earlier) => earlier.result = Some(result.clone()),
+            None => {
+                self.0.truncate(MAX_RESULTS - 1);
+                self.0.push_front(Evaluation { inputs, result: None });
+            }
+        }
+    }
+}
+
 impl ExprCache {
     fn entries(&self) -> MutexGuard<'_, BTreeMap<Key, Entry>> {
         self.0.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }
 
-fn key(expr: &Expr) -> Key {
-    (std::ptr::from_ref(expr) as usize, expr.span)
+fn key(expr: &Expr, product: Product) -> Key {
+    (std::ptr::from_ref(expr) as usize, expr.span, product)
 }
 
 impl Eval<'_> {
@@ -100,17 +142,10 @@ impl Eval<'_> {
     /// Returns the stored result for the current inputs.
     pub(crate) fn recall(&self, cache: &ExprCache, expr: &Expr, frame: &Frame<'_>) -> Option<Value> {
         let entries = cache.entries();
-        let Entry::Results(results) = entries.get(&key(expr))? else {
+        let Entry::Results(results) = entries.get(&key(expr, Product::Value))? else {
             return None;
         };
-        if results.iter().all(|earlier| earlier.result.is_none()) {
-            return None;
-        }
-        let inputs = self.inputs(expr, frame);
-        let earlier = results
-            .iter()
-            .find(|earlier| earlier.inputs.is_identical(&inputs))?;
-        earlier.result.clone()
+        results.get(|| self.inputs(expr, frame))
     }
 
     /// Records an evaluation that had no diagnostics and took the given amount of `work`.
@@ -126,27 +161,44 @@ impl Eval<'_> {
             return;
         }
         let mut entries = cache.entries();
-        let entry = entries.entry(key(expr)).or_insert_with(|| {
+        let entry = entries.entry(key(expr, Product::Value)).or_insert_with(|| {
             if self.is_pure(expr) && !uses_splat_element(expr) {
-                Entry::Results(VecDeque::new())
+                Entry::Results(Results::default())
             } else {
                 Entry::Uncacheable
             }
         });
-        let Entry::Results(results) = entry else {
-            return;
-        };
-        let inputs = self.inputs(expr, frame);
-        match results
-            .iter_mut()
-            .find(|earlier| earlier.inputs.is_identical(&inputs))
-        {
-            Some(earlier) => earlier.result = Some(result.clone()),
-            None => {
-                results.truncate(MAX_RESULTS - 1);
-                results.push_front(Evaluation { inputs, result: None });
-            }
+        if let Entry::Results(results) = entry {
+            results.record(self.inputs(expr, frame), result);
         }
+    }
+
+    /// Caches one step of an expression, if its `operands` are large. They alone must determine the result.
+    pub(crate) fn reuse<E>(
+        &self,
+        expr: &Expr,
+        frame: &Frame<'_>,
+        product: Product,
+        operands: [&Value; 2],
+        compute: impl FnOnce() -> Result<Value, E>,
+    ) -> Result<Value, E> {
+        let is_large = operands.iter().any(|operand| operand.weight() / 64 >= MIN_WORK);
+        let Some(cache) = self.cache_for(expr, frame).filter(|_| is_large) else {
+            return compute();
+        };
+        let inputs = || Inputs(operands.iter().copied().cloned().map(Some).collect());
+        let key = key(expr, product);
+        if let Some(Entry::Results(results)) = cache.entries().get(&key)
+            && let Some(result) = results.get(inputs)
+        {
+            return Ok(result);
+        }
+        let result = compute()?;
+        let mut entries = cache.entries();
+        if let Entry::Results(results) = entries.entry(key).or_insert(Entry::Results(Results::default())) {
+            results.record(inputs(), &result);
+        }
+        Ok(result)
     }
 
     fn inputs(&self, expr: &Expr, frame: &Frame<'_>) -> Inputs {

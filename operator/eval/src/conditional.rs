@@ -10,6 +10,7 @@ use ashlar_syntax::Expr;
 use ashlar_value::{Bound, Marks, Refinement, Type, Value, describe, ops, unify};
 
 use crate::{
+    cache::Product,
     evaluate::{Eval, Frame},
     operators::Operand,
     type_difference,
@@ -18,7 +19,9 @@ use crate::{
 const INCONSISTENT: &str = "Inconsistent conditional result types";
 
 /// Two evaluated branches that have a common type.
-struct Branches {
+struct Branches<'a> {
+    expr: &'a Expr,
+    frame: &'a Frame<'a>,
     if_true: Operand,
     if_false: Operand,
     ty: Type,
@@ -34,11 +37,8 @@ impl Eval<'_> {
         frame: &Frame<'_>,
         diags: &mut Diags,
     ) -> Value {
-        let (value, error) = match Branches::new(
-            self.operand(if_true, frame),
-            self.operand(if_false, frame),
-            self.inherited.get(),
-        ) {
+        let (if_true, if_false) = (self.operand(if_true, frame), self.operand(if_false, frame));
+        let (value, error) = match Branches::new(self, expr, frame, if_true, if_false) {
             Ok(branches) => {
                 let selector = self.expr(condition, frame, diags);
                 branches.select(self, selector, condition.span, diags)
@@ -50,16 +50,26 @@ impl Eval<'_> {
     }
 }
 
-impl Branches {
-    fn new(if_true: Operand, if_false: Operand, inherited: Marks) -> Result<Self, Diag> {
+impl<'a> Branches<'a> {
+    fn new(
+        eval: &Eval<'_>,
+        expr: &'a Expr,
+        frame: &'a Frame<'a>,
+        if_true: Operand,
+        if_false: Operand,
+    ) -> Result<Self, Diag> {
         let values = [&if_true.value, &if_false.value];
-        if let Some(ty) = common_type(values) {
+        let typed_null = || common_type(values).map(Value::null).ok_or(());
+        if let Ok(null) = eval.reuse(expr, frame, Product::CommonType, values, typed_null) {
             return Ok(Self {
+                expr,
+                frame,
                 if_true,
                 if_false,
-                ty,
+                ty: null.ty(),
             });
         }
+        let inherited = eval.inherited.get();
         let [a, b] = values.map(Value::ty);
         let is_hidden = |value: &Value| describe::has_hidden_keys(&value.clone().with_marks(inherited));
         let reason = if values.into_iter().any(is_hidden) {
@@ -85,30 +95,36 @@ impl Branches {
             .union(self.if_true.value.marks())
             .union(self.if_false.value.marks());
         let _redaction = eval.redact(marks);
-        let (name, branch) = match truth_value(eval, &condition.unmark().0) {
-            Ok(Some(true)) => ("true", self.if_true),
-            Ok(Some(false)) => ("false", self.if_false),
+        let is_true = match truth_value(eval, &condition.unmark().0) {
+            Ok(Some(is_true)) => is_true,
             Ok(None) => return (self.join().with_marks(marks), None),
             Err(error) => return (Value::unknown(self.ty), Some(error.at(span))),
+        };
+        let (branch, other) = match is_true {
+            true => (self.if_true, self.if_false),
+            false => (self.if_false, self.if_true),
         };
         diags.extend(branch.diags);
         if self.ty == Type::Dynamic {
             return (branch.value.with_marks(marks), None);
         }
-        let selected = branch.value.unmark().0;
-        match eval.convert(&selected, &self.ty) {
-            Ok(value) => {
-                // The conversion can copy a shared value.
-                eval.charge(
-                    usize::try_from(value.own_size()).unwrap_or(usize::MAX),
-                    span,
-                    diags,
-                );
-                (value.with_marks(marks), None)
-            }
+        let convert = || {
+            // The conversion can copy a shared value.
+            eval.convert(&branch.value.clone().unmark().0, &self.ty)
+                .inspect(|value| {
+                    eval.charge(
+                        usize::try_from(value.own_size()).unwrap_or(usize::MAX),
+                        span,
+                        diags,
+                    );
+                })
+        };
+        let operands = [&branch.value, &other.value];
+        match eval.reuse(self.expr, self.frame, Product::Branch(is_true), operands, convert) {
+            Ok(value) => (value.with_marks(marks), None),
             Err(error) => {
                 let detail = format!(
-                    "The {name} result cannot be converted to the common type of both results: {error}."
+                    "The {is_true} result cannot be converted to the common type of both results: {error}."
                 );
                 let error = Diag::error(INCONSISTENT, detail).at(branch.span);
                 (Value::unknown(self.ty).with_marks(marks), Some(error))

@@ -73,11 +73,9 @@ impl Shape {
     pub fn split_where(&self, body: Body, open: Option<Span>, complete: bool, diags: &mut Diags) -> Split {
         let missing = body.missing_item().or(open);
         let mut rest = body;
-        let attributes = std::mem::take(&mut rest.attributes);
         let mut blocks = std::mem::take(&mut rest.blocks);
-        let wanted = |attribute: &Attribute| self.arguments().any(|name| name == &*attribute.name.name);
-        let (mut attributes, others): (Vec<_>, Vec<_>) = attributes.into_iter().partition(wanted);
-        rest.attributes = others;
+        let wanted = |attribute: &mut Attribute| self.arguments().any(|name| name == &*attribute.name.name);
+        let mut attributes: Vec<_> = rest.attributes.extract_if(.., wanted).collect();
         if let Some(unread) = rest.unread.take() {
             let reading = unread.read(|name| self.wanted(name));
             diags.extend(reading.faults);
@@ -89,22 +87,20 @@ impl Shape {
                 diags.push(missing_argument(name, missing));
             }
         }
-        let mut split = Split {
-            attributes,
-            blocks: Vec::new(),
-            rest,
+        let labels = |block: &Block| {
+            let found = self.blocks.iter().find(|(kind, _)| *kind == &*block.kind.name);
+            found.map(|(_, labels)| *labels)
         };
-        for block in blocks {
-            match self.blocks.iter().find(|(kind, _)| *kind == &*block.kind.name) {
-                Some((_, labels)) if labels_fit(&block, labels, diags) => split.blocks.push(block),
-                Some(_) => {}
-                None => split.rest.blocks.push(block),
-            }
+        rest.blocks = blocks.extract_if(.., |block| labels(block).is_none()).collect();
+        blocks.retain(|block| labels(block).is_some_and(|labels| labels_fit(block, labels, diags)));
+        Split {
+            attributes,
+            blocks,
+            rest,
         }
-        split
     }
 
-    /// As [`Shape::split`], but whatever else there is is a fault.
+/// As [`Shape::split`], but whatever else there is is a fault.
     pub fn content(&self, body: Body, open: Option<Span>, diags: &mut Diags) -> Split {
         self.content_where(body, open, true, diags)
     }

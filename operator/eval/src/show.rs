@@ -99,7 +99,10 @@ pub fn quote(text: &str) -> String {
 
 fn write_quoted(text: &str, out: &mut String) {
     out.push('"');
-    for c in text.chars() {
+    let is_plain = |byte: &u8| matches!(byte, b' '..=b'~') && !matches!(byte, b'"' | b'\\');
+    let (plain, rest) = text.split_at(text.bytes().take_while(is_plain).count());
+    out.push_str(plain);
+    for c in rest.chars() {
         match c {
             '"' => out.push_str("\\\""),
             '\\' => out.push_str("\\\\"),
@@ -110,7 +113,7 @@ fn write_quoted(text: &str, out: &mut String) {
             '\r' => out.push_str("\\r"),
             '\t' => out.push_str("\\t"),
             '\u{b}' => out.push_str("\\v"),
-            c if is_printable(c) => out.push(c),
+            c if c.is_ascii_graphic() || is_printable(c) => out.push(c),
             c => {
                 let code = u32::from(c);
                 let _ = match code {

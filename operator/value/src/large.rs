@@ -60,7 +60,6 @@ impl Value {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::{Marks, Number};
 
     fn strings(count: usize) -> Value {
         Value::tuple((0..count).map(|at| Value::string((at / 2).to_string())).collect())
@@ -94,16 +93,5 @@ mod tests {
         let mut mixed = vec![Value::string("a"); 1000];
         mixed.push(Value::unknown(Type::String));
         assert!(Value::tuple(mixed).string_positions().is_none());
-    }
-
-    #[test]
-    fn identity_is_stricter_than_equality() {
-        let list = strings(2);
-        assert!(list.is_identical(&list.clone()) && !list.is_identical(&strings(2)));
-        assert!(!list.is_identical(&list.clone().with_marks(Marks::SENSITIVE)));
-        let parsed = |text| Value::number(Number::parse(text).unwrap());
-        assert!(parsed("0.1").is_identical(&parsed("0.1")));
-        assert!(!parsed("0").is_identical(&parsed("-0")));
-        assert!(!parsed("1").is_identical(&Value::number(1)));
     }
 }

@@ -19,6 +19,7 @@
 pub mod convert;
 pub mod describe;
 mod dialect;
+mod identity;
 pub mod json;
 mod large;
 mod marks;

@@ -323,25 +323,6 @@ impl Value {
         }
     }
 
-    /// Whether no operation can tell the values apart, judged without comparing elements. Collections are identical
-    /// only if one is a clone of the other.
-    pub fn is_identical(&self, other: &Self) -> bool {
-        self.marks == other.marks
-            && match (&self.data, &other.data) {
-                (Data::Number(a), Data::Number(b)) => a.is_identical(b),
-                (Data::String(a), Data::String(b)) => Arc::ptr_eq(a, b) || a == b,
-                (Data::Unknown(a_type, Some(a)), Data::Unknown(b_type, Some(b))) => {
-                    Arc::ptr_eq(a, b) && a_type == b_type
-                }
-                (Data::List(a_type, a), Data::List(b_type, b))
-                | (Data::Set(a_type, a), Data::Set(b_type, b)) => Arc::ptr_eq(a, b) && a_type == b_type,
-                (Data::Map(a_type, a), Data::Map(b_type, b)) => Arc::ptr_eq(a, b) && a_type == b_type,
-                (Data::Tuple(a), Data::Tuple(b)) => Arc::ptr_eq(a, b),
-                (Data::Object(a), Data::Object(b)) => Arc::ptr_eq(a, b),
-                (a, b) => a == b,
-            }
-    }
-
     /// The number of collection levels in the value: 0 for a string, 1 for a list of strings. Constant time.
     pub fn depth(&self) -> u32 {
         match &self.data {

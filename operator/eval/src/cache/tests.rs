@@ -130,6 +130,8 @@ const IDIOMS: &[&str] = &[
     "index(keys(local.map), \"k${count.index}\")",
     "try({ for k, v in local.map : upper(k) => v }[\"K${count.index}\"], null)",
     "count.index % 2 == 0 ? element(local.list[*].id, count.index) : null",
+    "length(count.index % 2 == 0 ? local.map : {})",
+    "length(count.index % 2 == 0 ? [] : local.list)",
 ];
 
 #[test]
@@ -147,7 +149,7 @@ fn results_and_diagnostics_are_unchanged() {
         locals(300, |_| Value::unknown(Type::String)),
     ] {
         for text in IDIOMS.iter().chain(&others) {
-            check_unchanged(text, &vec![local.clone(); 5]);
+            check_unchanged(text, &vec![local.clone(); 8]);
         }
     }
 }
@@ -224,7 +226,7 @@ fn a_result_that_is_needed_once_is_not_retained() {
         Some(&cache),
     );
     let entries = cache.entries();
-    let [Entry::Results(results)] = entries.values().collect::<Vec<_>>()[..] else {
+    let [Entry::Results(Results(results))] = entries.values().collect::<Vec<_>>()[..] else {
         panic!("expected one entry");
     };
     assert!(results.len() == MAX_RESULTS && results.iter().all(|earlier| earlier.result.is_none()));

@@ -39,8 +39,11 @@ fn decide(a: &Value, b: &Value) -> Option<bool> {
         (Data::Null(_), _) | (_, Data::Null(_)) => return Some(false),
         _ => {}
     }
-    let needs_types = !(is_primitive(a) && is_primitive(b));
-    if needs_types {
+    if a.is_wholly_known() && b.is_wholly_known() {
+        if !same_type(a, b) {
+            return Some(false);
+        }
+    } else {
         let (a_type, b_type) = (a.ty(), b.ty());
         if !(has_known_type(a) && has_known_type(b)) {
             let never = !conforms(&a_type, &b_type) && !conforms(&b_type, &a_type);
@@ -53,8 +56,23 @@ fn decide(a: &Value, b: &Value) -> Option<bool> {
     decide_known(a, b, Zeros::Same)
 }
 
-fn is_primitive(value: &Value) -> bool {
-    matches!(value.data(), Data::Bool(_) | Data::Number(_) | Data::String(_))
+/// Equals `a.ty() == b.ty()`, but builds no type for tuples and objects.
+fn same_type(a: &Value, b: &Value) -> bool {
+    match (a.data(), b.data()) {
+        (Data::Tuple(a), Data::Tuple(b)) => {
+            a.len() == b.len() && a.iter().zip(b.iter()).all(|(a, b)| same_type(a, b))
+        }
+        (Data::Object(a), Data::Object(b)) => {
+            a.len() == b.len()
+                && a.iter()
+                    .zip(b.iter())
+                    .all(|(a, b)| a.0 == b.0 && same_type(a.1, b.1))
+        }
+        (Data::List(a, _), Data::List(b, _))
+        | (Data::Set(a, _), Data::Set(b, _))
+        | (Data::Map(a, _), Data::Map(b, _)) => a == b,
+        _ => a.ty() == b.ty(),
+    }
 }
 
 /// An unknown of type `ty` against a known value.

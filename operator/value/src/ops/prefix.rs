@@ -64,7 +64,11 @@ const SECONDS: &[RangeInclusive<u32>] = &[
 /// The text in NFC without what following text could still change: the last character that could compose, else the last
 /// grapheme cluster unless it is a delimiter. A carriage return or newline alone ends it too.
 pub fn safe_prefix(text: &str) -> String {
-    let mut text: String = text.nfc().collect();
+    let mut text: String = if text.is_ascii() {
+        text.to_owned()
+    } else {
+        text.nfc().collect()
+    };
     let length = last_boundary(&text).unwrap_or_else(|| whole_clusters(&text));
     text.truncate(length);
     text

@@ -1,0 +1,63 @@
+//! A comparison whose time does not grow with the size of a collection, for caches.
+
+use std::sync::Arc;
+
+use crate::{Data, Entries, Items, Value};
+
+/// The greatest [`Value::weight`] of elements that are compared one by one.
+const SMALL: u64 = 1024;
+
+impl Value {
+    /// Whether no operation can tell the values apart. Except for very small ones, collections are identical only if
+    /// one is a clone of the other.
+    pub fn is_identical(&self, other: &Self) -> bool {
+        self.marks() == other.marks()
+            && match (self.data(), other.data()) {
+                (Data::Number(a), Data::Number(b)) => a.is_identical(b),
+                (Data::String(a), Data::String(b)) => Arc::ptr_eq(a, b) || a == b,
+                (Data::Unknown(a_type, Some(a)), Data::Unknown(b_type, Some(b))) => {
+                    Arc::ptr_eq(a, b) && a_type == b_type
+                }
+                (Data::List(a_type, a), Data::List(b_type, b))
+                | (Data::Set(a_type, a), Data::Set(b_type, b)) => identical_items(a, b) && a_type == b_type,
+                (Data::Map(a_type, a), Data::Map(b_type, b)) => identical_entries(a, b) && a_type == b_type,
+                (Data::Tuple(a), Data::Tuple(b)) => identical_items(a, b),
+                (Data::Object(a), Data::Object(b)) => identical_entries(a, b),
+                (a, b) => a == b,
+            }
+    }
+}
+
+fn identical_items(a: &Items, b: &Items) -> bool {
+    std::ptr::eq(a, b)
+        || (a.weight() <= SMALL
+            && a.len() == b.len()
+            && a.iter().zip(b.iter()).all(|(a, b)| a.is_identical(b)))
+}
+
+fn identical_entries(a: &Entries, b: &Entries) -> bool {
+    std::ptr::eq(a, b)
+        || (a.weight() <= SMALL
+            && a.keys().eq(b.keys())
+            && a.values().zip(b.values()).all(|(a, b)| a.is_identical(b)))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::{Marks, Number};
+
+    #[test]
+    fn identity_is_stricter_than_equality() {
+        let tuple = |count| Value::tuple(vec![Value::bool(true); count]);
+        let large = tuple(100);
+        assert!(large.is_identical(&large.clone()) && !large.is_identical(&tuple(100)));
+        assert!(!large.is_identical(&large.clone().with_marks(Marks::SENSITIVE)));
+        assert!(tuple(2).is_identical(&tuple(2)) && !tuple(2).is_identical(&tuple(3)));
+        let object = |number| Value::object([("a", Value::number(number))]);
+        let parsed = |text| object(Number::parse(text).unwrap());
+        assert!(parsed("0.1").is_identical(&parsed("0.1")));
+        assert!(!parsed("0").is_identical(&parsed("-0")));
+        assert!(!parsed("1").is_identical(&object(Number::from(1))));
+    }
+}
