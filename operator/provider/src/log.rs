@@ -3,14 +3,19 @@
 //! Plugins write hclog JSON or plain text on standard error. A line is never trusted to be short or to be text, nor a
 //! plugin to stop: of one that floods, most is left out, and how much is told.
 
+mod pipe;
+
 use std::{
     collections::VecDeque,
+    io,
+    os::fd::OwnedFd,
     sync::{Arc, Mutex, PoisonError},
     time::Instant,
 };
 
 use serde_json::{Map, Value};
 use tokio::io::{AsyncBufReadExt, AsyncRead, AsyncReadExt, BufReader};
+use tracing::Level;
 
 /// Takes out of a text what must not be shown (the values of sensitive variables, tokens).
 pub type Redactor = Arc<dyn Fn(&str) -> String + Send + Sync>;
@@ -83,8 +88,25 @@ impl PluginLog {
             let limit = LINE_LIMIT as u64;
             match (&mut reader).take(limit).read_until(b'\n', &mut line).await {
                 Ok(0) | Err(_) => return self.settle(),
-                Ok(_) => self.line(&String::from_utf8_lossy(&line)),
+                Ok(_) => self.raw_line(&line),
             }
+        }
+    }
+
+    /// Like `follow`, but cheaper for a pipe that receives many small writes.
+    pub(crate) async fn follow_pipe(self, pipe: io::Result<OwnedFd>) {
+        let read = async { pipe::read_lines(pipe?, LINE_LIMIT, |line| self.raw_line(line)).await };
+        if let Err(error) = read.await {
+            tracing::warn!(provider = %self.name, %error, "failed to read the provider's log");
+        }
+        self.settle();
+    }
+
+    fn raw_line(&self, line: &[u8]) {
+        // The strict conversion is several times faster.
+        match str::from_utf8(line) {
+            Ok(line) => self.line(line),
+            Err(_) => self.line(&String::from_utf8_lossy(line)),
         }
     }
 
@@ -94,7 +116,7 @@ impl PluginLog {
         let _span = span.enter();
         let line = line.get(..line.floor_char_boundary(LINE_LIMIT)).unwrap_or(line);
         let line = line.trim_end();
-        if line.is_empty() {
+        if line.is_empty() || entry_level(line).is_some_and(|level| !is_enabled(self.level(level))) {
             return;
         }
         match lock(&self.budget).spend(line.len() as u64 + LINE_COST, Instant::now()) {
@@ -113,6 +135,18 @@ impl PluginLog {
         }
     }
 
+    /// Returns the level at which an entry with this hclog level is logged.
+    fn level(&self, name: &str) -> Level {
+        match name {
+            "trace" => Level::TRACE,
+            _ if self.debug_only => Level::DEBUG,
+            "error" => Level::ERROR,
+            "warn" => Level::WARN,
+            "info" => Level::INFO,
+            _ => Level::DEBUG,
+        }
+    }
+
     fn event(&self, entry: &Map<String, Value>) {
         let text = |key: &str| entry.get(key).and_then(Value::as_str).unwrap_or_default();
         let message = (self.redact)(text("@message"));
@@ -125,15 +159,11 @@ impl PluginLog {
             fields.push_str(&format!(" {key}={value:?}"));
         }
         let (provider, module) = (&self.name, text("@module"));
-        let level = match text("@level") {
-            "error" | "warn" | "info" if self.debug_only => "debug",
-            level => level,
-        };
-        match level {
-            "error" => tracing::error!(target: "ashlar::plugin", %provider, module, "{message}{fields}"),
-            "warn" => tracing::warn!(target: "ashlar::plugin", %provider, module, "{message}{fields}"),
-            "info" => tracing::info!(target: "ashlar::plugin", %provider, module, "{message}{fields}"),
-            "trace" => tracing::trace!(target: "ashlar::plugin", %provider, module, "{message}{fields}"),
+        match self.level(text("@level")) {
+            Level::ERROR => tracing::error!(target: "ashlar::plugin", %provider, module, "{message}{fields}"),
+            Level::WARN => tracing::warn!(target: "ashlar::plugin", %provider, module, "{message}{fields}"),
+            Level::INFO => tracing::info!(target: "ashlar::plugin", %provider, module, "{message}{fields}"),
+            Level::TRACE => tracing::trace!(target: "ashlar::plugin", %provider, module, "{message}{fields}"),
             _ => tracing::debug!(target: "ashlar::plugin", %provider, module, "{message}{fields}"),
         }
     }
@@ -213,6 +243,23 @@ impl Budget {
             }
         }
     }
+}
+
+/// Whether the subscriber records provider output at this level.
+fn is_enabled(level: Level) -> bool {
+    match level {
+        Level::ERROR => tracing::event_enabled!(target: "ashlar::plugin", Level::ERROR, provider, module),
+        Level::WARN => tracing::event_enabled!(target: "ashlar::plugin", Level::WARN, provider, module),
+        Level::INFO => tracing::event_enabled!(target: "ashlar::plugin", Level::INFO, provider, module),
+        Level::DEBUG => tracing::event_enabled!(target: "ashlar::plugin", Level::DEBUG, provider, module),
+        _ => tracing::event_enabled!(target: "ashlar::plugin", Level::TRACE, provider, module),
+    }
+}
+
+/// Finds the level of an hclog entry without parsing it. hclog sorts its keys, so the first match is not a nested one.
+fn entry_level(line: &str) -> Option<&str> {
+    let (_, rest) = line.strip_prefix('{')?.split_once(r#""@level":""#)?;
+    Some(rest.split_once('"')?.0)
 }
 
 /// An hclog entry.
@@ -298,6 +345,27 @@ mod tests {
         assert!(output(log(), tracing::Level::INFO).contains("hunter2"));
         assert_eq!(output(sidecar(), tracing::Level::INFO), "");
         assert!(output(sidecar(), tracing::Level::DEBUG).contains("hunter2"));
+    }
+
+    #[test]
+    fn disabled_entries_are_neither_redacted_nor_counted() {
+        let redacted = Arc::new(Mutex::new(Vec::new()));
+        let texts = redacted.clone();
+        let redact = move |text: &str| {
+            lock(&texts).push(text.to_owned());
+            String::new()
+        };
+        let log = PluginLog::new("test".into(), Arc::new(redact));
+        let subscriber = tracing_subscriber::fmt()
+            .with_max_level(Level::INFO)
+            .with_writer(std::io::sink);
+        tracing::subscriber::with_default(subscriber.finish(), || {
+            log.line(r#"{"@caller":"a.go:1","@level":"trace","@message":"one"}"#);
+            log.line(r#"{"@level":"debug","@message":"two"}"#);
+            assert_eq!(lock(&log.budget).left, BURST);
+            log.line(r#"{"@level":"info","@message":"three"}"#);
+        });
+        assert_eq!(*lock(&redacted), ["three"]);
     }
 
     #[test]

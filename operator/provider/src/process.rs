@@ -165,7 +165,8 @@ impl Process {
         let log = PluginLog::new(name.clone(), options.redact.clone());
         let stdout = running.child.stdout.take();
         let stderr = running.child.stderr.take();
-        let stderr = stderr.map(|stream| Following(tokio::spawn(log.clone().follow(stream))));
+        let stderr =
+            stderr.map(|stream| Following(tokio::spawn(log.clone().follow_pipe(stream.into_owned_fd()))));
         // Who follows its standard output is known once that has shaken hands.
         let (follow, mut following) = oneshot::channel::<Following>();
 
