@@ -256,6 +256,18 @@ fn is_enabled(level: Level) -> bool {
     }
 }
 
+/// The variable that sets the log level of HashiCorp's provider SDKs. Without it they log at the trace level, which
+/// can take more than half of a provider's CPU time.
+pub(crate) const SDK_LEVEL_VARIABLE: &str = "TF_LOG_SDK";
+
+/// Returns the most verbose hclog level that the subscriber records.
+pub(crate) fn sdk_level() -> &'static str {
+    [Level::TRACE, Level::DEBUG, Level::INFO, Level::WARN, Level::ERROR]
+        .into_iter()
+        .find(|level| is_enabled(*level))
+        .map_or("OFF", |level| level.as_str())
+}
+
 /// Finds the level of an hclog entry without parsing it. hclog sorts its keys, so the first match is not a nested one.
 fn entry_level(line: &str) -> Option<&str> {
     let (_, rest) = line.strip_prefix('{')?.split_once(r#""@level":""#)?;
@@ -363,6 +375,7 @@ mod tests {
             log.line(r#"{"@caller":"a.go:1","@level":"trace","@message":"one"}"#);
             log.line(r#"{"@level":"debug","@message":"two"}"#);
             assert_eq!(lock(&log.budget).left, BURST);
+            assert_eq!(sdk_level(), "INFO");
             log.line(r#"{"@level":"info","@message":"three"}"#);
         });
         assert_eq!(*lock(&redacted), ["three"]);

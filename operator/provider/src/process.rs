@@ -29,7 +29,7 @@ use crate::{
     executable,
     handshake::{self, Handshake},
     launch::{Fence, Request, for_program},
-    log::{PluginLog, Redactor},
+    log::{PluginLog, Redactor, SDK_LEVEL_VARIABLE, sdk_level},
     private_folder::PrivateFolder,
     running::Running,
 };
@@ -57,6 +57,14 @@ pub enum Environment {
     Inherited(Vec<(OsString, OsString)>),
     /// These, in addition to `PATH`, a private `HOME` and `TMPDIR`, and this process's proxy and CA settings.
     Only(Vec<(OsString, OsString)>),
+}
+
+impl Environment {
+    fn contains(&self, name: &str) -> bool {
+        let (Self::Inherited(variables) | Self::Only(variables)) = self;
+        let is_inherited = matches!(self, Self::Inherited(_)) && std::env::var_os(name).is_some();
+        is_inherited || variables.iter().any(|(other, _)| other == name)
+    }
 }
 
 /// How plugin processes are run.
@@ -322,6 +330,9 @@ fn command(binary: &Path, certificate: &str, options: &LaunchOptions, private: &
         .envs(handshake::PORTS)
         .env("PLUGIN_UNIX_SOCKET_DIR", private.tmp())
         .env(handshake::CLIENT_CERTIFICATE, certificate);
+    if !options.environment.contains(SDK_LEVEL_VARIABLE) {
+        command.env(SDK_LEVEL_VARIABLE, sdk_level());
+    }
     command
 }
 
