@@ -106,7 +106,12 @@ pub fn main(arguments: Vec<OsString>) -> ExitCode {
     if cli.command.is_for_programs() {
         printer = printer.for_programs();
     }
-    let runtime = match tokio::runtime::Builder::new_multi_thread()
+    let mut builder = tokio::runtime::Builder::new_multi_thread();
+    if !matches!(cli.command, Command::Run(_) | Command::Job(_)) {
+        // The command runs on this thread. Workers only do its I/O, and more of them would only wake each other.
+        builder.worker_threads(2);
+    }
+    let runtime = match builder
         .thread_stack_size(ashlar_runner::THREAD_STACK)
         .enable_all()
         .build()
