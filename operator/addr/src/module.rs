@@ -88,7 +88,8 @@ impl Module {
 impl fmt::Display for Module {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         for (at, name) in self.0.iter().enumerate() {
-            write!(f, "{}module.{name}", if at > 0 { "." } else { "" })?;
+            f.write_str(if at > 0 { ".module." } else { "module." })?;
+            f.write_str(name)?;
         }
         Ok(())
     }
@@ -122,6 +123,9 @@ impl ModuleInstance {
 
     /// The module in the configuration.
     pub fn config(&self) -> Module {
+        if self.is_root() {
+            return Module::root();
+        }
         Module(self.0.iter().map(|(name, _)| name.clone()).collect())
     }
 }

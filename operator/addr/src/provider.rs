@@ -1,6 +1,9 @@
 //! Providers and their configurations.
 
-use std::{fmt, sync::Arc};
+use std::{
+    fmt,
+    sync::{Arc, LazyLock},
+};
 
 use crate::{
     InstanceKey, Module,
@@ -44,11 +47,12 @@ impl Provider {
 
     /// The provider that lives in the engine: `terraform_data` and kin.
     pub fn builtin() -> Self {
-        Self {
+        static BUILTIN: LazyLock<Provider> = LazyLock::new(|| Provider {
             host: "terraform.io".into(),
             namespace: "builtin".into(),
             name: "terraform".into(),
-        }
+        });
+        BUILTIN.clone()
     }
 
     /// Is it the one that lives in the engine?

@@ -1,6 +1,6 @@
 //! Resources and their instances.
 
-use std::{fmt, sync::Arc};
+use std::{cmp::Ordering, fmt, sync::Arc};
 
 use crate::{
     InstanceKey, Module, ModuleInstance,
@@ -30,10 +30,20 @@ impl Mode {
             Mode::List => "list",
         }
     }
+
+    /// The text that precedes the type in an address.
+    fn prefix(self) -> &'static str {
+        match self {
+            Mode::Data => "data.",
+            Mode::Managed => "",
+            Mode::Ephemeral => "ephemeral.",
+            Mode::List => "list.",
+        }
+    }
 }
 
 /// A resource within its module.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Resource {
     /// Managed, data, ephemeral or list.
     pub mode: Mode,
@@ -41,6 +51,24 @@ pub struct Resource {
     pub kind: Arc<str>,
     /// The name.
     pub name: Arc<str>,
+}
+
+/// Orders by mode, type and name. Most addresses share the text of their type, which then needs no comparison.
+impl Ord for Resource {
+    fn cmp(&self, other: &Self) -> Ordering {
+        let kinds = || match Arc::ptr_eq(&self.kind, &other.kind) {
+            true => Ordering::Equal,
+            false => self.kind.cmp(&other.kind),
+        };
+        let names = || self.name.cmp(&other.name);
+        self.mode.cmp(&other.mode).then_with(kinds).then_with(names)
+    }
+}
+
+impl PartialOrd for Resource {
+    fn partial_cmp(&self, other: &Self) -> Option<Ordering> {
+        Some(self.cmp(other))
+    }
 }
 
 impl Resource {
@@ -77,13 +105,8 @@ impl Resource {
 
 impl fmt::Display for Resource {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self.mode {
-            Mode::Managed => {}
-            Mode::Data => f.write_str("data.")?,
-            Mode::Ephemeral => f.write_str("ephemeral.")?,
-            Mode::List => f.write_str("list.")?,
-        }
-        write!(f, "{}.{}", self.kind, self.name)
+        let parts = [self.mode.prefix(), &self.kind, ".", &self.name];
+        parts.into_iter().try_for_each(|part| f.write_str(part))
     }
 }
 
@@ -96,12 +119,32 @@ pub struct ConfigResource {
     pub resource: Resource,
 }
 
+impl ConfigResource {
+    /// Compares the printed addresses without printing them. The state lists dependencies in this order.
+    pub fn cmp_printed(&self, other: &Self) -> Ordering {
+        let (own, others) = (&self.resource, &other.resource);
+        if (own.mode, &own.kind, &self.module) == (others.mode, &others.kind, &other.module) {
+            return own.name.cmp(&others.name);
+        }
+        let bytes = |address| Self::parts(address).flat_map(str::bytes);
+        bytes(self).cmp(bytes(other))
+    }
+
+    /// Appends the printed address to `text`.
+    pub fn print_to(&self, text: &mut String) {
+        self.parts().for_each(|part| text.push_str(part));
+    }
+
+    fn parts(&self) -> impl Iterator<Item = &str> {
+        let Resource { mode, kind, name } = &self.resource;
+        let calls = self.module.0.iter().flat_map(|call| ["module.", call, "."]);
+        calls.chain([mode.prefix(), kind, ".", name])
+    }
+}
+
 impl fmt::Display for ConfigResource {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        if !self.module.is_root() {
-            write!(f, "{}.", self.module)?;
-        }
-        write!(f, "{}", self.resource)
+        self.parts().try_for_each(|part| f.write_str(part))
     }
 }
 
@@ -225,6 +268,32 @@ impl std::str::FromStr for DeposedKey {
                 0,
                 "a deposed key must be eight lowercase hexadecimal digits",
             )),
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn cmp_printed_agrees_with_the_printed_order() {
+        let texts = [
+            "a.b",
+            "a.b-c",
+            "a-b.a",
+            "a_b.a",
+            "data.a.b",
+            "data-x.b",
+            "module.a.a.b",
+            "module.a-b.a.b",
+            "module.a.module.b.data.a.b",
+            "n.a",
+        ];
+        for (one, other) in texts.iter().flat_map(|one| texts.map(|other| (*one, other))) {
+            let parse = |text: &str| text.parse::<ConfigResource>().unwrap();
+            assert_eq!(parse(one).to_string(), one);
+            assert_eq!(parse(one).cmp_printed(&parse(other)), one.cmp(other));
         }
     }
 }

@@ -203,7 +203,9 @@ impl Run<'_> {
                 ask_at = Some(now.saturating_add(patience.ask_after_ms));
                 end_at = patience.end_after_ms.map(|after| now.saturating_add(after));
             }
-            while let Some(turn) = walk.turn() {
+            while running.len() < self.engine.max_started()
+                && let Some(turn) = walk.turn()
+            {
                 let halted = stopping || self.keeper.has_failed() || self.is_over_budget();
                 let (Turn::Run(id) | Turn::Skip(id)) = turn;
                 // What is open is closed whatever came of the steps that needed it.

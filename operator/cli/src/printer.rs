@@ -172,7 +172,8 @@ impl Printer {
         if self.is_for_programs() {
             return self.log(line);
         }
-        let _ = writeln!(std::io::stderr().lock(), "{line}");
+        // Standard error is unbuffered, so formatting into it would take one system call per piece.
+        let _ = std::io::stderr().write_all([line, "\n"].concat().as_bytes());
     }
 
     /// Prints a fault that has no place in source.

@@ -3,7 +3,7 @@
 //! All faults of all files are told at once. Rules: Terraform `configs/parser_config.go`, `module.go`.
 
 use std::{
-    collections::{BTreeSet, HashMap},
+    collections::{BTreeMap, BTreeSet, HashMap},
     sync::Arc,
 };
 
@@ -129,10 +129,12 @@ pub(crate) fn read_module(
         loader.in_file = InFile::default();
         let (body, faults) = parse_file(sources, file);
         loader.diags.extend(faults);
-        let blocks = shape.content(body, None, &mut loader.diags).blocks.into_iter();
+        let mut blocks = shape.content(body, None, &mut loader.diags).blocks;
         // A data source inside a check block gives way to one outside.
-        let (checks, others): (Vec<_>, Vec<_>) = blocks.partition(|block| &*block.kind.name == "check");
-        for block in others.into_iter().chain(checks) {
+        let checks: Vec<_> = blocks
+            .extract_if(.., |block| &*block.kind.name == "check")
+            .collect();
+        for block in blocks.into_iter().chain(checks) {
             loader.block(block);
         }
     }
@@ -149,7 +151,14 @@ pub(crate) fn read_module(
         }
     }
     loader.diags.extend(backend_faults(&loader.module));
+    compact(&mut loader.module.resources);
     (loader.module, loader.diags)
+}
+
+/// Rebuilds a map with full nodes. Insertions leave them about half empty, which is costly for large values.
+fn compact<K: Ord, V>(map: &mut BTreeMap<K, V>) {
+    let mut last = BTreeMap::from_iter(map.pop_last());
+    map.append(&mut last);
 }
 
 /// Reads the root module from its files alone, for who asks what it declares before anything is loaded.

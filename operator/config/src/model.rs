@@ -7,7 +7,10 @@ mod provider;
 mod refactor;
 mod resource;
 
-use std::{collections::BTreeMap, sync::Arc};
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    sync::Arc,
+};
 
 use ashlar_addr::{Constraints, LocalProvider, Provider, ProviderConfig, Resource};
 use ashlar_diag::{Diags, Span};
@@ -122,12 +125,16 @@ impl Module {
             .providers
             .iter()
             .map(|(local, block)| (self.source_of(&local.name), parse(&block.version)));
-        let used = self
-            .resources
-            .values()
-            .map(|resource| &resource.local_provider)
-            .chain(self.actions.values().map(|action| &action.local_provider))
-            .map(|local| self.source_of(&local.name))
+        let mut names = BTreeSet::new();
+        names.extend(
+            self.resources
+                .values()
+                .map(|resource| &resource.local_provider.name),
+        );
+        names.extend(self.actions.values().map(|action| &action.local_provider.name));
+        let used = names
+            .into_iter()
+            .map(|name| self.source_of(name))
             .chain(self.made_up().map(|(local, _)| self.source_of(&local.name)))
             .map(|provider| (provider, Constraints::default()));
         let mut all = BTreeMap::<Provider, Constraints>::new();

@@ -2,6 +2,8 @@
 //!
 //! Rules: Terraform `configs/resource.go`, `depends_on.go`.
 
+use std::collections::btree_map::Entry;
+
 use ashlar_addr::{LocalProvider, Mode, Module as ModuleAddr, Provider, ProviderConfig, Resource};
 use ashlar_diag::{Diag, Diags};
 use ashlar_eval::{Reference, Shape};
@@ -93,20 +95,22 @@ impl Loader {
 
     /// Adds a resource to the module, unless its name is taken.
     pub(crate) fn declare_resource(&mut self, resource: Resource, config: ResourceConfig) -> bool {
-        if self.module.resources.contains_key(&resource) {
-            let word = match (resource.mode, self.module.dialect) {
-                (Mode::Ephemeral, Dialect::OpenTofu) => "ephemeral resource",
-                (mode, dialect) => Kind::of(mode, dialect).word,
-            };
-            let detail = format!(
-                "{resource} is declared twice in this module. Rename or remove one of the declarations."
-            );
-            let summary = format!("Duplicate {word} \"{}\" configuration", resource.kind);
-            self.diags.push(Diag::error(summary, detail).at(config.header));
-            return false;
-        }
-        self.module.resources.insert(resource, config);
-        true
+        let resource = match self.module.resources.entry(resource) {
+            Entry::Vacant(entry) => {
+                entry.insert(config);
+                return true;
+            }
+            Entry::Occupied(entry) => entry.key().clone(),
+        };
+        let word = match (resource.mode, self.module.dialect) {
+            (Mode::Ephemeral, Dialect::OpenTofu) => "ephemeral resource",
+            (mode, dialect) => Kind::of(mode, dialect).word,
+        };
+        let detail =
+            format!("{resource} is declared twice in this module. Rename or remove one of the declarations.");
+        let summary = format!("Duplicate {word} \"{}\" configuration", resource.kind);
+        self.diags.push(Diag::error(summary, detail).at(config.header));
+        false
     }
 
     /// `in_check`: the data source of a check block, which takes fewer meta-arguments.

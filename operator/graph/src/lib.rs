@@ -12,28 +12,29 @@
 //! - The crate only schedules nodes. The caller runs them and limits concurrency.
 //! - Traversals take linear time in nodes and edges. There is no transitive reduction.
 
-use std::{
-    collections::{HashMap, HashSet},
-    hash::Hash,
-};
+use std::{collections::HashSet, hash::Hash, sync::Arc};
 
+use foldhash::fast::RandomState;
+use indexmap::IndexSet;
 use petgraph::{
     Direction,
     graph::{DiGraph, NodeIndex},
 };
 
-/// The graph while it is built.
+/// A graph. Clones share their storage until one of them changes.
+///
+/// Each node has an *index*, its position in [`Graph::nodes`]. The methods that take indexes avoid hashing nodes.
 #[derive(Clone, Debug)]
 pub struct Graph<N> {
-    inner: DiGraph<N, ()>,
-    index: HashMap<N, NodeIndex>,
+    nodes: Arc<IndexSet<N, RandomState>>,
+    edges: Arc<DiGraph<(), ()>>,
 }
 
 impl<N> Default for Graph<N> {
     fn default() -> Self {
         Self {
-            inner: DiGraph::new(),
-            index: HashMap::new(),
+            nodes: Arc::default(),
+            edges: Arc::default(),
         }
     }
 }
@@ -46,50 +47,69 @@ impl<N: Clone + Eq + Hash + Ord> Graph<N> {
 
     /// Adds a node; adding it again changes nothing.
     pub fn add(&mut self, node: N) {
-        self.node(node);
+        self.insert(node);
     }
 
-    fn node(&mut self, node: N) -> NodeIndex {
-        if let Some(found) = self.index.get(&node) {
-            return *found;
+    /// Adds a node if it is missing, and returns its index.
+    pub fn insert(&mut self, node: N) -> usize {
+        let (index, is_new) = Arc::make_mut(&mut self.nodes).insert_full(node);
+        if is_new {
+            Arc::make_mut(&mut self.edges).add_node(());
         }
-        let at = self.inner.add_node(node.clone());
-        self.index.insert(node, at);
-        at
+        index
     }
 
     /// `node` needs `dependency`; both are added if they are missing. A node never needs itself.
     pub fn depend(&mut self, node: N, dependency: N) {
-        let from = self.node(node);
-        let to = self.node(dependency);
-        if from != to {
-            self.inner.add_edge(from, to, ());
+        let (node, dependency) = (self.insert(node), self.insert(dependency));
+        self.link(node, dependency);
+    }
+
+    /// Like [`Graph::depend`], for two indexes. Does nothing if either is out of range.
+    pub fn link(&mut self, node: usize, dependency: usize) {
+        if node != dependency && node.max(dependency) < self.len() {
+            Arc::make_mut(&mut self.edges).add_edge(NodeIndex::new(node), NodeIndex::new(dependency), ());
         }
     }
 
     /// Is the node there?
     pub fn contains(&self, node: &N) -> bool {
-        self.index.contains_key(node)
+        self.nodes.contains(node)
+    }
+
+    /// The index of a node.
+    pub fn index_of(&self, node: &N) -> Option<usize> {
+        self.nodes.get_index_of(node)
+    }
+
+    /// The node with an index.
+    pub fn get(&self, index: usize) -> Option<&N> {
+        self.nodes.get_index(index)
     }
 
     /// All nodes in the order they were added.
     pub fn nodes(&self) -> impl Iterator<Item = &N> {
-        self.inner.node_weights()
+        self.nodes.iter()
     }
 
     /// How many nodes.
     pub fn len(&self) -> usize {
-        self.inner.node_count()
+        self.nodes.len()
     }
 
     /// No nodes?
     pub fn is_empty(&self) -> bool {
-        self.inner.node_count() == 0
+        self.nodes.is_empty()
     }
 
     /// What a node needs directly, repeats possible.
     pub fn dependencies(&self, node: &N) -> impl Iterator<Item = &N> {
         self.neighbours(node, Direction::Outgoing)
+    }
+
+    /// Like [`Graph::dependencies`], with indexes.
+    pub fn dependency_indexes(&self, node: usize) -> impl Iterator<Item = usize> {
+        self.edges.neighbors(NodeIndex::new(node)).map(NodeIndex::index)
     }
 
     /// What needs a node directly, repeats possible.
@@ -98,11 +118,10 @@ impl<N: Clone + Eq + Hash + Ord> Graph<N> {
     }
 
     fn neighbours(&self, node: &N, direction: Direction) -> impl Iterator<Item = &N> {
-        self.index
-            .get(node)
+        self.index_of(node)
             .into_iter()
-            .flat_map(move |at| self.inner.neighbors_directed(*at, direction))
-            .filter_map(|at| self.inner.node_weight(at))
+            .flat_map(move |at| self.edges.neighbors_directed(NodeIndex::new(at), direction))
+            .filter_map(|at| self.get(at.index()))
     }
 
     /// All nodes that need one of these, directly or through others, and these themselves.
@@ -116,20 +135,17 @@ impl<N: Clone + Eq + Hash + Ord> Graph<N> {
     }
 
     fn reached<'a>(&'a self, nodes: impl IntoIterator<Item = &'a N>, direction: Direction) -> HashSet<&'a N> {
-        let known = nodes.into_iter().filter_map(|node| self.index.get(node));
-        let mut open: Vec<NodeIndex> = known.copied().collect();
-        let mut found: HashSet<NodeIndex> = open.iter().copied().collect();
+        let known = nodes.into_iter().filter_map(|node| self.index_of(node));
+        let mut open: Vec<NodeIndex> = known.map(NodeIndex::new).collect();
+        let mut found: HashSet<NodeIndex, RandomState> = open.iter().copied().collect();
         while let Some(at) = open.pop() {
-            for further in self.inner.neighbors_directed(at, direction) {
+            for further in self.edges.neighbors_directed(at, direction) {
                 if found.insert(further) {
                     open.push(further);
                 }
             }
         }
-        found
-            .into_iter()
-            .filter_map(|at| self.inner.node_weight(at))
-            .collect()
+        found.into_iter().filter_map(|at| self.get(at.index())).collect()
     }
 
     /// The part of the graph that holds only nodes of which `keep` is true.
@@ -157,13 +173,13 @@ impl<N: Clone + Eq + Hash + Ord> Graph<N> {
 
     /// Groups of nodes that need each other in a circle, each sorted; empty if the graph is acyclic.
     pub fn cycles(&self) -> Vec<Vec<N>> {
-        let mut found: Vec<Vec<N>> = petgraph::algo::tarjan_scc(&self.inner)
+        let mut found: Vec<Vec<N>> = petgraph::algo::tarjan_scc(&*self.edges)
             .into_iter()
             .filter(|group| group.len() > 1)
             .map(|group| {
                 let mut names: Vec<N> = group
                     .into_iter()
-                    .filter_map(|at| self.inner.node_weight(at).cloned())
+                    .filter_map(|at| self.get(at.index()).cloned())
                     .collect();
                 names.sort();
                 names
@@ -175,25 +191,25 @@ impl<N: Clone + Eq + Hash + Ord> Graph<N> {
 
     /// Dependencies first; `None` if there is a cycle.
     pub fn order(&self) -> Option<Vec<N>> {
-        let mut sorted = petgraph::algo::toposort(&self.inner, None).ok()?;
-        sorted.reverse();
-        Some(
-            sorted
-                .into_iter()
-                .filter_map(|at| self.inner.node_weight(at).cloned())
-                .collect(),
-        )
+        let sorted = self.sorted_indexes()?.into_iter();
+        Some(sorted.filter_map(|at| self.get(at).cloned()).collect())
+    }
+
+    /// Like [`Graph::order`], with indexes. Step numbers, and therefore plan digests, depend on this order.
+    pub fn sorted_indexes(&self) -> Option<Vec<usize>> {
+        let sorted = petgraph::algo::toposort(&*self.edges, None).ok()?;
+        Some(sorted.into_iter().rev().map(NodeIndex::index).collect())
     }
 
     /// A walk over all nodes. The graph must be acyclic, else nodes of a cycle never become ready.
     pub fn walk(&self) -> Walk<N> {
         let waiting: Vec<usize> = self
-            .inner
+            .edges
             .node_indices()
-            .map(|at| self.inner.edges_directed(at, Direction::Outgoing).count())
+            .map(|at| self.edges.edges_directed(at, Direction::Outgoing).count())
             .collect();
         let ready = self
-            .inner
+            .edges
             .node_indices()
             .filter(|at| waiting[at.index()] == 0)
             .rev()
@@ -233,7 +249,7 @@ impl<N: Clone + Eq + Hash + Ord> Walk<N> {
     /// The next node that can start, if any.
     pub fn turn(&mut self) -> Option<Turn<N>> {
         let at = self.ready.pop()?;
-        let node = self.graph.inner.node_weight(at)?.clone();
+        let node = self.graph.get(at.index())?.clone();
         Some(if self.poisoned[at.index()] {
             Turn::Skip(node)
         } else {
@@ -243,12 +259,12 @@ impl<N: Clone + Eq + Hash + Ord> Walk<N> {
 
     /// Tells that a node handed out has ended. What needs a failed node is skipped.
     pub fn done(&mut self, node: &N, succeeded: bool) {
-        let Some(at) = self.graph.index.get(node).copied() else {
+        let Some(at) = self.graph.index_of(node).map(NodeIndex::new) else {
             return;
         };
         self.open -= 1;
         let from = self.ready.len();
-        for dependent in self.graph.inner.neighbors_directed(at, Direction::Incoming) {
+        for dependent in self.graph.edges.neighbors_directed(at, Direction::Incoming) {
             let slot = dependent.index();
             self.poisoned[slot] |= !succeeded;
             self.waiting[slot] -= 1;

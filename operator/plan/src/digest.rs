@@ -6,6 +6,8 @@
 //! identity and the last plan whose apply began, so an approval is spent once. Two plans with one digest do the same; whoever
 //! has no key learns nothing of the values.
 
+mod stream;
+
 use std::{collections::HashSet, fmt};
 
 use ashlar_addr::{ConfigResource, DeposedKey, Mode as ResourceMode, ResourceInstance, Target};
@@ -16,8 +18,8 @@ use serde_json::{Value as Json, json};
 use sha2::{Digest, Sha256};
 
 use crate::{
-    model::{Action, Change, Importing, Invocation, Mode, Plan},
-    steps::{Line, Op, Step, StepId},
+    model::{Action, Change, Invocation, Mode, Plan},
+    steps::{Op, Step, StepId},
     wire::fingerprint_bytes,
 };
 
@@ -37,8 +39,8 @@ pub struct Seed<'a> {
 
 /// `sha256:` and 64 hex digits.
 pub fn digest(plan: &Plan, seed: Seed<'_>) -> String {
-    let text = canonical(plan, seed).to_string();
-    format!("sha256:{}", hex::encode(Sha256::digest(text.as_bytes())))
+    let hash = stream::hash(plan, seed.key, canonical(plan, seed));
+    format!("sha256:{}", hex::encode(hash))
 }
 
 /// The digest of the configuration's files.
@@ -70,16 +72,10 @@ pub fn keyed_bytes(key: &[u8], bytes: &[u8]) -> String {
     }
 }
 
-/// Object keys are sorted by `serde_json::Map`, which is a B-tree here, so the text is canonical.
+/// The document that is hashed, without the `changes` and `steps` that [`stream`] adds. Object keys are sorted by
+/// `serde_json::Map`, which is a B-tree here, so the text is canonical.
 fn canonical(plan: &Plan, seed: Seed<'_>) -> Json {
     let hash = |value: &Value| keyed_hash(seed.key, value);
-    let changes = |changes: &[Change]| -> Vec<Json> {
-        changes
-            .iter()
-            .filter(|change| change.is_effective())
-            .map(|change| change_json(change, seed.key))
-            .collect()
-    };
     let outputs: Vec<Json> = plan
         .outputs
         .iter()
@@ -144,7 +140,10 @@ fn canonical(plan: &Plan, seed: Seed<'_>) -> Json {
                 object.create_before_destroy,
             ])
         });
-        changes(&plan.drift).into_iter().chain(kept).collect()
+        let mut encoder = stream::ChangeEncoder::new(seed.key);
+        let changes = plan.drift.iter().filter(|change| change.is_effective());
+        let changes = changes.map(|change: &Change| json!(encoder.encode(change)));
+        changes.chain(kept).collect()
     } else {
         Vec::new()
     };
@@ -152,21 +151,6 @@ fn canonical(plan: &Plan, seed: Seed<'_>) -> Json {
         .vanished()
         .iter()
         .map(|(address, deposed)| json!([stable_text(address), deposed.map(|key| key.to_string())]))
-        .collect();
-    // The order depends on what state holds of dependencies, which the changes do not tell.
-    let steps: Vec<String> = plan
-        .steps
-        .iter()
-        .zip(0..)
-        .map(|(step, id)| {
-            let line = Line {
-                id: StepId(id),
-                step,
-                changes: &plan.changes,
-                invocations: &plan.invocations,
-            };
-            stable_text(&line)
-        })
         .collect();
     let mut all = json!({
         "semantics": SEMANTICS,
@@ -193,8 +177,6 @@ fn canonical(plan: &Plan, seed: Seed<'_>) -> Json {
             "targets": addresses(&plan.options.selection.targets),
             "excludes": addresses(&plan.options.selection.excludes),
         },
-        "changes": changes(&plan.changes),
-        "steps": steps,
         "drift": drift,
         "vanished": vanished,
         "outputs": outputs,
@@ -215,6 +197,9 @@ fn canonical(plan: &Plan, seed: Seed<'_>) -> Json {
 /// Which characters an instance key escapes depends on the Unicode version, but the digest of a stored plan must not change.
 fn stable_text(addresses: &impl fmt::Display) -> String {
     let text = addresses.to_string();
+    if !text.contains('\\') {
+        return text;
+    }
     let (mut stable, mut rest) = (String::new(), text.as_str());
     while let Some((before, escape)) = rest.split_once('\\') {
         stable.push_str(before);
@@ -244,6 +229,9 @@ fn addresses(named: &[Target]) -> Vec<String> {
 /// configuration of providers, what is made, read, opened or invoked, and outputs. That includes what only the order of such
 /// steps shows; an object that nothing planned depends on is left out.
 fn looked_at(plan: &Plan, key: &[u8]) -> Vec<Json> {
+    if plan.prior_state.resources.is_empty() {
+        return Vec::new();
+    }
     let acts = |op: &Op| match op {
         Op::Configure(_)
         | Op::Write(_)
@@ -317,29 +305,6 @@ fn invocation_json(invocation: &Invocation, key: &[u8]) -> Json {
         "trigger": trigger,
         "provider": stable_text(&invocation.provider),
         "config": keyed_hash(key, &invocation.config),
-    })
-}
-
-fn change_json(change: &Change, key: &[u8]) -> Json {
-    let hash = |value: &Value| keyed_hash(key, value);
-    let dependencies: Vec<String> = change.dependencies.iter().map(ToString::to_string).collect();
-    json!({
-        "address": stable_text(&change.address),
-        "deposed": change.deposed.map(|key| key.to_string()),
-        "previous": change.previous_address.as_ref().map(stable_text),
-        "importing": change.importing.as_ref().map(|importing| match importing {
-            Importing::Id(of) | Importing::Identity(of) => hash(of),
-        }),
-        "provider": stable_text(&change.provider),
-        "action": change.action.words(),
-        "reason": change.reason.map(crate::model::Reason::as_str),
-        "before": hash(&change.before),
-        "after": hash(&change.after),
-        "beforeIdentity": change.before_identity.as_ref().map(&hash),
-        "afterIdentity": change.after_identity.as_ref().map(&hash),
-        "private": keyed_bytes(key, &change.private),
-        "dependencies": dependencies,
-        "createBeforeDestroy": change.create_before_destroy,
     })
 }
 

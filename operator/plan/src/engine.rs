@@ -64,6 +64,7 @@ pub struct Engine<'a> {
     /// What modules tell providers about themselves, evaluated once.
     metas: Mutex<HashMap<(ModuleAddr, ProviderAddr), Value>>,
     permits: Semaphore,
+    parallelism: usize,
     /// Did a provider refuse a configuration that no value could mend?
     refused: AtomicBool,
 }
@@ -100,6 +101,7 @@ impl<'a> Engine<'a> {
             configured: Mutex::default(),
             metas: Mutex::default(),
             permits: Semaphore::new(options.parallelism.max(1)),
+            parallelism: options.parallelism,
             refused: AtomicBool::new(false),
         }
     }
@@ -129,6 +131,11 @@ impl<'a> Engine<'a> {
     /// Waits until one more provider call may run.
     pub async fn permit(&self) -> SemaphoreGuard<'_> {
         self.permits.acquire().await
+    }
+
+    /// How many nodes, instances or steps to start at once. This keeps every permit in use without a future for each.
+    pub fn max_started(&self) -> usize {
+        self.parallelism.saturating_mul(4).max(64)
     }
 
     /// The schema of a resource type or data source.
@@ -283,7 +290,10 @@ impl<'a> Engine<'a> {
     pub fn meta(&self, resource: &AbsResource) -> Result<Option<Value>, Diags> {
         let declared = resource.config();
         let member = self.tree.members.get(&declared.module);
-        let Some((config, member)) = self.tree.resource(&declared).zip(member) else {
+        let Some(member) = member.filter(|member| !member.module.provider_metas.is_empty()) else {
+            return Ok(None);
+        };
+        let Some(config) = self.tree.resource(&declared) else {
             return Ok(None);
         };
         let provider = &config.provider_config.provider;

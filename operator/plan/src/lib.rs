@@ -21,6 +21,7 @@
 pub mod actions;
 mod argument;
 pub mod asserts;
+mod concurrent;
 mod deferral;
 pub mod digest;
 mod engine;

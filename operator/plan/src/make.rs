@@ -1,6 +1,7 @@
 //! The whole way from inputs to a plan.
 
 use std::{
+    borrow::Cow,
     collections::{BTreeMap, BTreeSet, HashMap, HashSet},
     sync::Arc,
 };
@@ -144,10 +145,10 @@ pub async fn plan(mut inputs: Inputs<'_>) -> Planned {
 async fn plan_checked(inputs: Inputs<'_>, checked: &Diags) -> Planned {
     let schemas = inputs.schemas;
     let selection = &inputs.options.selection;
-    let mut state = inputs.state.clone();
+    let mut state = Cow::Borrowed(&inputs.state);
     if state.lineage.is_empty() {
         // A first plan begins the history that its apply will write.
-        state.lineage = inputs.outside.uuid();
+        state.to_mut().lineage = inputs.outside.uuid();
     }
     let moved = moves::apply(inputs.tree, &mut state, schemas, inputs.providers).await;
     let moves = match moved {
@@ -289,7 +290,7 @@ fn settle(sight: &Sight<'_>, mode: Mode, found: &mut Found, graph: &Graph<Node>,
         }
     };
     add_vacant(sight.tree, status, checks);
-    changes.sort_by(|a, b| (&a.address, a.deposed).cmp(&(&b.address, b.deposed)));
+    changes.sort_by_cached_key(|change| (change.address.clone(), change.deposed));
     // Where changes are planned, a move is told among them.
     drift.retain(|change| change.action != Action::NoOp || mode == Mode::RefreshOnly);
     drift.sort_by(|a, b| a.address.cmp(&b.address));

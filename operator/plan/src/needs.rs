@@ -4,7 +4,7 @@
 
 use std::{
     cell::OnceCell,
-    collections::{BTreeMap, BTreeSet, HashMap},
+    collections::{BTreeMap, BTreeSet},
     sync::Arc,
 };
 
@@ -17,12 +17,14 @@ use ashlar_value::schema::Block;
 
 use crate::node::{Node, Nodes, Sight};
 
-/// A node and what it refers to.
+/// What a node refers to.
+#[derive(Default)]
 pub(crate) struct Needs {
-    pub(crate) node: Node,
     pub(crate) needed: Nodes,
-    /// Of the resources among them, the instances that are named. Without a key it is the resource as a whole.
-    pub(crate) keys: Keys,
+    /// The instances of resources that are named by key.
+    keys: Vec<(ConfigResource, InstanceKey)>,
+    /// The resources that are named as a whole.
+    whole: Vec<ConfigResource>,
 }
 
 /// Instances by the resource they are of.
@@ -32,7 +34,7 @@ type Keys = BTreeMap<ConfigResource, BTreeSet<InstanceKey>>;
 pub(crate) struct NamedKeys<'a> {
     sight: &'a Sight<'a>,
     graph: &'a Graph<Node>,
-    found: OnceCell<HashMap<Node, Keys>>,
+    found: OnceCell<Vec<Keys>>,
 }
 
 impl<'a> NamedKeys<'a> {
@@ -47,31 +49,23 @@ impl<'a> NamedKeys<'a> {
     /// The keys by which a node names instances of a resource; nothing where it names the resource as a whole, or depends on
     /// it in another way than by a reference.
     pub(crate) fn of(&self, node: &Node, resource: &ConfigResource) -> Option<&BTreeSet<InstanceKey>> {
-        let found = self.found.get_or_init(|| {
-            let nodes: Vec<Node> = self.graph.nodes().cloned().collect();
-            let all = needs(self.sight, &nodes).map(|needs| (needs.node, needs.keys));
-            all.collect()
-        });
-        let keys = found.get(node)?.get(resource)?;
-        (!keys.contains(&InstanceKey::None)).then_some(keys)
+        let found =
+            (self.found).get_or_init(|| needs(self.sight, self.graph).map(Needs::into_keys).collect());
+        found.get(self.graph.index_of(node)?)?.get(resource)
     }
 }
 
-/// What each of the nodes refers to.
-pub(crate) fn needs<'a>(sight: &'a Sight<'a>, nodes: &'a [Node]) -> impl Iterator<Item = Needs> + 'a {
+/// What each node of a graph refers to, in the order of nodes.
+pub(crate) fn needs<'a>(sight: &'a Sight<'a>, graph: &'a Graph<Node>) -> impl Iterator<Item = Needs> + 'a {
     // The arguments of a call are looked up for each variable of the module.
     let mut arguments: BTreeMap<&ModuleAddr, BTreeMap<Arc<str>, &Expr>> = BTreeMap::new();
     for path in sight.tree.members.keys().filter(|path| !path.is_root()) {
         arguments.insert(path, sight.tree.arguments(path));
     }
-    nodes.iter().map(move |node| {
-        let mut found = Finder::default();
+    graph.nodes().map(move |node| {
+        let mut found = Needs::default();
         found.of_node(sight, node, &arguments);
-        Needs {
-            node: node.clone(),
-            needed: found.nodes,
-            keys: found.keys,
-        }
+        found
     })
 }
 
@@ -106,18 +100,24 @@ pub(crate) fn subject_nodes(module: &ModuleAddr, subject: &Subject) -> Vec<Node>
 
 /// The nodes that the condition of a trigger refers to.
 pub(crate) fn condition_nodes(module: &ModuleAddr, condition: &Expr) -> Nodes {
-    let mut found = Finder::default();
+    let mut found = Needs::default();
     found.exprs(module, [condition]);
-    found.nodes
+    found.needed
 }
 
-#[derive(Default)]
-struct Finder {
-    nodes: Nodes,
-    keys: Keys,
-}
+impl Needs {
+    /// The keys of the resources that are named only by key.
+    fn into_keys(self) -> Keys {
+        let mut keys = Keys::new();
+        for (resource, key) in self.keys {
+            keys.entry(resource).or_default().insert(key);
+        }
+        for resource in &self.whole {
+            keys.remove(resource);
+        }
+        keys
+    }
 
-impl Finder {
     fn of_node<'a>(
         &mut self,
         sight: &Sight<'a>,
@@ -220,10 +220,13 @@ impl Finder {
 
     fn subject(&mut self, module: &ModuleAddr, subject: &Subject, key: &InstanceKey) {
         if let Subject::Resource(resource) = subject {
-            let keys = self.keys.entry(resource.within_config(module.clone()));
-            keys.or_default().insert(key.clone());
+            let resource = resource.within_config(module.clone());
+            match key {
+                InstanceKey::None => self.whole.push(resource),
+                key => self.keys.push((resource, key.clone())),
+            }
         }
-        self.nodes.extend(subject_nodes(module, subject));
+        self.needed.extend(subject_nodes(module, subject));
     }
 
     fn exprs<'e>(&mut self, module: &ModuleAddr, exprs: impl IntoIterator<Item = &'e Expr>) {

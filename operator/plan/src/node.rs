@@ -171,7 +171,10 @@ pub fn cycle_faults(graph: &Graph<Node>) -> Diags {
         let detail = "These objects depend on each other. Remove a reference or a depends_on entry to break the cycle.";
         ashlar_config::cycle_error(&names, detail)
     };
-    graph.cycles().into_iter().map(fault).collect()
+    match graph.sorted_indexes() {
+        Some(_) => Diags::new(),
+        None => graph.cycles().into_iter().map(fault).collect(),
+    }
 }
 
 /// The faults of objects whose resource is gone together with the provider configuration they were made with: nothing else
@@ -343,7 +346,10 @@ fn link_providers(graph: &mut Graph<Node>, sight: &Sight<'_>) {
 
 /// All that is in a called module comes after its expansion and before its end, the modules it calls included.
 fn link_modules(graph: &mut Graph<Node>, sight: &Sight<'_>) {
-    let nodes: Vec<Node> = graph.nodes().cloned().collect();
+    let in_modules = graph
+        .nodes()
+        .filter(|node| node.module().is_some_and(|module| !module.is_root()));
+    let nodes: Vec<Node> = in_modules.cloned().collect();
     for path in sight.tree.members.keys().filter(|path| !path.is_root()) {
         let (call, close) = (Node::Call(path.clone()), Node::Close(path.clone()));
         graph.depend(close.clone(), call.clone());
@@ -366,13 +372,16 @@ fn link_modules(graph: &mut Graph<Node>, sight: &Sight<'_>) {
 }
 
 fn link_references(graph: &mut Graph<Node>, sight: &Sight<'_>) {
-    let nodes: Vec<Node> = graph.nodes().cloned().collect();
-    for Needs { node, needed, .. } in needs(sight, &nodes) {
-        for dependency in needed {
-            if graph.contains(&dependency) && dependency != node {
-                graph.depend(node.clone(), dependency);
-            }
-        }
+    let mut edges = Vec::new();
+    for (node, Needs { needed, .. }) in needs(sight, graph).enumerate() {
+        edges.extend(
+            needed
+                .iter()
+                .filter_map(|dependency| Some((node, graph.index_of(dependency)?))),
+        );
+    }
+    for (node, dependency) in edges {
+        graph.link(node, dependency);
     }
 }
 

@@ -7,6 +7,7 @@ use std::{
 
 use ashlar_addr::{ConfigResource, InstanceKey};
 use ashlar_graph::Graph;
+use foldhash::fast::RandomState;
 
 use crate::{
     needs::NamedKeys,
@@ -15,9 +16,12 @@ use crate::{
 
 /// Facts about resources that the whole graph decides.
 pub struct Order {
-    dependencies: HashMap<ConfigResource, Arc<[ConfigResource]>>,
+    dependencies: Dependencies,
     created_first: HashMap<ConfigResource, Instances>,
 }
+
+/// The transitive dependencies of each resource that has any.
+type Dependencies = HashMap<ConfigResource, Arc<[ConfigResource]>, RandomState>;
 
 /// Which instances of a resource something holds for.
 enum Instances {
@@ -35,15 +39,9 @@ impl Order {
         sight: &Sight<'_>,
         visited: &dyn Fn(&ConfigResource, &InstanceKey) -> bool,
     ) -> Self {
-        let order = walked.order().unwrap_or_default();
-        let created_first = created_first(walked, &order, sight, visited);
-        let dependencies = match whole {
-            None => dependencies(walked, &order),
-            Some(whole) => dependencies(whole, &whole.order().unwrap_or_default()),
-        };
         Self {
-            dependencies,
-            created_first,
+            dependencies: dependencies(whole.unwrap_or(walked)),
+            created_first: created_first(walked, sight, visited),
         }
     }
 
@@ -70,57 +68,95 @@ impl Order {
     }
 }
 
-/// Works on small ids that are ordered as the printed addresses are, so that merging is cheap and the result sorted.
-fn dependencies(graph: &Graph<Node>, order: &[Node]) -> HashMap<ConfigResource, Arc<[ConfigResource]>> {
-    let mut resources: Vec<(String, &ConfigResource)> = order
-        .iter()
-        .filter_map(|node| match node {
-            Node::Resource(resource) => Some((resource.to_string(), resource)),
+/// Sets of resources, each stored once. A resource is its rank among the printed addresses, so a set is in state order.
+struct Sets {
+    /// The first set is empty.
+    members: Vec<Vec<u32>>,
+    unions: HashMap<(Vec<usize>, Vec<u32>), usize, RandomState>,
+}
+
+impl Sets {
+    /// Returns the set that contains the members of `sets`, and `ranks`.
+    fn union(&mut self, mut sets: Vec<usize>, mut ranks: Vec<u32>) -> usize {
+        sets.retain(|set| *set != 0);
+        sets.sort_unstable();
+        sets.dedup();
+        if ranks.is_empty() && sets.len() <= 1 {
+            return sets.pop().unwrap_or(0);
+        }
+        ranks.sort_unstable();
+        ranks.dedup();
+        *self
+            .unions
+            .entry((sets, ranks))
+            .or_insert_with_key(|(sets, ranks)| {
+                let inherited = sets.iter().flat_map(|set| &self.members[*set]);
+                let mut members: Vec<u32> = inherited.chain(ranks).copied().collect();
+                // A stable sort merges the sorted runs.
+                members.sort();
+                members.dedup();
+                members.shrink_to_fit();
+                self.members.push(members);
+                self.members.len() - 1
+            })
+    }
+}
+
+/// Resources with the same direct dependencies share one list.
+fn dependencies(graph: &Graph<Node>) -> Dependencies {
+    let indexed = graph.nodes().enumerate();
+    let mut resources: Vec<(usize, &ConfigResource)> = indexed
+        .filter_map(|(index, node)| match node {
+            Node::Resource(resource) => Some((index, resource)),
             _ => None,
         })
         .collect();
-    resources.sort();
-    let ids: HashMap<&ConfigResource, u32> = resources
-        .iter()
-        .zip(0..)
-        .map(|((_, resource), id)| (*resource, id))
-        .collect();
-    let mut reached: HashMap<&Node, Arc<[u32]>> = HashMap::new();
-    let mut found = HashMap::new();
-    for node in order {
-        let mut all: Vec<u32> = Vec::new();
-        for dependency in graph.dependencies(node) {
-            if let Some(further) = reached.get(dependency) {
-                all.extend_from_slice(further);
-            }
-            if let Node::Resource(resource) = dependency {
-                all.extend(ids.get(resource));
-            }
-        }
-        all.sort_unstable();
-        all.dedup();
-        if let Node::Resource(resource) = node {
-            let names = all
-                .iter()
-                .filter_map(|id| resources.get(*id as usize))
-                .map(|(_, name)| (*name).clone());
-            found.insert(resource.clone(), names.collect());
-        }
-        reached.insert(node, all.into());
+    resources.sort_by(|(_, one), (_, other)| one.cmp_printed(other));
+    let mut ranks = vec![None; graph.len()];
+    for ((index, _), rank) in resources.iter().zip(0..) {
+        ranks[*index] = Some(rank);
     }
-    found
+    let mut sets = Sets {
+        members: vec![Vec::new()],
+        unions: HashMap::default(),
+    };
+    let mut set_of = vec![0; graph.len()];
+    for node in graph.sorted_indexes().unwrap_or_default() {
+        let direct = || graph.dependency_indexes(node);
+        let inherited = direct().map(|dependency| set_of[dependency]).collect();
+        set_of[node] = sets.union(
+            inherited,
+            direct().filter_map(|dependency| ranks[dependency]).collect(),
+        );
+    }
+    let mut lists: Vec<Option<Arc<[ConfigResource]>>> = vec![None; sets.members.len()];
+    let with_dependencies = resources.iter().filter(|(index, _)| set_of[*index] != 0);
+    with_dependencies
+        .map(|(index, resource)| {
+            let set = set_of[*index];
+            let addresses = sets.members[set]
+                .iter()
+                .map(|rank| resources[*rank as usize].1.clone());
+            let list = lists[set].get_or_insert_with(|| addresses.collect());
+            ((*resource).clone(), list.clone())
+        })
+        .collect()
 }
 
 fn created_first(
     graph: &Graph<Node>,
-    order: &[Node],
     sight: &Sight<'_>,
     visited: &dyn Fn(&ConfigResource, &InstanceKey) -> bool,
 ) -> HashMap<ConfigResource, Instances> {
+    let mut configs = (sight.tree.members.values()).flat_map(|member| member.module.resources.values());
+    if configs.all(|config| config.lifecycle.create_before_destroy != Some(true)) {
+        return HashMap::new();
+    }
+    let order = graph.sorted_indexes().unwrap_or_default();
     let mut forced: BTreeSet<&Node> = BTreeSet::new();
     let named = NamedKeys::new(sight, graph);
     let mut found = HashMap::new();
-    for node in order.iter().rev() {
+    for node in order.into_iter().rev().filter_map(|index| graph.get(index)) {
         let config = match node {
             Node::Resource(resource) => sight.tree.resource(resource),
             _ => None,

@@ -24,7 +24,8 @@ impl PlanWalk<'_, '_> {
         config: &ResourceConfig,
     ) -> BTreeSet<ConfigResource> {
         let mut watched = watched(self, resource, config);
-        let found = lock(&self.found);
+        let mut found = lock(&self.found);
+        let found = found.indexed();
         watched.retain(|watched| {
             let places = found.pending.get(watched);
             places.is_some_and(|places| watched.module != resource.module || places.contains(module))

@@ -138,8 +138,7 @@ fn goings(
     let mut graph = Graph::new();
     for (address, deposed) in whiches {
         let (module, own) = (&address.resource.module, address.resource.config());
-        let object = Going::Object(Box::new((address.clone(), deposed)));
-        graph.add(object.clone());
+        let object = graph.insert(Going::Object(Box::new((address.clone(), deposed))));
         let recorded = state
             .current(&address)
             .map(|current| current.dependencies.clone());
@@ -150,10 +149,13 @@ fn goings(
         {
             // Instances of one module do not depend on each other.
             let within = (dependency.module == own.module).then(|| module.clone());
-            graph.depend(Going::Users(dependency.clone(), within), object.clone());
+            let users = graph.insert(Going::Users(dependency.clone(), within));
+            graph.link(users, object);
         }
-        graph.depend(object.clone(), Going::Users(own.clone(), None));
-        graph.depend(object, Going::Users(own, Some(module.clone())));
+        for within in [None, Some(module.clone())] {
+            let users = graph.insert(Going::Users(own.clone(), within));
+            graph.link(object, users);
+        }
     }
     graph
 }
@@ -163,26 +165,38 @@ pub(crate) async fn plan_removals(engine: &Engine<'_>, found: &mut Found, select
     found.changes.clear();
     // What changed outside is taken over by that.
     found.drift.clear();
+    found.indexed = 0;
     found.by_resource.clear();
     found.pending.clear();
     found.checks = unknown_checks(engine.tree, selection);
-    let state = found.refreshed.clone();
+    let mut state = std::mem::take(&mut found.refreshed);
     let removed = selected(&state, selection, |_| Arc::default());
-    plan_all(engine, found, &state, removed).await;
+    for (change, object) in plan_all(engine, found, &state, removed).await {
+        let change = &found.changes[change];
+        state.set(&change.address, change.deposed, &change.provider, Some(object));
+    }
     let outputs = selection.is_whole().then_some(&state.outputs);
     found.outputs = outputs
         .into_iter()
         .flatten()
         .map(|(name, before)| (name.clone(), outputs::removal(before)))
         .collect();
+    found.refreshed = state;
 }
 
 /// Plans removals in the order in which they will be made: where one cannot be, what its object depends on has to stay, too.
-async fn plan_all(engine: &Engine<'_>, found: &mut Found, state: &State, removed: HashSet<Which>) {
+/// Returns the objects that were upgraded, each with the position of its change.
+async fn plan_all(
+    engine: &Engine<'_>,
+    found: &mut Found,
+    state: &State,
+    removed: HashSet<Which>,
+) -> Vec<(usize, Arc<Object>)> {
+    let mut upgrades = Vec::new();
     let (deposed, current): (Vec<_>, Vec<_>) =
         removed.into_iter().partition(|(_, deposed)| deposed.is_some());
     let mut order = goings(state, current.iter().cloned(), |_| Arc::default());
-    if order.order().is_none() {
+    if order.sorted_indexes().is_none() {
         // What is recorded goes in a circle, which is told where the steps are made. Here all are looked at.
         order = Graph::new();
     }
@@ -192,7 +206,9 @@ async fn plan_all(engine: &Engine<'_>, found: &mut Found, state: &State, removed
     let mut walk = order.walk();
     let mut running = FuturesUnordered::new();
     loop {
-        while let Some(turn) = walk.turn() {
+        while running.len() < engine.max_started()
+            && let Some(turn) = walk.turn()
+        {
             match turn {
                 Turn::Run(going @ Going::Users(..)) => walk.done(&going, true),
                 Turn::Skip(going) => walk.done(&going, false),
@@ -211,17 +227,13 @@ async fn plan_all(engine: &Engine<'_>, found: &mut Found, state: &State, removed
         };
         if let Some(Planned { mut change, upgraded }) = planned {
             change.previous_address = found.moved.get(&which.0).cloned();
-            if let Some(object) = upgraded {
-                let (address, deposed) = &*which;
-                found
-                    .refreshed
-                    .set(address, *deposed, &change.provider, Some(object));
-            }
+            upgrades.extend(upgraded.map(|object| (found.changes.len(), object)));
             found.changes.push(change);
         }
         walk.done(&Going::Object(which), !diags.has_errors());
         found.diags.extend(diags);
     }
+    upgrades
 }
 
 /// What is planned for one object.

@@ -9,11 +9,12 @@ mod act;
 mod destroy;
 mod invoke;
 mod joins;
+mod pairs;
 #[cfg(test)]
 mod tests;
 
 use std::{
-    collections::{BTreeMap, BTreeSet, HashMap, HashSet},
+    collections::{BTreeMap, HashMap, HashSet},
     fmt,
     sync::Arc,
 };
@@ -25,7 +26,7 @@ use ashlar_diag::Diags;
 use ashlar_graph::Graph;
 
 use act::{Act, Part, acts};
-use joins::Joins;
+use joins::{Joins, MANY_EDGES};
 
 use crate::{
     ephemeral::{add_releases, is_ephemeral},
@@ -213,7 +214,7 @@ pub(crate) fn build(
     let acts = acts(facts);
     add_operations(&mut draft, graph, facts.changes, &acts, facts.mode);
     invoke::link(&mut draft, &mut joins, facts, &acts);
-    link_configuration(&mut draft, graph, facts, &acts);
+    link_configuration(&mut draft, &mut joins, graph, facts, &acts);
     destroy::link(&mut draft, &mut joins, &acts, stored, facts.mode);
     link_checks(&mut draft, &acts);
     let release = |op: &Op| match op {
@@ -221,7 +222,9 @@ pub(crate) fn build(
         _ => None,
     };
     add_releases(&mut draft, release, |op| matches!(op, Op::Close(_)));
-    let order = draft.order().ok_or_else(|| cycle_faults(&draft, facts))?;
+    let order = draft
+        .sorted_indexes()
+        .ok_or_else(|| cycle_faults(&draft, facts))?;
     Ok(number(&draft, &order))
 }
 
@@ -348,77 +351,82 @@ fn visited<'a>(facts: &Facts<'_>, acts: &'a [Act<'_>]) -> Visited<'a> {
 ///
 /// Source for what waits for single instances: Terraform `transform_reference.go` (`referenceMapKey`), by which a reference to
 /// an instance means that instance's step if it has any, else all of its resource.
-fn link_configuration(draft: &mut Graph<Op>, graph: &Graph<Node>, facts: &Facts<'_>, acts: &[Act<'_>]) {
-    // Operations of each resource, to make them wait for what the resource refers to.
-    let mut operations: BTreeMap<ConfigResource, Vec<Op>> = BTreeMap::new();
-    for op in draft.nodes() {
-        if let Op::Settle(resource) = op {
-            let own = draft
-                .dependencies(op)
-                .filter(|op| matches!(op, Op::Write(_) | Op::Read(_) | Op::Assert(_)))
-                .cloned()
-                .collect();
-            operations.insert(resource.clone(), own);
-        }
-    }
-    let known: BTreeSet<Op> = draft.nodes().cloned().collect();
+fn link_configuration(
+    draft: &mut Graph<Op>,
+    joins: &mut Joins,
+    graph: &Graph<Node>,
+    facts: &Facts<'_>,
+    acts: &[Act<'_>],
+) {
     let visited = visited(facts, acts);
     let named = NamedKeys::new(facts.sight, graph);
-    let mut edges = Vec::new();
-    for node in graph.nodes() {
-        let waiting: Vec<Op> = match node {
-            Node::Resource(resource) if !is_ephemeral(resource) => {
-                let mut own = operations.get(resource).cloned().unwrap_or_default();
-                own.push(Op::Settle(resource.clone()));
-                own
-            }
-            node => op_of(node).into_iter().collect(),
+    let step_of = |node: &Node| draft.index_of(&op_of(node)?);
+    let steps: Vec<Option<usize>> = graph.nodes().map(step_of).collect();
+    for (index, node) in graph.nodes().enumerate() {
+        let Some(step) = steps[index] else { continue };
+        let changes = match draft.get(step) {
+            Some(Op::Settle(_)) => changes_before(draft, step),
+            _ => Vec::new(),
         };
-        for dependency in graph.dependencies(node) {
-            let instances = match dependency {
-                Node::Resource(resource) => visited.get(resource).and_then(|visited| {
+        // To settle a resource, or to evaluate an action, takes no provider of its own.
+        let needs_provider = !matches!(draft.get(step), Some(Op::Settle(_) | Op::Action(_)));
+        for dependency in graph.dependency_indexes(index) {
+            let instances = match graph.get(dependency) {
+                Some(Node::Resource(resource)) => visited.get(resource).and_then(|visited| {
                     let keys = named.of(node, resource)?.iter();
-                    let steps: Option<Vec<_>> = keys.map(|key| visited.get(key)).collect();
-                    Some(steps?.into_iter().flatten().map(|op| (*op).clone()).collect())
+                    let ops: Option<Vec<_>> = keys.map(|key| visited.get(key)).collect();
+                    Some(
+                        ops?.into_iter()
+                            .flatten()
+                            .filter_map(|op| draft.index_of(op))
+                            .collect(),
+                    )
                 }),
                 _ => None,
             };
-            let targets: Vec<Op> = instances.unwrap_or_else(|| op_of(dependency).into_iter().collect());
-            for (op, target) in waiting
-                .iter()
-                .flat_map(|op| targets.iter().map(move |to| (op, to)))
-            {
-                // To settle a resource, or to evaluate an action, takes no provider of its own.
-                let idle = matches!((op, target), (Op::Settle(_) | Op::Action(_), Op::Configure(_)));
-                if !idle && known.contains(op) && known.contains(target) {
-                    edges.push((op.clone(), target.clone()));
-                }
+            let targets: Vec<usize> = instances.unwrap_or_else(|| Vec::from_iter(steps[dependency]));
+            link_changes(draft, joins, &changes, &targets);
+            if needs_provider || !matches!(graph.get(dependency), Some(Node::Provider(_))) {
+                targets.iter().for_each(|target| draft.link(step, *target));
             }
         }
     }
-    for (op, target) in edges {
-        draft.depend(op, target);
+}
+
+/// The steps of a resource's instances, given its `Settle` step.
+fn changes_before(draft: &Graph<Op>, settle: usize) -> Vec<usize> {
+    let is_change =
+        |step: &usize| matches!(draft.get(*step), Some(Op::Write(_) | Op::Read(_) | Op::Assert(_)));
+    draft.dependency_indexes(settle).filter(is_change).collect()
+}
+
+/// Makes the steps of a resource's instances wait for all `targets`.
+fn link_changes(draft: &mut Graph<Op>, joins: &mut Joins, changes: &[usize], targets: &[usize]) {
+    let mut direct = changes;
+    if changes.len().min(targets.len()) > 1 && changes.len() * targets.len() > MANY_EDGES {
+        joins.join(draft, changes, targets);
+        // The digest covers the objects that a write or read waits for, but not through a join.
+        let acts = |step: &&usize| !matches!(draft.get(**step), Some(Op::Assert(_)));
+        direct = changes.iter().find(acts).map_or(&[], std::slice::from_ref);
+    }
+    for change in direct {
+        targets.iter().for_each(|target| draft.link(*change, *target));
     }
 }
 
 /// Gives the steps their numbers in an order that has dependencies first.
-fn number(draft: &Graph<Op>, order: &[Op]) -> Vec<Step> {
-    let ids: HashMap<&Op, StepId> = order
-        .iter()
-        .enumerate()
-        .map(|(at, op)| (op, StepId(u32::try_from(at).unwrap_or(u32::MAX))))
-        .collect();
-    order
-        .iter()
-        .map(|op| {
-            let after: BTreeSet<StepId> = draft
-                .dependencies(op)
-                .filter_map(|dependency| ids.get(dependency).copied())
-                .collect();
-            Step {
-                op: op.clone(),
-                after: after.into_iter().collect(),
-            }
-        })
-        .collect()
+fn number(draft: &Graph<Op>, order: &[usize]) -> Vec<Step> {
+    let mut ids = vec![StepId(0); order.len()];
+    for (index, id) in order.iter().zip(0..) {
+        ids[*index] = StepId(id);
+    }
+    let mut steps = Vec::with_capacity(order.len());
+    steps.extend(order.iter().filter_map(|index| {
+        let mut after: Vec<StepId> = draft.dependency_indexes(*index).map(|index| ids[index]).collect();
+        after.sort_unstable();
+        after.dedup();
+        let op = draft.get(*index)?.clone();
+        Some(Step { op, after })
+    }));
+    steps
 }

@@ -32,7 +32,8 @@ pub(crate) fn is_triggered(walk: &PlanWalk<'_, '_>, instance: &Instance<'_, '_>)
 
 /// The same of a placeholder, whose keys are not known: is anything altered of a resource that it watches?
 pub(crate) fn may_be_triggered(walk: &PlanWalk<'_, '_>, instance: &Instance<'_, '_>) -> bool {
-    let found = lock(&walk.found);
+    let mut found = lock(&walk.found);
+    let found = found.indexed();
     let triggers = instance.config.lifecycle.replace_triggered_by.iter();
     triggers.flat_map(|expr| references(expr).0).any(|reference| {
         let Subject::Resource(named) = &reference.subject else {
@@ -72,7 +73,8 @@ fn observe(
     key: &InstanceKey,
     steps: &[Step],
 ) -> Option<Observation> {
-    let found = lock(&walk.found);
+    let mut found = lock(&walk.found);
+    let found = found.indexed();
     if let Some(Expansion::Unknown) = found.expanded.get(resource) {
         // The watching instance is deferred too, and a later plan checks again.
         return Some(Observation::Unaltered);

@@ -13,10 +13,11 @@ use ashlar_diag::{Diag, Diags, Span};
 use ashlar_graph::{Graph, Turn};
 use ashlar_state::State;
 use ashlar_value::Value;
-use futures::{StreamExt, future::join_all, stream::FuturesUnordered};
+use futures::{StreamExt, stream::FuturesUnordered};
 
 use crate::{
     actions, asserts,
+    concurrent::join_limited,
     engine::{Engine, lock},
     ephemeral::is_ephemeral,
     expand::expand_resource,
@@ -57,7 +58,7 @@ pub(crate) struct PlanWalk<'w, 'a> {
     pub(crate) looked_up: HashSet<ConfigResource>,
     /// The state as read, moved.
     pub(crate) state: &'w State,
-    /// Where that has something of a resource.
+    /// The addresses in that state of each resource in a called module.
     pub(crate) in_state: HashMap<ConfigResource, Vec<AbsResource>>,
     pub(crate) moves: &'w Moves,
     pub(crate) removed: Removed,
@@ -72,7 +73,9 @@ impl<'a> PlanWalk<'_, 'a> {
         let mut walk = self.graph.walk();
         let mut running = FuturesUnordered::new();
         loop {
-            while let Some(turn) = walk.turn() {
+            while running.len() < self.engine.max_started()
+                && let Some(turn) = walk.turn()
+            {
                 match turn {
                     // What is open is closed whatever came of those that needed it.
                     Turn::Skip(node) if !matches!(node, Node::Release(_)) => walk.done(&node, false),
@@ -89,7 +92,7 @@ impl<'a> PlanWalk<'_, 'a> {
             let (Ok(diags) | Err(diags)) = result;
             let mut found = lock(&self.found);
             found.diags.extend(diags);
-            if succeeded && matches!(node, Node::Resource(_) | Node::Output(..) | Node::Validation(..)) {
+            if succeeded && self.may_have_conditions(&node) {
                 found.reached.insert(node.clone());
             }
             drop(found);
@@ -97,6 +100,17 @@ impl<'a> PlanWalk<'_, 'a> {
         }
         if !self.state_alone && lock(&self.found).diags.has_errors() {
             self.list_skipped_checks();
+        }
+    }
+
+    fn may_have_conditions(&self, node: &Node) -> bool {
+        match node {
+            Node::Resource(resource) => self
+                .engine
+                .tree
+                .resource(resource)
+                .is_some_and(ResourceConfig::has_conditions),
+            node => matches!(node, Node::Output(..) | Node::Validation(..)),
         }
     }
 
@@ -206,13 +220,9 @@ impl<'a> PlanWalk<'_, 'a> {
         let visits = places
             .iter()
             .map(|(module, address)| self.visit_in_module(module, address, config, &imports));
-        let (visited, removed) = futures::join!(join_all(visits), async {
-            if state_alone {
-                Vec::new()
-            } else {
-                join_all(lost).await
-            }
-        });
+        let limit = self.engine.max_started();
+        let lost = lost.take(if state_alone { 0 } else { stored.len() });
+        let (visited, removed) = futures::join!(join_limited(limit, visits), join_limited(limit, lost));
         let told = gather(visited.into_iter().chain(removed))?;
         let found = lock(&self.found);
         // A missing instance key was reported above. What remains is a missing module instance.
@@ -273,7 +283,7 @@ impl<'a> PlanWalk<'_, 'a> {
             .iter()
             .map(|key| self.visit_instance(module, address, config, &expansion, imports, key));
         let (planned, removed) = futures::join!(
-            join_all(visits),
+            join_limited(self.engine.max_started(), visits),
             self.remove_others(address, Wanted::Instances(config, &expansion))
         );
         let mut values = BTreeMap::new();
@@ -356,10 +366,10 @@ impl<'a> PlanWalk<'_, 'a> {
     }
 }
 
-/// Where a state has something of each resource.
+/// The addresses in a state of each resource in a called module.
 pub(crate) fn in_state(state: &State) -> HashMap<ConfigResource, Vec<AbsResource>> {
     let mut found: HashMap<ConfigResource, Vec<AbsResource>> = HashMap::new();
-    for address in state.resources.keys() {
+    for address in state.resources.keys().filter(|address| !address.module.is_root()) {
         found.entry(address.config()).or_default().push(address.clone());
     }
     found

@@ -7,6 +7,7 @@ use std::{collections::BTreeMap, sync::Arc};
 
 use ashlar_addr::{Module, Target};
 use ashlar_diag::{Diag, Diags};
+use ashlar_state::State;
 use ashlar_value::Dialect;
 use serde::{Deserialize, Serialize};
 
@@ -18,13 +19,15 @@ use crate::{
 };
 
 mod change;
+mod dependencies;
 mod op;
 mod value;
 
 use change::{
-    ChangeWire, InvocationWire, OutputWire, change_in, change_out, deferred_in, deferred_out, invocation_in,
+    ChangeWire, InvocationWire, OutputWire, change_out, changes_in, deferred_in, deferred_out, invocation_in,
     invocation_out, output_in, output_out,
 };
+pub(crate) use dependencies::DependenciesWire;
 use op::{OpWire, op_in, op_out};
 pub(crate) use value::fingerprint_bytes;
 use value::{ValueWire, value_in, value_out};
@@ -135,15 +138,45 @@ fn damaged(why: &str) -> Diags {
 
 /// Writes a plan.
 pub fn encode(plan: &Plan, terraform_version: &str) -> Result<Vec<u8>, Diags> {
-    write(plan, terraform_version).map_err(|faults| {
-        faults.map(|fault| {
-            let detail = format!("The plan cannot be saved or applied: {}", fault.detail);
-            Diag::error("Failed to write plan file", detail)
-        })
+    write(plan, terraform_version).map_err(unwritable)
+}
+
+/// Reports the values that [`encode`] would reject, without encoding the whole plan: outputs that a state cannot
+/// contain, and values that nest too deeply.
+pub fn check(plan: &Plan, terraform_version: &str) -> Result<(), Diags> {
+    /// Well within the nesting limits of all formats.
+    const SHALLOW: u32 = 16;
+    let objects = plan
+        .changes
+        .iter()
+        .flat_map(|change| [&change.before, &change.after]);
+    let outputs = plan.outputs.values().map(|output| &output.after);
+    let mut values = objects.chain(outputs).chain(plan.variables.values());
+    if values.any(|value| value.depth() > SHALLOW) {
+        return encode(plan, terraform_version).map(drop);
+    }
+    let outputs = State {
+        outputs: plan.prior_state.outputs.clone(),
+        ..State::default()
+    };
+    ashlar_state::write(&outputs, terraform_version)
+        .map(drop)
+        .map_err(unwritable)
+}
+
+fn unwritable(errors: Diags) -> Diags {
+    errors.map(|error| {
+        let detail = format!("The plan cannot be saved or applied: {}", error.detail);
+        Diag::error("Failed to write plan file", detail)
     })
 }
 
 fn write(plan: &Plan, terraform_version: &str) -> Result<Vec<u8>, Diags> {
+    let previous_state = ashlar_state::write(&plan.previous_state, terraform_version)?;
+    let prior_state = match plan.prior_state == plan.previous_state {
+        true => previous_state.clone(),
+        false => ashlar_state::write(&plan.prior_state, terraform_version)?,
+    };
     let wire = PlanWire {
         format: FORMAT,
         mode: code(&MODES, &plan.options.mode),
@@ -173,8 +206,8 @@ fn write(plan: &Plan, terraform_version: &str) -> Result<Vec<u8>, Diags> {
             .iter()
             .map(|(name, value)| Ok((name.to_string(), value_out(value)?)))
             .collect::<Result<_, Diags>>()?,
-        previous_state: ashlar_state::write(&plan.previous_state, terraform_version)?,
-        prior_state: ashlar_state::write(&plan.prior_state, terraform_version)?,
+        previous_state,
+        prior_state,
         changes: plan.changes.iter().map(change_out).collect::<Result<_, _>>()?,
         deferred: plan.deferred.iter().map(deferred_out).collect::<Result<_, _>>()?,
         drift: plan.drift.iter().map(change_out).collect::<Result<_, _>>()?,
@@ -300,6 +333,12 @@ pub fn decode(bytes: &[u8]) -> Result<Plan, Diags> {
     let mut functions = FunctionResults::from_bytes(&wire.functions)
         .ok_or_else(|| damaged("the recorded function results are truncated"))?;
     functions.local_files = wire.local_files.map(local_files_in);
+    let previous_state = ashlar_state::read(&wire.previous_state)?;
+    let prior_state = match wire.prior_state == wire.previous_state {
+        true => previous_state.clone(),
+        false => ashlar_state::read(&wire.prior_state)?,
+    };
+    drop((wire.previous_state, wire.prior_state));
     Ok(Plan {
         options: Options {
             mode: decode_code(&MODES, wire.mode)?,
@@ -339,11 +378,11 @@ pub fn decode(bytes: &[u8]) -> Result<Plan, Diags> {
             .map(|(path, pin)| (module_in(path), package_in(pin)))
             .collect(),
         variables,
-        previous_state: ashlar_state::read(&wire.previous_state)?,
-        prior_state: ashlar_state::read(&wire.prior_state)?,
-        changes: wire.changes.iter().map(change_in).collect::<Result<_, _>>()?,
+        previous_state,
+        prior_state,
+        changes: changes_in(wire.changes)?,
         deferred: wire.deferred.iter().map(deferred_in).collect::<Result<_, _>>()?,
-        drift: wire.drift.iter().map(change_in).collect::<Result<_, _>>()?,
+        drift: changes_in(wire.drift)?,
         outputs,
         checks,
         steps: steps.collect::<Result<_, Diags>>()?,

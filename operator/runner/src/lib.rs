@@ -58,7 +58,7 @@ pub use modules::{Folders, Given, Laid, Modules, read_folder};
 pub use outside::SystemOutside;
 pub use packages::{Packages, Pins};
 pub use paths::change_directory;
-pub use plan::{PlanOutcome, PlanRequest, bounded, load_module, plan, plan_with_public_env};
+pub use plan::{PlanOutcome, PlanRequest, bounded, load_module, plan, plan_unsaved, plan_with_public_env};
 pub use query::{QueryOutcome, QueryRequest, query, read_queries};
 pub use settings::{CredentialFiles, Settings, Warm};
 pub use stop::until_stopped;

@@ -168,9 +168,25 @@ pub async fn plan(settings: &Settings, request: PlanRequest, progress: &dyn Prog
 /// Like [`plan`], but does not redact the values of the environment variables named in `public_env`.
 pub async fn plan_with_public_env(
     settings: &Settings,
+    request: PlanRequest,
+    progress: &dyn Progress,
+    public_env: &[String],
+) -> PlanOutcome {
+    plan_and_encode(settings, request, progress, public_env, wire::encode).await
+}
+
+/// Like [`plan`], for a plan that will not be saved or applied. Its stored form is empty.
+pub async fn plan_unsaved(settings: &Settings, request: PlanRequest, progress: &dyn Progress) -> PlanOutcome {
+    let check = |plan: &Plan, version: &str| wire::check(plan, version).map(|()| Vec::new());
+    plan_and_encode(settings, request, progress, &[], check).await
+}
+
+async fn plan_and_encode(
+    settings: &Settings,
     mut request: PlanRequest,
     progress: &dyn Progress,
     public_env: &[String],
+    encode: fn(&Plan, &str) -> Result<Vec<u8>, Diags>,
 ) -> PlanOutcome {
     let mut outcome = PlanOutcome {
         plan: None,
@@ -184,7 +200,7 @@ pub async fn plan_with_public_env(
     report(&budget, &outcome.sources, &mut outcome.diags);
     // A partial plan that reached a limit is too large to be worth encoding and showing.
     if let Some(plan) = plan.filter(|_| budget.check().is_ok()) {
-        let bytes = wire::encode(&plan, plan.options.dialect.version());
+        let bytes = encode(&plan, plan.options.dialect.version());
         outcome.plan = outcome.diags.take(bytes).map(|bytes| (plan, bytes));
     }
     outcome

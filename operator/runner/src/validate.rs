@@ -140,6 +140,9 @@ pub(crate) async fn checked(tree: &Tree, schemas: &Schemas, caps: &dyn Caps, plu
     told
 }
 
+/// The number of validation requests in progress at once.
+const MAX_QUESTIONS: usize = 256;
+
 /// Asks providers, each one started once.
 struct Asker<'a> {
     plugins: &'a Plugins,
@@ -149,7 +152,11 @@ struct Asker<'a> {
 
 impl Asker<'_> {
     async fn ask_all(&self, questions: &[Question<'_>]) -> Vec<Diags> {
-        join_all(questions.iter().map(|question| self.ask(question))).await
+        let mut answers = Vec::with_capacity(questions.len());
+        for batch in questions.chunks(MAX_QUESTIONS) {
+            answers.extend(join_all(batch.iter().map(|question| self.ask(question))).await);
+        }
+        answers
     }
 
     async fn provider(&self, config: &ProviderConfig) -> Result<Arc<dyn Provider>, Diags> {

@@ -6,13 +6,13 @@
 
 use std::{borrow::Cow, collections::BTreeMap, sync::Arc};
 
-use ashlar_addr::{AbsResource, Mode};
 use ashlar_diag::{Diag, Diags};
 use ashlar_value::json;
 use sha2::{Digest, Sha256};
 
 use crate::{
     OutputState, State, layout, legacy, read_error, resource,
+    resource_list::{Decoded, Encoder},
     wire::{CheckResult, File, Output, Raw, Sniff},
 };
 
@@ -23,24 +23,26 @@ const VERSION: u64 = 4;
 
 /// Reads a state file. A file of no bytes is damaged too: whoever holds one must know what it means there.
 pub fn read(bytes: &[u8]) -> Result<State, Diags> {
+    // A valid file in the current format needs only one pass.
+    if let Ok(file @ File { version: VERSION, .. }) = serde_json::from_slice(bytes) {
+        return decode(file, bytes);
+    }
     let upgraded = match format_version(bytes)? {
         VERSION => None,
         older => Some(legacy::upgrade(bytes, older)?),
     };
     let bytes = upgraded.as_deref().unwrap_or(bytes);
-    let file: File<'_> = serde_json::from_slice(bytes)
+    let file = serde_json::from_slice(bytes)
         .map_err(|error| Diag::error(INVALID, read_error::describe(bytes, &error)))?;
-    let mut diags = Diags::new();
-    let mut state = State {
-        lineage: file
-            .lineage
-            .map_or_else(|| derived_lineage(bytes), Cow::into_owned),
-        serial: file.serial,
-        ..State::default()
-    };
-    for found in file.resources.into_iter().flatten() {
-        resource::read_into(&mut state, &found, &mut diags);
-    }
+    decode(file, bytes)
+}
+
+fn decode(file: File<'_, Decoded>, bytes: &[u8]) -> Result<State, Diags> {
+    let Decoded { mut state, mut diags } = file.resources.unwrap_or_default();
+    state.lineage = file
+        .lineage
+        .map_or_else(|| derived_lineage(bytes), Cow::into_owned);
+    state.serial = file.serial;
     for (name, output) in file.outputs.into_iter().flatten() {
         if let Some(output) = diags.take(read_output(&name, &output)) {
             state.outputs.insert(Arc::from(&*name), output);
@@ -128,33 +130,7 @@ pub fn write(state: &State, terraform_version: &str) -> Result<Vec<u8>, Diags> {
     for (name, output) in &state.outputs {
         outputs.insert(Cow::Borrowed(&**name), write_output(name, output)?);
     }
-    // Terraform sorts by the printed module address, which is not the order of addresses.
-    let mut sorted: Vec<(String, &AbsResource)> = state
-        .resources
-        .keys()
-        .filter(|address| address.resource.mode != Mode::Ephemeral)
-        .map(|address| (address.module.to_string(), address))
-        .collect();
-    sorted.sort_by(|(a_module, a), (b_module, b)| {
-        (
-            a_module,
-            a.resource.mode.as_str(),
-            &a.resource.kind,
-            &a.resource.name,
-        )
-            .cmp(&(
-                b_module,
-                b.resource.mode.as_str(),
-                &b.resource.kind,
-                &b.resource.name,
-            ))
-    });
-    let mut resources = Vec::with_capacity(sorted.len());
-    for (module, address) in sorted {
-        if let Some(held) = state.resources.get(address) {
-            resources.push(resource::to_wire(module, address, held)?);
-        }
-    }
+    let resources = Encoder::new(state);
     let check_results: Option<Vec<CheckResult>> = match &state.check_results {
         None => None,
         Some(results) => {
@@ -167,14 +143,17 @@ pub fn write(state: &State, terraform_version: &str) -> Result<Vec<u8>, Diags> {
         serial: state.serial,
         lineage: Some(Cow::Borrowed(&state.lineage)),
         outputs: Some(outputs),
-        resources: Some(resources),
+        resources: Some(&resources),
         check_results: check_results.filter(|results| !results.is_empty()),
     };
-    let compact = serde_json::to_vec(&file).map_err(|_| unwritable("the state"))?;
-    let mut bytes =
-        layout::indent(&compact).ok_or_else(|| unwritable("a value that exceeds the nesting limit"))?;
-    bytes.push(b'\n');
-    Ok(bytes)
+    let mut writer = layout::Writer::indented();
+    serde_json::to_writer(&mut writer, &file).map_err(|error| match resources.error.take() {
+        Some(diags) => diags,
+        None if error.is_io() => unwritable("a value that exceeds the nesting limit").into(),
+        None => unwritable("the state").into(),
+    })?;
+    writer.out.push(b'\n');
+    Ok(writer.out)
 }
 
 fn write_output<'a>(name: &str, output: &'a OutputState) -> Result<Output<'a>, Diags> {

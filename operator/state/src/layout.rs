@@ -3,6 +3,8 @@
 //! Both forms are Go's (`encoding/json` with HTML escaping), so that what Terraform would write is what is written here.
 //! Works on text that is known to be JSON, byte by byte and without recursion; it never judges what the JSON says.
 
+use std::io;
+
 use ashlar_value::{Value, json};
 
 /// How deep JSON may nest. Indentation makes depth cost quadratic, and no type comes near this.
@@ -10,55 +12,131 @@ const MAX_DEPTH: usize = 128;
 
 /// Without white space between tokens, `<`, `>`, `&` and the two line separators escaped; `None` if it nests too deep.
 pub(crate) fn compact(text: &str) -> Option<Vec<u8>> {
-    write(text.as_bytes(), false)
+    let mut writer = Writer {
+        out: Vec::with_capacity(text.len()),
+        ..Writer::default()
+    };
+    writer.push(text.as_bytes())?;
+    Some(writer.out)
 }
 
-/// As [`compact`], with each element on its own line, two spaces a level.
-pub(crate) fn indent(text: &[u8]) -> Option<Vec<u8>> {
-    write(text, true)
+/// Lays out JSON that arrives in pieces. A piece must not end inside a UTF-8 sequence.
+#[derive(Default)]
+pub(crate) struct Writer {
+    pub(crate) out: Vec<u8>,
+    is_indented: bool,
+    depth: usize,
+    /// A line break is owed after an opening bracket, unless the closing one follows at once.
+    opened: bool,
+    in_string: bool,
+    after_backslash: bool,
 }
 
-fn write(json: &[u8], pretty: bool) -> Option<Vec<u8>> {
-    let mut out = Vec::with_capacity(json.len() + if pretty { json.len() / 2 } else { 0 });
-    let mut depth = 0_usize;
-    // A line break is owed after an opening bracket, unless the closing one follows at once.
-    let mut opened = false;
-    let mut at = 0;
-    while let Some(&byte) = json.get(at) {
-        if byte == b'"' {
-            break_line(&mut out, pretty && std::mem::take(&mut opened), depth);
-            at = string(json, at, &mut out);
-            continue;
-        }
-        at += 1;
-        match byte {
-            b' ' | b'\t' | b'\n' | b'\r' => {}
-            b'{' | b'[' => {
-                break_line(&mut out, pretty && opened, depth);
-                out.push(byte);
-                depth += 1;
-                opened = true;
-                if depth > MAX_DEPTH {
-                    return None;
-                }
-            }
-            b'}' | b']' => {
-                depth = depth.saturating_sub(1);
-                break_line(&mut out, pretty && !std::mem::take(&mut opened), depth);
-                out.push(byte);
-            }
-            b',' => {
-                out.push(byte);
-                break_line(&mut out, pretty, depth);
-            }
-            b':' => out.extend_from_slice(if pretty { b": " } else { b":" }),
-            _ => {
-                break_line(&mut out, pretty && std::mem::take(&mut opened), depth);
-                out.push(byte);
-            }
+impl Writer {
+    /// A writer that puts each element on its own line, with two spaces per level.
+    pub(crate) fn indented() -> Self {
+        Self {
+            is_indented: true,
+            ..Self::default()
         }
     }
-    Some(out)
+
+    /// Returns `None` if the JSON nests too deeply.
+    fn push(&mut self, mut json: &[u8]) -> Option<()> {
+        while let Some((&byte, rest)) = json.split_first() {
+            if self.in_string {
+                json = self.string(json);
+                continue;
+            }
+            json = rest;
+            match byte {
+                b' ' | b'\t' | b'\n' | b'\r' => {}
+                b'}' | b']' => {
+                    self.depth = self.depth.saturating_sub(1);
+                    if !std::mem::take(&mut self.opened) {
+                        self.break_line();
+                    }
+                    self.out.push(byte);
+                }
+                b',' => {
+                    self.out.push(byte);
+                    self.break_line();
+                }
+                b':' if self.is_indented => self.out.extend_from_slice(b": "),
+                _ => {
+                    if self.opened {
+                        self.break_line();
+                    }
+                    self.out.push(byte);
+                    self.in_string = byte == b'"';
+                    self.opened = matches!(byte, b'{' | b'[');
+                    self.depth += usize::from(self.opened);
+                    if self.depth > MAX_DEPTH {
+                        return None;
+                    }
+                }
+            }
+        }
+        Some(())
+    }
+
+    fn break_line(&mut self) {
+        if self.is_indented {
+            self.out.push(b'\n');
+            self.out.resize(self.out.len() + 2 * self.depth, b' ');
+        }
+    }
+
+    /// Copies part of a string, through its next special character. Returns the rest.
+    fn string<'j>(&mut self, json: &'j [u8]) -> &'j [u8] {
+        let is_escaped = std::mem::take(&mut self.after_backslash);
+        let (plain, rest) = json.split_at(if is_escaped { 0 } else { plain_length(json) });
+        self.out.extend_from_slice(plain);
+        let (escape, rest): (&[u8], _) = match rest {
+            [] => return rest,
+            [b'<', rest @ ..] => (b"\\u003c", rest),
+            [b'>', rest @ ..] => (b"\\u003e", rest),
+            [b'&', rest @ ..] => (b"\\u0026", rest),
+            [0xe2, 0x80, 0xa8, rest @ ..] => (b"\\u2028", rest),
+            [0xe2, 0x80, 0xa9, rest @ ..] => (b"\\u2029", rest),
+            [byte, rest @ ..] => {
+                self.in_string = is_escaped || *byte != b'"';
+                self.after_backslash = !is_escaped && *byte == b'\\';
+                self.out.push(*byte);
+                return rest;
+            }
+        };
+        self.out.extend_from_slice(escape);
+        rest
+    }
+}
+
+impl io::Write for Writer {
+    fn write(&mut self, json: &[u8]) -> io::Result<usize> {
+        let pushed = self.push(json).map(|()| json.len());
+        pushed.ok_or_else(|| io::ErrorKind::InvalidData.into())
+    }
+
+    fn flush(&mut self) -> io::Result<()> {
+        Ok(())
+    }
+}
+
+/// The number of leading bytes of a string's content that need no attention.
+fn plain_length(text: &[u8]) -> usize {
+    let is_special = |byte: &u8| {
+        [b'"', b'\\', b'<', b'>', b'&', 0xe2]
+            .iter()
+            .fold(false, |any, special| any | (special == byte))
+    };
+    // Without early exits, the compiler tests a whole chunk at once.
+    let is_plain = |chunk: &&[u8; 16]| !chunk.iter().fold(false, |any, byte| any | is_special(byte));
+    let skipped = text.as_chunks().0.iter().take_while(is_plain).count() * 16;
+    skipped
+        + text[skipped..]
+            .iter()
+            .take_while(|byte| !is_special(byte))
+            .count()
 }
 
 /// Can an output with this value be held by a state file, or does it nest too deep?
@@ -70,62 +148,30 @@ pub fn can_hold(value: &Value) -> bool {
     compact(&within).is_some()
 }
 
-fn break_line(out: &mut Vec<u8>, wanted: bool, depth: usize) {
-    if wanted {
-        out.push(b'\n');
-        out.resize(out.len() + 2 * depth, b' ');
-    }
-}
-
-/// Copies the string that begins at `at`; gives the place after it.
-fn string(json: &[u8], at: usize, out: &mut Vec<u8>) -> usize {
-    let mut end = at + 1;
-    let mut copied = at;
-    while let Some(&byte) = json.get(end) {
-        let (length, escape): (usize, &[u8]) = match byte {
-            b'"' => {
-                end += 1;
-                break;
-            }
-            b'\\' => {
-                end += 2;
-                continue;
-            }
-            b'<' => (1, b"\\u003c"),
-            b'>' => (1, b"\\u003e"),
-            b'&' => (1, b"\\u0026"),
-            0xe2 if json[end..].starts_with(b"\xe2\x80\xa8") => (3, b"\\u2028"),
-            0xe2 if json[end..].starts_with(b"\xe2\x80\xa9") => (3, b"\\u2029"),
-            _ => {
-                end += 1;
-                continue;
-            }
-        };
-        out.extend_from_slice(&json[copied..end]);
-        out.extend_from_slice(escape);
-        end += length;
-        copied = end;
-    }
-    let end = end.min(json.len());
-    out.extend_from_slice(&json[copied.min(end)..end]);
-    end
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
 
     fn check(json: &str, want_compact: &str, want_indented: &str) {
         assert_eq!(String::from_utf8(compact(json).unwrap()).unwrap(), want_compact);
-        assert_eq!(
-            String::from_utf8(indent(json.as_bytes()).unwrap()).unwrap(),
-            want_indented
-        );
+        let characters = json.split_inclusive(|_| true).collect();
+        for pieces in [vec![json], characters] {
+            let mut writer = Writer::indented();
+            for piece in pieces {
+                writer.push(piece.as_bytes()).unwrap();
+            }
+            assert_eq!(String::from_utf8(writer.out).unwrap(), want_indented);
+        }
     }
 
     #[test]
     fn both_forms_are_those_of_go() {
         check(" { } ", "{}", "{}");
+        for length in 0..40 {
+            let text = "x".repeat(length);
+            let escaped = format!("\"{text}\\u003c{text}\"");
+            check(&format!("\"{text}<{text}\""), &escaped, &escaped);
+        }
         check(
             "[ [ ] , {\"a\" : 1.50 } ]",
             "[[],{\"a\":1.50}]",

@@ -26,13 +26,15 @@ mod model;
 mod object;
 mod read_error;
 mod resource;
+mod resource_list;
 mod select;
+mod shared;
 mod wire;
 
 pub use file::{read, same_content, write};
 pub use journal::{Journal, doubts, replay, settled_as};
 pub use layout::can_hold;
 pub use model::{Identity, InstanceState, Object, OutputState, ResourceState, State, Status};
-pub use object::{ObjectParts, decode_identity, decode_object, encode_object};
+pub use object::{ObjectParts, decode_identity, decode_object, encode_object, sorted_dependencies};
 pub use resource::{outcome_object, read_outcome_object};
 pub use select::{instances, object_id, select};

@@ -64,13 +64,6 @@ pub fn encode_object(value: &Value, schema: &Schema, parts: ObjectParts<'_>) -> 
         }),
         (Some(_), _) => None,
     };
-    let mut dependencies: Vec<(String, ConfigResource)> = parts
-        .dependencies
-        .into_iter()
-        .map(|address| (address.to_string(), address))
-        .collect();
-    dependencies.sort_by(|(a, _), (b, _)| a.cmp(b));
-    dependencies.dedup_by(|(a, _), (b, _)| a == b);
     Ok(Object {
         schema_version: schema.version,
         attributes,
@@ -78,11 +71,22 @@ pub fn encode_object(value: &Value, schema: &Schema, parts: ObjectParts<'_>) -> 
         sensitive: sensitive.into_iter().map(|(_, path)| path).collect(),
         private: parts.private,
         status: parts.status,
-        dependencies: dependencies.into_iter().map(|(_, address)| address).collect(),
+        dependencies: sorted_dependencies(parts.dependencies.into()),
         create_before_destroy: parts.create_before_destroy,
         skip_destroy: parts.skip_destroy,
         identity,
     })
+}
+
+/// Sorts dependencies as the state stores them, without duplicates. A list that is in order remains shared.
+pub fn sorted_dependencies(dependencies: Arc<[ConfigResource]>) -> Arc<[ConfigResource]> {
+    if dependencies.is_sorted_by(|one, next| one.cmp_printed(next).is_lt()) {
+        return dependencies;
+    }
+    let mut sorted = dependencies.to_vec();
+    sorted.sort_by(ConfigResource::cmp_printed);
+    sorted.dedup();
+    sorted.into()
 }
 
 fn encode(value: &Value, ty: &ashlar_value::Type) -> Result<Arc<[u8]>, Diags> {

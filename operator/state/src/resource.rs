@@ -5,8 +5,8 @@
 use std::{borrow::Cow, sync::Arc};
 
 use ashlar_addr::{
-    AbsResource, ConfigResource, DeposedKey, InstanceKey, Mode, ModuleInstance, Provider, ProviderConfig,
-    Resource, ResourceInstance,
+    AbsResource, DeposedKey, InstanceKey, Mode, ModuleInstance, Provider, ProviderConfig, Resource,
+    ResourceInstance,
 };
 use ashlar_diag::{Diag, Diags};
 use ashlar_value::{Path, PathStep, Type, json};
@@ -16,7 +16,8 @@ use crate::{
     Identity, Object, ResourceState, State, Status,
     file::{INVALID, unwritable},
     layout,
-    wire::{self, Instance, Raw, Step},
+    shared::{BadList, SharedAddresses},
+    wire::{self, Dependencies, Instance, Raw, Step},
 };
 
 const INVALID_INSTANCE: &str = "Invalid resource instance metadata in state";
@@ -24,8 +25,13 @@ const INVALID_INSTANCE: &str = "Invalid resource instance metadata in state";
 const MAX_SHOWN: usize = 500;
 
 /// Adds what the file says of a resource.
-pub(crate) fn read_into(state: &mut State, found: &wire::Resource<'_>, diags: &mut Diags) {
-    let Some((address, provider)) = diags.take(read_address(found)) else {
+pub(crate) fn read_into<'a>(
+    state: &mut State,
+    found: &wire::Resource<'a>,
+    shared: &mut SharedAddresses<'a>,
+    diags: &mut Diags,
+) {
+    let Some((address, provider)) = diags.take(read_address(found, shared)) else {
         return;
     };
     // Kept though it may stay empty: Terraform leaves such resources behind when a run fails.
@@ -35,7 +41,7 @@ pub(crate) fn read_into(state: &mut State, found: &wire::Resource<'_>, diags: &m
         instances: Default::default(),
     });
     for instance in &found.instances {
-        let Some((key, deposed, object)) = diags.take(read_instance(&address, instance)) else {
+        let Some((key, deposed, object)) = diags.take(read_instance(&address, instance, shared)) else {
             continue;
         };
         let Some(provider_key) = diags.take(read_provider_key(&address, &held.provider, instance)) else {
@@ -65,7 +71,10 @@ pub(crate) fn read_into(state: &mut State, found: &wire::Resource<'_>, diags: &m
     }
 }
 
-fn read_address(found: &wire::Resource<'_>) -> Result<(AbsResource, ProviderConfig), Diags> {
+fn read_address(
+    found: &wire::Resource<'_>,
+    shared: &mut SharedAddresses<'_>,
+) -> Result<(AbsResource, ProviderConfig), Diags> {
     let mode = match &*found.mode {
         "managed" => Mode::Managed,
         "data" => Mode::Data,
@@ -91,7 +100,7 @@ fn read_address(found: &wire::Resource<'_>) -> Result<(AbsResource, ProviderConf
             ),
         )
     })?;
-    let address = Resource::new(mode, &*found.kind, &*found.name).within(module);
+    let address = Resource::new(mode, shared.kind(&found.kind), &*found.name).within(module);
     // A name that is no name would make an address that cannot be read back, from a journal or a command line.
     if address.to_string().parse::<ResourceInstance>().ok() != Some(address.instance(InstanceKey::None)) {
         return Err(Diag::error(
@@ -109,8 +118,12 @@ fn read_address(found: &wire::Resource<'_>) -> Result<(AbsResource, ProviderConf
         .iter()
         .find_map(|instance| instance.provider.as_ref());
     let written = own.unwrap_or(&found.provider);
-    let provider = read_provider(&address, written)?;
-    Ok((address, provider.whole()))
+    if let Some(provider) = shared.providers.get(&**written) {
+        return Ok((address, provider.clone()));
+    }
+    let provider = read_provider(&address, written)?.whole();
+    shared.providers.insert(written.to_string(), provider.clone());
+    Ok((address, provider))
 }
 
 fn read_provider(address: &AbsResource, written: &str) -> Result<ProviderConfig, Diags> {
@@ -175,9 +188,10 @@ pub(crate) fn shown(text: &str) -> &str {
     &text[..end]
 }
 
-fn read_instance(
+fn read_instance<'a>(
     address: &AbsResource,
-    found: &Instance<'_>,
+    found: &Instance<'a>,
+    shared: &mut SharedAddresses<'a>,
 ) -> Result<(InstanceKey, Option<DeposedKey>, Object), Diags> {
     let fault = |detail: String| Diag::error(INVALID_INSTANCE, detail).about(address);
     let key = match &found.index_key {
@@ -188,7 +202,7 @@ fn read_instance(
             ))
         })?,
     };
-    let name = format!("{address}{key}");
+    let name = address.instance(key.clone());
     let fault = |detail: String| Diag::error(INVALID_INSTANCE, detail).about(&name);
     let flat = found
         .attributes_flat
@@ -236,18 +250,19 @@ fn read_instance(
         )
         .about(&name)
     })?;
-    let dependencies = found
-        .dependencies
-        .iter()
-        .flatten()
-        .map(|text| read_dependency(text));
-    let dependencies = dependencies
-        .collect::<Option<Arc<[ConfigResource]>>>()
-        .ok_or_else(|| {
-            fault(format!(
-                "The \"dependencies\" field of {name} contains an invalid resource address."
-            ))
-        })?;
+    let dependencies = match found.dependencies.as_ref().map(|list| shared.dependencies(list)) {
+        None => Arc::default(),
+        Some(Ok(dependencies)) => dependencies,
+        Some(Err(BadList::NotStrings)) => {
+            let detail = format!("The \"dependencies\" field of {name} must be a list of strings.");
+            return Err(Diag::error(INVALID, detail).about(&name).into());
+        }
+        Some(Err(BadList::InvalidAddress)) => {
+            let detail =
+                format!("The \"dependencies\" field of {name} contains an invalid resource address.");
+            return Err(fault(detail).into());
+        }
+    };
     let identity_version = version(found.identity_schema_version)?;
     let identity = match &found.identity {
         Some(raw) => Some(Identity {
@@ -265,7 +280,11 @@ fn read_instance(
         attributes: json(found.attributes.as_ref().or(flat.as_ref()))?,
         is_flat: flat.is_some(),
         sensitive,
-        private: private.into(),
+        private: if private.is_empty() {
+            Arc::default()
+        } else {
+            private.into()
+        },
         status,
         dependencies,
         create_before_destroy: found.create_before_destroy,
@@ -306,12 +325,6 @@ fn read_path(steps: &[Step<'_>]) -> Option<Path> {
             _ => None,
         })
         .collect()
-}
-
-/// Keys of modules are allowed, and dropped: old releases wrote them.
-fn read_dependency(text: &str) -> Option<ConfigResource> {
-    let instance: ResourceInstance = text.parse().ok()?;
-    (instance.key == InstanceKey::None).then(|| instance.resource.config())
 }
 
 /// A resource as the file has it.
@@ -374,11 +387,6 @@ fn instance_to_wire<'a>(
         .iter()
         .map(path_to_wire)
         .collect::<Option<Vec<_>>>()?;
-    let dependencies: Vec<_> = object
-        .dependencies
-        .iter()
-        .map(|address| address.to_string().into())
-        .collect();
     let identity = object.identity.as_ref();
     Some(Instance {
         index_key: index_key.map(Raw::owned).transpose().ok()?,
@@ -403,7 +411,7 @@ fn instance_to_wire<'a>(
             .transpose()
             .ok()?,
         private: (!object.private.is_empty()).then(|| STANDARD.encode(&object.private).into()),
-        dependencies: (!dependencies.is_empty()).then_some(dependencies),
+        dependencies: (!object.dependencies.is_empty()).then_some(Dependencies::Parsed(&object.dependencies)),
         create_before_destroy: object.create_before_destroy,
         skip_destroy: object.skip_destroy,
     })
@@ -457,8 +465,9 @@ pub fn read_outcome_object(
     let [instance] = resource.instances.as_slice() else {
         return Err(broken());
     };
-    let (address, provider) = read_address(&resource)?;
-    let (key, deposed, object) = read_instance(&address, instance)?;
+    let shared = &mut SharedAddresses::default();
+    let (address, provider) = read_address(&resource, shared)?;
+    let (key, deposed, object) = read_instance(&address, instance, shared)?;
     let provider = provider.with_key(read_provider_key(&address, &provider, instance)?);
     Ok((address.instance(key), deposed, provider, object))
 }

@@ -5,7 +5,8 @@
 
 use std::{borrow::Cow, collections::BTreeMap};
 
-use serde::{Deserialize, Serialize};
+use ashlar_addr::ConfigResource;
+use serde::{Deserialize, Serialize, ser::SerializeSeq as _};
 use serde_json::value::RawValue;
 
 /// JSON kept as text.
@@ -49,8 +50,9 @@ pub(crate) struct Sniff<'a> {
     pub(crate) terraform_version: Option<Raw<'a>>,
 }
 
+/// `R` converts a sequence of [`Resource`]s one at a time, so that they are never all in memory in this form.
 #[derive(Serialize, Deserialize)]
-pub(crate) struct File<'a> {
+pub(crate) struct File<'a, R> {
     pub(crate) version: u64,
     #[serde(borrow, default, deserialize_with = "nullable")]
     pub(crate) terraform_version: Cow<'a, str>,
@@ -60,8 +62,7 @@ pub(crate) struct File<'a> {
     pub(crate) lineage: Option<Cow<'a, str>>,
     #[serde(borrow, default)]
     pub(crate) outputs: Option<BTreeMap<Cow<'a, str>, Output<'a>>>,
-    #[serde(borrow, default)]
-    pub(crate) resources: Option<Vec<Resource<'a>>>,
+    pub(crate) resources: Option<R>,
     #[serde(default)]
     pub(crate) check_results: Option<Vec<CheckResult>>,
 }
@@ -130,12 +131,40 @@ pub(crate) struct Instance<'a> {
     #[serde(borrow, default, skip_serializing_if = "Option::is_none")]
     pub(crate) private: Option<Cow<'a, str>>,
     #[serde(borrow, default, skip_serializing_if = "Option::is_none")]
-    pub(crate) dependencies: Option<Vec<Cow<'a, str>>>,
+    pub(crate) dependencies: Option<Dependencies<'a>>,
     #[serde(default, skip_serializing_if = "is_false", deserialize_with = "nullable")]
     pub(crate) create_before_destroy: bool,
     /// Written by OpenTofu.
     #[serde(default, skip_serializing_if = "is_false", deserialize_with = "nullable")]
     pub(crate) skip_destroy: bool,
+}
+
+/// A list of resource addresses. Many objects have the same list, which is then parsed once.
+pub(crate) enum Dependencies<'a> {
+    Unparsed(&'a RawValue),
+    Parsed(&'a [ConfigResource]),
+}
+
+impl<'de: 'a, 'a> Deserialize<'de> for Dependencies<'a> {
+    fn deserialize<D: serde::Deserializer<'de>>(from: D) -> Result<Self, D::Error> {
+        <&'de RawValue>::deserialize(from).map(Self::Unparsed)
+    }
+}
+
+impl Serialize for Dependencies<'_> {
+    fn serialize<S: serde::Serializer>(&self, to: S) -> Result<S::Ok, S::Error> {
+        let addresses = match self {
+            Self::Unparsed(json) => return json.serialize(to),
+            Self::Parsed(addresses) => *addresses,
+        };
+        let (mut list, mut text) = (to.serialize_seq(Some(addresses.len()))?, String::new());
+        for address in addresses {
+            text.clear();
+            address.print_to(&mut text);
+            list.serialize_element(&text)?;
+        }
+        list.end()
+    }
 }
 
 /// One step of a path into the attributes.

@@ -108,6 +108,12 @@ pub(crate) fn recover(
         Some(bytes) if !bytes.is_empty() => ashlar_state::read(bytes)?,
         _ => State::default(),
     };
+    if journal.is_empty() {
+        return Ok(Recovered {
+            state: saved,
+            ..Recovered::default()
+        });
+    }
     let digest = digest(bytes.unwrap_or_default());
     let covered = journal.covered_by(&digest).or_else(|| {
         let noted = noted.filter(|noted| noted.state == digest)?;

@@ -6,6 +6,7 @@
 use std::{collections::HashSet, sync::Arc};
 
 use ashlar_diag::Span;
+use foldhash::fast::RandomState;
 
 use crate::{
     ast::{Attribute, Block, Body, Ident},
@@ -19,7 +20,7 @@ const ONE_LINE: &str = "Invalid single-argument block definition";
 /// A body whose end has not been read yet.
 struct OpenBody {
     body: Body,
-    names: HashSet<Arc<str>>,
+    names: HashSet<Arc<str>, RandomState>,
     start: Span,
 }
 
@@ -27,7 +28,7 @@ impl OpenBody {
     fn new(start: Span) -> Self {
         Self {
             body: Body::default(),
-            names: HashSet::new(),
+            names: HashSet::default(),
             start,
         }
     }
@@ -85,7 +86,7 @@ impl Parser<'_> {
     }
 
     /// Ends a body at a token that cannot start an item.
-    fn close_body(&mut self, open: OpenBody, found: Token, expected: Kind) -> Body {
+    fn close_body(&mut self, mut open: OpenBody, found: Token, expected: Kind) -> Body {
         let mut last = self.span(found);
         if found.kind != expected {
             last = self.last_span();
@@ -94,6 +95,8 @@ impl Parser<'_> {
             }
             self.recover(expected);
         }
+        open.body.attributes.shrink_to_fit();
+        open.body.blocks.shrink_to_fit();
         Body {
             span: Some(between(open.start, last)),
             end: Some(last.end_point()),
@@ -216,7 +219,7 @@ impl Parser<'_> {
         if self.at(Kind::OpenQuote) {
             let (name, span) = self.quoted_literal();
             return Some(Ident {
-                name: name.into(),
+                name: self.name(&name),
                 span,
             });
         }

@@ -119,10 +119,12 @@ impl Parser<'_> {
         } else if is_object {
             let mut items = Vec::new();
             let close = self.list(syntax, open, |parser| parser.object_item(open, &mut items));
+            items.shrink_to_fit();
             (ExprKind::Object { items, open }, close)
         } else {
             let mut items = Vec::new();
             let close = self.list(syntax, open, |parser| parser.element(&mut items));
+            items.shrink_to_fit();
             (ExprKind::Tuple { items, open }, close)
         };
         self.pop_newlines();
@@ -176,6 +178,7 @@ impl Parser<'_> {
                 _ => Ok(()),
             }
         });
+        args.shrink_to_fit();
         let call = Call {
             name,
             args,

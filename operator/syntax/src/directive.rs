@@ -162,6 +162,7 @@ fn body(mut parts: Vec<Expr>, empty_at: Span) -> Expr {
             span,
         });
     }
+    parts.shrink_to_fit();
     Expr {
         kind: ExprKind::Template(parts),
         span,

@@ -3,9 +3,10 @@
 //! What to do at a fault is hclsyntax's: skip to the closer that fits, tell nothing more while in doubt (`recovery`),
 //! and go on with the next item of the body. The grammar stands in the sibling files; this one knows none of it.
 
-use std::borrow::Cow;
+use std::{borrow::Cow, cell::RefCell, collections::HashSet, sync::Arc};
 
 use ashlar_diag::{Diag, FileId, Span, json::Escape};
+use foldhash::fast::RandomState;
 
 use crate::{
     ast::{Expr, ExprKind, Ident},
@@ -93,6 +94,8 @@ pub(crate) struct Parser<'t> {
     tokens: Vec<Token>,
     next: usize,
     newlines: Vec<bool>,
+    /// The identifiers and labels read so far. Equal ones share their text.
+    names: RefCell<HashSet<Arc<str>, RandomState>>,
     /// Set by the first recovery: what follows may be misread, so most faults are not told any more.
     pub(crate) recovery: bool,
     /// Was the last broken expression one that began well ([`Parser::broken_off`])?
@@ -138,6 +141,7 @@ impl<'t> Parser<'t> {
             tokens,
             next: 0,
             newlines: Vec::new(),
+            names: RefCell::default(),
             recovery: false,
             broke_off: false,
             diags,
@@ -262,9 +266,19 @@ impl<'t> Parser<'t> {
     /// A token as a name.
     pub(crate) fn ident(&self, token: Token) -> Ident {
         Ident {
-            name: self.token_text(token).into(),
+            name: self.name(self.token_text(token)),
             span: self.span(token),
         }
+    }
+
+    /// Returns the shared copy of a name.
+    pub(crate) fn name(&self, text: &str) -> Arc<str> {
+        let mut names = self.names.borrow_mut();
+        names.get(text).cloned().unwrap_or_else(|| {
+            let name = Arc::<str>::from(text);
+            names.insert(name.clone());
+            name
+        })
     }
 
     /// Makes newlines count or not until [`Parser::pop_newlines`].

@@ -79,6 +79,8 @@ impl Chain {
                 Suffix::Constant(step),
                 ExprKind::Traversal(Traversal { steps, .. }) | ExprKind::Relative { steps, .. },
             ) => {
+                // Most references have at most two steps.
+                steps.reserve_exact(2_usize.saturating_sub(steps.len()));
                 steps.push(step);
                 self.current.span = between(self.current.span, span);
                 return;

@@ -45,7 +45,7 @@ async fn perform(args: &ApplyArgs, destroy: bool, printer: &Printer) -> anyhow::
     } else {
         "OperationTypeApply"
     };
-    let (store, recovered) = session.lock(operation, args.basics.lock_timeout).await?;
+    let (store, mut recovered) = session.lock(operation, args.basics.lock_timeout).await?;
     let ready = match &args.plan {
         None => {
             let asked = Asked {
@@ -54,8 +54,14 @@ async fn perform(args: &ApplyArgs, destroy: bool, printer: &Printer) -> anyhow::
                 destroy,
                 generate: None,
                 more: Files::new(),
+                is_stored: true,
             };
-            session.plan(&recovered, asked).await?
+            // Only settling uncertain changes needs the state again.
+            let state = match recovered.uncertain.is_empty() {
+                true => std::mem::take(&mut recovered.state),
+                false => recovered.state.clone(),
+            };
+            session.plan(state, asked).await?
         }
         Some(_) if destroy => bail!(
             "A saved plan cannot be combined with destroy mode. Run `ashlar plan --destroy --out FILE`, \
@@ -76,21 +82,23 @@ async fn perform(args: &ApplyArgs, destroy: bool, printer: &Printer) -> anyhow::
         }
     }
     // A plan that has nothing to do is applied as well, and nobody is asked: what it found out is stored.
-    if wants_apply || is_doubtful {
-        printer.result(&format!("\nDigest: {}\n", ready.digest));
+    let digest = (wants_apply || is_doubtful)
+        .then(|| session.identity.digest(&ready.plan, recovered.begun.as_deref()));
+    if let Some(digest) = &digest {
+        printer.result(&format!("\nDigest: {digest}\n"));
         if args.plan.is_none() {
-            gate::pass(args, &ready.plan, &ready.digest, printer)?;
+            gate::pass(args, &ready.plan, digest, printer)?;
         }
     }
     // Nothing is recorded yet, so the plan remains usable if the files are restored.
     check_files(&session.settings, &ready.plan, &session.dir)
         .map_err(|diags| session.told(&diags, &Sources::new()))?;
-    if wants_apply || is_doubtful {
+    if let Some(digest) = &digest {
         settle(args, &recovered, &ready.plan, &store)
             .await
             .map_err(|diags| session.told(&diags, &Sources::new()))?;
         store
-            .begin(&ready.digest)
+            .begin(digest)
             .await
             .map_err(|diags| session.told(&diags, &Sources::new()))?;
         if !wants_apply {
@@ -102,6 +110,9 @@ async fn perform(args: &ApplyArgs, destroy: bool, printer: &Printer) -> anyhow::
             return Ok(ExitCode::SUCCESS);
         }
     }
+    let deferred = ready.plan.deferred.len();
+    // The apply decodes its own copy of the plan.
+    drop((ready.plan, recovered));
     let stop = StopFlag::new();
     asking::interrupts_are_taken();
     let watcher = tokio::spawn(stop_on_interrupt(stop.clone(), *printer));
@@ -135,10 +146,9 @@ async fn perform(args: &ApplyArgs, destroy: bool, printer: &Printer) -> anyhow::
             printer.note(note);
         }
         tell_end(printer, outcome.counts, destroy, end, state);
-        if !ready.plan.deferred.is_empty() {
-            let count = ready.plan.deferred.len();
+        if deferred > 0 {
             printer.note(&format!(
-                "\nThe plan was partial ({count} deferred). Apply again with --allow-deferral to continue."
+                "\nThe plan was partial ({deferred} deferred). Apply again with --allow-deferral to continue."
             ));
         }
     }

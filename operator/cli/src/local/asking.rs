@@ -20,11 +20,21 @@ use ashlar_eval::Variable;
 use ashlar_value::Dialect;
 use rustix::termios::{LocalModes, OptionalActions, Termios, tcgetattr, tcsetattr};
 
+use super::inputs;
 use crate::args::Asking;
 
 /// Asks for what the root module's variables need and nobody gave.
 pub(crate) fn fill(asking: &Asking, files: &Files, dialect: Dialect, given: &mut BTreeMap<Arc<str>, Input>) {
     if !asking.is_allowed() {
+        return;
+    }
+    let (declared, _) = read_root(
+        &inputs::mentioning(files, &["variable"]),
+        dialect,
+        &mut Sources::new(),
+    );
+    let has_value = |(name, variable): (_, &Variable)| variable.default.is_some() || given.contains_key(name);
+    if declared.variables.iter().all(has_value) {
         return;
     }
     // Its faults are told by whoever plans it.

@@ -21,7 +21,17 @@ use ashlar_value::Dialect;
 
 use self::notes::Initialized;
 pub(crate) use self::notes::Note;
+use super::inputs;
 use crate::printer::Printer;
+
+/// Which files to parse in search of a backend.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Scope {
+    /// An error in any file stops the command.
+    AllFiles,
+    /// For commands that load the whole configuration later, and report its errors then.
+    BackendFiles,
+}
 
 /// What is done about a block that has the state kept elsewhere.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -41,11 +51,19 @@ enum Said {
     Hidden(Diags, Box<Sources>),
 }
 
-fn read(dir: &Path, dialect: Dialect) -> anyhow::Result<Said> {
+fn read(dir: &Path, dialect: Dialect, scope: Scope) -> anyhow::Result<Said> {
     let files = read_folder(dir, "", dialect)
         .with_context(|| format!("Failed to read the configuration in {}", dir.display()))?;
     let mut sources = Sources::new();
+    let files = match scope {
+        Scope::AllFiles => files,
+        Scope::BackendFiles => inputs::mentioning(&files, &["backend", "cloud"]),
+    };
     let (root, faults) = read_root(&files, dialect, &mut sources);
+    if faults.has_errors() && scope == Scope::BackendFiles {
+        // An override may refer to a file that was left out.
+        return read(dir, dialect, Scope::AllFiles);
+    }
     let sources = Box::new(sources);
     Ok(match (root.local_backend, root.cloud.or(root.backend)) {
         (_, Some(span)) if root.cloud.is_some() => Said::Elsewhere(span, sources),
@@ -58,8 +76,11 @@ fn read(dir: &Path, dialect: Dialect) -> anyhow::Result<Said> {
 
 /// Reads the block. In whose language the configuration is read is not known everywhere it is asked for, so both must find the same;
 /// but what is a fault in one of them alone hides nothing in the other.
-fn said(dir: &Path) -> anyhow::Result<Said> {
-    let (found, other) = (read(dir, Dialect::Terraform)?, read(dir, Dialect::OpenTofu)?);
+fn said(dir: &Path, scope: Scope) -> anyhow::Result<Said> {
+    let (found, other) = (
+        read(dir, Dialect::Terraform, scope)?,
+        read(dir, Dialect::OpenTofu, scope)?,
+    );
     let is_same = match (&found, &other) {
         (Said::Hidden(..), _) | (_, Said::Hidden(..)) => true,
         (Said::Nothing, Said::Nothing) | (Said::Elsewhere(..), Said::Elsewhere(..)) => true,
@@ -105,7 +126,8 @@ fn refusal(path: &Path) -> String {
 pub(crate) fn without_settled(diags: Diags, dir: &Path, elsewhere: Elsewhere) -> Diags {
     const UNUSED: [&str; 2] = ["Unused backend block", "Unused cloud block"];
     let is_about = |diag: &Diag| UNUSED.contains(&&*diag.summary);
-    let is_settled = || elsewhere == Elsewhere::PassedOver || matches!(said(dir), Ok(Said::Local(_)));
+    let is_settled =
+        || elsewhere == Elsewhere::PassedOver || matches!(said(dir, Scope::BackendFiles), Ok(Said::Local(_)));
     if !diags.iter().any(is_about) || !is_settled() {
         return diags;
     }
@@ -131,10 +153,11 @@ fn laid(dir: &Path, backend: Option<&LocalBackend>) -> Workspaces {
 pub(crate) fn workspaces(
     dir: &Path,
     elsewhere: Elsewhere,
+    scope: Scope,
     name: impl FnOnce(&Workspaces) -> Option<String>,
     printer: &Printer,
 ) -> anyhow::Result<(Workspaces, Note)> {
-    let backend = match said(dir)? {
+    let backend = match said(dir, scope)? {
         Said::Local(local) => Some(local),
         Said::Elsewhere(span, sources) if elsewhere == Elsewhere::Refused => {
             let own = laid(dir, None);
@@ -260,7 +283,13 @@ mod tests {
     use super::*;
 
     fn selected(dir: &Path) -> Result<(String, Note), String> {
-        let found = workspaces(dir, Elsewhere::Refused, |_| None, &Printer::new(true));
+        let found = workspaces(
+            dir,
+            Elsewhere::Refused,
+            Scope::AllFiles,
+            |_| None,
+            &Printer::new(true),
+        );
         let (workspaces, note) = found.map_err(|error| error.to_string())?;
         let path = workspaces.state(DEFAULT).path();
         Ok((path.strip_prefix(dir).unwrap().display().to_string(), note))

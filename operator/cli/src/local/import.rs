@@ -85,8 +85,9 @@ pub(crate) async fn run(args: &ImportArgs, printer: &Printer) -> anyhow::Result<
         destroy: false,
         generate: None,
         more,
+        is_stored: false,
     };
-    let made = session.make_plan(&recovered, asked).await?;
+    let made = session.make_plan(recovered.state.clone(), asked).await?;
     if made.diags.iter().any(|diag| &*diag.summary == UNDECLARED) {
         bail!("{}", undeclared(address));
     }
@@ -103,7 +104,7 @@ pub(crate) async fn run(args: &ImportArgs, printer: &Printer) -> anyhow::Result<
     let (Some(found), Some(resource)) = (found, resource) else {
         bail!("The provider returned no object for {address}. Check the import ID.");
     };
-    let mut state = recovered.state.clone();
+    let mut state = recovered.state;
     state.set(address, None, &resource.provider_of(&address.key), Some(found));
     if state.lineage.is_empty() {
         state.lineage = crate::state::new_lineage();

@@ -30,6 +30,19 @@ pub(crate) fn module_files(dir: &Path, dialect: Dialect) -> anyhow::Result<Files
     Ok(files)
 }
 
+/// Empties the files that cannot declare a block of one of these types, so that they need not be parsed.
+pub(crate) fn mentioning(files: &Files, block_types: &[&str]) -> Files {
+    let keep = |(name, text): &(Arc<str>, Arc<str>)| {
+        // JSON can escape the letters of a name.
+        let may_declare = name.ends_with(".json") || block_types.iter().any(|word| text.contains(word));
+        (
+            name.clone(),
+            if may_declare { text.clone() } else { Arc::default() },
+        )
+    };
+    files.iter().map(keep).collect()
+}
+
 /// Values for variables, and the faults of the files that hold them.
 pub(crate) fn gather(
     dir: &Path,

@@ -15,18 +15,19 @@ use crate::{args::PlanArgs, printer::Printer};
 pub(crate) async fn run(args: &PlanArgs, printer: &Printer) -> anyhow::Result<ExitCode> {
     let compared = args.compare.as_deref().map(compare::read).transpose()?;
     let session = Session::open(&args.basics.place, printer)?;
-    let (store, recovered) = session
+    let (store, mut recovered) = session
         .lock("OperationTypePlan", args.basics.lock_timeout)
         .await?;
     let ready = session
         .plan(
-            &recovered,
+            std::mem::take(&mut recovered.state),
             Asked {
                 basics: &args.basics,
                 choices: &args.choices,
                 destroy: args.destroy,
                 generate: args.generate_config_out.as_deref(),
                 more: Files::new(),
+                is_stored: args.out.is_some(),
             },
         )
         .await?;
@@ -67,11 +68,10 @@ pub(crate) async fn run(args: &PlanArgs, printer: &Printer) -> anyhow::Result<Ex
         printer.note(UNSETTLED);
     }
     if wants_apply || settles {
+        let digest = session.identity.digest(&ready.plan, recovered.begun.as_deref());
         printer.result(&format!(
-            "\nDigest: {}\nApply exactly this plan with `ashlar {} {dir}--approve {}` and the same options.\n",
-            ready.digest,
+            "\nDigest: {digest}\nApply exactly this plan with `ashlar {} {dir}--approve {digest}` and the same options.\n",
             if args.destroy { "destroy" } else { "apply" },
-            ready.digest
         ));
         if wants_apply && args.detailed_exitcode {
             return Ok(ExitCode::from(2));

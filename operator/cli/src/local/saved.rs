@@ -169,7 +169,6 @@ pub(crate) fn open(
     if let Some(why) = ground.fault(&Ground::of(recovered)) {
         bail!("{why}");
     }
-    let digest = session.identity.digest(&plan, recovered.begun.as_deref());
     let mut sources = Sources::new();
     let (inputs, faults) = inputs::gather(&session.dir, values, &mut sources)?;
     if faults.has_errors() {
@@ -183,7 +182,6 @@ pub(crate) fn open(
     Ok(Ready {
         plan,
         bytes: stored.to_vec(),
-        digest,
         inputs,
         sources,
     })

@@ -15,8 +15,9 @@ use ashlar_diag::{Diag, Diags, Sources};
 use ashlar_plan::{Mode, Options, Plan, Schemas, Selection, generated_file, text};
 use ashlar_provider::{Fence, Launcher, REATTACH, Redactor, SchemaCache, Sidecar};
 use ashlar_provisioner::{LocalPrograms, Rules};
-use ashlar_runner::{Modules, PlanOutcome, PlanRequest, Settings, plan};
+use ashlar_runner::{Modules, PlanOutcome, PlanRequest, Settings, plan, plan_unsaved};
 use ashlar_sources::Reach;
+use ashlar_state::State;
 use ashlar_store::{
     Recovered,
     file::{FileStore, StateFile},
@@ -54,11 +55,10 @@ pub(crate) struct Session<'a> {
     _scratch: tempfile::TempDir,
 }
 
-/// A plan with its stored form and its digest.
+/// A plan with its stored form, which is empty if it was not requested.
 pub(crate) struct Ready {
     pub(crate) plan: Plan,
     pub(crate) bytes: Vec<u8>,
-    pub(crate) digest: String,
     /// The values of variables that it was made with, for those that are not kept with it, and their texts.
     pub(crate) inputs: BTreeMap<Arc<str>, Input>,
     pub(crate) sources: Sources,
@@ -82,6 +82,8 @@ pub(crate) struct Asked<'a> {
     pub(crate) generate: Option<&'a Path>,
     /// What these files add to the root module.
     pub(crate) more: Files,
+    /// Whether the plan will be saved or applied.
+    pub(crate) is_stored: bool,
 }
 
 impl<'a> Session<'a> {
@@ -89,8 +91,12 @@ impl<'a> Session<'a> {
         let dir = folder(place)?;
         let scratch = scratch()?;
         let settings = settings(place, &dir, scratch.path(), printer)?;
-        let (workspace, state, note) =
-            workspace::selected_to_change(&dir, place.backends.elsewhere(), printer)?;
+        let (workspace, state, note) = workspace::selected_to_change(
+            &dir,
+            place.backends.elsewhere(),
+            backend::Scope::BackendFiles,
+            printer,
+        )?;
         let identity = Identity::open(&dir)?;
         Ok(Self {
             printer,
@@ -128,8 +134,8 @@ impl<'a> Session<'a> {
     }
 
     /// Plans and shows the plan; with errors as far as planning came, marked as errored.
-    pub(crate) async fn plan(&self, recovered: &Recovered, asked: Asked<'_>) -> anyhow::Result<Ready> {
-        let made = self.make_plan(recovered, asked).await?;
+    pub(crate) async fn plan(&self, state: State, asked: Asked<'_>) -> anyhow::Result<Ready> {
+        let made = self.make_plan(state, asked).await?;
         match &made.ready {
             Some(ready) if self.printer.is_for_programs() => {
                 for told in messages::of_plan(&ready.plan) {
@@ -143,13 +149,14 @@ impl<'a> Session<'a> {
     }
 
     /// Plans and shows nothing.
-    pub(crate) async fn make_plan(&self, recovered: &Recovered, asked: Asked<'_>) -> anyhow::Result<Made> {
+    pub(crate) async fn make_plan(&self, state: State, asked: Asked<'_>) -> anyhow::Result<Made> {
         let Asked {
             basics,
             choices,
             destroy,
             generate,
             more,
+            is_stored,
         } = asked;
         let dialect = basics.language.dialect;
         if let Some(why) = choices.conflict(destroy) {
@@ -211,20 +218,25 @@ impl<'a> Session<'a> {
                     excludes: choices.limits.excludes.clone(),
                 },
             },
-            state: recovered.state.clone(),
+            state,
             folder: self.dir.clone(),
             confines: None,
             held: Vec::new(),
             upgrade: basics.fetching.upgrade,
             generate: generate.map(generated_name),
         };
+        let progress = teller(self.printer);
         let PlanOutcome {
             plan,
             schemas,
             sources,
             diags,
             redact,
-        } = plan(&self.settings, request, &*teller(self.printer)).await;
+        } = match is_stored {
+            true => plan(&self.settings, request, &*progress).await,
+            false => plan_unsaved(&self.settings, request, &*progress).await,
+        };
+        drop(progress);
         fetched.keep(plan.is_some())?;
         let diags = masked(
             backend::without_settled(diags, &self.dir, basics.place.backends.elsewhere()),
@@ -238,7 +250,6 @@ impl<'a> Session<'a> {
             plan_text(plan, &self.dir, &schemas, self.printer.style())
         });
         let ready = plan.map(|(plan, bytes)| Ready {
-            digest: self.identity.digest(&plan, recovered.begun.as_deref()),
             plan,
             bytes,
             inputs: again.0,

@@ -10,7 +10,7 @@ use ashlar_diag::{Diag, Diags, Sources};
 use ashlar_port::RunStore;
 use ashlar_store::file::{DEFAULT, FileStore, StateFile, Workspaces, is_workspace_name};
 
-use super::backend::{self, Elsewhere, Note};
+use super::backend::{self, Elsewhere, Note, Scope};
 use crate::{
     args::{DeleteWorkspaceArgs, NewWorkspaceArgs, SelectWorkspaceArgs, WorkspaceCommand, WorkspacePlace},
     printer::Printer,
@@ -27,7 +27,7 @@ pub(crate) fn selected(
     elsewhere: Elsewhere,
     printer: &Printer,
 ) -> anyhow::Result<(String, StateFile)> {
-    let (name, state, _) = selected_to_change(dir, elsewhere, printer)?;
+    let (name, state, _) = selected_to_change(dir, elsewhere, Scope::AllFiles, printer)?;
     Ok((name, state))
 }
 
@@ -35,9 +35,10 @@ pub(crate) fn selected(
 pub(crate) fn selected_to_change(
     dir: &Path,
     elsewhere: Elsewhere,
+    scope: Scope,
     printer: &Printer,
 ) -> anyhow::Result<(String, StateFile, Note)> {
-    let (workspaces, note) = of(dir, elsewhere, printer)?;
+    let (workspaces, note) = of(dir, elsewhere, scope, printer)?;
     let name = match overridden()? {
         Some(name) => name,
         None => workspaces
@@ -49,13 +50,18 @@ pub(crate) fn selected_to_change(
 }
 
 /// The workspaces of a folder: where its backend block says.
-fn of(dir: &Path, elsewhere: Elsewhere, printer: &Printer) -> anyhow::Result<(Workspaces, Note)> {
+fn of(
+    dir: &Path,
+    elsewhere: Elsewhere,
+    scope: Scope,
+    printer: &Printer,
+) -> anyhow::Result<(Workspaces, Note)> {
     let name = |own: &Workspaces| overridden().ok().flatten().or_else(|| own.selected().ok());
-    backend::workspaces(dir, elsewhere, name, printer)
+    backend::workspaces(dir, elsewhere, scope, name, printer)
 }
 
 fn of_place(place: &WorkspacePlace, printer: &Printer) -> anyhow::Result<(Workspaces, Note)> {
-    of(&place.dir, place.backends.elsewhere(), printer)
+    of(&place.dir, place.backends.elsewhere(), Scope::AllFiles, printer)
 }
 
 fn selected_at(place: &WorkspacePlace, printer: &Printer) -> anyhow::Result<(String, StateFile)> {

@@ -13,7 +13,10 @@ use ashlar_store::{
 use super::{VERSION, new_lineage};
 use crate::{
     args::StatePlace,
-    local::{backend::Note, workspace},
+    local::{
+        backend::{Note, Scope},
+        workspace,
+    },
     printer::Printer,
 };
 
@@ -30,7 +33,8 @@ impl Found {
     pub(crate) async fn at(place: &StatePlace, printer: &Printer) -> anyhow::Result<Self> {
         let (Some(namespace), Some(suffix)) = (&place.namespace, &place.suffix) else {
             let elsewhere = place.backends.elsewhere();
-            let (_, state, note) = workspace::selected_to_change(&place.dir, elsewhere, printer)?;
+            let (_, state, note) =
+                workspace::selected_to_change(&place.dir, elsewhere, Scope::AllFiles, printer)?;
             return Ok(Self::Folder(state, note));
         };
         let slot = Slot::new(namespace, &place.workspace, suffix, Default::default())

@@ -217,7 +217,8 @@ impl Entry<'_, '_> {
 
     /// What happens to the current object of the instance.
     fn change(&self, walk: &PlanWalk<'_, '_>) -> Option<Action> {
-        let found = lock(&walk.found);
+        let mut found = lock(&walk.found);
+        let found = found.indexed();
         let planned = found.by_resource.get(&self.resource.resource)?;
         let at = *planned.current.get(&self.resource.key)?;
         found.changes.get(at).map(|change| change.action)

@@ -140,7 +140,11 @@ impl Instance<'_, '_> {
             before,
             after,
             replace_paths,
-            private: planned.private.into(),
+            private: if planned.private.is_empty() {
+                Arc::default()
+            } else {
+                planned.private.into()
+            },
             before_identity: prior.and_then(|prior| prior.identity.clone()),
             after_identity: planned.identity,
             depose_as: None,

@@ -1,7 +1,7 @@
 //! Plans one managed instance: read, refresh, plan, judge, record.
 
 use ashlar_diag::Diags;
-use ashlar_state::Object;
+use ashlar_state::{Object, sorted_dependencies};
 use ashlar_value::Value;
 
 use super::{
@@ -297,8 +297,5 @@ fn merged(
     if a == b || b.is_empty() {
         return a.clone();
     }
-    let mut all: Vec<_> = a.iter().chain(b.iter()).cloned().collect();
-    all.sort_by_cached_key(ToString::to_string);
-    all.dedup();
-    all.into()
+    sorted_dependencies(a.iter().chain(b.iter()).cloned().collect())
 }

@@ -3,18 +3,18 @@
 //! The provider is asked on every read, also at equal schema versions (Terraform `upgrade_resource_state.go`): it may
 //! repair what an older release of itself wrote.
 
-use std::{borrow::Cow, cmp::Ordering, sync::Arc};
+use std::{borrow::Cow, cmp::Ordering, collections::BTreeMap, sync::Arc};
 
 use ashlar_addr::ResourceInstance;
 use ashlar_diag::{Diag, Diags};
 use ashlar_port::{Provider, UpgradeRequest};
-use ashlar_state::{Object, ObjectParts, decode_identity, encode_object};
+use ashlar_state::{Object, ObjectParts, decode_identity, encode_object, sorted_dependencies};
 use ashlar_syntax::Body;
 use ashlar_value::{
     Marks, Type, Value,
     schema::{IdentitySchema, Schema},
 };
-use serde_json::Value as Json;
+use serde_json::{Value as Json, value::RawValue};
 
 use super::{
     Live,
@@ -145,20 +145,51 @@ pub fn to_object(live: &Live, schema: &Schema) -> Result<Arc<Object>, Diags> {
         identity: live.identity.as_ref(),
         private: live.private.clone(),
         status: live.status,
-        dependencies: live.dependencies.to_vec(),
+        dependencies: Vec::new(),
         create_before_destroy: live.create_before_destroy,
         skip_destroy: live.skip_destroy,
     };
-    encode_object(&live.value, schema, parts).map(Arc::new)
+    Ok(Arc::new(Object {
+        dependencies: sorted_dependencies(live.dependencies.clone()),
+        ..encode_object(&live.value, schema, parts)?
+    }))
 }
 
 /// Returns the JSON without the attributes that `ty` does not declare. If there are none, the bytes are unchanged.
 fn declared_only<'a>(bytes: &'a [u8], ty: &Type) -> Cow<'a, [u8]> {
+    if is_declared(bytes, ty) {
+        return Cow::Borrowed(bytes);
+    }
     let rewritten = serde_json::from_slice::<Json>(bytes).ok().and_then(|stored| {
         let projected = project(&stored, ty);
         (projected != stored).then(|| projected.to_string().into_bytes())
     });
     rewritten.map_or(Cow::Borrowed(bytes), Cow::Owned)
+}
+
+/// Whether `ty` certainly declares all attributes in `json`. Values that cannot contain attributes are only skipped.
+fn is_declared(json: &[u8], ty: &Type) -> bool {
+    let members = || serde_json::from_slice::<BTreeMap<&str, &RawValue>>(json);
+    let check = |json: &RawValue, ty: &Type| is_declared(json.get().as_bytes(), ty);
+    match ty {
+        _ if json == b"null" => true,
+        Type::Object(object) => members().is_ok_and(|members| {
+            let mut members = members.into_iter();
+            members.all(|(name, member)| {
+                object
+                    .get(name)
+                    .is_some_and(|attribute| check(member, &attribute.ty))
+            })
+        }),
+        Type::List(element) | Type::Set(element) | Type::Map(element) if element.is_primitive() => true,
+        Type::Map(element) => {
+            members().is_ok_and(|members| members.values().all(|member| check(member, element)))
+        }
+        Type::List(element) | Type::Set(element) => serde_json::from_slice::<Vec<&RawValue>>(json)
+            .is_ok_and(|items| items.iter().all(|item| check(item, element))),
+        Type::Tuple(_) => false,
+        Type::Dynamic | Type::Bool | Type::Number | Type::String => true,
+    }
 }
 
 /// Copies the parts of `json` that `ty` declares. A part whose shape does not match its type is copied whole.

@@ -8,6 +8,7 @@ pub(crate) mod judge;
 mod place;
 
 use std::{
+    borrow::Cow,
     cmp::Ordering,
     collections::{BTreeMap, BTreeSet},
     sync::Arc,
@@ -50,7 +51,7 @@ pub(crate) struct Moves {
 /// Moves objects in the state.
 pub(crate) async fn apply(
     tree: &Tree,
-    state: &mut State,
+    state: &mut Cow<'_, State>,
     schemas: &Schemas,
     providers: &dyn Providers,
 ) -> Result<Moves, Diags> {
@@ -74,7 +75,7 @@ pub(crate) async fn apply(
         let Some(statement) = moves.statements.get(at).cloned() else {
             continue;
         };
-        diags.extend(moves.execute(&statement, state, &mut across).await);
+        diags.extend(moves.execute(&statement, state.to_mut(), &mut across).await);
     }
     across.close().await;
     if diags.has_errors() { Err(diags) } else { Ok(moves) }

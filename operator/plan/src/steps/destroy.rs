@@ -14,16 +14,20 @@ use std::{
     sync::Arc,
 };
 
-use ashlar_addr::{ConfigResource, ModuleInstance, ProviderConfig, ResourceInstance};
+use ashlar_addr::{ConfigResource, ResourceInstance};
 use ashlar_graph::Graph;
 
 use super::{
     Op,
     act::{Act, Part},
     joins::Joins,
+    pairs::{Pair, pairs},
 };
 use crate::model::Mode;
 
+const MAKE: &[Part] = &[Part::Make];
+const FIRST: &[Part] = &[Part::DestroyFirst];
+const LAST: &[Part] = &[Part::DestroyLast];
 const DESTROY: &[Part] = &[Part::DestroyFirst, Part::DestroyLast];
 
 /// Adds the order to a table that holds the steps already. `dependencies` are those of each change's object.
@@ -34,6 +38,9 @@ pub(super) fn link(
     dependencies: &[Arc<[ConfigResource]>],
     mode: Mode,
 ) {
+    if acts.iter().all(|act| act.part == Part::Make) {
+        return;
+    }
     let turns = acts.iter().any(|act| act.part == Part::DestroyLast);
     let differ = acts.windows(2).any(|pair| match pair {
         [one, other] => one.change.provider != other.change.provider,
@@ -53,51 +60,64 @@ pub(super) fn link(
             .or_default()
             .push(act);
     }
-    let mut dependents: BTreeMap<&ConfigResource, Vec<&Act<'_>>> = BTreeMap::new();
-    for (resource, acts) in &own {
-        for act in acts {
-            for dependency in dependencies.get(act.at).into_iter().flat_map(|all| all.iter()) {
-                if dependency != resource && own.contains_key(dependency) {
-                    dependents.entry(dependency).or_default().push(act);
+    let mut doubtful = Vec::new();
+    for (own, dependents) in own.values().zip(&dependents(&own, dependencies)) {
+        for (waiting, awaited, way) in [
+            ((&**dependents, MAKE), (&**own, FIRST), Way::Straight),
+            ((own, LAST), (dependents, MAKE), Way::Turned),
+        ] {
+            for pair in pairs(waiting, awaited) {
+                linker.connect(&pair.waiting, &pair.awaited, way);
+            }
+        }
+        for (waiting, awaited, way) in [
+            ((&**own, DESTROY), (&**dependents, DESTROY), Way::Straight),
+            ((own, MAKE), (dependents, FIRST), Way::Straight),
+            ((dependents, LAST), (own, MAKE), Way::Turned),
+        ] {
+            for pair in pairs(waiting, awaited) {
+                // A provider may be configured with what is created here, so waiting across providers may form a cycle.
+                // A destroy run creates nothing.
+                if pair.has_one_provider || mode == Mode::Destroy {
+                    linker.connect(&pair.waiting, &pair.awaited, way);
+                } else {
+                    doubtful.push((pair, way));
                 }
             }
         }
     }
-    let mut doubtful = Vec::new();
-    for (resource, dependents) in &dependents {
-        let own = own.get(*resource).map_or(&[][..], Vec::as_slice);
-        linker.link(
-            &groups(dependents, &[Part::Make]),
-            &groups(own, &[Part::DestroyFirst]),
-            Way::Straight,
-        );
-        linker.link(
-            &groups(own, &[Part::DestroyLast]),
-            &groups(dependents, &[Part::Make]),
-            Way::Turned,
-        );
-        let pairs = [
-            (groups(own, DESTROY), groups(dependents, DESTROY), Way::Straight),
-            (
-                groups(own, &[Part::Make]),
-                groups(dependents, &[Part::DestroyFirst]),
-                Way::Straight,
-            ),
-            (
-                groups(dependents, &[Part::DestroyLast]),
-                groups(own, &[Part::Make]),
-                Way::Turned,
-            ),
-        ];
-        for (waiting, awaited, way) in pairs {
-            let rest = linker.link_own_provider(waiting, awaited, way, mode);
-            doubtful.extend(rest.into_iter().map(|(waiting, awaited)| (waiting, awaited, way)));
-        }
-    }
     // Last, when all that must be is there to close a circle with.
-    for (waiting, awaited, way) in doubtful {
+    for (Pair { waiting, awaited, .. }, way) in doubtful {
         linker.link_acyclic(&waiting, &awaited, way);
     }
+}
+
+/// For each resource of `own`, in order, the acts of other resources whose objects depend on it.
+fn dependents<'a>(
+    own: &BTreeMap<ConfigResource, Vec<&'a Act<'a>>>,
+    dependencies: &[Arc<[ConfigResource]>],
+) -> Vec<Vec<&'a Act<'a>>> {
+    let positions: HashMap<&ConfigResource, usize> = own.keys().zip(0..).collect();
+    // Many objects share one list, which is looked up once.
+    let mut resolved: HashMap<*const [ConfigResource], Vec<usize>> = HashMap::new();
+    let mut dependents = vec![Vec::new(); own.len()];
+    for (position, acts) in own.values().enumerate() {
+        for act in acts {
+            let Some(list) = dependencies.get(act.at) else {
+                continue;
+            };
+            let known = list
+                .iter()
+                .filter_map(|resource| positions.get(resource).copied());
+            let list = resolved
+                .entry(Arc::as_ptr(list))
+                .or_insert_with(|| known.collect());
+            for dependency in list.iter().filter(|dependency| **dependency != position) {
+                dependents[*dependency].push(*act);
+            }
+        }
+    }
+    dependents
 }
 
 /// Which way an edge points.
@@ -107,23 +127,6 @@ enum Way {
     Straight,
     /// The other way, since an object is destroyed last.
     Turned,
-}
-
-/// Acts of one module instance that use one provider configuration.
-type Groups<'a> = BTreeMap<(&'a ModuleInstance, &'a ProviderConfig), Vec<Op>>;
-
-fn groups<'a>(acts: &[&'a Act<'_>], parts: &[Part]) -> Groups<'a> {
-    let mut groups = Groups::new();
-    for act in acts.iter().filter(|act| parts.contains(&act.part)) {
-        let key = (&act.change.address.resource.module, &act.change.provider);
-        groups.entry(key).or_default().push(act.op.clone());
-    }
-    groups
-}
-
-/// Instances of one module do not depend on each other, though what is recorded does not tell them apart.
-fn are_apart(one: &ModuleInstance, other: &ModuleInstance) -> bool {
-    one != other && one.0.len() == other.0.len() && one.config() == other.config()
 }
 
 struct Linker<'a> {
@@ -152,42 +155,6 @@ impl Linker<'_> {
                 Part::DestroyLast => self.connect(from_ref(&act.op), from_ref(*made), Way::Turned),
             }
         }
-    }
-
-    fn link(&mut self, waiting: &Groups<'_>, awaited: &Groups<'_>, way: Way) {
-        for ((here, _), waiting) in waiting {
-            for ((there, _), awaited) in awaited {
-                if !are_apart(here, there) {
-                    self.connect(waiting, awaited, way);
-                }
-            }
-        }
-    }
-
-    /// Links what uses the same provider configuration, and gives back the rest: a provider may be configured with what is
-    /// made here, so that waiting across providers may close a circle. While all is destroyed nothing is made, so all is
-    /// linked.
-    fn link_own_provider(
-        &mut self,
-        waiting: Groups<'_>,
-        awaited: Groups<'_>,
-        way: Way,
-        mode: Mode,
-    ) -> Vec<(Vec<Op>, Vec<Op>)> {
-        let mut rest = Vec::new();
-        for ((here, provider), waiting) in &waiting {
-            for ((there, other), awaited) in &awaited {
-                if are_apart(here, there) {
-                    continue;
-                }
-                if provider == other || mode == Mode::Destroy {
-                    self.connect(waiting, awaited, way);
-                } else {
-                    rest.push((waiting.clone(), awaited.clone()));
-                }
-            }
-        }
-        rest
     }
 
     /// Links what can be linked without closing a circle of edges that are not turned.

@@ -4,6 +4,10 @@ use ashlar_graph::Graph;
 
 use super::Op;
 
+/// The number of edges between instances of repeated modules above which they share a join. Lowering it changes the
+/// digests of plans.
+pub(super) const MANY_EDGES: usize = 100_000;
+
 /// Numbers the joins of a table.
 #[derive(Default)]
 pub(super) struct Joins(u32);
@@ -23,13 +27,16 @@ impl Joins {
             }
             return;
         }
-        let join = Op::Join(self.0);
+        let mut indexes = |ops: &[Op]| Vec::from_iter(ops.iter().map(|op| draft.insert(op.clone())));
+        let (waiting, awaited) = (indexes(waiting), indexes(awaited));
+        self.join(draft, &waiting, &awaited);
+    }
+
+    /// Adds a join between steps that are in the table.
+    pub(super) fn join(&mut self, draft: &mut Graph<Op>, waiting: &[usize], awaited: &[usize]) {
+        let join = draft.insert(Op::Join(self.0));
         self.0 += 1;
-        for op in waiting {
-            draft.depend(op.clone(), join.clone());
-        }
-        for op in awaited {
-            draft.depend(join.clone(), op.clone());
-        }
+        waiting.iter().for_each(|step| draft.link(*step, join));
+        awaited.iter().for_each(|step| draft.link(join, *step));
     }
 }

@@ -25,6 +25,8 @@ pub(crate) struct Found {
     /// The state after refresh.
     pub(crate) refreshed: State,
     pub(crate) changes: Vec<Change>,
+    /// How many of `changes` the next two fields cover. See [`Found::indexed`].
+    pub(crate) indexed: usize,
     /// What `changes` holds of each resource.
     pub(crate) by_resource: HashMap<AbsResource, OfResource>,
     /// The resources of which anything is to be done, with the instances of their module where it is.
@@ -67,18 +69,22 @@ pub(crate) struct OfResource {
 }
 
 impl Found {
-    pub(crate) fn add(&mut self, change: Change) {
-        let resource = &change.address.resource;
-        if change.action != Action::NoOp {
-            let places = self.pending.entry(resource.config()).or_default();
-            places.insert(resource.module.clone());
+    /// Updates `by_resource` and `pending`, which only triggers and data sources read.
+    pub(crate) fn indexed(&mut self) -> &Self {
+        for (at, change) in self.changes.iter().enumerate().skip(self.indexed) {
+            let resource = &change.address.resource;
+            if change.action != Action::NoOp {
+                let places = self.pending.entry(resource.config()).or_default();
+                places.insert(resource.module.clone());
+            }
+            let own = self.by_resource.entry(resource.clone()).or_default();
+            own.is_altered |= change.action == Action::Update || change.action.is_replace();
+            if change.deposed.is_none() {
+                own.current.insert(change.address.key.clone(), at);
+            }
         }
-        let own = self.by_resource.entry(resource.clone()).or_default();
-        own.is_altered |= change.action == Action::Update || change.action.is_replace();
-        if change.deposed.is_none() {
-            own.current.insert(change.address.key.clone(), self.changes.len());
-        }
-        self.changes.push(change);
+        self.indexed = self.changes.len();
+        self
     }
 
     /// Records what changed outside since the last run, or moved.

@@ -13,7 +13,7 @@ use crate::{
     engine::lock,
     imports,
     instance::{Instance, Live, conditions, managed::Outcome, stored::to_object},
-    model::{Check, CheckStatus},
+    model::{Check, CheckStatus, Mode},
     node::Node,
     triggers,
     values::{Expansion, ModuleValues},
@@ -68,7 +68,7 @@ impl<'a> PlanWalk<'_, 'a> {
             return self.visit_data(&declared, &instance).await;
         }
         let triggered = triggers::is_triggered(self, &instance);
-        let absent = {
+        let absent = self.options.mode == Mode::RefreshOnly && {
             let found = lock(&self.found);
             let kept = found.refreshed.resources.get(resource);
             let last = kept.and_then(|kept| kept.instances.last_key_value());
@@ -101,7 +101,7 @@ impl<'a> PlanWalk<'_, 'a> {
             .extend(outcome.watched.map(|value| (address.clone(), value)));
         if let Some(mut change) = outcome.change {
             change.previous_address = self.moves.from.get(address).cloned();
-            found.add(change);
+            found.changes.push(change);
         }
         drop(found);
         if outcome.failed {
@@ -147,7 +147,7 @@ impl<'a> PlanWalk<'_, 'a> {
             }
         }
         if let Some(change) = outcome.change {
-            found.add(change);
+            found.changes.push(change);
         }
         drop(found);
         if outcome.diags.has_errors() {
@@ -167,6 +167,13 @@ impl<'a> PlanWalk<'_, 'a> {
         let after = refreshed
             .map(|live| to_object(live, instance.schema))
             .transpose()?;
+        // The states before and after the refresh share an object that did not change.
+        let stored = self.state.current(&instance.address);
+        let after = if stored == after.as_ref() {
+            stored.cloned()
+        } else {
+            after
+        };
         let mut found = lock(&self.found);
         found
             .refreshed

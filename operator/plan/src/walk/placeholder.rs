@@ -89,7 +89,9 @@ impl<'a> PlanWalk<'_, 'a> {
 
     /// Objects that are there would be replaced if it were known that they stay.
     fn warn_of_trigger(&self, instance: &Instance<'_, '_>) {
-        let has_objects = self.in_state.contains_key(&instance.address.resource.config());
+        let resource = &instance.address.resource;
+        let has_objects =
+            self.state.resources.contains_key(resource) || self.in_state.contains_key(&resource.config());
         if has_objects && triggers::may_be_triggered(self, instance) {
             lock(&self.found)
                 .diags
@@ -124,7 +126,7 @@ impl<'a> PlanWalk<'_, 'a> {
             ResourceMode::Data => (Action::Read, Some(Reason::ReadBecauseConfigUnknown)),
             _ => (Action::Create, None),
         };
-        lock(&self.found).add(Change {
+        lock(&self.found).changes.push(Change {
             reason,
             ..Change::bare(address, provider.clone(), action, Value::null(ty), after)
         });

@@ -4,9 +4,9 @@ use ashlar_addr::{AbsResource, DeposedKey, InstanceKey, ProviderConfig, Resource
 use ashlar_config::ResourceConfig;
 use ashlar_diag::Diags;
 use ashlar_state::Object;
-use futures::future::join_all;
 
 use super::{PlanWalk, gather};
+use crate::concurrent::join_limited;
 use crate::engine::lock;
 use crate::instance::removal::{Removal, kept};
 use crate::instance::stored::to_object;
@@ -135,7 +135,7 @@ impl PlanWalk<'_, '_> {
                 };
                 self.remove(removal, object, wanted).await
             });
-        gather(join_all(works).await)
+        gather(join_limited(self.engine.max_started(), works).await)
     }
 
     /// The provider configuration of an object that is removed.
@@ -191,7 +191,7 @@ impl PlanWalk<'_, '_> {
                 Fate::Kept
             };
             change.previous_address = self.moves.from.get(&address).cloned();
-            found.add(change);
+            found.changes.push(change);
             if let (Some(config), None) = (wanted.config(), deposed) {
                 let faults = self.engine.prevented(&address, config, fate);
                 if faults.has_errors() {

@@ -6,7 +6,9 @@ use ashlar_diag::Diags;
 use serde::{Deserialize, Serialize};
 
 use super::{
-    code, damaged, decode_code, parse,
+    code, damaged, decode_code,
+    dependencies::{DependenciesWire, ParsedLists},
+    parse,
     value::{PathWire, ValueWire, path_in, path_out, value_in, value_out},
 };
 use crate::model::{
@@ -30,7 +32,7 @@ pub(super) struct ChangeWire {
     pub(super) before_identity: Option<ValueWire>,
     pub(super) after_identity: Option<ValueWire>,
     pub(super) depose_as: Option<u32>,
-    pub(super) dependencies: Vec<String>,
+    pub(super) dependencies: DependenciesWire,
     pub(super) create_before_destroy: bool,
 }
 
@@ -128,13 +130,15 @@ pub(super) fn change_out(change: &Change) -> Result<ChangeWire, Diags> {
         before_identity: before_identity.as_ref().map(value_out).transpose()?,
         after_identity: after_identity.as_ref().map(value_out).transpose()?,
         depose_as: depose_as.map(|key| key.0),
-        dependencies: dependencies.iter().map(ToString::to_string).collect(),
+        dependencies: DependenciesWire::Parsed(dependencies.clone()),
         create_before_destroy: *create_before_destroy,
     })
 }
 
-pub(super) fn change_in(wire: &ChangeWire) -> Result<Change, Diags> {
-    change_at(parse(&wire.address)?, wire)
+pub(super) fn changes_in(wires: Vec<ChangeWire>) -> Result<Vec<Change>, Diags> {
+    let mut lists = ParsedLists::default();
+    let change = |wire: ChangeWire| change_at(parse(&wire.address)?, &wire, &mut lists);
+    wires.into_iter().map(change).collect()
 }
 
 pub(super) fn deferred_out(deferred: &DeferredChange) -> Result<(u8, ChangeWire), Diags> {
@@ -148,11 +152,15 @@ pub(super) fn deferred_in((reason, wire): &(u8, ChangeWire)) -> Result<DeferredC
     let address = ResourceInstance::parse_with_wildcards(&wire.address);
     Ok(DeferredChange {
         reason: decode_code(&DeferredReason::ALL, *reason)?,
-        change: change_at(address.map_err(|fault| damaged(&fault.to_string()))?, wire)?,
+        change: change_at(
+            address.map_err(|fault| damaged(&fault.to_string()))?,
+            wire,
+            &mut ParsedLists::default(),
+        )?,
     })
 }
 
-fn change_at(address: ResourceInstance, wire: &ChangeWire) -> Result<Change, Diags> {
+fn change_at(address: ResourceInstance, wire: &ChangeWire, lists: &mut ParsedLists) -> Result<Change, Diags> {
     Ok(Change {
         address,
         deposed: wire.deposed.map(ashlar_addr::DeposedKey),
@@ -175,11 +183,7 @@ fn change_at(address: ResourceInstance, wire: &ChangeWire) -> Result<Change, Dia
         before_identity: wire.before_identity.as_ref().map(value_in).transpose()?,
         after_identity: wire.after_identity.as_ref().map(value_in).transpose()?,
         depose_as: wire.depose_as.map(ashlar_addr::DeposedKey),
-        dependencies: wire
-            .dependencies
-            .iter()
-            .map(|text| parse(text))
-            .collect::<Result<_, _>>()?,
+        dependencies: lists.parse(&wire.dependencies)?,
         create_before_destroy: wire.create_before_destroy,
     })
 }

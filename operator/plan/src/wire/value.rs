@@ -28,7 +28,8 @@ pub(super) enum StepWire {
 pub(super) fn value_out(value: &Value) -> Result<ValueWire, Diags> {
     let ty = value.ty();
     let (plain, marks) = value.clone().unmark_deep_with_paths();
-    let ty_json = json::type_to_json(&ty).to_string().into_bytes();
+    let mut ty_json = Vec::new();
+    json::write_type(&ty, &mut ty_json);
     let data = msgpack::encode(&plain, &ty).map_err(|fault| damaged(&fault.message))?;
     let marks = marks
         .into_iter()

@@ -10,7 +10,7 @@ mod workspaces;
 
 use std::{
     fs::{self, File, OpenOptions},
-    io::Write,
+    io::{Read, Seek, Write},
     path::{Path, PathBuf},
     sync::{Arc, Mutex, PoisonError},
 };
@@ -53,8 +53,8 @@ struct Inner {
     paths: Paths,
     /// The state file, open and locked against Terraform; `None` while there is none.
     held: Option<File>,
-    /// What the state file held when this run began, until it went into the backup.
-    prior: Option<Vec<u8>>,
+    /// Whether `held` is still the file that this run began with.
+    needs_backup: bool,
     journal: Journal,
     /// Open for appending, and how much of it is good.
     log: Option<(File, u64)>,
@@ -259,7 +259,7 @@ impl Inner {
         let mut inner = Self {
             paths,
             held,
-            prior,
+            needs_backup: true,
             log: None,
             before: journal.last(),
             journal,
@@ -338,24 +338,24 @@ impl Inner {
             )
             .into());
         }
+        let digest = digest(state);
         if !self.journal.is_empty() {
             // Should we die between the two writes, the next run can tell what the state contains.
-            let mark = self.journal.saving(&digest(state), covered)?;
+            let mark = self.journal.saving(&digest, covered)?;
             self.append_lines(&mark)?;
         }
         let fault = |error: DiskError| error.diags(SAVING);
-        if let Some(prior) = self
-            .prior
-            .as_deref()
-            .filter(|prior| !prior.is_empty() && *prior != state)
-        {
-            disk::write(&self.paths.backup, prior, |_| Ok(())).map_err(fault)?;
+        if let Some(held) = self.held.as_ref().filter(|_| self.needs_backup) {
+            let prior = read_held(held, &self.paths.state)?;
+            if !prior.is_empty() && prior != state {
+                disk::write(&self.paths.backup, &prior, |_| Ok(())).map_err(fault)?;
+            }
         }
         let file = disk::write(&self.paths.state, state, lock::lock_state).map_err(fault)?;
-        self.prior = None;
+        self.needs_backup = false;
         self.held = Some(file);
         let has_records = !self.journal.is_empty();
-        self.journal.drop_covered(&digest(state), covered);
+        self.journal.drop_covered(&digest, covered);
         if has_records {
             self.rewrite_journal()?;
         }
@@ -366,7 +366,8 @@ impl Inner {
 /// Reads through the handle that holds the lock.
 fn read_held(mut file: &File, path: &Path) -> Result<Vec<u8>, Diags> {
     let mut bytes = Vec::new();
-    std::io::Read::read_to_end(&mut file, &mut bytes)
+    file.rewind()
+        .and_then(|()| file.read_to_end(&mut bytes))
         .map_err(|error| DiskError::new("read", path, error).diags(READING))?;
     Ok(bytes)
 }
