@@ -60,7 +60,7 @@ impl Run<'_> {
             };
             private = removal.plan_delete(&*provider, &live, &mut diags).await?.private;
         }
-        let null = Value::null(schema.block.ty());
+        let null = Value::null(self.engine.object_type(schema));
         let prior = unmarked(&live.value);
         let meta = self.engine.meta(&change.address.resource)?;
         let request = ApplyRequest {

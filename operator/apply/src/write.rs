@@ -107,7 +107,7 @@ impl Run<'_> {
         let creates = change.action != Action::Update;
         let provisioned = creates && instance.config.provisioners.iter().any(|one| !one.on_destroy);
         let before = if creates {
-            Value::null(instance.schema.block.ty())
+            Value::null(self.engine.object_type(instance.schema))
         } else {
             unmarked(&change.before)
         };

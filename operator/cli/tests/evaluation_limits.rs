@@ -193,12 +193,17 @@ fn expressions_have_a_memory_limit() {
 
 #[test]
 fn module_instances_are_charged_for_their_copies_of_an_argument() {
-    let root = call("m", "count = 50\nv = local.v") + "locals { v = [for i in range(1000) : i] }";
-    let project = Project::new(&root, "variable \"v\" { type = list(string) }");
-    project.fails(
+    let project = |argument: &str| {
+        let root = call("m", &format!("count = 50\nv = {argument}"));
+        let locals = "locals { v = [for i in range(1000) : i] }";
+        Project::new(&(root + locals), "variable \"v\" { type = list(list(string)) }")
+    };
+    project("[local.v, [count.index]]").fails(
         "plan --max-evaluation-mib 1",
         &["In module \"m\"", "--max-evaluation-mib"],
     );
+    // Instances with the same argument share one copy.
+    project("[local.v]").succeeds("plan --max-evaluation-mib 1");
 }
 
 #[test]

@@ -100,7 +100,7 @@ impl Shape {
         }
     }
 
-/// As [`Shape::split`], but whatever else there is is a fault.
+    /// As [`Shape::split`], but whatever else there is is a fault.
     pub fn content(&self, body: Body, open: Option<Span>, diags: &mut Diags) -> Split {
         self.content_where(body, open, true, diags)
     }

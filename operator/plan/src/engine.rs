@@ -17,10 +17,11 @@ use ashlar_eval::{block_references, decode_block};
 use ashlar_port::{Outside, Progress, Provider, Providers};
 use ashlar_syntax::Body;
 use ashlar_value::{
-    Mark, Value,
+    Mark, Type, Value,
     schema::{Block, ProviderSchema, Schema},
 };
 use async_lock::{Semaphore, SemaphoreGuard};
+use foldhash::fast::RandomState;
 
 use crate::{
     deferral::Deferrals,
@@ -63,6 +64,8 @@ pub struct Engine<'a> {
     configured: Mutex<BTreeMap<ProviderConfig, Arc<dyn Provider>>>,
     /// What modules tell providers about themselves, evaluated once.
     metas: Mutex<HashMap<(ModuleAddr, ProviderAddr), Value>>,
+    /// The object types of schemas, by the address of the schema.
+    object_types: Mutex<HashMap<usize, Type, RandomState>>,
     permits: Semaphore,
     parallelism: usize,
     /// Did a provider refuse a configuration that no value could mend?
@@ -100,6 +103,7 @@ impl<'a> Engine<'a> {
             started: Mutex::default(),
             configured: Mutex::default(),
             metas: Mutex::default(),
+            object_types: Mutex::default(),
             permits: Semaphore::new(options.parallelism.max(1)),
             parallelism: options.parallelism,
             refused: AtomicBool::new(false),
@@ -145,6 +149,13 @@ impl<'a> Engine<'a> {
         resource: &ashlar_addr::Resource,
     ) -> Result<&'a Schema, Diags> {
         resource_schema(self.schemas, provider, resource)
+    }
+
+    /// The type of a resource's objects, built once. `schema` must come from [`Engine::resource_schema`].
+    pub fn object_type(&self, schema: &Schema) -> Type {
+        let mut types = lock(&self.object_types);
+        let ty = types.entry(std::ptr::from_ref(schema).addr());
+        ty.or_insert_with(|| schema.block.ty()).clone()
     }
 
     /// A provider configured before by [`Engine::configure`].

@@ -75,6 +75,8 @@ pub fn variable<'a>(
 ) -> Result<Diags, Diags> {
     let arguments = tree.arguments(module);
     let expr = arguments.get(name).copied();
+    // The last argument and its converted value, which instances with the same argument share.
+    let mut last: Option<(Value, Value)> = None;
     in_each(&*values.instances(module), |instance| {
         let mut diags = Diags::new();
         let (Some(variable), Some(caller)) =
@@ -92,6 +94,13 @@ pub fn variable<'a>(
             }
         });
         if !diags.has_errors() {
+            let argument = given
+                .as_ref()
+                .map_or_else(Value::dynamic, |given| given.value.clone());
+            if let Some((_, value)) = last.as_ref().filter(|(last, _)| last.is_identical(&argument)) {
+                instance.set_variable(name, value.clone());
+                return diags;
+            }
             let _timer = caller
                 .scope()
                 .caps()
@@ -99,10 +108,12 @@ pub fn variable<'a>(
                 .map(ashlar_funcs::Budget::start_timer);
             let (value, faults) = variable.value(given.as_ref());
             diags.extend(faults);
-            // Type conversion copies a shared argument for each instance.
+            // Type conversion copies the argument.
             let span = expr.map_or(variable.declared, |expr| expr.span);
             diags.take(caller.charge_memory(value.own_size(), span));
-            instance.set_variable(name, variable.marked(value));
+            let value = variable.marked(value);
+            last = diags.is_empty().then(|| (argument, value.clone()));
+            instance.set_variable(name, value);
         }
         diags
     })

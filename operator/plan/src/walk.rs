@@ -144,11 +144,12 @@ impl<'a> PlanWalk<'_, 'a> {
         }
     }
 
+    /// The futures of uncommon nodes are boxed, which keeps this one small.
     async fn visit(&self, node: &Node) -> Result<Diags, Diags> {
         let (tree, values) = (self.engine.tree, &self.engine.values);
         lock(&self.engine.deferrals).pass_on(self.graph, node);
         match node {
-            Node::Provider(config) => self.engine.configure(config, true).await,
+            Node::Provider(config) => Box::pin(self.engine.configure(config, true)).await,
             Node::Call(module) => self.visit_call(module),
             Node::Variable(module, name) if module.is_root() => {
                 Err(self.refused.get(name).cloned().unwrap_or_default())
@@ -167,17 +168,19 @@ impl<'a> PlanWalk<'_, 'a> {
                 let note = |address: &ResourceInstance, check| {
                     lock(&self.found).checks.insert(address.to_string(), check);
                 };
-                self.engine.open(resource, &note).await
+                Box::pin(self.engine.open(resource, &note)).await
             }
-            Node::Resource(resource) if lists::is_list(resource) => self.list(resource).await,
-            Node::Release(resource) => self.engine.release(resource).await,
+            Node::Resource(resource) if lists::is_list(resource) => Box::pin(self.list(resource)).await,
+            Node::Release(resource) => Box::pin(self.engine.release(resource)).await,
             Node::Resource(resource) => self.visit_resource(resource).await,
             Node::Orphan(resource) => self.remove_others(resource, Wanted::Nothing).await,
             Node::Output(module, name) => outputs::visit(self, module, name),
             Node::Close(_) => Ok(Diags::new()),
             Node::Action(action) => actions::evaluate(self.engine, action),
-            Node::Trigger(resource, block, at) => actions::trigger(self, resource, *block, *at).await,
-            Node::Request(action) => actions::request(self, action).await,
+            Node::Trigger(resource, block, at) => {
+                Box::pin(actions::trigger(self, resource, *block, *at)).await
+            }
+            Node::Request(action) => Box::pin(actions::request(self, action)).await,
             // Nothing is asserted of what is only looked up.
             Node::Check(..) if self.state_alone => Ok(Diags::new()),
             Node::Check(module, name) => parts::in_each(&values.known_instances(module), |instance| {
@@ -193,7 +196,7 @@ impl<'a> PlanWalk<'_, 'a> {
     /// Visits a resource in all instances of its module, and what state holds of it in others.
     async fn visit_resource(&self, resource: &ConfigResource) -> Result<Diags, Diags> {
         let Some(config) = self.engine.tree.resource(resource) else {
-            return self.visit_made_up(resource).await;
+            return Box::pin(self.visit_made_up(resource)).await;
         };
         let values = &self.engine.values;
         let stored = self.in_state.get(resource).map_or(&[][..], Vec::as_slice);
@@ -256,7 +259,7 @@ impl<'a> PlanWalk<'_, 'a> {
             .expanded
             .insert(address.clone(), expansion.clone());
         if let Expansion::Unknown = expansion {
-            return self.visit_placeholder(module, address, config).await;
+            return Box::pin(self.visit_placeholder(module, address, config)).await;
         }
         let targets = imports.known.range(address.instance(InstanceKey::None)..);
         let targets = targets.map(|(target, _)| target);

@@ -54,6 +54,7 @@ async fn perform(args: &ApplyArgs, destroy: bool, printer: &Printer) -> anyhow::
                 destroy,
                 generate: None,
                 more: Files::new(),
+                last_begun: recovered.begun.as_deref(),
                 is_stored: true,
             };
             // Only settling uncertain changes needs the state again.
@@ -82,8 +83,7 @@ async fn perform(args: &ApplyArgs, destroy: bool, printer: &Printer) -> anyhow::
         }
     }
     // A plan that has nothing to do is applied as well, and nobody is asked: what it found out is stored.
-    let digest = (wants_apply || is_doubtful)
-        .then(|| session.identity.digest(&ready.plan, recovered.begun.as_deref()));
+    let digest = (wants_apply || is_doubtful).then(|| session.digest(&ready, &recovered));
     if let Some(digest) = &digest {
         printer.result(&format!("\nDigest: {digest}\n"));
         if args.plan.is_none() {

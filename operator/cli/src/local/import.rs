@@ -85,6 +85,7 @@ pub(crate) async fn run(args: &ImportArgs, printer: &Printer) -> anyhow::Result<
         destroy: false,
         generate: None,
         more,
+        last_begun: recovered.begun.as_deref(),
         is_stored: false,
     };
     let made = session.make_plan(recovered.state.clone(), asked).await?;

@@ -27,6 +27,7 @@ pub(crate) async fn run(args: &PlanArgs, printer: &Printer) -> anyhow::Result<Ex
                 destroy: args.destroy,
                 generate: args.generate_config_out.as_deref(),
                 more: Files::new(),
+                last_begun: recovered.begun.as_deref(),
                 is_stored: args.out.is_some(),
             },
         )
@@ -68,14 +69,16 @@ pub(crate) async fn run(args: &PlanArgs, printer: &Printer) -> anyhow::Result<Ex
         printer.note(UNSETTLED);
     }
     if wants_apply || settles {
-        let digest = session.identity.digest(&ready.plan, recovered.begun.as_deref());
+        let digest = session.digest(&ready, &recovered);
         printer.result(&format!(
             "\nDigest: {digest}\nApply exactly this plan with `ashlar {} {dir}--approve {digest}` and the same options.\n",
             if args.destroy { "destroy" } else { "apply" },
         ));
-        if wants_apply && args.detailed_exitcode {
-            return Ok(ExitCode::from(2));
-        }
     }
-    Ok(ExitCode::SUCCESS)
+    // The process is about to end, and freeing a large plan takes time.
+    std::mem::forget(ready);
+    Ok(match wants_apply && args.detailed_exitcode {
+        true => ExitCode::from(2),
+        false => ExitCode::SUCCESS,
+    })
 }

@@ -18,6 +18,9 @@ const PATIENCE: u64 = 10;
 /// A longer id is cut in the middle where it is told again and again.
 const LONGEST: usize = 80;
 
+/// How long lines about refreshes wait, so that many are written together.
+const BATCH_PERIOD: Duration = Duration::from_millis(50);
+
 /// What tells of a run as the printer's readers want it. Called where there is a runtime.
 pub(crate) fn teller(printer: &Printer) -> Box<dyn Progress> {
     if printer.is_for_programs() {
@@ -92,6 +95,27 @@ struct Lines {
     /// What goes on, by what it is called, and what is done. One line at a time.
     running: Arc<Mutex<BTreeMap<String, Running>>>,
     ticker: JoinHandle<()>,
+    batch: Arc<Batch>,
+}
+
+/// Lines that are not written yet.
+#[derive(Default)]
+struct Batch(Mutex<Vec<String>>);
+
+impl Batch {
+    /// Returns whether this is the first line of the batch.
+    fn add(&self, line: String) -> bool {
+        let mut lines = self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        lines.push(line);
+        lines.len() == 1
+    }
+
+    fn write(&self, printer: &Printer) {
+        let mut lines = self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        if !lines.is_empty() {
+            printer.note(&std::mem::take(&mut *lines).join("\n"));
+        }
+    }
 }
 
 struct Running {
@@ -107,18 +131,31 @@ impl Lines {
             printer: *printer,
             running: running.clone(),
             ticker: tokio::spawn(remind(*printer, running)),
+            batch: Arc::default(),
         }
     }
 
     fn note(&self, line: &str, change: impl FnOnce(&mut BTreeMap<String, Running>)) {
         let mut running = self.running.lock().unwrap_or_else(PoisonError::into_inner);
         change(&mut running);
+        self.batch.write(&self.printer);
         self.printer.note(line);
+    }
+
+    fn note_soon(&self, line: String) {
+        if self.batch.add(line) {
+            let (batch, printer) = (self.batch.clone(), self.printer);
+            tokio::spawn(async move {
+                tokio::time::sleep(BATCH_PERIOD).await;
+                batch.write(&printer);
+            });
+        }
     }
 }
 
 impl Drop for Lines {
     fn drop(&mut self) {
+        self.batch.write(&self.printer);
         self.ticker.abort();
     }
 }
@@ -156,13 +193,13 @@ impl Progress for Lines {
         let mut ended = None;
         let line = match event {
             Event::Started { task, known_by } => {
-                let what = task.to_string();
                 let doing = doing(task.activity);
-                let by = suffix(known_by.as_ref());
-                if !is_told_once(task.activity) {
-                    begun = Some((what.clone(), doing.to_lowercase(), known_by));
+                let line = format!("{task}: {doing}...{}", suffix(known_by.as_ref()));
+                if is_told_once(task.activity) {
+                    return self.note_soon(line);
                 }
-                Some(format!("{what}: {doing}...{by}"))
+                begun = Some((task.to_string(), doing.to_lowercase(), known_by));
+                Some(line)
             }
             Event::Completed { task, .. } if is_told_once(task.activity) => None,
             Event::Completed {

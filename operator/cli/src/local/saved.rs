@@ -182,6 +182,7 @@ pub(crate) fn open(
     Ok(Ready {
         plan,
         bytes: stored.to_vec(),
+        digest: None,
         inputs,
         sources,
     })

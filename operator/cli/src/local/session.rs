@@ -15,7 +15,7 @@ use ashlar_diag::{Diag, Diags, Sources};
 use ashlar_plan::{Mode, Options, Plan, Schemas, Selection, generated_file, text};
 use ashlar_provider::{Fence, Launcher, REATTACH, Redactor, SchemaCache, Sidecar};
 use ashlar_provisioner::{LocalPrograms, Rules};
-use ashlar_runner::{Modules, PlanOutcome, PlanRequest, Settings, plan, plan_unsaved};
+use ashlar_runner::{Modules, PlanOutcome, PlanRequest, Settings, THREAD_STACK, plan, plan_unsaved};
 use ashlar_sources::Reach;
 use ashlar_state::State;
 use ashlar_store::{
@@ -59,6 +59,8 @@ pub(crate) struct Session<'a> {
 pub(crate) struct Ready {
     pub(crate) plan: Plan,
     pub(crate) bytes: Vec<u8>,
+    /// The digest, if it has been computed. See [`Session::digest`].
+    pub(crate) digest: Option<String>,
     /// The values of variables that it was made with, for those that are not kept with it, and their texts.
     pub(crate) inputs: BTreeMap<Arc<str>, Input>,
     pub(crate) sources: Sources,
@@ -82,6 +84,8 @@ pub(crate) struct Asked<'a> {
     pub(crate) generate: Option<&'a Path>,
     /// What these files add to the root module.
     pub(crate) more: Files,
+    /// The digest of the last plan whose apply began.
+    pub(crate) last_begun: Option<&'a str>,
     /// Whether the plan will be saved or applied.
     pub(crate) is_stored: bool,
 }
@@ -156,6 +160,7 @@ impl<'a> Session<'a> {
             destroy,
             generate,
             more,
+            last_begun,
             is_stored,
         } = asked;
         let dialect = basics.language.dialect;
@@ -246,10 +251,18 @@ impl<'a> Session<'a> {
         if let Some((file, text)) = generate.zip(made_up) {
             std::fs::write(file, text).with_context(|| format!("Failed to write {}", file.display()))?;
         }
-        let text = plan.as_ref().map_or_else(String::new, |(plan, _)| {
-            plan_text(plan, &self.dir, &schemas, self.printer.style())
+        let (text, digest) = plan.as_ref().map_or_else(Default::default, |(plan, _)| {
+            let identity = &self.identity;
+            std::thread::scope(|scope| {
+                let hash = || plan.wants_apply().then(|| identity.digest(plan, last_begun));
+                let thread = std::thread::Builder::new().stack_size(THREAD_STACK);
+                let hashing = thread.spawn_scoped(scope, hash);
+                let text = plan_text(plan, &self.dir, &schemas, self.printer.style());
+                (text, hashing.ok().and_then(|thread| thread.join().ok()?))
+            })
         });
         let ready = plan.map(|(plan, bytes)| Ready {
+            digest,
             plan,
             bytes,
             inputs: again.0,
@@ -261,6 +274,12 @@ impl<'a> Session<'a> {
             diags,
             sources,
         })
+    }
+
+    /// The digest that approves a plan.
+    pub(crate) fn digest(&self, ready: &Ready, recovered: &Recovered) -> String {
+        let compute = || self.identity.digest(&ready.plan, recovered.begun.as_deref());
+        ready.digest.clone().unwrap_or_else(compute)
     }
 
     /// Prints diagnostics and gives the error that says so.

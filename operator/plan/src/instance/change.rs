@@ -71,7 +71,7 @@ impl Instance<'_, '_> {
         settled: Settled,
     ) -> Result<PlannedInstance, Diags> {
         let (original, mut diags) = self.validated_config(provider).await?;
-        let null = Value::null(self.schema.block.ty());
+        let null = Value::null(self.engine.object_type(self.schema));
         let before = prior.map_or(&null, |prior| &prior.value).clone();
         // A tainted object cannot be updated, so the provider plans as if it did not exist.
         let updatable = prior.filter(|prior| prior.status != Status::Tainted);

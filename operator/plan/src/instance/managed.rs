@@ -91,9 +91,9 @@ impl Instance<'_, '_> {
         if let Some(of) = importing {
             previous = found;
             if previous.is_none()
-                && let Some(imported) = self.take_in(provider, of, &mut diags).await?
+                && let Some(imported) = Box::pin(self.take_in(provider, of, &mut diags)).await?
             {
-                match self.read_imported(provider, &imported).await {
+                match Box::pin(self.read_imported(provider, &imported)).await {
                     Ok((live, remarks)) => {
                         diags.extend(remarks);
                         previous = Some(live.ok_or_else(|| self.not_there())?);
@@ -125,14 +125,17 @@ impl Instance<'_, '_> {
             gone = live.value.is_null().then(|| live.clone());
             refreshed = live.present();
         }
+        let mut has_same_dependencies = false;
         if let Some(live) = &mut refreshed {
+            has_same_dependencies = live.dependencies == self.dependencies;
             // As in Terraform, of what is imported and stays as it is nothing more is recorded than what was read.
             if !fresh {
                 live.create_before_destroy = self.create_before_destroy;
             }
             live.skip_destroy = self.config.lifecycle.keeps_objects();
-            if options.refresh && !fresh {
-                live.dependencies = merged(&live.dependencies, &self.dependencies);
+            if options.refresh && !fresh && !has_same_dependencies && !self.dependencies.is_empty() {
+                let both = live.dependencies.iter().chain(&*self.dependencies);
+                live.dependencies = sorted_dependencies(both.cloned().collect());
             }
         }
         if options.mode == Mode::RefreshOnly {
@@ -231,7 +234,7 @@ impl Instance<'_, '_> {
             && let Some(live) = &mut refreshed
         {
             // Apply will not touch it, so what the configuration says of its dependencies is recorded now.
-            if live.dependencies != self.dependencies {
+            if !has_same_dependencies && live.dependencies != self.dependencies {
                 live.dependencies = self.dependencies.clone();
                 live.create_before_destroy = self.create_before_destroy;
             }
@@ -288,14 +291,4 @@ impl Instance<'_, '_> {
             CheckStatus::Pass
         })
     }
-}
-
-fn merged(
-    a: &std::sync::Arc<[ashlar_addr::ConfigResource]>,
-    b: &std::sync::Arc<[ashlar_addr::ConfigResource]>,
-) -> std::sync::Arc<[ashlar_addr::ConfigResource]> {
-    if a == b || b.is_empty() {
-        return a.clone();
-    }
-    sorted_dependencies(a.iter().chain(b.iter()).cloned().collect())
 }

@@ -102,7 +102,7 @@ impl Removal<'_, '_> {
         object: &Live,
         diags: &mut Diags,
     ) -> Result<Change, Diags> {
-        let null = Value::null(self.schema.block.ty());
+        let null = Value::null(self.engine.object_type(self.schema));
         let mut private = object.private.clone();
         let mut after_identity = None;
         let offers = self.engine.schemas.get(&self.provider.provider);
@@ -171,7 +171,7 @@ impl Removal<'_, '_> {
             action,
             reason: self.reason,
             before: object.value.clone(),
-            after: Value::null(self.schema.block.ty()),
+            after: Value::null(self.engine.object_type(self.schema)),
             replace_paths: Vec::new(),
             private: Arc::clone(&object.private),
             before_identity: object.identity.clone(),

@@ -70,7 +70,7 @@ pub async fn read_stored(
         let json = match (version.cmp(&current), document) {
             (Ordering::Less, _) => Cow::Borrowed(json),
             (Ordering::Equal, _) if is_flat => Cow::Borrowed(json),
-            (Ordering::Equal, Document::Attributes) => declared_only(json, &schema.block.ty()),
+            (Ordering::Equal, Document::Attributes) => declared_only(json, &engine.object_type(schema)),
             // Providers reject a request to upgrade an identity that is already current.
             (Ordering::Equal, Document::Identity(schema)) => {
                 live.identity = decode_identity(object, schema)?;

@@ -5,6 +5,7 @@ use std::sync::Arc;
 use ashlar_addr::{AbsResource, ConfigResource, InstanceKey, ResourceInstance};
 use ashlar_config::{ResourceConfig, self_references};
 use ashlar_diag::Diags;
+use ashlar_state::Object;
 use ashlar_value::Value;
 
 use super::PlanWalk;
@@ -62,10 +63,9 @@ impl<'a> PlanWalk<'_, 'a> {
         key: &InstanceKey,
     ) -> Result<(Value, Diags), Diags> {
         let address = resource.instance(key.clone());
-        let declared = resource.config();
         let instance = self.instance(module, address.clone(), config, expansion)?;
         if resource.resource.mode == ashlar_addr::Mode::Data {
-            return self.visit_data(&declared, &instance).await;
+            return Box::pin(self.visit_data(&resource.config(), &instance)).await;
         }
         let triggered = triggers::is_triggered(self, &instance);
         let absent = self.options.mode == Mode::RefreshOnly && {
@@ -167,18 +167,26 @@ impl<'a> PlanWalk<'_, 'a> {
         let after = refreshed
             .map(|live| to_object(live, instance.schema))
             .transpose()?;
-        // The states before and after the refresh share an object that did not change.
-        let stored = self.state.current(&instance.address);
-        let after = if stored == after.as_ref() {
-            stored.cloned()
-        } else {
-            after
-        };
         let mut found = lock(&self.found);
-        found
-            .refreshed
-            .set(&instance.address, None, &instance.provider, after);
+        // Both states keep sharing an object that the refresh did not change.
+        if !self.is_stored(instance, after.as_deref()) {
+            found
+                .refreshed
+                .set(&instance.address, None, &instance.provider, after);
+        }
         found.note_drift(&instance.address, &instance.provider, previous, refreshed);
         Ok(())
+    }
+
+    /// Whether the state already has this object for the instance, with the instance's provider configuration.
+    fn is_stored(&self, instance: &Instance<'_, '_>, object: Option<&Object>) -> bool {
+        let ResourceInstance { resource, key } = &instance.address;
+        self.state.resources.get(resource).is_some_and(|stored| {
+            let current = stored
+                .instances
+                .get(key)
+                .and_then(|stored| stored.current.as_deref());
+            current.is_some() && current == object && stored.provider_of(key) == instance.provider
+        })
     }
 }
