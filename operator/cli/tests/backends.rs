@@ -182,3 +182,27 @@ fn the_rest_of_a_block_is_not_taken_without_a_word() {
         );
     }
 }
+
+#[test]
+fn a_backend_in_a_tofu_file_counts_if_other_files_need_that_dialect() {
+    let folder = tempfile::tempdir().unwrap();
+    let at = folder.path();
+    fs::write(at.join("backend.tofu"), local("path = \"one.json\"")).unwrap();
+    let text = "resource \"terraform_data\" \"b\" {\n  lifecycle {\n    enabled = true\n  }\n}\n";
+    fs::write(at.join("main.tf"), text).unwrap();
+    done(at, &["apply", "--auto-approve", "--dialect", "opentofu"]);
+    assert!(at.join("one.json").exists());
+}
+
+#[test]
+fn an_error_in_any_file_stops_a_plan_and_a_saved_plan() {
+    let folder = tempfile::tempdir().unwrap();
+    let at = folder.path();
+    fs::write(at.join("main.tf"), RESOURCE).unwrap();
+    done(at, &["plan", "--out", "saved"]);
+    fs::write(at.join("broken.tf"), "resource \"x\" {\n").unwrap();
+    for command in [&["plan"][..], &["apply", "saved"]] {
+        assert!(refused(at, command).contains("Unclosed configuration block"));
+    }
+    assert!(!at.join("terraform.tfstate").exists());
+}

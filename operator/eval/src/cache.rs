@@ -31,11 +31,11 @@ const MAX_RESULTS: usize = 8;
 pub struct ExprCache(Mutex<BTreeMap<Key, Entry>>);
 
 /// The address and the source range of an expression. The range guards against the reuse of an address.
-type Key = (usize, Span, Product);
+type Key = (usize, Span, ResultKind);
 
 /// What is cached for an expression.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-pub(crate) enum Product {
+pub(crate) enum ResultKind {
     Value,
     /// A null of the common type of a conditional's branches.
     CommonType,
@@ -107,8 +107,8 @@ impl ExprCache {
     }
 }
 
-fn key(expr: &Expr, product: Product) -> Key {
-    (std::ptr::from_ref(expr) as usize, expr.span, product)
+fn key(expr: &Expr, kind: ResultKind) -> Key {
+    (std::ptr::from_ref(expr) as usize, expr.span, kind)
 }
 
 impl Eval<'_> {
@@ -140,16 +140,16 @@ impl Eval<'_> {
     }
 
     /// Returns the stored result for the current inputs.
-    pub(crate) fn recall(&self, cache: &ExprCache, expr: &Expr, frame: &Frame<'_>) -> Option<Value> {
+    pub(crate) fn cached_result(&self, cache: &ExprCache, expr: &Expr, frame: &Frame<'_>) -> Option<Value> {
         let entries = cache.entries();
-        let Entry::Results(results) = entries.get(&key(expr, Product::Value))? else {
+        let Entry::Results(results) = entries.get(&key(expr, ResultKind::Value))? else {
             return None;
         };
         results.get(|| self.inputs(expr, frame))
     }
 
     /// Records an evaluation that had no diagnostics and took the given amount of `work`.
-    pub(crate) fn remember(
+    pub(crate) fn cache_result(
         &self,
         cache: &ExprCache,
         expr: &Expr,
@@ -161,7 +161,7 @@ impl Eval<'_> {
             return;
         }
         let mut entries = cache.entries();
-        let entry = entries.entry(key(expr, Product::Value)).or_insert_with(|| {
+        let entry = entries.entry(key(expr, ResultKind::Value)).or_insert_with(|| {
             if self.is_pure(expr) && !uses_splat_element(expr) {
                 Entry::Results(Results::default())
             } else {
@@ -178,7 +178,7 @@ impl Eval<'_> {
         &self,
         expr: &Expr,
         frame: &Frame<'_>,
-        product: Product,
+        kind: ResultKind,
         operands: [&Value; 2],
         compute: impl FnOnce() -> Result<Value, E>,
     ) -> Result<Value, E> {
@@ -187,7 +187,7 @@ impl Eval<'_> {
             return compute();
         };
         let inputs = || Inputs(operands.iter().copied().cloned().map(Some).collect());
-        let key = key(expr, product);
+        let key = key(expr, kind);
         if let Some(Entry::Results(results)) = cache.entries().get(&key)
             && let Some(result) = results.get(inputs)
         {

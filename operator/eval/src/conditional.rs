@@ -10,7 +10,7 @@ use ashlar_syntax::Expr;
 use ashlar_value::{Bound, Marks, Refinement, Type, Value, describe, ops, unify};
 
 use crate::{
-    cache::Product,
+    cache::ResultKind,
     evaluate::{Eval, Frame},
     operators::Operand,
     type_difference,
@@ -60,7 +60,7 @@ impl<'a> Branches<'a> {
     ) -> Result<Self, Diag> {
         let values = [&if_true.value, &if_false.value];
         let typed_null = || common_type(values).map(Value::null).ok_or(());
-        if let Ok(null) = eval.reuse(expr, frame, Product::CommonType, values, typed_null) {
+        if let Ok(null) = eval.reuse(expr, frame, ResultKind::CommonType, values, typed_null) {
             return Ok(Self {
                 expr,
                 frame,
@@ -120,7 +120,13 @@ impl<'a> Branches<'a> {
                 })
         };
         let operands = [&branch.value, &other.value];
-        match eval.reuse(self.expr, self.frame, Product::Branch(is_true), operands, convert) {
+        match eval.reuse(
+            self.expr,
+            self.frame,
+            ResultKind::Branch(is_true),
+            operands,
+            convert,
+        ) {
             Ok(value) => (value.with_marks(marks), None),
             Err(error) => {
                 let detail = format!(

@@ -447,7 +447,7 @@ impl<'a> Eval<'a> {
         let Some(cache) = self.cache_for(expr, frame) else {
             return self.compute(expr, frame, diags);
         };
-        if let Some(value) = self.recall(cache, expr, frame) {
+        if let Some(value) = self.cached_result(cache, expr, frame) {
             return match self.take_step(expr.span, diags) {
                 true => self.checked(value, expr, diags),
                 false => Value::dynamic(),
@@ -456,7 +456,7 @@ impl<'a> Eval<'a> {
         let (work_before, reported) = (self.total_work.get(), diags.len());
         let value = self.compute(expr, frame, diags);
         if diags.len() == reported {
-            self.remember(cache, expr, frame, &value, self.total_work.get() - work_before);
+            self.cache_result(cache, expr, frame, &value, self.total_work.get() - work_before);
         }
         value
     }

@@ -48,7 +48,7 @@ pub(crate) struct Kept {
 }
 
 /// The digests of a package's files, by their paths in the package.
-type FileDigests = Vec<(PathBuf, digests::Known)>;
+type FileDigests = Vec<(PathBuf, digests::CachedDigest)>;
 
 impl Kept {
     /// Adds the digests that were computed during unpacking, so that the files are not read again.
@@ -176,7 +176,7 @@ impl Cache {
         let root = files.canonicalize().map_err(unwritable)?;
         let mut file_digests = Vec::new();
         let digest = |path: &Path| {
-            let known = digests::Known::of(path)?;
+            let known = digests::CachedDigest::of(path)?;
             let file = path.strip_prefix(&root).map_err(io::Error::other)?;
             file_digests.push((file.to_owned(), known.clone()));
             Ok(known.digest)

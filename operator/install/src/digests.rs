@@ -24,19 +24,19 @@ const WORTH_A_NOTE: u64 = if cfg!(test) { 1 } else { 1 << 20 };
 /// Digests known already.
 #[derive(Default)]
 pub struct Digests {
-    known: Mutex<HashMap<PathBuf, Known>>,
+    known: Mutex<HashMap<PathBuf, CachedDigest>>,
     /// Holds a note for each file whose digest was taken.
     folder: Option<PathBuf>,
 }
 
 /// The digest of a file, with the metadata that the file had before it was read.
 #[derive(Clone, Debug)]
-pub(crate) struct Known {
+pub(crate) struct CachedDigest {
     mark: String,
     pub(crate) digest: String,
 }
 
-impl Known {
+impl CachedDigest {
     /// Reads the whole file.
     pub(crate) fn of(path: &Path) -> io::Result<Self> {
         Ok(Self {
@@ -64,20 +64,20 @@ impl Digests {
             return Ok(known.digest.clone());
         }
         if let Some(digest) = self.note_of(&path).and_then(|note| read(&note, &path, &mark)) {
-            let known = Known {
+            let known = CachedDigest {
                 mark,
                 digest: digest.clone(),
             };
             self.known().insert(path, known);
             return Ok(digest);
         }
-        let known = Known::of(&path)?;
+        let known = CachedDigest::of(&path)?;
         self.insert(&path, &known);
         Ok(known.digest)
     }
 
     /// Caches a digest for `path`. It is used only while the file there has the recorded metadata.
-    pub(crate) fn insert(&self, path: &Path, known: &Known) {
+    pub(crate) fn insert(&self, path: &Path, known: &CachedDigest) {
         let Ok(path) = path.canonicalize() else { return };
         if let Some(note) = self.note_of(&path)
             && let Err(error) = write(&note, &path, &known.mark, &known.digest)
@@ -93,7 +93,7 @@ impl Digests {
         (fs::metadata(path).ok()?.len() >= WORTH_A_NOTE).then(|| folder.join(name(path)))
     }
 
-    fn known(&self) -> MutexGuard<'_, HashMap<PathBuf, Known>> {
+    fn known(&self) -> MutexGuard<'_, HashMap<PathBuf, CachedDigest>> {
         self.known.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }
@@ -162,9 +162,9 @@ mod tests {
         fs::write(path("draft/binary"), "one").unwrap();
         fs::write(path("other"), "two").unwrap();
         // A wrong digest shows that the file is not read again.
-        let known = Known {
+        let known = CachedDigest {
             digest: "cached".to_owned(),
-            ..Known::of(&path("draft/binary")).unwrap()
+            ..CachedDigest::of(&path("draft/binary")).unwrap()
         };
         fs::rename(path("draft"), path("package")).unwrap();
         std::os::unix::fs::symlink(path("package"), path("link")).unwrap();

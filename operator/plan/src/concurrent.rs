@@ -1,4 +1,4 @@
-//! Runs many futures with bounded memory. Only a few of them can call a provider at once, and each takes kilobytes.
+//! Runs many futures with bounded memory. Only a few of them can call a provider concurrently, and each takes kilobytes.
 
 use futures::{
     FutureExt, StreamExt,

@@ -64,7 +64,7 @@ pub struct Engine<'a> {
     configured: Mutex<BTreeMap<ProviderConfig, Arc<dyn Provider>>>,
     /// What modules tell providers about themselves, evaluated once.
     metas: Mutex<HashMap<(ModuleAddr, ProviderAddr), Value>>,
-    /// The object types of schemas, by the address of the schema.
+    /// The object types of `schemas` that are in use, by the address of the schema.
     object_types: Mutex<HashMap<usize, Type, RandomState>>,
     permits: Semaphore,
     parallelism: usize,
@@ -137,7 +137,7 @@ impl<'a> Engine<'a> {
         self.permits.acquire().await
     }
 
-    /// How many nodes, instances or steps to start at once. This keeps every permit in use without a future for each.
+    /// How many nodes, instances or steps to run concurrently. This keeps every permit in use without a future for each.
     pub fn max_started(&self) -> usize {
         self.parallelism.saturating_mul(4).max(64)
     }
@@ -148,14 +148,20 @@ impl<'a> Engine<'a> {
         provider: &ProviderAddr,
         resource: &ashlar_addr::Resource,
     ) -> Result<&'a Schema, Diags> {
-        resource_schema(self.schemas, provider, resource)
+        let schema = resource_schema(self.schemas, provider, resource)?;
+        let mut types = lock(&self.object_types);
+        types
+            .entry(std::ptr::from_ref(schema).addr())
+            .or_insert_with(|| schema.block.ty());
+        Ok(schema)
     }
 
-    /// The type of a resource's objects, built once. `schema` must come from [`Engine::resource_schema`].
+    /// The type of a resource's objects. It is built only once if `schema` is from [`Engine::resource_schema`].
     pub fn object_type(&self, schema: &Schema) -> Type {
-        let mut types = lock(&self.object_types);
-        let ty = types.entry(std::ptr::from_ref(schema).addr());
-        ty.or_insert_with(|| schema.block.ty()).clone()
+        let known = lock(&self.object_types)
+            .get(&std::ptr::from_ref(schema).addr())
+            .cloned();
+        known.unwrap_or_else(|| schema.block.ty())
     }
 
     /// A provider configured before by [`Engine::configure`].

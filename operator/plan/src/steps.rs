@@ -385,7 +385,8 @@ fn link_configuration(
                 _ => None,
             };
             let targets: Vec<usize> = instances.unwrap_or_else(|| Vec::from_iter(steps[dependency]));
-            link_changes(draft, joins, &changes, &targets);
+            let is_in_module = node.module().is_some_and(|module| !module.is_root());
+            link_changes(draft, is_in_module.then_some(&mut *joins), &changes, &targets);
             if needs_provider || !matches!(graph.get(dependency), Some(Node::Provider(_))) {
                 targets.iter().for_each(|target| draft.link(step, *target));
             }
@@ -400,14 +401,20 @@ fn changes_before(draft: &Graph<Op>, settle: usize) -> Vec<usize> {
     draft.dependency_indexes(settle).filter(is_change).collect()
 }
 
-/// Makes the steps of a resource's instances wait for all `targets`.
-fn link_changes(draft: &mut Graph<Op>, joins: &mut Joins, changes: &[usize], targets: &[usize]) {
+/// Makes the steps of a resource's instances wait for all `targets`, through a join if they are many and `joins` is given.
+fn link_changes(draft: &mut Graph<Op>, joins: Option<&mut Joins>, changes: &[usize], targets: &[usize]) {
     let mut direct = changes;
-    if changes.len().min(targets.len()) > 1 && changes.len() * targets.len() > MANY_EDGES {
+    if let Some(joins) = joins
+        && changes.len().min(targets.len()) > 1
+        && changes.len() * targets.len() > MANY_EDGES
+    {
         joins.join(draft, changes, targets);
         // The digest covers the objects that a write or read waits for, but not through a join.
-        let acts = |step: &&usize| !matches!(draft.get(**step), Some(Op::Assert(_)));
-        direct = changes.iter().find(acts).map_or(&[], std::slice::from_ref);
+        let is_write_or_read = |step: &&usize| !matches!(draft.get(**step), Some(Op::Assert(_)));
+        direct = changes
+            .iter()
+            .find(is_write_or_read)
+            .map_or(&[], std::slice::from_ref);
     }
     for change in direct {
         targets.iter().for_each(|target| draft.link(*change, *target));

@@ -141,15 +141,13 @@ pub fn encode(plan: &Plan, terraform_version: &str) -> Result<Vec<u8>, Diags> {
     write(plan, terraform_version).map_err(unwritable)
 }
 
-/// Reports the values that [`encode`] would reject, without encoding the whole plan: outputs that a state cannot
-/// contain, and values that nest too deeply.
+/// Reports outputs that a state cannot contain, and changes, outputs and variables that nest too deeply, as [`encode`]
+/// does. It encodes the whole plan only if a value is deep.
 pub fn check(plan: &Plan, terraform_version: &str) -> Result<(), Diags> {
     /// Well within the nesting limits of all formats.
     const SHALLOW: u32 = 16;
-    let objects = plan
-        .changes
-        .iter()
-        .flat_map(|change| [&change.before, &change.after]);
+    let changes = plan.changes.iter().chain(&plan.drift);
+    let objects = changes.flat_map(|change| [&change.before, &change.after]);
     let outputs = plan.outputs.values().map(|output| &output.after);
     let mut values = objects.chain(outputs).chain(plan.variables.values());
     if values.any(|value| value.depth() > SHALLOW) {

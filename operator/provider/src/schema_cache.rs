@@ -267,7 +267,7 @@ fn is_unchanged(binary: &Binary, id: &BinaryId, digest: &FileDigest) -> io::Resu
     Ok(binary.digest.as_deref() == Some(&*digest) && BinaryId::of(&binary.path)?.is_file_of(id))
 }
 
-/// Makes room for a schema and writes it atomically.
+/// Evicts old schemas and writes the new one atomically.
 fn keep(folder: &Path, file: &Path, packed: &[u8]) -> io::Result<()> {
     fs::create_dir_all(folder)?;
     make_room(folder, packed.len() as u64)?;

@@ -140,8 +140,8 @@ pub(crate) async fn checked(tree: &Tree, schemas: &Schemas, caps: &dyn Caps, plu
     told
 }
 
-/// The number of validation requests in progress at once.
-const MAX_QUESTIONS: usize = 256;
+/// The number of validation requests in progress at a time.
+const MAX_CONCURRENT_VALIDATIONS: usize = 256;
 
 /// Asks providers, each one started once.
 struct Asker<'a> {
@@ -153,7 +153,7 @@ struct Asker<'a> {
 impl Asker<'_> {
     async fn ask_all(&self, questions: &[Question<'_>]) -> Vec<Diags> {
         let mut answers = Vec::with_capacity(questions.len());
-        for batch in questions.chunks(MAX_QUESTIONS) {
+        for batch in questions.chunks(MAX_CONCURRENT_VALIDATIONS) {
             answers.extend(join_all(batch.iter().map(|question| self.ask(question))).await);
         }
         answers

@@ -26,7 +26,7 @@ pub(crate) struct Writer {
     pub(crate) out: Vec<u8>,
     is_indented: bool,
     depth: usize,
-    /// A line break is owed after an opening bracket, unless the closing one follows at once.
+    /// A line break is pending after an opening bracket, unless the closing one follows immediately.
     opened: bool,
     in_string: bool,
     after_backslash: bool,

@@ -254,7 +254,9 @@ fn read_instance<'a>(
         None => Arc::default(),
         Some(Ok(dependencies)) => dependencies,
         Some(Err(BadList::NotStrings)) => {
-            let detail = format!("The \"dependencies\" field of {name} must be a list of strings.");
+            let detail = format!(
+                "The \"dependencies\" field of {name} must be a list of strings. Correct the file or restore it from a backup."
+            );
             return Err(Diag::error(INVALID, detail).about(&name).into());
         }
         Some(Err(BadList::InvalidAddress)) => {

@@ -8,7 +8,7 @@ use crate::{Data, Entries, Items, Value};
 const SMALL: u64 = 1024;
 
 impl Value {
-    /// Whether no operation can tell the values apart. Except for very small ones, collections are identical only if
+    /// Whether no operation can distinguish the values. Except for very small ones, collections are identical only if
     /// one is a clone of the other.
     pub fn is_identical(&self, other: &Self) -> bool {
         self.marks() == other.marks()

@@ -13,7 +13,9 @@ use ashlar_store::{Recovered, file::FileStore};
 use tokio::signal::unix::{SignalKind, signal};
 
 use super::{
-    asking, gate, messages,
+    asking,
+    backend::Scope,
+    gate, messages,
     progress::teller,
     saved,
     session::{Asked, Session, masked},
@@ -39,7 +41,11 @@ pub(crate) async fn destroy(args: &ApplyArgs, printer: &Printer) -> anyhow::Resu
 }
 
 async fn perform(args: &ApplyArgs, destroy: bool, printer: &Printer) -> anyhow::Result<ExitCode> {
-    let session = Session::open(&args.basics.place, printer)?;
+    let scope = match args.plan {
+        Some(_) => Scope::AllFiles,
+        None => Scope::BackendFiles,
+    };
+    let session = Session::open(&args.basics.place, scope, printer)?;
     let operation = if destroy {
         "OperationTypeDestroy"
     } else {

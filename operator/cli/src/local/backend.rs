@@ -87,6 +87,10 @@ fn said(dir: &Path, scope: Scope) -> anyhow::Result<Said> {
         (Said::Local(one), Said::Local(other)) => one == other,
         (Said::Nothing | Said::Local(_) | Said::Elsewhere(..), _) => false,
     };
+    if !is_same && scope == Scope::BackendFiles {
+        // An error in another file may show which dialect the configuration is in.
+        return said(dir, Scope::AllFiles);
+    }
     if !is_same {
         bail!(
             "The .tofu and .tf files configure different backends. Declare a single backend block in a .tf \

@@ -14,6 +14,7 @@ use ashlar_state::settled_as;
 use ashlar_value::Value;
 
 use super::{
+    backend::Scope,
     inputs,
     session::{Asked, Session},
 };
@@ -62,7 +63,7 @@ pub(crate) async fn run(args: &ImportArgs, printer: &Printer) -> anyhow::Result<
     if address.resource.resource.mode != Mode::Managed {
         bail!("Cannot import into {address}: only managed resources can be imported.");
     }
-    let session = Session::open(&args.basics.place, printer)?;
+    let session = Session::open(&args.basics.place, Scope::BackendFiles, printer)?;
     inputs::module_files(&session.dir, args.basics.language.dialect)?;
     let failed = |diags: Diags| session.told(&diags, &Sources::new());
     let (store, recovered) = session

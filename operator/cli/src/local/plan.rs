@@ -6,6 +6,7 @@ use ashlar_config::Files;
 
 use super::{
     apply::UNSETTLED,
+    backend::Scope,
     compare, saved,
     session::{Asked, Session},
 };
@@ -14,7 +15,7 @@ use crate::{args::PlanArgs, printer::Printer};
 /// Runs the command.
 pub(crate) async fn run(args: &PlanArgs, printer: &Printer) -> anyhow::Result<ExitCode> {
     let compared = args.compare.as_deref().map(compare::read).transpose()?;
-    let session = Session::open(&args.basics.place, printer)?;
+    let session = Session::open(&args.basics.place, Scope::BackendFiles, printer)?;
     let (store, mut recovered) = session
         .lock("OperationTypePlan", args.basics.lock_timeout)
         .await?;

@@ -91,16 +91,12 @@ pub(crate) struct Asked<'a> {
 }
 
 impl<'a> Session<'a> {
-    pub(crate) fn open(place: &Place, printer: &'a Printer) -> anyhow::Result<Self> {
+    pub(crate) fn open(place: &Place, scope: backend::Scope, printer: &'a Printer) -> anyhow::Result<Self> {
         let dir = folder(place)?;
         let scratch = scratch()?;
         let settings = settings(place, &dir, scratch.path(), printer)?;
-        let (workspace, state, note) = workspace::selected_to_change(
-            &dir,
-            place.backends.elsewhere(),
-            backend::Scope::BackendFiles,
-            printer,
-        )?;
+        let (workspace, state, note) =
+            workspace::selected_to_change(&dir, place.backends.elsewhere(), scope, printer)?;
         let identity = Identity::open(&dir)?;
         Ok(Self {
             printer,

@@ -60,7 +60,7 @@ pub(super) fn link(
             .or_default()
             .push(act);
     }
-    let mut doubtful = Vec::new();
+    let mut cross_provider = Vec::new();
     for (own, dependents) in own.values().zip(&dependents(&own, dependencies)) {
         for (waiting, awaited, way) in [
             ((&**dependents, MAKE), (&**own, FIRST), Way::Straight),
@@ -81,13 +81,13 @@ pub(super) fn link(
                 if pair.has_one_provider || mode == Mode::Destroy {
                     linker.connect(&pair.waiting, &pair.awaited, way);
                 } else {
-                    doubtful.push((pair, way));
+                    cross_provider.push((pair, way));
                 }
             }
         }
     }
     // Last, when all that must be is there to close a circle with.
-    for (Pair { waiting, awaited, .. }, way) in doubtful {
+    for (Pair { waiting, awaited, .. }, way) in cross_provider {
         linker.link_acyclic(&waiting, &awaited, way);
     }
 }

@@ -57,8 +57,8 @@ fn split(
     mut on_line: impl FnMut(&[u8]),
 ) -> io::Result<()> {
     while !chunk.is_empty() {
-        let room = (limit - line.len()) as u64;
-        (&mut chunk).take(room).read_until(b'\n', line)?;
+        let remaining = (limit - line.len()) as u64;
+        (&mut chunk).take(remaining).read_until(b'\n', line)?;
         if line.ends_with(b"\n") || line.len() == limit {
             on_line(line);
             line.clear();
