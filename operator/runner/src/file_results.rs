@@ -104,13 +104,13 @@ impl FileResults {
     }
 
     /// Returns the results to store in the plan.
-    pub(crate) fn finish(&self, files: &Files, sources: &Sources) -> FunctionResults {
+    pub(crate) fn finish(&self, files: &Files, sources: &Sources, is_stored: bool) -> FunctionResults {
         let mut results = lock(&self.results).clone();
         let Phase::Plan(calls) = &self.phase else {
             return results;
         };
-        // A confined plan is stored with its files.
-        let planned_at = files.confines.is_none().then(file_time_boundary);
+        // A confined plan is stored with its files, and an unsaved one is never applied.
+        let planned_at = (is_stored && files.confines.is_none()).then(file_time_boundary);
         let mut sites = BTreeMap::new();
         for (call, (span, is_sensitive)) in std::mem::take(&mut *lock(calls)) {
             results.record_file(&key(FINAL, &call), repeat(&call, self.dialect, files).as_ref());
@@ -307,7 +307,7 @@ mod tests {
                 span: None,
             };
             assert!(results.is_consistent(&files, call));
-            results.finish(&files, &Sources::new())
+            results.finish(&files, &Sources::new(), true)
         };
         for is_early in [true, false] {
             let approved = plan("reviewed", is_early);

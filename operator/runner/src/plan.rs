@@ -172,13 +172,12 @@ pub async fn plan_with_public_env(
     progress: &dyn Progress,
     public_env: &[String],
 ) -> PlanOutcome {
-    plan_and_encode(settings, request, progress, public_env, wire::encode).await
+    plan_and_encode(settings, request, progress, public_env, true).await
 }
 
 /// Like [`plan`], for a plan that will not be saved or applied. Its stored form is empty.
 pub async fn plan_unsaved(settings: &Settings, request: PlanRequest, progress: &dyn Progress) -> PlanOutcome {
-    let check = |plan: &Plan, version: &str| wire::check(plan, version).map(|()| Vec::new());
-    plan_and_encode(settings, request, progress, &[], check).await
+    plan_and_encode(settings, request, progress, &[], false).await
 }
 
 async fn plan_and_encode(
@@ -186,7 +185,7 @@ async fn plan_and_encode(
     mut request: PlanRequest,
     progress: &dyn Progress,
     public_env: &[String],
-    encode: fn(&Plan, &str) -> Result<Vec<u8>, Diags>,
+    is_stored: bool,
 ) -> PlanOutcome {
     let mut outcome = PlanOutcome {
         plan: None,
@@ -196,11 +195,24 @@ async fn plan_and_encode(
         redact: Arc::new(str::to_owned),
     };
     let budget = settings.evaluation.budget();
-    let plan = attempt(settings, request, progress, public_env, &budget, &mut outcome).await;
+    let plan = attempt(
+        settings,
+        request,
+        progress,
+        public_env,
+        is_stored,
+        &budget,
+        &mut outcome,
+    )
+    .await;
     report(&budget, &outcome.sources, &mut outcome.diags);
     // A partial plan that reached a limit is too large to be worth encoding and showing.
     if let Some(plan) = plan.filter(|_| budget.check().is_ok()) {
-        let bytes = encode(&plan, plan.options.dialect.version());
+        let version = plan.options.dialect.version();
+        let bytes = match is_stored {
+            true => wire::encode(&plan, version),
+            false => wire::check(&plan, version).map(|()| Vec::new()),
+        };
         outcome.plan = outcome.diags.take(bytes).map(|bytes| (plan, bytes));
     }
     outcome
@@ -211,6 +223,7 @@ async fn attempt(
     request: PlanRequest,
     progress: &dyn Progress,
     public_env: &[String],
+    is_stored: bool,
     budget: &Arc<Budget>,
     outcome: &mut PlanOutcome,
 ) -> Option<Plan> {
@@ -348,7 +361,8 @@ async fn attempt(
     };
     if let Some(plan) = &mut planned {
         plan.functions = functions.results();
-        plan.functions.merge(file_results.finish(&caps, sources));
+        plan.functions
+            .merge(file_results.finish(&caps, sources, is_stored));
         plan.given = given;
     }
     functions.close().await;
