@@ -63,7 +63,7 @@ pub(crate) struct Args {
     /// Print the tables from the results file without measuring.
     #[arg(long, conflicts_with = "resume")]
     render: bool,
-    /// Write the configurations to DIR/SHAPE-SIZE without measuring.
+    /// Write the configurations to DIR/SHAPE-SIZE, overwriting earlier ones, without measuring.
     #[arg(long, value_name = "DIR", conflicts_with_all = ["render", "resume", "write"])]
     emit: Option<PathBuf>,
     /// Update the results in benches/README.md.
@@ -89,7 +89,9 @@ pub(super) fn run(args: &Args) -> Result<()> {
         .flat_map(|&shape| sizes.iter().map(move |&size| (shape, size)));
     if let Some(dir) = &args.emit {
         return cases.try_for_each(|(shape, size)| {
-            workdir::write_files(&dir.join(format!("{}-{size}", shape.name())), &shape.files(size))
+            let dir = dir.join(format!("{}-{size}", shape.name()));
+            eprintln!("writing {}", dir.display());
+            workdir::write_files(&dir, &shape.files(size))
         });
     }
 
@@ -97,6 +99,13 @@ pub(super) fn run(args: &Args) -> Result<()> {
         Some(file) => file.clone(),
         None => layout::cache()?.join("bench/engine.json"),
     };
+    if !file.exists() {
+        anyhow::ensure!(!args.render, "{} does not exist", file.display());
+        eprintln!("starting a new results file, {}", file.display());
+        if let Some(dir) = file.parent() {
+            std::fs::create_dir_all(dir).with_context(|| format!("cannot create {}", dir.display()))?;
+        }
+    }
     let mut results = Results::load(&file)?;
     if !args.render {
         let ashlar = ashlar_or_build(args.ashlar.as_deref(), Profile::Optimized)?;
@@ -118,7 +127,7 @@ pub(super) fn run(args: &Args) -> Result<()> {
         }
     }
     let section = report::markdown(&results, &shapes, &sizes)
-        .with_context(|| format!("{} has no measurements of these shapes and sizes", file.display()))?;
+        .with_context(|| format!("{} has no measurements at sizes {sizes:?} of these shapes; pass the --sizes and --shapes of its run", file.display()))?;
     table::publish("engine", &section, args.write)
 }
 

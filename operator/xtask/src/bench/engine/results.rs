@@ -57,7 +57,12 @@ impl Results {
             return Ok(Self::default());
         }
         let bytes = fs::read(file).with_context(|| format!("cannot read {}", file.display()))?;
-        serde_json::from_slice(&bytes).with_context(|| format!("{} is not a results file", file.display()))
+        serde_json::from_slice(&bytes).with_context(|| {
+            format!(
+                "{} is not a results file; delete it or pass another --results file",
+                file.display()
+            )
+        })
     }
 
     /// Replaces the file atomically.
