@@ -54,7 +54,7 @@ spec:
                 type: string
               decision:
                 default: Approve
-                description: "`Approve` (the default) or `Reject`. One rejection blocks the plan."
+                description: "`Approve` (the default) or `Reject`. One rejection blocks the plan, and holds its changes in later plans."
                 enum:
                 - Approve
                 - Reject

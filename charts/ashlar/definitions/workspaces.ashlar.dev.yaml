@@ -107,8 +107,8 @@ spec:
                   approvedPlan:
                     description: >-
                       Digest of the plan to apply. Copy all of `status.plan.digest`, including
-                      `sha256:`. The approval is valid for one apply of that plan. Ignored if `policy` is
-                      `Auto`, or if `require` or a PlanPolicy asks for PlanApprovals.
+                      `sha256:`. The approval is valid for one apply of that plan. Ignored if the plan is
+                      applied automatically, or if `require` or a PlanPolicy asks for PlanApprovals.
                     maxLength: 71
                     pattern: ^sha256:[0-9a-f]{64}$
                     type: string
@@ -128,8 +128,8 @@ spec:
                       Approval policy. `Manual` (the default) applies a plan only after it is
                       approved, with `approvedPlan` or a PlanApproval. `Auto` applies every plan, including
                       plans that destroy resources. `AutoWhen` applies a plan that satisfies `autoWhen`,
-                      and treats any other as `Manual` does. A PlanPolicy takes precedence over all
-                      three.
+                      and treats any other as `Manual` does. PlanPolicies and `status.holds` take
+                      precedence over all three.
                     enum:
                     - Manual
                     - Auto
@@ -137,8 +137,8 @@ spec:
                     type: string
                   require:
                     description: >-
-                      PlanApprovals that a plan needs under `Manual`, or if it does not satisfy
-                      `autoWhen`. Not allowed with `Auto`. If omitted, one PlanApproval or `approvedPlan` is
+                      PlanApprovals that a plan needs under `Manual`, or if `AutoWhen` does not apply
+                      it. Not allowed with `Auto`. If omitted, one PlanApproval or `approvedPlan` is
                       enough.
                     properties:
                       count:
@@ -178,6 +178,12 @@ spec:
                         maxItems: 32
                         type: array
                     type: object
+                  safeguards:
+                    description: Whether likely mistakes need approval under an automatic policy.
+                    enum:
+                    - Enabled
+                    - Disabled
+                    type: string
                 type: object
                 x-kubernetes-validations:
                 - message: >-
@@ -399,9 +405,7 @@ spec:
                   corrected like any other change.
                 properties:
                   ignore:
-                    description: >-
-                      Drift that is neither reported nor, by itself, corrected. A change takes effect
-                      at the next plan.
+                    description: Drift that is not reported, and that a drift correction leaves alone.
                     items:
                       description: Selects drift to ignore.
                       properties:
@@ -430,6 +434,12 @@ spec:
                           x-kubernetes-validations:
                           - message: attribute paths have no keys, indexes or wildcards; write tags for the whole map
                             rule: self.all(path, !path.contains('[') && !path.contains('*'))
+                        preserve:
+                          description: >-
+                            If true, no plan updates these attributes, as with `lifecycle.ignore_changes`.
+                            By default, a plan that also has other changes reverts their drift, with a
+                            warning.
+                          type: boolean
                       required:
                       - address
                       type: object
@@ -1729,6 +1739,19 @@ spec:
                 - authors
                 - specHash
                 type: object
+              cancellation:
+                description: "`Cancel` Operation that is stopping the run. Deleting the Operation does not withdraw it."
+                properties:
+                  name:
+                    description: Name of the Operation.
+                    type: string
+                  requester:
+                    description: User who requested it, and who counts as the author of its plan.
+                    type: string
+                required:
+                - name
+                - requester
+                type: object
               conditions:
                 description: >-
                   Current conditions. `Ready` summarizes the Workspace. `Reconciling` (working or
@@ -1819,6 +1842,50 @@ spec:
                 description: >-
                   Number of consecutive failed runs, which determines the retry delay. Absent if
                   zero.
+                format: int32
+                type: integer
+              holds:
+                description: >-
+                  Changes that need approval under every policy. A hold ends when its change is
+                  applied, or when a refreshed and complete plan in `Manage` mode lacks it.
+                items:
+                  description: Changes that are not applied without approval, whichever plan contains them.
+                  properties:
+                    changes:
+                      additionalProperties:
+                        items:
+                          type: string
+                        type: array
+                      description: "Held addresses by action: `create`, `update`, `delete`, `forget`, `import`, `move`, `invoke` or `refresh`. A replacement is both `create` and `delete`. A final `*` matches any text."
+                      type: object
+                    earlierRequests:
+                      description: >-
+                        Hashes of the reconcile requests that preceded a cancellation. Any other
+                        request ends its hold. For internal use.
+                      items:
+                        type: string
+                      type: array
+                    reason:
+                      description: "Origin of the hold: `ApprovalRejected`, `Cancelled`, `StateEdited` or `ObjectsMissing`."
+                      type: string
+                    since:
+                      description: Time at which the hold began.
+                      format: date-time
+                      type: string
+                    user:
+                      description: User who rejected the plan or requested the Operation, if there is one.
+                      type: string
+                  required:
+                  - changes
+                  - reason
+                  - since
+                  type: object
+                maxItems: 16
+                type: array
+              holdsVersion:
+                description: >-
+                  Number of changes to `holds`, which shows whether the copy in the state is
+                  newer. For internal use.
                 format: int32
                 type: integer
               inputs:
@@ -2010,6 +2077,15 @@ spec:
                         address:
                           description: Address of the resource instance.
                           type: string
+                        cause:
+                          description: Why a plan contains a change.
+                          enum:
+                          - Configuration
+                          - Drift
+                          - Missing
+                          - Request
+                          - StateEdit
+                          type: string
                         imports:
                           description: True if the change imports an existing resource.
                           type: boolean
@@ -2091,6 +2167,11 @@ spec:
                   drift:
                     description: Changes made outside Ashlar that the plan acts on. Absent if there are none.
                     properties:
+                      accompaniesEdit:
+                        description: >-
+                          True if the plan also has a change that a user made or requested, as opposed to
+                          one from a data source.
+                        type: boolean
                       count:
                         description: >-
                           Number of resource instances with drift that is not ignored. It is 0 if all
@@ -2102,6 +2183,9 @@ spec:
                           True if the plan does nothing but revert the drift, and update what depends on
                           it.
                         type: boolean
+                      ignoreHash:
+                        description: "Hash of `spec.driftDetection.ignore`. For internal use: if it does not match, the operator plans again."
+                        type: string
                       resources:
                         description: First 50 of them.
                         items:
@@ -2128,6 +2212,9 @@ spec:
                           type: object
                         maxItems: 50
                         type: array
+                      revertsIgnored:
+                        description: True if the plan reverts drift that `spec.driftDetection.ignore` selects.
+                        type: boolean
                     required:
                     - count
                     type: object
@@ -2154,7 +2241,7 @@ spec:
                         description: Name of the Operation.
                         type: string
                       requester:
-                        description: User who requested it, and who counts as the author of the plan.
+                        description: User who requested it, and who counts as the author of its plan.
                         type: string
                     required:
                     - name
@@ -2406,6 +2493,9 @@ spec:
                   Fetched revision and child modules. Absent for an inline or ConfigMap source
                   that calls no modules.
                 properties:
+                  checkedFor:
+                    description: "Hash of the spec generation, variables and Operation for which the branch or tag was last checked. For internal use: if it does not match, the operator checks again before it plans."
+                    type: string
                   configDigest:
                     description: "Keyed hash of the files that a plan can read: the root module, local modules and downloaded modules. A new revision triggers a plan only if this hash changes."
                     type: string
@@ -2419,6 +2509,11 @@ spec:
                         description: >-
                           Keyed hash of the request, including its credentials. If the request changes,
                           the fetch is retried immediately.
+                        type: string
+                      checkedFor:
+                        description: >-
+                          What the failed fetch was meant to check, like `source.checkedFor`. For
+                          internal use.
                         type: string
                       count:
                         description: Number of consecutive failed fetches.
@@ -2533,6 +2628,11 @@ spec:
                   and its history. It changes only when a rotation is complete. Absent if the
                   state is not encrypted.
                 type: string
+              stateFingerprint:
+                description: >-
+                  Keyed hash of the addresses and IDs in the state, which reveals edits by other
+                  tools. For internal use.
+                type: string
               stateHistory:
                 description: Earlier versions of the state that can be restored, newest first.
                 items:
@@ -2560,6 +2660,29 @@ spec:
               syncedInputs:
                 description: Value of `inputs.digest` when the infrastructure was last up to date.
                 type: string
+              unappliedPlans:
+                description: >-
+                  Changes of the pending plan, and those of up to three earlier plans that may
+                  still be planned. Rejecting one of these plans holds its changes.
+                items:
+                  description: The changes of a recent plan that are not applied yet.
+                  properties:
+                    changes:
+                      additionalProperties:
+                        items:
+                          type: string
+                        type: array
+                      description: Addresses by action, as in a hold.
+                      type: object
+                    digest:
+                      description: Digest of the plan.
+                      type: string
+                  required:
+                  - changes
+                  - digest
+                  type: object
+                maxItems: 4
+                type: array
             type: object
         required:
         - spec

@@ -6,7 +6,7 @@ use serde_json::{Value, json};
 /// What such a workspace is called.
 pub(crate) const NAME: &str = "pots";
 
-const PROVIDERS: &str = r#"
+pub(crate) const PROVIDERS: &str = r#"
 terraform {
   required_providers {
     kiln = { source = "forge.test/studio/kiln" }

@@ -10,7 +10,7 @@ use kube::{CustomResource, KubeSchema};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-use crate::rules;
+use crate::{hold::Safeguards, rules};
 
 /// Approval settings of a Workspace.
 #[derive(KubeSchema, Clone, Debug, Default, Deserialize, Serialize, PartialEq)]
@@ -19,11 +19,13 @@ use crate::rules;
 pub struct Approval {
     /// Approval policy. `Manual` (the default) applies a plan only after it is approved, with `approvedPlan` or a
     /// PlanApproval. `Auto` applies every plan, including plans that destroy resources. `AutoWhen` applies a plan that
-    /// satisfies `autoWhen`, and treats any other as `Manual` does. A PlanPolicy takes precedence over all three.
+    /// satisfies `autoWhen`, and treats any other as `Manual` does. PlanPolicies and `status.holds` take precedence
+    /// over all three.
     #[serde(default)]
     pub policy: ApprovalPolicy,
     /// Digest of the plan to apply. Copy all of `status.plan.digest`, including `sha256:`. The approval is valid for
-    /// one apply of that plan. Ignored if `policy` is `Auto`, or if `require` or a PlanPolicy asks for PlanApprovals.
+    /// one apply of that plan. Ignored if the plan is applied automatically, or if `require` or a PlanPolicy asks for
+    /// PlanApprovals.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schemars(length(max = 71), regex(pattern = r"^sha256:[0-9a-f]{64}$"))]
     pub approved_plan: Option<String>,
@@ -32,10 +34,15 @@ pub struct Approval {
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[schemars(length(max = 8), inner(length(min = 1, max = 4096)))]
     pub auto_when: Vec<String>,
-    /// PlanApprovals that a plan needs under `Manual`, or if it does not satisfy `autoWhen`. Not allowed with `Auto`. If
+    /// PlanApprovals that a plan needs under `Manual`, or if `AutoWhen` does not apply it. Not allowed with `Auto`. If
     /// omitted, one PlanApproval or `approvedPlan` is enough.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub require: Option<ApprovalRequirement>,
+    /// With `Enabled` (the default), a plan needs approval under every policy if it undoes a state edit, repeats
+    /// cancelled changes, or follows new credentials that find none of a provider's objects. `Disabled` leaves such
+    /// plans to `policy`. It does not affect rejections or PlanPolicies.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub safeguards: Option<Safeguards>,
 }
 
 /// How plans are approved.
@@ -116,7 +123,7 @@ pub struct PlanApprovalSpec {
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schemars(length(max = 128))]
     pub inputs: Option<String>,
-    /// `Approve` (the default) or `Reject`. One rejection blocks the plan.
+    /// `Approve` (the default) or `Reject`. One rejection blocks the plan, and holds its changes in later plans.
     #[serde(default)]
     pub decision: ApprovalDecision,
     /// Your username, as `kubectl auth whoami` shows it. An admission policy rejects any other value.

@@ -14,7 +14,7 @@ pub struct DriftDetection {
     /// no periodic plans.
     #[serde(default)]
     pub mode: DriftMode,
-    /// Drift that is neither reported nor, by itself, corrected. A change takes effect at the next plan.
+    /// Drift that is not reported, and that a drift correction leaves alone.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[schemars(length(max = 64))]
     pub ignore: Vec<DriftIgnore>,
@@ -45,6 +45,10 @@ pub struct DriftIgnore {
     #[schemars(length(max = 64), inner(length(min = 1, max = 256)))]
     #[x_kube(validation = rules::attribute_paths())]
     pub attributes: Vec<String>,
+    /// If true, no plan updates these attributes, as with `lifecycle.ignore_changes`. By default, a plan that also has
+    /// other changes reverts their drift, with a warning.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub preserve: bool,
 }
 
 /// Changes made outside Ashlar that a plan would revert, or in `Observe` mode record.
@@ -60,6 +64,15 @@ pub struct DriftStatus {
     /// True if the plan does nothing but revert the drift, and update what depends on it.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub explains_plan: bool,
+    /// True if the plan also has a change that a user made or requested, as opposed to one from a data source.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub accompanies_edit: bool,
+    /// True if the plan reverts drift that `spec.driftDetection.ignore` selects.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub reverts_ignored: bool,
+    /// Hash of `spec.driftDetection.ignore`. For internal use: if it does not match, the operator plans again.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub ignore_hash: Option<String>,
 }
 
 /// A resource instance that changed outside Ashlar.

@@ -164,11 +164,11 @@ impl OperationPhase {
     }
 }
 
-/// The Operation that a plan carries out.
+/// Reference to an Operation.
 #[derive(KubeSchema, Clone, Debug, Deserialize, Serialize, PartialEq)]
 pub struct OperationRef {
     /// Name of the Operation.
     pub name: String,
-    /// User who requested it, and who counts as the author of the plan.
+    /// User who requested it, and who counts as the author of its plan.
     pub requester: String,
 }

@@ -85,6 +85,14 @@ reasons! {
     AutoRuleNotMet,
     /// The plan needs approval because of a PlanPolicy.
     PolicyRequiresApproval,
+    /// The plan needs approval because it contains a held change.
+    ChangesHeld,
+    /// The plan deletes or replaces objects, and needs approval because the source could not be checked for a newer revision.
+    SourceUnverified,
+    /// Changes are held because the state was edited.
+    StateEdited,
+    /// Changes are held because a provider found none of its objects after its inputs changed.
+    ObjectsMissing,
     /// An approver rejected the plan.
     ApprovalRejected,
     /// A rule of a PlanPolicy denies the plan.

@@ -8,6 +8,7 @@ use serde::{Deserialize, Serialize};
 use crate::{
     approval::{ApprovalStatus, AuthorshipStatus},
     drift::DriftStatus,
+    hold::{ChangeCause, Hold, UnappliedPlan},
     operation::OperationRef,
     plan::PlanRef,
     policy::RulesStatus,
@@ -40,6 +41,22 @@ pub struct WorkspaceStatus {
     /// Approval status of the latest plan.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub approval: Option<ApprovalStatus>,
+    /// Changes that need approval under every policy. A hold ends when its change is applied, or when a refreshed and
+    /// complete plan in `Manage` mode lacks it.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[schemars(length(max = 16))]
+    pub holds: Vec<Hold>,
+    /// Number of changes to `holds`, which shows whether the copy in the state is newer. For internal use.
+    #[serde(default, skip_serializing_if = "is_zero")]
+    pub holds_version: i32,
+    /// Changes of the pending plan, and those of up to three earlier plans that may still be planned. Rejecting one of
+    /// these plans holds its changes.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[schemars(length(max = 4))]
+    pub unapplied_plans: Vec<UnappliedPlan>,
+    /// `Cancel` Operation that is stopping the run. Deleting the Operation does not withdraw it.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub cancellation: Option<OperationRef>,
     /// Authors of the pending changes, for `excludeAuthor`. Absent without the `ashlar.dev/author` annotation.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub authorship: Option<AuthorshipStatus>,
@@ -49,6 +66,9 @@ pub struct WorkspaceStatus {
     /// Terraform state that the operator last read or wrote. Absent until a state exists.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub state: Option<StateStatus>,
+    /// Keyed hash of the addresses and IDs in the state, which reveals edits by other tools. For internal use.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub state_fingerprint: Option<String>,
     /// Earlier versions of the state that can be restored, newest first.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[schemars(length(max = 20))]
@@ -126,9 +146,14 @@ impl Default for WorkspaceStatus {
             inputs: None,
             plan: None,
             approval: None,
+            holds: Vec::new(),
+            holds_version: 0,
+            unapplied_plans: Vec::new(),
+            cancellation: None,
             authorship: None,
             run: None,
             state: None,
+            state_fingerprint: None,
             state_history: Vec::new(),
             state_encryption_key: None,
             continuation: None,
@@ -187,6 +212,10 @@ pub struct SourceStatus {
     /// Error of the last fetch. Absent if it succeeded.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub failure: Option<SourceFailure>,
+    /// Hash of the spec generation, variables and Operation for which the branch or tag was last checked. For internal
+    /// use: if it does not match, the operator checks again before it plans.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub checked_for: Option<String>,
     /// Last value of the `ashlar.dev/requestedAt` or `reconcile.fluxcd.io/requestedAt` annotation that a fetch handled.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub last_handled_reconcile_at: Option<String>,
@@ -238,6 +267,9 @@ pub struct SourceFailure {
     pub count: i32,
     /// Time of the next attempt.
     pub retry_at: Time,
+    /// What the failed fetch was meant to check, like `source.checkedFor`. For internal use.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub checked_for: Option<String>,
 }
 
 /// Hashes of a Workspace's inputs.
@@ -422,6 +454,10 @@ pub struct ChangeStatus {
     /// Planned action: `create`, `read`, `update`, `delete`, `replace`, `move`, `import` or `forget`. The plan of an
     /// Operation can also have `taint`, `untaint` and `restore`.
     pub action: String,
+    /// Why the change is planned: `Configuration` (including variables and data sources), `Drift`, `Missing` (an object
+    /// was not found), `Request` (a tainted object, `spec.plan.replace` or a destroy) or `StateEdit`.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub cause: Option<ChangeCause>,
     /// Reason for the action, like `action_reason` in Terraform's JSON plan format.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub reason: Option<String>,

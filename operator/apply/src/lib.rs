@@ -31,4 +31,4 @@ mod write;
 
 pub use checks::check_results;
 pub use keeper::Kept;
-pub use run::{Applied, Counts, Inputs, Patience, apply};
+pub use run::{Applied, Counts, Inputs, Patience, apply, apply_with_hooks};

@@ -15,7 +15,9 @@ use ashlar_config::Tree;
 use ashlar_diag::{Diag, Diags};
 use ashlar_funcs::{Budget, Caps};
 use ashlar_graph::{Graph, Turn};
-use ashlar_plan::{Check, Engine, Expansion, FinalValues, Op, Order, Plan, Schemas, StepId, lock};
+use ashlar_plan::{
+    Check, Engine, Expansion, FinalValues, Hooks, NoHooks, Op, Order, Plan, Schemas, StepId, lock,
+};
 use ashlar_port::{Activity, Outside, Progress, Providers, Provisioners, RunStore, StopFlag};
 use ashlar_state::State;
 use ashlar_value::Value;
@@ -115,6 +117,11 @@ pub(crate) struct Run<'a> {
 
 /// Applies a plan. The state is saved when this returns, also after errors.
 pub async fn apply(inputs: Inputs<'_>) -> Applied {
+    apply_with_hooks(inputs, &NoHooks).await
+}
+
+/// Like [`apply`], for a plan that was created with these hooks.
+pub async fn apply_with_hooks(inputs: Inputs<'_>, hooks: &dyn Hooks) -> Applied {
     let plan = inputs.plan;
     let refuse = |diags: Diags| Applied {
         state: plan.prior_state.clone(),
@@ -128,7 +135,7 @@ pub async fn apply(inputs: Inputs<'_>) -> Applied {
         return refuse(Diag::error("Cannot apply incomplete plan", detail).into());
     }
     let instances = FinalValues::default();
-    let run = Run::new(&inputs, inputs.schemas, &instances);
+    let run = Run::new(&inputs, inputs.schemas, &instances, hooks);
     let mut diags = Diags::new();
     let interrupted = run
         .engine

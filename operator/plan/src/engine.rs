@@ -26,6 +26,7 @@ use foldhash::fast::RandomState;
 use crate::{
     deferral::Deferrals,
     ephemeral::Ephemerals,
+    hooks::{Hooks, NoHooks},
     model::{Mode, Options},
     provider_diags::place_all,
     values::{Repetition, Values},
@@ -57,6 +58,7 @@ pub struct Engine<'a> {
     pub(crate) deferrals: Mutex<Deferrals>,
     /// What providers are told of that when they are configured: the same in all walks of a plan and its apply.
     allow_deferral: bool,
+    pub(crate) hooks: &'a dyn Hooks,
     providers: &'a dyn Providers,
     /// All that were started, to be stopped and ended.
     started: Mutex<Vec<Arc<dyn Provider>>>,
@@ -99,6 +101,7 @@ impl<'a> Engine<'a> {
             defers: false,
             deferrals: Mutex::default(),
             allow_deferral: options.allow_deferral,
+            hooks: &NoHooks,
             providers,
             started: Mutex::default(),
             configured: Mutex::default(),
@@ -108,6 +111,11 @@ impl<'a> Engine<'a> {
             parallelism: options.parallelism,
             refused: AtomicBool::new(false),
         }
+    }
+
+    /// Replaces the default hooks, which have no effect.
+    pub fn with_hooks(self, hooks: &'a dyn Hooks) -> Self {
+        Self { hooks, ..self }
     }
 
     /// What a condition that does not hold comes to.
@@ -244,6 +252,7 @@ impl<'a> Engine<'a> {
         if diags.has_errors() {
             return Err(diags);
         }
+        self.hooks.provider_evaluated(config, &value);
         let (value, marks) = value.unmark_deep();
         // The next round is to see what this apply makes, and a process may remember what it saw before: Kubernetes' provider does,
         // of the kinds that a cluster has.

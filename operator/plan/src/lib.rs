@@ -30,6 +30,7 @@ mod expand;
 mod found_out;
 mod function_results;
 mod generate;
+mod hooks;
 mod imports;
 pub mod instance;
 mod limits;
@@ -69,14 +70,15 @@ pub use engine::{Engine, Schemas, lock, unmarked};
 pub use expand::expand_resource;
 pub use function_results::{CallSite, FunctionResults, LocalFiles};
 pub use generate::{generated_file, locate::locate_generated};
+pub use hooks::{Hooks, NoHooks};
 pub use look::look;
-pub use make::{Inputs, Planned, fetch_schemas, fetch_schemas_of, in_source_order, plan};
+pub use make::{Inputs, Planned, fetch_schemas, fetch_schemas_of, in_source_order, plan, plan_with_hooks};
 pub use model::{
     Action, Change, Check, CheckStatus, DeferredChange, DeferredReason, Importing, Invocation, Mode, Options,
     OutputChange, PackagePin, Plan, ProviderPin, Reason, Summary, Trigger,
 };
 pub use order::Order;
-pub use outside::{Drifted, is_within};
+pub use outside::{Drifted, is_within, values_at};
 pub use selection::Selection;
 pub use steps::{Line, Op, Step, StepId};
 pub use stored_value::{known_part, stored_value, value_beside};

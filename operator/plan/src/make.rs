@@ -23,6 +23,7 @@ use crate::{
     ephemeral::is_ephemeral,
     function_results::FunctionResults,
     generate::{generated_file, locate, remark},
+    hooks::{Hooks, NoHooks},
     model::{Action, Change, CheckStatus, Mode, Options, PackagePin, Plan, ProviderPin},
     moves,
     node::{Node, Sight, build, build_whole, cycle_faults, missing_provider, provider_faults},
@@ -121,7 +122,12 @@ pub async fn fetch_schemas_of(
 }
 
 /// Makes a plan.
-pub async fn plan(mut inputs: Inputs<'_>) -> Planned {
+pub async fn plan(inputs: Inputs<'_>) -> Planned {
+    plan_with_hooks(inputs, &NoHooks).await
+}
+
+/// Like [`plan`], with hooks that its apply must also use.
+pub async fn plan_with_hooks(mut inputs: Inputs<'_>, hooks: &dyn Hooks) -> Planned {
     let mut checked = std::mem::take(&mut inputs.checked);
     for member in inputs.tree.members.values() {
         checked.extend(ashlar_config::self_repetitions(&member.module));
@@ -133,7 +139,7 @@ pub async fn plan(mut inputs: Inputs<'_>) -> Planned {
         };
     }
     let remark = inputs.options.selection.remark();
-    let mut planned = plan_checked(inputs, &checked).await;
+    let mut planned = plan_checked(inputs, &checked, hooks).await;
     planned.diags.extend(remark);
     Planned {
         plan: planned.plan,
@@ -142,7 +148,7 @@ pub async fn plan(mut inputs: Inputs<'_>) -> Planned {
     }
 }
 
-async fn plan_checked(inputs: Inputs<'_>, checked: &Diags) -> Planned {
+async fn plan_checked(inputs: Inputs<'_>, checked: &Diags, hooks: &dyn Hooks) -> Planned {
     let schemas = inputs.schemas;
     let selection = &inputs.options.selection;
     let mut state = Cow::Borrowed(&inputs.state);
@@ -196,6 +202,7 @@ async fn plan_checked(inputs: Inputs<'_>, checked: &Diags) -> Planned {
         moves: &moves,
         whole,
         checked,
+        hooks,
     };
     // A destroy run removes what state holds; beyond the refresh only what providers need of the configuration matters.
     let destroys = inputs.options.mode == Mode::Destroy;

@@ -22,11 +22,6 @@ impl Plan {
     pub fn relevant_drift(&self, schemas: &Schemas) -> Vec<Drifted> {
         let current = self.changes.iter().filter(|change| change.deposed.is_none());
         let planned = BTreeMap::from_iter(current.map(|change| (&change.address, change)));
-        let paths = |change: &Change| {
-            schema_of(change, schemas)
-                .map(|schema| changed_attributes(change, schema))
-                .unwrap_or_default()
-        };
         let managed = self
             .drift
             .iter()
@@ -39,14 +34,15 @@ impl Plan {
                     attributes: BTreeSet::new(),
                 });
             }
-            let mut attributes = paths(drift);
-            let [before, after] = [&drift.before, &drift.after].map(unmarked);
-            attributes.retain(|path| differs_at(&before, &after, path));
+            let mut attributes = drift.changed_paths(schemas);
+            attributes.retain(|path| values_at(&drift.before, path) != values_at(&drift.after, path));
             if self.options.mode != Mode::RefreshOnly {
                 let change = planned
                     .get(&address)
                     .filter(|change| change.action == Action::Update || change.action.is_replace());
-                let reverted = change.map(|change| paths(change)).unwrap_or_default();
+                let reverted = change
+                    .map(|change| change.changed_paths(schemas))
+                    .unwrap_or_default();
                 attributes.retain(|path| {
                     reverted
                         .iter()
@@ -118,6 +114,23 @@ impl Plan {
     }
 }
 
+impl Change {
+    /// The dotted paths of the attributes that differ between `before` and `after`, without keys or indexes.
+    pub fn changed_paths(&self, schemas: &Schemas) -> BTreeSet<String> {
+        let schema = schema_of(self, schemas);
+        schema.map_or_else(BTreeSet::new, |schema| changed_attributes(self, schema))
+    }
+}
+
+/// The unmarked primitive and unknown values below a dotted path, with their positions. The empty path selects the whole
+/// object. Null, empty and zero attributes are left out, because providers use them interchangeably.
+pub fn values_at(object: &Value, path: &str) -> Vec<(String, Value)> {
+    let names = Vec::from_iter(path.split('.').filter(|name| !name.is_empty()));
+    let mut found = Vec::new();
+    collect_leaves(&unmarked(object), &names, String::new(), &mut found);
+    found
+}
+
 /// Whether a dotted attribute path is `parent` or lies below it.
 pub fn is_within(path: &str, parent: &str) -> bool {
     path.strip_prefix(parent)
@@ -125,24 +138,7 @@ pub fn is_within(path: &str, parent: &str) -> bool {
 }
 
 fn is_unknown_at(value: &Value, path: &str) -> bool {
-    let mut found = Vec::new();
-    collect_leaves(
-        &unmarked(value),
-        &Vec::from_iter(path.split('.')),
-        String::new(),
-        &mut found,
-    );
-    found.iter().any(|(_, leaf)| !leaf.is_known())
-}
-
-fn differs_at(before: &Value, after: &Value, path: &str) -> bool {
-    let path = Vec::from_iter(path.split('.'));
-    let [before, after] = [before, after].map(|value| {
-        let mut found = Vec::new();
-        collect_leaves(value, &path, String::new(), &mut found);
-        found
-    });
-    before != after
+    values_at(value, path).iter().any(|(_, leaf)| !leaf.is_known())
 }
 
 /// Collects the primitive values below `path` with their keys. Null, empty and zero attributes all contribute nothing.

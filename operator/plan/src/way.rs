@@ -13,6 +13,7 @@ use crate::{
     asserts,
     engine::{Engine, lock},
     ephemeral::is_ephemeral,
+    hooks::Hooks,
     imports,
     make::Inputs,
     model::{Check, CheckStatus, Mode},
@@ -34,6 +35,7 @@ pub(crate) struct Way<'w, 'a> {
     pub(crate) whole: &'w Graph<Node>,
     /// What was said of the configuration before.
     pub(crate) checked: &'w Diags,
+    pub(crate) hooks: &'w dyn Hooks,
 }
 
 /// What a destroy run refreshes before it plans.
@@ -66,7 +68,8 @@ impl<'w, 'a> Way<'w, 'a> {
             inputs.outside,
             inputs.progress,
             &inputs.options,
-        );
+        )
+        .with_hooks(self.hooks);
         engine.defers = may_defer && inputs.options.allow_deferral;
         engine
     }

@@ -10,7 +10,7 @@ use serde_json::{Value as Json, json};
 
 use crate::expression::{
     Variable,
-    value::{Contents, Value, attributes, list, object, plain},
+    value::{Contents, Value, absent, attributes, list, object, plain},
 };
 
 /// Only a rule that selects changes has the last variable.
@@ -26,7 +26,7 @@ pub(crate) const VARIABLES: [Variable; 3] = [
     (
         "change",
         &[
-            "address", "module", "type", "name", "provider", "mode", "actions", "before", "after",
+            "address", "module", "type", "name", "provider", "mode", "actions", "cause", "before", "after",
         ],
     ),
 ];
@@ -163,6 +163,10 @@ impl Change {
             ("provider", string("provider_name")),
             ("mode", plain(mode)),
             ("actions", plain(&json!(actions))),
+            (
+                "cause",
+                json.get("cause").map_or_else(|| absent("change.cause"), plain),
+            ),
             ("before", before),
             ("after", after),
         ]);

@@ -15,6 +15,7 @@ use ashlar_state::State;
 use ashlar_value::Value;
 
 use crate::{
+    extensions::Extensions,
     file_results::FileResults,
     files::Files,
     functions::ProviderFunctions,
@@ -77,7 +78,7 @@ pub struct ApplyOutcome {
 
 /// Applies a stored plan. If its files can have been edited, call [`check_files`](crate::check_files) first.
 pub async fn apply(settings: &Settings, request: ApplyRequest<'_>, progress: &dyn Progress) -> ApplyOutcome {
-    apply_with_public_env(settings, request, progress, &[]).await
+    apply_with(settings, request, progress, Extensions::default()).await
 }
 
 /// Like [`apply`], but does not redact the values of the environment variables named in `public_env`.
@@ -86,6 +87,17 @@ pub async fn apply_with_public_env(
     request: ApplyRequest<'_>,
     progress: &dyn Progress,
     public_env: &[String],
+) -> ApplyOutcome {
+    let extensions = Extensions::default().with_public_env(public_env);
+    apply_with(settings, request, progress, extensions).await
+}
+
+/// Like [`apply`], with optional settings.
+pub async fn apply_with(
+    settings: &Settings,
+    request: ApplyRequest<'_>,
+    progress: &dyn Progress,
+    extensions: Extensions<'_>,
 ) -> ApplyOutcome {
     let mut outcome = ApplyOutcome {
         state: None,
@@ -98,7 +110,7 @@ pub async fn apply_with_public_env(
         redact: Arc::new(str::to_owned),
     };
     let budget = settings.evaluation.apply_budget(request.stop);
-    if let Err(diags) = attempt(settings, request, progress, public_env, &budget, &mut outcome).await {
+    if let Err(diags) = attempt(settings, request, progress, extensions, &budget, &mut outcome).await {
         outcome.diags.extend(diags);
     }
     report(&budget, &outcome.sources, &mut outcome.diags);
@@ -137,7 +149,7 @@ async fn attempt(
     settings: &Settings,
     mut request: ApplyRequest<'_>,
     progress: &dyn Progress,
-    public_env: &[String],
+    extensions: Extensions<'_>,
     budget: &Arc<Budget>,
     outcome: &mut ApplyOutcome,
 ) -> Result<(), Diags> {
@@ -197,7 +209,7 @@ async fn attempt(
     let redact = redactor(
         variables.values(),
         &plan.prior_state,
-        &secret_env(&request.env, public_env),
+        &secret_env(&request.env, extensions.public_env),
     )
     .with_files(settings.credentials.as_ref());
     outcome.redact.clone_from(&redact.redact);
@@ -232,7 +244,7 @@ async fn attempt(
         Some(Err(diags)) => Err(diags),
         Some(Ok(schemas)) => {
             outcome.schemas = schemas;
-            let applied = ashlar_apply::apply(Inputs {
+            let inputs = Inputs {
                 plan: &plan,
                 variables: &variables,
                 tree: &tree,
@@ -246,8 +258,8 @@ async fn attempt(
                 stop: request.stop,
                 patience: request.patience,
                 terraform_version: tree.root().dialect.version(),
-            })
-            .await;
+            };
+            let applied = ashlar_apply::apply_with_hooks(inputs, extensions.hooks).await;
             outcome.state = Some(applied.state);
             outcome.kept = applied.kept;
             outcome.diags.extend(applied.diags);

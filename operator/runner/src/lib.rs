@@ -17,6 +17,7 @@
 mod allowed;
 mod apply;
 mod beneath;
+mod extensions;
 mod file_results;
 mod files;
 mod functions;
@@ -42,10 +43,13 @@ mod stop;
 mod validate;
 
 pub use allowed::AllowedProviders;
-pub use apply::{ApplyOutcome, ApplyRequest, apply, apply_with_public_env, check_given, planned_inputs};
+pub use apply::{
+    ApplyOutcome, ApplyRequest, apply, apply_with, apply_with_public_env, check_given, planned_inputs,
+};
 pub use ashlar_apply::{Counts, Kept, Patience};
 pub use ashlar_funcs::{EvaluationLimits, is_limit_error, is_memory_shortage};
 pub use beneath::{entry_names, open_beneath};
+pub use extensions::Extensions;
 pub use file_results::{FileResults, check_files};
 pub use files::Files;
 pub use functions::ProviderFunctions;
@@ -58,7 +62,9 @@ pub use modules::{Folders, Given, Laid, Modules, read_folder};
 pub use outside::SystemOutside;
 pub use packages::{Packages, Pins};
 pub use paths::change_directory;
-pub use plan::{PlanOutcome, PlanRequest, bounded, load_module, plan, plan_unsaved, plan_with_public_env};
+pub use plan::{
+    PlanOutcome, PlanRequest, bounded, load_module, plan, plan_unsaved, plan_with, plan_with_public_env,
+};
 pub use query::{QueryOutcome, QueryRequest, query, read_queries};
 pub use settings::{CredentialFiles, Settings, Warm};
 pub use stop::until_stopped;

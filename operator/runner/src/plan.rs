@@ -20,6 +20,7 @@ use ashlar_state::State;
 use ashlar_value::Dialect;
 
 use crate::{
+    extensions::Extensions,
     file_results::FileResults,
     files::Files,
     functions::ProviderFunctions,
@@ -162,7 +163,7 @@ pub(crate) fn load_from(
 
 /// Plans.
 pub async fn plan(settings: &Settings, request: PlanRequest, progress: &dyn Progress) -> PlanOutcome {
-    plan_with_public_env(settings, request, progress, &[]).await
+    plan_with(settings, request, progress, Extensions::default()).await
 }
 
 /// Like [`plan`], but does not redact the values of the environment variables named in `public_env`.
@@ -172,19 +173,30 @@ pub async fn plan_with_public_env(
     progress: &dyn Progress,
     public_env: &[String],
 ) -> PlanOutcome {
-    plan_and_encode(settings, request, progress, public_env, true).await
+    let extensions = Extensions::default().with_public_env(public_env);
+    plan_with(settings, request, progress, extensions).await
+}
+
+/// Like [`plan`], with optional settings.
+pub async fn plan_with(
+    settings: &Settings,
+    request: PlanRequest,
+    progress: &dyn Progress,
+    extensions: Extensions<'_>,
+) -> PlanOutcome {
+    plan_and_encode(settings, request, progress, extensions, true).await
 }
 
 /// Like [`plan`], for a plan that will not be saved or applied. Its stored form is empty.
 pub async fn plan_unsaved(settings: &Settings, request: PlanRequest, progress: &dyn Progress) -> PlanOutcome {
-    plan_and_encode(settings, request, progress, &[], false).await
+    plan_and_encode(settings, request, progress, Extensions::default(), false).await
 }
 
 async fn plan_and_encode(
     settings: &Settings,
     mut request: PlanRequest,
     progress: &dyn Progress,
-    public_env: &[String],
+    extensions: Extensions<'_>,
     is_stored: bool,
 ) -> PlanOutcome {
     let mut outcome = PlanOutcome {
@@ -199,7 +211,7 @@ async fn plan_and_encode(
         settings,
         request,
         progress,
-        public_env,
+        extensions,
         is_stored,
         &budget,
         &mut outcome,
@@ -222,7 +234,7 @@ async fn attempt(
     settings: &Settings,
     request: PlanRequest,
     progress: &dyn Progress,
-    public_env: &[String],
+    extensions: Extensions<'_>,
     is_stored: bool,
     budget: &Arc<Budget>,
     outcome: &mut PlanOutcome,
@@ -305,7 +317,7 @@ async fn attempt(
     let redact = redactor(
         variables.values(),
         &request.state,
-        &secret_env(&request.env, public_env),
+        &secret_env(&request.env, extensions.public_env),
     )
     .with_files(settings.credentials.as_ref());
     redacted.clone_from(&redact.redact);
@@ -351,7 +363,7 @@ async fn attempt(
                 checked,
                 query: false,
             };
-            let planned = ashlar_plan::plan(inputs).await;
+            let planned = ashlar_plan::plan_with_hooks(inputs, extensions.hooks).await;
             diags.extend(match &request.generate {
                 Some(name) => locate_generated(planned.diags, planned.plan.as_ref(), name, sources),
                 None => planned.diags,

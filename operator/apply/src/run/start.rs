@@ -8,7 +8,7 @@ use std::{
 use ashlar_addr::{AbsResource, ConfigResource, InstanceKey};
 use ashlar_config::Tree;
 use ashlar_plan::{
-    Action, Check, CheckStatus, Engine, FinalValues, Mode, Order, Plan, Schemas, Values, known_part,
+    Action, Check, CheckStatus, Engine, FinalValues, Hooks, Mode, Order, Plan, Schemas, Values, known_part,
     node::{Sight, build, build_whole},
     show::declaration,
 };
@@ -18,7 +18,12 @@ use super::{Inputs, Run};
 use crate::keeper::Keeper;
 
 impl<'a> Run<'a> {
-    pub(super) fn new(inputs: &Inputs<'a>, schemas: &'a Schemas, instances: &'a FinalValues) -> Self {
+    pub(super) fn new(
+        inputs: &Inputs<'a>,
+        schemas: &'a Schemas,
+        instances: &'a FinalValues,
+        hooks: &'a dyn Hooks,
+    ) -> Self {
         let plan = inputs.plan;
         let values = Values::new(
             inputs.tree,
@@ -36,7 +41,8 @@ impl<'a> Run<'a> {
             inputs.outside,
             inputs.progress,
             &plan.options,
-        );
+        )
+        .with_hooks(hooks);
         let selection = &plan.options.selection;
         let sight = Sight {
             tree: inputs.tree,

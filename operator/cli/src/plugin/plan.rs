@@ -1,7 +1,7 @@
 //! `kubectl ashlar plan`: prints the diff that a Workspace's status refers to, after verifying it.
 
 use anyhow::{Context, anyhow};
-use ashlar_api::{Plan, PlanDiff, PlanStatus, Standing, Workspace, escape_controls, escape_line};
+use ashlar_api::{Mode, Plan, PlanDiff, PlanStatus, Standing, Workspace, escape_controls, escape_line};
 use kube::{Api, Client, ResourceExt};
 
 use super::{
@@ -48,12 +48,16 @@ pub(super) async fn run(client: Client, args: &Args, printer: &Printer) -> anyho
 pub(super) fn current(workspace: &Workspace) -> anyhow::Result<&PlanStatus> {
     let plan = workspace.status.as_ref().and_then(|status| {
         let inputs = status.inputs.as_ref().map(|inputs| &inputs.digest);
-        // The destroy plan of a deleted Workspace can be based on earlier inputs.
         let is_deleted = workspace.metadata.deletion_timestamp.is_some();
+        // A destroy plan can be based on the last applied plan.
+        let is_current = |plan: &PlanStatus| {
+            inputs == Some(&plan.basis.inputs)
+                || (workspace.spec.mode == Mode::Destroy && plan.basis.inputs.starts_with("recorded:"))
+        };
         status
             .plan
             .as_ref()
-            .filter(|plan| is_deleted || plan.operation.is_some() || inputs == Some(&plan.basis.inputs))
+            .filter(|plan| is_deleted || plan.operation.is_some() || is_current(plan))
     });
     plan.with_context(|| {
         format!(

@@ -157,8 +157,8 @@ impl InProcessExecutor {
             | RunKind::Reencrypt
             | RunKind::Apply(PlanKind::Operation) => self.limits.plan.clone(),
             RunKind::Apply(_) => self.limits.apply.clone(),
-            // Finalizing is short, and a deletion must not wait for other Workspaces.
-            RunKind::Finalize => FairQueue::new(1),
+            // These are short, and neither a deletion nor a decision must wait for other Workspaces.
+            RunKind::Finalize | RunKind::StoreHolds => FairQueue::new(1),
         }
     }
 }

@@ -10,6 +10,9 @@ use serde::{Deserialize, Serialize};
 
 use super::{credentials::FileRequest, hash::canonical, message::Redactor, variables::RawValues};
 
+/// The environment variable that changes whenever the identity or a credential file of any provider does.
+pub(crate) const CREDENTIALS_VERSION: &str = "ASHLAR_CREDENTIALS_VERSION";
+
 /// The data of a Secret or ConfigMap.
 pub(crate) type ObjectData = BTreeMap<String, Vec<u8>>;
 

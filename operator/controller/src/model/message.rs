@@ -141,6 +141,12 @@ pub(crate) fn truncate(text: &str) -> String {
     truncate_to(text, MAX_MESSAGE_BYTES)
 }
 
+/// Names the revision that an error is about, because it may not be the one that the user expects.
+pub(crate) fn with_revision(message: &str, revision: &str) -> String {
+    let suffix = format!("\nSource revision: {revision:.150}");
+    truncate_to(message, MAX_MESSAGE_BYTES.saturating_sub(suffix.len())) + &suffix
+}
+
 pub(crate) fn truncate_to(text: &str, max_bytes: usize) -> String {
     if text.len() <= max_bytes {
         return text.to_owned();

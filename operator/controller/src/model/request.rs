@@ -89,6 +89,7 @@ pub(crate) enum RunKind {
     Apply(PlanKind),
     Settle,
     Reencrypt,
+    StoreHolds,
     Finalize,
 }
 
@@ -171,7 +172,7 @@ pub(crate) enum Precondition {
     },
 }
 
-/// The annotation values that a run responds to.
+/// The annotation values and other requests that a run responds to.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) struct HandledAnnotations {
     pub(crate) requested_at: Option<String>,
@@ -182,6 +183,9 @@ pub(crate) struct HandledAnnotations {
     /// Set only while a new value of `ashlar.dev/upgradeProviders` is unhandled.
     #[serde(default)]
     pub(crate) provider_upgrade: Option<String>,
+    /// The value of `status.source.checkedFor` that a fetch establishes.
+    #[serde(default)]
+    pub(crate) source_check: Option<String>,
 }
 
 #[derive(Serialize, Deserialize)]
@@ -193,6 +197,8 @@ pub(crate) enum RunAction {
     ApplyOperation(Box<OperationApplyParams>),
     /// Rewrites the state, its journal and its history with the active key.
     Reencrypt,
+    /// Copies the holds in the request's history to the state.
+    StoreHolds,
     /// Records that a user has checked these uncertain changes.
     Settle {
         addresses: Vec<String>,

@@ -1,8 +1,8 @@
 //! What a run reports to the reconciler. A result contains no sensitive values.
 
 use ashlar_api::{
-    Basis, DriftStatus, LockStatus, OutputStatus, PlanStatus, ProviderVersion, Reason, SourceStatus,
-    StateStatus, UncertainChange,
+    Basis, ChangeSet, DriftStatus, LockStatus, OutputStatus, PlanStatus, ProviderVersion, Reason,
+    SourceStatus, StateStatus, UncertainChange,
 };
 use ashlar_diag::Diags;
 use ashlar_store::kube::Holder;
@@ -18,6 +18,9 @@ pub(crate) struct RunResult {
     pub(crate) state: Option<StateStatus>,
     /// The changes whose outcome is unknown, if the run read the state.
     pub(crate) uncertain: Option<Vec<UncertainChange>>,
+    /// The changes that an unsuccessful apply completed.
+    #[serde(default)]
+    pub(crate) completed: ChangeSet,
 }
 
 impl From<Result<Outcome, RunError>> for RunResult {
@@ -27,6 +30,7 @@ impl From<Result<Outcome, RunError>> for RunResult {
             outcome,
             state: None,
             uncertain: None,
+            completed: ChangeSet::new(),
         }
     }
 }
@@ -48,10 +52,15 @@ pub(crate) enum Outcome {
         /// The digest of an interrupted plan that includes all of this plan's changes.
         #[serde(default)]
         remainder_of: Option<String>,
+        /// Absent if a Job of an earlier release created the plan.
+        #[serde(default)]
+        contents: Option<PlanContents>,
     },
     /// The plan that awaits approval is still valid.
     Rechecked {
         drift: Option<DriftStatus>,
+        #[serde(default)]
+        contents: Option<PlanContents>,
     },
     /// `basis` describes the state after the apply.
     Applied {
@@ -70,8 +79,21 @@ pub(crate) enum Outcome {
     /// An Operation cannot be carried out. This is not a failure of its Workspace.
     OperationFailed(String),
     Reencrypted,
+    HoldsStored,
     Settled,
     Finalized,
+}
+
+/// What the gate needs to know about the changes of a plan.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+pub(crate) struct PlanContents {
+    pub(crate) changes: ChangeSet,
+    /// The changes that recreate or drop the objects of a provider that found none of them after its inputs changed.
+    pub(crate) lost_objects: ChangeSet,
+    /// Whether the plan refreshed every object and deferred nothing.
+    pub(crate) is_exhaustive: bool,
+    /// Whether the plan compared the whole configuration with the state, in `Manage` mode.
+    pub(crate) is_managing: bool,
 }
 
 /// Why a run did not succeed.

@@ -1,13 +1,15 @@
 //! The facts about a Workspace that are stored with its state, because a backup omits the status and changes the UID.
 
-use ashlar_api::{ModulePin, ProviderVersion, WorkspaceStatus};
+use ashlar_api::{Hold, ModulePin, ProviderVersion, WorkspaceStatus};
 use ashlar_store::Recovered;
 use serde::{Deserialize, Serialize};
+
+use super::baseline::Baseline;
 
 /// The annotations of one object may total 256 KiB.
 const MAX_BYTES: usize = 200 << 10;
 
-/// A stored format. Each field copies the status field of the same name.
+/// A stored format. Each field but `baseline` copies the status field of the same name.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default, rename_all = "camelCase")]
 pub(crate) struct StateRecord {
@@ -19,6 +21,13 @@ pub(crate) struct StateRecord {
     /// Anyone who can write Secrets can change these, so they must not select content from a shared cache.
     pub(crate) modules: Vec<ModulePin>,
     pub(crate) last_handled_upgrade: Option<String>,
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub(crate) holds: Vec<Hold>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(crate) holds_version: Option<i32>,
+    /// Runs maintain this, so it is empty in a request.
+    #[serde(skip_serializing_if = "Baseline::is_empty")]
+    pub(crate) baseline: Baseline,
 }
 
 impl StateRecord {
@@ -32,6 +41,9 @@ impl StateRecord {
             last_handled_provider_upgrade: status.last_handled_provider_upgrade.clone(),
             modules: source.modules,
             last_handled_upgrade: source.last_handled_upgrade,
+            holds: status.holds.clone(),
+            holds_version: Some(status.holds_version).filter(|version| *version > 0),
+            baseline: Baseline::default(),
         }
     }
 

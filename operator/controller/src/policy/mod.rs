@@ -24,23 +24,24 @@ pub(crate) struct Verdict {
     /// Whether the plan was not checked against the current rules. If so, the other fields are meaningless.
     pub(crate) outdated: bool,
     /// Prevents the apply, whatever the approvals.
-    pub(crate) veto: Option<Hold>,
-    /// Whether a rule overrides `Auto` or `AutoWhen` with `Manual`.
+    pub(crate) veto: Option<Obstacle>,
+    /// Whether a rule or a concern overrides `Auto` or `AutoWhen` with `Manual`.
     pub(crate) prevents_auto: bool,
     pub(crate) quorum: Quorum,
     pub(crate) tally: Tally,
-    /// Why the plan needs approval, if a rule is the cause.
+    /// Why the plan needs approval, if a rule or a concern is the cause.
     pub(crate) approval_reason: Option<Reason>,
     /// Sentences about the approvals that are missing.
     pub(crate) explanation: Vec<String>,
     /// Delays the apply of an approved plan.
-    pub(crate) pause: Option<Hold>,
+    pub(crate) pause: Option<Obstacle>,
     /// When the verdict can change although no object does.
     pub(crate) recheck_at: Option<Timestamp>,
 }
 
+/// A condition reason and its message.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) struct Hold {
+pub(crate) struct Obstacle {
     pub(crate) reason: Reason,
     pub(crate) message: String,
 }
@@ -60,6 +61,8 @@ pub(crate) struct Subject<'a> {
     /// Includes the result of a run that has just finished.
     pub(crate) status: &'a WorkspaceStatus,
     pub(crate) keys: &'a WorkspaceKeys,
+    /// The reasons, other than rules, for which the plan needs approval under every policy.
+    pub(crate) concerns: &'a [Obstacle],
     pub(crate) now: Timestamp,
 }
 
@@ -91,19 +94,19 @@ pub(crate) fn review(
         let reviews = reviews.as_ref().map_err(|error| unreadable(error))?;
         judge(subject, plan, &covering, &rules, reviews)
     });
-    let verdict = verdict.unwrap_or_else(|hold| Verdict {
+    let verdict = verdict.unwrap_or_else(|obstacle| Verdict {
         recheck_at: subject
             .now
             .checked_add(READ_RETRY)
             .ok()
-            .filter(|_| hold.reason == Reason::Unreadable),
-        veto: Some(hold),
+            .filter(|_| obstacle.reason == Reason::Unreadable),
+        veto: Some(obstacle),
         ..Verdict::default()
     });
     (rules, verdict)
 }
 
-fn covering(policies: &Policies) -> Result<Covering<'_>, Hold> {
+fn covering(policies: &Policies) -> Result<Covering<'_>, Obstacle> {
     let mut covering = Vec::new();
     for (name, policy) in &policies.by_name {
         if covers(policy, &policies.namespace_labels)
@@ -121,7 +124,7 @@ fn judge(
     covering: &Covering<'_>,
     rules: &Rules,
     reviews: &[Review],
-) -> Result<Verdict, Hold> {
+) -> Result<Verdict, Obstacle> {
     let Some(results) = rules_mac::verify(plan.rules.as_ref(), &plan.digest, rules, subject.keys) else {
         return Ok(Verdict {
             outdated: true,
@@ -144,25 +147,25 @@ fn judge(
         }
     }
     let mut verdict = count_approvals(subject, rules, results, &reviews);
-    verdict.veto = explain::rejection(&verdict.tally.rejected_by).map(|message| Hold {
+    verdict.veto = explain::rejection(&verdict.tally.rejected_by).map(|message| Obstacle {
         reason: Reason::ApprovalRejected,
         message,
     });
-    if let Some((hold, until)) = pause(subject, covering)? {
-        verdict.pause = Some(hold);
+    if let Some((obstacle, until)) = pause(subject, covering)? {
+        verdict.pause = Some(obstacle);
         verdict.recheck_at = verdict.recheck_at.into_iter().chain(until).min();
     }
     Ok(verdict)
 }
 
 /// No approval overrides an inconclusive `Deny` rule. Otherwise an author could escape it by marking a value as sensitive.
-fn check_deny_rules(results: &[RuleResult]) -> Result<(), Hold> {
+fn check_deny_rules(results: &[RuleResult]) -> Result<(), Obstacle> {
     for (inconclusive, reason) in [(false, Reason::PolicyDenied), (true, Reason::PolicyInconclusive)] {
         let denials = results
             .iter()
             .filter(|result| result.effect == RuleEffect::Deny && result.inconclusive == inconclusive);
         if let Some(message) = explain::denial(denials.collect()) {
-            return Err(Hold { reason, message });
+            return Err(Obstacle { reason, message });
         }
     }
     Ok(())
@@ -179,7 +182,8 @@ fn count_approvals(
         .iter()
         .filter(|result| result.effect != RuleEffect::Warn || result.inconclusive)
         .collect();
-    let (mut origins, mut requirements, mut prevents_auto) = (Vec::new(), Vec::new(), false);
+    let (mut origins, mut requirements, mut prevents_auto) =
+        (Vec::new(), Vec::new(), !subject.concerns.is_empty());
     for result in &holding {
         match rules.requirement(result) {
             Some(requirement) => {
@@ -216,9 +220,20 @@ fn count_approvals(
     });
     // The shortfall already names a rule that matches every plan.
     let details = holding.iter().filter(|result| !rules.is_unconditional(result));
-    let explanation = shortfalls
+    let concerns = subject.concerns.iter();
+    let explanation = concerns
+        .map(|concern| concern.message.clone())
+        .chain(shortfalls)
         .chain(tally.ignored.iter().map(explain::ignored))
         .chain(details.map(|result| result.message.clone()));
+    let rule_reason = holding.first().map(|result| match result.policy {
+        Some(_) => Reason::PolicyRequiresApproval,
+        None => Reason::AutoRuleNotMet,
+    });
+    let concern = subject
+        .concerns
+        .first()
+        .filter(|_| approval.policy != ApprovalPolicy::Manual);
     Verdict {
         prevents_auto,
         quorum: match (tally.shortfalls.is_empty(), is_required) {
@@ -226,10 +241,7 @@ fn count_approvals(
             (false, true) => Quorum::Unmet,
             (false, false) => Quorum::NotRequired,
         },
-        approval_reason: holding.first().map(|result| match result.policy {
-            Some(_) => Reason::PolicyRequiresApproval,
-            None => Reason::AutoRuleNotMet,
-        }),
+        approval_reason: rule_reason.or(concern.map(|concern| concern.reason)),
         explanation: explanation.collect(),
         recheck_at: tally.next_expiry,
         tally,
@@ -238,13 +250,16 @@ fn count_approvals(
 }
 
 /// The first freeze or closed list of windows, and when it can end by itself.
-fn pause(subject: Subject<'_>, covering: &Covering<'_>) -> Result<Option<(Hold, Option<Timestamp>)>, Hold> {
+fn pause(
+    subject: Subject<'_>,
+    covering: &Covering<'_>,
+) -> Result<Option<(Obstacle, Option<Timestamp>)>, Obstacle> {
     if let Some((name, _)) = covering.iter().find(|(_, policy)| policy.freeze) {
         let message = format!(
             "PlanPolicy {name} has frozen applies. The plan is applied when an administrator ends the freeze."
         );
         return Ok(Some((
-            Hold {
+            Obstacle {
                 reason: Reason::Frozen,
                 message,
             },
@@ -260,25 +275,25 @@ fn pause(subject: Subject<'_>, covering: &Covering<'_>) -> Result<Option<(Hold, 
         .map(|(name, policy)| (format!("PlanPolicy {name}"), &*policy.apply_windows));
     for (origin, windows) in lists.chain([own]) {
         if let Some(closure) = closure(windows, subject.now).map_err(|error| invalid(&origin, &error))? {
-            let hold = Hold {
+            let obstacle = Obstacle {
                 reason: Reason::AwaitingWindow,
                 message: closure.describe(&origin),
             };
-            return Ok(Some((hold, Some(closure.recheck_at))));
+            return Ok(Some((obstacle, Some(closure.recheck_at))));
         }
     }
     Ok(None)
 }
 
-fn unreadable(error: &str) -> Hold {
-    Hold {
+fn unreadable(error: &str) -> Obstacle {
+    Obstacle {
         reason: Reason::Unreadable,
         message: format!("{error} The plan is held until this succeeds."),
     }
 }
 
-fn invalid(origin: &str, error: &str) -> Hold {
-    Hold {
+fn invalid(origin: &str, error: &str) -> Obstacle {
+    Obstacle {
         reason: Reason::PolicyInconclusive,
         message: format!("{origin} is invalid: {error}. The plan is held until this is corrected."),
     }

@@ -7,7 +7,7 @@ use serde_json::json;
 use super::objects::{ReferencedObjects, key_reference};
 use crate::model::{
     credentials::{FileContent, FileRequest},
-    inputs::{EnvVar, InputError, RunInputs},
+    inputs::{CREDENTIALS_VERSION, EnvVar, InputError, RunInputs},
 };
 
 /// No user's file has a name that starts with a dot.
@@ -53,7 +53,7 @@ pub(super) fn add(
     covered.extend(inputs.providers.iter().map(|provider| json!(provider)));
     if account.is_some() || !inputs.files.is_empty() || !inputs.providers.is_empty() {
         inputs.env.push(EnvVar {
-            name: "ASHLAR_CREDENTIALS_VERSION".to_owned(),
+            name: CREDENTIALS_VERSION.to_owned(),
             value: keys.keyed_hash(json!(covered).to_string().as_bytes()),
             sensitive: false,
         });

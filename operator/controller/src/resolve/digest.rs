@@ -5,6 +5,7 @@
 
 use ashlar_api::{Dialect, PlanSettings, WorkspaceSpec};
 use ashlar_store::kube::WorkspaceKeys;
+use serde_json::json;
 
 use super::sidecars::requested;
 use crate::model::{hash::canonical, inputs::RunInputs, request::SourceFiles, variables::value_parts};
@@ -36,6 +37,16 @@ pub(super) fn inputs_digest(
     {
         parts.push((b"image", image.as_bytes()));
     }
+    let ignored = spec
+        .drift_detection
+        .iter()
+        .flat_map(|detection| &detection.ignore);
+    let preserved = Vec::from_iter(
+        ignored
+            .filter(|rule| rule.preserve)
+            .map(|rule| json!(rule).to_string()),
+    );
+    parts.extend(preserved.iter().map(|rule| (&b"preserve"[..], rule.as_bytes())));
     parts.push((b"files", b""));
     match files {
         SourceFiles::Inline(bundle) => parts.extend(

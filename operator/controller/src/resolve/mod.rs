@@ -18,7 +18,7 @@ pub(crate) mod variables;
 
 use std::sync::Arc;
 
-use ashlar_api::{InputsStatus, Workspace};
+use ashlar_api::{InputsStatus, Mode, Workspace};
 use ashlar_store::kube::WorkspaceKeys;
 
 use self::{
@@ -41,7 +41,7 @@ pub(crate) struct Resolution {
     pub(crate) current: Result<ResolvedInputs, InputError>,
     /// `None` if neither the source nor any module needs to be fetched.
     pub(crate) source: Option<Result<ResolvedSource, InputError>>,
-    /// For a deleted Workspace, the inputs that are still available.
+    /// For a Workspace that is deleted or in `Destroy` mode, the inputs that are still available.
     pub(crate) remaining: Option<Result<RunInputs, InputError>>,
 }
 
@@ -113,7 +113,8 @@ pub(crate) fn resolve(
             status,
         })
     });
-    let remaining = deleting.then(|| complete(variables::resolve(spec, objects, OnError::SkipVariable)));
+    let destroys = deleting || spec.mode == Mode::Destroy;
+    let remaining = destroys.then(|| complete(variables::resolve(spec, objects, OnError::SkipVariable)));
     Resolution {
         current,
         source,

@@ -44,6 +44,11 @@ impl ResolvedSource {
         Ok(SourceFiles::Fetched(Box::new(self.request.clone()), fetched))
     }
 
+    /// Whether another controller looks for new revisions.
+    pub(crate) fn is_watched(&self) -> bool {
+        matches!(self.request.location, SourceLocation::Artifact(_))
+    }
+
     /// The error for the `SourceReady` condition.
     pub(crate) fn error(&self) -> Option<InputError> {
         match &self.request.location {

@@ -8,13 +8,14 @@ use ashlar_diag::Sources;
 use ashlar_plan::{Action, Change};
 use ashlar_port::StopFlag;
 use ashlar_provider::Taken;
-use ashlar_runner::{ApplyOutcome, ApplyRequest, apply_with_public_env, is_limit_error, until_stopped};
+use ashlar_runner::{ApplyOutcome, ApplyRequest, Extensions, apply_with, is_limit_error, until_stopped};
 use ashlar_store::{Recovered, kube::peek};
 use jiff::SignedDuration;
 
 use super::{
     external_state,
     handle::RunHandle,
+    hooks::RunHooks,
     lock::{LockedState, result_with_state},
     outputs,
     session::{RunSession, cancelled_in_queue, require_inputs, run_blocking},
@@ -125,6 +126,7 @@ async fn apply(
         encoded,
         bundle,
         written,
+        notes,
     } = load_verified(session, &locked.stored, params).await?;
     // The plan may have been created in PlanOnly mode, which skips this check.
     external_state::check(session, &locked.slot, &locked.stored, &plan, &bundle).await?;
@@ -158,7 +160,7 @@ async fn apply(
     handle.set_total(operations.sum::<usize>() + plan.invocations.len());
 
     locked
-        .begin(session, &params.digest)
+        .begin(session, &params.digest, notes.baseline)
         .await
         .map_err(RunError::with_reason(Reason::ApplyFailed))?;
     let request = ApplyRequest {
@@ -174,10 +176,14 @@ async fn apply(
         patience: session.env.shared.grace_periods,
     };
     let public_env = credentials.public_env(inputs);
+    let hooks = RunHooks::new(&notes.preserved);
+    let extensions = Extensions::default()
+        .with_public_env(&public_env)
+        .with_hooks(&hooks);
     let watchdog = tokio::spawn(stop_after(session.timeout, handle.clone()));
     let outcome = run_blocking(async {
         tokio::select! {
-            outcome = apply_with_public_env(&settings, request, &**handle, &public_env) => Ok(outcome),
+            outcome = apply_with(&settings, request, &**handle, extensions) => Ok(outcome),
             error = abort_when_overdue(&handle.stop) => Err(error),
         }
     });

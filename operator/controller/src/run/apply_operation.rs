@@ -69,7 +69,7 @@ async fn write(
         .max(params.expected_serial)
         + 1;
     let bytes = ashlar_state::write(&state, engine_dialect(session.settings.dialect).version())?;
-    locked.begin(session, &params.digest).await?;
+    locked.begin(session, &params.digest, None).await?;
     let completed = CompletedOperation {
         name: params.operation.name.clone(),
         uid: params.operation.uid.clone(),

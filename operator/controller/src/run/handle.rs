@@ -8,8 +8,8 @@ use std::{
     time::Duration,
 };
 
-use ashlar_api::{ProgressStatus, RunDiagnostic};
-use ashlar_port::{Activity, Event, Progress, StopFlag};
+use ashlar_api::{ChangeSet, ProgressStatus, RunDiagnostic};
+use ashlar_port::{Activity, Event, Progress, StopFlag, Task};
 use ashlar_runner::until_stopped;
 use jiff::Timestamp;
 use tokio::{sync::Notify, time::timeout};
@@ -17,6 +17,7 @@ use tokio::{sync::Notify, time::timeout};
 use super::log_line::log_line;
 use crate::{
     model::{
+        change_set::{self, CREATE, DELETE, UPDATE},
         request::RunKind,
         result::{RunError, RunResult},
         run_state::{RunState, StopCause},
@@ -52,6 +53,7 @@ struct Inner {
     transcript: Transcript,
     /// The number of log lines at the last report.
     reported_lines: usize,
+    completed: ChangeSet,
 }
 
 impl RunHandle {
@@ -66,6 +68,7 @@ impl RunHandle {
                 shut_down: false,
                 transcript: Transcript::default(),
                 reported_lines: 0,
+                completed: ChangeSet::new(),
             }),
             confirmed: Notify::new(),
             on_change: Box::new(on_change),
@@ -84,6 +87,11 @@ impl RunHandle {
 
     pub(crate) fn transcript(&self) -> Transcript {
         self.inner().transcript.clone()
+    }
+
+    /// The changes to current objects that have succeeded.
+    pub(super) fn completed(&self) -> ChangeSet {
+        change_set::bounded(&self.inner().completed, change_set::MAX_BYTES)
     }
 
     /// Adds a line to the log of the Run.
@@ -228,6 +236,16 @@ impl RunHandle {
         });
     }
 
+    fn record_completed(&self, task: &Task) {
+        let action = match (task.activity, task.deposed) {
+            (Activity::Create, None) => CREATE,
+            (Activity::Update, None) => UPDATE,
+            (Activity::Delete, None) => DELETE,
+            _ => return,
+        };
+        change_set::insert(&mut self.inner().completed, action, &task.address);
+    }
+
     /// An apply counts changes, and a plan counts reads.
     fn counts(&self, activity: Activity) -> bool {
         let applying = matches!(self.kind, RunKind::Apply(_));
@@ -282,6 +300,9 @@ impl Progress for RunHandle {
         }
         if let Some(line) = log_line(&event) {
             self.inner().transcript.push(Timestamp::now(), &line);
+        }
+        if let Event::Completed { task, .. } = &event {
+            self.record_completed(task);
         }
         match event {
             Event::Started { task, .. } => self.started(task.to_string()),

@@ -9,10 +9,12 @@ use ashlar_store::{
 
 use super::session::RunSession;
 use crate::model::{
+    baseline::Baseline,
     message::{Redactor, format_errors},
     result::{Outcome, RunError, RunResult},
     state::{state_identity, state_status, uncertain_changes},
     state_conflict::divergence,
+    state_record::StateRecord,
     workspace_ref::WorkspaceRef,
 };
 
@@ -94,7 +96,14 @@ impl LockedState {
     }
 
     /// Archives the state, and records that the apply of this plan starts. That consumes its approval, whatever happens next.
-    pub(super) async fn begin(&self, session: &RunSession, digest: &str) -> Result<(), Diags> {
+    ///
+    /// Without a `baseline`, the stored one remains.
+    pub(super) async fn begin(
+        &self,
+        session: &RunSession,
+        digest: &str,
+        baseline: Option<Baseline>,
+    ) -> Result<(), Diags> {
         // A full quota must not prevent the apply, which may be the one that repairs it.
         if let Err(diags) = self
             .store
@@ -105,8 +114,27 @@ impl LockedState {
             tracing::warn!(error, "failed to archive the state");
             session.handle.log(&format!("Warning: {error}"));
         }
-        self.store.set_record(session.history.record.clone().encode());
+        let mut record = session.history.record.clone();
+        record.baseline = baseline.unwrap_or_else(|| StateRecord::read(&self.stored).baseline);
+        self.store.set_record(record.encode());
         self.store.begin(digest).await
+    }
+
+    /// Brings the holds in the state up to date, and leaves the rest of its record unchanged.
+    pub(super) async fn store_holds(&self, session: &RunSession) -> Result<(), Diags> {
+        let (wanted, stored) = (&session.history.record, StateRecord::read(&self.stored));
+        if stored.holds == wanted.holds || stored.holds_version > wanted.holds_version {
+            return Ok(());
+        }
+        let mut record = if self.stored.record.is_some() {
+            stored
+        } else {
+            wanted.clone()
+        };
+        record.holds.clone_from(&wanted.holds);
+        record.holds_version = wanted.holds_version;
+        self.store.set_record(record.encode());
+        self.store.save_record().await
     }
 
     /// Releases the lock and reports the outcome together with the state.

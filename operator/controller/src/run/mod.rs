@@ -9,6 +9,7 @@ pub(crate) mod env;
 mod external_state;
 pub(crate) mod fetch;
 pub(crate) mod handle;
+mod hooks;
 mod lock;
 mod log_line;
 mod marker;
@@ -26,8 +27,9 @@ use std::sync::Arc;
 
 use self::{env::RunEnv, handle::RunHandle, session::RunSession};
 use crate::model::{
+    message::with_revision,
     request::{RunAction, RunRequest},
-    result::RunResult,
+    result::{Outcome, RunError, RunResult},
 };
 
 /// Executes a run to its end. `handle` reports progress and receives confirmation and cancellation.
@@ -55,6 +57,7 @@ pub(crate) async fn execute(env: RunEnv, request: RunRequest, handle: Arc<RunHan
         RunAction::PlanOperation(params) => Box::pin(plan::operation::run(&session, &params)).await,
         RunAction::ApplyOperation(params) => Box::pin(apply_operation::run(&session, &params)).await,
         RunAction::Reencrypt => Box::pin(state_ops::reencrypt(&session)).await,
+        RunAction::StoreHolds => Box::pin(state_ops::store_holds(&session)).await,
         RunAction::Settle { addresses } => Box::pin(state_ops::settle(&session, &addresses)).await,
         RunAction::Finalize {
             delete_state,
@@ -65,5 +68,14 @@ pub(crate) async fn execute(env: RunEnv, request: RunRequest, handle: Arc<RunHan
                 .into(),
         ),
     };
-    result.unwrap_or_else(|error| Err(error).into())
+    let mut result = result.unwrap_or_else(|error| Err(error).into());
+    if result.outcome.is_err() {
+        result.completed = session.handle.completed();
+    }
+    if let (Some(revision), Err(RunError::Failed { message, .. }) | Ok(Outcome::OperationFailed(message))) =
+        (&info.revision, &mut result.outcome)
+    {
+        *message = with_revision(message, revision);
+    }
+    result
 }

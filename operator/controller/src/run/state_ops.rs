@@ -1,6 +1,6 @@
 //! Runs that change only the stored state and start no provider.
 
-use ashlar_api::Reason;
+use ashlar_api::{Mode, Reason};
 use ashlar_diag::Diags;
 use ashlar_port::{Intent, Record, RunStore};
 use ashlar_state::{State, settled_as};
@@ -30,6 +30,13 @@ pub(super) async fn reencrypt(session: &RunSession) -> Result<RunResult, RunErro
     let _permit = session.admit().await?;
     let locked = LockedState::acquire(session, "OperationTypeEncrypt").await?;
     Ok(locked.finish(Ok(Outcome::Reencrypted)).await)
+}
+
+pub(super) async fn store_holds(session: &RunSession) -> Result<RunResult, RunError> {
+    let locked = LockedState::acquire(session, "OperationTypeHold").await?;
+    let stored = locked.store_holds(session).await;
+    let outcome = stored.map_err(RunError::with_reason(Reason::LockFailed));
+    Ok(locked.finish(outcome.map(|()| Outcome::HoldsStored)).await)
 }
 
 /// Journals each object in `state`, or else in the stored state, as the outcome of its uncertain change.
@@ -71,7 +78,12 @@ pub(super) async fn finalize(
         locked => locked?,
     };
     if !delete_state {
-        locked.retain().await.map_err(failed)?;
+        // The next Workspace that uses the state inherits its holds.
+        let stored = match session.settings.mode {
+            Mode::PlanOnly => Ok(()),
+            _ => locked.store_holds(session).await,
+        };
+        locked.retain().await.and(stored).map_err(failed)?;
     } else if entry_count(&locked.stored) == 0 && locked.stored.uncertain.is_empty() {
         locked.delete().await.map_err(failed)?;
     } else {

@@ -16,8 +16,8 @@ use ashlar_store::Recovered;
 use serde::{Deserialize, Serialize};
 use serde_bytes::ByteBuf;
 
-use super::{session::RunSession, workdir::Changes};
-use crate::model::{bundle::Bundle, hash::canonical, path::escapes};
+use super::{hooks::Preserved, session::RunSession, workdir::Changes};
+use crate::model::{baseline::Baseline, bundle::Bundle, hash::canonical, path::escapes};
 
 pub(super) struct StoredPlan {
     pub(super) plan: Plan,
@@ -26,6 +26,15 @@ pub(super) struct StoredPlan {
     pub(super) bundle: Bundle,
     /// What planning wrote to the working directory. `None` in format 1.
     pub(super) written: Option<Changes>,
+    pub(super) notes: PlanNotes,
+}
+
+/// What a plan passes on to its apply. The digest does not cover it, but the apply fails unless it yields the planned values.
+#[derive(Default, Serialize, Deserialize)]
+pub(super) struct PlanNotes {
+    pub(super) preserved: Preserved,
+    /// What the apply stores with the state.
+    pub(super) baseline: Option<Baseline>,
 }
 
 pub(super) async fn save(
@@ -34,8 +43,13 @@ pub(super) async fn save(
     encoded: Vec<u8>,
     bundle: Bundle,
     written: Changes,
+    notes: PlanNotes,
 ) -> Result<(), Diags> {
-    let bytes = Envelope::new(encoded, bundle, written).encode()?;
+    let envelope = Envelope {
+        notes,
+        ..Envelope::new(encoded, bundle, written)
+    };
+    let bytes = envelope.encode()?;
     session.plans(session.client()).save(digest, &bytes).await
 }
 
@@ -58,13 +72,14 @@ pub(super) async fn load(session: &RunSession, digest: &str) -> Result<Option<St
         return Ok(None);
     };
     let mut envelope = Envelope::decode(&bytes)?;
-    let written = envelope.written.take();
+    let (written, notes) = (envelope.written.take(), std::mem::take(&mut envelope.notes));
     let (encoded, bundle) = envelope.open();
     Ok(Some(StoredPlan {
         plan: wire::decode(&encoded)?,
         encoded,
         bundle,
         written,
+        notes,
     }))
 }
 
@@ -134,6 +149,9 @@ struct Envelope {
     /// Absent in format 1.
     #[serde(default)]
     written: Option<Changes>,
+    /// Absent before format 5.
+    #[serde(default)]
+    notes: PlanNotes,
 }
 
 fn top_directory() -> String {
@@ -163,6 +181,7 @@ impl Envelope {
             duplicates,
             executables: bundle.executables,
             written: Some(written),
+            notes: PlanNotes::default(),
         }
     }
 

@@ -117,7 +117,11 @@ impl RunMetrics {
         let kind = match run.info.kind {
             RunKind::Plan(..) => &self.plans,
             RunKind::Apply(_) => &self.applies,
-            RunKind::Fetch(_) | RunKind::Settle | RunKind::Reencrypt | RunKind::Finalize => return,
+            RunKind::Fetch(_)
+            | RunKind::Settle
+            | RunKind::Reencrypt
+            | RunKind::StoreHolds
+            | RunKind::Finalize => return,
         };
         kind.results
             .get_or_create(&[("result", result_label(result))])

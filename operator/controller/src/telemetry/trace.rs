@@ -74,6 +74,7 @@ impl RunTrace {
             RunKind::Plan(..) => "plan",
             RunKind::Apply(_) => "apply",
             RunKind::Settle => "settle",
+            RunKind::StoreHolds => "store-holds",
             RunKind::Reencrypt => "reencrypt",
             RunKind::Finalize => "finalize",
         };

@@ -67,6 +67,7 @@ pub(super) async fn act(
         | Decision::Apply { .. }
         | Decision::Settle(_)
         | Decision::Reencrypt
+        | Decision::StoreHolds
         | Decision::Finalize { .. } => {
             start(context, observed, decision).await?;
             Acted::SkipStatus

@@ -11,7 +11,7 @@ use crate::{
         request::{Cause, RunKind},
         state_conflict::Conflict,
     },
-    policy::Hold,
+    policy::Obstacle,
 };
 
 #[derive(Clone, Debug, PartialEq)]
@@ -34,6 +34,8 @@ pub(super) enum Decision {
     Settle(Vec<String>),
     /// Rewrite the state, its journal and its history with the active key.
     Reencrypt,
+    /// Copy the holds to the state. This follows a decision to rest, and does not affect the conditions.
+    StoreHolds,
     /// Fetch or poll the source for a plan of this kind.
     Fetch(PlanKind),
     Plan {
@@ -84,7 +86,7 @@ pub(super) enum Wait {
         refused: Option<String>,
     },
     /// A policy, a rejection or a window prevents the apply.
-    Hold(Hold),
+    Obstacle(Obstacle),
     /// A user must check the changes at these addresses.
     Uncertain(Vec<String>),
     Dependency(Blocker),
@@ -109,6 +111,7 @@ impl Decision {
             Self::Apply { kind, .. } => Some(RunKind::Apply(*kind)),
             Self::Settle(_) => Some(RunKind::Settle),
             Self::Reencrypt => Some(RunKind::Reencrypt),
+            Self::StoreHolds => Some(RunKind::StoreHolds),
             Self::Finalize { .. } => Some(RunKind::Finalize),
             Self::Watch(_)
             | Self::Cancel(_)

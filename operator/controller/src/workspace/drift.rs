@@ -1,10 +1,10 @@
 //! When drift is checked, and when its correction is withheld. Pure.
 
-use ashlar_api::{DriftMode, PlanKind, Standing, WorkspaceSpec, WorkspaceStatus};
+use ashlar_api::{DriftMode, PlanKind, PlanStatus, Standing, WorkspaceSpec, WorkspaceStatus};
 use jiff::Timestamp;
 
 use super::schedule::Schedule;
-use crate::model::{operation::OPERATION_PREFIX, time::status_time_after};
+use crate::model::{ignored_drift, operation::OPERATION_PREFIX, time::status_time_after};
 
 pub(super) fn mode(spec: &WorkspaceSpec) -> DriftMode {
     spec.drift_detection
@@ -18,9 +18,9 @@ pub(super) fn mode(spec: &WorkspaceSpec) -> DriftMode {
 pub(super) enum Correction {
     /// The approval policy decides.
     Allowed,
-    /// The plan has other changes too, and waits for an approval.
+    /// The plan reverts drift that is not to be reverted automatically, and waits for an approval.
     NeedsApproval,
-    /// The plan only reverts drift that is ignored, or is only to be reported.
+    /// The plan does nothing else, so the Workspace stays ready.
     Withheld,
 }
 
@@ -31,21 +31,28 @@ pub(super) fn correction(spec: &WorkspaceSpec, status: &mut WorkspaceStatus) -> 
     let Some((plan, drift)) = pending.and_then(|plan| Some((plan, plan.drift.as_ref()?))) else {
         return Correction::Allowed;
     };
-    // A restored Workspace does not know its last inputs, and must not start with a correction.
-    if *status
+    // `plantimestamp()` looks like an edit, but changes no input. A restored Workspace does not know its last inputs.
+    let synced_inputs = status
         .synced_inputs
-        .get_or_insert_with(|| plan.basis.inputs.clone())
-        != plan.basis.inputs
-    {
-        return Correction::Allowed;
-    }
+        .get_or_insert_with(|| plan.basis.inputs.clone());
+    let is_edited = drift.accompanies_edit && *synced_inputs != plan.basis.inputs;
     let is_reported = mode(spec) == DriftMode::Report && drift.count > 0;
-    match (drift.explains_plan, is_reported) {
-        (true, true) => Correction::Withheld,
-        (true, false) if drift.count == 0 => Correction::Withheld,
-        (false, true) => Correction::NeedsApproval,
+    match drift.explains_plan {
+        true if is_reported || drift.count == 0 => Correction::Withheld,
+        true if drift.reverts_ignored => Correction::NeedsApproval,
+        false if is_reported && !is_edited => Correction::NeedsApproval,
         _ => Correction::Allowed,
     }
+}
+
+/// Whether the plan's drift was sorted by other ignore rules than those in the spec.
+pub(super) fn is_outdated(spec: &WorkspaceSpec, plan: &PlanStatus) -> bool {
+    let rules = spec
+        .drift_detection
+        .as_ref()
+        .map_or(&[][..], |detection| &detection.ignore);
+    let used = plan.drift.as_ref().and_then(|drift| drift.ignore_hash.as_ref());
+    used.is_some_and(|hash| *hash != ignored_drift::hash(rules))
 }
 
 /// Keeps `status.nextRunAt` consistent with the current inputs and `spec.interval`.

@@ -60,6 +60,7 @@ pub(super) fn result_notice(run: &RunInfo, result: &RunResult, old: &WorkspaceSt
             | Outcome::Rechecked { .. }
             | Outcome::Finalized
             | Outcome::Reencrypted
+            | Outcome::HoldsStored
             | Outcome::StateEdited { .. }
             | Outcome::OperationFailed(_),
         )
@@ -122,7 +123,9 @@ pub(super) fn wait_notice(
             return Some(Notice::normal(reason, message));
         }
         Wait::Conflict(_) => Reason::StateConflict,
-        Wait::Hold(_) if reason == Reason::AwaitingWindow => return Some(Notice::normal(reason, message)),
+        Wait::Obstacle(_) if reason == Reason::AwaitingWindow => {
+            return Some(Notice::normal(reason, message));
+        }
         Wait::Approval {
             digest,
             refused: Some(refused),
@@ -132,7 +135,7 @@ pub(super) fn wait_notice(
             return Some(Notice::warning(Reason::ApprovalRefused, message));
         }
         Wait::Approval { .. }
-        | Wait::Hold(_)
+        | Wait::Obstacle(_)
         | Wait::Inputs(_)
         | Wait::Unreadable(_)
         | Wait::Protected

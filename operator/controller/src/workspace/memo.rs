@@ -18,6 +18,7 @@ use crate::model::{
 };
 
 const LOCK_RETRY: Duration = Duration::from_secs(5);
+const STORE_RETRY: Duration = Duration::from_secs(30);
 
 #[derive(Clone)]
 pub(super) struct Memo {
@@ -27,6 +28,8 @@ pub(super) struct Memo {
     pub(super) inherited_retry: Option<Timestamp>,
     /// Set if the last run found the state locked.
     pub(super) lock: Option<LockWait>,
+    /// When to try again to store the holds, if that failed.
+    pub(super) store_holds_at: Option<Timestamp>,
     /// The apply whose Run object was last updated, and the number of log lines in it.
     logged: Option<(RunId, usize)>,
 }
@@ -42,6 +45,7 @@ impl Memo {
             last_fetch: None,
             inherited_retry: failed.and_then(|status| Some(status.next_run_at.as_ref()?.0)),
             lock: None,
+            store_holds_at: None,
             logged: None,
         }
     }
@@ -77,6 +81,12 @@ impl Memos {
                 }),
                 _ => None,
             };
+            if run.info.kind == RunKind::StoreHolds {
+                memo.store_holds_at = now
+                    .checked_add(STORE_RETRY)
+                    .ok()
+                    .filter(|_| result.outcome.is_err());
+            }
             if matches!(run.info.kind, RunKind::Fetch(_)) {
                 memo.last_fetch = Some(now);
             }

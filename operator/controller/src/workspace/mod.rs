@@ -8,10 +8,12 @@
 //! | `act` | writes | a started or cancelled run, or a changed finalizer |
 //! | `status`, `history` | writes | the status, events and Run objects |
 //!
+//! `holds` and `concerns` give the gate the decisions and risks that outlive a plan's digest.
 //! If a run is awaiting confirmation, the reconcile only answers it; see `confirm`. `operations` adds requests to repair the state.
 
 mod act;
 mod annotations;
+mod concerns;
 mod confirm;
 pub(crate) mod context;
 mod continuation;
@@ -20,7 +22,9 @@ mod decision;
 mod drift;
 mod error;
 mod events;
+mod freshness;
 mod history;
+mod holds;
 mod memo;
 mod observation;
 mod observe;
@@ -46,7 +50,7 @@ use tracing::Instrument;
 use self::{
     act::{Acted, act},
     context::Context,
-    decide::decide,
+    decide::{decide, stores_holds},
     decision::Decision,
     error::ReconcileError,
     memo::Memo,
@@ -118,7 +122,7 @@ pub(crate) async fn reconcile(
     result
 }
 
-async fn reconcile_decoded(context: &Context, workspace: Workspace) -> Result<Action, ReconcileError> {
+async fn reconcile_decoded(context: &Context, mut workspace: Workspace) -> Result<Action, ReconcileError> {
     let WorkspaceRef {
         namespace, name, uid, ..
     } = WorkspaceRef::of(&workspace);
@@ -133,7 +137,7 @@ async fn reconcile_decoded(context: &Context, workspace: Workspace) -> Result<Ac
     if let Some(recorded) = run.take_if(|run| run.is_job && last_job == Some(&run.info.job_name())) {
         context.executor.remove(&recorded.info).await?;
     }
-    let is_cancelled = operations::intake::run(context, &workspace, run.as_ref()).await?;
+    let is_cancelled = operations::intake::run(context, &mut workspace, run.as_ref()).await?;
     // The edit may correct what keeps the Pod from starting.
     if let Some(outdated) = run
         .as_ref()
@@ -177,6 +181,9 @@ async fn reconcile_decoded(context: &Context, workspace: Workspace) -> Result<Ac
         Acted::SkipStatus => None,
         Acted::PublishStatus => status::publish(context, &observed, &decision).await?,
     };
+    if retry.is_none() && stores_holds(&observed.observation, &decision) {
+        act(context, &observed, &Decision::StoreHolds).await?;
+    }
     let schedule = Schedule::of(&observed.workspace);
     let poll = observed.run.as_ref().filter(|run| run.is_job).map(|_| JOB_POLL);
     Ok(Action::requeue(retry.or(poll).unwrap_or_else(|| {
@@ -215,12 +222,13 @@ async fn read_and_observe(
     observed
 }
 
-/// A run starts only after the status records the previous result and the current state. Otherwise a result could be lost, or
+/// A run starts only after the status records the previous result, the current state and the holds. Otherwise a result could be lost, or
 /// a state that the run deletes could look like a lost one.
 fn must_publish_first(observed: &Observed, decision: &Decision) -> bool {
     let recorded = observed.workspace.status.as_ref();
     let is_recorded = recorded.and_then(|status| status.state.as_ref()) == observed.status.state.as_ref()
-        && recorded.and_then(|status| status.continuation.as_ref()) == observed.status.continuation.as_ref();
+        && recorded.and_then(|status| status.continuation.as_ref()) == observed.status.continuation.as_ref()
+        && recorded.map_or(0, |status| status.holds_version) == observed.status.holds_version;
     decision.run_kind().is_some()
         && (observed.result().is_some() || observed.observation.is_cancelled || !is_recorded)
 }

@@ -24,6 +24,8 @@ pub(super) struct Observation {
     pub(super) verdict: Verdict,
     /// The active run of this replica.
     pub(super) run: Option<RunKind>,
+    /// Whether the spec changed, or the Workspace was deleted, after that run started.
+    pub(super) is_run_outdated: bool,
     /// The result of a finalize run that has just finished.
     pub(super) finalization: Option<Result<(), String>>,
     /// Whether this replica is shutting down, or has handed the Workspace over to another.
@@ -55,6 +57,8 @@ pub(super) struct Observation {
     pub(super) operation: Option<ObservedOperation>,
     /// Whether a user has cancelled the run.
     pub(super) is_cancelled: bool,
+    /// If the state's copy of the holds is outdated, when to update it.
+    pub(super) store_holds_at: Option<Timestamp>,
     /// The digests of the interrupted plans whose approvals cover the pending one.
     pub(super) continues: Vec<String>,
     /// Whether the pending plan only corrects drift, which is not to be corrected without approval.
@@ -125,6 +129,10 @@ pub(super) struct ObservedSource {
     pub(super) retry_at: Option<Timestamp>,
     /// Whether a reconcile was requested after the last fetch.
     pub(super) requested: bool,
+    /// Whether the branch or tag must be checked first, because of an edit or an Operation.
+    pub(super) needs_check: bool,
+    /// Whether that check has yet to succeed.
+    pub(super) is_unverified: bool,
     /// Why the source is not ready. After a failed poll, the last revision can still be planned.
     pub(super) error: Option<InputError>,
 }
@@ -168,6 +176,8 @@ pub(super) struct ObservedPlan {
     pub(super) defers: bool,
     /// Whether the plan only invokes actions.
     pub(super) invokes: bool,
+    /// Whether the plan has drift, and `spec.driftDetection.ignore` has changed since it was created.
+    pub(super) has_outdated_drift: bool,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]

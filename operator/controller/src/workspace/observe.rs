@@ -4,7 +4,7 @@ use std::{collections::BTreeMap, sync::Arc};
 
 use ashlar_api::{
     Approval, ApprovalPolicy, DeletionPolicy, DriftMode, Mode, Operation, OperationType, PlanKind,
-    PlanStatus, Reason, SETTLED, Standing, UPGRADE_PROVIDERS, Workspace, WorkspaceStatus,
+    PlanStatus, Reason, SETTLED, Standing, UPGRADE_PROVIDERS, Workspace, WorkspaceSpec, WorkspaceStatus,
 };
 use ashlar_policy::Rules;
 use ashlar_state::OutputState;
@@ -17,16 +17,15 @@ use kube::ResourceExt;
 
 use super::{
     annotations::reconcile_request,
-    continuation, drift,
+    concerns, continuation, drift, freshness,
+    holds::{self, state_edits},
     memo::Memo,
-    observation::{
-        Failure, Freshness, Gate, Observation, ObservedOperation, ObservedPlan, ObservedSource, ObservedState,
-    },
+    observation::{Failure, Gate, Observation, ObservedOperation, ObservedPlan, ObservedState},
     operations::queue::{Queue, is_for},
     read::{Contents, Neighbors, Snapshot, has_finalizer},
     schedule::Schedule,
     status::{
-        outdated_crd::is_crd_outdated,
+        outdated_crd::{self, is_crd_outdated},
         run_result::{merge_cancellation, merge_result},
         state::{merge_state, take_settled},
     },
@@ -37,7 +36,7 @@ use crate::{
         inputs::InputError,
         operation::operation_inputs,
         request::{HandledAnnotations, RunKind},
-        result::{RunError, RunResult},
+        result::{Outcome, RunError, RunResult},
         run_state::Run,
         state::{api_int, entry_count, state_identity},
         state_conflict,
@@ -45,11 +44,7 @@ use crate::{
         workspace_ref::WorkspaceRef,
     },
     policy::{self, Subject, authorship},
-    resolve::{
-        Resolution, resolve,
-        retained::RetainedInputs,
-        source::{History, ResolvedSource},
-    },
+    resolve::{Resolution, resolve, retained::RetainedInputs, source::History},
 };
 
 /// An observation, and the data that is needed to act on it.
@@ -130,7 +125,7 @@ pub(super) fn observe(snapshot: Snapshot<'_>) -> Observed {
     let (mut state, mut keyring, mut completed) = (ObservedState::default(), Keyring::default(), Vec::new());
     let (mut inputs, mut resolution, mut unreadable, mut conflict) = (None, None, None, None);
     let (mut policy_inputs, mut retainable, mut record) = (None, None, StateRecord::default());
-    let (mut others, mut outputs) = (Neighbors::default(), None);
+    let (mut others, mut outputs, mut is_state_edited) = (Neighbors::default(), None, false);
     match contents {
         Contents::Skipped => {}
         Contents::InvalidStateName(message) => inputs = Some(Err(InputError::Invalid(message))),
@@ -159,6 +154,8 @@ pub(super) fn observe(snapshot: Snapshot<'_>) -> Observed {
                         if status.state.is_none()
                             && status.spent_plans.is_empty()
                             && read.stored.record.is_some()
+                            // A Secret that only stores holds has no history to restore.
+                            && (read.stored.begun.is_some() || !state.lineage.is_empty())
                             && !is_own_apply
                         {
                             record.restore(&mut status);
@@ -175,6 +172,10 @@ pub(super) fn observe(snapshot: Snapshot<'_>) -> Observed {
                     if unreadable.is_none() && conflict.is_none() {
                         continuation::merge_state(&mut status, &read.stored, &keys);
                         merge_state(&mut status, spec, &read.slot, &read.stored, now);
+                        // In a read-only mode, another tool may be managing the state.
+                        is_state_edited = state_edits::track(&mut status, &read.stored, &keys)
+                            && !run.as_ref().is_some_and(may_have_changed_objects)
+                            && (spec.mode.changes_infrastructure() || !state.foreign);
                     }
                     outputs = Some(read.stored.state.outputs);
                     annotations.settled =
@@ -223,13 +224,85 @@ pub(super) fn observe(snapshot: Snapshot<'_>) -> Observed {
         unreadable.get_or_insert(error);
         Vec::new()
     });
-    let mut operations = Queue::new(operations, &completed, run.as_ref(), spec.mode);
+    let result = run.as_ref().and_then(Run::result);
+    // A run that succeeded was not stopped in time.
+    status
+        .cancellation
+        .take_if(|_| result.is_some_and(|result| result.outcome.is_ok()));
+    let mut operations = Queue::new(
+        operations,
+        &completed,
+        run.as_ref(),
+        spec.mode,
+        status.cancellation.is_some(),
+    );
     if conflict.is_some() {
         operations.prefer_restore();
     }
-    if is_listed && run.as_ref().is_none_or(|run| run.result().is_some()) {
+    let facts = holds::Facts {
+        workspace: &workspace,
+        run: run.as_ref(),
+        record: &record,
+        reviews: policy_inputs
+            .as_ref()
+            .and_then(|(_, reviews)| reviews.as_deref().ok())
+            .unwrap_or_default(),
+        is_state_edited,
+        now,
+    };
+    holds::update(&mut status, &facts);
+    if is_listed && (run.is_none() || result.is_some()) {
         merge_operations(&mut status, &operations, run.as_ref(), now);
     }
+    // The gate would forget its decisions.
+    if is_crd_outdated(&status)
+        && status.holds_version > 0
+        && workspace
+            .status
+            .as_ref()
+            .is_some_and(|stored| stored.holds_version == 0)
+    {
+        unreadable.get_or_insert_with(|| outdated_crd::MESSAGE.to_owned());
+    }
+    let resolved_source = resolution
+        .as_ref()
+        .and_then(|resolution| resolution.source.as_ref());
+    if let Some(Ok(source)) = resolved_source {
+        annotations.source_check = freshness::wanted_check(&workspace, source, operations.current(), &keys);
+        if let Some(wanted) = &annotations.source_check {
+            freshness::merge_check(&mut status, &workspace, source, wanted);
+        }
+    }
+    let is_requested = |handled: Option<&String>| {
+        annotations
+            .requested_at
+            .as_ref()
+            .is_some_and(|value| Some(value) != handled)
+    };
+    let source = resolved_source.map(|source| {
+        let requested = is_requested(
+            status
+                .source
+                .as_ref()
+                .and_then(|source| source.last_handled_reconcile_at.as_ref()),
+        );
+        freshness::observe(
+            source,
+            &status,
+            annotations.source_check.as_ref(),
+            requested,
+            &memo,
+            schedule,
+        )
+    });
+    let is_requested = is_requested(status.last_handled_reconcile_at.as_ref());
+    let correction = drift::correction(spec, &mut status);
+    let concerns = concerns::find(
+        spec,
+        &status,
+        correction,
+        source.as_ref().is_some_and(|source| source.is_unverified),
+    );
     // Repeating an uncertain change needs a decision of its own.
     let continues = match state.uncertain.is_empty() {
         true => continuation::continued_plans(&status).to_vec(),
@@ -247,6 +320,7 @@ pub(super) fn observe(snapshot: Snapshot<'_>) -> Observed {
             workspace: &workspace,
             status: &status,
             keys: &keys,
+            concerns: &concerns,
             now,
         };
         policy::review(subject, &policies, &reviews)
@@ -255,23 +329,12 @@ pub(super) fn observe(snapshot: Snapshot<'_>) -> Observed {
     annotations.provider_upgrade = annotation(UPGRADE_PROVIDERS).filter(|value| {
         Some(value) != status.last_handled_provider_upgrade.as_ref() && !is_crd_outdated(&status)
     });
-    let is_requested = |handled: Option<&String>| {
-        annotations
-            .requested_at
-            .as_ref()
-            .is_some_and(|value| Some(value) != handled)
-    };
-    let source = resolution
-        .as_ref()
-        .and_then(|resolution| resolution.source.as_ref())
-        .map(|source| {
-            let handled = status
-                .source
-                .as_ref()
-                .and_then(|source| source.last_handled_reconcile_at.as_ref());
-            observe_source(source, is_requested(handled), &memo, schedule)
-        });
-    let correction = drift::correction(spec, &mut status);
+    let is_writable = outputs.is_some()
+        && unreadable.is_none()
+        && conflict.is_none()
+        && !state.foreign
+        && !state.awaits_move;
+    let stores_holds = record.holds != status.holds && is_writable && spec.mode != Mode::PlanOnly;
     let mut observation = Observation {
         now,
         deleting: workspace.metadata.deletion_timestamp.is_some(),
@@ -281,10 +344,7 @@ pub(super) fn observe(snapshot: Snapshot<'_>) -> Observed {
         deletion_protection: spec.deletion_protection,
         suspended: spec.suspend,
         mode: spec.mode,
-        gate: gate(
-            &spec.approval,
-            verdict.prevents_auto || correction != drift::Correction::Allowed,
-        ),
+        gate: gate(&spec.approval, verdict.prevents_auto),
         withholds_correction: correction == drift::Correction::Withheld,
         detects_drift: drift::mode(spec) != DriftMode::Disabled
             && (spec.plan.refresh || spec.mode == Mode::Observe),
@@ -296,6 +356,10 @@ pub(super) fn observe(snapshot: Snapshot<'_>) -> Observed {
             .as_ref()
             .filter(|run| run.result().is_none())
             .map(|run| run.info.kind),
+        is_run_outdated: run
+            .as_ref()
+            .is_some_and(|run| Some(run.info.generation) != workspace.metadata.generation),
+        store_holds_at: stores_holds.then(|| memo.store_holds_at.unwrap_or(now)),
         finalization: run.as_ref().and_then(|run| finalization(run, &workspace)),
         draining,
         operation: operations
@@ -308,12 +372,11 @@ pub(super) fn observe(snapshot: Snapshot<'_>) -> Observed {
         state,
         unreadable,
         conflict,
-        plan: status.plan.as_ref().map(observe_plan),
+        plan: status.plan.as_ref().map(|plan| observe_plan(plan, spec)),
         last_applied: status.last_applied_plan.clone(),
         failure: observe_failure(&status),
         due: status.next_run_at.as_ref().map(|time| time.0),
-        requested: is_requested(status.last_handled_reconcile_at.as_ref())
-            || annotations.provider_upgrade.is_some(),
+        requested: is_requested || annotations.provider_upgrade.is_some(),
         lock: memo.lock.clone(),
         consumed_approvals: status.spent_plans.clone(),
         settled: annotations
@@ -356,6 +419,7 @@ fn merge_operations(status: &mut WorkspaceStatus, operations: &Queue, run: Optio
     }
     if operations.is_cancelled {
         merge_cancellation(status, run.map(|run| &run.info), now);
+        status.cancellation = None;
     }
 }
 
@@ -424,35 +488,17 @@ fn observe_state(stored: &Recovered, workspace: &Workspace, status: &WorkspaceSt
     }
 }
 
-fn observe_source(
-    source: &Result<ResolvedSource, InputError>,
-    requested: bool,
-    memo: &Memo,
-    schedule: Schedule,
-) -> ObservedSource {
-    let source = match source {
-        Ok(source) => source,
-        Err(error) => {
-            return ObservedSource {
-                error: Some(error.clone()),
-                ..ObservedSource::default()
-            };
+/// A refresh can change the ID of an object.
+fn may_have_changed_objects(run: &Run) -> bool {
+    match run.result().map(|result| &result.outcome) {
+        None | Some(Err(RunError::LockHeld(_) | RunError::Abandoned)) => false,
+        Some(outcome) => {
+            matches!(run.info.kind, RunKind::Apply(_)) || matches!(outcome, Ok(Outcome::Planned { .. }))
         }
-    };
-    let failure = source.failure.as_ref();
-    ObservedSource {
-        freshness: match source.poll_interval {
-            _ if source.outdated => Freshness::Outdated,
-            Some(interval) => Freshness::PollAt(memo.next_poll(interval, schedule.jitter)),
-            None => Freshness::NothingToFetch,
-        },
-        retry_at: failure.map(|failure| failure.retry_at.0),
-        requested,
-        error: source.error(),
     }
 }
 
-fn observe_plan(plan: &PlanStatus) -> ObservedPlan {
+fn observe_plan(plan: &PlanStatus, spec: &WorkspaceSpec) -> ObservedPlan {
     ObservedPlan {
         digest: plan.digest.clone(),
         kind: plan.kind,
@@ -461,6 +507,7 @@ fn observe_plan(plan: &PlanStatus) -> ObservedPlan {
         partial: plan.partial,
         defers: !plan.deferred.is_empty(),
         invokes: !plan.invokes.is_empty(),
+        has_outdated_drift: drift::is_outdated(spec, plan),
     }
 }
 

@@ -65,7 +65,7 @@ pub(super) enum Contents {
         objects: Result<(ReferencedObjects, SharedConfigs), ReadError>,
         policies: Result<Policies, String>,
         neighbors: Result<Neighbors, String>,
-        /// The PlanApprovals of the pending plan, and of the interrupted ones that it may continue.
+        /// The PlanApprovals of the pending plan, and of the earlier ones that are not completely applied.
         reviews: Result<Vec<Review>, String>,
     },
 }
@@ -160,18 +160,9 @@ pub(super) async fn read_snapshot(
                 }),
                 neighbors: read_neighbors(context, &workspace, dependencies).await,
                 policies: context.policies.read(client, &reference.namespace).await,
-                reviews: match pending_plan(&workspace, run.as_ref()) {
-                    Some(plan) => {
-                        let continuation = workspace.status.iter().flat_map(|status| &status.continuation);
-                        let digests = continuation
-                            .flat_map(|continuation| &continuation.plans)
-                            .chain([&plan.digest]);
-                        context
-                            .approvals
-                            .read(client, &reference, &Vec::from_iter(digests.map(String::as_str)))
-                            .await
-                    }
-                    None => Ok(Vec::new()),
+                reviews: match &*reviewable_plans(&workspace, run.as_ref()) {
+                    [] => Ok(Vec::new()),
+                    digests => context.approvals.read(client, &reference, digests).await,
                 },
             }
         }
@@ -208,6 +199,24 @@ fn pending_plan<'a>(workspace: &'a Workspace, run: Option<&'a Run>) -> Option<&'
         _ => workspace.status.as_ref()?.plan.as_ref()?,
     };
     (plan.standing == Standing::Pending && workspace.spec.mode != Mode::PlanOnly).then_some(plan)
+}
+
+/// The digests of the plans whose PlanApprovals matter. A rejection of an earlier plan holds its changes.
+fn reviewable_plans<'a>(workspace: &'a Workspace, run: Option<&'a Run>) -> Vec<&'a str> {
+    let statuses = workspace.status.iter();
+    let unapplied = statuses
+        .clone()
+        .flat_map(|status| &status.unapplied_plans)
+        .map(|plan| &plan.digest);
+    let continued = statuses
+        .flat_map(|status| &status.continuation)
+        .flat_map(|continuation| &continuation.plans);
+    let pending = pending_plan(workspace, run).into_iter().map(|plan| &plan.digest);
+    pending
+        .chain(unapplied)
+        .chain(continued)
+        .map(String::as_str)
+        .collect()
 }
 
 async fn read_objects(
@@ -407,6 +416,8 @@ pub(super) fn watched_objects(workspace: &Workspace) -> BTreeSet<ObjectKey> {
     }
     if pending_plan(workspace, None).is_some() {
         objects.extend(policies::watch_keys(&reference.namespace));
+    }
+    if !reviewable_plans(workspace, None).is_empty() {
         objects.insert(approvals::watch_key(&reference.namespace, &reference.name));
     }
     objects

@@ -6,6 +6,7 @@ use sha2::{Digest, Sha256};
 
 use super::{
     decision::{Decision, PlanFrom, last_applied_inputs},
+    holds::state_edits::hold_operation,
     observation::{Observation, ObservedState},
     observe::Observed,
     schedule::Schedule,
@@ -48,7 +49,7 @@ pub(super) fn run_request(observed: &Observed, decision: &Decision) -> Option<Ru
         _ => None,
     };
     // Requests for a plan are left to the Workspace's own next plan.
-    if operation.is_some() || *decision == Decision::Reencrypt {
+    if operation.is_some() || matches!(decision, Decision::Reencrypt | Decision::StoreHolds) {
         annotations = HandledAnnotations::default();
         history.record.providers.clone_from(&observed.status.providers);
     }
@@ -88,6 +89,7 @@ pub(super) fn run_request(observed: &Observed, decision: &Decision) -> Option<Ru
         }
         RunAction::Fetch(_)
         | RunAction::Reencrypt
+        | RunAction::StoreHolds
         | RunAction::Settle { .. }
         | RunAction::Finalize { .. } => None,
     }
@@ -118,14 +120,21 @@ pub(super) fn run_request(observed: &Observed, decision: &Decision) -> Option<Ru
 
 fn history(
     Observed {
-        status, annotations, ..
+        status,
+        annotations,
+        operations,
+        observation,
+        ..
     }: &Observed,
     decision: &Decision,
 ) -> History {
     let mut history = History::of(status);
-    if let Decision::Apply { digest, .. } = decision {
+    if let Decision::Apply { digest, kind } = decision {
         let mut started = status.clone();
         record_started_apply(&mut started, digest);
+        if let Some(operation) = operations.current().filter(|_| *kind == PlanKind::Operation) {
+            hold_operation(&mut started, digest, &operation.spec, observation.now);
+        }
         history.record = StateRecord::of(&started);
     } else if annotations.provider_upgrade.is_some() {
         history.record.providers.clear();
@@ -167,7 +176,8 @@ fn cause(observed: &Observed, decision: &Decision) -> Option<String> {
 
 /// A destroy that is planned from the last applied plan does not use the fetched revision.
 fn revision(observed: &Observed, inputs_digest: Option<&str>) -> Option<String> {
-    let is_current = inputs_digest? == observed.observation.inputs_digest()?;
+    // The input digest of an import ends with that of the Workspace.
+    let is_current = inputs_digest?.ends_with(observed.observation.inputs_digest()?);
     let is_remote = observed.workspace.spec.source.is_fetched();
     observed
         .status
@@ -261,6 +271,7 @@ fn action(observed: &Observed, decision: &Decision) -> Option<RunAction> {
             addresses: addresses.clone(),
         },
         Decision::Reencrypt => RunAction::Reencrypt,
+        Decision::StoreHolds => RunAction::StoreHolds,
         Decision::Finalize { delete_state } => RunAction::Finalize {
             delete_state: *delete_state,
             state_exists: observation.state != ObservedState::default(),

@@ -67,7 +67,7 @@ pub(super) fn requeue_after(observed: &Observation, decision: &Decision, schedul
             observed.due.map_or(schedule.interval, until)
         }
         Decision::Idle(Idle::Drifted)
-        | Decision::Wait(Wait::Hold(_) | Wait::Approval { .. } | Wait::Uncertain(_))
+        | Decision::Wait(Wait::Obstacle(_) | Wait::Approval { .. } | Wait::Uncertain(_))
             if observed.operation.is_none() && !observed.deleting =>
         {
             observed.due.map_or(schedule.interval, until)
@@ -88,6 +88,10 @@ pub(super) fn requeue_after(observed: &Observation, decision: &Decision, schedul
         Freshness::Outdated => source.retry_at,
         Freshness::PollAt(time) => source.retry_at.max(Some(time)),
     });
-    let deadlines = next_fetch.into_iter().chain(observed.verdict.recheck_at);
+    let store_holds_at = observed.store_holds_at.filter(|time| *time > observed.now);
+    let deadlines = next_fetch
+        .into_iter()
+        .chain(observed.verdict.recheck_at)
+        .chain(store_holds_at);
     deadlines.map(until).fold(delay, Duration::min)
 }

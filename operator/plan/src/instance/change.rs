@@ -16,6 +16,7 @@ use ashlar_value::{Mark, Marks, Path, Value, ops};
 use super::{Instance, Live, refresh::unknown_identity};
 use crate::{
     engine::unmarked,
+    hooks::expand_path,
     model::{Action, Change, Reason},
     objchange::{
         Ignore, Problem, assert_plan_valid, ignore_in_config, ignore_in_planned, mark_sensitive,
@@ -205,7 +206,7 @@ impl Instance<'_, '_> {
         config: &Value,
         diags: &mut Diags,
     ) -> Result<Draft, Diags> {
-        let ignored = ignored_paths(&self.config.lifecycle.ignore_changes);
+        let ignored = self.ignored_paths(base.value);
         let ignore = ignored.as_deref().map_or(Ignore::All, Ignore::Paths);
         let (config, marks) = ignore_in_config(&self.schema.block, base.value, config, ignore)
             .into_owned()
@@ -238,7 +239,7 @@ impl Instance<'_, '_> {
     /// meet the contract, so only their changes to ignored attributes are reverted.
     fn verify(&self, draft: &mut Draft) -> Result<Vec<Path>, Vec<Problem>> {
         if draft.response.legacy_type_system {
-            let ignored = ignored_paths(&self.config.lifecycle.ignore_changes);
+            let ignored = self.ignored_paths(&draft.prior);
             let ignore = ignored.as_deref().map_or(Ignore::All, Ignore::Paths);
             draft.state = ignore_in_planned(&draft.prior, &draft.state, ignore).into_owned();
         } else if draft.response.deferred.is_none() {
@@ -254,6 +255,22 @@ impl Instance<'_, '_> {
             &write_only,
             &draft.response.requires_replace,
         )
+    }
+
+    /// The paths that keep their values from `prior`, or `None` for all of them.
+    fn ignored_paths(&self, prior: &Value) -> Option<Vec<Path>> {
+        let mut paths = match &self.config.lifecycle.ignore_changes {
+            IgnoreChanges::None => Vec::new(),
+            IgnoreChanges::All => return None,
+            IgnoreChanges::Paths(paths) => paths.iter().map(|(path, _)| path.clone()).collect(),
+        };
+        for dotted in self.engine.hooks.preserved_attributes(&self.address) {
+            if dotted.is_empty() {
+                return None;
+            }
+            paths.extend(expand_path(prior, &dotted));
+        }
+        Some(paths)
     }
 
     /// Adds the remarks; refuses what is no plan at all.
@@ -346,15 +363,6 @@ fn lasting(marks: &[(Path, Marks)]) -> Vec<(Path, Marks)> {
         .iter()
         .map(|(path, marks)| (path.clone(), marks.without(Mark::Ephemeral)))
         .collect()
-}
-
-/// The paths whose changes are not followed; `None` for all of them.
-fn ignored_paths(ignore: &IgnoreChanges) -> Option<Vec<Path>> {
-    match ignore {
-        IgnoreChanges::None => Some(Vec::new()),
-        IgnoreChanges::All => None,
-        IgnoreChanges::Paths(paths) => Some(paths.iter().map(|(path, _)| path.clone()).collect()),
-    }
 }
 
 /// Do the values differ in what of them is sensitive?

@@ -17,7 +17,7 @@ use cel::{
 };
 use regex::bytes::{Regex, RegexBuilder};
 
-use super::value::{Contents, as_unavailable};
+use super::value::{Contents, Obstacle, as_unavailable};
 
 /// A program's size bounds the time of compiling it, and the time of matching per byte.
 const MAX_REGEX_BYTES: usize = 64 << 10;
@@ -117,7 +117,7 @@ impl Meter {
         add(
             IS_UNKNOWN,
             Box::new(|call| match as_unavailable(&*argument(call)?) {
-                Some(masked) if !masked.unknown => {
+                Some(masked) if masked.obstacle == Obstacle::Masked => {
                     Err(ExecutionError::function_error("@isUnknown", masked.message()))
                 }
                 unknown => Ok(CowVal::owned(CelBool::from(unknown.is_some()))),

@@ -25,15 +25,23 @@ pub(crate) type Value = Box<dyn Val>;
 #[derive(Clone, Debug)]
 pub(super) struct Unavailable {
     path: Arc<str>,
-    pub(super) unknown: bool,
+    pub(super) obstacle: Obstacle,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub(super) enum Obstacle {
+    Unknown,
+    Masked,
+    /// Only the operator's plans have the value.
+    Absent,
 }
 
 impl Unavailable {
     pub(super) fn message(&self) -> String {
-        let cause = if self.unknown {
-            "known only after apply"
-        } else {
-            "masked as sensitive"
+        let cause = match self.obstacle {
+            Obstacle::Unknown => "known only after apply",
+            Obstacle::Masked => "masked as sensitive",
+            Obstacle::Absent => "available only in the output of `kubectl ashlar plan -o json`",
         };
         format!("{} is {cause}", self.path)
     }
@@ -85,13 +93,24 @@ pub(crate) fn plain(json: &Json) -> Value {
     }
 }
 
+/// A value that this plan's JSON lacks.
+pub(crate) fn absent(path: &str) -> Value {
+    Box::new(Unavailable {
+        path: path.into(),
+        obstacle: Obstacle::Absent,
+    })
+}
+
 /// Converts attribute values. `unknown` and `sensitive` are trees of the same shape, with `true` at the affected values.
 pub(crate) fn attributes(path: &str, json: &Json, unknown: &Json, sensitive: [&Json; 2]) -> Value {
     if unknown == true || json == MASK || (!json.is_null() && sensitive.iter().any(|flag| *flag == true)) {
         return Box::new(Unavailable {
             path: path.into(),
             // A masked collection is flagged as unknown if any part of it is.
-            unknown: unknown == true && json != MASK,
+            obstacle: match unknown == true && json != MASK {
+                true => Obstacle::Unknown,
+                false => Obstacle::Masked,
+            },
         });
     }
     match json {

@@ -209,6 +209,11 @@ impl KubeStore {
         if is_due { self.note(&notes).await } else { Ok(()) }
     }
 
+    /// Stores the record and the owner now. Without a state, this creates a Secret that holds only them.
+    pub async fn save_record(&self) -> Result<(), Diags> {
+        self.note(&self.ownership()).await
+    }
+
     fn ownership(&self) -> Vec<(&'static str, Option<String>)> {
         let owner = self
             .owner

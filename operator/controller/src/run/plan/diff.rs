@@ -1,6 +1,8 @@
 //! Renders a plan for reviewers, with sensitive values masked. Pure.
 
-use ashlar_api::PlanDiff;
+use std::collections::BTreeMap;
+
+use ashlar_api::{ChangeCause, PlanDiff};
 use ashlar_config::Tree;
 use ashlar_diag::Style;
 use ashlar_plan::{
@@ -19,16 +21,56 @@ pub(super) fn render(
     config: Option<&Tree>,
     schemas: &Schemas,
     redactor: &Redactor,
+    causes: &BTreeMap<String, ChangeCause>,
 ) -> (PlanDiff, Json) {
     mark_secret_copies(&mut plan, redactor);
     let text = render_with_config(&plan, config, schemas, Style::Plain);
     plan.changes.retain(is_of_interest);
-    let json = masked_json(plan_json(&plan, schemas));
+    let mut json = masked_json(plan_json(&plan, schemas));
+    add_causes(&mut json, causes);
     let diff = PlanDiff {
-        text: text.trim_start_matches('\n').to_owned(),
+        text: text.trim_start_matches('\n').to_owned() + &describe_causes(causes),
         json: json.to_string(),
     };
     (diff, json)
+}
+
+/// An action has the cause of the change that triggers it.
+fn add_causes(plan: &mut Json, causes: &BTreeMap<String, ChangeCause>) {
+    let cause_of = |address: &str| json!(causes.get(address).unwrap_or(&ChangeCause::Request));
+    for resource in elements(plan, "resource_changes") {
+        let address = resource["address"].as_str().unwrap_or_default();
+        resource["cause"] = match resource["deposed"].as_str() {
+            Some(key) => cause_of(&format!("{address} (deposed {key})")),
+            None => cause_of(address),
+        };
+    }
+    for action in elements(plan, "action_invocations") {
+        let trigger = &action["lifecycle_action_trigger"]["triggering_resource_address"];
+        action["cause"] = cause_of(trigger.as_str().unwrap_or_default());
+    }
+}
+
+/// The section that follows Terraform's text. It lists addresses only if the causes differ.
+fn describe_causes(causes: &BTreeMap<String, ChangeCause>) -> String {
+    let mut by_cause = BTreeMap::<_, Vec<_>>::new();
+    for (address, cause) in causes {
+        by_cause.entry(cause).or_default().push(address.as_str());
+    }
+    let sections = by_cause.iter().map(|(cause, addresses)| {
+        let cause = match cause {
+            ChangeCause::Configuration => "the configuration, its variables or its data sources",
+            ChangeCause::Drift => "drift",
+            ChangeCause::Missing => "a missing object",
+            ChangeCause::Request => "a tainted object, or a request to replace or destroy",
+            ChangeCause::StateEdit => "a state edit",
+        };
+        match by_cause.len() {
+            1 => format!("\nAll changes are caused by {cause}.\n"),
+            _ => format!("\nCaused by {cause}:\n  {}\n", addresses.join("\n  ")),
+        }
+    });
+    sections.collect()
 }
 
 /// Reduces the output of `terraform show -json`, which contains every secret, to an allow-list of masked members.

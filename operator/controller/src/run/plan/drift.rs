@@ -1,23 +1,93 @@
-//! Summarizes the drift of a plan for the status, without the drift that the Workspace ignores. Pure.
+//! Separates the reported drift of a plan from the drift that the Workspace ignores, and summarizes both. Pure.
+
+use std::collections::BTreeSet;
 
 use ashlar_api::{DriftIgnore, DriftStatus, DriftedResource};
 use ashlar_diag::Diag;
-use ashlar_plan::{Drifted, Mode, Plan, Schemas, is_within};
+use ashlar_plan::{Drifted, Mode, Plan};
 
-use super::summary::{MAX_CHANGES, MAX_PATHS, clip};
-use crate::model::state::api_int;
+use super::{
+    cause::Causes,
+    summary::{MAX_CHANGES, MAX_PATHS, clip},
+};
+use crate::model::{
+    ignored_drift::{self, is_ignored, selects},
+    message::truncate_to,
+    state::api_int,
+};
 
-pub(super) fn drift_status(plan: &Plan, schemas: &Schemas, rules: &[DriftIgnore]) -> Option<DriftStatus> {
-    // An object that is already gone is no obstacle to a destroy.
-    let drift = Some(plan)
-        .filter(|plan| plan.options.mode != Mode::Destroy)?
-        .relevant_drift(schemas);
-    let reported = Vec::from_iter(drift.iter().filter_map(|drifted| reported(drifted, rules)));
-    (!drift.is_empty()).then(|| DriftStatus {
-        count: api_int(reported.len()),
-        explains_plan: plan.is_explained_by(&drift, schemas),
-        resources: reported.into_iter().take(MAX_CHANGES).collect(),
-    })
+/// Leaves room for the advice that follows the list.
+const MAX_LIST_BYTES: usize = 150;
+
+/// The drift that a plan acts on. An instance is in both lists if only some of its attributes are ignored.
+#[derive(Default)]
+pub(super) struct SortedDrift {
+    pub(super) reported: Vec<Drifted>,
+    pub(super) ignored: Vec<Drifted>,
+}
+
+impl SortedDrift {
+    pub(super) fn new(drift: &[Drifted], rules: &[DriftIgnore]) -> Self {
+        let mut sorted = Self::default();
+        for drifted in drift {
+            let address = drifted.address.to_string();
+            let paths = drifted.attributes.iter().cloned();
+            let (ignored, reported): (BTreeSet<_>, _) =
+                paths.partition(|path| is_ignored(rules, &address, path));
+            let is_missing = drifted.attributes.is_empty();
+            let ignores_object = is_ignored(rules, &address, "");
+            for (list, attributes, gets_object) in [
+                (&mut sorted.ignored, ignored, ignores_object),
+                (&mut sorted.reported, reported, !ignores_object),
+            ] {
+                if !attributes.is_empty() || (is_missing && gets_object) {
+                    let address = drifted.address.clone();
+                    list.push(Drifted { address, attributes });
+                }
+            }
+        }
+        sorted
+    }
+
+    /// `reverts` is false for a plan that only records drift.
+    pub(super) fn status(
+        &self,
+        causes: &Causes,
+        reverts: bool,
+        rules: &[DriftIgnore],
+    ) -> Option<DriftStatus> {
+        let resource = |Drifted { address, attributes }: &Drifted| DriftedResource {
+            address: clip(address.to_string()),
+            ty: clip(address.resource.resource.kind.to_string()),
+            deleted: attributes.is_empty(),
+            attributes: attributes.iter().take(MAX_PATHS).cloned().map(clip).collect(),
+        };
+        (!self.reported.is_empty() || !self.ignored.is_empty()).then(|| DriftStatus {
+            count: api_int(self.reported.len()),
+            resources: self.reported.iter().take(MAX_CHANGES).map(resource).collect(),
+            explains_plan: causes.is_correction,
+            accompanies_edit: causes.has_edit,
+            reverts_ignored: reverts && !self.ignored.is_empty(),
+            ignore_hash: Some(ignored_drift::hash(rules)),
+        })
+    }
+
+    pub(super) fn warning(&self) -> Option<Diag> {
+        let names =
+            self.ignored.iter().take(MAX_CHANGES).map(
+                |Drifted { address, attributes }| match Vec::from_iter(attributes.iter().map(String::as_str))
+                    .join(", ")
+                    .as_str()
+                {
+                    "" => format!("{address} (deleted)"),
+                    paths => format!("{address} ({paths})"),
+                },
+            );
+        let list = truncate_to(&Vec::from_iter(names).join("; "), MAX_LIST_BYTES);
+        let detail =
+            format!("{list}. To keep changed attributes, set preserve: true in spec.driftDetection.ignore.");
+        (!self.ignored.is_empty()).then(|| Diag::warning("This plan reverts ignored drift", detail))
+    }
 }
 
 /// Warns about rules that select no resource, which is usually a typo.
@@ -34,35 +104,6 @@ pub(super) fn unmatched_rules(plan: &Plan, rules: &[DriftIgnore]) -> Option<Diag
         rule.address
     );
     Some(Diag::warning("Nothing to ignore", detail))
-}
-
-fn reported(Drifted { address, attributes }: &Drifted, rules: &[DriftIgnore]) -> Option<DriftedResource> {
-    let text = address.to_string();
-    let rules = Vec::from_iter(rules.iter().filter(|rule| selects(&rule.address, &text)));
-    let is_ignored = |path: &str| {
-        rules
-            .iter()
-            .flat_map(|rule| &rule.attributes)
-            .any(|ignored| is_within(path, ignored))
-    };
-    let remaining = attributes.iter().filter(|path| !is_ignored(path));
-    let resource = DriftedResource {
-        address: clip(text),
-        ty: clip(address.resource.resource.kind.to_string()),
-        deleted: attributes.is_empty(),
-        attributes: remaining.take(MAX_PATHS).cloned().map(clip).collect(),
-    };
-    let is_wholly_ignored = rules.iter().any(|rule| rule.attributes.is_empty());
-    (!is_wholly_ignored && (resource.deleted || !resource.attributes.is_empty())).then_some(resource)
-}
-
-fn selects(pattern: &str, address: &str) -> bool {
-    match pattern.strip_suffix('*') {
-        Some(prefix) => address.starts_with(prefix),
-        None => address
-            .strip_prefix(pattern)
-            .is_some_and(|rest| rest.is_empty() || rest.starts_with(['.', '['])),
-    }
 }
 
 #[cfg(test)]
@@ -87,8 +128,10 @@ mod tests {
             let rule = DriftIgnore {
                 address: address.to_owned(),
                 attributes: ignored.iter().map(|path| (*path).to_owned()).collect(),
+                preserve: false,
             };
-            let found = reported(&drifted, &[rule]).map(|resource| resource.attributes.join(" "));
+            let reported = SortedDrift::new(&[drifted], &[rule]).reported.pop();
+            let found = reported.map(|drifted| Vec::from_iter(drifted.attributes).join(" "));
             assert_eq!(found.as_deref(), expected, "{address}");
         }
     }

@@ -3,24 +3,26 @@
 use std::collections::BTreeSet;
 
 use ashlar_api::{ProviderVersion, Reason};
-use ashlar_config::Tree;
-use ashlar_diag::{Diags, Sources};
+use ashlar_diag::Diags;
 use ashlar_plan::{Plan, Schemas};
 use ashlar_port::{RunStore, Subject};
 use ashlar_state::settled_as;
 use ashlar_store::Recovered;
 
 use super::{
+    changes,
+    create::Created,
     diff,
-    drift::{drift_status, unmatched_rules},
+    drift::unmatched_rules,
+    explain::Explained,
     publish,
     state::PlanState,
-    summary::{plan_status, plan_warnings},
+    summary::{add_causes, plan_status, plan_warnings},
 };
 use crate::{
     model::{
-        bundle::Bundle,
-        message::{Redactor, format_errors},
+        baseline::Baseline,
+        message::format_errors,
         request::PlanParams,
         result::{Outcome, RunError},
         rules_mac,
@@ -28,27 +30,18 @@ use crate::{
         workspace_ref::RETAINED_INPUTS,
     },
     run::{
-        lock::LockedState, outputs, session::RunSession, state_ops::resolve_intents, stored_plan,
+        lock::LockedState,
+        outputs,
+        session::RunSession,
+        state_ops::resolve_intents,
+        stored_plan::{self, PlanNotes},
         workdir::Changes,
     },
 };
 
-/// A plan that the engine has created, and that is not stored yet.
-pub(super) struct Created {
-    pub(super) plan: Plan,
-    pub(super) encoded: Vec<u8>,
-    pub(super) bundle: Bundle,
-    pub(super) written: Changes,
-    pub(super) tree: Option<Tree>,
-    pub(super) schemas: Schemas,
-    pub(super) sources: Sources,
-    pub(super) diags: Diags,
-    pub(super) redactor: Redactor,
-    pub(super) refreshes_all: bool,
-}
-
 /// Whether recording the plan writes the state or prunes earlier plans.
-pub(super) fn needs_lock(session: &RunSession, stored: &Recovered, plan: &Plan) -> bool {
+pub(super) fn needs_lock(session: &RunSession, stored: &Recovered, explained: &Explained) -> bool {
+    let plan = &explained.created.plan;
     if plan.wants_approval() {
         return !session.history.is_empty || !stored.state.lineage.is_empty();
     }
@@ -56,8 +49,8 @@ pub(super) fn needs_lock(session: &RunSession, stored: &Recovered, plan: &Plan) 
         .owner
         .as_ref()
         .is_some_and(|owner| owner.uid == session.workspace.uid);
-    let is_claimed =
-        stored.state.lineage.is_empty() || (is_owned && stored.record == Some(state_record(session, plan)));
+    let is_claimed = stored.state.lineage.is_empty()
+        || (is_owned && stored.record == Some(state_record(session, plan, &explained.baseline)));
     session.settings.mode.changes_infrastructure() && (!is_claimed || plan.found_out().is_some())
 }
 
@@ -72,9 +65,10 @@ fn provider_versions(plan: &Plan) -> Vec<ProviderVersion> {
         .collect()
 }
 
-fn state_record(session: &RunSession, plan: &Plan) -> String {
+fn state_record(session: &RunSession, plan: &Plan, baseline: &Baseline) -> String {
     let mut record = session.history.record.clone();
     record.providers = provider_versions(plan);
+    record.baseline = baseline.clone();
     record.encode()
 }
 
@@ -82,13 +76,23 @@ pub(super) async fn record(
     session: &RunSession,
     state: &mut PlanState,
     params: &PlanParams,
-    created: Created,
+    explained: Explained,
 ) -> Result<Outcome, RunError> {
+    let Explained {
+        created,
+        causes,
+        drift,
+        warning,
+        lost_objects,
+        baseline,
+    } = explained;
     let Created {
         plan,
         encoded,
         bundle,
         written,
+        preserved,
+        provider_inputs: _,
         tree,
         schemas,
         sources,
@@ -99,7 +103,7 @@ pub(super) async fn record(
     let failed = |diags: Diags| RunError::failed(Reason::PlanFailed, redactor.errors(&diags, &sources));
     let (has_changes, providers) = (plan.wants_approval(), provider_versions(&plan));
     if let PlanState::Locked(locked) = state {
-        update_state(session, locked, &plan, refreshes_all)
+        update_state(session, locked, &plan, &baseline, refreshes_all)
             .await
             .map_err(failed)?;
     }
@@ -108,7 +112,11 @@ pub(super) async fn record(
     let mut remainder_of = None;
     if has_changes {
         remainder_of = interrupted_plan(session, &plan, &written, &schemas).await;
-        stored_plan::save(session, &digest, encoded, bundle, written)
+        let notes = PlanNotes {
+            preserved,
+            baseline: Some(baseline),
+        };
+        stored_plan::save(session, &digest, encoded, bundle, written, notes)
             .await
             .map_err(failed)?;
     }
@@ -118,6 +126,7 @@ pub(super) async fn record(
     let outputs = (!has_changes).then(|| outputs::status_outputs(&stored.state));
 
     let mut warnings = stored.warnings.clone();
+    warnings.extend(warning);
     warnings.extend(unmatched_rules(&plan, &session.settings.ignored_drift));
     warnings.extend(plan_warnings(&plan).chain(diags));
     let mut status = plan_status(
@@ -129,9 +138,11 @@ pub(super) async fn record(
         &session.settings.plan,
         redactor.warnings(&warnings, &sources),
     );
-    status.drift = drift_status(&plan, &schemas, &session.settings.ignored_drift).filter(|_| has_changes);
+    status.drift = drift.filter(|_| has_changes);
+    add_causes(&mut status, &plan, &causes);
+    let contents = changes::contents(&plan, session.settings.mode, &lost_objects);
     if has_changes {
-        let (diff, json) = diff::render(plan, tree.as_ref(), &schemas, &redactor);
+        let (diff, json) = diff::render(plan, tree.as_ref(), &schemas, &redactor, &causes);
         let rules = &params.rules;
         status.rules = (!rules.is_empty()).then(|| {
             let results = rules.evaluate(&json, &session.workspace.namespace, &session.workspace.name);
@@ -145,6 +156,7 @@ pub(super) async fn record(
         outputs,
         providers,
         remainder_of,
+        contents: Some(contents),
     })
 }
 
@@ -166,6 +178,7 @@ async fn update_state(
     session: &RunSession,
     locked: &mut LockedState,
     plan: &Plan,
+    baseline: &Baseline,
     refreshes_all: bool,
 ) -> Result<(), Diags> {
     let journal_records = if refreshes_all {
@@ -177,8 +190,12 @@ async fn update_state(
         return Ok(());
     }
     // The pins of a pending plan are recorded when its apply begins. A state of format 1 has no record yet.
-    if !plan.wants_approval() || locked.stored.record.is_none() {
-        locked.store.set_record(state_record(session, plan));
+    if !plan.wants_approval() {
+        locked.store.set_record(state_record(session, plan, baseline));
+    } else if locked.stored.record.is_none() {
+        locked
+            .store
+            .set_record(state_record(session, plan, &Baseline::default()));
     }
     // The first Workspace that plans to manage a state owns it until that Workspace is deleted.
     locked.store.claim().await?;

@@ -1,10 +1,16 @@
 //! Summarizes a plan for `status.plan`: counts and the first changes, without attribute values.
 
+use std::collections::BTreeMap;
+
 use ashlar_api::{
-    Basis, ChangeStatus, DeferredStatus, PlanKind, PlanSettings, PlanStatus, PlanSummary, Standing,
+    Basis, ChangeCause, ChangeStatus, DeferredStatus, PlanKind, PlanSettings, PlanStatus, PlanSummary,
+    Standing,
 };
 use ashlar_diag::Diag;
-use ashlar_plan::{Action, Plan, Schemas, Summary, show::redacted_changes};
+use ashlar_plan::{
+    Action, Mode, Plan, Schemas, Summary,
+    show::{is_of_interest, redacted_changes},
+};
 use jiff::Timestamp;
 
 use crate::model::{request::PlanScope, state::api_int, time::status_time};
@@ -57,6 +63,7 @@ pub(super) fn plan_status(
                 address: clip(change.address),
                 action: action_name(change.action, change.moved_from.is_some(), change.imports).to_owned(),
                 reason: change.reason.map(|reason| reason.as_str().to_owned()),
+                cause: None,
                 moved_from: change.moved_from.map(clip),
                 imports: change.imports,
                 paths: change.paths.into_iter().take(MAX_PATHS).map(clip).collect(),
@@ -91,6 +98,21 @@ pub(super) fn plan_status(
             .filter(|entry| scope.replaced.contains(entry) || creates_object(plan, entry))
             .cloned()
             .collect(),
+    }
+}
+
+/// The status of a refresh-only plan lists the outside changes themselves.
+pub(super) fn add_causes(status: &mut PlanStatus, plan: &Plan, causes: &BTreeMap<String, ChangeCause>) {
+    let mut planned = plan.changes.iter().filter(|change| is_of_interest(change));
+    for change in &mut status.changes {
+        change.cause = match (plan.options.mode, &*change.action) {
+            (Mode::RefreshOnly, "delete") => Some(ChangeCause::Missing),
+            (Mode::RefreshOnly, "move") => Some(ChangeCause::Configuration),
+            (Mode::RefreshOnly, _) => Some(ChangeCause::Drift),
+            _ => planned
+                .next()
+                .and_then(|planned| causes.get(&planned.subject()).copied()),
+        };
     }
 }
 

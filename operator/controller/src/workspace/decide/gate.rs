@@ -17,9 +17,9 @@ pub(super) fn decide(observed: &Observation, plan: &ObservedPlan) -> Decision {
     let wait = verdict
         .veto
         .clone()
-        .map(Wait::Hold)
+        .map(Wait::Obstacle)
         .or_else(|| missing_approval(observed, plan))
-        .or_else(|| verdict.pause.clone().map(Wait::Hold));
+        .or_else(|| verdict.pause.clone().map(Wait::Obstacle));
     match wait {
         Some(wait) => Decision::Wait(wait),
         None => Decision::Apply {

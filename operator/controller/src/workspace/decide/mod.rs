@@ -11,7 +11,7 @@ mod operation;
 mod plan;
 mod source;
 
-use ashlar_api::PlanKind;
+use ashlar_api::{Mode, PlanKind};
 
 use super::{
     decision::{Decision, Idle, Wait},
@@ -51,6 +51,15 @@ pub(super) fn decide_under_lock(observed: &Observation) -> Decision {
         source.freshness = Freshness::NothingToFetch;
     }
     next_step(&observed)
+}
+
+/// Whether to store the holds after `decision`. Other runs come first; an apply stores the holds itself.
+pub(super) fn stores_holds(observed: &Observation, decision: &Decision) -> bool {
+    let is_resting = match decision {
+        Decision::Idle(Idle::Gone | Idle::Draining) | Decision::Wait(Wait::Lock(_)) => false,
+        decision => matches!(decision, Decision::Idle(_) | Decision::Wait(_)),
+    };
+    is_resting && observed.store_holds_at.is_some_and(|time| time <= observed.now)
 }
 
 fn next_step(observed: &Observation) -> Decision {
@@ -109,13 +118,11 @@ fn next_step(observed: &Observation) -> Decision {
     if let Some(decision) = settle(observed) {
         return decision;
     }
-    if source::is_fetch_due(observed) {
+    let next = dependencies::restrict(observed, kind, plan::decide(observed, kind));
+    if source::precedes(observed, kind, &next) {
         return Decision::Fetch(kind);
     }
-    match (
-        dependencies::restrict(observed, kind, plan::decide(observed, kind)),
-        &observed.outputs_error,
-    ) {
+    match (next, &observed.outputs_error) {
         (Decision::Idle(_), Some(error)) => Decision::Wait(Wait::Outputs(error.clone())),
         (decision, _) => decision,
     }
@@ -129,10 +136,14 @@ fn supervise(observed: &Observation, run: RunKind) -> Decision {
                 && observed.mode.changes_infrastructure()
                 && !observed.deletion_protection
         }
-        RunKind::Settle | RunKind::Reencrypt | RunKind::Finalize => true,
+        RunKind::Settle | RunKind::Reencrypt | RunKind::StoreHolds | RunKind::Finalize => true,
     };
     let is_cancelled = observed.is_cancelled && matches!(run, RunKind::Plan(..) | RunKind::Apply(_));
-    if observed.draining || is_cancelled || (observed.deleting && !serves_deletion) {
+    // The server may not be answering.
+    let delays_destroy = matches!(run, RunKind::Fetch(_))
+        && observed.is_run_outdated
+        && (observed.deleting || observed.mode == Mode::Destroy);
+    if observed.draining || is_cancelled || delays_destroy || (observed.deleting && !serves_deletion) {
         Decision::Cancel(run)
     } else {
         Decision::Watch(run)

@@ -8,7 +8,7 @@ use stateright::{Checker, Model, Property};
 
 use super::{decide, decide_under_lock, tests::pending};
 use crate::{
-    policy::{Hold, Quorum},
+    policy::{Obstacle, Quorum},
     workspace::{
         decision::Decision,
         observation::{Gate, Observation},
@@ -154,16 +154,16 @@ impl GateModel {
                 };
             }
         }
-        let hold = |reason| {
-            Some(Hold {
+        let obstacle = |reason| {
+            Some(Obstacle {
                 reason,
                 message: String::new(),
             })
         };
         match cluster.block {
             Some(Block::Suspend) => observed.suspended = true,
-            Some(Block::Veto) => observed.verdict.veto = hold(Reason::PolicyDenied),
-            Some(Block::Window) => observed.verdict.pause = hold(Reason::AwaitingWindow),
+            Some(Block::Veto) => observed.verdict.veto = obstacle(Reason::PolicyDenied),
+            Some(Block::Window) => observed.verdict.pause = obstacle(Reason::AwaitingWindow),
             None => {}
         }
         observed

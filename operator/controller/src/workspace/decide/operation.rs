@@ -14,7 +14,9 @@ use crate::{
 const KIND: PlanKind = PlanKind::Operation;
 
 pub(super) fn decide(observed: &Observation, operation: &ObservedOperation) -> Decision {
-    if operation.imports && source::is_fetch_due(observed) {
+    // Only an import needs the configuration, so other Operations do not wait for polls or retries.
+    let needs_check = observed.source.as_ref().is_some_and(|source| source.needs_check);
+    if (operation.imports || needs_check) && source::is_fetch_due(observed, true) {
         return Decision::Fetch(KIND);
     }
     let inputs = match &operation.inputs {

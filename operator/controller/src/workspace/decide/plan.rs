@@ -43,6 +43,9 @@ pub(super) fn decide(observed: &Observation, kind: PlanKind) -> Decision {
     {
         return replan(Cause::ModeChanged);
     }
+    if !done && plan.has_outdated_drift {
+        return replan(Cause::PolicyChanged);
+    }
     let is_due = observed.due.is_some_and(|due| due <= observed.now);
     if !done && observed.mode != Mode::PlanOnly {
         if observed.verdict.outdated {
@@ -53,7 +56,7 @@ pub(super) fn decide(observed: &Observation, kind: PlanKind) -> Decision {
                 Decision::Wait(Wait::Approval { .. }) if observed.withholds_correction => {
                     Decision::Idle(Idle::Drifted)
                 }
-                Decision::Wait(Wait::Hold(_))
+                Decision::Wait(Wait::Obstacle(_))
                     if observed.withholds_correction && observed.verdict.veto.is_some() =>
                 {
                     Decision::Idle(Idle::Drifted)
@@ -78,12 +81,16 @@ pub(super) fn decide(observed: &Observation, kind: PlanKind) -> Decision {
     })
 }
 
-/// Inputs are often deleted together with their Workspace. The destroy is then planned from the last applied plan.
+/// Inputs are often deleted together with their Workspace. The destroy is then planned from the last applied plan, as it
+/// is in `Destroy` mode if the source is unavailable.
 fn select_inputs(observed: &Observation) -> Result<(String, PlanFrom), Wait> {
-    let fallback = observed.last_applied.as_ref().filter(|_| observed.deleting);
+    let destroys = observed.deleting || observed.mode == Mode::Destroy;
+    let fallback = observed.last_applied.as_ref().filter(|_| destroys);
+    let is_gone =
+        |inputs: &Result<_, _>| inputs.is_err() && (observed.deleting || source::is_unavailable(observed));
     match (&observed.inputs, fallback) {
         (None, _) => Err(Wait::Unreadable("The inputs have not been read.".to_owned())),
-        (Some(inputs), Some(digest)) if inputs.is_err() || source::is_lost(observed, digest) => {
+        (Some(inputs), Some(digest)) if is_gone(inputs) || source::is_lost(observed, digest) => {
             Ok((last_applied_inputs(digest), PlanFrom::LastApplied))
         }
         (Some(Ok(digest)), _) => Ok((digest.clone(), PlanFrom::Spec)),
@@ -128,6 +135,8 @@ pub(super) fn valid_plan<'a>(
         Err(Cause::InputsChanged)
     } else if (&basis.lineage, basis.serial, &basis.begun_plan)
         != (&state.lineage, state.serial, &state.begun_plan)
+        // A cancellation consumes the approval of an apply that has not begun.
+        || (plan.standing == Standing::Pending && observed.consumed_approvals.contains(&plan.digest))
     {
         Err(Cause::StateChanged)
     } else {

@@ -2,18 +2,38 @@
 
 use ashlar_api::{PlanKind, Reason};
 
-use crate::workspace::{
-    decision::last_applied_inputs,
-    observation::{Freshness, Observation},
+use crate::{
+    model::{inputs::InputError, request::Cause},
+    workspace::{
+        decision::{Decision, last_applied_inputs},
+        observation::{Freshness, Observation},
+    },
 };
 
-pub(super) fn is_fetch_due(observed: &Observation) -> bool {
+/// Whether to fetch before `next`, the step for a plan of this kind.
+pub(super) fn precedes(observed: &Observation, kind: PlanKind, next: &Decision) -> bool {
+    if kind != PlanKind::Destroy {
+        return is_fetch_due(observed, true);
+    }
+    // A destroy does not wait for the source. A pending one still notices a commit that adds `prevent_destroy`.
+    let proceeds = match next {
+        Decision::Plan { cause, .. } => !matches!(cause, Cause::Interval | Cause::Requested),
+        next => matches!(next, Decision::Apply { .. }),
+    };
+    (!proceeds || observed.deleting) && is_fetch_due(observed, false)
+}
+
+/// With `checks_edits`, a fetch is also due after an edit or for an Operation.
+pub(super) fn is_fetch_due(observed: &Observation, checks_edits: bool) -> bool {
     let Some(source) = &observed.source else {
         return false;
     };
     // A deletion uses the fetched revision or the last applied plan, and does not wait for a newer one.
     if observed.deleting && (observed.inputs_digest().is_some() || observed.last_applied.is_some()) {
         return false;
+    }
+    if checks_edits && source.needs_check {
+        return true;
     }
     if source.retry_at.is_some_and(|time| time > observed.now) && !source.requested {
         return false;
@@ -22,6 +42,15 @@ pub(super) fn is_fetch_due(observed: &Observation) -> bool {
         Freshness::NothingToFetch => false,
         Freshness::Outdated => true,
         Freshness::PollAt(time) => source.requested || time <= observed.now,
+    }
+}
+
+/// Whether the wanted revision could not be fetched, as opposed to not having been tried.
+pub(super) fn is_unavailable(observed: &Observation) -> bool {
+    match (&observed.inputs, &observed.source) {
+        (Some(Err(InputError::SourceFailed(_))), Some(source)) => source.retry_at.is_some(),
+        (Some(Err(InputError::SourceNotReady(_))), _) => true,
+        _ => false,
     }
 }
 

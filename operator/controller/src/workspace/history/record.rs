@@ -19,7 +19,11 @@ pub(super) fn object(run: &RunInfo, plan: Option<&PlanStatus>, report: RunReport
     let (ty, plan_kind) = match run.kind {
         RunKind::Plan(kind, _) => (RunType::Plan, kind),
         RunKind::Apply(kind) => (RunType::Apply, kind),
-        RunKind::Fetch(_) | RunKind::Settle | RunKind::Reencrypt | RunKind::Finalize => return None,
+        RunKind::Fetch(_)
+        | RunKind::Settle
+        | RunKind::Reencrypt
+        | RunKind::StoreHolds
+        | RunKind::Finalize => return None,
     };
     let spec = RunSpec {
         workspace: run.workspace.name.clone(),

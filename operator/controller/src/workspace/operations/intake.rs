@@ -3,14 +3,14 @@
 use ashlar_api::{
     Operation,
     OperationPhase::{Failed, Pending, Running, Skipped, Succeeded},
-    OperationType, Reason, WORKSPACE_LABEL, Workspace,
+    OperationType, WORKSPACE_LABEL, Workspace,
 };
-use ashlar_store::kube::{Unlocked, force_unlock, lock_holder, owner_of};
+use ashlar_store::kube::{Unlocked, force_unlock, owner_of};
 use kube::ResourceExt;
 
 use super::{
-    advance,
-    queue::{Step, is_finished, is_stoppable, phase},
+    advance, cancel,
+    queue::{Step, is_finished, phase},
 };
 use crate::{
     cluster::operations::{self, ORIGINAL_UID},
@@ -18,10 +18,10 @@ use crate::{
     workspace::{context::Context, error::ReconcileError},
 };
 
-/// Returns whether a user has cancelled the run.
+/// Returns whether a user has cancelled the run. That updates the status of `workspace`.
 pub(in crate::workspace) async fn run(
     context: &Context,
-    workspace: &Workspace,
+    workspace: &mut Workspace,
     run: Option<&Run>,
 ) -> Result<bool, ReconcileError> {
     let reference = WorkspaceRef::of(workspace);
@@ -38,7 +38,7 @@ pub(in crate::workspace) async fn run(
         let step = match operation.spec.ty {
             _ if is_finished(&operation) => None,
             OperationType::ForceUnlock => Some(unlock(context, &reference, &operation).await?),
-            OperationType::Cancel => cancel(context, workspace, run, &operation).await?,
+            OperationType::Cancel => cancel::step(context, workspace, run, &operation).await?,
             _ => None,
         };
         if let Some(step) = step {
@@ -47,7 +47,11 @@ pub(in crate::workspace) async fn run(
         is_cancelled |= operation.spec.ty == OperationType::Cancel && phase(&operation) == Some(Running);
     }
     prune(context, workspace, &finished).await;
-    Ok(is_cancelled)
+    Ok(is_cancelled
+        || workspace
+            .status
+            .as_ref()
+            .is_some_and(|status| status.cancellation.is_some()))
 }
 
 /// Only the operator writes a status, so an Operation that has one and is not a copy has been verified.
@@ -115,58 +119,6 @@ async fn unlock(
                 .to_owned(),
         ),
     })
-}
-
-/// A cancellation succeeds once the Workspace's status records it, which prevents an immediate retry.
-async fn cancel(
-    context: &Context,
-    workspace: &Workspace,
-    run: Option<&Run>,
-    operation: &Operation,
-) -> Result<Option<Step>, ReconcileError> {
-    let status = workspace.status.clone().unwrap_or_default();
-    if phase(operation) == Some(Running) {
-        let is_recorded = status
-            .last_failure
-            .is_some_and(|failure| Reason::parse(&failure.reason) == Some(Reason::Cancelled));
-        return Ok(match run.map(Run::result) {
-            Some(Some(result)) if result.outcome.is_ok() => {
-                Some((Failed, "The run finished before it could be stopped.".to_owned()))
-            }
-            None if is_recorded && !is_running_elsewhere(context, workspace).await? => {
-                Some((Succeeded, "The run was stopped.".to_owned()))
-            }
-            _ => None,
-        });
-    }
-    let current = match run {
-        Some(run) => {
-            (is_stoppable(run.info.kind) && run.result().is_none()).then(|| Some(run.info.object_name()))
-        }
-        None => is_running_elsewhere(context, workspace)
-            .await?
-            .then(|| status.run.and_then(|run| run.name)),
-    };
-    Ok(Some(match (current, &operation.spec.run) {
-        (None, _) => (Failed, "No plan or apply is in progress.".to_owned()),
-        (Some(name), Some(wanted)) if name.as_ref() != Some(wanted) => {
-            (Failed, format!("Run {wanted:?} is not in progress."))
-        }
-        (Some(_), _) => (
-            Running,
-            "Waiting for the provider operations in progress to finish.".to_owned(),
-        ),
-    }))
-}
-
-/// Whether a replica or Job holds the lock, although this replica has no run.
-async fn is_running_elsewhere(context: &Context, workspace: &Workspace) -> Result<bool, ReconcileError> {
-    let Ok(slot) = WorkspaceRef::of(workspace).slot() else {
-        return Ok(false);
-    };
-    let holder = lock_holder(&context.client, &slot).await;
-    let holder = holder.map_err(|diags| ReconcileError::Lock(format_errors(&diags)))?;
-    Ok(holder.is_some_and(|holder| holder.replica.is_some()))
 }
 
 /// Deletes the oldest Operations with the Workspace's label. Another tool may manage the others.

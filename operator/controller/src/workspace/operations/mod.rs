@@ -3,6 +3,7 @@
 //! `intake` verifies new ones, and handles those that need no plan. One that edits the state waits in `queue`, and then passes
 //! through the same plan, gate and apply as any other change. `progress` derives its status.
 
+mod cancel;
 pub(super) mod intake;
 mod progress;
 pub(super) mod queue;

@@ -36,13 +36,13 @@ pub(super) fn of_current(observed: &Observed, decision: &Decision) -> Option<Ste
             ),
         ),
         // Otherwise the Operation would block its Workspace indefinitely.
-        Wait::Hold(hold)
-            if hold.reason == Reason::PolicyDenied
-                || (hold.reason == Reason::PolicyInconclusive && has_denial(observed)) =>
+        Wait::Obstacle(obstacle)
+            if obstacle.reason == Reason::PolicyDenied
+                || (obstacle.reason == Reason::PolicyInconclusive && has_denial(observed)) =>
         {
-            (Failed, hold.message.clone())
+            (Failed, obstacle.message.clone())
         }
-        Wait::Hold(hold) if hold.reason == Reason::ApprovalRejected => {
+        Wait::Obstacle(obstacle) if obstacle.reason == Reason::ApprovalRejected => {
             let users = observed
                 .observation
                 .verdict
@@ -55,7 +55,7 @@ pub(super) fn of_current(observed: &Observed, decision: &Decision) -> Option<Ste
                 format!("The plan was rejected by {}.", Vec::from_iter(users).join(", ")),
             )
         }
-        Wait::Hold(hold) => (Pending, hold.message.clone()),
+        Wait::Obstacle(obstacle) => (Pending, obstacle.message.clone()),
         Wait::Inputs(error) => (Pending, error.to_string()),
         Wait::Unreadable(message) => (Pending, message.clone()),
         Wait::Conflict(conflict) => (Pending, conflict.message.clone()),

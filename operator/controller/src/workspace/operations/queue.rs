@@ -10,7 +10,7 @@ use kube::ResourceExt;
 
 use crate::{
     cluster::operations::ORIGINAL_UID,
-    model::{operation::operation_inputs, request::RunKind, result::Outcome, run_state::Run},
+    model::{operation::operation_inputs, result::Outcome, run_state::Run},
 };
 
 /// The next phase of an Operation, and its message.
@@ -27,20 +27,22 @@ pub(in crate::workspace) struct Queue {
 }
 
 impl Queue {
-    /// `completed` is the record in the state.
+    /// `completed` is the record in the state. `is_cancelled` is set if the status records a cancellation.
     pub(in crate::workspace) fn new(
         operations: Vec<Operation>,
         completed: &[CompletedOperation],
         run: Option<&Run>,
         mode: Mode,
+        is_cancelled: bool,
     ) -> Self {
         let accepted = operations.into_iter().filter(is_accepted);
         let (edits, others): (Vec<_>, Vec<_>) =
             accepted.partition(|operation| operation.spec.ty.edits_state());
         let mut queue = Self {
-            is_cancelled: others.iter().any(|operation| {
-                operation.spec.ty == OperationType::Cancel && phase(operation) == Some(Running)
-            }),
+            is_cancelled: is_cancelled
+                || others.iter().any(|operation| {
+                    operation.spec.ty == OperationType::Cancel && phase(operation) == Some(Running)
+                }),
             ..Self::default()
         };
         for operation in edits {
@@ -109,8 +111,4 @@ fn is_accepted(operation: &Operation) -> bool {
 /// Whether a plan or run with this input digest belongs to the Operation.
 pub(in crate::workspace) fn is_for(operation: &Operation, inputs_digest: &str) -> bool {
     inputs_digest.starts_with(&operation_inputs(operation))
-}
-
-pub(in crate::workspace) fn is_stoppable(kind: RunKind) -> bool {
-    matches!(kind, RunKind::Plan(..) | RunKind::Apply(_))
 }

@@ -37,7 +37,7 @@ pub(super) fn after(
                     .map_or(ApprovalState::Pending, |_| ApprovalState::Refused),
             )
         },
-        (Decision::Wait(Wait::Hold(hold)), _) => at_gate(match hold.reason {
+        (Decision::Wait(Wait::Obstacle(obstacle)), _) => at_gate(match obstacle.reason {
             Reason::ApprovalRejected => ApprovalState::Rejected,
             Reason::PolicyDenied | Reason::PolicyInconclusive => ApprovalState::Denied,
             Reason::AwaitingWindow | Reason::Frozen => passed,

@@ -20,7 +20,7 @@ use crate::{
         result::is_permanent,
         state_conflict::Divergence,
     },
-    policy::Hold,
+    policy::Obstacle,
     workspace::{
         decision::{Decision, Idle, Wait},
         observation::{Freshness, Observation},
@@ -82,7 +82,7 @@ fn describe_work(conditions: &mut Conditions<'_>, decision: &Decision, status: &
             Reason::Applying,
             &*format!("Applying the plan ({}).", changes(status)),
         ),
-        Some(RunKind::Settle | RunKind::Reencrypt | RunKind::Finalize) | None => {
+        Some(RunKind::Settle | RunKind::Reencrypt | RunKind::StoreHolds | RunKind::Finalize) | None => {
             (Reason::Progressing, "Updating the stored state.")
         }
     };
@@ -200,7 +200,7 @@ fn describe_wait(
                 });
             conditions.set(AWAITING_APPROVAL, True, reason, &message);
         }
-        Wait::Hold(Hold { reason, message }) => match reason {
+        Wait::Obstacle(Obstacle { reason, message }) => match reason {
             Reason::Unreadable => conditions.retrying(*reason, message),
             Reason::AwaitingWindow | Reason::Frozen => conditions.ready(False, *reason, message),
             _ => conditions.stalled(*reason, message),

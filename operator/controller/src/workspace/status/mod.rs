@@ -95,11 +95,12 @@ fn reporting_delay(observed: &Observed) -> Option<Duration> {
     REPORT_AFTER.checked_sub(elapsed.unsigned_abs())
 }
 
-async fn write(
+/// Returns the updated Workspace.
+pub(super) async fn write(
     context: &Context,
     workspace: &Workspace,
     status: &WorkspaceStatus,
-) -> Result<(), ReconcileError> {
+) -> Result<Workspace, ReconcileError> {
     let mut updated = workspace.clone();
     updated.status = Some(status.clone());
     updated.metadata.managed_fields = None;
@@ -112,14 +113,15 @@ async fn write(
     if let Some(status) = stored
         .status
         .as_mut()
-        .filter(|stored| outdated_crd::was_pruned(status, stored))
+        .filter(|stored| outdated_crd::was_pruned(status, stored) && !outdated_crd::is_crd_outdated(stored))
     {
         outdated_crd::report(status, Timestamp::now());
-        api.replace_status(&workspace.name_any(), &post_params(), &stored)
+        return api
+            .replace_status(&workspace.name_any(), &post_params(), &stored)
             .await
-            .map_err(ReconcileError::api("update the status"))?;
+            .map_err(ReconcileError::api("update the status"));
     }
-    Ok(())
+    Ok(stored)
 }
 
 /// Two replicas that reported on one Workspace would keep overwriting each other, so only the lock holder reports a run.
@@ -223,6 +225,7 @@ fn report_progress(status: &mut WorkspaceStatus, run: &Run, cancelled: bool, rep
         | RunKind::Fetch(_)
         | RunKind::Settle
         | RunKind::Reencrypt
+        | RunKind::StoreHolds
         | RunKind::Finalize => return,
         RunKind::Plan(..) => (RunPhase::Planning, "OperationTypePlan"),
         RunKind::Apply(_) => (RunPhase::Applying, "OperationTypeApply"),

@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use ashlar_api::{
-    ApprovalState, Basis, FailureStatus, PlanKind, PlanStatus, Reason, SourceFailure, Standing,
+    ApprovalState, Basis, FailureStatus, PlanKind, PlanStatus, Reason, SourceFailure, SourceStatus, Standing,
     WorkspaceSpec, WorkspaceStatus,
 };
 use jiff::Timestamp;
@@ -29,8 +29,8 @@ pub(in crate::workspace) fn merge_result(
     schedule: Schedule,
     now: Timestamp,
 ) {
-    // The decision handles the result of finalizing.
-    if run.kind == RunKind::Finalize {
+    // The decision handles the result of finalizing. A failure to store holds must not replace another backoff.
+    if matches!(run.kind, RunKind::Finalize | RunKind::StoreHolds) {
         return;
     }
     // A result never hides a conflict, and never replaces a newer state that another replica has reported.
@@ -88,8 +88,8 @@ pub(in crate::workspace) fn merge_cancellation(
     let current = status.inputs.as_ref().map(|inputs| inputs.digest.clone());
     status.last_failure = Some(FailureStatus {
         reason: Reason::Cancelled.as_str().to_owned(),
-        message: "A user cancelled the run. Completed changes are in the state. The next plan starts when an input changes, after \
-                  `kubectl ashlar reconcile`, or in one hour. To wait longer, suspend the Workspace."
+        message: "A user cancelled the run. Completed changes are in the state, and status.holds lists the others. To continue, \
+                  run `kubectl ashlar reconcile`. Otherwise the next plan starts when an input changes, or in one hour."
             .to_owned(),
         inputs: inputs.or(current).unwrap_or_default(),
     });
@@ -138,7 +138,10 @@ impl Merge<'_> {
     fn success(&mut self, outcome: &Outcome) {
         match outcome {
             Outcome::Fetched { source, previous_mac } if self.is_latest_fetch(previous_mac) => {
-                self.status.source = Some((**source).clone());
+                self.status.source = Some(SourceStatus {
+                    checked_for: self.run.annotations.source_check.clone(),
+                    ..(**source).clone()
+                });
                 self.complete_source_request();
             }
             Outcome::Planned { plan, .. } if plan.kind == PlanKind::Operation => {
@@ -155,7 +158,7 @@ impl Merge<'_> {
                     .last_failure
                     .take_if(|failure| Reason::parse(&failure.reason) != Some(Reason::Cancelled));
             }
-            Outcome::Rechecked { drift } => {
+            Outcome::Rechecked { drift, .. } => {
                 if let Some(plan) = &mut self.status.plan {
                     plan.drift.clone_from(drift);
                 }
@@ -194,7 +197,7 @@ impl Merge<'_> {
                     .clone_from(&self.run.annotations.settled);
                 self.status.last_failure = None;
             }
-            Outcome::Fetched { .. } | Outcome::Finalized => {}
+            Outcome::Fetched { .. } | Outcome::HoldsStored | Outcome::Finalized => {}
         }
     }
 
@@ -330,6 +333,7 @@ impl Merge<'_> {
             message: truncate(&failure.message),
             revision: failure.revision.clone(),
             attempt: failure.attempt.clone(),
+            checked_for: self.run.annotations.source_check.clone(),
             count: count.saturating_add(1),
             retry_at: status_time_after(self.now, self.schedule.backoff(count)),
         });

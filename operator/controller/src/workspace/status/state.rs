@@ -80,6 +80,10 @@ pub(crate) fn record_started_apply(status: &mut WorkspaceStatus, digest: &String
             status.invoked.clone_from(&plan.invokes);
         }
     }
+    consume_approval(status, digest);
+}
+
+pub(crate) fn consume_approval(status: &mut WorkspaceStatus, digest: &String) {
     if !status.spent_plans.contains(digest) {
         status.spent_plans.insert(0, digest.clone());
         status.spent_plans.truncate(MAX_CONSUMED_APPROVALS);

@@ -4,6 +4,7 @@ mod api_server;
 mod approval;
 mod deletion;
 mod history;
+mod holds;
 mod ownership;
 mod policy;
 mod reporting;
@@ -24,8 +25,9 @@ use super::{
 use crate::{
     executor::fake::{FakeExecutor, FakeRun},
     model::{
+        change_set::tests::parse,
         request::{Cause, RunAction, RunKind},
-        result::{HeldLock, Outcome, RunError},
+        result::{HeldLock, Outcome, PlanContents, RunError},
         rules_mac,
         time::status_time,
     },
@@ -144,11 +146,25 @@ impl Fixture {
         for _ in 0..10 {
             let before = progress();
             Box::pin(reconcile(&self.context, "team", "app")).await.unwrap();
-            if progress() == before {
+            if self.run_kind() == Some(RunKind::StoreHolds) {
+                self.store_holds();
+            } else if progress() == before {
                 return;
             }
         }
         panic!("the reconciler does not converge");
+    }
+
+    fn store_holds(&self) {
+        if self.api.get(STATE).is_none() {
+            self.api.put(STATE, json!({"metadata": {}}));
+        }
+        let record = self.run().request.history.record.clone().encode();
+        self.api.patch(
+            STATE,
+            &json!({"metadata": {"annotations": {"ashlar.dev/record": record}}}),
+        );
+        self.executor.finish(Ok(Outcome::HoldsStored));
     }
 
     fn edit(&self, spec: Value) {
@@ -229,6 +245,16 @@ impl Fixture {
     }
 
     async fn finish_plan(&self, digest: &str, standing: Standing) {
+        let changes = if standing == Standing::Pending {
+            "create rule.ssh"
+        } else {
+            ""
+        };
+        self.finish_plan_with(digest, standing, changes).await;
+    }
+
+    /// `changes` is a list of `ACTION ADDRESS`.
+    async fn finish_plan_with(&self, digest: &str, standing: Standing, changes: &str) {
         assert!(self.lock().await);
         let Some(RunKind::Plan(kind, _)) = self.run_kind() else {
             panic!("not a plan")
@@ -249,6 +275,12 @@ impl Fixture {
             ..plan(digest, standing)
         });
         self.finish(Ok(Outcome::Planned {
+            contents: Some(PlanContents {
+                changes: parse(changes),
+                is_exhaustive: true,
+                is_managing: true,
+                ..PlanContents::default()
+            }),
             remainder_of: None,
             providers: Vec::new(),
             plan,

@@ -5,7 +5,10 @@
 use std::fmt::Write;
 
 use ashlar_addr::ResourceInstance;
-use ashlar_api::{Basis, ChangeStatus, OperationRef, PlanDiff, PlanKind, PlanStatus, PlanSummary, Standing};
+use ashlar_api::{
+    Basis, ChangeCause, ChangeSet, ChangeStatus, OperationRef, PlanDiff, PlanKind, PlanStatus, PlanSummary,
+    Standing,
+};
 use ashlar_state::State;
 use jiff::Timestamp;
 use serde_json::{Value as Json, json};
@@ -13,7 +16,12 @@ use serde_json::{Value as Json, json};
 use super::edit::Effect;
 use crate::{
     model::{
-        message::REDACTED, operation::StateOperation, request::OperationPlanParams, state::api_int,
+        change_set::{self, EDIT, MAX_BYTES},
+        message::REDACTED,
+        operation::StateOperation,
+        request::OperationPlanParams,
+        result::PlanContents,
+        state::api_int,
         time::status_time,
     },
     run::plan::summary::{MAX_CHANGES, clip},
@@ -70,6 +78,7 @@ pub(super) fn status(
         .map(|(address, effect)| ChangeStatus {
             address: clip(address.to_string()),
             action: effect.action().to_owned(),
+            cause: Some(ChangeCause::StateEdit),
             reason: None,
             moved_from: effect.previous_address().map(clip),
             imports: *effect == Effect::Import,
@@ -108,6 +117,20 @@ pub(super) fn status(
         replaced: params.replaced.clone(),
         deferred: Vec::new(),
         deferred_again: false,
+    }
+}
+
+pub(super) fn contents(changes: &Changes) -> PlanContents {
+    let mut set = ChangeSet::new();
+    for (address, effect) in changes {
+        for address in [address.to_string()].into_iter().chain(effect.previous_address()) {
+            change_set::insert(&mut set, effect.action(), &address);
+            change_set::insert(&mut set, EDIT, address);
+        }
+    }
+    PlanContents {
+        changes: change_set::bounded(&set, MAX_BYTES),
+        ..PlanContents::default()
     }
 }
 
@@ -173,6 +196,7 @@ fn resource_change(address: &ResourceInstance, effect: &Effect, states: [&State;
     };
     let mut json = json!({
         "address": address.to_string(),
+        "cause": ChangeCause::StateEdit,
         "mode": resource.mode.as_str(),
         "type": &*resource.kind,
         "name": &*resource.name,

@@ -1,7 +1,7 @@
 //! Reads an existing object, by planning the configuration with one more `import` block.
 
 use ashlar_addr::ResourceInstance;
-use ashlar_api::PlanDiff;
+use ashlar_api::{ChangeCause, PlanDiff};
 use ashlar_eval::source_text;
 use ashlar_plan::Action;
 use ashlar_state::State;
@@ -13,7 +13,10 @@ use crate::{
     model::{request::PlanParams, result::RunError},
     run::{
         lock::LockedState,
-        plan::{create, diff},
+        plan::{
+            create::{Variant, create},
+            diff,
+        },
         session::RunSession,
     },
 };
@@ -32,8 +35,11 @@ pub(super) async fn read(
         "import {{\n  to = {address}\n  id = {}\n}}\n",
         source_text(&Value::string(id))
     );
-    let extra = vec![("<operation>.tf".into(), block.into())];
-    let created = create(session, &locked.slot, &locked.stored, params, extra).await;
+    let variant = Variant {
+        extra_files: vec![("<operation>.tf".into(), block.into())],
+        ..Variant::default()
+    };
+    let created = create(session, &locked.slot, &locked.stored, params, variant).await;
     let created = created.map_err(|error| match error {
         RunError::Failed { message, .. } if message.starts_with(UNDECLARED) => Error::Invalid(format!(
             "{address} is not in the configuration. Add its resource block first."
@@ -59,8 +65,15 @@ pub(super) async fn read(
     plan.outputs.clear();
     plan.invocations.clear();
     plan.previous_state = state.clone();
+    let causes = [(address.to_string(), ChangeCause::StateEdit)].into();
     Ok((
         state,
-        diff::render(plan, created.tree.as_ref(), &created.schemas, &created.redactor),
+        diff::render(
+            plan,
+            created.tree.as_ref(),
+            &created.schemas,
+            &created.redactor,
+            &causes,
+        ),
     ))
 }

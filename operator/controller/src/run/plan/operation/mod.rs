@@ -97,6 +97,7 @@ async fn plan(
         outputs: None,
         providers: session.history.record.providers.clone(),
         remainder_of: None,
+        contents: Some(describe::contents(&changes)),
     })
 }
 

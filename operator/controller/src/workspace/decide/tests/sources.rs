@@ -6,9 +6,8 @@ fn source(freshness: Freshness) -> impl Fn(&mut Observation) {
     move |observed| {
         observed.source = Some(ObservedSource {
             freshness,
-            retry_at: None,
-            requested: false,
             error: (freshness == Freshness::Outdated).then(unfetched),
+            ..ObservedSource::default()
         });
         if freshness == Freshness::Outdated {
             observed.inputs = Some(Err(unfetched()));
@@ -152,4 +151,62 @@ fn a_deletion_does_not_need_the_source() {
             until: at(1500),
         }),
     );
+}
+
+fn edited(observed: &mut Observation) {
+    observed.source.as_mut().unwrap().needs_check = true;
+}
+
+#[test]
+fn an_edit_checks_the_source_despite_a_backoff() {
+    let polled = source(Freshness::PollAt(at(2000)));
+    check(&[&polled, &edited, &retry(1500), &auto], FETCH);
+    let operation = |observed: &mut Observation| {
+        observed.operation = Some(ObservedOperation {
+            inputs: Ok("operation:1:".to_owned()),
+            imports: false,
+            restores: false,
+        });
+    };
+    check(
+        &[&polled, &edited, &operation],
+        Decision::Fetch(PlanKind::Operation),
+    );
+    check(
+        &[&source(Freshness::Outdated), &operation],
+        plan(PlanKind::Operation, Cause::Operation),
+    );
+}
+
+#[test]
+fn destroy_mode_does_not_wait_for_the_source() {
+    let destroy = |observed: &mut Observation| observed.mode = Mode::Destroy;
+    let planned = |observed: &mut Observation| observed.plan.as_mut().unwrap().kind = PlanKind::Destroy;
+    let (due, outdated) = (source(Freshness::PollAt(at(900))), source(Freshness::Outdated));
+    check(
+        &[&due, &edited, &destroy],
+        plan(PlanKind::Destroy, Cause::ModeChanged),
+    );
+    check(
+        &[&due, &edited, &destroy, &planned, &approve],
+        apply_of(PlanKind::Destroy),
+    );
+    check(&[&due, &destroy, &planned], Decision::Fetch(PlanKind::Destroy));
+    check(
+        &[&outdated, &destroy, &applied],
+        Decision::Fetch(PlanKind::Destroy),
+    );
+    check(
+        &[&outdated, &retry(1500), &destroy, &applied],
+        Decision::Plan {
+            kind: PlanKind::Destroy,
+            cause: Cause::ModeChanged,
+            from: PlanFrom::LastApplied,
+        },
+    );
+    let fetch = RunKind::Fetch(PlanKind::Apply);
+    let fetching =
+        |observed: &mut Observation| (observed.run, observed.is_run_outdated) = (Some(fetch), true);
+    check(&[&fetching], Decision::Watch(fetch));
+    check(&[&fetching, &destroy], Decision::Cancel(fetch));
 }

@@ -57,6 +57,7 @@ fn merge(mut status: WorkspaceStatus, result: RunResult) -> WorkspaceStatus {
         annotations: HandledAnnotations {
             other_requested_at: None,
             provider_upgrade: None,
+            source_check: None,
             requested_at: Some("now".to_owned()),
             settled: None,
         },
@@ -85,6 +86,7 @@ fn deferred_rounds_follow_immediately_while_they_make_progress() {
             status,
             Outcome::Planned {
                 remainder_of: None,
+                contents: None,
                 providers: Vec::new(),
                 plan,
                 outputs: None,
@@ -123,6 +125,7 @@ fn only_an_empty_plan_resets_the_failure_count() {
     };
     let planned = |standing| Outcome::Planned {
         remainder_of: None,
+        contents: None,
         providers: Vec::new(),
         plan: Box::new(plan("d", standing)),
         outputs: None,
@@ -178,6 +181,7 @@ fn clearing_the_invoke_list_allows_invoking_again() {
     };
     let planned = Outcome::Planned {
         remainder_of: None,
+        contents: None,
         providers: Vec::new(),
         plan: Box::new(plan("d", Standing::Empty)),
         outputs: None,

@@ -1,0 +1,276 @@
+//! Decisions that outlive a plan's digest: rejections, cancellations, state edits and missing objects.
+
+use anyhow::Result;
+use ashlar_e2e::{eventually, message, reason};
+use ashlar_xtask::process;
+use serde_json::{Value, json};
+
+use crate::{
+    kiln::NAME,
+    unattended::{Unattended, causes, holds, pot, pots, ready},
+};
+
+#[track_caller]
+fn assert_held(workspace: &Value, expected: &str) {
+    assert_eq!(ready(workspace), "AwaitingApproval");
+    assert_eq!(
+        reason(workspace, "AwaitingApproval").as_deref(),
+        Some("ChangesHeld")
+    );
+    assert_eq!(holds(workspace), [expected]);
+}
+
+fn stored_record(app: &Unattended) -> Result<String> {
+    let secret = app
+        .namespace()
+        .get("secret", "tfstate-default-pots")?
+        .unwrap_or_default();
+    Ok(secret["metadata"]["annotations"].to_string())
+}
+
+#[test]
+fn a_rejected_deletion_waits_for_approval_in_every_later_plan() -> Result<()> {
+    let app = Unattended::start("rejected", &pots("a b c"), json!({}))?;
+    let held = "ApprovalRejected: delete kiln_pot.b";
+    app.team.set_policy(json!({"freeze": true}))?;
+    assert_eq!(ready(&app.push(&pots("a c"))?), "Frozen");
+    assert_eq!(ready(&app.decide("bob", "reject")?), "ApprovalRejected");
+    app.team.set_policy(json!({"freeze": false}))?;
+    let workspace = app.push(&pots("a c"))?;
+    assert_eq!(app.objects()?, "pot-a-1 pot-b-1 pot-c-1");
+    assert_held(&workspace, held);
+    assert!(message(&workspace, "Ready").contains("rejected by bob: delete kiln_pot.b"));
+
+    // A replacement destroys the object too, and safeguards do not govern rejections.
+    app.edit(json!({"approval": {"safeguards": "Disabled"}}))?;
+    assert_held(&app.push(&(pots("a c") + &pot("b", r#"clay = "white""#)))?, held);
+
+    // The state restores the hold to a Workspace that has lost its status and its PlanApprovals.
+    eventually("the hold is stored", || {
+        Ok(stored_record(&app)?.contains("ApprovalRejected"))
+    })?;
+    app.namespace()
+        .kubectl(&["delete", "planapprovals,workspaces", "--all"])?;
+    app.commit(&pots("a c"))?;
+    app.create()?;
+    assert_held(&app.settled(|_| true)?, held);
+
+    // A revert ends the hold, after which the same change is ordinary again.
+    assert!(holds(&app.push(&pots("a b c"))?).is_empty());
+    eventually("the hold is removed", || {
+        Ok(!stored_record(&app)?.contains("ApprovalRejected"))
+    })?;
+    assert_eq!(ready(&app.push(&pots("a c"))?), "Applied");
+    assert_eq!(app.objects()?, "pot-a-1 pot-c-1");
+    Ok(())
+}
+
+#[test]
+fn a_rejection_counts_after_its_plan_was_replaced() -> Result<()> {
+    let module = r#"resource "terraform_data" "time" { input = plantimestamp() }"#;
+    let closed = json!([{"name": "never", "kind": "Deny", "schedule": "* * * * *", "duration": "1h"}]);
+    let app = Unattended::start("late", &pots("a b"), json!({"applyWindows": closed}))?;
+    let first = app.push(&(pots("a") + module))?["status"]["plan"]["digest"].take();
+    assert_ne!(
+        app.push(&(pots("a") + module))?["status"]["plan"]["digest"],
+        first
+    );
+    let rejection = json!({"workspace": NAME, "digest": first, "decision": "Reject", "approver": "carol"});
+    app.team.user("carol").create_approval(rejection)?;
+    let workspace = app.edit(json!({"applyWindows": null}))?;
+    assert_eq!(app.objects()?, "pot-a-1 pot-b-1");
+    assert_held(
+        &workspace,
+        "ApprovalRejected: create terraform_data.time, delete kiln_pot.b",
+    );
+
+    // A targeted plan does not show that the change is gone.
+    let workspace = app.edit(json!({"plan": {"targets": ["kiln_pot.a"]}}))?;
+    assert_eq!(
+        (ready(&workspace), holds(&workspace).len()),
+        ("NoChanges".to_owned(), 1)
+    );
+    assert_eq!(
+        ready(&app.edit(json!({"plan": {"targets": null}}))?),
+        "AwaitingApproval"
+    );
+    app.decide("bob", "approve")?;
+    assert!(holds(&app.namespace().wait_reason(NAME, "Applied")?).is_empty());
+    assert_eq!(app.objects()?, "pot-a-1");
+    Ok(())
+}
+
+/// Three pots that are destroyed one at a time, `c` first and slowly.
+fn chain(prefix: &str, patch: Value) -> Result<Unattended> {
+    let module = pots("a") + &pot("b", "depends_on = [kiln_pot.a]") + &pot("c", "depends_on = [kiln_pot.b]");
+    let app = Unattended::start(prefix, &module, patch)?;
+    let mut env = app.namespace().workspace(NAME)?["spec"]["env"].take();
+    env.as_array_mut()
+        .into_iter()
+        .for_each(|env| env.push(json!({"name": "KILN_SLOW", "value": "15000:delete kiln_pot c"})));
+    app.edit(json!({"env": env}))?;
+    app.commit("")?;
+    app.namespace().request(NAME, "remove")?;
+    Ok(app)
+}
+
+fn wait_until_deleting(app: &Unattended) -> Result<()> {
+    eventually("the first deletion runs", || {
+        Ok(app.namespace().world.count("start", "delete", "c")? == 1)
+    })
+}
+
+#[test]
+fn cancelled_deletions_wait_for_a_request() -> Result<()> {
+    let app = chain("cancelled", json!({}))?;
+    wait_until_deleting(&app)?;
+    assert_eq!(ready(&app.operate("cancel", "")?), "Cancelled");
+    let workspace = app.rotate("")?;
+    assert_eq!(app.objects()?, "pot-a-1 pot-b-1");
+    assert_held(&workspace, "Cancelled: delete kiln_pot.a, delete kiln_pot.b");
+    assert_eq!(ready(&app.reconcile()?), "Applied");
+    assert_eq!(app.objects()?, "");
+    Ok(())
+}
+
+#[test]
+fn deleting_a_cancellation_does_not_revive_the_approval() -> Result<()> {
+    let app = chain("undone", json!({"approval": {"policy": "Manual"}}))?;
+    let namespace = app.namespace();
+    namespace.approve(NAME, &namespace.pending(NAME, "")?)?;
+    wait_until_deleting(&app)?;
+    let spec = json!({"workspace": NAME, "type": "Cancel", "requester": "admin"});
+    let cancel = json!({"apiVersion": "ashlar.dev/v1alpha1", "kind": "Operation", "metadata": {"name": "stop"}, "spec": spec});
+    app.team
+        .user("admin")
+        .kubectl("create -f -", &cancel.to_string())?;
+    eventually("the cancellation is acknowledged", || {
+        Ok(namespace.get("operation", "stop")?.unwrap_or_default()["status"]["phase"] == "Running")
+    })?;
+    app.team.user("author").kubectl("delete operation stop", "")?;
+    assert_eq!(
+        ready(&app.settled(
+            |status| status["run"].is_null() && status["conditions"][0]["reason"] != "Interrupted"
+        )?),
+        "Cancelled"
+    );
+    let workspace = app.reconcile()?;
+    assert_eq!(
+        (ready(&workspace), holds(&workspace).len()),
+        ("AwaitingApproval".to_owned(), 0)
+    );
+    assert_eq!(app.objects()?, "pot-a-1 pot-b-1");
+    Ok(())
+}
+
+#[test]
+fn a_state_edit_holds_what_would_undo_it() -> Result<()> {
+    let app = Unattended::start("edited", &pots("a b"), json!({}))?;
+    let workspace = app.operate("state mv", "kiln_pot.a kiln_pot.main")?;
+    assert_eq!(app.objects()?, "pot-a-1 pot-b-1");
+    assert_held(&workspace, "StateEdited: create kiln_pot.a, delete kiln_pot.main");
+    assert_eq!(
+        causes(&workspace),
+        ["create kiln_pot.a StateEdit", "delete kiln_pot.main StateEdit"]
+    );
+    let renamed = pots("a").replace(r#""kiln_pot" "a""#, r#""kiln_pot" "main""#);
+    let workspace = app.push(&(renamed.clone() + &pots("b")))?;
+    assert_eq!(
+        (ready(&workspace), holds(&workspace).len()),
+        ("NoChanges".to_owned(), 0)
+    );
+
+    assert_eq!(
+        causes(&app.operate("taint", "kiln_pot.b")?),
+        ["replace kiln_pot.b Request"]
+    );
+    assert_eq!(app.objects()?, "pot-a-1 pot-b-2");
+    assert_held(
+        &app.operate("state rm", "kiln_pot.b")?,
+        "StateEdited: create kiln_pot.b",
+    );
+    assert_eq!(ready(&app.operate("import", "kiln_pot.b pot-b-2")?), "NoChanges");
+
+    // The state can also be edited without an Operation.
+    let arguments = [
+        "state",
+        "rm",
+        "--namespace",
+        &app.namespace().name,
+        "--suffix",
+        NAME,
+        "kiln_pot.b",
+    ];
+    eventually("the state is unlocked", || {
+        Ok(process::output(app.namespace().bench.cli().args(arguments)).is_ok())
+    })?;
+    assert_held(&app.reconcile()?, "StateEdited: create kiln_pot.b");
+    app.team.set_policy(json!({"rules": [{"name": "edits", "effect": "Deny", "changes": {}, "expression": "change.cause == 'StateEdit'"}]}))?;
+    app.edit(json!({"approval": {"safeguards": "Disabled"}}))?;
+    app.namespace().wait_reason(NAME, "PolicyDenied")?;
+    app.team.set_policy(json!({"rules": []}))?;
+    app.namespace().wait_reason(NAME, "Applied")?;
+    assert_eq!(app.objects()?, "pot-a-1 pot-b-2 pot-b-3");
+    Ok(())
+}
+
+#[test]
+fn restoring_an_earlier_state_does_not_duplicate_objects() -> Result<()> {
+    let app = Unattended::start("rollback", &pots("a"), json!({}))?;
+    let serial = app.namespace().workspace(NAME)?["status"]["state"]["serial"].to_string();
+    app.push(&pots("a b"))?;
+    let workspace = app.operate("state restore", &serial)?;
+    assert_eq!(app.objects()?, "pot-a-1 pot-b-1");
+    assert_held(&workspace, "StateEdited: create kiln_pot.b");
+    Ok(())
+}
+
+#[test]
+fn another_account_does_not_recreate_everything() -> Result<()> {
+    let file = r#"resource "local_file" "note" {
+  filename = "note.txt"
+  content  = "discarded"
+}"#;
+    let app = Unattended::start("account", &(pots("a b") + file), json!({}))?;
+    let other = app.namespace().world.path().join("other");
+    // A discarded file is missing in every plan.
+    assert_eq!(ready(&app.rotate("")?), "Applied");
+    app.push(&pots("a b"))?;
+
+    let workspace = app.rotate("other")?;
+    assert!(!other.join("objects/kiln_pot").exists());
+    assert_held(&workspace, "ObjectsMissing: create kiln_pot.a, create kiln_pot.b");
+    for mode in ["Observe", "Destroy"] {
+        assert_eq!(
+            ready(&app.edit(json!({"mode": mode}))?),
+            "AwaitingApproval",
+            "{mode}"
+        );
+    }
+    app.edit(json!({"mode": "Manage"}))?;
+    let workspace = app.rotate("")?;
+    assert_eq!(
+        (ready(&workspace), holds(&workspace).len()),
+        ("NoChanges".to_owned(), 0)
+    );
+
+    // With the same inputs, missing objects are ordinary drift, even beside a commit.
+    for id in ["pot-a-1", "pot-b-1"] {
+        app.namespace().world.break_pot(id)?;
+    }
+    assert_eq!(
+        causes(&app.push(&pots("a b"))?),
+        ["create kiln_pot.a Missing", "create kiln_pot.b Missing"]
+    );
+    assert_eq!(app.objects()?, "pot-a-2 pot-b-2");
+
+    // A provider block selects an account too.
+    let block = format!("provider \"kiln\" {{ dir = {other:?} }}\n");
+    assert_eq!(ready(&app.push(&(block + &pots("a b")))?), "AwaitingApproval");
+    assert_eq!(
+        ready(&app.edit(json!({"approval": {"safeguards": "Disabled"}}))?),
+        "Applied"
+    );
+    assert!(other.join("objects/kiln_pot/pot-a-1.json").exists());
+    Ok(())
+}

@@ -1,0 +1,66 @@
+//! Holds: decisions about changes that outlive the plan in which they were made.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use k8s_openapi::apimachinery::pkg::apis::meta::v1::Time;
+use kube::KubeSchema;
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+
+/// Addresses by action. An address that ends in `*` stands for every address with that prefix.
+pub type ChangeSet = BTreeMap<String, BTreeSet<String>>;
+
+/// Changes that are not applied without approval, whichever plan contains them.
+#[derive(KubeSchema, Clone, Debug, Deserialize, Serialize, PartialEq)]
+#[serde(rename_all = "camelCase")]
+pub struct Hold {
+    /// Origin of the hold: `ApprovalRejected`, `Cancelled`, `StateEdited` or `ObjectsMissing`.
+    pub reason: String,
+    /// User who rejected the plan or requested the Operation, if there is one.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub user: Option<String>,
+    /// Time at which the hold began.
+    pub since: Time,
+    /// Held addresses by action: `create`, `update`, `delete`, `forget`, `import`, `move`, `invoke` or `refresh`. A
+    /// replacement is both `create` and `delete`. A final `*` matches any text.
+    #[schemars(with = "BTreeMap<String, Vec<String>>")]
+    pub changes: ChangeSet,
+    /// Hashes of the reconcile requests that preceded a cancellation. Any other request ends its hold. For internal use.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub earlier_requests: Vec<String>,
+}
+
+/// The changes of a recent plan that are not applied yet.
+#[derive(KubeSchema, Clone, Debug, Deserialize, Serialize, PartialEq)]
+pub struct UnappliedPlan {
+    /// Digest of the plan.
+    pub digest: String,
+    /// Addresses by action, as in a hold.
+    #[schemars(with = "BTreeMap<String, Vec<String>>")]
+    pub changes: ChangeSet,
+}
+
+/// Whether likely mistakes need approval under an automatic policy.
+#[derive(Clone, Copy, Debug, Default, Deserialize, Serialize, PartialEq, Eq, JsonSchema)]
+pub enum Safeguards {
+    /// State edits, cancellations and missing objects hold changes.
+    #[default]
+    Enabled,
+    /// Only rejections hold changes.
+    Disabled,
+}
+
+/// Why a plan contains a change.
+#[derive(Clone, Copy, Debug, Deserialize, Serialize, PartialEq, Eq, PartialOrd, Ord, JsonSchema)]
+pub enum ChangeCause {
+    /// The configuration, its variables or its data sources differ from the state.
+    Configuration,
+    /// An object was changed outside Ashlar.
+    Drift,
+    /// A provider did not find an object that is in the state.
+    Missing,
+    /// The object is tainted, or a user asked for a replacement, an invocation or a destroy.
+    Request,
+    /// The state was edited.
+    StateEdit,
+}

@@ -1,0 +1,75 @@
+//! Lists the changes of a plan as actions and addresses, for the gate. Pure.
+
+use std::collections::BTreeSet;
+
+use ashlar_api::ChangeSet;
+use ashlar_plan::{Action, Change, Mode, Plan, show::is_of_interest};
+
+use crate::model::{
+    change_set::{self, CREATE, FORGET, IMPORT, INVOKE, MAX_BYTES, MOVE, OUTPUT, REFRESH},
+    result::PlanContents,
+};
+
+/// `lost_objects` are the addresses of the objects that a provider with changed inputs did not find.
+pub(super) fn contents(plan: &Plan, mode: ashlar_api::Mode, lost_objects: &BTreeSet<String>) -> PlanContents {
+    let changes = match plan.wants_approval() {
+        true => of_plan(plan),
+        false => ChangeSet::new(),
+    };
+    let lost = change_set::intersection(&changes, &change_set::product(&[CREATE, FORGET], lost_objects));
+    PlanContents {
+        changes: change_set::bounded(&changes, MAX_BYTES),
+        lost_objects: change_set::bounded(&lost, MAX_BYTES),
+        is_exhaustive: plan.options.refresh && plan.options.invoke.is_empty() && plan.is_complete(),
+        is_managing: mode == ashlar_api::Mode::Manage && plan.options.mode == Mode::Normal,
+    }
+}
+
+fn of_plan(plan: &Plan) -> ChangeSet {
+    let mut changes = ChangeSet::new();
+    for change in plan.changes.iter().filter(|change| is_of_interest(change)) {
+        add_change(&mut changes, change);
+    }
+    if plan.options.mode == Mode::RefreshOnly && plan.options.invoke.is_empty() {
+        for drift in plan.drift.iter().filter(|drift| drift.action == Action::Update) {
+            change_set::insert(&mut changes, REFRESH, &drift.address);
+        }
+    }
+    for (address, _) in plan.vanished() {
+        let address = address.to_string();
+        if !changes
+            .get(CREATE)
+            .is_some_and(|created| created.contains(&address))
+        {
+            change_set::insert(&mut changes, FORGET, address);
+        }
+    }
+    for invocation in &plan.invocations {
+        change_set::insert(&mut changes, INVOKE, &invocation.action);
+    }
+    for (name, _) in plan
+        .outputs
+        .iter()
+        .filter(|(_, output)| output.action != Action::NoOp)
+    {
+        change_set::insert(&mut changes, OUTPUT, name);
+    }
+    changes
+}
+
+/// A change is listed under its previous address too, so that a `moved` block does not evade a hold.
+pub(super) fn add_change(changes: &mut ChangeSet, change: &Change) {
+    let words = match change.action {
+        Action::NoOp | Action::Read => &[],
+        action => action.words(),
+    };
+    let others = [
+        change.importing.as_ref().map(|_| IMPORT),
+        change.previous_address.as_ref().map(|_| MOVE),
+    ];
+    for action in words.iter().copied().chain(others.into_iter().flatten()) {
+        for address in [&change.address].into_iter().chain(&change.previous_address) {
+            change_set::insert(changes, action, address);
+        }
+    }
+}

@@ -1,0 +1,211 @@
+//! Runs the engine once, and returns its plan.
+
+use std::collections::BTreeMap;
+
+use ashlar_api::Reason;
+use ashlar_config::{Files, Tree};
+use ashlar_diag::{Diag, Diags, Sources};
+use ashlar_plan::{Plan, Schemas};
+use ashlar_port::{Progress, Unwatched};
+use ashlar_runner::{Extensions, PlanOutcome, PlanRequest, is_limit_error, is_memory_shortage, plan_with};
+use ashlar_store::{Recovered, kube::Slot};
+
+use super::{options::plan_options, prepare::prepare, provider_inputs};
+use crate::{
+    model::{
+        bundle::Bundle,
+        message::Redactor,
+        request::{Configuration, PlanParams},
+        result::RunError,
+    },
+    run::{
+        external_state,
+        hooks::{Preserved, RunHooks},
+        session::{RunSession, require_inputs},
+        variables::is_unavailable,
+        workdir::{Changes, Snapshot},
+    },
+};
+
+/// How a plan departs from its request.
+#[derive(Default)]
+pub(super) struct Variant {
+    /// Are added to the root module.
+    pub(super) extra_files: Files,
+    pub(super) preserved: Preserved,
+    /// Plans against the stored objects, without a refresh. Such a plan is only compared, so its progress is not reported.
+    pub(super) is_hypothetical: bool,
+}
+
+/// A plan that the engine has created, and that is not stored yet.
+pub(super) struct Created {
+    pub(super) plan: Plan,
+    pub(super) encoded: Vec<u8>,
+    pub(super) bundle: Bundle,
+    pub(super) written: Changes,
+    pub(super) preserved: Preserved,
+    /// A hash of the inputs of each provider configuration.
+    pub(super) provider_inputs: BTreeMap<String, String>,
+    pub(super) tree: Option<Tree>,
+    pub(super) schemas: Schemas,
+    pub(super) sources: Sources,
+    pub(super) diags: Diags,
+    pub(super) redactor: Redactor,
+    pub(super) refreshes_all: bool,
+}
+
+pub(super) async fn create(
+    session: &RunSession,
+    slot: &Slot,
+    stored: &Recovered,
+    params: &PlanParams,
+    variant: Variant,
+) -> Result<Created, RunError> {
+    let PlanParams {
+        scope,
+        configuration,
+        inputs,
+        ..
+    } = params;
+    let inputs = require_inputs(inputs, Reason::PlanFailed)?;
+    let from_current_spec = matches!(configuration, Configuration::Current(_));
+    let prepared = prepare(session, configuration, inputs, scope.deleting).await?;
+    let lacks_variables = prepared.variables.values().any(is_unavailable);
+    let mut options = plan_options(
+        &session.settings.plan,
+        scope,
+        &session.workspace.terraform_workspace,
+        prepared.dialect,
+    )
+    .map_err(|error| RunError::failed(Reason::InvalidConfiguration, error.to_string()))?;
+    options.refresh &= !variant.is_hypothetical;
+    let bundle = prepared.bundle;
+    let source_files = Snapshot::of(&bundle);
+    let workdir_name = session.workdir_name(&bundle, &stored.state);
+    let workdir = session.workdir(&workdir_name, &source_files, Reason::PlanFailed)?;
+
+    let credentials = session.credentials(inputs, Reason::PlanFailed).await?;
+
+    let refreshes_all = options.refresh && options.selection.is_whole();
+    let request = PlanRequest {
+        files: prepared.files.into_iter().chain(variant.extra_files).collect(),
+        modules: prepared.modules,
+        inputs: prepared.variables,
+        sources: Sources::new(),
+        env: credentials.env(inputs),
+        options,
+        state: stored.state.clone(),
+        folder: workdir.root(&bundle),
+        confines: Some(workdir.path().to_owned()),
+        held: bundle.directory_paths(),
+        upgrade: false,
+        generate: None,
+    };
+    let settings = session.runner_settings(inputs, &workdir, &credentials);
+    let (public_env, hooks) = (credentials.public_env(inputs), RunHooks::new(&variant.preserved));
+    let extensions = Extensions::default()
+        .with_public_env(&public_env)
+        .with_hooks(&hooks);
+    let progress: &dyn Progress = if variant.is_hypothetical {
+        &Unwatched
+    } else {
+        &*session.handle
+    };
+    let PlanOutcome {
+        plan,
+        schemas,
+        sources,
+        diags,
+        redact,
+    } = plan_with(&settings, request, progress, extensions).await;
+    let redactor = inputs.redactor.with_engine(redact);
+    if !variant.is_hypothetical {
+        session
+            .handle
+            .set_diagnostics(redactor.diagnostics(&diags, &sources));
+    }
+    let Some((plan, encoded)) = plan.filter(|_| !diags.has_errors()) else {
+        let mut message = redactor.errors(&diags, &sources);
+        if lacks_variables {
+            message.insert_str(
+                0,
+                "Some ephemeral variables are missing. If the error below concerns them, restore them or set \
+                 spec.deletionPolicy to Retain.\n",
+            );
+        }
+        // The missing inputs of a deleted Workspace can come back, so its errors are never permanent.
+        let reason = if from_current_spec {
+            classify(&diags)
+        } else {
+            Reason::PlanFailed
+        };
+        return Err(RunError::failed(reason, message));
+    };
+    external_state::check(session, slot, stored, &plan, &bundle).await?;
+
+    let mut written = Changes::default();
+    if plan.wants_approval() && !variant.is_hypothetical {
+        written = workdir
+            .changes(&source_files, session.env.shared.plan_files_limit)
+            .map_err(|error| {
+                let diag = Diag::error(
+                    "Failed to store the files written during plan",
+                    format!("{error}."),
+                );
+                RunError::failed(Reason::PlanFailed, redactor.errors(&diag.into(), &sources))
+            })?;
+    }
+    Ok(Created {
+        provider_inputs: provider_inputs::hashes(session, inputs, &plan, hooks.provider_arguments()),
+        plan,
+        encoded,
+        bundle,
+        written,
+        preserved: variant.preserved,
+        tree: prepared.tree,
+        schemas,
+        sources,
+        diags,
+        redactor,
+        refreshes_all,
+    })
+}
+
+/// Distinguishes errors in the configuration, which a retry cannot fix, from those that may be transient.
+///
+/// An error from a provider carries the address of a resource or provider configuration. A language error has only a source
+/// position, except for a dependency cycle, which has neither.
+fn classify(diags: &Diags) -> Reason {
+    if diags.iter().any(is_memory_shortage) {
+        return Reason::PlanFailed;
+    }
+    let is_language_error =
+        |diag: &Diag| diag.address.is_none() && (diag.subject.is_some() || ashlar_config::is_cycle(diag));
+    if diags.iter().any(is_limit_error) || diags.iter().filter(|diag| diag.is_error()).all(is_language_error)
+    {
+        Reason::InvalidConfiguration
+    } else {
+        Reason::PlanFailed
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_language_errors_are_permanent() {
+        let span = ashlar_diag::Span::new(Sources::new().add("main.tf", "a"), 0, 1);
+        let language = Diag::error("Unsupported argument", "x").at(span);
+        assert_eq!(classify(&language.clone().into()), Reason::InvalidConfiguration);
+        let provider = Diag::error("Timeout", "x").at(span).about("a.b");
+        assert_eq!(
+            classify(&[language, provider].into_iter().collect()),
+            Reason::PlanFailed
+        );
+        assert_eq!(
+            classify(&Diag::error("Failed to install provider", "x").into()),
+            Reason::PlanFailed
+        );
+    }
+}

@@ -1,0 +1,168 @@
+//! Creates the plan of a Workspace, with the cause of each change.
+//!
+//! Without drift, this runs the engine once. With drift, a hypothetical plan separates its effects from those of the
+//! configuration. A drift correction that would revert ignored attributes is planned once more without them.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use ashlar_api::{ChangeCause, ChangeSet, DriftStatus, Reason};
+use ashlar_diag::Diag;
+use ashlar_plan::{Action, Drifted, Mode, Plan};
+use ashlar_store::{Recovered, kube::Slot};
+
+use super::{
+    cause::{DriftScope, Evidence},
+    create::{Created, Variant, create},
+    drift::SortedDrift,
+    known_drift::DriftMemory,
+    provider_inputs::lost_objects,
+};
+use crate::{
+    model::{
+        baseline::Baseline, change_set, request::PlanParams, result::RunError, state_record::StateRecord,
+    },
+    run::{hooks::Preserved, session::RunSession},
+};
+
+pub(super) struct Explained {
+    pub(super) created: Created,
+    /// By the address of the change, with the key of a deposed object.
+    pub(super) causes: BTreeMap<String, ChangeCause>,
+    pub(super) drift: Option<DriftStatus>,
+    /// Names the ignored drift that the plan reverts.
+    pub(super) warning: Option<Diag>,
+    /// The addresses of the objects that a provider with changed inputs did not find.
+    pub(super) lost_objects: BTreeSet<String>,
+    /// What to store with the state if the plan is applied, or has no changes.
+    pub(super) baseline: Baseline,
+}
+
+pub(super) async fn explain(
+    session: &RunSession,
+    slot: &Slot,
+    stored: &Recovered,
+    params: &PlanParams,
+) -> Result<Explained, RunError> {
+    let (rules, earlier) = (
+        &session.settings.ignored_drift,
+        StateRecord::read(stored).baseline,
+    );
+    let always = Preserved::always(rules);
+    let plan_with = |also_preserved: &[Drifted], is_hypothetical| {
+        let variant = Variant {
+            preserved: preserving(&always, also_preserved),
+            is_hypothetical,
+            ..Variant::default()
+        };
+        Box::pin(create(session, slot, stored, params, variant))
+    };
+    let memory = DriftMemory {
+        known: &earlier.drift,
+        key: session.env.keys.hash_key(),
+    };
+    let edited = edited_changes(session);
+
+    let mut created = plan_with(&[], false).await?;
+    let Created { plan, schemas, .. } = &created;
+    let scope = DriftScope::new(plan, schemas, memory.reverted_by(plan, schemas));
+    // The inputs of a check are those of a plan that left nothing to do.
+    let is_obvious = !scope.affects_plan() || (params.defer_lock && scope.only_restores_values());
+    let hypothetical = match is_obvious {
+        true => None,
+        false => plan_with(&scope.known, true)
+            .await
+            .ok()
+            .map(|created| created.plan),
+    };
+    let evidence = hypothetical
+        .as_ref()
+        .map_or(Evidence::Dependencies, Evidence::Hypothetical);
+    let mut causes = scope.causes(&evidence, &edited);
+    let mut drift = SortedDrift::new(&scope.reverted, rules);
+
+    let unconfigured = scope
+        .reverted
+        .iter()
+        .filter(|drifted| !causes.configured.contains(&drifted.address));
+    let mut baseline = Baseline {
+        drift: memory.after(plan, schemas, unconfigured, &always.rules),
+        providers: verified_providers(&created, &earlier),
+    };
+    let remembers_all = baseline.limit_drift();
+    let lost_objects = lost_objects(plan, &created.provider_inputs, &earlier.providers);
+
+    let is_correction = causes.is_correction && plan.options.mode == Mode::Normal;
+    if is_correction && !drift.ignored.is_empty() {
+        if drift.reported.is_empty() && plan.is_explained_by(&scope.reverted, schemas) {
+            discard_changes(&mut created.plan);
+            drift.ignored.clear();
+            causes.of_changes.clear();
+            // The plan has not shown that these inputs are right.
+            if !lost_objects.is_empty() {
+                baseline.providers.clone_from(&earlier.providers);
+            }
+        } else if remembers_all {
+            let sparing = plan_with(&drift.ignored, false).await?;
+            let Created { plan, schemas, .. } = &sparing;
+            let scope = DriftScope::new(plan, schemas, memory.reverted_by(plan, schemas));
+            let remaining = SortedDrift::new(&scope.reverted, rules);
+            // It differs if a set has both ignored and reported drift, or if more has drifted in the meantime.
+            if remaining.reported == drift.reported {
+                (causes, drift) = (scope.causes(&Evidence::Correction, &edited), remaining);
+                created = sparing;
+            }
+        }
+    }
+    let reverts = created.plan.options.mode == Mode::Normal;
+    Ok(Explained {
+        drift: drift.status(&causes, reverts, rules),
+        warning: drift.warning().filter(|_| reverts),
+        causes: causes.of_changes,
+        created,
+        lost_objects,
+        baseline,
+    })
+}
+
+fn preserving(always: &Preserved, drift: &[Drifted]) -> Preserved {
+    let changed = drift.iter().filter(|drifted| !drifted.attributes.is_empty());
+    Preserved {
+        rules: always.rules.clone(),
+        instances: changed
+            .map(|drifted| (drifted.address.to_string(), drifted.attributes.clone()))
+            .collect(),
+    }
+}
+
+/// The changes that state edits hold.
+fn edited_changes(session: &RunSession) -> ChangeSet {
+    let (mut edited, holds) = (ChangeSet::new(), &session.history.record.holds);
+    for hold in holds
+        .iter()
+        .filter(|hold| hold.reason == Reason::StateEdited.as_str())
+    {
+        change_set::extend(&mut edited, &hold.changes);
+    }
+    edited
+}
+
+/// Only a plan that reads every object shows that new inputs still select the same account.
+fn verified_providers(created: &Created, earlier: &Baseline) -> BTreeMap<String, String> {
+    let mut providers = created.provider_inputs.clone();
+    if !created.refreshes_all {
+        providers.extend(earlier.providers.clone());
+    }
+    providers
+}
+
+/// Turns a plan that only reverts ignored drift into one that changes and saves nothing.
+fn discard_changes(plan: &mut Plan) {
+    for change in &mut plan.changes {
+        (change.action, change.reason) = (Action::NoOp, None);
+        change.after = change.before.clone();
+    }
+    plan.outputs.clear();
+    plan.invocations.clear();
+    plan.steps.clear();
+    plan.prior_state = plan.previous_state.clone();
+}

@@ -1,0 +1,84 @@
+//! Finds the reasons for which the pending plan needs approval, whatever the approval policy. Pure.
+
+use ashlar_api::{ChangeSet, Hold, PlanKind, Reason, Standing, WorkspaceSpec, WorkspaceStatus, escape_line};
+
+use super::{drift::Correction, holds};
+use crate::{
+    model::change_set::{self, DELETE},
+    policy::Obstacle,
+};
+
+/// How many holds, and changes of each, a message names.
+const MAX_NAMED: usize = 3;
+
+pub(super) fn find(
+    spec: &WorkspaceSpec,
+    status: &WorkspaceStatus,
+    correction: Correction,
+    is_source_unverified: bool,
+) -> Vec<Obstacle> {
+    let Some(plan) = status
+        .plan
+        .as_ref()
+        .filter(|plan| plan.standing == Standing::Pending)
+    else {
+        return Vec::new();
+    };
+    let held = holds::of_pending_plan(spec, status).into_iter().take(MAX_NAMED);
+    let mut concerns =
+        Vec::from_iter(held.map(|(hold, changes)| (Reason::ChangesHeld, describe(hold, &changes))));
+    let deletes = holds::pending_changes(status).is_some_and(|changes| changes.contains_key(DELETE));
+    if is_source_unverified && deletes && plan.kind == PlanKind::Apply {
+        let revision = status
+            .source
+            .as_ref()
+            .and_then(|source| source.revision.as_deref());
+        let message = format!(
+            "It deletes or replaces objects, and the source could not be checked for a revision newer than {:.150}.",
+            revision.unwrap_or_default()
+        );
+        concerns.push((Reason::SourceUnverified, message));
+    }
+    if correction != Correction::Allowed {
+        let message = match plan.drift.as_ref().is_some_and(|drift| drift.reverts_ignored) {
+            true => "It reverts ignored drift.",
+            false => "spec.driftDetection does not allow it to act on drift automatically.",
+        };
+        concerns.push((Reason::DriftDetected, message.to_owned()));
+    }
+    concerns
+        .into_iter()
+        .map(|(reason, message)| Obstacle { reason, message })
+        .collect()
+}
+
+fn describe(hold: &Hold, changes: &ChangeSet) -> String {
+    let pairs = Vec::from_iter(change_set::pairs(changes));
+    let named = pairs
+        .iter()
+        .take(MAX_NAMED)
+        .map(|(action, address)| format!("{action} {address:.80}"));
+    let mut list = Vec::from_iter(named).join(", ");
+    if pairs.len() > MAX_NAMED {
+        list += &format!(" and {} more", pairs.len() - MAX_NAMED);
+    }
+    let user = hold
+        .user
+        .as_ref()
+        .map(|user| format!(" by {user:.100}"))
+        .unwrap_or_default();
+    escape_line(&match Reason::parse(&hold.reason) {
+        Some(Reason::ApprovalRejected) => format!("It repeats changes that were rejected{user}: {list}."),
+        Some(Reason::Cancelled) => format!(
+            "It has changes that were cancelled{user}: {list}. `kubectl ashlar reconcile` ends this hold."
+        ),
+        Some(Reason::StateEdited) => format!(
+            "After a state edit{user}, it would {list}. Check that the configuration matches the edit."
+        ),
+        Some(Reason::ObjectsMissing) => format!(
+            "A provider found none of its objects after its inputs changed, so the plan would {list}. Check the account, \
+             region and credentials."
+        ),
+        _ => format!("It has held changes: {list}."),
+    })
+}

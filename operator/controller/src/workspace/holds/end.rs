@@ -1,0 +1,106 @@
+//! Updates holds from the result of a run, and ends those that no longer apply.
+
+use ashlar_api::{ChangeSet, PlanKind, Reason, Standing, UnappliedPlan, Workspace, WorkspaceStatus};
+use jiff::Timestamp;
+
+use super::begin;
+use crate::model::{
+    change_set::{self, MAX_BYTES},
+    result::{Outcome, PlanContents},
+    run_state::Run,
+};
+
+pub(super) fn merge_result(status: &mut WorkspaceStatus, run: &Run, now: Timestamp) {
+    let Some(result) = run.result() else { return };
+    match &result.outcome {
+        Ok(
+            Outcome::Planned {
+                contents: Some(contents),
+                ..
+            }
+            | Outcome::Rechecked {
+                contents: Some(contents),
+                ..
+            },
+        ) => {
+            planned(status, contents, now);
+        }
+        Ok(Outcome::Applied { digest, .. } | Outcome::StateEdited { digest, .. }) => applied(status, digest),
+        Ok(_) => {}
+        Err(_) => shrink(status, |changes| {
+            change_set::remainder(changes, &result.completed, false)
+        }),
+    }
+}
+
+fn planned(status: &mut WorkspaceStatus, contents: &PlanContents, now: Timestamp) {
+    let Some(plan) = &status.plan else { return };
+    let (digest, is_pending) = (plan.digest.clone(), plan.standing == Standing::Pending);
+    let changes = change_set::bounded(&contents.changes, MAX_BYTES);
+    status.unapplied_plans.retain(|earlier| earlier.digest != digest);
+    for earlier in &mut status.unapplied_plans {
+        earlier.changes = change_set::essential(&earlier.changes);
+    }
+    if contents.is_exhaustive {
+        // Every plan that reads all objects examines this again, in any mode.
+        let holds = status.holds.iter_mut();
+        for hold in holds.filter(|hold| hold.reason == Reason::ObjectsMissing.as_str()) {
+            hold.changes = change_set::intersection(&hold.changes, &contents.lost_objects);
+        }
+    }
+    if contents.is_exhaustive && contents.is_managing {
+        shrink(status, |earlier| {
+            change_set::essential(&change_set::intersection(earlier, &changes))
+        });
+    }
+    begin::add(
+        status,
+        begin::new(Reason::ObjectsMissing, None, &contents.lost_objects, now),
+    );
+    if is_pending {
+        status
+            .unapplied_plans
+            .insert(0, UnappliedPlan { digest, changes });
+    }
+}
+
+fn applied(status: &mut WorkspaceStatus, digest: &str) {
+    let changes = begin::changes_of(status, digest).cloned().unwrap_or_default();
+    let is_whole_plan = status
+        .plan
+        .as_ref()
+        .is_some_and(|plan| plan.kind != PlanKind::Operation && !plan.partial && plan.deferred.is_empty());
+    status.unapplied_plans.retain(|plan| plan.digest != digest);
+    // Tainting an object asks for the replacement that an earlier edit of its address may hold.
+    let listed = status.plan.iter().flat_map(|plan| &plan.changes);
+    for tainted in listed.filter(|change| change.action == "taint") {
+        for hold in status
+            .holds
+            .iter_mut()
+            .filter(|hold| hold.reason == Reason::StateEdited.as_str())
+        {
+            hold.changes = change_set::filter(&hold.changes, |_, address| address != tainted.address);
+        }
+    }
+    shrink(status, |held| {
+        change_set::remainder(held, &changes, is_whole_plan)
+    });
+}
+
+fn shrink(status: &mut WorkspaceStatus, remaining: impl Fn(&ChangeSet) -> ChangeSet) {
+    let held = status.holds.iter_mut().map(|hold| &mut hold.changes);
+    for changes in held.chain(status.unapplied_plans.iter_mut().map(|plan| &mut plan.changes)) {
+        *changes = remaining(changes);
+    }
+}
+
+/// A reconcile request lets the approval policy decide on cancelled changes again.
+pub(super) fn cancellations(status: &mut WorkspaceStatus, workspace: &Workspace) {
+    let requests = begin::reconcile_requests(workspace);
+    status.holds.retain(|hold| {
+        hold.reason != Reason::Cancelled.as_str()
+            || requests
+                .iter()
+                .all(|request| hold.earlier_requests.contains(request))
+    });
+}

@@ -1,0 +1,82 @@
+//! Holds: what users have decided about changes, independently of the digest of any plan. Pure.
+//!
+//! A rejection, a cancellation or a state edit holds pairs of an action and an address, and the gate asks for approval of
+//! every plan that contains one. The gate reads `status.holds`. The state has a copy, which outlives the status; the copy
+//! with the higher version is the newer one.
+//!
+//! `status.unappliedPlans` has the changes of recent plans. They shrink in the same way as holds do, so that a rejection
+//! has the same effect whenever the operator learns of it.
+
+pub(super) mod begin;
+mod end;
+mod limit;
+pub(super) mod state_edits;
+
+use ashlar_api::{ChangeSet, Hold, Reason, Safeguards, Standing, Workspace, WorkspaceSpec, WorkspaceStatus};
+use ashlar_policy::Review;
+use jiff::Timestamp;
+
+use crate::model::{change_set, run_state::Run, state_record::StateRecord};
+
+/// What a reconcile has learned.
+pub(super) struct Facts<'a> {
+    pub(super) workspace: &'a Workspace,
+    /// Its result, if it has one, is already in the status.
+    pub(super) run: Option<&'a Run>,
+    /// Empty if the state was not read.
+    pub(super) record: &'a StateRecord,
+    pub(super) reviews: &'a [Review],
+    /// Whether another tool has added, removed or moved objects in the state.
+    pub(super) is_state_edited: bool,
+    pub(super) now: Timestamp,
+}
+
+/// Repeating an update with the same facts changes nothing.
+pub(super) fn update(status: &mut WorkspaceStatus, facts: &Facts<'_>) {
+    let stored_version = facts.record.holds_version.unwrap_or_default();
+    let mut before = status.holds.clone();
+    if stored_version > status.holds_version {
+        (status.holds, status.holds_version) = (facts.record.holds.clone(), stored_version);
+        // The state may come from another Workspace, and then lacks the decisions about this one.
+        for hold in std::mem::replace(&mut before, facts.record.holds.clone()) {
+            begin::add(status, hold);
+        }
+    }
+    if let Some(run) = facts.run {
+        end::merge_result(status, run, facts.now);
+    }
+    begin::after_upgrade(status, facts.workspace, facts.now);
+    begin::rejections(status, facts.reviews, facts.now);
+    if facts.is_state_edited {
+        state_edits::hold_external(status, facts.now);
+    }
+    end::cancellations(status, facts.workspace);
+    limit::conclude(status, &before);
+}
+
+pub(super) fn pending_changes(status: &WorkspaceStatus) -> Option<&ChangeSet> {
+    let plan = status
+        .plan
+        .as_ref()
+        .filter(|plan| plan.standing == Standing::Pending)?;
+    begin::changes_of(status, &plan.digest)
+}
+
+/// Each enforced hold that the pending plan runs into, with the changes that they share.
+pub(super) fn of_pending_plan<'a>(
+    spec: &WorkspaceSpec,
+    status: &'a WorkspaceStatus,
+) -> Vec<(&'a Hold, ChangeSet)> {
+    let Some(planned) = pending_changes(status) else {
+        return Vec::new();
+    };
+    let has_safeguards = spec.approval.safeguards.unwrap_or_default() == Safeguards::Enabled;
+    let enforced = status
+        .holds
+        .iter()
+        .filter(|hold| has_safeguards || hold.reason == Reason::ApprovalRejected.as_str());
+    enforced
+        .map(|hold| (hold, change_set::intersection(&hold.changes, planned)))
+        .filter(|(_, shared)| !shared.is_empty())
+        .collect()
+}

@@ -1,0 +1,61 @@
+//! Extension points for a caller that plans unattended.
+
+use ashlar_addr::{ProviderConfig, ResourceInstance};
+use ashlar_value::{Data, Path, Value};
+
+/// Adjusts and observes a plan or an apply. By default, it has no effect.
+pub trait Hooks: Sync {
+    /// The attributes of an instance that keep their current values, in addition to those in `ignore_changes`.
+    ///
+    /// Paths are attribute names joined by dots, without keys or indexes. The empty path selects all attributes. A plan
+    /// and its apply must get the same answers.
+    fn preserved_attributes(&self, _address: &ResourceInstance) -> Vec<String> {
+        Vec::new()
+    }
+
+    /// Receives the evaluated arguments of a provider configuration, with their marks.
+    fn provider_evaluated(&self, _config: &ProviderConfig, _arguments: &Value) {}
+}
+
+/// Plans and applies exactly as Terraform does.
+pub struct NoHooks;
+
+impl Hooks for NoHooks {}
+
+/// Converts a dotted attribute path to the `ignore_changes` paths that it stands for in `object`.
+pub(crate) fn expand_path(object: &Value, dotted: &str) -> Vec<Path> {
+    let mut paths = Vec::new();
+    expand(
+        object,
+        &Vec::from_iter(dotted.split('.')),
+        Path::root(),
+        &mut paths,
+    );
+    paths
+}
+
+fn expand(value: &Value, names: &[&str], path: Path, paths: &mut Vec<Path>) {
+    let Some((name, rest)) = names.split_first() else {
+        return paths.push(path);
+    };
+    match value.data() {
+        Data::Object(members) => {
+            if let Some(member) = members.get(*name) {
+                expand(member, rest, path.attr(*name), paths);
+            }
+        }
+        Data::List(_, items) | Data::Tuple(items) if !items.is_empty() => {
+            for (item, index) in items.iter().zip(0_i64..) {
+                expand(item, names, path.index(Value::number(index)), paths);
+            }
+        }
+        Data::Map(_, entries) if !entries.is_empty() => {
+            for (key, entry) in entries.iter() {
+                expand(entry, names, path.index(Value::string(key)), paths);
+            }
+        }
+        // The elements of a set have no address, so the whole set is preserved.
+        Data::Set(..) => paths.push(path),
+        _ => {}
+    }
+}

@@ -1,0 +1,31 @@
+//! Optional settings of a plan or an apply.
+
+use ashlar_plan::{Hooks, NoHooks};
+
+/// Optional settings for [`plan_with`](crate::plan_with) and [`apply_with`](crate::apply_with).
+#[derive(Clone, Copy)]
+pub struct Extensions<'a> {
+    pub(crate) public_env: &'a [String],
+    pub(crate) hooks: &'a dyn Hooks,
+}
+
+impl Default for Extensions<'_> {
+    fn default() -> Self {
+        Self {
+            public_env: &[],
+            hooks: &NoHooks,
+        }
+    }
+}
+
+impl<'a> Extensions<'a> {
+    /// Names the environment variables whose values are not redacted.
+    pub fn with_public_env(self, public_env: &'a [String]) -> Self {
+        Self { public_env, ..self }
+    }
+
+    /// Sets the engine's hooks.
+    pub fn with_hooks(self, hooks: &'a dyn Hooks) -> Self {
+        Self { hooks, ..self }
+    }
+}
