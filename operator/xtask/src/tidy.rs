@@ -1,12 +1,14 @@
 //! `cargo xtask tidy`: structure rules that the compiler and clippy do not check.
 //!
-//! The rules cover crate layering, controller imports, unused dependencies, file sizes and headers, Markdown links and
-//! machine-specific paths. Each is a pure function of the files. `tidy.allow` lists exceptions with their reasons.
+//! The rules cover crate layering, controller imports, unused dependencies, uncompiled Rust files, file sizes and
+//! headers, Markdown links and machine-specific paths. Each is a pure function of the files. `tidy.allow` lists
+//! exceptions with their reasons.
 
 mod controller;
 mod dependencies;
 mod imports;
 mod links;
+mod uncompiled;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
@@ -18,7 +20,7 @@ use serde::Deserialize;
 
 use crate::cargo::cargo;
 
-/// Check crate layering, controller imports, unused dependencies, file sizes and Markdown links.
+/// Check crate layering, controller imports, unused dependencies and files, file sizes and Markdown links.
 #[derive(clap::Args)]
 pub(crate) struct Args {}
 
@@ -39,11 +41,12 @@ pub(crate) fn run(Args {}: &Args) -> Result<()> {
 
 /// Fails with all complaints, one a line.
 pub(crate) fn check() -> Result<()> {
-    let members = members()?;
+    let members = members("Cargo.toml")?;
     let paths = paths()?;
     let mut files = files(&paths);
     let mut complaints = rings(&members);
     complaints.extend(links::check(&files, &paths));
+    complaints.extend(uncompiled::check(&files, &paths, crate_roots(&members, &paths)?)?);
     files.retain(|path, _| !path.starts_with(RECORDED));
     complaints.extend(controller::check(&files)?);
     complaints.extend(
@@ -72,6 +75,8 @@ struct Member {
     /// Text of its Cargo.toml.
     manifest: String,
     dependencies: Vec<Dependency>,
+    /// The root file of each target, relative to the repository root.
+    roots: Vec<String>,
 }
 
 #[derive(Deserialize)]
@@ -82,10 +87,10 @@ struct Dependency {
     kind: Option<String>,
 }
 
-fn members() -> Result<Vec<Member>> {
+/// The members of the workspace that a manifest belongs to.
+fn members(manifest: &str) -> Result<Vec<Member>> {
     #[derive(Deserialize)]
     struct Metadata {
-        workspace_root: String,
         packages: Vec<Package>,
     }
     #[derive(Deserialize)]
@@ -94,10 +99,16 @@ fn members() -> Result<Vec<Member>> {
         manifest_path: String,
         metadata: Option<serde_json::Value>,
         dependencies: Vec<Dependency>,
+        targets: Vec<Target>,
     }
-    let text = process::output(&mut cargo("metadata --format-version 1 --no-deps --offline"))?;
+    #[derive(Deserialize)]
+    struct Target {
+        src_path: String,
+    }
+    let mut command = cargo("metadata --format-version 1 --no-deps --offline --manifest-path");
+    let text = process::output(command.arg(layout::root().join(manifest)))?;
     let metadata: Metadata = serde_json::from_str(&text).context("cargo metadata")?;
-    let root = format!("{}/", metadata.workspace_root);
+    let root = format!("{}/", layout::root().display());
     let read = |package: Package| -> Result<Member> {
         let ring = package
             .metadata
@@ -114,9 +125,27 @@ fn members() -> Result<Vec<Member>> {
             ring,
             manifest,
             dependencies: package.dependencies,
+            roots: package
+                .targets
+                .iter()
+                .filter_map(|target| links::resolve("", target.src_path.strip_prefix(&root)?))
+                .collect(),
         })
     };
     metadata.packages.into_iter().map(read).collect()
+}
+
+/// The root files of the targets of every manifest, including manifests outside the workspace.
+fn crate_roots(workspace: &[Member], paths: &[String]) -> Result<Vec<String>> {
+    let mut roots: Vec<_> = workspace.iter().flat_map(|member| member.roots.clone()).collect();
+    for path in paths {
+        if let Some(directory) = path.strip_suffix("/Cargo.toml")
+            && workspace.iter().all(|member| member.directory != directory)
+        {
+            roots.extend(members(path)?.into_iter().flat_map(|member| member.roots));
+        }
+    }
+    Ok(roots)
 }
 
 fn rings(members: &[Member]) -> Vec<String> {
@@ -325,6 +354,7 @@ mod tests {
             ring: Some(ring.into()),
             manifest: String::new(),
             directory: String::new(),
+            roots: Vec::new(),
             dependencies: dependencies
                 .iter()
                 .map(|(name, kind)| Dependency {
