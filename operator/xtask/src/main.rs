@@ -22,6 +22,7 @@ mod lint;
 mod node;
 mod oracle;
 mod quickstart;
+mod record_api;
 mod step;
 mod targets;
 mod test;
@@ -57,6 +58,7 @@ enum Task {
     Node(node::Args),
     Oracle(oracle::Args),
     Quickstart(quickstart::Args),
+    RecordApi(record_api::Args),
     Test(test::Args),
     Tidy(tidy::Args),
     Tools(tool_paths::Args),
@@ -78,6 +80,7 @@ fn main() -> ExitCode {
         Task::Node(args) => node::run(&args),
         Task::Oracle(args) => oracle::run(&args),
         Task::Quickstart(args) => quickstart::run(&args),
+        Task::RecordApi(args) => record_api::run(&args),
         Task::Test(args) => test::run(&args),
         Task::Tidy(args) => tidy::run(&args),
         Task::Tools(args) => tool_paths::run(&args),

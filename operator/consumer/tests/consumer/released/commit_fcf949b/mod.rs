@@ -1,0 +1,23 @@
+//! Recorded by `cargo xtask record-api` from commit fcf949b. Do not edit.
+
+mod addr;
+mod api;
+mod apply;
+mod cli;
+mod config;
+mod controller;
+mod diag;
+mod eval;
+mod funcs;
+mod graph;
+mod install;
+mod plan;
+mod port;
+mod provider;
+mod provisioner;
+mod runner;
+mod sources;
+mod state;
+mod store;
+mod syntax;
+mod value;
