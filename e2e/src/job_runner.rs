@@ -12,21 +12,24 @@ use std::{
 };
 
 use anyhow::{Context, Result};
-use ashlar_xtask::process::{remove_folder, tail};
+use ashlar_xtask::{
+    process::{self, remove_folder, tail},
+    tools,
+};
 use base64::{Engine, prelude::BASE64_STANDARD};
 use rustix::process::{Pid, Signal, kill_process};
 use serde_json::{Value, json};
 use tempfile::TempDir;
 
-use crate::Bench;
-
-pub(crate) struct JobRunner {
+/// Runs Pods until it is dropped, which kills their processes.
+pub struct JobRunner {
     watch: Child,
     node: Arc<Node>,
 }
 
 struct Node {
-    bench: Bench,
+    ashlar: PathBuf,
+    kubeconfig: PathBuf,
     namespace: String,
     directory: TempDir,
     /// The running processes, by Pod.
@@ -47,23 +50,25 @@ fn items(value: &Value) -> impl Iterator<Item = &Value> {
     value.as_array().into_iter().flatten()
 }
 
+fn kubectl(kubeconfig: &Path, namespace: &str) -> Result<Command> {
+    let mut command = Command::new(tools::kubectl()?);
+    command
+        .args(["--namespace", namespace])
+        .env("KUBECONFIG", kubeconfig);
+    Ok(command)
+}
+
 impl JobRunner {
-    pub(crate) fn start(bench: &Bench, namespace: &str) -> Result<Self> {
-        let mut watch = Command::new(&bench.kubectl)
-            .args([
-                "get",
-                "pods",
-                "--watch",
-                "--output=json",
-                "--namespace",
-                namespace,
-            ])
-            .env("KUBECONFIG", &bench.kubeconfig)
+    /// Runs the existing and future Pods of `namespace` with the binary `ashlar`.
+    pub fn start(ashlar: &Path, kubeconfig: &Path, namespace: &str) -> Result<Self> {
+        let mut watch = kubectl(kubeconfig, namespace)?
+            .args(["get", "pods", "--watch", "--output=json"])
             .stdout(Stdio::piped())
             .spawn()?;
         let events = BufReader::new(watch.stdout.take().context("kubectl has no output")?);
         let node = Arc::new(Node {
-            bench: bench.clone(),
+            ashlar: ashlar.to_owned(),
+            kubeconfig: kubeconfig.to_owned(),
             namespace: namespace.to_owned(),
             // The path is short, because it holds Unix sockets.
             directory: tempfile::Builder::new().prefix("j").tempdir_in("/tmp")?,
@@ -86,7 +91,8 @@ impl JobRunner {
         Ok(Self { watch, node })
     }
 
-    pub(crate) fn signal(&self, signal: Signal) {
+    /// Sends a signal to the process of every running Pod.
+    pub fn signal(&self, signal: Signal) {
         for pid in lock(&self.node.processes).values() {
             let _ = kill_process(*pid, signal);
         }
@@ -121,7 +127,7 @@ impl Node {
             self.fill_volume(pod, volume.context("a mount has no volume")?, &directory)?;
             mounts.insert(text(&mount["mountPath"]), directory);
         }
-        let mut command = Command::new(&self.bench.ashlar);
+        let mut command = Command::new(&self.ashlar);
         command
             .args(items(&container["args"]).map(text))
             .env_clear()
@@ -211,7 +217,6 @@ impl Node {
     }
 
     fn kubectl(&self, arguments: &[&str]) -> Result<String> {
-        self.bench
-            .kubectl(&[&["--namespace", &self.namespace], arguments].concat())
+        process::output(kubectl(&self.kubeconfig, &self.namespace)?.args(arguments))
     }
 }

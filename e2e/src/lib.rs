@@ -19,6 +19,7 @@ pub use bench::Bench;
 pub use collector::Collector;
 pub use flux::{Flux, KINDS as FLUX_KINDS};
 pub use hosts::Hosts;
+pub use job_runner::JobRunner;
 pub use namespace::{Namespace, condition, eventually, message, output, reason};
 pub use operator::Operator;
 pub use prometheus::{Prometheus, promtool, scrape};

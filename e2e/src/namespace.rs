@@ -70,7 +70,11 @@ impl Namespace {
             .map(|_| "jobs.mode=default,jobs.shareProviderSecret=true".to_owned());
         let values = [&values, as_jobs.as_slice(), more].concat();
         if values.iter().any(|value| value.starts_with("jobs.mode=")) {
-            namespace.jobs = Some(JobRunner::start(bench, &namespace.name)?);
+            namespace.jobs = Some(JobRunner::start(
+                &bench.ashlar,
+                &bench.kubeconfig,
+                &namespace.name,
+            )?);
         }
         process::output(&mut namespace.release().install(&values))
             .context("the chart cannot be installed")?;
