@@ -2,21 +2,22 @@
 
 use std::path::Path;
 
-use anyhow::{Context, Result, bail, ensure};
+use anyhow::Result;
 use ashlar_e2e::{condition, reason};
 use serde_json::{Value, json};
 
 use crate::{
     compare::{assert_continued, assert_second_release, ensure_contains},
     interface::check_examples,
-    restore::{read_object, restore},
+    restore::restore,
     support::{
         Build, decode,
         git::{CLUSTER_ADDRESS, GitServer},
-        installation::{Installation, is_true},
+        installation::Installation,
         interface::crd,
-        list_files, members, poll, read, read_json, text,
+        poll, read, text,
     },
+    upgrade::Upgrade,
 };
 
 /// Checks the cases `cluster` and `interface` of a fixture set on one control plane.
@@ -24,9 +25,9 @@ pub(crate) fn check(build: &Build, set: &Path) -> Result<()> {
     let fixture = set.join("cluster");
     let cluster = Installation::new(build)?;
     cluster.install_crd(&read(&set.join("interface/crd.yaml"))?)?;
-    restore(&cluster, &fixture)?;
+    let objects = restore(&cluster, &fixture)?;
     cluster.install_crd(&crd(build)?)?;
-    let upgrade = Upgrade::open(&cluster, &fixture)?;
+    let upgrade = Upgrade::open(&cluster, &fixture, objects)?;
     check_examples(&cluster, &set.join("interface"))?;
 
     let git = GitServer::start(build, CLUSTER_ADDRESS)?;
@@ -55,8 +56,8 @@ pub(crate) fn check(build: &Build, set: &Path) -> Result<()> {
 pub(crate) fn check_plan_files(build: &Build, fixture: &Path) -> Result<()> {
     let cluster = Installation::new(build)?;
     cluster.install_crd(&crd(build)?)?;
-    restore(&cluster, fixture)?;
-    let upgrade = Upgrade::open(&cluster, fixture)?;
+    let objects = restore(&cluster, fixture)?;
+    let upgrade = Upgrade::open(&cluster, fixture, objects)?;
     let git = GitServer::start(build, CLUSTER_ADDRESS)?;
     git.restore("root", fixture)?;
     let _operator = cluster.start_operator()?;
@@ -73,115 +74,7 @@ pub(crate) fn check_plan_files(build: &Build, fixture: &Path) -> Result<()> {
     Ok(())
 }
 
-/// A restored fixture.
-struct Upgrade<'a> {
-    cluster: &'a Installation<'a>,
-    fixture: &'a Path,
-    /// The recorded summary of each state, by Secret name.
-    states: Value,
-}
-
-impl<'a> Upgrade<'a> {
-    /// Checks, before the operator starts, that every state is complete and no Workspace field is pruned.
-    fn open(cluster: &'a Installation<'a>, fixture: &'a Path) -> Result<Self> {
-        let states = read_json(&fixture.join("states.json"))?;
-        for (secret, recorded) in members(&states) {
-            assert_eq!(&cluster.state(secret)?, recorded, "{secret}");
-        }
-        for path in list_files(&fixture.join("objects/workspaces"))? {
-            let recorded = read_object(&path)?;
-            let name = text(&recorded["metadata"]["name"])?;
-            let current = cluster.get("workspace", name)?;
-            for part in ["spec", "status"] {
-                ensure_contains(&recorded[part], &current[part], &format!("{name}.{part}"))?;
-            }
-        }
-        Ok(Self {
-            cluster,
-            fixture,
-            states,
-        })
-    }
-
-    fn recorded(&self, resource: &str, name: &str) -> Result<Value> {
-        read_object(&self.fixture.join(format!("objects/{resource}/{name}.json")))
-    }
-
-    fn recorded_status(&self, name: &str) -> Result<Value> {
-        Ok(self.recorded("workspaces", name)?["status"].take())
-    }
-
-    /// Returns the recorded and the current state of a Workspace.
-    fn states(&self, name: &str) -> Result<(&Value, Value)> {
-        let workspace = self.cluster.get("workspace", name)?;
-        let secret = text(&workspace["status"]["state"]["secret"])?;
-        let recorded = self
-            .states
-            .get(secret)
-            .with_context(|| format!("Workspace {name} moved to the Secret {secret}"))?;
-        Ok((recorded, self.cluster.state(secret)?))
-    }
-
-    /// Requests a plan and returns the status after the current build has planned.
-    fn replan(&self, name: &str, condition: &str) -> Result<Value> {
-        self.cluster.annotate(name, "ashlar.dev/requestedAt", "upgrade")?;
-        let mut workspace = self
-            .cluster
-            .wait(name, "the requested plan is complete", |workspace| {
-                let status = &workspace["status"];
-                status["lastHandledReconcileAt"] == "upgrade"
-                    && status["run"].is_null()
-                    && is_true(workspace, condition)
-            })?;
-        Ok(workspace["status"].take())
-    }
-
-    fn check_no_changes(&self, name: &str) -> Result<()> {
-        let status = self.replan(name, "Ready")?;
-        assert_eq!(status["plan"]["standing"], "Empty", "{name}");
-        assert_eq!(
-            status["lastAppliedPlan"],
-            self.recorded_status(name)?["lastAppliedPlan"],
-            "{name}"
-        );
-        let (recorded, current) = self.states(name)?;
-        for part in ["lineage", "resources", "outputs"] {
-            assert_eq!(current[part], recorded[part], "{name}");
-        }
-        Ok(())
-    }
-
-    fn check_stored_plan_applied(&self, name: &str) -> Result<()> {
-        let plan = &self.recorded_status(name)?["plan"];
-        let workspace = self
-            .cluster
-            .wait(name, "the approved plan is applied", |workspace| {
-                is_true(workspace, "Ready")
-                    || workspace["status"]["plan"]["digest"] != plan["digest"]
-                    || workspace["status"]["lastFailure"].is_object()
-            })?;
-        let status = &workspace["status"];
-        ensure!(
-            is_true(&workspace, "Ready") && status["lastAppliedPlan"] == plan["digest"],
-            "Workspace {name} did not apply its stored plan {}: {status:#}",
-            plan["digest"]
-        );
-        // Planning again could yield the same digest and hide an unreadable stored plan, but it rewrites the manifest.
-        for path in list_files(&self.fixture.join("objects/secrets"))? {
-            let recorded = read_object(&path)?;
-            let manifest = decode(&recorded["data"]["manifest"]).unwrap_or_default();
-            if String::from_utf8(manifest)?.contains(text(&plan["digest"])?) {
-                let current = self.cluster.get("secret", text(&recorded["metadata"]["name"])?)?;
-                ensure!(
-                    current["data"] == recorded["data"],
-                    "Workspace {name} replaced its stored plan"
-                );
-                return Ok(());
-            }
-        }
-        bail!("the fixture has no stored plan for Workspace {name}")
-    }
-
+impl Upgrade<'_> {
     fn check_pending_plans(&self) -> Result<()> {
         for name in ["approved", "approved-first", "approved-git"] {
             self.check_stored_plan_applied(name)?;

@@ -16,7 +16,8 @@ pub(crate) fn ensure_contains(recorded: &Value, current: &Value, path: &str) -> 
         Value::Array(elements) if current.is_array() => {
             for element in elements {
                 if let Some(name) = element["name"].as_str() {
-                    let found = items(current).find(|other| other["name"] == name);
+                    let found = items(current)
+                        .find(|other| other["name"] == name && other["kind"] == element["kind"]);
                     ensure_contains(element, found.unwrap_or(&Value::Null), &format!("{path}[{name}]"))?;
                 } else {
                     ensure!(

@@ -7,21 +7,22 @@ use serde_json::Value;
 
 use crate::{
     compare::ensure_contains,
+    restore::is_custom,
     support::{
-        Build,
+        Build, copy_files,
         installation::Installation,
         interface::{command_line, crd, parse_yaml, render},
-        items, list_files, members, read, temporary_directory, text, write,
+        items, list_files, members, read, temporary_directory, text,
     },
 };
 
-/// The API server accepts each example Workspace and prunes none of its fields.
+/// The API server accepts each example of Ashlar's kinds and prunes none of its fields.
 pub(crate) fn check_examples(cluster: &Installation, fixture: &Path) -> Result<()> {
     let mut checked = 0;
     for path in list_files(&fixture.join("examples"))? {
         for manifest in parse_yaml(&read(&path)?)?
             .iter()
-            .filter(|object| object["kind"] == "Workspace")
+            .filter(|object| is_custom(object))
         {
             let stored = cluster.submit(
                 &["create", "--dry-run=server", "--validate=strict", "-o=json"],
@@ -31,7 +32,7 @@ pub(crate) fn check_examples(cluster: &Installation, fixture: &Path) -> Result<(
             checked += 1;
         }
     }
-    ensure!(checked > 0, "the fixture has no example Workspace");
+    ensure!(checked > 0, "the fixture has no example manifest");
     Ok(())
 }
 
@@ -99,9 +100,7 @@ pub(crate) fn check_command_line(build: &Build, fixture: &Path) -> Result<()> {
 pub(crate) fn check_chart(build: &Build, fixture: &Path) -> Result<()> {
     // `helm upgrade --reuse-values` replaces the chart's defaults with the old ones, so newer values are absent.
     let (chart, reused) = (build.chart(), temporary_directory()?);
-    for path in list_files(&chart)? {
-        write(&reused.path().join(path.strip_prefix(&chart)?), fs::read(&path)?)?;
-    }
+    copy_files(&chart, reused.path())?;
     fs::copy(
         fixture.join("default-values.yaml"),
         reused.path().join("values.yaml"),
@@ -128,12 +127,44 @@ fn check_rendered(build: &Build, chart: &Path, fixture: &Path, name: &str) -> Re
         .filter(|line| !versioned.iter().any(|key| line.contains(key)))
         .collect();
     for recorded in parse_yaml(&lines.join("\n"))? {
-        let current = find_object(&objects, &recorded)?;
-        ensure_contains(&recorded, current, text(&recorded["kind"])?)?;
+        let recorded = comparable(recorded);
+        let current = comparable(find_object(&objects, &recorded)?.clone());
+        ensure_contains(&recorded, &current, text(&recorded["kind"])?)?;
         // A Deployment's selector is immutable, so it cannot gain labels either.
         assert_eq!(current["spec"]["selector"], recorded["spec"]["selector"]);
     }
     Ok(())
+}
+
+/// Removes the prose, dashboard panels and admission rules, which no value controls. Expands the Pod template of Jobs,
+/// so that it can gain fields.
+fn comparable(mut object: Value) -> Value {
+    match object["kind"].as_str().unwrap_or_default() {
+        "ConfigMap" => object["data"] = Value::Null,
+        "ValidatingAdmissionPolicy" => {
+            for part in ["variables", "validations"] {
+                object["spec"][part] = Value::Null;
+            }
+        }
+        "PrometheusRule" => {
+            for group in items_mut(&mut object["spec"]["groups"]) {
+                items_mut(&mut group["rules"]).for_each(|rule| rule["annotations"] = Value::Null);
+            }
+        }
+        "Deployment" => {
+            let env = &mut object["spec"]["template"]["spec"]["containers"][0]["env"];
+            for variable in items_mut(env).filter(|variable| variable["name"] == "ASHLAR_JOB_TEMPLATE") {
+                let template = variable["value"].as_str().unwrap_or_default();
+                variable["value"] = serde_json::from_str(template).unwrap_or_else(|_| template.into());
+            }
+        }
+        _ => {}
+    }
+    object
+}
+
+fn items_mut(value: &mut Value) -> impl Iterator<Item = &mut Value> {
+    value.as_array_mut().into_iter().flatten()
 }
 
 fn find_object<'a>(objects: &'a [Value], recorded: &Value) -> Result<&'a Value> {

@@ -4,8 +4,10 @@ mod cluster;
 mod compare;
 mod interface;
 mod local;
+mod operator;
 mod restore;
 mod support;
+mod upgrade;
 
 use std::{env, path::Path};
 
@@ -63,4 +65,44 @@ fn upgrade_v1_chart_values_keep_their_effect() -> Result<()> {
 #[test]
 fn upgrade_v2_plan_files_exist_at_apply() -> Result<()> {
     run("v2/plan-files", cluster::check_plan_files)
+}
+
+#[test]
+fn upgrade_v5_operator_objects_and_manifests_keep_working() -> Result<()> {
+    run("v5", operator::check)
+}
+
+#[test]
+fn upgrade_v5_local_states_plan_no_changes() -> Result<()> {
+    run("v5/local", local::check_states)
+}
+
+#[test]
+fn upgrade_v5_local_plan_and_approval_apply() -> Result<()> {
+    run("v5/local", local::check_plan)
+}
+
+#[test]
+fn upgrade_v5_local_module_stays_pinned() -> Result<()> {
+    run("v5/local", local::check_module_pin)
+}
+
+#[test]
+fn upgrade_v5_local_uncertain_change_is_reported() -> Result<()> {
+    run("v5/local", local::check_journal)
+}
+
+#[test]
+fn upgrade_v5_crd_fields_still_exist() -> Result<()> {
+    run("v5/interface", interface::check_crd)
+}
+
+#[test]
+fn upgrade_v5_flags_and_variables_still_exist() -> Result<()> {
+    run("v5/interface", interface::check_command_line)
+}
+
+#[test]
+fn upgrade_v5_chart_values_keep_their_effect() -> Result<()> {
+    run("v5/interface", interface::check_chart)
 }

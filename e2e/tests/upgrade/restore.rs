@@ -7,46 +7,75 @@ use std::{
     collections::BTreeSet,
     io::{Read, Write},
     net::TcpStream,
-    path::Path,
+    path::{Path, PathBuf},
     time::Duration,
 };
 
-use anyhow::{Context, Result, bail, ensure};
+use anyhow::{Context, Result, ensure};
 use base64::{Engine, prelude::BASE64_STANDARD};
+use jiff::{SignedDuration, Timestamp};
 use serde_json::{Value, json};
 
 use crate::support::{
-    installation::{Installation, NAMESPACE},
-    items, list_files, read_json, text,
+    MIRROR_PLACEHOLDER, installation::Installation, items, job::SECRET_TYPE, list_files, read_json,
+    resource_name, text,
 };
 
-/// Reads a recorded object. Its Lease has expired and its next plan is due, regardless of this machine's clock.
-pub(crate) fn read_object(path: &Path) -> Result<Value> {
-    let mut object = read_json(path)?;
-    for (pointer, past) in [
-        ("/spec/acquireTime", "2020-01-01T00:00:00.000000Z"),
-        ("/spec/renewTime", "2020-01-01T00:00:00.000000Z"),
-        ("/status/nextRunAt", "2020-01-01T00:00:00Z"),
-    ] {
-        if let Some(time) = object.pointer_mut(pointer) {
-            *time = json!(past);
-        }
-    }
-    // The API server derives the resource version from the etcd revision.
-    object["metadata"]
-        .as_object_mut()
-        .context("the object has no metadata")?
-        .remove("resourceVersion");
-    Ok(object)
+/// Reads the objects of a fixture, with times that do not depend on when it was recorded.
+fn read_objects(fixture: &Path) -> Result<Vec<Value>> {
+    let read = |path: &PathBuf| {
+        let mut object = read_json(path)?;
+        adjust_times(&mut object);
+        // The API server derives the resource version from the etcd revision.
+        object["metadata"]
+            .as_object_mut()
+            .context("the object has no metadata")?
+            .remove("resourceVersion");
+        Ok(object)
+    };
+    list_files(&fixture.join("objects"))?.iter().map(read).collect()
 }
 
-pub(crate) fn restore(installation: &Installation, fixture: &Path) -> Result<()> {
+/// Leases have expired and the next plan is due. Cancellations and Jobs, which expire, have just occurred.
+fn adjust_times(object: &mut Value) {
+    let now = Timestamp::now();
+    let next_run = match object["status"]["lastFailure"]["reason"].as_str() {
+        Some("Cancelled") => format!("{:.0}", now + SignedDuration::from_hours(1)),
+        _ => "2020-01-01T00:00:00Z".to_owned(),
+    };
+    let created = match object["kind"].as_str().unwrap_or_default() {
+        // An approval counts only if it is newer than the admission policy, and only a user's latest decision counts.
+        "ValidatingAdmissionPolicy" | "ValidatingAdmissionPolicyBinding" => json!("2020-01-01T00:00:00Z"),
+        "PlanApproval" => json!("2020-01-02T00:00:00Z"),
+        "Secret" if object["type"] == SECRET_TYPE => json!(format!("{now:.0}")),
+        _ => object["metadata"]["creationTimestamp"].clone(),
+    };
+    for (pointer, value) in [
+        ("/metadata/creationTimestamp", created),
+        ("/spec/acquireTime", json!("2020-01-01T00:00:00.000000Z")),
+        ("/spec/renewTime", json!("2020-01-01T00:00:00.000000Z")),
+        ("/status/nextRunAt", json!(next_run)),
+    ] {
+        if let Some(time) = object.pointer_mut(pointer) {
+            *time = value;
+        }
+    }
+}
+
+/// Whether an object has one of Ashlar's kinds.
+pub(crate) fn is_custom(object: &Value) -> bool {
+    object["apiVersion"]
+        .as_str()
+        .is_some_and(|version| version.starts_with("ashlar.dev/"))
+}
+
+/// Restores the objects of a fixture, and returns them.
+pub(crate) fn restore(installation: &Installation, fixture: &Path) -> Result<Vec<Value>> {
     let settings = read_json(&installation.cluster.folder().join("cluster.json"))?;
     let etcd = format!("127.0.0.1:{}", settings["ports"]["etcd"]);
-    let mut objects = list_files(&fixture.join("objects"))?
-        .iter()
-        .map(|path| read_object(path))
-        .collect::<Result<Vec<_>>>()?;
+    let mirror = installation.build.mirror()?.to_string_lossy();
+    let recorded = read_objects(fixture)?;
+    let mut objects = Vec::from_iter(&recorded);
     let mut restored = BTreeSet::new();
     while !objects.is_empty() {
         // Owners come first, or the garbage collector would delete their dependents.
@@ -55,27 +84,34 @@ pub(crate) fn restore(installation: &Installation, fixture: &Path) -> Result<()>
                 .all(|owner| restored.contains(&owner["uid"].to_string()))
         });
         let object = objects.remove(next.context("the fixture lacks the owner of an object")?);
-        put(&etcd, &object)?;
+        put(
+            &etcd,
+            &key(object)?,
+            &object.to_string().replace(MIRROR_PLACEHOLDER, &mirror),
+        )?;
         restored.insert(object["metadata"]["uid"].to_string());
     }
-    Ok(())
+    Ok(recorded)
+}
+
+fn key(object: &Value) -> Result<String> {
+    let (resource, metadata) = (resource_name(object)?, &object["metadata"]);
+    let segments = [
+        is_custom(object).then_some("ashlar.dev"),
+        Some(&resource),
+        metadata["namespace"].as_str(),
+        Some(text(&metadata["name"])?),
+    ];
+    Ok(format!(
+        "/registry/{}",
+        Vec::from_iter(segments.into_iter().flatten()).join("/")
+    ))
 }
 
 /// Writes one object through etcd's JSON gateway. The API server reads JSON for built-in kinds too.
-fn put(etcd: &str, object: &Value) -> Result<()> {
-    let resource = match text(&object["kind"])? {
-        "Workspace" => "ashlar.dev/workspaces",
-        "Secret" => "secrets",
-        "Lease" => "leases",
-        kind => bail!("the etcd prefix of {kind} is unknown"),
-    };
-    let key = format!(
-        "/registry/{resource}/{NAMESPACE}/{}",
-        text(&object["metadata"]["name"])?
-    );
+fn put(etcd: &str, key: &str, object: &str) -> Result<()> {
     let body =
-        json!({"key": BASE64_STANDARD.encode(&key), "value": BASE64_STANDARD.encode(object.to_string())})
-            .to_string();
+        json!({"key": BASE64_STANDARD.encode(key), "value": BASE64_STANDARD.encode(object)}).to_string();
     let mut stream = TcpStream::connect(etcd)?;
     stream.set_read_timeout(Some(Duration::from_secs(60)))?;
     write!(

@@ -6,16 +6,18 @@ use anyhow::{Result, ensure};
 use serde_json::{Value, json};
 
 use crate::{
-    ensure_portable,
     modules::{self, BASIC, CHANGES, CHUNKED, INTERRUPTED, NOTE, PATH, PLAN_FILES, PROVIDER},
+    objects,
     support::{
         Build, decode,
         git::{CLUSTER_ADDRESS, GitServer},
         installation::Installation,
         interface::crd,
-        items, members, poll, text, write, write_json,
+        poll,
     },
 };
+
+const KINDS: &str = "workspaces,secrets,leases";
 
 pub(crate) fn record(build: &Build, output: &Path) -> Result<()> {
     let git = GitServer::start(build, CLUSTER_ADDRESS)?;
@@ -131,7 +133,7 @@ pub(crate) fn record(build: &Build, output: &Path) -> Result<()> {
     git.commit("child", &[("main.tf", &modules::child("newer"))], &[])?;
     git.save("child", output)?;
     git.save("root", output)?;
-    save(&cluster, output)
+    objects::save(&cluster, &objects::list(&cluster, KINDS)?, output)
 }
 
 pub(crate) fn record_plan_files(build: &Build, output: &Path) -> Result<()> {
@@ -154,17 +156,17 @@ pub(crate) fn record_plan_files(build: &Build, output: &Path) -> Result<()> {
     drop(operator);
     cluster.approve("archive")?;
     git.save("root", output)?;
-    save(&cluster, output)
+    objects::save(&cluster, &objects::list(&cluster, KINDS)?, output)
 }
 
-fn inline(module: &str) -> Value {
+pub(crate) fn inline(module: &str) -> Value {
     json!({"inline": {"files": {"main.tf": module}}})
 }
 
-fn create(cluster: &Installation, name: &str, policy: &str, spec: &Value) -> Result<()> {
-    let mut manifest = json!({"apiVersion": "ashlar.dev/v1alpha1", "kind": "Workspace", "metadata": {"name": name}, "spec": spec});
-    manifest["spec"]["approval"] = json!({"policy": policy});
-    cluster.submit(&["create"], &manifest.to_string()).map(drop)
+pub(crate) fn create(cluster: &Installation, name: &str, policy: &str, spec: &Value) -> Result<()> {
+    let mut spec = spec.clone();
+    spec["approval"] = json!({"policy": policy});
+    cluster.create("Workspace", &json!({"name": name}), &spec)
 }
 
 /// Waits for the first apply, then leaves a second plan pending.
@@ -174,33 +176,4 @@ fn plan_second_release(cluster: &Installation, name: &str) -> Result<()> {
         json!({"approval": {"policy": "Manual"}, "variables": [{"name": "release", "value": "second"}]});
     cluster.patch(name, &json!({"spec": spec}))?;
     cluster.wait_for(name, "AwaitingApproval").map(drop)
-}
-
-/// Saves the objects with their UIDs and field managers, and a summary of each state.
-fn save(cluster: &Installation, output: &Path) -> Result<()> {
-    let list = cluster.kubectl(&[
-        "get",
-        "workspaces,secrets,leases",
-        "--selector=owner!=helm",
-        "--show-managed-fields",
-        "-o=json",
-    ])?;
-    let list: Value = serde_json::from_str(&list)?;
-    let mut states = json!({});
-    for object in items(&list["items"]) {
-        let (kind, name) = (text(&object["kind"])?, text(&object["metadata"]["name"])?);
-        ensure_portable(name, object.to_string().as_bytes())?;
-        for (_, value) in members(&object["data"]) {
-            ensure_portable(name, &decode(value)?)?;
-        }
-        if name.starts_with("tfstate-") && object["data"]["tfstate"].is_string() {
-            states[name] = cluster.state(name)?;
-        }
-        // One line per object: these files are data, and most of it is encoded.
-        write(
-            &output.join(format!("objects/{}s/{name}.json", kind.to_lowercase())),
-            format!("{object}\n"),
-        )?;
-    }
-    write_json(&output.join("states.json"), &states)
 }

@@ -4,6 +4,8 @@ mod cluster;
 mod interface;
 mod local;
 mod modules;
+mod objects;
+mod operator;
 #[path = "../support/mod.rs"]
 mod support;
 
@@ -40,6 +42,8 @@ enum Case {
     Interface,
     /// An approved plan that needs files written during planning.
     PlanFiles,
+    /// Approvals, Operations, Jobs, Runs, Plans, state records, retained inputs, and encrypted states with their history.
+    Operator,
 }
 
 fn main() -> Result<()> {
@@ -62,6 +66,7 @@ fn main() -> Result<()> {
             Case::Local => local::record,
             Case::Interface => interface::record,
             Case::PlanFiles => cluster::record_plan_files,
+            Case::Operator => operator::record,
         };
         record(&build, draft.path()).with_context(|| format!("failed to record {}", name.get_name()))?;
         fs::rename(draft.path(), output)?;

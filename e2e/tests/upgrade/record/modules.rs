@@ -123,3 +123,67 @@ pub(crate) fn with_backend(block: &str) -> String {
 /// Puts the name of the working directory into the plan and the state.
 pub(crate) const PATH: &str =
     "resource \"terraform_data\" \"path\" { triggers_replace = basename(path.cwd) }\n";
+
+/// Reads one file outside the directory of the root module.
+pub(crate) const SHARED: &str = r#"
+resource "terraform_data" "shared" {
+  input = "${var.release} ${file("${path.module}/../shared/x.txt")}"
+}
+output "shared" { value = terraform_data.shared.output }
+"#;
+
+/// The second release waits for `duration`, and then replaces a resource.
+pub(crate) fn slow(duration: &str) -> String {
+    format!(
+        r#"
+variable "release" {{ default = "first" }}
+resource "terraform_data" "base" {{}}
+resource "time_sleep" "slow" {{
+  count           = var.release == "second" ? 1 : 0
+  create_duration = "{duration}"
+}}
+resource "terraform_data" "replaced" {{
+  triggers_replace = var.release
+  depends_on       = [time_sleep.slow]
+  lifecycle {{ create_before_destroy = true }}
+}}
+output "release" {{ value = terraform_data.replaced.triggers_replace }}
+"#
+    )
+}
+
+/// A plan pins the executables of its providers, and that of `kiln` changes with its source. Use it only in Workspaces
+/// without a pending plan.
+pub(crate) fn pot(name: &str, constraint: &str) -> String {
+    format!(
+        r#"
+terraform {{
+  required_providers {{
+    kiln = {{ source = "forge.test/studio/kiln", version = "{constraint}" }}
+  }}
+}}
+resource "kiln_pot" "pot" {{ name = "{name}" }}
+action "kiln_fire" "once" {{
+  config {{ target = "{name}" }}
+}}
+"#
+    )
+}
+
+pub(crate) fn files(directory: &str) -> String {
+    format!(
+        r#"
+resource "local_file" "managed" {{
+  for_each = toset(["kept", "deleted"])
+  filename = "{directory}/${{each.key}}.txt"
+  content  = each.key
+}}
+"#
+    )
+}
+
+/// One `terraform_data` resource for each name.
+pub(crate) fn named(names: &[&str]) -> String {
+    let resource = |name| format!("resource \"terraform_data\" \"{name}\" {{}}\n");
+    names.iter().map(resource).collect()
+}

@@ -19,9 +19,10 @@ use tempfile::TempDir;
 
 use super::{Build, KillOnDrop, poll, read_json, temporary_directory, text, write};
 
-// Both ports are below the ephemeral range, so the kernel never assigns them to another test.
+// These ports are below the ephemeral range, so the kernel never assigns them to another test.
 pub(crate) const CLUSTER_ADDRESS: &str = "127.0.0.1:19418";
 pub(crate) const LOCAL_ADDRESS: &str = "127.0.0.1:19419";
+pub(crate) const OPERATOR_ADDRESS: &str = "127.0.0.1:19420";
 
 pub(crate) struct GitServer {
     address: &'static str,

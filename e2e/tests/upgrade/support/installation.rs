@@ -2,10 +2,10 @@
 //!
 //! The upgrade test replaces the CRD and writes to etcd, so it never shares a control plane with other tests.
 
-use std::{fs::File, path::Path, process::Command};
+use std::{fs::File, path::Path};
 
 use anyhow::{Context, Result};
-use ashlar_e2e::condition;
+use ashlar_e2e::{JobRunner, condition};
 use ashlar_xtask::{
     cluster::{Cluster, Program},
     process,
@@ -14,13 +14,13 @@ use ashlar_xtask::{
 use serde_json::{Value, json};
 use tempfile::TempDir;
 
-use super::{Build, KillOnDrop, poll, summarize_state, temporary_directory, text, write};
+use super::{Build, KillOnDrop, items, poll, summarize_state, temporary_directory, text, write};
 
 /// Stored plans are bound to their namespace, so all fixtures use this one.
 pub(crate) const NAMESPACE: &str = "upgrade";
 
 pub(crate) struct Installation<'a> {
-    build: &'a Build,
+    pub(crate) build: &'a Build,
     pub(crate) cluster: Cluster,
     release: Release,
     directory: TempDir,
@@ -29,6 +29,13 @@ pub(crate) struct Installation<'a> {
 impl<'a> Installation<'a> {
     /// Starts a control plane and installs the build's chart without the CRD.
     pub(crate) fn new(build: &'a Build) -> Result<Self> {
+        let installation = Self::without_chart(build)?;
+        installation.install_chart(&[])?;
+        Ok(installation)
+    }
+
+    /// Starts a control plane that has only the namespace.
+    pub(crate) fn without_chart(build: &'a Build) -> Result<Self> {
         let directory = temporary_directory()?;
         let helm = build.tools.path("ASHLAR_HELM")?.to_owned();
         let cluster = Cluster::up(&directory.path().join("cluster"), &build.tools)?;
@@ -43,13 +50,19 @@ impl<'a> Installation<'a> {
             release,
             directory,
         };
+        installation.kubectl(&["create", "namespace", NAMESPACE])?;
+        Ok(installation)
+    }
+
+    /// Installs the build's chart without the CRD, and with additional values (`name=value`).
+    pub(crate) fn install_chart(&self, additional: &[String]) -> Result<()> {
         let values = [
             "crds.install=false".to_owned(),
             "sources.permittedNetworks={127.0.0.0/8}".to_owned(),
-            format!("providerMirrors={{{}}}", build.mirror()?.display()),
+            format!("providerMirrors={{{}}}", self.build.mirror()?.display()),
         ];
-        process::output(installation.release.install(&values).current_dir(&build.source))?;
-        Ok(installation)
+        let mut helm = self.release.install(&[&values, additional].concat());
+        process::output(helm.current_dir(&self.build.source)).map(drop)
     }
 
     /// Creates or updates the CRDs in a YAML text.
@@ -73,6 +86,11 @@ impl<'a> Installation<'a> {
         Ok(KillOnDrop(command.spawn()?))
     }
 
+    /// Runs the Pods of Jobs with the build's binary.
+    pub(crate) fn start_job_runner(&self) -> Result<JobRunner> {
+        JobRunner::start(&self.build.binary, &self.cluster.kubeconfig(), NAMESPACE)
+    }
+
     fn path(&self) -> &Path {
         self.directory.path()
     }
@@ -93,6 +111,18 @@ impl<'a> Installation<'a> {
         self.kubectl(&[arguments, &["--filename", &file.to_string_lossy()]].concat())
     }
 
+    /// Creates an object of one of Ashlar's kinds.
+    pub(crate) fn create(&self, kind: &str, metadata: &Value, spec: &Value) -> Result<()> {
+        self.submit(&["create"], &manifest(kind, metadata, spec))
+            .map(drop)
+    }
+
+    /// Returns the objects that `kubectl get` lists for these arguments.
+    pub(crate) fn list(&self, arguments: &[&str]) -> Result<Vec<Value>> {
+        let list: Value = serde_json::from_str(&self.kubectl(&[&["get", "-o=json"], arguments].concat())?)?;
+        Ok(items(&list["items"]).cloned().collect())
+    }
+
     /// Returns an object, or null if it does not exist.
     pub(crate) fn get(&self, kind: &str, name: &str) -> Result<Value> {
         match self
@@ -105,15 +135,12 @@ impl<'a> Installation<'a> {
     }
 
     pub(crate) fn patch(&self, name: &str, patch: &Value) -> Result<()> {
-        self.kubectl(&[
-            "patch",
-            "workspace",
-            name,
-            "--type=merge",
-            "-p",
-            &patch.to_string(),
-        ])
-        .map(drop)
+        self.patch_object("workspace", name, patch)
+    }
+
+    pub(crate) fn patch_object(&self, kind: &str, name: &str, patch: &Value) -> Result<()> {
+        self.kubectl(&["patch", kind, name, "--type=merge", "-p", &patch.to_string()])
+            .map(drop)
     }
 
     pub(crate) fn annotate(&self, name: &str, key: &str, value: &str) -> Result<()> {
@@ -129,9 +156,16 @@ impl<'a> Installation<'a> {
 
     /// Waits for a pending plan and approves it.
     pub(crate) fn approve(&self, name: &str) -> Result<()> {
-        let workspace = self.wait_for(name, "AwaitingApproval")?;
-        let digest = text(&workspace["status"]["plan"]["digest"])?;
+        self.approve_digest(name, &self.pending_digest(name)?)
+    }
+
+    pub(crate) fn approve_digest(&self, name: &str, digest: &str) -> Result<()> {
         self.patch(name, &json!({"spec": {"approval": {"approvedPlan": digest}}}))
+    }
+
+    /// Waits until a plan awaits approval, and returns its digest.
+    pub(crate) fn pending_digest(&self, name: &str) -> Result<String> {
+        plan_digest(&self.wait_for(name, "AwaitingApproval")?)
     }
 
     /// Waits until a Workspace satisfies a predicate. The error includes its status and the operator's log.
@@ -167,12 +201,12 @@ impl<'a> Installation<'a> {
         let secret = self.get("secret", secret)?;
         let labels = &secret["metadata"]["labels"];
         summarize_state(&process::output(
-            Command::new(&self.build.binary)
+            self.build
+                .command("ashlar")
                 .args(["state", "pull", "--namespace", NAMESPACE])
                 .args(["--workspace", text(&labels["tfstateWorkspace"])?])
                 .args(["--suffix", text(&labels["tfstateSecretSuffix"])?])
                 .current_dir(self.path())
-                .env_clear()
                 .env("KUBECONFIG", self.cluster.kubeconfig()),
         )?)
     }
@@ -185,6 +219,14 @@ impl Drop for Installation<'_> {
             let _ = self.cluster.kill(program);
         }
     }
+}
+
+pub(crate) fn manifest(kind: &str, metadata: &Value, spec: &Value) -> String {
+    json!({"apiVersion": "ashlar.dev/v1alpha1", "kind": kind, "metadata": metadata, "spec": spec}).to_string()
+}
+
+pub(crate) fn plan_digest(workspace: &Value) -> Result<String> {
+    text(&workspace["status"]["plan"]["digest"]).map(str::to_owned)
 }
 
 pub(crate) fn is_true(workspace: &Value, kind: &str) -> bool {

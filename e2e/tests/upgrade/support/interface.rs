@@ -31,17 +31,15 @@ pub(crate) fn render(build: &Build, chart: &Path, values: &Path) -> Result<Strin
     )
 }
 
-/// Lists every command, flag, alias and environment variable in `--help`, such as `ashlar plan --out`.
+/// Lists every command, flag, alias and environment variable in the `--help` of the CLI and the kubectl plugin, such as
+/// `ashlar plan --out`.
 pub(crate) fn command_line(build: &Build) -> Result<BTreeSet<String>> {
     let mut entries = BTreeSet::new();
-    let mut queue = vec!["ashlar".to_owned()];
+    let mut queue = vec!["ashlar".to_owned(), "kubectl-ashlar".to_owned()];
     while let Some(command) = queue.pop() {
-        let help = process::output(
-            Command::new(&build.binary)
-                .env_clear()
-                .args(command.split(' ').skip(1))
-                .arg("--help"),
-        )?;
+        let mut words = command.split(' ');
+        let program = words.next().unwrap_or_default();
+        let help = process::output(build.command(program).args(words).arg("--help"))?;
         let mut section = "";
         for line in help.lines() {
             let mut words = line.split_whitespace();

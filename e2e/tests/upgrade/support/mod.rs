@@ -3,13 +3,17 @@
 
 pub(crate) mod directory;
 pub(crate) mod git;
+pub(crate) mod infrastructure;
 pub(crate) mod installation;
 pub(crate) mod interface;
+pub(crate) mod job;
+pub(crate) mod user;
 
 use std::{
     fs,
+    os::unix::process::CommandExt,
     path::{Path, PathBuf},
-    process::Child,
+    process::{Child, Command},
     thread::sleep,
     time::{Duration, Instant},
 };
@@ -22,6 +26,8 @@ use sha2::{Digest, Sha256};
 use tempfile::TempDir;
 
 const TIMEOUT: Duration = Duration::from_secs(180);
+/// Stands for the provider mirror in recorded objects, because its path differs between machines.
+pub(crate) const MIRROR_PLACEHOLDER: &str = "/nonexistent/providers";
 
 /// One version of Ashlar and the tools that it runs with.
 pub(crate) struct Build {
@@ -42,6 +48,13 @@ impl Build {
             source: resolve(source)?,
             tools: tools::build(&[Group::Kube, Group::Helm, Group::Hosts, Group::Providers])?,
         })
+    }
+
+    /// The binary under one of its names, `ashlar` or `kubectl-ashlar`, with an empty environment.
+    pub(crate) fn command(&self, name: &str) -> Command {
+        let mut command = Command::new(&self.binary);
+        command.arg0(name).env_clear();
+        command
     }
 
     pub(crate) fn chart(&self) -> PathBuf {
@@ -112,6 +125,23 @@ pub(crate) fn list_files(directory: &Path) -> Result<Vec<PathBuf>> {
     }
     files.sort();
     Ok(files)
+}
+
+/// Copies the files below a directory, without their modes.
+pub(crate) fn copy_files(from: &Path, to: &Path) -> Result<()> {
+    for path in list_files(from)? {
+        write(&to.join(path.strip_prefix(from)?), fs::read(&path)?)?;
+    }
+    Ok(())
+}
+
+/// The plural name of an object's resource, such as `planpolicies`.
+pub(crate) fn resource_name(object: &Value) -> Result<String> {
+    let kind = text(&object["kind"])?.to_lowercase();
+    Ok(match kind.strip_suffix('y') {
+        Some(stem) => format!("{stem}ies"),
+        None => format!("{kind}s"),
+    })
 }
 
 pub(crate) fn text(value: &Value) -> Result<&str> {

@@ -1,0 +1,80 @@
+//! Jobs whose result the operator has not seen, and Jobs that have not started.
+
+use anyhow::Result;
+use serde_json::json;
+
+use super::{create_workspace, encrypted, manual, plans::git_source, release_again, secret_variables};
+use crate::support::{git::GitServer, installation::Installation, job, poll};
+
+/// The Workspace whose Job plans, and the Workspace whose Job applies.
+type Workspaces = [&'static str; 2];
+
+pub(super) const FINISHED: Workspaces = ["job-planned", "job-applied"];
+pub(super) const QUEUED: Workspaces = ["job-to-plan", "job-to-apply"];
+
+/// Applies the first release, and plans the second one for the Jobs that apply it.
+pub(super) fn prepare(cluster: &Installation, git: &GitServer) -> Result<()> {
+    let spec = json!({
+        "source": git_source(git, "contained"),
+        "variablesFrom": secret_variables(),
+        "env": [{"name": "REGION", "value": "north"}],
+        "state": encrypted(),
+        // The restore changes `status.nextRunAt`, which would outdate the request for a plan.
+        "driftDetection": {"mode": "Disabled"},
+    });
+    for name in [FINISHED, QUEUED].concat() {
+        create_workspace(cluster, name, spec.clone())?;
+    }
+    for [plans, applies] in [FINISHED, QUEUED] {
+        release_again(cluster, applies, manual())?;
+        cluster.wait_for(applies, "AwaitingApproval")?;
+        cluster.wait_for(plans, "Ready")?;
+    }
+    Ok(())
+}
+
+/// Makes the operator create the Jobs.
+pub(super) fn request(cluster: &Installation, workspaces @ [plans, applies]: Workspaces) -> Result<()> {
+    let mut spec = json!({"execution": {"mode": "Job"}, "approval": {"policy": "Manual"}});
+    release_again(cluster, plans, spec.clone())?;
+    spec["approval"]["approvedPlan"] = json!(cluster.pending_digest(applies)?);
+    cluster.patch(applies, &json!({"spec": spec}))?;
+    poll("the Jobs exist", || {
+        let jobs = cluster.kubectl(&["get", "jobs", "--output=name"])?;
+        Ok(workspaces.iter().all(|name| jobs.contains(name)).then_some(()))
+    })
+}
+
+pub(super) fn wait_for_entry(
+    cluster: &Installation,
+    workspaces: Workspaces,
+    key: &str,
+    text: &str,
+) -> Result<()> {
+    workspaces
+        .iter()
+        .try_for_each(|name| job::wait_for_entry(cluster, name, key, text).map(drop))
+}
+
+/// Prevents later Jobs from starting.
+pub(super) fn block_new_pods(cluster: &Installation) -> Result<()> {
+    cluster.kubectl(&["create", "quota", "pods", "--hard=pods=0"])?;
+    poll("the quota is in effect", || {
+        Ok(cluster.get("quota", "pods")?["status"]["used"]
+            .as_object()
+            .map(drop))
+    })
+}
+
+pub(super) fn wait_until_finished(cluster: &Installation) -> Result<()> {
+    for (name, outcome) in FINISHED.into_iter().zip(["Planned", "Applied"]) {
+        job::wait_for_entry(cluster, name, "report", outcome)?;
+    }
+    poll("the Jobs are complete", || {
+        let jobs = cluster.list(&["jobs"])?;
+        let complete = jobs
+            .iter()
+            .filter(|job| job["status"]["completionTime"].is_string());
+        Ok((complete.count() == FINISHED.len()).then_some(()))
+    })
+}

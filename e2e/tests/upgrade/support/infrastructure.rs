@@ -1,0 +1,69 @@
+//! The external systems of the `operator` case: a git server, and the directory in which providers store their objects.
+//!
+//! States and plans contain the path of the directory, so the recorder and the test must use the same one.
+
+use std::path::Path;
+
+use anyhow::Result;
+use ashlar_xtask::process::remove_folder;
+
+use super::{
+    Build, copy_files,
+    git::{GitServer, OPERATOR_ADDRESS},
+};
+
+pub(crate) const DIRECTORY: &str = "/tmp/ashlar-upgrade";
+/// The subdirectory for `local_file` resources.
+pub(crate) const FILES: &str = "/tmp/ashlar-upgrade/files";
+/// The subdirectory for `kiln_pot` resources.
+pub(crate) const POTS: &str = "/tmp/ashlar-upgrade/objects/kiln_pot";
+
+const SUBDIRECTORIES: [(&str, &str); 2] = [("files", FILES), ("pots", POTS)];
+const REPOSITORIES: [&str; 2] = ["root", "child"];
+
+/// The directory and the git server. The server's port also gives this process exclusive use of the directory.
+pub(crate) struct Infrastructure {
+    pub(crate) git: GitServer,
+}
+
+impl Infrastructure {
+    pub(crate) fn new(build: &Build) -> Result<Self> {
+        let git = GitServer::start(build, OPERATOR_ADDRESS)?;
+        remove_folder(Path::new(DIRECTORY))?;
+        std::fs::create_dir(DIRECTORY)?;
+        Ok(Self { git })
+    }
+
+    /// The chart values that the case needs.
+    pub(crate) fn chart_values() -> [String; 2] {
+        [
+            format!("writableFolders={{{DIRECTORY}}}"),
+            "jobs.mode=optional,identity.serviceAccounts=optional".to_owned(),
+        ]
+    }
+
+    pub(crate) fn save(&self, fixture: &Path) -> Result<()> {
+        for (name, directory) in SUBDIRECTORIES {
+            copy_files(Path::new(directory), &fixture.join(name))?;
+        }
+        REPOSITORIES
+            .iter()
+            .try_for_each(|name| self.git.save(name, fixture))
+    }
+
+    pub(crate) fn restore(&self, fixture: &Path) -> Result<()> {
+        for (name, directory) in SUBDIRECTORIES {
+            copy_files(&fixture.join(name), Path::new(directory))?;
+        }
+        REPOSITORIES
+            .iter()
+            .try_for_each(|name| self.git.restore(name, fixture))
+    }
+}
+
+impl Drop for Infrastructure {
+    fn drop(&mut self) {
+        // The next run removes what remains.
+        let _ = remove_folder(Path::new(DIRECTORY));
+    }
+}
