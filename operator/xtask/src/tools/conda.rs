@@ -27,9 +27,9 @@ pub(super) const TERRAFORM: Packages = Packages::new("terraform", &["terraform==
 pub(super) const QUICKSTART_PROVIDERS: Packages = Packages::new(
     "quickstart-providers",
     &[
-        "terraform-provider-local==2.9.0",
+        "terraform-provider-local==2.9.0[build_number=0]",
         "terraform-provider-random==3.9.0",
-        "terraform-provider-time==0.14.0",
+        "terraform-provider-time==0.14.0[build_number=0]",
         "terraform-provider-tls==4.3.0",
     ],
 );
