@@ -129,6 +129,7 @@ impl Run<'_> {
         config: &Value,
     ) -> Result<Vec<ProviderDiag>, Diags> {
         let _permit = self.engine.permit().await;
+        self.check_may_start()?;
         let invoked = invocation.invoked();
         let subject = Subject::Action(invoked.clone());
         if provider.has_effects() {

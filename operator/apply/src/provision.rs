@@ -142,6 +142,10 @@ impl Run<'_> {
         };
         let remarks = {
             let _permit = self.engine.permit().await;
+            // The deletion that would follow is not started either. A new object still gets its provisioners.
+            if provisioner.on_destroy && self.stop.is_set() {
+                return diags;
+            }
             tell(Event::Provisioning {
                 address: address.clone(),
                 provisioner: kind.clone(),

@@ -7,7 +7,10 @@ mod tests;
 
 use std::{
     collections::{BTreeMap, HashMap},
-    sync::{Arc, Mutex},
+    sync::{
+        Arc, Mutex,
+        atomic::{AtomicBool, Ordering},
+    },
 };
 
 use ashlar_addr::AbsResource;
@@ -102,6 +105,9 @@ pub(crate) struct Run<'a> {
     pub(crate) plan: &'a Plan,
     pub(crate) keeper: Keeper<'a>,
     pub(crate) provisioners: &'a dyn Provisioners,
+    pub(crate) stop: &'a StopFlag,
+    /// Set once a step has given up its change because the run was halted.
+    has_withdrawn: AtomicBool,
     pub(crate) order: Order,
     pub(crate) counts: Mutex<Counts>,
     pub(crate) checks: Mutex<BTreeMap<String, Check>>,
@@ -139,7 +145,7 @@ pub async fn apply_with_hooks(inputs: Inputs<'_>, hooks: &dyn Hooks) -> Applied 
     let mut diags = Diags::new();
     let interrupted = run
         .engine
-        .with_renewals(run.drive(inputs.stop, inputs.patience, &mut diags))
+        .with_renewals(run.drive(inputs.patience, &mut diags))
         .await;
     run.engine.close().await;
     let checks = check_results(&lock(&run.checks));
@@ -180,7 +186,8 @@ fn stuck() -> Diag {
 
 impl Run<'_> {
     /// Runs all steps; tells whether it was stopped before the end.
-    async fn drive(&self, stop: &StopFlag, patience: Patience, diags: &mut Diags) -> bool {
+    async fn drive(&self, patience: Patience, diags: &mut Diags) -> bool {
+        let stop = self.stop;
         self.tell_imports();
         if self.is_news {
             // The journal goes on from what is stored: over a state in which nothing was moved, say, an object's outcome would
@@ -213,7 +220,7 @@ impl Run<'_> {
             while running.len() < self.engine.max_started()
                 && let Some(turn) = walk.turn()
             {
-                let halted = stopping || self.keeper.has_failed() || self.is_over_budget();
+                let halted = self.is_halted();
                 let (Turn::Run(id) | Turn::Skip(id)) = turn;
                 // What is open is closed whatever came of the steps that needed it.
                 if self.is_release(id) || (matches!(turn, Turn::Run(_)) && !halted) {
@@ -245,7 +252,13 @@ impl Run<'_> {
             select_biased! {
                 (id, result) = next => {
                     let succeeded = result.is_ok();
-                    diags.extend(told(result));
+                    match result {
+                        Err(warnings) if !warnings.has_errors() && self.has_withdrawn.load(Ordering::Relaxed) => {
+                            diags.extend(warnings);
+                            interrupted = true;
+                        }
+                        result => diags.extend(told(result)),
+                    }
                     walk.done(&id, succeeded);
                 }
                 () = save => {
@@ -298,6 +311,21 @@ impl Run<'_> {
     /// Ends all that runs.
     async fn end(&self) {
         futures::join!(self.engine.end_providers(), self.provisioners.stop());
+    }
+
+    fn is_halted(&self) -> bool {
+        self.stop.is_set() || self.keeper.has_failed() || self.is_over_budget()
+    }
+
+    /// Fails without an error if no change may start any more.
+    ///
+    /// Far more steps run than there are permits, so each must call this once it has its permit, and before it records its intent.
+    pub(crate) fn check_may_start(&self) -> Result<(), Diags> {
+        if !self.is_halted() {
+            return Ok(());
+        }
+        self.has_withdrawn.store(true, Ordering::Relaxed);
+        Err(Diags::new())
     }
 
     /// No expression can be evaluated after a limit is exceeded, so a replacement would delete without creating.

@@ -300,6 +300,7 @@ impl Run<'_> {
         request: ApplyRequest<'_>,
     ) -> Result<(ashlar_port::Answer<Applied>, Watch<'_>), Diags> {
         let _permit = self.engine.permit().await;
+        self.check_may_start()?;
         let deposed = if activity == Activity::Delete {
             change.deposed.or(change.depose_as)
         } else {

@@ -107,6 +107,8 @@ impl<'a> Run<'a> {
                 dirty,
             ),
             provisioners: inputs.provisioners,
+            stop: inputs.stop,
+            has_withdrawn: false.into(),
             order: Order::of(all.as_ref(), &graph, &sight, &visited),
             counts: Mutex::default(),
             checks: Mutex::new(checks_before(plan)),
