@@ -75,8 +75,10 @@ fn a_rejection_counts_after_its_plan_was_replaced() -> Result<()> {
         app.push(&(pots("a") + module))?["status"]["plan"]["digest"],
         first
     );
-    let rejection = json!({"workspace": NAME, "digest": first, "decision": "Reject", "approver": "carol"});
-    app.team.user("carol").create_approval(rejection)?;
+    let digest = first.as_str().unwrap_or_default();
+    app.team
+        .user("carol")
+        .plugin(&format!("reject {NAME} --digest {digest} --yes"))?;
     let workspace = app.edit(json!({"applyWindows": null}))?;
     assert_eq!(app.objects()?, "pot-a-1 pot-b-1");
     assert_held(

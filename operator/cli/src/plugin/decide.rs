@@ -20,13 +20,15 @@ use crate::printer::Printer;
 
 const POLL_INTERVAL: Duration = Duration::from_millis(250);
 const MAX_POLLS: usize = 40;
+const REPLACED: &str =
+    "That plan is out of date. A newer plan needs approval if it has any of the rejected changes.";
 
 #[derive(clap::Args)]
 pub(super) struct Args {
     /// Name of the Workspace.
     #[arg(value_parser = names::parse)]
     name: String,
-    /// Digest of the plan that you reviewed. The command fails if another plan is pending.
+    /// Digest of the plan that you reviewed. An approval fails if another plan is pending.
     #[arg(long, value_parser = parse_digest)]
     digest: Option<String>,
     /// Do not show the diff or ask. Requires --digest.
@@ -51,12 +53,15 @@ pub(super) async fn run(
     printer: &Printer,
 ) -> anyhow::Result<()> {
     let workspace = cluster::workspace(&client, &args.name).await?;
-    let plan = pending_plan(&workspace, args)?;
+    let (digest, plan) = match (pending_plan(&workspace, args), earlier_plan(&workspace, args)) {
+        (Err(_), Some(digest)) if decision == ApprovalDecision::Reject => (digest, None),
+        (plan, _) => plan.map(|plan| (&plan.digest, Some(plan)))?,
+    };
     let user = current_user(&client).await?;
     let spec = PlanApprovalSpec {
         workspace: args.name.clone(),
-        digest: plan.digest.clone(),
-        inputs: Some(plan.basis.inputs.clone()),
+        digest: digest.clone(),
+        inputs: plan.map(|plan| plan.basis.inputs.clone()),
         decision,
         approver: user.username.unwrap_or_default(),
         groups: user.groups.unwrap_or_default(),
@@ -73,7 +78,7 @@ pub(super) async fn run(
         },
         spec,
     };
-    if decision == ApprovalDecision::Approve {
+    if let Some(plan) = plan.filter(|_| decision == ApprovalDecision::Approve) {
         // A missing permission is reported before the user spends time on the review.
         create(&client, &object, true).await?;
         review(&client, &workspace, plan, args.yes, printer).await?;
@@ -90,9 +95,12 @@ pub(super) async fn run(
         created.name_any()
     );
     printer.result(&(escape_line(&summary) + "\n"));
-    let outcome = match workspace.spec.suspend && plan.operation.is_none() {
-        true => "The Workspace is suspended, so the decision takes effect after you resume it.".to_owned(),
-        false => await_effect(&client, &created, plan).await?,
+    let outcome = match plan {
+        None => REPLACED.to_owned(),
+        Some(plan) if workspace.spec.suspend && plan.operation.is_none() => {
+            "The Workspace is suspended, so the decision takes effect after you resume it.".to_owned()
+        }
+        Some(plan) => await_effect(&client, &created, plan).await?,
     };
     printer.note(&escape_line(&outcome));
     Ok(())
@@ -114,6 +122,17 @@ fn pending_plan<'a>(workspace: &'a Workspace, args: &Args) -> anyhow::Result<&'a
         );
     }
     Ok(plan)
+}
+
+/// A plan that is out of date can still be rejected, which holds its changes.
+fn earlier_plan<'a>(workspace: &'a Workspace, args: &Args) -> Option<&'a String> {
+    let mut digests = workspace
+        .status
+        .as_ref()?
+        .unapplied_plans
+        .iter()
+        .map(|plan| &plan.digest);
+    digests.find(|digest| args.digest.as_ref().is_none_or(|wanted| wanted == *digest))
 }
 
 /// Even a script does not approve a plan whose published diff was replaced, because its reviewer may have read that diff.
@@ -215,7 +234,7 @@ async fn await_effect(client: &Client, object: &PlanApproval, plan: &PlanStatus)
         if status.spent_plans.contains(&object.spec.digest) {
             ensure!(
                 object.spec.decision == ApprovalDecision::Approve,
-                "The rejection came too late: the apply has started. {state}"
+                "The rejection came too late: the apply has started. To stop it, run `kubectl ashlar cancel`. {state}"
             );
             return Ok(state);
         }
@@ -230,6 +249,13 @@ async fn await_effect(client: &Client, object: &PlanApproval, plan: &PlanStatus)
             .filter(|_| !is_current && object.spec.decision == ApprovalDecision::Reject)
         {
             return Ok(format!("The plan of Operation {} was discarded.", operation.name));
+        }
+        let is_unapplied = status
+            .unapplied_plans
+            .iter()
+            .any(|earlier| earlier.digest == plan.digest);
+        if !is_current && is_unapplied && object.spec.decision == ApprovalDecision::Reject {
+            return Ok(format!("{REPLACED} {state}"));
         }
         ensure!(
             is_current,

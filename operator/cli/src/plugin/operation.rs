@@ -22,8 +22,8 @@ const POLL_INTERVAL: Duration = Duration::from_millis(250);
 pub(super) enum Command {
     /// List, edit or restore the state of a Workspace.
     ///
-    /// Each edit is a plan, which needs the same approval as any other. Suspend the Workspace first if the configuration
-    /// changes too.
+    /// Each edit is a plan, which needs the same approval as any other. A later plan that would undo the edit by
+    /// creating or destroying objects always needs approval.
     #[command(subcommand)]
     State(StateCommand),
     /// Add an existing object to the state of a Workspace.

@@ -80,6 +80,24 @@ pub(super) fn print_context(workspace: &Workspace, plan: &PlanStatus, printer: &
     for result in plan.rules.iter().flat_map(|rules| &rules.results) {
         printer.note(&escape_line(&format!("{:?}: {}", result.effect, result.message)));
     }
+    for hold in workspace.status.iter().flat_map(|status| &status.holds) {
+        let changes = hold.changes.iter().map(|(action, addresses)| {
+            format!(
+                "{action} {}",
+                Vec::from_iter(addresses.iter().cloned()).join(", ")
+            )
+        });
+        let user = hold
+            .user
+            .as_ref()
+            .map(|user| format!(", {user}"))
+            .unwrap_or_default();
+        printer.note(&escape_line(&format!(
+            "Hold ({}{user}): {}",
+            hold.reason,
+            Vec::from_iter(changes).join("; ")
+        )));
+    }
     if plan.standing == Standing::Applied {
         printer.note("This plan has already been applied.");
     }
