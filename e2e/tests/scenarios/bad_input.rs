@@ -228,6 +228,8 @@ fn a_state_that_is_gone_is_not_taken_for_none() -> Result<()> {
         "kept",
         &json!({"metadata": {"annotations": {"ashlar.dev/state-lost": lineage}}}),
     )?;
+    // Even under `Auto`, creating them again needs approval.
+    namespace.approve("kept", &namespace.pending("kept", "")?)?;
     let workspace = namespace.wait_for("kept", "Ready", "True")?;
     assert_ne!(workspace["status"]["state"]["lineage"], lineage);
     assert_eq!(workspace["status"]["plan"]["summary"]["text"], "+1 ~0 -0");

@@ -188,6 +188,13 @@ pub(crate) struct HandledAnnotations {
     pub(crate) source_check: Option<String>,
 }
 
+impl HandledAnnotations {
+    /// Whether a reconcile is requested with another value than the one that was `handled` last.
+    pub(crate) fn is_new_request(&self, handled: Option<&String>) -> bool {
+        self.requested_at.is_some() && self.requested_at.as_ref() != handled
+    }
+}
+
 #[derive(Serialize, Deserialize)]
 pub(crate) enum RunAction {
     Fetch(Box<FetchRequest>),

@@ -149,7 +149,7 @@ struct Envelope {
     /// Absent in format 1.
     #[serde(default)]
     written: Option<Changes>,
-    /// Absent before format 5.
+    /// Absent before format 6.
     #[serde(default)]
     notes: PlanNotes,
 }

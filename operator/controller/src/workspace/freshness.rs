@@ -12,47 +12,45 @@ use super::{
     observation::{Freshness, ObservedSource},
     schedule::Schedule,
 };
-use crate::{model::inputs::InputError, resolve::source::ResolvedSource};
+use crate::{
+    model::{inputs::InputError, request::HandledAnnotations},
+    resolve::source::ResolvedSource,
+};
 
-/// The value that `status.source.checkedFor` must have, if the source can get a new revision.
-pub(super) fn wanted_check(
+/// Returns the value that `status.source.checkedFor` must have, and records a check that needs no fetch. A pinned source needs none.
+pub(super) fn merge_check(
+    status: &mut WorkspaceStatus,
     workspace: &Workspace,
     source: &ResolvedSource,
     operation: Option<&Operation>,
     keys: &WorkspaceKeys,
 ) -> Option<String> {
-    let operation = operation.map(|operation| &operation.metadata.uid);
-    let subject = json!([
-        workspace.metadata.generation,
-        source.request.key.variables,
-        operation
-    ]);
-    (source.poll_interval.is_some() || source.is_watched())
-        .then(|| format!("{:.16}", keys.keyed_hash(subject.to_string().as_bytes())))
-}
-
-/// Records the checks that need no fetch.
-pub(super) fn merge_check(
-    status: &mut WorkspaceStatus,
-    workspace: &Workspace,
-    source: &ResolvedSource,
-    wanted: &str,
-) {
-    let is_spec_handled = workspace.metadata.generation == Some(status.observed_generation);
-    let Some(status) = &mut status.source else { return };
-    // Flux checks its own sources. After an upgrade, not every Workspace fetches at the same moment.
-    if (source.is_watched() && source.error().is_none()) || (status.checked_for.is_none() && is_spec_handled)
-    {
-        status.checked_for = Some(wanted.to_owned());
+    if source.poll_interval.is_none() && !source.is_watched() {
+        return None;
     }
-    status.checked_for.get_or_insert_default();
+    let (generation, operation) = (
+        workspace.metadata.generation,
+        operation.map(|operation| &operation.metadata.uid),
+    );
+    let subject = json!([generation, source.request.key.variables, operation]);
+    let wanted = format!("{:.16}", keys.keyed_hash(subject.to_string().as_bytes()));
+    let is_spec_handled = generation == Some(status.observed_generation);
+    if let Some(status) = &mut status.source {
+        // Flux checks its own sources. After an upgrade, not every Workspace fetches at the same moment.
+        if (source.is_watched() && source.error().is_none())
+            || (status.checked_for.is_none() && is_spec_handled)
+        {
+            status.checked_for = Some(wanted.clone());
+        }
+        status.checked_for.get_or_insert_default();
+    }
+    Some(wanted)
 }
 
 pub(super) fn observe(
     source: &Result<ResolvedSource, InputError>,
     status: &WorkspaceStatus,
-    wanted_check: Option<&String>,
-    requested: bool,
+    requests: &HandledAnnotations,
     memo: &Memo,
     schedule: Schedule,
 ) -> ObservedSource {
@@ -66,10 +64,8 @@ pub(super) fn observe(
         }
     };
     let failure = source.failure.as_ref();
-    let checked = status
-        .source
-        .as_ref()
-        .and_then(|source| source.checked_for.as_ref());
+    let (status, wanted_check) = (status.source.as_ref(), requests.source_check.as_ref());
+    let checked = status.and_then(|status| status.checked_for.as_ref());
     let is_unverified = wanted_check.is_some() && wanted_check != checked;
     let failed_check =
         failure.filter(|failure| is_unverified && failure.checked_for.as_ref() == wanted_check);
@@ -81,7 +77,8 @@ pub(super) fn observe(
             (Some(interval), None) => Freshness::PollAt(memo.next_poll(interval, schedule.jitter)),
         },
         retry_at: failure.map(|failure| failure.retry_at.0),
-        requested,
+        requested: requests
+            .is_new_request(status.and_then(|status| status.last_handled_reconcile_at.as_ref())),
         needs_check: is_unverified && failed_check.is_none() && source.poll_interval.is_some(),
         is_unverified,
         error: source.error(),

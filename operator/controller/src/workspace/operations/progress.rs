@@ -24,8 +24,8 @@ pub(super) fn of_current(observed: &Observed, decision: &Decision) -> Option<Ste
         (_, Some(RunKind::Fetch(PlanKind::Operation) | RunKind::Plan(PlanKind::Operation, _))) => {
             return Some((Running, "Creating a plan.".to_owned()));
         }
+        (_, Some(RunKind::StoreHolds) | None) => return None,
         (_, Some(_)) => return Some((Pending, "Waiting for the run in progress.".to_owned())),
-        (_, None) => return None,
     };
     Some(match wait {
         Wait::Approval { .. } => (

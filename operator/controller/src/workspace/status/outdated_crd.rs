@@ -1,6 +1,6 @@
 //! Detects an older CRD that drops status fields. Unless that is a failure, the plan is created again in a tight loop.
 
-use ashlar_api::{FailureStatus, Reason, WorkspaceStatus};
+use ashlar_api::{FailureStatus, Reason, Workspace, WorkspaceStatus};
 use jiff::Timestamp;
 
 use crate::{model::time::status_time_after, workspace::schedule::MAX_BACKOFF};
@@ -33,4 +33,10 @@ pub(in crate::workspace) fn is_crd_outdated(status: &WorkspaceStatus) -> bool {
         .last_failure
         .as_ref()
         .is_some_and(|failure| failure.message == MESSAGE)
+}
+
+/// Whether the CRD has dropped holds, so that the gate would forget its decisions.
+pub(in crate::workspace) fn drops_holds(status: &WorkspaceStatus, workspace: &Workspace) -> bool {
+    let stored_version = workspace.status.as_ref().map_or(0, |stored| stored.holds_version);
+    is_crd_outdated(status) && status.holds_version > 0 && stored_version == 0
 }

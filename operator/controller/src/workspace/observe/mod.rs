@@ -1,24 +1,23 @@
 //! Interprets a snapshot. Pure: it reads no clock and changes nothing outside its result.
 
+mod stored;
+
 use std::{collections::BTreeMap, sync::Arc};
 
 use ashlar_api::{
     Approval, ApprovalPolicy, DeletionPolicy, DriftMode, Mode, Operation, OperationType, PlanKind,
-    PlanStatus, Reason, SETTLED, Standing, UPGRADE_PROVIDERS, Workspace, WorkspaceSpec, WorkspaceStatus,
+    PlanStatus, Reason, Standing, UPGRADE_PROVIDERS, Workspace, WorkspaceSpec, WorkspaceStatus,
 };
 use ashlar_policy::Rules;
 use ashlar_state::OutputState;
-use ashlar_store::{
-    Recovered,
-    kube::{Keyring, WorkspaceKeys},
-};
+use ashlar_store::kube::{Keyring, WorkspaceKeys};
 use jiff::Timestamp;
 use kube::ResourceExt;
 
+use self::stored::Stored;
 use super::{
     annotations::reconcile_request,
-    concerns, continuation, drift, freshness,
-    holds::{self, state_edits},
+    concerns, continuation, drift, freshness, holds,
     memo::Memo,
     observation::{Failure, Gate, Observation, ObservedOperation, ObservedPlan, ObservedState},
     operations::queue::{Queue, is_for},
@@ -27,7 +26,6 @@ use super::{
     status::{
         outdated_crd::{self, is_crd_outdated},
         run_result::{merge_cancellation, merge_result},
-        state::{merge_state, take_settled},
     },
 };
 use crate::{
@@ -36,11 +34,8 @@ use crate::{
         inputs::InputError,
         operation::operation_inputs,
         request::{HandledAnnotations, RunKind},
-        result::{Outcome, RunError, RunResult},
+        result::{RunError, RunResult},
         run_state::Run,
-        state::{api_int, entry_count, state_identity},
-        state_conflict,
-        state_record::StateRecord,
         workspace_ref::WorkspaceRef,
     },
     policy::{self, Subject, authorship},
@@ -122,10 +117,9 @@ pub(super) fn observe(snapshot: Snapshot<'_>) -> Observed {
     }
 
     let mut annotations = reconcile_request(&workspace, &status);
-    let (mut state, mut keyring, mut completed) = (ObservedState::default(), Keyring::default(), Vec::new());
-    let (mut inputs, mut resolution, mut unreadable, mut conflict) = (None, None, None, None);
-    let (mut policy_inputs, mut retainable, mut record) = (None, None, StateRecord::default());
-    let (mut others, mut outputs, mut is_state_edited) = (Neighbors::default(), None, false);
+    let (mut stored, mut others) = (Stored::default(), Neighbors::default());
+    let (mut inputs, mut resolution, mut unreadable) = (None, None, None);
+    let (mut policy_inputs, mut retainable) = (None, None);
     match contents {
         Contents::Skipped => {}
         Contents::InvalidStateName(message) => inputs = Some(Err(InputError::Invalid(message))),
@@ -137,51 +131,8 @@ pub(super) fn observe(snapshot: Snapshot<'_>) -> Observed {
             neighbors,
         } => {
             policy_inputs = Some((policies, reviews));
-            match read {
-                Err(message) => unreadable = Some(message),
-                Ok(read) => {
-                    state = observe_state(&read.stored, &workspace, &status);
-                    state.awaits_move = read.awaits_move;
-                    (unreadable, keyring) = (read.ownership_error, read.keyring);
-                    completed.clone_from(&read.stored.operations);
-                    if unreadable.is_none() {
-                        record = StateRecord::read(&read.stored);
-                        // After an interrupted first apply, the status also lacks a state, but it has not been lost.
-                        let is_own_apply = status
-                            .plan
-                            .as_ref()
-                            .is_some_and(|plan| Some(&plan.digest) == read.stored.begun.as_ref());
-                        if status.state.is_none()
-                            && status.spent_plans.is_empty()
-                            && read.stored.record.is_some()
-                            // A Secret that only stores holds has no history to restore.
-                            && (read.stored.begun.is_some() || !state.lineage.is_empty())
-                            && !is_own_apply
-                        {
-                            record.restore(&mut status);
-                        }
-                    }
-                    if unreadable.is_none() {
-                        conflict = state_conflict::conflict(
-                            &status,
-                            &state_identity(&read.stored),
-                            workspace.annotations(),
-                        );
-                    }
-                    // The status keeps describing the expected state until a conflict is resolved.
-                    if unreadable.is_none() && conflict.is_none() {
-                        continuation::merge_state(&mut status, &read.stored, &keys);
-                        merge_state(&mut status, spec, &read.slot, &read.stored, now);
-                        // In a read-only mode, another tool may be managing the state.
-                        is_state_edited = state_edits::track(&mut status, &read.stored, &keys)
-                            && !run.as_ref().is_some_and(may_have_changed_objects)
-                            && (spec.mode.changes_infrastructure() || !state.foreign);
-                    }
-                    outputs = Some(read.stored.state.outputs);
-                    annotations.settled =
-                        take_settled(&mut status, workspace.status.as_ref(), annotation(SETTLED));
-                }
-            }
+            stored = stored::merge(&mut status, &workspace, read, run.as_ref(), &keys, now);
+            (unreadable, annotations.settled) = (stored.error.take(), stored.settled.take());
             match neighbors {
                 Ok(neighbors) => others = neighbors,
                 Err(error) => unreadable = unreadable.or(Some(error)),
@@ -190,7 +141,7 @@ pub(super) fn observe(snapshot: Snapshot<'_>) -> Observed {
                 Ok((objects, configs)) => {
                     let history = History {
                         status: status.source.as_ref(),
-                        record: &record,
+                        record: &stored.record,
                     };
                     let resolved = resolve(&workspace, history, &objects, &configs, offers, &keys);
                     retainable = resolved
@@ -200,7 +151,9 @@ pub(super) fn observe(snapshot: Snapshot<'_>) -> Observed {
                     resolution = Some(resolved);
                 }
                 // The RoleBindings of a ServiceAccount are often deleted together with the Workspace.
-                Err(error) if error.is_forbidden() && is_deleted_without_destroy(&workspace, &state) => {
+                Err(error)
+                    if error.is_forbidden() && is_deleted_without_destroy(&workspace, &stored.state) =>
+                {
                     inputs = Some(Err(InputError::Missing(error.to_string())));
                 }
                 Err(error) => unreadable = unreadable.or(Some(error.to_string())),
@@ -219,6 +172,12 @@ pub(super) fn observe(snapshot: Snapshot<'_>) -> Observed {
         None => {}
     }
 
+    let Stored {
+        state,
+        conflict,
+        record,
+        ..
+    } = stored;
     let is_listed = operations.is_ok();
     let operations = operations.unwrap_or_else(|error| {
         unreadable.get_or_insert(error);
@@ -231,7 +190,7 @@ pub(super) fn observe(snapshot: Snapshot<'_>) -> Observed {
         .take_if(|_| result.is_some_and(|result| result.outcome.is_ok()));
     let mut operations = Queue::new(
         operations,
-        &completed,
+        &stored.completed,
         run.as_ref(),
         spec.mode,
         status.cancellation.is_some(),
@@ -247,55 +206,25 @@ pub(super) fn observe(snapshot: Snapshot<'_>) -> Observed {
             .as_ref()
             .and_then(|(_, reviews)| reviews.as_deref().ok())
             .unwrap_or_default(),
-        is_state_edited,
+        is_state_edited: stored.is_edited,
         now,
     };
     holds::update(&mut status, &facts);
     if is_listed && (run.is_none() || result.is_some()) {
         merge_operations(&mut status, &operations, run.as_ref(), now);
     }
-    // The gate would forget its decisions.
-    if is_crd_outdated(&status)
-        && status.holds_version > 0
-        && workspace
-            .status
-            .as_ref()
-            .is_some_and(|stored| stored.holds_version == 0)
-    {
+    if outdated_crd::drops_holds(&status, &workspace) {
         unreadable.get_or_insert_with(|| outdated_crd::MESSAGE.to_owned());
     }
-    let resolved_source = resolution
+
+    let source = resolution
         .as_ref()
         .and_then(|resolution| resolution.source.as_ref());
-    if let Some(Ok(source)) = resolved_source {
-        annotations.source_check = freshness::wanted_check(&workspace, source, operations.current(), &keys);
-        if let Some(wanted) = &annotations.source_check {
-            freshness::merge_check(&mut status, &workspace, source, wanted);
-        }
+    if let Some(Ok(source)) = source {
+        annotations.source_check =
+            freshness::merge_check(&mut status, &workspace, source, operations.current(), &keys);
     }
-    let is_requested = |handled: Option<&String>| {
-        annotations
-            .requested_at
-            .as_ref()
-            .is_some_and(|value| Some(value) != handled)
-    };
-    let source = resolved_source.map(|source| {
-        let requested = is_requested(
-            status
-                .source
-                .as_ref()
-                .and_then(|source| source.last_handled_reconcile_at.as_ref()),
-        );
-        freshness::observe(
-            source,
-            &status,
-            annotations.source_check.as_ref(),
-            requested,
-            &memo,
-            schedule,
-        )
-    });
-    let is_requested = is_requested(status.last_handled_reconcile_at.as_ref());
+    let source = source.map(|source| freshness::observe(source, &status, &annotations, &memo, schedule));
     let correction = drift::correction(spec, &mut status);
     let concerns = concerns::find(
         spec,
@@ -329,12 +258,7 @@ pub(super) fn observe(snapshot: Snapshot<'_>) -> Observed {
     annotations.provider_upgrade = annotation(UPGRADE_PROVIDERS).filter(|value| {
         Some(value) != status.last_handled_provider_upgrade.as_ref() && !is_crd_outdated(&status)
     });
-    let is_writable = outputs.is_some()
-        && unreadable.is_none()
-        && conflict.is_none()
-        && !state.foreign
-        && !state.awaits_move;
-    let stores_holds = record.holds != status.holds && is_writable && spec.mode != Mode::PlanOnly;
+    let has_unstored_holds = stored.is_writable && record.holds != status.holds;
     let mut observation = Observation {
         now,
         deleting: workspace.metadata.deletion_timestamp.is_some(),
@@ -359,7 +283,7 @@ pub(super) fn observe(snapshot: Snapshot<'_>) -> Observed {
         is_run_outdated: run
             .as_ref()
             .is_some_and(|run| Some(run.info.generation) != workspace.metadata.generation),
-        store_holds_at: stores_holds.then(|| memo.store_holds_at.unwrap_or(now)),
+        store_holds_at: has_unstored_holds.then(|| memo.store_holds_at.unwrap_or(now)),
         finalization: run.as_ref().and_then(|run| finalization(run, &workspace)),
         draining,
         operation: operations
@@ -376,7 +300,8 @@ pub(super) fn observe(snapshot: Snapshot<'_>) -> Observed {
         last_applied: status.last_applied_plan.clone(),
         failure: observe_failure(&status),
         due: status.next_run_at.as_ref().map(|time| time.0),
-        requested: is_requested || annotations.provider_upgrade.is_some(),
+        requested: annotations.is_new_request(status.last_handled_reconcile_at.as_ref())
+            || annotations.provider_upgrade.is_some(),
         lock: memo.lock.clone(),
         consumed_approvals: status.spent_plans.clone(),
         settled: annotations
@@ -388,7 +313,7 @@ pub(super) fn observe(snapshot: Snapshot<'_>) -> Observed {
     };
     observation.requested |= failed_before_restart(&observation, &memo);
     Observed {
-        outputs: outputs.filter(|_| publishes_outputs(&observation)),
+        outputs: stored.outputs.filter(|_| publishes_outputs(&observation)),
         observation,
         workspace,
         reference,
@@ -398,7 +323,7 @@ pub(super) fn observe(snapshot: Snapshot<'_>) -> Observed {
         rules,
         run,
         keys,
-        keyring,
+        keyring: stored.keyring,
         operations,
         annotations,
     }
@@ -464,38 +389,6 @@ fn failed_before_restart(observation: &Observation, memo: &Memo) -> bool {
             && matches!(failure.reason, Reason::PlanFailed | Reason::InvalidConfiguration)
             && failure.inputs.as_deref() == observation.inputs_digest()
     })
-}
-
-fn observe_state(stored: &Recovered, workspace: &Workspace, status: &WorkspaceStatus) -> ObservedState {
-    let foreign = match &stored.owner {
-        Some(owner) => Some(&owner.uid) != workspace.metadata.uid.as_ref(),
-        // A Secret that was restored with `state push` has no owner annotation.
-        None => status.last_applied_plan.is_none() && !stored.state.lineage.is_empty(),
-    };
-    ObservedState {
-        lineage: stored.state.lineage.clone(),
-        serial: api_int(stored.state.serial),
-        entry_count: entry_count(stored),
-        begun_plan: stored.begun.clone(),
-        uncertain: stored
-            .uncertain
-            .iter()
-            .map(|intent| intent.subject.to_string())
-            .collect(),
-        foreign,
-        awaits_move: false,
-        needs_reencryption: stored.needs_reencryption,
-    }
-}
-
-/// A refresh can change the ID of an object.
-fn may_have_changed_objects(run: &Run) -> bool {
-    match run.result().map(|result| &result.outcome) {
-        None | Some(Err(RunError::LockHeld(_) | RunError::Abandoned)) => false,
-        Some(outcome) => {
-            matches!(run.info.kind, RunKind::Apply(_)) || matches!(outcome, Ok(Outcome::Planned { .. }))
-        }
-    }
 }
 
 fn observe_plan(plan: &PlanStatus, spec: &WorkspaceSpec) -> ObservedPlan {

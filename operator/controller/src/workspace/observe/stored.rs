@@ -1,0 +1,145 @@
+//! Interprets the stored state, and merges it into the status.
+
+use std::{collections::BTreeMap, sync::Arc};
+
+use ashlar_api::{Mode, SETTLED, Workspace, WorkspaceStatus};
+use ashlar_state::OutputState;
+use ashlar_store::{
+    CompletedOperation, Recovered,
+    kube::{Keyring, WorkspaceKeys},
+};
+use jiff::Timestamp;
+use kube::ResourceExt;
+
+use crate::{
+    model::{
+        request::RunKind,
+        result::{Outcome, RunError},
+        run_state::Run,
+        state::{api_int, entry_count, state_identity},
+        state_conflict::{self, Conflict},
+        state_record::StateRecord,
+    },
+    workspace::{
+        continuation,
+        holds::state_edits,
+        observation::ObservedState,
+        read::StoredState,
+        status::state::{merge_state, take_settled},
+    },
+};
+
+/// The default value means that the state was not read.
+#[derive(Default)]
+pub(super) struct Stored {
+    pub(super) state: ObservedState,
+    pub(super) keyring: Keyring,
+    /// Empty if the state belongs to another Workspace.
+    pub(super) record: StateRecord,
+    pub(super) completed: Vec<CompletedOperation>,
+    pub(super) outputs: Option<BTreeMap<Arc<str>, OutputState>>,
+    /// Why the state cannot be used.
+    pub(super) error: Option<String>,
+    pub(super) conflict: Option<Conflict>,
+    /// The `ashlar.dev/settled` annotation, if a run must handle it.
+    pub(super) settled: Option<String>,
+    /// Whether another tool has changed its addresses or IDs.
+    pub(super) is_edited: bool,
+    /// Whether the Workspace may update its record.
+    pub(super) is_writable: bool,
+}
+
+pub(super) fn merge(
+    status: &mut WorkspaceStatus,
+    workspace: &Workspace,
+    read: Result<Box<StoredState>, String>,
+    run: Option<&Run>,
+    keys: &WorkspaceKeys,
+    now: Timestamp,
+) -> Stored {
+    let read = match read {
+        Ok(read) => *read,
+        Err(error) => {
+            return Stored {
+                error: Some(error),
+                ..Stored::default()
+            };
+        }
+    };
+    let (spec, stored) = (&workspace.spec, read.stored);
+    let mut found = Stored {
+        state: ObservedState {
+            awaits_move: read.awaits_move,
+            ..observe_state(&stored, workspace, status)
+        },
+        keyring: read.keyring,
+        error: read.ownership_error,
+        ..Stored::default()
+    };
+    if found.error.is_none() {
+        found.record = StateRecord::read(&stored);
+        if has_lost_history(status, &stored) {
+            found.record.restore(status);
+        }
+        found.conflict = state_conflict::conflict(status, &state_identity(&stored), workspace.annotations());
+    }
+    // The status keeps describing the expected state until a conflict is resolved.
+    if found.error.is_none() && found.conflict.is_none() {
+        continuation::merge_state(status, &stored, keys);
+        merge_state(status, spec, &read.slot, &stored, now);
+        // In a read-only mode, another tool may be managing the state.
+        found.is_edited = state_edits::track(status, &stored, keys)
+            && !run.is_some_and(may_have_changed_objects)
+            && (spec.mode.changes_infrastructure() || !found.state.foreign);
+        found.is_writable = spec.mode != Mode::PlanOnly && !found.state.foreign && !read.awaits_move;
+    }
+    let annotation = workspace.annotations().get(SETTLED).cloned();
+    Stored {
+        settled: take_settled(status, workspace.status.as_ref(), annotation),
+        completed: stored.operations,
+        outputs: Some(stored.state.outputs),
+        ..found
+    }
+}
+
+/// Whether the state records earlier runs of which the status knows nothing, as after a restore.
+fn has_lost_history(status: &WorkspaceStatus, stored: &Recovered) -> bool {
+    // After an interrupted first apply, the status also lacks a state, but it has not been lost.
+    let plan = status.plan.as_ref();
+    let is_own_apply = plan.is_some_and(|plan| Some(&plan.digest) == stored.begun.as_ref());
+    // Before the first apply, the Secret can only have holds.
+    let has_history = stored.record.is_some() && (stored.begun.is_some() || !stored.state.lineage.is_empty());
+    has_history && status.state.is_none() && status.spent_plans.is_empty() && !is_own_apply
+}
+
+fn observe_state(stored: &Recovered, workspace: &Workspace, status: &WorkspaceStatus) -> ObservedState {
+    let foreign = match &stored.owner {
+        Some(owner) => Some(&owner.uid) != workspace.metadata.uid.as_ref(),
+        // A Secret that was restored with `state push` has no owner annotation.
+        None => status.last_applied_plan.is_none() && !stored.state.lineage.is_empty(),
+    };
+    ObservedState {
+        lineage: stored.state.lineage.clone(),
+        serial: api_int(stored.state.serial),
+        entry_count: entry_count(stored),
+        begun_plan: stored.begun.clone(),
+        uncertain: stored
+            .uncertain
+            .iter()
+            .map(|intent| intent.subject.to_string())
+            .collect(),
+        foreign,
+        awaits_move: false,
+        needs_reencryption: stored.needs_reencryption,
+    }
+}
+
+/// A refresh can change the ID of an object.
+fn may_have_changed_objects(run: &Run) -> bool {
+    match run.result().map(|result| &result.outcome) {
+        None | Some(Err(RunError::LockHeld(_) | RunError::Abandoned)) => false,
+        Some(outcome) => {
+            matches!(run.info.kind, RunKind::Apply(_)) || matches!(outcome, Ok(Outcome::Planned { .. }))
+        }
+    }
+}
