@@ -18,9 +18,12 @@ fn reported_drift_stays_until_a_user_changes_something() -> Result<()> {
     let module = |size: u32| {
         let echo = "data \"kiln_pot\" \"outside\" { name = kiln_pot.b.name }\n";
         pots("a")
-            + &pot("b", &format!("size = {size}"))
+            + &pot(
+                "b",
+                &format!("size = {size}\n  lifecycle {{ ignore_changes = [glaze] }}"),
+            )
             + echo
-            + &pot("c", "glaze = data.kiln_pot.outside.color")
+            + &pot("c", "glaze = data.kiln_pot.outside.glaze")
     };
     let app = Unattended::start(
         "report",
@@ -39,7 +42,7 @@ fn reported_drift_stays_until_a_user_changes_something() -> Result<()> {
     assert_eq!(causes(&workspace), ["update kiln_pot.a Drift"]);
 
     // A data source is not a user.
-    app.drift("pot-b-1", "color", json!("grey"))?;
+    app.drift("pot-b-1", "glaze", json!("grey"))?;
     assert_eq!(ready(&app.rotate("")?), "AwaitingApproval");
     assert_eq!(app.attribute("pot-a-1", "glaze")?, "blue");
 

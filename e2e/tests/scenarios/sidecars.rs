@@ -212,6 +212,8 @@ fn a_workspace_takes_none_or_some_of_the_sidecars_that_are_offered() -> Result<(
 
     // Another choice is another plan, made by the sidecar: there is no such pot where it looks.
     namespace.apply(&choosing(own, json!([KILN]))?)?;
+    settled(&namespace, "AwaitingApproval")?;
+    namespace.approve("beside", &namespace.pending("beside", "")?)?;
     settled(&namespace, "Ready")?;
     assert_eq!(elsewhere.pots()?, ["pot-base-1"]);
     assert_eq!(own.count("start", "create", "base")?, 1);
