@@ -341,6 +341,15 @@ fn checkout_replaces_a_flux_source() {
         &project.plan("-f w.yaml --source-dir repo", 1),
         &["outside the Workspace's source"],
     );
+    std::os::unix::fs::symlink("../w.yaml", project.path("repo/outside")).unwrap();
+    project.write(
+        "repo/envs/prod/main.tofu",
+        "output o { value = can(file(\"../../outside\")) }",
+    );
+    assert_contains(
+        &project.plan("-f w.yaml --source-dir repo", 1),
+        &["File is not available to this run", "main.tofu"],
+    );
 }
 
 #[test]

@@ -7,7 +7,7 @@ use std::sync::{
 };
 
 use ashlar_eval::Constants;
-use ashlar_funcs::{Caps, CapsError, FileKind};
+use ashlar_funcs::{Caps, CapsError, FileAccess, FileKind};
 
 /// Reads the files of others, or refuses and remembers that one was asked for.
 #[derive(Default)]
@@ -72,6 +72,12 @@ impl Caps for EarlyFiles {
             Some(files) => files.list_dir(path),
             None => self.ask().list_dir(path),
         }
+    }
+
+    fn check_available(&self, access: FileAccess<'_>) -> Result<(), String> {
+        self.files
+            .as_ref()
+            .map_or(Ok(()), |files| files.check_available(access))
     }
 
     fn cwd(&self) -> Result<String, CapsError> {

@@ -189,6 +189,12 @@ impl Budget {
         Some(error.clone())
     }
 
+    /// Ends the run with an error that no expression may recover from.
+    pub(crate) fn fail(&self, error: Diag) {
+        self.usage().error.get_or_insert(error);
+        self.failed.store(true, Ordering::Relaxed);
+    }
+
     fn fits(&self, total: u64, limit: u64) -> bool {
         if (limit / 8 + 1..=limit).contains(&total)
             && !self.is_large.swap(true, Ordering::Relaxed)
@@ -202,8 +208,7 @@ impl Budget {
 
     fn require(&self, within_limit: bool, error: impl FnOnce() -> Diag) -> Result<(), Exhausted> {
         if !within_limit {
-            self.usage().error.get_or_insert_with(error);
-            self.failed.store(true, Ordering::Relaxed);
+            self.fail(error());
         }
         self.check()
     }

@@ -59,6 +59,18 @@ pub struct FileCall<'a> {
     pub span: Option<Span>,
 }
 
+/// What a filesystem function is about to do.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum FileAccess<'a> {
+    /// Reads the file at a path.
+    Read(&'a str),
+    /// Tests whether a path exists.
+    Exists(&'a str),
+    /// Finds the files that match a `fileset` pattern, which includes its directory.
+    Search(&'a str),
+}
+
 /// The outside as functions see it. Paths come cleaned and with `~` expanded; relative ones count from [`Caps::cwd`].
 pub trait Caps: Send + Sync {
     /// The whole content of a file.
@@ -69,6 +81,14 @@ pub trait Caps: Send + Sync {
 
     /// Names in a folder, in any order, with what stands there; a link that leads nowhere may be left out.
     fn list_dir(&self, path: &str) -> Result<Vec<(String, FileKind)>, CapsError>;
+
+    /// Fails if the result could differ from that on the complete source, because the run received only part of it.
+    ///
+    /// The error explains the cause and the remedy in whole sentences, without the path, which can be sensitive. It
+    /// ends the run, so `try` cannot catch it.
+    fn check_available(&self, _access: FileAccess<'_>) -> Result<(), String> {
+        Ok(())
+    }
 
     /// The working folder, absolute: where relative paths begin.
     fn cwd(&self) -> Result<String, CapsError>;

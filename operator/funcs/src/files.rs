@@ -9,8 +9,9 @@ mod wildcard;
 use ashlar_value::{Type, Value};
 
 use crate::{
-    Args, Builtin, CapsError, Code, FileKind, FuncError, Purity, Rule, Ty,
+    Args, Builtin, CapsError, Code, FileAccess, FileKind, FuncError, Purity, Rule, Ty,
     digest::{self, base64},
+    limits::unavailable_error,
     protocol::{PURE, Param, text},
 };
 
@@ -214,19 +215,37 @@ fn resolve(args: &Args<'_>, path: &str) -> Result<String, String> {
     Ok(path::clean(&expand(args, path)?))
 }
 
+/// Ends the run if it did not receive the files that an access needs. Any result would be a guess, including an error
+/// that `try` can catch.
+fn require_available(args: &Args<'_>, access: FileAccess<'_>) -> Result<(), String> {
+    let Err(reason) = args.caps().check_available(access) else {
+        return Ok(());
+    };
+    let (FileAccess::Read(path) | FileAccess::Exists(path) | FileAccess::Search(path)) = access;
+    let redact = |text: String| match access {
+        FileAccess::Search(_) => args.show(0, args.show(1, text)),
+        FileAccess::Read(_) | FileAccess::Exists(_) => args.show(0, text),
+    };
+    if let Some(budget) = args.caps().budget() {
+        let path = redact(format!("{path:?}"));
+        budget.fail(unavailable_error(format!("Cannot access {path}. {reason}")));
+    }
+    Err(reason)
+}
+
 fn read(args: &Args<'_>, path: &str) -> Result<Vec<u8>, String> {
-    args.caps()
-        .read_file(&resolve(args, path)?)
-        .map_err(|error| match error {
-            CapsError::Absent => format!(
-                "file {} does not exist; the file must be part of the configuration, not created by a \
+    let resolved = resolve(args, path)?;
+    require_available(args, FileAccess::Read(&resolved))?;
+    args.caps().read_file(&resolved).map_err(|error| match error {
+        CapsError::Absent => format!(
+            "file {} does not exist; the file must be part of the configuration, not created by a \
                  resource during apply",
-                args.quote(0, path)
-            ),
-            CapsError::Failed(why) | CapsError::Refused(why) => {
-                format!("cannot read file {}: {}", args.quote(0, path), args.show(0, why))
-            }
-        })
+            args.quote(0, path)
+        ),
+        CapsError::Failed(why) | CapsError::Refused(why) => {
+            format!("cannot read file {}: {}", args.quote(0, path), args.show(0, why))
+        }
+    })
 }
 
 fn hash(args: &Args<'_>, digest: fn(&[u8]) -> String) -> Result<Value, FuncError> {
@@ -237,6 +256,7 @@ fn hash(args: &Args<'_>, digest: fn(&[u8]) -> String) -> Result<Value, FuncError
 fn file_exists(args: &Args<'_>) -> Result<Value, FuncError> {
     with_path(args, Type::Bool, |path| {
         let resolved = resolve(args, path).map_err(FuncError::call)?;
+        require_available(args, FileAccess::Exists(&resolved)).map_err(FuncError::call)?;
         match args.caps().file_kind(&resolved) {
             Ok(FileKind::Regular) => Ok(Value::bool(true)),
             Ok(kind) => {
@@ -268,7 +288,9 @@ fn file_set(args: &Args<'_>) -> Result<Value, FuncError> {
         return Ok(Value::unknown(Type::set(Type::String)).with_marks(marks));
     };
     let folder = path::clean(folder);
-    let matches = glob::matches(args.caps(), &path::join(&folder, pattern)).map_err(|fault| match fault {
+    let full_pattern = path::join(&folder, pattern);
+    require_available(args, FileAccess::Search(&full_pattern)).map_err(FuncError::call)?;
+    let matches = glob::matches(args.caps(), &full_pattern).map_err(|fault| match fault {
         glob::Fault::BadPattern => FuncError::call(format!(
             "the pattern {} is malformed or too complex; check its brackets, braces and backslashes",
             args.quote(1, pattern)

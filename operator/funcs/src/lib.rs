@@ -44,7 +44,7 @@ use std::{collections::HashMap, sync::LazyLock};
 use ashlar_value::Dialect;
 
 pub use budget::{Budget, Exhausted, RunMonitor, Timer};
-pub use caps::{Caps, CapsError, FileCall, FileKind, NoCaps};
+pub use caps::{Caps, CapsError, FileAccess, FileCall, FileKind, NoCaps};
 pub use error::{Fault, FuncError};
 pub use files::path::clean as clean_path;
 pub use limits::{EvaluationLimits, is_cancellation, is_limit_error, is_memory_shortage};

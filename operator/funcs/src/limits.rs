@@ -11,6 +11,7 @@ const INSTANCES: &str = "Too many instances";
 const PLANNED: &str = "Planned values are too large";
 const DEPTH: &str = "Value nested too deeply";
 const TIME: &str = "Evaluation takes too long";
+const UNAVAILABLE: &str = "File is not available to this run";
 const SHORTAGE: &str = "Insufficient memory";
 const CANCELLED: &str = "Evaluation cancelled";
 
@@ -129,6 +130,10 @@ pub(crate) fn cancellation_error() -> Diag {
     )
 }
 
+pub(crate) fn unavailable_error(detail: String) -> Diag {
+    Diag::error(UNAVAILABLE, detail)
+}
+
 pub(crate) fn shortage_error() -> Diag {
     let detail = "This plan is large, and other large plans are using the operator's memory. It will be retried. If this \
                   recurs, raise resources.limits.memory in the chart, or execute large Workspaces as Jobs.";
@@ -140,9 +145,9 @@ pub fn is_memory_shortage(diag: &Diag) -> bool {
     diag.summary == SHORTAGE
 }
 
-/// Whether a diagnostic reports an exceeded evaluation limit.
+/// Whether a diagnostic reports an exceeded evaluation limit, or an access beyond the files that the run received.
 pub fn is_limit_error(diag: &Diag) -> bool {
-    [MEMORY, INSTANCES, PLANNED, DEPTH, TIME].contains(&&*diag.summary)
+    [MEMORY, INSTANCES, PLANNED, DEPTH, TIME, UNAVAILABLE].contains(&&*diag.summary)
 }
 
 /// Whether a diagnostic reports an evaluation that stopped because the run was cancelled.

@@ -14,7 +14,7 @@ use std::{
 };
 
 use ashlar_addr::Provider;
-use ashlar_funcs::{Budget, Caps, CapsError, FileCall, FileKind, FuncError, NoCaps};
+use ashlar_funcs::{Budget, Caps, CapsError, FileAccess, FileCall, FileKind, FuncError, NoCaps, clean_path};
 use ashlar_value::Value;
 
 use crate::{
@@ -22,6 +22,7 @@ use crate::{
     file_results::FileResults,
     functions::ProviderFunctions,
     paths,
+    source_view::SourceView,
 };
 
 /// Largest file a function reads in a confined run, in bytes.
@@ -34,8 +35,8 @@ pub struct Files {
     pub folder: PathBuf,
     /// The folder outside of which nothing may be read, if there is one; `folder` lies in it.
     pub confines: Option<PathBuf>,
-    /// The folders in `confines` whose files are all there, if what was left out of it is told apart from what never was: elsewhere
-    /// nothing may be read. Empty: nothing was left out.
+    /// The parts of the source that `confines` contains: an encoded [`SourceView`](crate::SourceView), or a list of
+    /// directories outside which access fails with an ordinary error. Empty for the whole source.
     pub held: Vec<PathBuf>,
     /// What `~` stands for.
     pub home: Option<PathBuf>,
@@ -54,13 +55,22 @@ pub struct Files {
 }
 
 impl Files {
-    /// Is all there that the source has at a path? What is missing elsewhere may just have been left out.
-    fn is_held(&self, confines: &Path, path: &Path) -> bool {
-        let Ok(inner) = path.strip_prefix(confines) else {
-            return false;
+    /// The normalized form of `path` relative to the source, if the run is confined and the path stays inside.
+    fn source_path(&self, path: &str) -> Option<String> {
+        let (confines, full) = (self.confines.as_ref()?, self.folder.join(path));
+        let inner = full.strip_prefix(confines).ok()?.to_str()?;
+        stays_in(confines, &full).then(|| clean_path(inner))
+    }
+
+    /// Whether `held` is a list of directories, none of which contains `path`.
+    fn is_outside_directories(&self, path: &str) -> bool {
+        let is_listed = |inner: String| {
+            let contains = |directory: &PathBuf| Path::new(&inner).starts_with(directory);
+            self.held.iter().any(contains)
         };
-        let inner = plain(inner);
-        self.held.is_empty() || self.held.iter().any(|folder| inner.starts_with(folder))
+        !self.held.is_empty()
+            && !SourceView::is_encoded(&self.held)
+            && !self.source_path(path).is_some_and(is_listed)
     }
 
     /// Opens a file or directory. In a confined run, a link that appears after `resolve` has checked the path is an error.
@@ -91,11 +101,9 @@ impl Files {
         if !stays_in(confines, &full) {
             return Err(outside());
         }
-        if !self.is_held(confines, &full) {
+        if self.is_outside_directories(path) {
             return Err(CapsError::Refused(format!(
-                "{path:?} is outside the module directories, and this run loaded only those directories. \
-                 The whole source is loaded when a .tf file contains a path with \"..\". Write such a path \
-                 literally, for example \"${{path.module}}/../files\", in an expression or a comment"
+                "{path:?} is outside the directories that this run received"
             )));
         }
         let root = confines.canonicalize().map_err(failed)?;
@@ -118,21 +126,6 @@ impl Files {
             Err(error) => Err(failed(error)),
         }
     }
-}
-
-/// A path without `.` and `..`, by its text alone.
-fn plain(path: &Path) -> PathBuf {
-    let mut plain = PathBuf::new();
-    for part in path.components() {
-        match part {
-            Component::ParentDir => {
-                plain.pop();
-            }
-            Component::Normal(name) => plain.push(name),
-            Component::CurDir | Component::RootDir | Component::Prefix(_) => {}
-        }
-    }
-    plain
 }
 
 /// Is a path inside of a folder, all the way as it is written? Of what lies outside not even a name can be tried then.
@@ -206,6 +199,11 @@ impl Caps for Files {
     }
 
     fn read_file(&self, path: &str) -> Result<Vec<u8>, CapsError> {
+        // Remote state and provisioners read without the check that functions make.
+        self.check_available(FileAccess::Exists(path)).map_err(|reason| {
+            let reason = reason.trim_end_matches('.');
+            CapsError::Refused(format!("{path:?} is not available to this run. {reason}"))
+        })?;
         let file = self.open(path)?;
         if self.confines.is_some() && !file.metadata().map_err(failed)?.is_file() {
             return Err(CapsError::Failed("not a regular file".to_owned()));
@@ -248,6 +246,30 @@ impl Caps for Files {
             }
         }
         Ok(found)
+    }
+
+    fn check_available(&self, access: FileAccess<'_>) -> Result<(), String> {
+        let (FileAccess::Read(path) | FileAccess::Exists(path) | FileAccess::Search(path)) = access else {
+            return Ok(());
+        };
+        // A path outside the source is an ordinary error.
+        let Some(inner) = self.source_path(path) else {
+            return Ok(());
+        };
+        let view = || SourceView::decode(&self.held);
+        let found = self.resolve(path).ok().and_then(|path| path.metadata().ok());
+        let result = match (access, found) {
+            (FileAccess::Search(_), _) => view().map_or(Ok(()), |view| view.check_search(&inner)),
+            (FileAccess::Read(_), Some(found)) if found.len() > LARGEST => {
+                return Err(format!(
+                    "Functions cannot read files larger than {} MiB. Pass the path to a provider instead.",
+                    LARGEST >> 20
+                ));
+            }
+            (_, Some(_)) => Ok(()),
+            (_, None) => view().map_or(Ok(()), |view| view.check_absent(&inner)),
+        };
+        result.map_err(str::to_owned)
     }
 
     fn cwd(&self) -> Result<String, CapsError> {

@@ -11,6 +11,7 @@
 //! - The caller is responsible for approval, locking, storage and display.
 //! - An apply uses exactly the provider executables that its plan pinned.
 //! - In a confined run, functions cannot read outside the source, even through symbolic links ([`Files`]).
+//! - A function that needs a part of the source that the run did not receive ends the run ([`SourceView`]).
 //! - A confined run honors `.terraform.lock.hcl` but never writes it.
 //! - Providers can quote secrets, so callers must pass diagnostics through the outcome's redactor.
 
@@ -38,6 +39,7 @@ mod provisioners;
 mod query;
 mod redact;
 mod settings;
+mod source_view;
 mod states;
 mod stop;
 mod validate;
@@ -67,6 +69,7 @@ pub use plan::{
 };
 pub use query::{QueryOutcome, QueryRequest, query, read_queries};
 pub use settings::{CredentialFiles, Settings, Warm};
+pub use source_view::{Omission, SourceView};
 pub use stop::until_stopped;
 pub use validate::{Validated, validate};
 

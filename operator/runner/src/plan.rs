@@ -56,8 +56,8 @@ pub struct PlanRequest {
     pub folder: PathBuf,
     /// The folder that holds all that functions and plugins may read, if there are bounds; the module's lies in it.
     pub confines: Option<PathBuf>,
-    /// The folders in it whose files are all there, if what was left out of it is told apart from what never was: elsewhere
-    /// nothing may be read. Empty: nothing was left out.
+    /// The parts of the source that `confines` contains: an encoded [`SourceView`](crate::SourceView), or a list of
+    /// directories outside which access fails with an ordinary error. Empty for the whole source.
     pub held: Vec<PathBuf>,
     /// Are versions of providers that were settled before to be forgotten?
     pub upgrade: bool,

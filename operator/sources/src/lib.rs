@@ -62,7 +62,7 @@ pub use http::kubernetes_proxy;
 pub use limits::Limits;
 pub use module::{ModuleFault, Notice, Summary, package_name};
 pub use oci::{OciPlace, OciReference};
-pub use omitted::check_unpacked;
+pub use omitted::{check_unpacked, missing_submodules, omitted_entries};
 pub use pin::Pin;
 pub use public_registry::PublicRegistry;
 pub use reach::Reach;

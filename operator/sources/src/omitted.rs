@@ -9,11 +9,15 @@ use std::{
     path::Path,
 };
 
-use crate::fault::Fault;
+use crate::{fault::Fault, git::checkout::submodule_urls};
 
 /// The name of the marker file.
 pub(crate) const MARKER: &str = ".ashlar-omitted";
+/// The directory next to the marker that has an empty directory for each omitted name. Digests cover only files, so it
+/// changes no pin.
+pub(crate) const NAMES: &str = ".ashlar-omitted-names";
 const MAX_MESSAGE_BYTES: u64 = 4096;
+const MAX_GITMODULES_BYTES: u64 = 1 << 20;
 
 /// Fails if an entry in or below `directory` could not be unpacked. Call this for each module directory of a download.
 pub fn check_unpacked(directory: &Path) -> Result<(), Fault> {
@@ -25,6 +29,52 @@ pub fn check_unpacked(directory: &Path) -> Result<(), Fault> {
         Ok(Some(message)) => Err(Fault::refused(message)),
         Err(error) => Err(Fault::local("Failed to read the unpacked package", &error)),
     }
+}
+
+/// The relative paths of the entries that could not be unpacked. If their names are unknown, their directory is listed.
+pub fn omitted_entries(package: &Path) -> io::Result<Vec<String>> {
+    let mut omitted = Vec::new();
+    let mut prefixes = vec![String::new()];
+    while let Some(prefix) = prefixes.pop() {
+        let directory = package.join(&prefix);
+        for entry in fs::read_dir(&directory)? {
+            let entry = entry?;
+            let name = entry.file_name();
+            if entry.file_type()?.is_dir() {
+                prefixes.extend(name.to_str().map(|name| format!("{prefix}{name}/")));
+            } else if name == MARKER {
+                let names = fs::read_dir(directory.join(NAMES)).into_iter().flatten();
+                let mut paths = names
+                    .map(|entry| Ok(format!("{prefix}{}", entry?.file_name().to_string_lossy())))
+                    .collect::<io::Result<Vec<_>>>()?;
+                if paths.is_empty() {
+                    paths.push(prefix.strip_suffix('/').unwrap_or(".").to_owned());
+                }
+                omitted.extend(paths);
+            }
+        }
+    }
+    omitted.sort();
+    Ok(omitted)
+}
+
+/// The relative paths of the Git submodules that a package declares but does not contain.
+pub fn missing_submodules(package: &Path) -> io::Result<Vec<String>> {
+    let path = package.join(".gitmodules");
+    if !path.is_file() {
+        return Ok(Vec::new());
+    }
+    let mut text = Vec::new();
+    File::open(path)?
+        .take(MAX_GITMODULES_BYTES)
+        .read_to_end(&mut text)?;
+    let is_inside = |path: &String| path.split('/').all(|name| !matches!(name, "" | "." | ".."));
+    let has_files =
+        |path: &String| fs::read_dir(package.join(path)).is_ok_and(|mut all| all.next().is_some());
+    let declared = submodule_urls(&String::from_utf8_lossy(&text)).into_keys();
+    Ok(declared
+        .filter(|path| is_inside(path) && !has_files(path))
+        .collect())
 }
 
 fn first_error(directory: &Path) -> io::Result<Option<String>> {

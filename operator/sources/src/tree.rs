@@ -15,7 +15,7 @@ use sha2::{Digest, Sha256};
 use crate::{
     fault::Fault,
     limits::{Limits, bytes},
-    omitted::MARKER,
+    omitted::{MARKER, NAMES},
 };
 
 /// Longest name of a file in bytes, as file systems have it, and longest path.
@@ -173,9 +173,15 @@ impl Tree {
         Ok(())
     }
 
-    /// Records that an entry of `folder` is left out. The first message for a directory is retained.
-    pub(crate) fn omit(&mut self, folder: &str, message: &str) -> Result<(), Fault> {
+    /// Records that the entry `name` of `folder` is left out. The first message for a directory is retained.
+    pub(crate) fn omit(&mut self, folder: &str, name: &str, message: &str) -> Result<(), Fault> {
         let marker = self.check(&format!("./{folder}/{MARKER}"))?;
+        // A name that a file system cannot store is not recorded.
+        if !name.contains(['\0', '/'])
+            && let Ok(record) = self.check(&format!("./{folder}/{NAMES}/{name}"))
+        {
+            self.make_folders(&record)?;
+        }
         if self.files.contains_key(&marker) {
             return self.count();
         }
@@ -191,7 +197,9 @@ impl Tree {
             "The package contains a path that includes a control character: {}. Rename it.",
             shown(path)
         );
-        self.omit(before.rsplit_once('/').map_or("", |(folder, _)| folder), &message)?;
+        let folder = before.rsplit_once('/').map_or("", |(folder, _)| folder);
+        let name = path.split('/').find(|name| name.contains(char::is_control));
+        self.omit(folder, name.unwrap_or_default(), &message)?;
         Ok(true)
     }
 
@@ -213,7 +221,8 @@ impl Tree {
             "The symbolic link {} {problem}. Remove the link, or replace it with a copy of its target.",
             shown(path)
         );
-        self.omit(path.rsplit_once('/').map_or("", |(folder, _)| folder), &message)
+        let (folder, name) = path.rsplit_once('/').unwrap_or(("", path));
+        self.omit(folder, name, &message)
     }
 
     /// Takes in what lies in a folder of this machine, but entries with the names that are left out.

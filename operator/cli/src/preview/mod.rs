@@ -59,14 +59,14 @@ pub(crate) async fn run(args: &PlanArgs, printer: &Printer) -> anyhow::Result<Ex
     let workdir = temporary.path().canonicalize()?;
     let downloader = Downloader::new(&manifests, scratch.path(), printer)?;
     let modules = Modules::Fetched(downloader.modules()?);
-    match (preview.files(), &args.preview.source_dir) {
-        (Some(files), _) => workdir::write(files, &workdir)?,
+    let held = match (preview.files(), &args.preview.source_dir) {
+        (Some(files), _) => workdir::write(files, &workdir).map(|()| Default::default())?,
         (None, Some(checkout)) => {
             printer.note(&format!("Source: local directory {}", checkout.display()));
-            workdir::copy(checkout, &workdir, printer)?;
+            workdir::copy(checkout, &workdir, printer)?.encode()
         }
-        (None, None) => workdir::copy(&downloader.source().await?.folder, &workdir, printer)?,
-    }
+        (None, None) => workdir::copy(&downloader.source().await?.folder, &workdir, printer)?.encode(),
+    };
     let root = workdir::root_module(&workdir, spec.source.path.as_deref())?;
     ashlar_sources::check_unpacked(&root)?;
     let files = inputs::files_in(&root, preview.options().dialect)?;
@@ -86,7 +86,7 @@ pub(crate) async fn run(args: &PlanArgs, printer: &Printer) -> anyhow::Result<Ex
         state,
         folder: root.clone(),
         confines: Some(workdir),
-        held: Vec::new(),
+        held: held.into_iter().map(Into::into).collect(),
         upgrade: args.basics.fetching.upgrade,
         generate: None,
     };

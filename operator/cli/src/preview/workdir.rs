@@ -8,6 +8,7 @@ use std::{
 };
 
 use anyhow::{Context, ensure};
+use ashlar_runner::{Omission, SourceView};
 
 use crate::printer::Printer;
 
@@ -26,7 +27,11 @@ pub(super) fn write(files: &BTreeMap<String, Arc<[u8]>>, workdir: &Path) -> anyh
 }
 
 /// Copies a directory tree into `workdir`, which must be canonical. Symbolic links are redirected into the copy.
-pub(super) fn copy(source: &Path, workdir: &Path, printer: &Printer) -> anyhow::Result<()> {
+///
+/// The result lists the entries that the copy lacks.
+pub(super) fn copy(source: &Path, workdir: &Path, printer: &Printer) -> anyhow::Result<SourceView> {
+    let mut view = SourceView::default();
+    view.add_path(".");
     let context = |path: &Path| format!("Failed to copy the source from {}", path.display());
     let source = source.canonicalize().with_context(|| context(source))?;
     let mut pending = vec![source.clone()];
@@ -55,10 +60,19 @@ pub(super) fn copy(source: &Path, workdir: &Path, printer: &Printer) -> anyhow::
                     "Warning: skipped {path:?}, which does not resolve to a file or directory inside the \
                      source."
                 ));
+                if path.exists() {
+                    view.omit(&path.strip_prefix(&source)?.to_string_lossy(), Omission::Entry);
+                }
             }
         }
     }
-    Ok(())
+    for path in ashlar_sources::omitted_entries(workdir).with_context(|| context(&source))? {
+        view.omit(&path, Omission::Entry);
+    }
+    for path in ashlar_sources::missing_submodules(workdir).with_context(|| context(&source))? {
+        view.omit(&path, Omission::Submodule);
+    }
+    Ok(view)
 }
 
 /// Resolves `spec.source.path` to the root module's directory.

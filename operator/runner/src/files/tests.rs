@@ -212,10 +212,12 @@ fn a_large_file_is_refused_in_a_confined_run_alone() {
     file.set_len(LARGEST + 1).unwrap();
     let mut files = confined(bundle.path());
     for function in READERS.into_iter().filter(|function| *function != "fileexists") {
+        files.budget.resume();
         let (_, diags) = run(&call(function, "large"), &files, Dialect::Terraform);
         assert!(diags.to_string().contains("larger than"), "{function}: {diags}");
     }
     files.confines = None;
+    files.budget.resume();
     let (_, diags) = run(&call("filemd5", "large"), &files, Dialect::Terraform);
     assert!(!diags.has_errors(), "{diags}");
 }
@@ -283,7 +285,10 @@ fn what_was_left_out_of_a_bundle_is_refused_and_never_taken_for_nothing() {
     let refused = |text: &str| {
         let (value, diags) = run(text, &files, Dialect::Terraform);
         assert!(diags.has_errors(), "{text} gives {value:?}");
-        assert!(diags.to_string().contains("The whole source"), "{text}: {diags}");
+        assert!(
+            diags.to_string().contains("outside the directories"),
+            "{text}: {diags}"
+        );
     };
     let absolute = bundle.path().join("ok").display().to_string();
     for function in READERS {
@@ -316,5 +321,66 @@ fn what_was_left_out_of_a_bundle_is_refused_and_never_taken_for_nothing() {
     ] {
         let (value, diags) = run(text, &files, Dialect::Terraform);
         assert!(!diags.has_errors() && value.is_known(), "{text}: {diags}");
+    }
+}
+
+#[test]
+fn a_file_that_the_run_did_not_receive_ends_the_run() {
+    let (bundle, _outside) = bundle();
+    std::fs::create_dir_all(bundle.path().join("x")).unwrap();
+    let large = File::create(bundle.path().join("x/large")).unwrap();
+    large.set_len(LARGEST + 1).unwrap();
+    let mut view = SourceView::default();
+    view.add_path("x");
+    view.add_path("optional");
+    view.add_search("o*");
+    view.omit("x/module", crate::Omission::Submodule);
+    let check = |text: &str| {
+        let files = Files {
+            folder: bundle.path().join("x"),
+            held: view.encode().into_iter().map(PathBuf::from).collect(),
+            ..confined(bundle.path())
+        };
+        let (value, diags) = run(text, &files, Dialect::Terraform);
+        assert_eq!(
+            diags.has_errors(),
+            files.budget.check().is_err(),
+            "{text}: {diags}"
+        );
+        if diags.has_errors() {
+            Err(diags.to_string())
+        } else {
+            Ok(value)
+        }
+    };
+    for (path, remedy) in [("../other", "local value"), ("module/a", "recurseSubmodules")] {
+        let calls = READERS.iter().map(|function| call(function, path));
+        for call in calls.chain([format!("fileset({path:?}, \"*\")")]) {
+            for text in [
+                format!("try({call}, 1)"),
+                format!("can({call})"),
+                format!("true ? null : {call}"),
+            ] {
+                let error = check(&text).unwrap_err();
+                assert!(error.contains(path) && error.contains(remedy), "{text}: {error}");
+            }
+        }
+    }
+    assert!(check("can(filemd5(\"large\"))").unwrap_err().contains("64 MiB"));
+    for text in [
+        "file(sensitive(\"../secret\"))",
+        "fileset(\"..\", sensitive(\"secret*\"))",
+    ] {
+        assert!(!check(text).unwrap_err().contains("secret"), "{text}");
+    }
+    for text in [
+        "can(file(\"../ok\"))",
+        "fileexists(\"large\")",
+        "!can(file(\"../optional\"))",
+        "!fileexists(\"lost\")",
+        "!can(file(\"/etc/passwd\"))",
+        "contains(fileset(\"..\", \"o*\"), \"ok\")",
+    ] {
+        assert_eq!(check(text), Ok(Value::bool(true)), "{text}");
     }
 }

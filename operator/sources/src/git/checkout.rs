@@ -143,10 +143,12 @@ impl Objects {
             for entry in TreeRefIter::from_bytes(&data, gix_hash::Kind::Sha1) {
                 let entry = entry.map_err(|_| damaged())?;
                 let Ok(name) = std::str::from_utf8(entry.filename) else {
-                    let name = shown(&String::from_utf8_lossy(entry.filename));
-                    let message =
-                        format!("The repository contains a file name that is not UTF-8: {name}. Rename it.");
-                    tree.omit(&folder, &message)?;
+                    let name = String::from_utf8_lossy(entry.filename);
+                    let message = format!(
+                        "The repository contains a file name that is not UTF-8: {}. Rename it.",
+                        shown(&name)
+                    );
+                    tree.omit(&folder, &name, &message)?;
                     continue;
                 };
                 // As git: nothing of its own can come out of a repository.
@@ -198,7 +200,7 @@ impl Objects {
 }
 
 /// Paths and addresses in a `.gitmodules` file.
-fn submodule_urls(text: &str) -> BTreeMap<String, String> {
+pub(crate) fn submodule_urls(text: &str) -> BTreeMap<String, String> {
     let mut found = BTreeMap::new();
     let (mut path, mut url) = (None, None);
     for line in text.lines().map(str::trim).chain(["["]) {

@@ -3,7 +3,7 @@
 //! In this process: a cluster's image has neither `git` nor `ssh`. A person's own commands use their `git`, and with it their
 //! agent, SSH configuration and credential helpers (`program`).
 
-mod checkout;
+pub(crate) mod checkout;
 mod github_app;
 mod http;
 mod known_hosts;

@@ -261,4 +261,14 @@ fn an_omitted_entry_fails_only_the_directories_that_contain_it() {
         let error = check(directory).unwrap_err();
         assert!(error.text.contains(part), "{directory}: {error}");
     }
+    assert_eq!(
+        crate::omitted_entries(&made._place.path().join("tree")).unwrap(),
+        [
+            "chained/main.tf",
+            "copied",
+            "icons/Icon\r",
+            "loop/up",
+            "shared/main.tf"
+        ]
+    );
 }
