@@ -1259,8 +1259,8 @@ spec:
                     description: >-
                       Directory of the root module, relative to the root of a `git`, `oci` or
                       `sourceRef` source. Defaults to that root. A new revision triggers a plan only if it
-                      changes this directory or a module that it calls. If the configuration reads a file
-                      through a path that contains `..`, a change to any file triggers a plan.
+                      changes this directory, a module that it calls, or another path that the
+                      configuration names.
                     maxLength: 1024
                     minLength: 1
                     type: string
@@ -2497,7 +2497,7 @@ spec:
                     description: "Hash of the spec generation, variables and Operation for which the branch or tag was last checked. For internal use: if it does not match, the operator checks again before it plans."
                     type: string
                   configDigest:
-                    description: "Keyed hash of the files that a plan can read: the root module, local modules and downloaded modules. A new revision triggers a plan only if this hash changes."
+                    description: "Keyed hash of the files that a plan can read: the modules, and other paths that they name. A new revision triggers a plan only if this hash changes."
                     type: string
                   digest:
                     description: Digest of the fetched content.

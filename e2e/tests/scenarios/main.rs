@@ -45,6 +45,7 @@ mod reviews;
 mod rights;
 mod runs;
 mod sidecars;
+mod source_files;
 mod sources;
 mod state_guard;
 mod states;

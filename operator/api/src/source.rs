@@ -30,9 +30,9 @@ pub struct Source {
     /// `oras push`. The operator fetches it without Flux.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub oci: Option<OciSource>,
-    /// Directory of the root module, relative to the root of a `git`, `oci` or `sourceRef` source. Defaults to that
-    /// root. A new revision triggers a plan only if it changes this directory or a module that it calls. If the
-    /// configuration reads a file through a path that contains `..`, a change to any file triggers a plan.
+    /// Directory of the root module, relative to the root of a `git`, `oci` or `sourceRef` source. Defaults to that root.
+    /// A new revision triggers a plan only if it changes this directory, a module that it calls, or another path that the
+    /// configuration names.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schemars(length(min = 1, max = 1024))]
     #[x_kube(validation = rules::relative_path())]

@@ -196,7 +196,7 @@ pub struct SourceStatus {
     /// Digest of the fetched content.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub digest: Option<String>,
-    /// Keyed hash of the files that a plan can read: the root module, local modules and downloaded modules. A new
+    /// Keyed hash of the files that a plan can read: the modules, and other paths that they name. A new
     /// revision triggers a plan only if this hash changes.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub config_digest: Option<String>,

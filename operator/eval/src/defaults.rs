@@ -56,6 +56,24 @@ impl Defaults {
             .with_marks(value.marks())
     }
 
+    /// Every default with its location, innermost step first. A step is an attribute name, or `None` for an element.
+    pub fn values(&self) -> Vec<(Vec<Option<&str>>, &Value)> {
+        fn below<'a>(nested: &'a Defaults, step: Option<&'a str>) -> Vec<(Vec<Option<&'a str>>, &'a Value)> {
+            let mut values = nested.values();
+            values.iter_mut().for_each(|(steps, _)| steps.push(step));
+            values
+        }
+        match &*self.0 {
+            Kind::Elements(nested) => below(nested, None),
+            Kind::Tuple(nested) => nested.values().flat_map(|nested| below(nested, None)).collect(),
+            Kind::Object(defaults, nested) => {
+                let own = defaults.iter().map(|(name, value)| (vec![Some(&**name)], value));
+                let inner = nested.iter().flat_map(|(name, nested)| below(nested, Some(name)));
+                own.chain(inner).collect()
+            }
+        }
+    }
+
     fn update<'v>(&self, slots: impl IntoIterator<Item = &'v mut Value>) {
         for slot in slots {
             *slot = self.apply(slot);

@@ -24,7 +24,9 @@ pub(crate) struct Bundle {
     pub(crate) files: BTreeMap<String, Arc<[u8]>>,
     /// The paths of the executable files.
     pub(crate) executables: BTreeSet<String>,
-    /// The source directories that are included. Empty if the whole source is.
+    /// The included parts of the source, as an encoded [`ashlar_runner::SourceView`]. Empty if nothing is left out.
+    ///
+    /// Plans of earlier releases have a list of directories instead.
     pub(crate) directories: BTreeSet<String>,
     /// The directory of each child module, relative to the root module. Only a run sets it, when it loads the modules.
     #[serde(skip)]
@@ -49,6 +51,14 @@ impl Bundle {
                 .map(|(name, text)| (name, text.into_bytes().into()))
                 .collect(),
         )
+    }
+
+    /// A bundle with only some of the files.
+    pub(crate) fn filter(&self, is_wanted: impl Fn(&str) -> bool) -> Self {
+        let mut bundle = self.clone();
+        bundle.files.retain(|path, _| is_wanted(path));
+        bundle.executables.retain(|path| is_wanted(path));
+        bundle
     }
 
     pub(crate) fn directory_paths(&self) -> Vec<PathBuf> {

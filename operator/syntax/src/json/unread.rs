@@ -88,6 +88,11 @@ impl Unread {
         self.properties.iter().filter(|property| !is_comment(property))
     }
 
+    /// The bodies that override each other, in increasing precedence. A body that has them has no properties.
+    pub fn layers(&self) -> &[Body] {
+        &self.layers
+    }
+
     /// Reads the body; `wanted` says what each name is.
     pub fn read<'s>(self, wanted: impl Fn(&str) -> Option<Wanted<'s>>) -> Reading {
         let mut reading = Reading {

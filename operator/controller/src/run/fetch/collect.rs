@@ -1,20 +1,21 @@
 //! Collects the files of a bundle from the source cache.
 //!
-//! A bundle holds everything below the root module and each child module, because functions and providers read there. It
-//! holds the whole source if one of the source's own files has a path with `..` outside a module's `source`.
-//!
 //! Downloaded packages are mounted below the root module, so a bundle always holds them completely.
 
 use std::{
     collections::{BTreeSet, HashSet},
-    fs, io,
+    fs,
+    io::{
+        self,
+        ErrorKind::{InvalidFilename, InvalidInput, NotADirectory, NotFound},
+    },
     os::unix::fs::PermissionsExt,
     path::{Path, PathBuf},
     sync::Arc,
 };
 
 use ashlar_config::{Files, Tree, source::clean};
-use ashlar_diag::{Sources, Span};
+use ashlar_runner::SourceView;
 
 use super::error::{FetchError, MAX_BUNDLE_BYTES, MAX_EXPANDED_BYTES};
 use crate::model::{
@@ -64,42 +65,6 @@ pub(crate) fn read_auto_tfvars(directory: &Path) -> io::Result<Files> {
     Ok(files.into_iter().map(|(_, file)| file).collect())
 }
 
-/// The directories that a plan of `tree` can read. If the tree did not load completely, that is the whole source.
-pub(super) fn readable_directories(
-    tree: &Tree,
-    root: &str,
-    sources: &Sources,
-    complete: bool,
-) -> BTreeSet<String> {
-    let calls = tree
-        .members
-        .values()
-        .flat_map(|member| member.module.calls.values());
-    let local_sources: Vec<Span> = calls
-        .filter_map(|call| call.source.as_ref())
-        .map(|source| source.span)
-        .filter(|span| {
-            sources
-                .text(*span)
-                .is_some_and(|text| text.starts_with("\"./") || text.starts_with("\"../"))
-        })
-        .collect();
-    let reads_parent = sources.iter().any(|(file, source)| {
-        let is_downloaded = source.name.starts_with(".terraform/modules/");
-        parent_segments(&source.text)
-            .filter(|&offset| !is_downloaded || follows_root_path(&source.text, offset))
-            .any(|offset| {
-                !local_sources.iter().any(|span| {
-                    span.file == file && (span.start as usize..span.end as usize).contains(&offset)
-                })
-            })
-    });
-    if !complete || reads_parent {
-        return [".".to_owned()].into();
-    }
-    module_paths(tree, root)
-}
-
 /// The directories of the root module and all child modules, relative to the source.
 pub(super) fn module_paths(tree: &Tree, root: &str) -> BTreeSet<String> {
     let directories = tree
@@ -109,42 +74,48 @@ pub(super) fn module_paths(tree: &Tree, root: &str) -> BTreeSet<String> {
     directories.chain([clean(root)]).collect()
 }
 
-/// The offsets of every `..` that can be a path segment. Three dots are HCL's expansion symbol.
-fn parent_segments(text: &str) -> impl Iterator<Item = usize> {
-    let in_name = |offset: usize| {
-        let byte = text.as_bytes().get(offset);
-        byte.is_some_and(|byte| *byte == b'.' || byte.is_ascii_alphanumeric())
-    };
-    text.match_indices("..")
-        .map(|(offset, _)| offset)
-        .filter(move |&offset| !in_name(offset + 2) && !offset.checked_sub(1).is_some_and(in_name))
-}
-
-/// Whether the path segment at `offset` starts in the root module's directory.
-fn follows_root_path(text: &str, offset: usize) -> bool {
-    let before = text.get(..offset).unwrap_or_default();
-    ["${path.root}/", "${path.cwd}/", "file(\"", "fileset(\""]
-        .iter()
-        .any(|start| before.ends_with(start))
-}
-
-/// Reads all files below `directories`, including the packages that are mounted below them.
-pub(super) fn collect(mounts: &[Mount], directories: &BTreeSet<String>) -> Result<Bundle, FetchError> {
+/// Reads the files that `view` contains and those in `matches`, including the packages that are mounted below them.
+pub(super) fn collect(
+    mounts: &[Mount],
+    view: &SourceView,
+    matches: &BTreeSet<String>,
+) -> Result<Bundle, FetchError> {
     let mut collector = Collector {
         mounts,
         ..Collector::default()
     };
-    for directory in directories {
-        let (mount, inner) = find_mount(mounts, directory)
-            .ok_or_else(|| FetchError::Unreadable(directory.clone(), io::ErrorKind::NotFound.into()))?;
-        collector.add_directory(&mount.content.join(inner), directory)?;
-        for mount in mounts {
-            if mount.path != *directory && relative_to(&mount.path, directory).is_some() {
-                collector.add_directory(&mount.content, &mount.path)?;
-            }
+    let starts: BTreeSet<&str> = view.paths().map(known_prefix).collect();
+    for start in &starts {
+        // A path below another one is read with it.
+        let mut ancestors = start
+            .match_indices('/')
+            .map(|(end, _)| &start[..end])
+            .chain((*start != ".").then_some("."));
+        if ancestors.any(|ancestor| starts.contains(ancestor)) {
+            continue;
+        }
+        let is_complete = view.contains(start);
+        let is_wanted = |path: &str| is_complete || view.contains(path);
+        let below = mounts
+            .iter()
+            .map(|mount| &*mount.path)
+            .filter(|path| path != start && relative_to(path, start).is_some());
+        for path in [*start].into_iter().chain(below) {
+            collector.add(path, &is_wanted)?;
         }
     }
+    for path in matches {
+        collector.add(path, &|_| true)?;
+    }
     Ok(collector.bundle)
+}
+
+/// A path up to the first segment that has a wildcard.
+fn known_prefix(path: &str) -> &str {
+    match path.split_once(SourceView::WILDCARD) {
+        Some((known, _)) => known.rsplit_once('/').map_or(".", |(directory, _)| directory),
+        None => path,
+    }
 }
 
 #[derive(Default)]
@@ -158,42 +129,72 @@ struct Collector<'a> {
 }
 
 impl Collector<'_> {
-    fn add_directory(&mut self, content: &Path, directory: &str) -> Result<(), FetchError> {
-        let unreadable = |error| FetchError::Unreadable(directory.to_owned(), error);
-        for entry in fs::read_dir(content).map_err(unreadable)? {
-            let entry = entry.map_err(unreadable)?;
-            let name = entry.file_name().into_string().map_err(|name| {
-                unreadable(io::Error::other(format!(
-                    "the file name {name:?} is not valid UTF-8"
-                )))
-            })?;
-            let path = format!("{}{name}", prefix(directory));
-            let metadata = entry.metadata().map_err(unreadable)?;
-            // Files that a source has at the mount point of a module must not become part of that module.
-            if metadata.is_dir() && !self.mounts.iter().any(|mount| mount.path == path) {
-                self.add_directory(&entry.path(), &path)?;
-            } else if metadata.is_file() && !self.bundle.files.contains_key(&path) {
-                self.expanded_bytes += metadata.len();
-                if metadata.len() > MAX_BUNDLE_BYTES || self.expanded_bytes > MAX_EXPANDED_BYTES {
-                    return Err(FetchError::TooLarge);
-                }
-                let bytes = self.intern(fs::read(entry.path()).map_err(unreadable)?.into())?;
-                if metadata.permissions().mode() & 0o100 != 0 {
-                    self.bundle.executables.insert(path.clone());
-                }
-                self.bundle.files.insert(path, bytes);
+    /// Adds a file or directory, if it exists.
+    fn add(&mut self, path: &str, is_wanted: &dyn Fn(&str) -> bool) -> Result<(), FetchError> {
+        let Some((mount, inner)) = find_mount(self.mounts, path) else {
+            return Ok(());
+        };
+        let content = mount.content.join(inner);
+        match content.symlink_metadata() {
+            Ok(metadata) => self.add_entry(&content, path, &metadata, is_wanted),
+            Err(error)
+                if matches!(
+                    error.kind(),
+                    NotFound | NotADirectory | InvalidFilename | InvalidInput
+                ) =>
+            {
+                Ok(())
             }
+            Err(error) => Err(FetchError::Unreadable(path.to_owned(), error)),
+        }
+    }
+
+    fn add_entry(
+        &mut self,
+        content: &Path,
+        path: &str,
+        metadata: &fs::Metadata,
+        is_wanted: &dyn Fn(&str) -> bool,
+    ) -> Result<(), FetchError> {
+        let unreadable = |error| FetchError::Unreadable(path.to_owned(), error);
+        if metadata.is_dir() {
+            for entry in fs::read_dir(content).map_err(unreadable)? {
+                let entry = entry.map_err(unreadable)?;
+                let name = entry.file_name().into_string().map_err(|name| {
+                    unreadable(io::Error::other(format!(
+                        "the file name {name:?} is not valid UTF-8"
+                    )))
+                })?;
+                let (inner, metadata) = (
+                    format!("{}{name}", prefix(path)),
+                    entry.metadata().map_err(unreadable)?,
+                );
+                // Files that a source has at the mount point of a module must not become part of that module.
+                if !metadata.is_dir() || !self.mounts.iter().any(|mount| mount.path == inner) {
+                    self.add_entry(&entry.path(), &inner, &metadata, is_wanted)?;
+                }
+            }
+        } else if metadata.is_file() && !self.bundle.files.contains_key(path) && is_wanted(path) {
+            self.expanded_bytes += metadata.len();
+            if metadata.len() > MAX_BUNDLE_BYTES || self.expanded_bytes > MAX_EXPANDED_BYTES {
+                return Err(FetchError::TooLarge(path.to_owned()));
+            }
+            let bytes = self.intern(path, fs::read(content).map_err(unreadable)?.into())?;
+            if metadata.permissions().mode() & 0o100 != 0 {
+                self.bundle.executables.insert(path.to_owned());
+            }
+            self.bundle.files.insert(path.to_owned(), bytes);
         }
         Ok(())
     }
 
-    fn intern(&mut self, bytes: Arc<[u8]>) -> Result<Arc<[u8]>, FetchError> {
+    fn intern(&mut self, path: &str, bytes: Arc<[u8]>) -> Result<Arc<[u8]>, FetchError> {
         if let Some(known) = self.contents.get(&bytes) {
             return Ok(known.clone());
         }
         self.distinct_bytes += bytes.len() as u64;
         if self.distinct_bytes > MAX_BUNDLE_BYTES {
-            return Err(FetchError::TooLarge);
+            return Err(FetchError::TooLarge(path.to_owned()));
         }
         self.contents.insert(bytes.clone());
         Ok(bytes)

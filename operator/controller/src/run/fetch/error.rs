@@ -41,20 +41,21 @@ pub(crate) enum FetchError {
         path: String,
         revision: String,
     },
-    #[error("Failed to read directory {0:?} of the source: {1}.")]
+    #[error("Failed to read {0:?} in the source: {1}.")]
     Unreadable(String, io::Error),
     #[error(
         "The configuration uses more than {MAX_PACKAGES} module packages. Split it into several Workspaces."
     )]
     TooManyPackages,
     #[error(
-        "The files that a plan can read exceed {} MiB, or {} MiB including repeated modules. Move the root module \
-         to a directory without unrelated files, and set spec.source.path to it. The whole source counts if \
-         the configuration is invalid or has a file path that contains \"..\".",
+        "The files that a plan can read exceed {} MiB, or {} MiB including repeated modules, at {path:?}. They are \
+         the module directories and the paths that the configuration names. Move unrelated files out of those \
+         directories, or use more specific paths.",
         MAX_BUNDLE_BYTES >> 20,
-        MAX_EXPANDED_BYTES >> 20
+        MAX_EXPANDED_BYTES >> 20,
+        path = .0
     )]
-    TooLarge,
+    TooLarge(String),
     #[error("Failed to read the source because of an internal error: {0}.")]
     Internal(#[from] tokio::task::JoinError),
 }

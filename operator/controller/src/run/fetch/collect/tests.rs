@@ -1,91 +1,8 @@
-use std::collections::BTreeMap;
-
 use ashlar_addr::Module;
-use ashlar_config::{FoundModule, Library, ModuleRequest, load, source::ModuleSource};
-use ashlar_diag::{Diag, Diags};
 use ashlar_runner::Laid;
 use ashlar_value::Dialect;
 
 use super::*;
-
-/// Modules by directory, each with one file.
-struct Known(&'static [(&'static str, &'static str)]);
-
-impl Library for Known {
-    fn find(&mut self, request: &ModuleRequest<'_>) -> Result<FoundModule, Diags> {
-        let directory = match request.source {
-            ModuleSource::Local(path) => clean(&format!("{}/{path}", request.from)),
-            _ => ".terraform/modules/a".to_owned(),
-        };
-        let found = self.0.iter().find(|(known, _)| **known == directory);
-        let (_, text) = found.ok_or_else(|| Diags::from(Diag::error("Lost", "It is not there.")))?;
-        let name = format!("{directory}/main.tf");
-        Ok(FoundModule {
-            folder: directory.into(),
-            files: vec![(name.into(), (*text).into())],
-        })
-    }
-}
-
-#[test]
-fn a_parent_path_makes_the_whole_source_readable() {
-    let check = |main: &str, modules: &'static [(&'static str, &'static str)], want: &[&str]| {
-        let files = vec![("main.tf".into(), main.into())];
-        let mut sources = Sources::new();
-        let dialect = Dialect::Terraform;
-        let (tree, diags) = load(
-            files,
-            dialect,
-            &BTreeMap::new(),
-            &mut Known(modules),
-            &mut sources,
-        );
-        let directories = readable_directories(&tree, "deploy/prod", &sources, !diags.has_errors());
-        assert_eq!(
-            directories
-                .iter()
-                .map(|directory| &**directory)
-                .collect::<Vec<_>>(),
-            want,
-            "{main}: {diags}"
-        );
-    };
-    check("", &[], &["deploy/prod"]);
-    check(
-        "module \"a\" {\n  source = \"../../modules/a\"\n}\nlocals {\n  x = max([1, 2]...)\n}\n",
-        &[
-            ("../../modules/a", "module \"b\" {\n  source = \"../b\"\n}\n"),
-            ("../../modules/b", ""),
-        ],
-        &["deploy/prod", "modules/a", "modules/b"],
-    );
-    check("output \"x\" {\n  value = file(\"../x\")\n}\n", &[], &["."]);
-    check(
-        "module \"a\" {\n  source = \"./a\"\n}\n",
-        &[("a", "output \"x\" {\n  value = \"${path.module}/../x\"\n}\n")],
-        &["."],
-    );
-    check("# Ports 1..10, and so on..\n", &[], &["deploy/prod"]);
-    let remote = "module \"a\" {\n  source = \"example/a/aws\"\n}\n";
-    check(
-        remote,
-        &[(
-            ".terraform/modules/a",
-            "locals {\n  x = \"${path.module}/../../templates/x\"\n}\n",
-        )],
-        &["deploy/prod", "deploy/prod/.terraform/modules/a"],
-    );
-    check(
-        remote,
-        &[(
-            ".terraform/modules/a",
-            "locals {\n  x = \"${path.root}/../x\"\n}\n",
-        )],
-        &["."],
-    );
-    check("output {", &[], &["."]);
-    check("module \"a\" {\n  source = \"./lost\"\n}\n", &[], &["."]);
-}
 
 #[test]
 fn files_are_collected_from_their_own_package() {
@@ -117,14 +34,9 @@ fn files_are_collected_from_their_own_package() {
         mount("a/.terraform/modules/m", fetched.path()),
     ];
     let take = |directories: &[&str]| {
-        collect(
-            &mounts,
-            &directories
-                .iter()
-                .map(|directory| (*directory).to_owned())
-                .collect(),
-        )
-        .map(|bundle| bundle.files)
+        let mut view = SourceView::default();
+        directories.iter().for_each(|directory| view.add_path(directory));
+        collect(&mounts, &view, &BTreeSet::new()).map(|bundle| bundle.files)
     };
     let names = |directories: &[&str]| take(directories).unwrap().into_keys().collect::<Vec<_>>();
     assert_eq!(names(&["a/b"]), ["a/b/t"]);
@@ -161,10 +73,13 @@ fn files_are_collected_from_their_own_package() {
     assert_eq!(bundle.root_files(dialect), std::slice::from_ref(&root));
     let called = (".terraform/modules/m/sub/n.tf".into(), "".into());
     assert_eq!(bundle.config_files(dialect), [root, called]);
-    assert!(matches!(take(&["d"]), Err(FetchError::Unreadable(directory, _)) if directory == "d"));
+    assert_eq!(
+        names(&["d", "README/x", "\u{1}/main.tf"]),
+        ["a/main.tf", "c/main.tf"]
+    );
     fs::File::create(source.path().join("c/large"))
         .unwrap()
         .set_len(MAX_BUNDLE_BYTES)
         .unwrap();
-    assert!(matches!(take(&["c"]), Err(FetchError::TooLarge)));
+    assert!(matches!(take(&["c"]), Err(FetchError::TooLarge(_))));
 }

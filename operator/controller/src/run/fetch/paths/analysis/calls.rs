@@ -1,0 +1,133 @@
+//! Records the paths of filesystem functions, and reads the files whose content can lead to further paths.
+
+use std::collections::BTreeSet;
+
+use ashlar_diag::Sources;
+use ashlar_funcs::{Caps, Purity, clean_path};
+use ashlar_syntax::{Call, ExprKind, parse_template};
+use ashlar_value::{Dialect, Value};
+
+use super::{Analysis, Scope};
+use crate::run::fetch::paths::{
+    strings::{self, combinations, concatenate},
+    values::{TOP, Text, Values},
+};
+
+/// The content of a larger file is unknown.
+const MAX_FILE_BYTES: usize = 1 << 20;
+
+impl<'a> Analysis<'a> {
+    pub(super) fn call(&mut self, call: &Call, scope: &Scope<'a>) -> Values {
+        if let Some(joined) = self.join(call, scope) {
+            return joined;
+        }
+        let mut args = self.all(&call.args, scope);
+        if call.expand_last
+            && let Some(last) = args.last_mut()
+        {
+            *last = last.elements();
+        }
+        let Some(builtin) = ashlar_funcs::find(&call.name.name, scope.member.module.dialect) else {
+            let result = Values::transformed(&args);
+            self.pass(&result, false, &BTreeSet::new());
+            return result;
+        };
+        let arg = |index: usize| args.get(index).cloned().unwrap_or_default();
+        match builtin.name {
+            "fileset" => self.search(&arg(0), &arg(1)),
+            "file" => self.read(&arg(0)),
+            "templatefile" => {
+                let templates = self.read(&arg(0));
+                self.render(&templates, &arg(1), scope)
+            }
+            "templatestring" => self.render(&arg(0), &arg(1), scope),
+            _ if builtin.purity == Purity::Files => {
+                self.record(&arg(0));
+                Values::unknown()
+            }
+            _ => strings::call(&self.context, builtin, &args),
+        }
+    }
+
+    /// A call of `join` with a literal list, in which the order of the elements is known.
+    fn join(&mut self, call: &Call, scope: &Scope<'a>) -> Option<Values> {
+        let ("join", [separator, list]) = (&*call.name.name, &call.args[..]) else {
+            return None;
+        };
+        let ExprKind::Tuple { items, .. } = &list.kind else {
+            return None;
+        };
+        let separator = self.expr(separator, scope);
+        let items = self.all(items, scope).into_iter();
+        let parts: Vec<Values> = items.flat_map(|item| [separator.clone(), item]).skip(1).collect();
+        Some(concatenate(&self.context, &parts))
+    }
+
+    fn record(&mut self, paths: &Values) {
+        self.uses
+            .files
+            .extend(paths.texts().iter().map(|path| path.text.clone()));
+    }
+
+    fn read(&mut self, paths: &Values) -> Values {
+        self.record(paths);
+        Values::union(paths.texts().iter().map(|path| {
+            if !path.is_known() || self.context.is_exhausted() {
+                return Values::unknown();
+            }
+            let Ok(bytes) = self.context.read_file(&clean_path(&path.text)) else {
+                return Values::default();
+            };
+            match String::from_utf8(bytes) {
+                Ok(text)
+                    if self.context.grant(text.len().min(MAX_FILE_BYTES)) && text.len() <= MAX_FILE_BYTES =>
+                {
+                    Values::of_value(&Value::string(text), true)
+                }
+                _ => Values::unknown(),
+            }
+        }))
+    }
+
+    fn search(&mut self, directories: &Values, patterns: &Values) -> Values {
+        let fileset = ashlar_funcs::find("fileset", Dialect::Terraform);
+        let all = combinations(&self.context, &[directories.clone(), patterns.clone()]);
+        Values::union(all.into_iter().map(|args| {
+            let parts: Vec<&str> = args.iter().map(|arg| &*arg.text).collect();
+            let pattern = parts.join("/");
+            self.uses.searches.insert(match parts.first() {
+                Some(&"") => format!(".{pattern}"),
+                _ => pattern,
+            });
+            let values: Vec<Value> = parts.iter().map(Value::string).collect();
+            let is_in_source = parts
+                .first()
+                .is_some_and(|path| !path.starts_with('/') || path.starts_with(TOP));
+            fileset
+                .filter(|_| is_in_source && args.iter().all(Text::is_known))
+                .and_then(|fileset| ashlar_funcs::call(fileset, &values, &self.context).ok())
+                .map_or_else(Values::unknown, |names| Values::of_value(&names, false))
+        }))
+    }
+
+    fn render(&mut self, templates: &Values, variables: &Values, scope: &Scope<'a>) -> Values {
+        let mut scope = Scope::of((scope.module, scope.member));
+        for name in variables.keys().texts() {
+            let values = self
+                .context
+                .visit(variables.clone())
+                .index(&Values::text(&name.text));
+            scope.names.push((name.text.to_string(), values));
+        }
+        Values::union(templates.texts().iter().map(|template| {
+            let mut sources = Sources::new();
+            let file = sources.add("template", template.text.clone());
+            let rendered = self.expr(&parse_template(&sources, file).0, &scope);
+            let texts = rendered.all_texts().into_iter().map(|text| Text {
+                is_from_file: text.is_from_file || template.is_from_file,
+                ..text
+            });
+            Values::of_texts(texts)
+        }))
+    }
+}

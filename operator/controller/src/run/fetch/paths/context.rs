@@ -1,0 +1,157 @@
+//! The state of one analysis: the files that it can read, its limits, and the paths that it has found.
+
+use std::{
+    collections::BTreeSet,
+    rc::Rc,
+    sync::{
+        Arc,
+        atomic::{AtomicUsize, Ordering},
+    },
+    time::Duration,
+};
+
+use ashlar_eval::Constants;
+use ashlar_funcs::{Budget, Caps, CapsError, FileKind, Timer, clean_path};
+
+use super::values::{TOP, Text, Values, live_bytes};
+
+/// The evaluation limits of the process apply too.
+const MAX_CREATED_BYTES: usize = 128 << 20;
+const MAX_VISITED_BYTES: usize = 2 << 30;
+const MAX_VALUE_BYTES: usize = 16 << 20;
+const STEP_BYTES: usize = 256;
+
+/// How a configuration uses paths. Relative paths start in the root module, and absolute ones with [`TOP`].
+#[derive(Debug, Default)]
+pub(in crate::run::fetch) struct Uses {
+    /// The paths that functions read or test.
+    pub(in crate::run::fetch) files: BTreeSet<Arc<str>>,
+    /// The patterns of `fileset`, including their directories.
+    pub(in crate::run::fetch) searches: BTreeSet<String>,
+    pub(in crate::run::fetch) arguments: BTreeSet<Argument>,
+    /// Whether a limit stopped the analysis.
+    pub(in crate::run::fetch) is_incomplete: bool,
+}
+
+/// A string that a provider or provisioner receives.
+#[derive(Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(in crate::run::fetch) struct Argument {
+    pub(in crate::run::fetch) text: Text,
+    /// Whether it is executed in the working directory.
+    pub(in crate::run::fetch) is_command: bool,
+    /// The values of the block's `working_dir` argument.
+    pub(in crate::run::fetch) directories: Rc<BTreeSet<Text>>,
+}
+
+/// What built-in functions can access during an analysis.
+pub(super) struct Context<'a> {
+    files: &'a dyn Caps,
+    /// The directory of the root module, relative to the source.
+    root: &'a str,
+    created: AtomicUsize,
+    visited: AtomicUsize,
+    timer: Option<Timer>,
+}
+
+impl<'a> Context<'a> {
+    pub(super) fn new(files: &'a dyn Caps, root: &'a str) -> Self {
+        Self {
+            files,
+            root,
+            created: AtomicUsize::new(0),
+            visited: AtomicUsize::new(0),
+            timer: Constants.budget().map(Budget::start_timer),
+        }
+    }
+
+    pub(super) fn is_exhausted(&self) -> bool {
+        let memory = self.created.load(Ordering::Relaxed) + live_bytes();
+        let exceeds = |budget: &Budget| {
+            budget
+                .check_memory(memory as u64)
+                .and(budget.check_time(Duration::ZERO))
+                .is_err()
+        };
+        if memory > MAX_CREATED_BYTES || self.timer.as_ref().map(Timer::budget).is_some_and(exceeds) {
+            self.exhaust();
+        }
+        self.visited.load(Ordering::Relaxed) > MAX_VISITED_BYTES
+    }
+
+    pub(super) fn exhaust(&self) {
+        self.visited.store(MAX_VISITED_BYTES + 1, Ordering::Relaxed);
+    }
+
+    /// Charges for an intermediate result, which becomes unknown if it exceeds a limit.
+    pub(super) fn visit(&self, values: Values) -> Values {
+        if values.bytes() > MAX_VALUE_BYTES {
+            self.exhaust();
+        }
+        if self.is_exhausted() {
+            return Values::unknown();
+        }
+        self.visited
+            .fetch_add(STEP_BYTES + values.bytes(), Ordering::Relaxed);
+        values
+    }
+
+    pub(super) fn working_directory(&self) -> String {
+        clean_path(&format!("{TOP}/{}", self.root))
+    }
+
+    /// Makes a path that starts with [`TOP`] relative to the root module.
+    fn relative(&self, path: &str) -> String {
+        match path.strip_prefix(TOP) {
+            Some(rest) => format!("{}.{rest}", "../".repeat(self.root.split('/').count())),
+            None => path.to_owned(),
+        }
+    }
+}
+
+impl Caps for Context<'_> {
+    fn grant(&self, bytes: usize) -> bool {
+        self.created
+            .fetch_add(bytes.min(MAX_CREATED_BYTES + 1), Ordering::Relaxed);
+        !self.is_exhausted()
+    }
+
+    fn largest(&self) -> u64 {
+        MAX_VALUE_BYTES as u64
+    }
+
+    fn budget(&self) -> Option<Arc<Budget>> {
+        Constants.budget()
+    }
+
+    fn read_file(&self, path: &str) -> Result<Vec<u8>, CapsError> {
+        self.files.read_file(&self.relative(path))
+    }
+
+    fn file_kind(&self, path: &str) -> Result<FileKind, CapsError> {
+        self.files.file_kind(&self.relative(path))
+    }
+
+    fn list_dir(&self, path: &str) -> Result<Vec<(String, FileKind)>, CapsError> {
+        self.files.list_dir(&self.relative(path))
+    }
+
+    fn cwd(&self) -> Result<String, CapsError> {
+        Ok(self.working_directory())
+    }
+
+    fn home(&self) -> Result<String, CapsError> {
+        self.files.home()
+    }
+
+    fn timestamp(&self) -> Option<String> {
+        None
+    }
+
+    fn plan_timestamp(&self) -> Option<String> {
+        None
+    }
+
+    fn random(&self) -> Option<[u8; 16]> {
+        None
+    }
+}

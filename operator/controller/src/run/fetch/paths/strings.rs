@@ -1,0 +1,176 @@
+//! Applies built-in functions and templates to every combination of possible strings.
+
+use ashlar_funcs::{Builtin, Caps, Purity};
+use ashlar_value::{Data, Value};
+
+use super::{
+    context::Context,
+    values::{MAX_COMBINATIONS, Text, UNKNOWN, Values},
+};
+
+/// Each condition in a template doubles its variants. Above this total size, they are treated line by line.
+const MAX_VARIANT_BYTES: usize = 32 << 10;
+
+/// The result of a function that does not access files.
+pub(super) fn call(context: &Context<'_>, builtin: &Builtin, args: &[Values]) -> Values {
+    let arg = |index: usize| args.get(index).cloned().unwrap_or_default();
+    match builtin.name {
+        "try" | "coalesce" | "coalescelist" | "merge" | "concat" | "setunion" => Values::union(args.to_vec()),
+        "tostring" | "tolist" | "toset" | "tomap" | "convert" | "sensitive" | "nonsensitive"
+        | "ephemeralasnull" | "compact" | "distinct" | "reverse" | "slice" | "sort" | "setintersection"
+        | "setsubtract" | "matchkeys" => arg(0),
+        "element" | "one" => arg(0).elements(),
+        "lookup" => arg(0).index(&arg(1)).or(arg(2)),
+        "keys" => Values::list(arg(0).keys()),
+        "values" => Values::list(arg(0).elements()),
+        "flatten" => Values::list(arg(0).flattened()),
+        "zipmap" => Values::map(&arg(0).elements(), &arg(1).elements()),
+        "setproduct" => Values::list(Values::union(args.to_vec())),
+        "formatlist" => Values::list(format(
+            context,
+            &Vec::from_iter(args.iter().map(Values::elements)),
+        )),
+        "format" => format(context, args),
+        "jsonencode" | "yamlencode" => Values::transformed(args),
+        "can" | "length" | "contains" | "index" | "alltrue" | "anytrue" => Values::unknown(),
+        _ if builtin.purity == Purity::Pure => evaluate(context, builtin, args),
+        _ => Values::unknown(),
+    }
+}
+
+/// Every concatenation of one string from each part.
+pub(super) fn concatenate(context: &Context<'_>, parts: &[Values]) -> Values {
+    let (mut start, mut lines) = (Values::text(""), Vec::new());
+    for run in parts.chunk_by(|a, b| a.texts().len() == 1 && b.texts().len() == 1) {
+        let operands = [std::slice::from_ref(&start), run].concat();
+        let texts = combinations(context, &operands).into_iter().map_while(|parts| {
+            let bytes = parts.iter().map(|part| part.text.len()).sum();
+            context.grant(bytes).then(|| Text {
+                text: parts.iter().map(|part| &*part.text).collect::<String>().into(),
+                is_from_file: parts.iter().any(|part| part.is_from_file),
+            })
+        });
+        start = Values::of_texts(texts);
+        if start.texts().len() > 1 && start.bytes() > MAX_VARIANT_BYTES {
+            start = Values::of_texts(start.texts().iter().map(|text| last_line(text, &mut lines)));
+        }
+    }
+    start.or(Values::of_texts(lines))
+}
+
+/// Replaces the complete lines of a text with unknown text. Those that can contain a path are added to `lines`.
+fn last_line(text: &Text, lines: &mut Vec<Text>) -> Text {
+    let with = |content: &str| Text {
+        text: content.into(),
+        ..*text
+    };
+    let Some((complete, last)) = text.text.rsplit_once('\n') else {
+        return text.clone();
+    };
+    lines.extend(complete.lines().map(with).filter(Text::can_leave));
+    with(&format!("{UNKNOWN}\n{last}"))
+}
+
+/// Every choice of one string for each operand. There is none if an operand is always null or an error.
+pub(super) fn combinations(context: &Context<'_>, operands: &[Values]) -> Vec<Vec<Text>> {
+    let mut all = vec![Vec::new()];
+    for operand in operands {
+        let texts = operand.at_most((MAX_COMBINATIONS / all.len().max(1)).max(1));
+        if !context.grant(all.len() * texts.len() * size_of::<Text>()) {
+            return Vec::new();
+        }
+        if let (1, Some(text)) = (texts.len(), texts.first()) {
+            all.iter_mut().for_each(|start| start.push(text.clone()));
+        } else if context.grant(all.iter().map(|start| size_of_val(&start[..])).sum::<usize>() * texts.len())
+        {
+            let pairs = all
+                .iter()
+                .flat_map(|start| texts.iter().map(move |text| (start, text)));
+            all = pairs
+                .map(|(start, text)| [start, std::slice::from_ref(text)].concat())
+                .collect();
+        }
+    }
+    if context.is_exhausted() { Vec::new() } else { all }
+}
+
+/// Calls the function itself. Most string functions pass the placeholder for unknown text through.
+fn evaluate(context: &Context<'_>, builtin: &Builtin, args: &[Values]) -> Values {
+    if !args.iter().all(Values::is_primitive) {
+        return Values::transformed(args);
+    }
+    let results = combinations(context, args).into_iter().map_while(|texts| {
+        let bytes = texts.iter().map(|text| text.text.len()).sum();
+        context
+            .grant(bytes)
+            .then(|| evaluate_once(context, builtin, &texts))
+    });
+    Values::union(results)
+}
+
+fn evaluate_once(context: &Context<'_>, builtin: &Builtin, texts: &[Text]) -> Values {
+    let args: Vec<Value> = texts
+        .iter()
+        .map(|text| Value::shared_string(&text.text))
+        .collect();
+    let Ok(result) = ashlar_funcs::call(builtin, &args, context) else {
+        return Values::transformed(&[Values::of_texts(texts.to_vec())]);
+    };
+    if matches!(result.data(), Data::Bool(_)) {
+        return Values::unknown();
+    }
+    let values = Values::of_value(&result, texts.iter().any(|text| text.is_from_file));
+    let retains_unknown = result.as_str().is_some() && !values.texts().iter().all(Text::is_known);
+    if retains_unknown || texts.iter().all(Text::is_known) {
+        values
+    } else if result.as_str().is_some() && builtin.name != "dirname" {
+        Values::unknown()
+    } else {
+        values.or(Values::unknown())
+    }
+}
+
+/// Substitutes the arguments of `format`. The result of any verb other than `%s` and `%v` is also unknown.
+fn format(context: &Context<'_>, args: &[Values]) -> Values {
+    let Some((patterns, args)) = args.split_first() else {
+        return Values::default();
+    };
+    Values::union(patterns.texts().iter().map(|pattern| {
+        let literal = |text: &str| {
+            Values::of_texts([Text {
+                text: text.into(),
+                ..*pattern
+            }])
+        };
+        let (mut parts, mut rest, mut next) = (Vec::new(), &*pattern.text, 0);
+        while let Some((before, after)) = rest.split_once('%')
+            && let Some(end) = after.find(|c: char| c.is_ascii_alphabetic() || c == '%')
+        {
+            let (verb, after) = after.split_at(end + 1);
+            rest = after;
+            parts.push(literal(before));
+            if verb == "%" {
+                parts.push(literal(verb));
+                continue;
+            }
+            let position = verb
+                .split(['[', ']'])
+                .nth(1)
+                .and_then(|index| index.parse::<usize>().ok());
+            next = position.unwrap_or(next + 1);
+            let arg = args
+                .get(next.wrapping_sub(1))
+                .or(args.last())
+                .cloned()
+                .unwrap_or_default();
+            let is_plain = matches!(verb.rsplit(']').next(), Some("s" | "v")) && arg.is_primitive();
+            parts.push(if is_plain {
+                arg
+            } else {
+                Values::transformed(&[arg])
+            });
+        }
+        parts.push(literal(rest));
+        concatenate(context, &parts)
+    }))
+}
