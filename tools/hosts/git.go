@@ -20,8 +20,18 @@ func gitOverHTTP(folder string) http.Handler {
 		// The repositories may belong to someone else.
 		InheritEnv: []string{"PATH", "HOME"},
 	}
-	return guarded(func(request *http.Request) string {
+	setting := func(request *http.Request, file string) string {
 		name, _, _ := strings.Cut(strings.TrimPrefix(request.URL.Path, "/git/"), "/")
-		return secret(filepath.Join(folder, "git", filepath.Base(name), "password"))
-	}, backend)
+		return secret(filepath.Join(folder, "git", filepath.Base(name), file))
+	}
+	authenticated := guarded(func(request *http.Request) string { return setting(request, "password") }, backend)
+	return http.HandlerFunc(func(response http.ResponseWriter, request *http.Request) {
+		if message := setting(request, "outage"); message != "" {
+			// A client does not wait this long, so it fails without retries.
+			response.Header().Set("Retry-After", "3600")
+			http.Error(response, message, http.StatusServiceUnavailable)
+			return
+		}
+		authenticated.ServeHTTP(response, request)
+	})
 }

@@ -5,6 +5,7 @@
 // All that is served lies in one folder, read anew at each request:
 //
 //	git/NAME.git           a bare repository; with a file "password" (USER:PASSWORD) in it, only to who knows that
+//	git/NAME.git/outage    if it has text, HTTP requests for the repository fail with status 503
 //	authorized_keys        who may use ssh: at first only who has deploy_key, which is made beside it
 //	oci-password           USER:PASSWORD; the registry is open without it
 //	modules/NS/NAME/SYSTEM/VERSION/   a module of the fake registry

@@ -6,7 +6,6 @@
 mod check;
 mod http;
 mod point;
-mod pool;
 mod proxy;
 mod trial;
 mod user;
@@ -22,7 +21,7 @@ use clap::Parser;
 
 use crate::cargo::{Profile, ashlar_or_build};
 use crate::step::Count;
-use crate::testbed::{Launcher, Scratch, Testbed, kiln};
+use crate::testbed::{Launcher, Scratch, Testbed, kiln, pool};
 use point::{Fault, Point, RequestId};
 use trial::{Baseline, Environment, Outcome, Trial};
 

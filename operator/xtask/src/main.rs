@@ -24,6 +24,7 @@ mod oracle;
 mod quickstart;
 mod record_api;
 mod step;
+mod stories;
 mod targets;
 mod test;
 mod testbed;
@@ -59,6 +60,7 @@ enum Task {
     Oracle(oracle::Args),
     Quickstart(quickstart::Args),
     RecordApi(record_api::Args),
+    Stories(stories::Args),
     Test(test::Args),
     Tidy(tidy::Args),
     Tools(tool_paths::Args),
@@ -81,6 +83,7 @@ fn main() -> ExitCode {
         Task::Oracle(args) => oracle::run(&args),
         Task::Quickstart(args) => quickstart::run(&args),
         Task::RecordApi(args) => record_api::run(&args),
+        Task::Stories(args) => stories::run(&args),
         Task::Test(args) => test::run(&args),
         Task::Tidy(args) => tidy::run(&args),
         Task::Tools(args) => tool_paths::run(&args),

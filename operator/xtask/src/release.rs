@@ -75,7 +75,7 @@ impl Release {
 
     /// A kubeconfig of the chart's ServiceAccount, whose token lies in a file of its own as it does in a Pod.
     fn write_kubeconfig(&self, folder: &Path) -> Result<()> {
-        let token = self.kubectl(&["create", "token", NAME, "--duration=1h"])?;
+        let token = self.kubectl(&["create", "token", NAME, "--duration=24h"])?;
         fs::write(folder.join("token"), token.trim())?;
         let view = |template: &str| self.kubectl(&["config", "view", "--raw", "-o", template]);
         let server = view("jsonpath={.clusters[0].cluster.server}")?;

@@ -12,7 +12,7 @@ use ashlar_xtask::tools::{self, Group};
 use crate::cargo::{self, Profile, build_ashlar};
 use crate::step::{self, Count, Step};
 use crate::targets::Suite;
-use crate::{check, dist, e2e, faults, lint, node, quickstart};
+use crate::{check, dist, e2e, faults, lint, node, quickstart, stories};
 
 /// Run all checks and tests, including the end-to-end tests.
 #[derive(clap::Args)]
@@ -66,6 +66,7 @@ pub(crate) fn run(Args {}: &Args) -> Result<()> {
         faults::sample,
         vec![scenarios],
     ));
+    steps.push(Step::new("stories", || stories::sample().map(Some)));
     let on_node = Step::new("end to end on a node", || node::test_in_ci().map(Some));
     steps.extend(Step::during(
         "end to end with Jobs",

@@ -2,8 +2,10 @@
 
 mod api;
 mod exit_hook;
+mod git;
 pub(crate) mod kiln;
 mod launcher;
+pub(crate) mod pool;
 mod replica;
 mod watch;
 
@@ -22,6 +24,7 @@ use serde_json::json;
 
 pub(crate) use api::Api;
 use exit_hook::ExitHook;
+pub(crate) use git::{GitServer, Repository};
 pub(crate) use launcher::Launcher;
 pub(crate) use replica::Replica;
 pub(crate) use watch::{Watch, Workspace};
@@ -187,15 +190,22 @@ impl Testbed {
         }
     }
 
+    /// An `ashlar state` command that uses the Secret of a Workspace directly.
+    pub(crate) fn state_command(&self, arguments: &[&str], namespace: &str, name: &str) -> Command {
+        let mut command = Command::new(&self.ashlar);
+        command
+            .arg("state")
+            .args(arguments)
+            .args(["--namespace", namespace, "--suffix", name])
+            .current_dir(&self.scratch.path)
+            .env_clear()
+            .env("KUBECONFIG", self.cluster.kubeconfig());
+        command
+    }
+
     /// The objects in the state of a Workspace, including those that are only in its journal.
     pub(crate) fn pots_in_state(&self, namespace: &str, name: &str) -> Result<Vec<kiln::Pot>> {
-        let state = process::output(
-            Command::new(&self.ashlar)
-                .args(["state", "pull", "--namespace", namespace, "--suffix", name])
-                .current_dir(&self.scratch.path)
-                .env_clear()
-                .env("KUBECONFIG", self.cluster.kubeconfig()),
-        )?;
+        let state = process::output(&mut self.state_command(&["pull"], namespace, name))?;
         let state =
             serde_json::from_str(&state).with_context(|| format!("cannot parse the state of {name}"))?;
         kiln::pots_in(&state)

@@ -128,6 +128,7 @@ mod tests {
                 op: words[1].to_owned(),
                 key: words[2].to_owned(),
                 result: "ok".to_owned(),
+                ..Entry::default()
             }
         };
         analyze(entries.split(',').map(line).collect())

@@ -144,7 +144,7 @@ impl<'a> User<'a> {
         let names = BTreeSet::from_iter(addresses.iter().map(|address| pot_name(address)));
         for pot in self.world.pots()? {
             if names.contains(pot.name.as_str()) && in_state.iter().all(|stored| stored.id != pot.id) {
-                self.world.delete(&pot)?;
+                self.world.delete(&pot.id)?;
             }
         }
         let line = self.world.log()?.len();

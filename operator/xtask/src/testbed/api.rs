@@ -58,7 +58,16 @@ impl Api {
 
     /// Applies a JSON merge patch.
     pub(crate) fn patch_workspace(&self, namespace: &str, name: &str, patch: &Value) -> Result<()> {
-        self.write("PATCH", &format!("{}/{name}", workspaces_in(namespace)), patch)
+        self.patch(&format!("{}/{name}", workspaces_in(namespace)), patch)
+    }
+
+    /// Applies a JSON merge patch.
+    pub(crate) fn patch(&self, path: &str, patch: &Value) -> Result<()> {
+        self.write("PATCH", path, patch)
+    }
+
+    pub(crate) fn delete(&self, path: &str) -> Result<()> {
+        self.write("DELETE", path, &json!({}))
     }
 
     pub(crate) fn post(&self, path: &str, body: &Value) -> Result<()> {

@@ -9,8 +9,12 @@ use serde::Deserialize;
 use serde_json::{Value, json};
 
 const LOG: &str = "ops.jsonl";
+const FAULTS: &str = "faults.json";
 const OBJECTS: &str = "objects/kiln_pot";
 const COUNTERS: &str = "counters/kiln_pot";
+
+pub(crate) const REQUIRED_PROVIDERS: &str =
+    "terraform {\n  required_providers {\n    kiln = { source = \"forge.test/studio/kiln\" }\n  }\n}\n";
 
 /// A line of the provider's log.
 #[derive(Default, Deserialize)]
@@ -21,6 +25,7 @@ pub(crate) struct Entry {
     /// The name of the object.
     pub(crate) key: String,
     pub(crate) result: String,
+    pub(crate) detail: Value,
 }
 
 impl Entry {
@@ -51,6 +56,32 @@ impl World {
         Ok(Self(directory))
     }
 
+    /// Creates a world with objects of its own, which shares the log, the faults and the ID counters of this one.
+    pub(crate) fn create_sibling(&self, directory: PathBuf) -> Result<Self> {
+        fs::create_dir_all(directory.join(OBJECTS))?;
+        for name in [LOG, FAULTS, "ops.seq", "lock", "counters"] {
+            std::os::unix::fs::symlink(self.0.join(name), directory.join(name))?;
+        }
+        Ok(Self(directory))
+    }
+
+    pub(crate) fn set_faults(&self, faults: &[Value]) -> Result<()> {
+        replace(&self.0.join(FAULTS), &json!(faults))
+    }
+
+    /// The attributes of a pot, if it exists.
+    pub(crate) fn attributes(&self, id: &str) -> Option<Value> {
+        let mut object: Value = serde_json::from_slice(&fs::read(self.object_path(id)).ok()?).ok()?;
+        Some(object["attributes"].take())
+    }
+
+    /// Creates or replaces a pot without the provider.
+    pub(crate) fn put(&self, id: &str, attributes: &Value) -> Result<()> {
+        let object =
+            json!({"id": id, "type": "kiln_pot", "name": attributes["name"], "attributes": attributes});
+        replace(&self.object_path(id), &object)
+    }
+
     /// Copies the objects of `other`, but not its log.
     pub(crate) fn copy_from(&self, other: &Self) -> Result<()> {
         for name in [OBJECTS, COUNTERS] {
@@ -68,10 +99,16 @@ impl World {
 
     /// Reads the log without a line that is still being written.
     pub(crate) fn log(&self) -> Result<Vec<Entry>> {
+        self.log_from(0)
+    }
+
+    /// Like [`Self::log`], without the first `skipped` lines.
+    pub(crate) fn log_from(&self, skipped: usize) -> Result<Vec<Entry>> {
         let text = fs::read_to_string(self.log_path())?;
         let lines = text.split_inclusive('\n').filter(|line| line.ends_with('\n'));
         lines
             .enumerate()
+            .skip(skipped)
             .map(|(index, line)| {
                 serde_json::from_str(line)
                     .with_context(|| format!("cannot parse line {} of {LOG}", index + 1))
@@ -91,11 +128,20 @@ impl World {
         Ok(pots)
     }
 
-    pub(crate) fn delete(&self, pot: &Pot) -> Result<()> {
-        Ok(fs::remove_file(
-            self.0.join(OBJECTS).join(format!("{}.json", pot.id)),
-        )?)
+    pub(crate) fn delete(&self, id: &str) -> Result<()> {
+        Ok(fs::remove_file(self.object_path(id))?)
     }
+
+    fn object_path(&self, id: &str) -> PathBuf {
+        self.0.join(OBJECTS).join(format!("{id}.json"))
+    }
+}
+
+/// Writes a file atomically, because a provider may be reading it.
+fn replace(path: &Path, content: &Value) -> Result<()> {
+    let draft = path.with_extension("draft");
+    fs::write(&draft, content.to_string())?;
+    Ok(fs::rename(draft, path)?)
 }
 
 /// The chart values that make the provider available and let it write below `directory`.
@@ -110,7 +156,7 @@ pub(crate) fn chart_values(tools: &Tools, directory: &Path) -> Result<[String; 2
 /// The `spec.source` of a configuration with these resources.
 pub(crate) fn source(resources: &str) -> Value {
     json!({"inline": {"files": {
-        "versions.tf": "terraform {\n  required_providers {\n    kiln = { source = \"forge.test/studio/kiln\" }\n  }\n}\n",
+        "versions.tf": REQUIRED_PROVIDERS,
         "main.tf": resources,
     }}})
 }

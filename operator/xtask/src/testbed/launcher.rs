@@ -28,7 +28,7 @@ impl<'a> Launcher<'a> {
         let directory = testbed.scratch.path.join("shared");
         fs::create_dir(&directory)?;
         let template = testbed.release.operator(&testbed.ashlar, &directory)?;
-        let mut kubeconfig: Value = serde_json::from_slice(&fs::read(directory.join("kubeconfig"))?)?;
+        let kubeconfig: Value = serde_json::from_slice(&fs::read(directory.join("kubeconfig"))?)?;
         // kubectl uses this token only for requests without one, and the API server rejects it.
         let mut anonymous = kubeconfig.clone();
         anonymous["users"][0]["user"] = json!({"token": "none"});
@@ -37,7 +37,6 @@ impl<'a> Launcher<'a> {
         let mut kubectl = Command::new(testbed.cluster.kubectl().get_program());
         kubectl.arg("--kubeconfig").arg(file);
         let upstream = Api::start(kubectl, &directory, &testbed.process_group)?.socket;
-        kubeconfig["clusters"][0]["cluster"] = json!({});
         let mut permissions = Vec::new();
         for resource in ["roles", "rolebindings"] {
             let list = testbed
@@ -70,11 +69,22 @@ impl<'a> Launcher<'a> {
 
     /// Starts a replica whose key and Leases are also in `namespace`, so that it sees no replica of another one.
     pub(crate) fn start(&self, id: String, namespace: &str, proxy: SocketAddr) -> Result<Replica> {
+        self.launch(id, namespace, json!({"server": format!("http://{proxy}")}))
+    }
+
+    /// Like [`Self::start`], for a relay that passes TLS connections to the API server.
+    pub(crate) fn start_with_tls(&self, id: String, namespace: &str, relay: SocketAddr) -> Result<Replica> {
+        let mut cluster = self.kubeconfig["clusters"][0]["cluster"].clone();
+        cluster["server"] = format!("https://{relay}").into();
+        self.launch(id, namespace, cluster)
+    }
+
+    fn launch(&self, id: String, namespace: &str, cluster: Value) -> Result<Replica> {
         let scratch = &self.testbed.scratch.path;
         let directory = scratch.join(&id);
         fs::create_dir(&directory)?;
         let mut kubeconfig = self.kubeconfig.clone();
-        kubeconfig["clusters"][0]["cluster"]["server"] = format!("http://{proxy}").into();
+        kubeconfig["clusters"][0]["cluster"] = cluster;
         fs::write(directory.join("kubeconfig"), kubeconfig.to_string())?;
         let variables = self.template.get_envs();
         let mut command = Command::new(self.template.get_program());

@@ -42,6 +42,11 @@ impl Replica {
         Ok(kibibytes.parse::<u64>()? * 1024)
     }
 
+    /// Whether a thread of the operator or of a provider is running, or is waiting for a CPU or the disk.
+    pub(crate) fn is_computing(&self) -> bool {
+        is_computing(&self.child.id().to_string())
+    }
+
     pub(crate) fn check_running(&mut self) -> Result<()> {
         if let Some(status) = self.child.try_wait()? {
             let log = process::tail(&self.log, 4000)?;
@@ -77,4 +82,14 @@ impl Drop for Replica {
         let _ = self.child.kill();
         let _ = self.child.wait();
     }
+}
+
+fn is_computing(process: &str) -> bool {
+    let threads = fs::read_dir(format!("/proc/{process}/task"));
+    threads.into_iter().flatten().flatten().any(|thread| {
+        let read = |name| fs::read_to_string(thread.path().join(name)).unwrap_or_default();
+        let is_active = |(_, fields): (&str, &str)| fields.starts_with(['R', 'D']);
+        read("stat").rsplit_once(") ").is_some_and(is_active)
+            || read("children").split_whitespace().any(is_computing)
+    })
 }

@@ -5,7 +5,7 @@ use std::sync::{Mutex, PoisonError};
 use std::thread;
 
 /// Admits the next trial when it is dropped.
-pub(super) struct Permit(Sender<()>);
+pub(crate) struct Permit(Sender<()>);
 
 impl Drop for Permit {
     fn drop(&mut self) {
@@ -14,7 +14,7 @@ impl Drop for Permit {
 }
 
 /// Calls `work` with each index below `count`, in order, on `threads` threads. At most `permits` calls hold a [`Permit`].
-pub(super) fn run<T: Send>(
+pub(crate) fn run<T: Send>(
     count: usize,
     threads: usize,
     permits: usize,

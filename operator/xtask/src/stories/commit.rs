@@ -1,0 +1,165 @@
+//! The content of one commit: its files, and the objects that they describe. Pure.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use serde_json::json;
+
+use super::event::{Event, ListPath};
+use crate::testbed::kiln::REQUIRED_PROVIDERS;
+
+/// The attributes that stories use. A change of the first two replaces a pot.
+pub(super) const ATTRIBUTES: [&str; 4] = ["name", "clay", "glaze", "finish"];
+/// The keys that the list file can contain. They are not used as resource names.
+pub(super) const LIST_KEYS: [&str; 3] = ["x", "y", "z"];
+pub(super) const DEFAULT_VALUE: &str = "red";
+const LIST_FILE: &str = "../shared/list.json";
+
+/// The values of [`ATTRIBUTES`].
+pub(super) type Values = BTreeMap<String, String>;
+/// The objects of a configuration, by address.
+pub(super) type Desired = BTreeMap<String, Values>;
+
+#[derive(Clone, Debug, PartialEq)]
+pub(super) struct Commit {
+    pub(super) pots: Desired,
+    pub(super) list_path: ListPath,
+    list: BTreeSet<String>,
+    comments: usize,
+    readme: usize,
+}
+
+impl Commit {
+    pub(super) fn first() -> Self {
+        Self {
+            pots: ["a", "b", "c"]
+                .map(|name| (name.to_owned(), new_pot(name)))
+                .into(),
+            list_path: ListPath::Unused,
+            list: BTreeSet::from([LIST_KEYS[0].to_owned()]),
+            comments: 0,
+            readme: 0,
+        }
+    }
+
+    /// The next commit. Returns `None` if `event` is not an edit of these files.
+    pub(super) fn edit(&self, event: &Event) -> Option<Self> {
+        let mut next = self.clone();
+        match event.clone() {
+            Event::Add { address } => drop(next.pots.entry(address.clone()).or_insert(new_pot(&address))),
+            Event::Change {
+                address,
+                attribute,
+                value,
+            } => *next.pots.get_mut(&address)?.get_mut(&attribute)? = value,
+            Event::Remove { address } => drop(next.pots.remove(&address)),
+            Event::Rename { from, to } if !self.pots.contains_key(&to) => {
+                let pot = next.pots.remove(&from)?;
+                next.pots.insert(to, pot);
+            }
+            Event::Comment => next.comments += 1,
+            Event::Readme => next.readme += 1,
+            Event::ListPath { path } => next.list_path = path,
+            Event::ListToggle { address } => next.list = &self.list ^ &BTreeSet::from([address]),
+            _ => return None,
+        }
+        Some(next).filter(|next| next != self)
+    }
+
+    pub(super) fn desired(&self, variable: &str) -> Desired {
+        let mut desired = self.pots.clone();
+        for value in desired
+            .values_mut()
+            .flat_map(Values::values_mut)
+            .filter(|value| *value == "var")
+        {
+            variable.clone_into(value);
+        }
+        if self.reads_list() {
+            desired.extend(self.list.iter().map(|key| (key.clone(), new_pot(key))));
+        }
+        desired
+    }
+
+    pub(super) fn reads_list(&self) -> bool {
+        self.list_path != ListPath::Unused
+    }
+
+    /// The `name` of the pot at an address. It differs from the address after a rename.
+    pub(super) fn pot_name<'a>(&'a self, address: &'a str) -> &'a str {
+        self.pots.get(address).map_or(address, |pot| &pot["name"])
+    }
+
+    pub(super) fn files(&self) -> Vec<(&'static str, String)> {
+        let mut files = vec![
+            ("app/main.tf", self.module()),
+            ("shared/list.json", json!(self.list).to_string()),
+            ("README.md", format!("Revision {}\n", self.readme)),
+        ];
+        if self.list_path == ListPath::Variable {
+            files.push(("app/terraform.tfvars", format!("list = \"{LIST_FILE}\"\n")));
+        }
+        files
+    }
+
+    /// The module reveals two things in the provider's log: a data source receives the evaluated configuration in each
+    /// plan, and `color` has the address at which an object was created.
+    fn module(&self) -> String {
+        let list = match self.list_path {
+            ListPath::Unused => "[]".to_owned(),
+            ListPath::Literal => format!("try(jsondecode(file(\"{LIST_FILE}\")), [])"),
+            ListPath::Variable => "try(jsondecode(file(var.list)), [])".to_owned(),
+        };
+        let (mut resources, mut pots) = (String::new(), String::new());
+        for (address, values) in &self.pots {
+            let arguments = arguments(values);
+            resources += &resource(address, &format!("color = \"{address}\"\n{arguments}"));
+            pots += &format!("{address} = {{\n{arguments}\n}}\n");
+        }
+        let listed = |key| arguments(&new_pot(key));
+        let body = format!(
+            "for_each = toset(local.list)\ncolor = each.key\n{}",
+            listed("${each.key}")
+        );
+        resources += &resource("listed", &body);
+        format!(
+            "# Comment {}\n{REQUIRED_PROVIDERS}variable \"value\" {{}}\nvariable \"list\" {{ default = \"\" }}\n\
+             locals {{\nlist = {list}\n}}\n{resources}data \"kiln_echo\" \"desired\" {{\n\
+             input = jsonencode(merge({{\n{pots}}}, {{ for key in local.list : key => {{\n{}\n}} }}))\n}}\n",
+            self.comments,
+            listed("${key}"),
+        )
+    }
+}
+
+pub(super) fn new_pot(name: &str) -> Values {
+    let value = |attribute| if attribute == "name" { name } else { DEFAULT_VALUE };
+    ATTRIBUTES
+        .map(|attribute| (attribute.to_owned(), value(attribute).to_owned()))
+        .into()
+}
+
+/// The Terraform address of a short one.
+pub(super) fn full_address(address: &str) -> String {
+    match LIST_KEYS.contains(&address) {
+        true => format!("kiln_pot.listed[\"{address}\"]"),
+        false => format!("kiln_pot.{address}"),
+    }
+}
+
+/// The inverse of [`full_address`].
+pub(super) fn short_address(address: &str) -> String {
+    let key = address.split('"').nth(1);
+    key.unwrap_or(address.trim_start_matches("kiln_pot.")).to_owned()
+}
+
+fn resource(name: &str, body: &str) -> String {
+    format!("resource \"kiln_pot\" \"{name}\" {{\n{body}\nlifecycle {{ ignore_changes = [color] }}\n}}\n")
+}
+
+fn arguments(values: &Values) -> String {
+    let argument = |(name, value): (&String, &String)| match value.as_str() {
+        "var" => format!("{name} = var.value"),
+        _ => format!("{name} = \"{value}\""),
+    };
+    Vec::from_iter(values.iter().map(argument)).join("\n")
+}

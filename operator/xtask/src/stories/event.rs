@@ -1,0 +1,313 @@
+//! The events of a story, and the text format: one event per line, written like a command. Pure.
+
+use anyhow::{Context, Result};
+use clap::{Parser, ValueEnum};
+
+/// `address` is the name of a `kiln_pot` resource, or a key of the resource that the list file expands.
+#[derive(Clone, Debug, Parser, PartialEq)]
+#[command(no_binary_name = true)]
+pub(super) enum Event {
+    /// The first step of every story: a Workspace under `Auto` with the pots a, b and c.
+    #[command(skip)]
+    Create,
+
+    /// Commit a new resource.
+    Add {
+        address: String,
+    },
+    /// Commit a value. Changing `clay` replaces the pot. The value `var` refers to the variable.
+    Change {
+        address: String,
+        attribute: String,
+        value: String,
+    },
+    /// Commit the removal of a resource.
+    Remove {
+        address: String,
+    },
+    /// Commit a new address for a resource, without a `moved` block.
+    Rename {
+        from: String,
+        to: String,
+    },
+    /// Revert the last commit.
+    Revert,
+    /// Commit a comment in the module.
+    Comment,
+    /// Commit a file outside the module that no plan reads.
+    Readme,
+    /// Commit how the module refers to the list file, which is outside its directory.
+    ListPath {
+        path: ListPath,
+    },
+    /// Commit the addition of a key to the list file, or its removal if it is there.
+    ListToggle {
+        address: String,
+    },
+
+    /// Set the variable in the spec.
+    Variable {
+        value: String,
+    },
+    /// Edit a field of the spec that does not affect plans.
+    EditSpec,
+    Mode {
+        mode: Mode,
+    },
+    Approval {
+        policy: Approval,
+    },
+    Safeguards {
+        state: Switch,
+    },
+    DriftMode {
+        mode: DriftMode,
+    },
+    /// Ignore the drift of one attribute, or all drift of a resource.
+    Ignore {
+        address: String,
+        attribute: Option<String>,
+    },
+    /// Ignore the drift of an attribute with `preserve: true`.
+    Preserve {
+        address: String,
+        attribute: String,
+    },
+    ClearIgnore,
+    /// Restrict applies to a window that is closed.
+    CloseWindow,
+    OpenWindow,
+    Suspend,
+    Resume,
+
+    /// Replace the rule of the namespace's PlanPolicy.
+    Policy {
+        rule: Rule,
+    },
+    Freeze,
+    Unfreeze,
+    /// Change a token in the Secret that `env` refers to.
+    RotateSecret,
+    /// Change that Secret to select one of two accounts with separate objects.
+    Credentials {
+        account: Account,
+    },
+
+    Reconcile,
+    /// Let the time pass until the next drift check or retry.
+    Wait,
+    /// Approve the pending plan with a PlanApproval.
+    Approve,
+    /// Approve the pending plan with `spec.approval.approvedPlan`.
+    ApproveInSpec,
+    Reject,
+    /// Reject the plan that the pending one replaced.
+    RejectPrevious,
+    DeleteApprovals,
+
+    StateMove {
+        from: String,
+        to: String,
+    },
+    StateRemove {
+        address: String,
+    },
+    /// Import the newest object that has the resource's name and is not in the state.
+    Import {
+        address: String,
+    },
+    Taint {
+        address: String,
+    },
+    Untaint {
+        address: String,
+    },
+    /// Restore an entry of the state history. The newest is 0.
+    Restore {
+        index: usize,
+    },
+    /// Resolve an uncertain creation by importing its object.
+    ResolveImport,
+    /// Resolve an uncertain creation by deleting its object.
+    ResolveAbsent,
+    /// Cancel the run in progress. A paused plan is also released.
+    Cancel,
+    ForceUnlock,
+    /// Delete the Operations that have not ended.
+    DeleteOperations,
+    /// Run `ashlar state rm` on the state Secret.
+    CliRemove {
+        address: String,
+    },
+    /// Leave a lock behind, as a killed CLI does.
+    Lock,
+
+    OutsideChange {
+        address: String,
+        attribute: String,
+        value: String,
+    },
+    OutsideDelete {
+        address: String,
+    },
+    OutsideCreate {
+        address: String,
+    },
+    /// Make the provider fail every `read`, `create`, `update` or `delete`.
+    Fail {
+        operation: String,
+    },
+    Repair,
+    GitDown,
+    GitUp,
+    /// Withhold the provider's next response in a plan or an apply, so that later events arrive during that run.
+    Pause {
+        run: Run,
+    },
+    Release,
+    /// Shut the operator down with SIGTERM, and release a paused run.
+    Stop,
+    Kill,
+    Start,
+}
+
+#[derive(Clone, Copy, Debug, Default, PartialEq, ValueEnum)]
+pub(super) enum ListPath {
+    #[default]
+    Unused,
+    Literal,
+    /// A variable in `terraform.tfvars`.
+    Variable,
+}
+
+#[derive(Clone, Copy, Debug, Default, PartialEq, ValueEnum)]
+pub(super) enum Mode {
+    #[default]
+    Manage,
+    PlanOnly,
+    Observe,
+    Destroy,
+}
+
+#[derive(Clone, Copy, Debug, Default, PartialEq, ValueEnum)]
+pub(super) enum Approval {
+    #[default]
+    Auto,
+    /// With the expression `plan.deletes == 0`.
+    AutoWhen,
+    Manual,
+}
+
+#[derive(Clone, Copy, Debug, Default, PartialEq, ValueEnum)]
+pub(super) enum Switch {
+    #[default]
+    Enabled,
+    Disabled,
+}
+
+#[derive(Clone, Copy, Debug, Default, PartialEq, ValueEnum)]
+pub(super) enum DriftMode {
+    #[default]
+    Correct,
+    Report,
+    Disabled,
+}
+
+#[derive(Clone, Copy, Debug, Default, PartialEq, ValueEnum)]
+pub(super) enum Rule {
+    #[default]
+    None,
+    DenyDeletes,
+    ReviewDeletes,
+}
+
+#[derive(Clone, Copy, Debug, Default, PartialEq, ValueEnum)]
+pub(super) enum Account {
+    #[default]
+    Main,
+    Other,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, ValueEnum)]
+pub(super) enum Run {
+    Plan,
+    Apply,
+}
+
+impl Event {
+    /// Whether it creates an Operation that edits the state.
+    pub(super) fn is_edit_operation(&self) -> bool {
+        use Event::{Import, ResolveAbsent, ResolveImport, Restore, StateMove, StateRemove, Taint, Untaint};
+        matches!(
+            self,
+            StateMove { .. }
+                | StateRemove { .. }
+                | Import { .. }
+                | Taint { .. }
+                | Untaint { .. }
+                | Restore { .. }
+                | ResolveImport
+                | ResolveAbsent
+        )
+    }
+}
+
+/// An event with its text.
+#[derive(Clone, Debug)]
+pub(super) struct Line {
+    pub(super) text: String,
+    pub(super) event: Event,
+}
+
+impl Line {
+    pub(super) fn parse(text: &str) -> Result<Self> {
+        let event = Event::try_parse_from(text.split_whitespace())
+            .with_context(|| format!("invalid event `{text}`"))?;
+        let text = text.to_owned();
+        Ok(Self { text, event })
+    }
+
+    pub(super) fn create() -> Self {
+        Self {
+            text: "create".to_owned(),
+            event: Event::Create,
+        }
+    }
+
+    /// The first word.
+    pub(super) fn kind(&self) -> &str {
+        self.text.split(' ').next().unwrap_or_default()
+    }
+}
+
+/// The first words of all events.
+pub(super) fn kinds() -> Vec<String> {
+    let command = <Event as clap::CommandFactory>::command();
+    let events = command.get_subcommands();
+    events.map(|event| event.get_name().to_owned()).collect()
+}
+
+/// Parses a story file, in which `#` starts a comment.
+pub(super) fn parse(story: &str) -> Result<Vec<Line>> {
+    let lines = story.lines().filter_map(|line| line.split('#').next());
+    lines
+        .map(str::trim)
+        .filter(|line| !line.is_empty())
+        .map(Line::parse)
+        .collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_story_has_one_event_per_line() {
+        let story = parse("# Title\n\nmode plan-only  # why\nremove a\n").unwrap();
+        let events = Vec::from_iter(story.iter().map(|line| line.event.clone()));
+        let (mode, address) = (Mode::PlanOnly, "a".to_owned());
+        assert_eq!(events, [Event::Mode { mode }, Event::Remove { address }]);
+        assert_eq!(story[0].text, "mode plan-only");
+        assert_eq!(parse("remove").unwrap_err().to_string(), "invalid event `remove`");
+    }
+}

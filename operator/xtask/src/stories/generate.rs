@@ -1,0 +1,252 @@
+//! Chooses random events that suit the situation. Pure.
+//!
+//! Three things make rare combinations common: each story concentrates on a few topics, an event that has just become
+//! possible or urgent has a high weight, and an event tends to name the address that the previous one named.
+
+use std::collections::BTreeSet;
+
+use anyhow::Result;
+use sha2::{Digest as _, Sha256};
+
+use super::event::{Account, Approval, DriftMode, Event, Line, ListPath, Mode, Rule, Run, Switch};
+use super::stage::Situation;
+
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum Topic {
+    /// Always in focus.
+    Work,
+    Review,
+    Drift,
+    State,
+    Source,
+    Interruption,
+    Environment,
+}
+
+const OPTIONAL_TOPICS: [Topic; 6] = [
+    Topic::Review,
+    Topic::Drift,
+    Topic::State,
+    Topic::Source,
+    Topic::Interruption,
+    Topic::Environment,
+];
+/// The factor for the weights of a story's topics.
+const FOCUS: usize = 10;
+const ADDRESSES: [&str; 6] = ["a", "b", "c", "d", "e", "f"];
+
+/// Each event with its topic and weight. `a|b` is a choice, and words in capitals are addresses: see [`Generator::choices`].
+/// The events that undo a disruption belong to `Work`, so that no story is stuck for long.
+#[rustfmt::skip]
+fn options(now: &Situation, last: &Event) -> Vec<(Topic, usize, &'static str)> {
+    use Topic::{Drift, Environment, Interruption, Review, Source, State, Work};
+    let (setup, spec) = (&now.setup, &now.setup.spec);
+    let when = |condition: bool, weight: usize| if condition { weight } else { 0 };
+    let is_paused = now.view.is_paused;
+    let is_pending = now.view.pending.is_some() && !is_paused;
+    let is_committed = *last == Event::Revert || setup.ancestors.last().is_some_and(|parent| parent.edit(last).is_some());
+    let is_drifted = matches!(last, Event::OutsideChange { .. } | Event::OutsideDelete { .. });
+    let is_gated = spec.is_window_closed || setup.policy.is_frozen;
+    let is_tainted = now.state.values().any(|instance| instance.is_tainted);
+    let is_armed = setup.faults.pause.is_some() && !is_paused;
+    let is_idle = spec.is_suspended || now.is_locked || setup.is_operator_down;
+    let is_importable = matches!(last, Event::OutsideCreate { .. } | Event::StateRemove { .. });
+    vec![
+        (Work, 4, "add FREE"),
+        (Work, 7, "change CONFIGURED glaze|finish|clay|clay red|blue|green|var"),
+        (Work, when(is_armed, 25), "change CONFIGURED clay blue|green|gold"),
+        (Work, when(is_armed, 15), "taint MANAGED"),
+        (Work, 4 + when(is_armed, 10), "remove CONFIGURED"),
+        (Work, 2, "revert"),
+        (Work, 2 + when(is_pending, 4), "comment"),
+        (Work, 1 + when(is_pending, 3), "readme"),
+        (Work, 2, "variable red|blue|green"),
+        (Work, 1, "edit-spec"),
+        (Work, 2 + when(is_pending, 2), "rotate-secret"),
+        (Work, 2 + when(is_committed && !is_idle, 110), "reconcile"),
+        (Work, 3 + when(is_drifted && !is_idle, 60), "wait"),
+        (Work, when(is_pending, 8), "approve"),
+        (Work, when(is_pending, 4), "approve-in-spec"),
+
+        (Review, when(is_pending, 16) + when(is_paused, 2), "reject"),
+        (Review, when(is_pending, 4), "reject-previous"),
+        (Review, 1 + when(*last == Event::Reject, 12), "delete-approvals"),
+        (Review, 3, "approval manual|manual|auto-when"),
+        (Work, when(spec.approval != Approval::Auto, 3), "approval auto"),
+        (Review, when(!is_gated, 5), "close-window"),
+        (Work, when(spec.is_window_closed, 4 + when(is_pending, 6)), "open-window"),
+        (Review, when(!is_gated, 4), "freeze"),
+        (Work, when(setup.policy.is_frozen, 4 + when(is_pending, 6)), "unfreeze"),
+        (Review, 2, "policy deny-deletes|review-deletes"),
+        (Work, when(setup.policy.rule != Rule::None, 3), "policy none"),
+
+        (Drift, 12 + when(is_drifted, 20), "outside-change MANAGED glaze|glaze|glaze|finish|clay blue|green|gold"),
+        (Drift, 3, "outside-delete MANAGED"),
+        (Drift, when(spec.drift_mode != DriftMode::Report, 7), "drift-mode report"),
+        (Drift, 2, "drift-mode correct|disabled"),
+        (Drift, 4 + when(spec.ignore.is_empty(), 6), "ignore MANAGED glaze|glaze|glaze|clay|"),
+        (Drift, 3, "preserve MANAGED glaze|glaze|glaze|clay"),
+        (Drift, when(!spec.ignore.is_empty(), 1), "clear-ignore"),
+
+        (State, 3, "rename CONFIGURED FREE"),
+        (State, when(matches!(last, Event::Rename { .. }), 90) + when(spec.is_suspended, 10), "state-move UNCONFIGURED UNMANAGED"),
+        (State, 3, "state-move MANAGED FREE"),
+        (State, 3, "state-remove MANAGED"),
+        (State, 6 + when(is_importable, 70), "import UNMANAGED"),
+        (State, 3 + when(matches!(last, Event::Add { .. }), 70), "outside-create UNMANAGED"),
+        (State, 4, "taint MANAGED"),
+        (State, when(is_tainted, 16), "untaint TAINTED"),
+        (State, 3, "restore 0|0|1|2"),
+        (State, 1, "cli-remove MANAGED"),
+        (State, when(!now.is_locked, 1), "lock"),
+        (Work, when(now.is_locked, 50), "force-unlock"),
+        (State, 8, "suspend"),
+        (Work, when(spec.is_suspended, 24), "resume"),
+        (Work, when(now.has_operation, 3 + when(is_paused, 15)), "delete-operations"),
+        (State, 1, "safeguards disabled"),
+        (Work, when(spec.safeguards == Switch::Disabled, 2), "safeguards enabled"),
+
+        (Source, when(!setup.head.reads_list(), 12) + 3, "list-path literal|literal|variable|unused"),
+        (Work, when(setup.head.list_path == ListPath::Variable, 5), "list-path literal"),
+        (Source, when(setup.head.reads_list(), 5), "list-toggle x|y|z"),
+        (Source, when(is_pending, 12), "readme"),
+        (Source, when(is_committed, 12), "edit-spec"),
+        (Source, 4, "git-down"),
+        (Work, when(setup.is_git_down, 9), "git-up"),
+
+        (Interruption, when(setup.faults.pause.is_none(), 18), "pause apply|apply|apply|plan"),
+        (Work, when(is_paused, 24), "release"),
+        (Interruption, when(is_paused && *last != Event::Cancel, 36), "cancel"),
+        (Interruption, 1 + when(is_paused, 10), "stop"),
+        (Interruption, 1 + when(is_paused && setup.faults.pause == Some(Run::Apply), 10), "kill"),
+        (Work, when(setup.is_operator_down, 60), "start"),
+        (Work, when(now.has_uncertain_change, 15), "resolve-import"),
+        (Work, when(now.has_uncertain_change, 12), "resolve-absent"),
+
+        (Environment, 3, "credentials other"),
+        (Work, when(setup.credentials.account != Account::Main, 8), "credentials main"),
+        (Environment, 6, "fail read|create|update|delete"),
+        (Work, when(setup.faults.failing.is_some(), 9), "repair"),
+        (Environment, 4, "mode plan-only|observe|observe|destroy"),
+        (Work, when(spec.mode != Mode::Manage, 14), "mode manage"),
+    ]
+}
+
+pub(super) struct Generator<'a> {
+    seed: u64,
+    draws: u64,
+    topics: BTreeSet<Topic>,
+    /// The kinds of events to leave out.
+    excluded: &'a [String],
+    last_address: String,
+}
+
+impl<'a> Generator<'a> {
+    pub(super) fn new(seed: u64, excluded: &'a [String]) -> Self {
+        let mut generator = Self {
+            seed,
+            draws: 0,
+            topics: BTreeSet::from([Topic::Work]),
+            excluded,
+            last_address: String::new(),
+        };
+        for _ in 0..3 {
+            let topic = OPTIONAL_TOPICS[generator.below(OPTIONAL_TOPICS.len())];
+            generator.topics.insert(topic);
+        }
+        generator
+    }
+
+    /// `last` is the last event that took effect.
+    pub(super) fn next(&mut self, now: &Situation, last: &Event) -> Result<Line> {
+        let mut templates = Vec::new();
+        for (topic, weight, template) in options(now, last) {
+            if !self
+                .excluded
+                .iter()
+                .any(|kind| template.split(' ').next() == Some(kind))
+            {
+                let factor = if self.topics.contains(&topic) { FOCUS } else { 1 };
+                templates.extend(std::iter::repeat_n(template, weight * factor));
+            }
+        }
+        anyhow::ensure!(!templates.is_empty(), "--without leaves no event to choose");
+        loop {
+            let template = templates[self.below(templates.len())];
+            let words: Option<Vec<String>> = template.split(' ').map(|word| self.fill(word, now)).collect();
+            if let Some(words) = words {
+                return Line::parse(words.join(" ").trim_end());
+            }
+        }
+    }
+
+    /// Returns `None` if no address suits the placeholder.
+    fn fill(&mut self, word: &str, now: &Situation) -> Option<String> {
+        let choices = Self::choices(word, now);
+        if choices.contains(&self.last_address) && self.below(2) == 0 {
+            return Some(self.last_address.clone());
+        }
+        let choice = choices.get(self.below(choices.len().max(1)))?.clone();
+        if word.starts_with(char::is_uppercase) {
+            self.last_address.clone_from(&choice);
+        }
+        Some(choice)
+    }
+
+    fn choices(word: &str, now: &Situation) -> Vec<String> {
+        let configured = BTreeSet::from_iter(now.setup.head.pots.keys().cloned());
+        let desired = BTreeSet::from_iter(now.setup.desired().into_keys());
+        let managed = BTreeSet::from_iter(now.state.keys().cloned());
+        Vec::from_iter(match word {
+            "CONFIGURED" => configured,
+            "MANAGED" => managed,
+            "UNMANAGED" => &desired - &managed,
+            "UNCONFIGURED" => &managed - &desired,
+            "FREE" => &BTreeSet::from(ADDRESSES.map(str::to_owned)) - &configured,
+            "TAINTED" => managed
+                .into_iter()
+                .filter(|address| now.state[address].is_tainted)
+                .collect(),
+            _ => return word.split('|').map(str::to_owned).collect(),
+        })
+    }
+
+    fn below(&mut self, limit: usize) -> usize {
+        self.draws += 1;
+        let hash = Sha256::digest(format!("{}/{}", self.seed, self.draws));
+        hash[..4]
+            .iter()
+            .fold(0, |number, byte| number << 8 | usize::from(*byte))
+            % limit
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::stories::event::kinds;
+
+    #[test]
+    fn every_kind_of_event_can_be_generated() {
+        let options = options(&Situation::new(), &Event::Create);
+        let generated = options
+            .iter()
+            .filter_map(|(_, _, template)| template.split(' ').next());
+        assert_eq!(
+            BTreeSet::from_iter(generated.map(str::to_owned)),
+            BTreeSet::from_iter(kinds())
+        );
+    }
+
+    #[test]
+    fn the_seed_determines_the_events() {
+        let events = |seed, excluded: &[String]| {
+            let mut generator = Generator::new(seed, excluded);
+            Vec::from_iter((0..40).map(|_| generator.next(&Situation::new(), &Event::Create).unwrap().text))
+        };
+        assert_eq!(events(1, &[]), events(1, &[]));
+        assert_ne!(events(1, &[]), events(2, &[]));
+        let changes = |events: Vec<String>| events.iter().any(|text| text.starts_with("change "));
+        assert!(changes(events(1, &[])) && !changes(events(1, &["change".to_owned()])));
+    }
+}

@@ -1,0 +1,145 @@
+//! The record of a story, which is all that the judge receives.
+
+use std::collections::BTreeMap;
+
+use super::commit::{ATTRIBUTES, Desired, Values};
+use super::event::{Account, Line};
+
+#[derive(Default)]
+pub(super) struct History {
+    /// The events that took effect.
+    pub(super) steps: Vec<Step>,
+    /// Absent if the story was not played to its end.
+    pub(super) ending: Option<Ending>,
+}
+
+/// One event, and what followed until the operator was idle, stopped, or waiting for a paused call.
+pub(super) struct Step {
+    pub(super) line: Line,
+    pub(super) subject: Subject,
+    pub(super) calls: Vec<Call>,
+    pub(super) view: View,
+}
+
+/// What the user chose to act on.
+#[derive(Clone, Default)]
+pub(super) enum Subject {
+    #[default]
+    None,
+    /// The plan that was approved or rejected.
+    Plan(Review),
+    /// The ID of an object.
+    Object(String),
+    /// The address of an uncertain creation, and the ID of the object that the user imported or deleted.
+    Resolved(String, Option<String>),
+    /// A run whose `Cancel` Operation was accepted.
+    CancelledRun,
+    /// The state to restore.
+    State(State),
+}
+
+/// A plan as its reviewer sees it.
+#[derive(Clone, Debug, Default)]
+pub(super) struct Review {
+    pub(super) digest: String,
+    pub(super) is_operation: bool,
+    /// A replacement is a deletion and a creation.
+    pub(super) changes: Vec<Change>,
+}
+
+#[derive(Clone, Debug, PartialEq)]
+pub(super) struct Change {
+    pub(super) address: String,
+    pub(super) action: Action,
+    /// Absent for a deletion.
+    pub(super) after: Option<Values>,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum Action {
+    Create,
+    Update,
+    Delete,
+}
+
+/// The instances of a state, by address.
+pub(super) type State = BTreeMap<String, Instance>;
+
+#[derive(Clone, Debug, Default, PartialEq)]
+pub(super) struct Instance {
+    pub(super) id: String,
+    pub(super) values: Values,
+    pub(super) is_tainted: bool,
+}
+
+/// A call in the provider's log.
+#[derive(Clone, Debug)]
+pub(super) enum Call {
+    /// A plan has read the data source that receives the evaluated configuration.
+    Plan {
+        account: Account,
+        desired: Desired,
+    },
+    /// `found` is absent if the object does not exist.
+    Read {
+        id: String,
+        found: Option<Values>,
+    },
+    ReadFailed,
+    /// The plan of an Operation has begun to import an object.
+    Import,
+    /// `address` is known only for a creation.
+    Change {
+        action: Action,
+        id: String,
+        address: Option<String>,
+        after: Option<Values>,
+    },
+    ChangeFailed,
+}
+
+/// What the user sees after a step.
+#[derive(Clone, Default)]
+pub(super) struct View {
+    /// The provider is withholding a response.
+    pub(super) is_paused: bool,
+    /// The digest of the plan that is not applied yet.
+    pub(super) pending: Option<String>,
+    /// Whether a state edit succeeded, if it ended in this step.
+    pub(super) edit_succeeded: Option<bool>,
+    /// The reason of the `Ready` condition. It appears in reports, and decides no verdict.
+    pub(super) reason: String,
+}
+
+/// The result, after a user has repaired and approved everything.
+#[derive(Default)]
+pub(super) struct Ending {
+    pub(super) state: State,
+    /// The objects of both accounts, by ID.
+    pub(super) objects: BTreeMap<String, (Account, Values)>,
+}
+
+impl Action {
+    pub(super) fn parse(name: &str) -> Option<Self> {
+        match name {
+            "create" => Some(Self::Create),
+            "update" => Some(Self::Update),
+            "delete" => Some(Self::Delete),
+            _ => None,
+        }
+    }
+}
+
+/// Selects the attributes that stories use. Returns `None` for `null`.
+pub(super) fn values_of(attributes: &serde_json::Value) -> Option<Values> {
+    let value = |name: &str| attributes[name].as_str().unwrap_or_default().to_owned();
+    attributes
+        .is_object()
+        .then(|| ATTRIBUTES.map(|name| (name.to_owned(), value(name))).into())
+}
+
+impl std::fmt::Display for Change {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        write!(f, "{:?} {}", self.action, self.address)
+    }
+}

@@ -1,0 +1,89 @@
+//! Promise 1: each change matches the configuration that its plan evaluated, a taint or a destroy.
+
+use super::Verdict;
+use super::expected::forces_replacement;
+use super::timeline::{Apply, Made, Timeline};
+use crate::stories::commit::ATTRIBUTES;
+use crate::stories::event::Mode;
+use crate::stories::history::Action;
+
+pub(super) fn check(timeline: &Timeline<'_>, verdict: &mut Verdict) {
+    for apply in timeline.applies() {
+        let setup = &timeline.setups[apply.step];
+        let is_current = apply.plan.account == setup.credentials.account;
+        verdict.require(
+            is_current,
+            apply.step,
+            "an apply used the plan of another account",
+            apply,
+        );
+        for made in &apply.changes {
+            let is_intended = match setup.spec.mode {
+                Mode::Destroy => made.change.action == Action::Delete && made.instance.is_some(),
+                _ => matches_configuration(timeline, apply, made),
+            };
+            verdict.require(
+                is_intended,
+                made.step,
+                "a change does not match the configuration",
+                &made.change,
+            );
+        }
+    }
+}
+
+fn matches_configuration(timeline: &Timeline<'_>, apply: &Apply, made: &Made) -> bool {
+    let address = &made.change.address;
+    match (
+        made.change.action,
+        made.before(),
+        &made.change.after,
+        apply.plan.desired.get(address),
+    ) {
+        (Action::Create, None, Some(after), Some(wanted)) => after == wanted,
+        (Action::Update, Some(before), Some(after), Some(wanted)) => {
+            let ignored = timeline.setups[apply.plan.step].spec.ignored(address);
+            let is_right = |name: &str| {
+                after[name] == wanted[name] || (ignored.contains(name) && after[name] == before[name])
+            };
+            before != after && ATTRIBUTES.into_iter().all(is_right)
+        }
+        (Action::Delete, Some(_), _, None) => true,
+        (Action::Delete, Some(before), _, Some(wanted)) => {
+            made.instance.as_ref().is_some_and(|instance| instance.is_tainted)
+                || ATTRIBUTES
+                    .into_iter()
+                    .any(|name| forces_replacement(name) && before[name] != wanted[name])
+        }
+        _ => false,
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use crate::stories::judge::script::{breaks, keeps};
+
+    #[test]
+    fn changes_follow_the_configuration() {
+        keeps(
+            1,
+            "change a clay blue; remove b; reconcile: plan, delete a, create a, delete b",
+        );
+        keeps(1, "taint a: edited, plan, delete a, create a");
+        keeps(1, "mode destroy: plan, delete a, delete b, delete c");
+        let summary = "a change does not match the configuration";
+        breaks(
+            1,
+            summary,
+            "change a glaze blue; reconcile: plan, delete a, create a",
+        );
+        breaks(1, summary, "reconcile: plan, create a");
+        breaks(1, summary, "taint a: edited; untaint a: edited, plan, delete a");
+    }
+
+    #[test]
+    fn a_plan_belongs_to_one_account() {
+        let story = "freeze; add d; reconcile: plan; credentials other; unfreeze: create d";
+        breaks(1, "an apply used the plan of another account", story);
+    }
+}

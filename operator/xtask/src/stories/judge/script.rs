@@ -1,0 +1,209 @@
+//! Handwritten histories for the tests of the rules.
+//!
+//! Steps are separated by `;`, and follow the first apply. A step is `EVENT [REVIEWED CHANGES]: RESULTS`, where the last two
+//! parts are optional lists. [`Script::result`] has the possible results.
+
+use super::{Verdict, judge};
+use crate::stories::commit::{Desired, Values};
+use crate::stories::event::{Account, Event, Line};
+use crate::stories::history::{Action, Call, Change, Ending, History, Instance, Review, Step, Subject, View};
+use crate::stories::setup::Setup;
+
+/// Asserts that the history exercises the promise, and does not break it.
+#[track_caller]
+pub(super) fn keeps(promise: usize, story: &str) {
+    let verdict = verdict(promise, story);
+    let summaries = Vec::from_iter(verdict.violations.iter().map(|violation| violation.summary));
+    assert!(summaries.is_empty(), "{story}: {summaries:?}");
+    assert!(verdict.is_exercised, "{story}: the rule was not exercised");
+}
+
+#[track_caller]
+pub(super) fn breaks(promise: usize, summary: &str, story: &str) {
+    let summaries = Vec::from_iter(
+        verdict(promise, story)
+            .violations
+            .iter()
+            .map(|violation| violation.summary),
+    );
+    assert!(summaries.contains(&summary), "{story}: {summaries:?}");
+}
+
+fn verdict(promise: usize, story: &str) -> Verdict {
+    let mut script = Script {
+        history: History::default(),
+        setup: Setup::new(),
+        world: Ending::default(),
+        desired: Desired::new(),
+    };
+    script.step(Line::create(), "", "plan, create a, create b, create c");
+    for step in story.split(';') {
+        let (event, results) = step.split_once(':').unwrap_or((step, ""));
+        let (event, reviewed) = event.trim_end_matches(']').split_once('[').unwrap_or((event, ""));
+        script.step(Line::parse(event.trim()).unwrap(), reviewed, results);
+    }
+    judge(&script.history).swap_remove(promise - 1)
+}
+
+struct Script {
+    history: History,
+    setup: Setup,
+    world: Ending,
+    /// The configuration of the last plan.
+    desired: Desired,
+}
+
+impl Script {
+    fn step(&mut self, line: Line, reviewed: &str, results: &str) {
+        self.setup = self.setup.after(&line.event);
+        let subject = self.subject(&line.event, reviewed);
+        let mut step = Step {
+            line,
+            subject,
+            calls: Vec::new(),
+            view: View::default(),
+        };
+        items(results).for_each(|words| self.result(&words, &mut step));
+        self.history.steps.push(step);
+    }
+
+    fn subject(&mut self, event: &Event, reviewed: &str) -> Subject {
+        let Ending { state, objects } = &mut self.world;
+        match event {
+            Event::Approve | Event::ApproveInSpec | Event::Reject => {
+                let change = |words: Vec<&str>| Change {
+                    address: words[1].to_owned(),
+                    action: Action::parse(words[0]).unwrap(),
+                    after: self
+                        .desired
+                        .get(words[1])
+                        .filter(|_| words[0] != "delete")
+                        .cloned(),
+                };
+                return Subject::Plan(Review {
+                    digest: self.history.steps.len().to_string(),
+                    is_operation: false,
+                    changes: items(reviewed).map(change).collect(),
+                });
+            }
+            Event::Cancel => return Subject::CancelledRun,
+            Event::OutsideChange {
+                address,
+                attribute,
+                value,
+            } => {
+                let (_, values) = objects.get_mut(&state[address].id).unwrap();
+                values.insert(attribute.clone(), value.clone());
+                return Subject::Object(state[address].id.clone());
+            }
+            Event::OutsideDelete { address } => {
+                objects.remove(&state[address].id);
+                return Subject::Object(state[address].id.clone());
+            }
+            Event::StateRemove { address } | Event::CliRemove { address } => drop(state.remove(address)),
+            Event::StateMove { from, to } => {
+                let instance = state.remove(from).unwrap();
+                state.insert(to.clone(), instance);
+            }
+            _ => {}
+        }
+        Subject::None
+    }
+
+    fn result(&mut self, words: &[&str], step: &mut Step) {
+        let mut desired = self.setup.desired();
+        match *words {
+            ["plan"] => step.calls.extend(self.plan(desired)),
+            ["plan", "without", address] => {
+                desired.remove(address);
+                step.calls.extend(self.plan(desired));
+            }
+            ["plan", commit] => {
+                let commit = &self.setup.ancestors[commit.parse::<usize>().unwrap()];
+                step.calls
+                    .extend(self.plan(commit.desired(&self.setup.spec.variable)));
+            }
+            ["create" | "update", address] => {
+                step.calls
+                    .push(self.change(words[0], address, self.desired.get(address).cloned()))
+            }
+            ["update", address, attribute] => {
+                let mut values = self.world.objects[&self.world.state[address].id].1.clone();
+                values.insert(attribute.to_owned(), self.desired[address][attribute].clone());
+                step.calls.push(self.change("update", address, Some(values)));
+            }
+            ["delete", address] => step.calls.push(self.change("delete", address, None)),
+            ["forget", address] => drop(self.world.state.remove(address)),
+            ["failure"] => step.calls.push(Call::ChangeFailed),
+            ["paused"] => step.view.is_paused = true,
+            ["edited"] => step.view.edit_succeeded = Some(true),
+            ["pending", digest] => step.view.pending = Some(digest.to_owned()),
+            ["end"] => self.history.ending = Some(std::mem::take(&mut self.world)),
+            _ => panic!("unknown result {words:?}"),
+        }
+    }
+
+    fn plan(&mut self, desired: Desired) -> Vec<Call> {
+        let account = self.account();
+        self.desired = desired.clone();
+        let read = |instance: &Instance| {
+            let object = self
+                .world
+                .objects
+                .get(&instance.id)
+                .filter(|object| object.0 == account);
+            Call::Read {
+                id: instance.id.clone(),
+                found: object.map(|object| object.1.clone()),
+            }
+        };
+        let reads = self.world.state.values().map(read);
+        [Call::Plan { account, desired }]
+            .into_iter()
+            .chain(reads)
+            .collect()
+    }
+
+    fn change(&mut self, action: &str, address: &str, after: Option<Values>) -> Call {
+        let action = Action::parse(action).unwrap();
+        let old = self
+            .world
+            .state
+            .remove(address)
+            .filter(|_| action != Action::Create);
+        let id = old.map_or(format!("{address}-{}", self.history.steps.len()), |instance| {
+            instance.id
+        });
+        self.world.objects.remove(&id);
+        if let Some(values) = &after {
+            self.world
+                .objects
+                .insert(id.clone(), (self.account(), values.clone()));
+            self.world.state.insert(
+                address.to_owned(),
+                Instance {
+                    id: id.clone(),
+                    ..Instance::default()
+                },
+            );
+        }
+        let address = (action == Action::Create).then(|| address.to_owned());
+        Call::Change {
+            action,
+            id,
+            address,
+            after,
+        }
+    }
+
+    fn account(&self) -> Account {
+        self.setup.credentials.account
+    }
+}
+
+fn items(list: &str) -> impl Iterator<Item = Vec<&str>> {
+    let items = list
+        .split(',')
+        .map(|item| Vec::from_iter(item.split_whitespace()));
+    items.filter(|words| !words.is_empty())
+}

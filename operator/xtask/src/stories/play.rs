@@ -1,0 +1,141 @@
+//! Plays one story to its end, and has it judged.
+
+use anyhow::{Context, Result};
+
+use super::event::{Event, Line, ListPath};
+use super::generate::Generator;
+use super::history::{Call, History};
+use super::judge::{self, Verdict, Violation};
+use super::stage::{Environment, Stage};
+
+/// Removes everything that can stop an apply. The Workspace is resumed last, so that it plans only once.
+const REPAIRS: [&str; 13] = [
+    "repair",
+    "git-up",
+    "release",
+    "start",
+    "delete-operations",
+    "force-unlock",
+    "policy none",
+    "unfreeze",
+    "clear-ignore",
+    "credentials main",
+    "mode manage",
+    "open-window",
+    "resume",
+];
+/// The most approvals and resolutions that a repaired Workspace may need.
+const FINAL_DECISIONS: usize = 8;
+
+pub(super) enum Story<'a> {
+    /// `events` counts those that take effect.
+    Random {
+        seed: u64,
+        events: usize,
+        excluded: &'a [String],
+    },
+    Written(Vec<Line>),
+}
+
+pub(super) struct Outcome {
+    /// The namespace, which is also the prefix of the operator's logs.
+    pub(super) namespace: String,
+    pub(super) history: History,
+    /// The index of the first step of the repairs.
+    pub(super) repairs: usize,
+    /// One for each rule.
+    pub(super) verdicts: Vec<Verdict>,
+}
+
+/// Without `is_ended`, the story stops after its last event, and convergence is not checked.
+pub(super) fn play(environment: &Environment<'_>, story: &Story<'_>, is_ended: bool) -> Result<Outcome> {
+    let mut stage = Stage::new(environment)?;
+    let mut repairs = 0;
+    let result = play_events(&mut stage, story).and_then(|()| {
+        repairs = stage.history.steps.len();
+        if is_ended { repair(&mut stage) } else { Ok(()) }
+    });
+    let history = std::mem::take(&mut stage.history);
+    result.with_context(|| format!("in namespace {}, after:\n{}", stage.name, transcript(&history)))?;
+    Ok(Outcome {
+        namespace: stage.name.clone(),
+        verdicts: judge::judge(&history),
+        history,
+        repairs,
+    })
+}
+
+fn play_events(stage: &mut Stage<'_>, story: &Story<'_>) -> Result<()> {
+    match *story {
+        Story::Written(ref lines) => lines.iter().try_for_each(|line| stage.play(line).map(drop)),
+        Story::Random {
+            seed,
+            events,
+            excluded,
+        } => {
+            let (mut generator, mut last) = (Generator::new(seed, excluded), Event::Create);
+            while stage.history.steps.len() <= events {
+                let line = generator.next(&stage.now, &last)?;
+                if stage.play(&line)? {
+                    last = line.event;
+                }
+            }
+            Ok(())
+        }
+    }
+}
+
+/// Repairs the failures, and approves what is pending.
+fn repair(stage: &mut Stage<'_>) -> Result<()> {
+    let play = |stage: &mut Stage<'_>, text| stage.play(&Line::parse(text)?);
+    // A plan may refuse to read a file whose path is computed.
+    if stage.now.setup.head.list_path == ListPath::Variable {
+        play(stage, "list-path literal")?;
+    }
+    for text in REPAIRS.into_iter().chain(["reconcile"]) {
+        play(stage, text)?;
+    }
+    for _ in 0..FINAL_DECISIONS {
+        let is_open = if stage.now.has_operation {
+            play(stage, "approve")?
+        } else {
+            play(stage, "resolve-absent")? || play(stage, "approve")?
+        };
+        if !is_open {
+            break;
+        }
+    }
+    stage.end()
+}
+
+impl Outcome {
+    /// Each violation with the number of its promise, earliest first.
+    pub(super) fn violations(&self) -> Vec<(usize, &Violation)> {
+        let mut violations = Vec::new();
+        for (index, verdict) in self.verdicts.iter().enumerate() {
+            violations.extend(verdict.violations.iter().map(|violation| (index + 1, violation)));
+        }
+        violations.sort_by_key(|(_, violation)| violation.step);
+        violations
+    }
+}
+
+/// The story as a file, with what followed each event as a comment.
+pub(super) fn transcript(history: &History) -> String {
+    let mut text = String::new();
+    for step in history.steps.iter().skip(1) {
+        let mut results = Vec::from_iter(step.view.edit_succeeded.map(|has_succeeded| {
+            format!("Operation {}", if has_succeeded { "succeeded" } else { "failed" })
+        }));
+        results.extend(step.calls.iter().filter_map(|call| match call {
+            Call::Plan { .. } => Some("plan".to_owned()),
+            Call::Change { action, id, .. } => Some(format!("{action:?} {id}").to_lowercase()),
+            Call::ChangeFailed => Some("failed change".to_owned()),
+            Call::Read { .. } | Call::ReadFailed | Call::Import => None,
+        }));
+        results.extend(step.view.is_paused.then(|| "paused".to_owned()));
+        results.push(step.view.reason.clone());
+        text += &format!("{:<32} # {}\n", step.line.text, results.join(", "));
+    }
+    text
+}

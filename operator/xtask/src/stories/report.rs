@@ -1,0 +1,123 @@
+//! Prints the summary of a campaign, and shrinks and saves its failures.
+
+use std::collections::BTreeMap;
+use std::fs;
+use std::path::Path;
+
+use anyhow::Result;
+
+use super::event::{self, Line};
+use super::judge::{RULES, Violation};
+use super::play::{Outcome, Story, play, transcript};
+use super::shrink::shrink;
+use super::stage::Environment;
+
+/// One way in which a promise was broken.
+pub(super) struct Failure<'a> {
+    /// The name of the story that shows it soonest.
+    name: &'a str,
+    outcome: &'a Outcome,
+    promise: usize,
+    violation: &'a Violation,
+}
+
+pub(super) fn print_summary(outcomes: &[(&str, &Outcome)]) {
+    let mut counts = BTreeMap::new();
+    for step in outcomes
+        .iter()
+        .flat_map(|(_, outcome)| &outcome.history.steps[..outcome.repairs])
+    {
+        *counts.entry(step.line.kind()).or_insert(0) += 1;
+    }
+    println!("Events that took effect, without the final repairs:");
+    for row in event::kinds().chunks(4) {
+        let cell = |kind: &String| format!("{:>7} {kind:<18}", counts.get(kind.as_str()).unwrap_or(&0));
+        println!("{}", String::from_iter(row.iter().map(cell)).trim_end());
+    }
+    println!(
+        "\n{:<50}{:>10}{:>10}",
+        "Stories by promise", "exercised", "broken"
+    );
+    for (index, (title, _)) in RULES.iter().enumerate() {
+        let verdicts = || outcomes.iter().map(|(_, outcome)| &outcome.verdicts[index]);
+        let exercised = verdicts().filter(|verdict| verdict.is_exercised).count();
+        let broken = verdicts()
+            .filter(|verdict| !verdict.violations.is_empty())
+            .count();
+        println!("{:>3} {title:<46}{exercised:>10}{broken:>10}", index + 1);
+    }
+}
+
+/// One failure for each distinct summary.
+pub(super) fn failures<'a>(outcomes: &[(&'a str, &'a Outcome)]) -> Vec<Failure<'a>> {
+    let mut failures = Vec::new();
+    for &(name, outcome) in outcomes {
+        let violations = outcome.violations().into_iter();
+        failures.extend(violations.map(|(promise, violation)| Failure {
+            name,
+            outcome,
+            promise,
+            violation,
+        }));
+    }
+    failures.sort_by_key(|failure| (failure.promise, failure.violation.summary, failure.violation.step));
+    failures.dedup_by_key(|failure| failure.violation.summary);
+    failures
+}
+
+/// Writes a story file that starts with its violations, and returns its text.
+pub(super) fn save(path: &Path, outcome: &Outcome) -> Result<String> {
+    let mut text = format!("# The operator's logs have the prefix {}-.\n", outcome.namespace);
+    let mut violations = outcome.violations();
+    violations.dedup_by_key(|(_, violation)| (violation.step, violation.summary));
+    for (promise, violation) in violations {
+        let (step, summary, detail) = (violation.step, violation.summary, &violation.detail);
+        text += format!("# Promise {promise}, event {step}: {summary}. {detail}").trim_end();
+        text.push('\n');
+    }
+    text += &transcript(&outcome.history);
+    fs::create_dir_all(path.parent().unwrap_or(path))?;
+    fs::write(path, &text)?;
+    Ok(text)
+}
+
+impl Failure<'_> {
+    /// Saves the shortest story that still has this failure in `directory`, and prints it.
+    pub(super) fn shrink(&self, environment: &Environment<'_>, directory: &Path) -> Result<()> {
+        let (steps, summary) = (&self.outcome.history.steps, self.violation.summary);
+        // Only convergence is judged after the repairs.
+        let is_ended = self.promise == RULES.len();
+        let end = if is_ended {
+            self.outcome.repairs
+        } else {
+            self.violation.step + 1
+        };
+        let mut shortest = None;
+        let lines = Vec::from_iter(steps[1..end].iter().map(|step| step.line.clone()));
+        let mut fails = |lines: &[Line]| {
+            let outcome = play(environment, &Story::Written(lines.to_vec()), is_ended).ok();
+            let outcome = outcome.filter(|outcome| {
+                outcome
+                    .violations()
+                    .iter()
+                    .any(|(_, violation)| violation.summary == summary)
+            });
+            outcome.map(|outcome| shortest = Some(outcome)).is_some()
+        };
+        if fails(&lines) {
+            shrink(lines, fails);
+        }
+        let Some(outcome) = shortest else {
+            println!("\n{}: this did not recur in a replay: {summary}", self.name);
+            return Ok(());
+        };
+        let path = directory.join(format!("{}.story", summary.to_lowercase().replace(' ', "-")));
+        println!(
+            "\n{}, from {}:\n{}",
+            path.display(),
+            self.name,
+            save(&path, &outcome)?
+        );
+        Ok(())
+    }
+}

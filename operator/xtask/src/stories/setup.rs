@@ -1,0 +1,159 @@
+//! Everything that the events of a story have set: the repository, the spec, the policy and the environment. Pure.
+
+use std::collections::BTreeSet;
+
+use super::commit::{ATTRIBUTES, Commit, DEFAULT_VALUE, Desired};
+use super::event::{Account, Approval, DriftMode, Event, Mode, Rule, Run, Switch};
+
+#[derive(Clone, Debug, PartialEq)]
+pub(super) struct Setup {
+    pub(super) head: Commit,
+    /// The commits before `head`, oldest first.
+    pub(super) ancestors: Vec<Commit>,
+    pub(super) spec: Spec,
+    pub(super) policy: Policy,
+    pub(super) credentials: Credentials,
+    pub(super) faults: Faults,
+    pub(super) is_git_down: bool,
+    pub(super) is_operator_down: bool,
+}
+
+#[derive(Clone, Debug, Default, PartialEq)]
+pub(super) struct Spec {
+    pub(super) variable: String,
+    pub(super) mode: Mode,
+    pub(super) approval: Approval,
+    pub(super) safeguards: Switch,
+    pub(super) drift_mode: DriftMode,
+    pub(super) ignore: Vec<Ignore>,
+    pub(super) is_window_closed: bool,
+    pub(super) is_suspended: bool,
+    /// Number of `edit-spec` events.
+    pub(super) edits: usize,
+}
+
+#[derive(Clone, Debug, PartialEq)]
+pub(super) struct Ignore {
+    pub(super) address: String,
+    pub(super) attribute: Option<String>,
+    pub(super) preserve: bool,
+}
+
+#[derive(Clone, Copy, Debug, Default, PartialEq)]
+pub(super) struct Policy {
+    pub(super) rule: Rule,
+    pub(super) is_frozen: bool,
+}
+
+#[derive(Clone, Copy, Debug, Default, PartialEq)]
+pub(super) struct Credentials {
+    pub(super) account: Account,
+    pub(super) rotations: usize,
+}
+
+#[derive(Clone, Debug, Default, PartialEq)]
+pub(super) struct Faults {
+    /// The provider operation that fails.
+    pub(super) failing: Option<String>,
+    pub(super) pause: Option<Run>,
+}
+
+impl Setup {
+    pub(super) fn new() -> Self {
+        Self {
+            head: Commit::first(),
+            ancestors: Vec::new(),
+            spec: Spec {
+                variable: DEFAULT_VALUE.to_owned(),
+                ..Spec::default()
+            },
+            policy: Policy::default(),
+            credentials: Credentials::default(),
+            faults: Faults::default(),
+            is_git_down: false,
+            is_operator_down: false,
+        }
+    }
+
+    /// The objects that the latest commit describes.
+    pub(super) fn desired(&self) -> Desired {
+        self.head.desired(&self.spec.variable)
+    }
+
+    /// The setup after `event`. Requests and outside changes leave it as it is.
+    pub(super) fn after(&self, event: &Event) -> Self {
+        let mut next = self.clone();
+        let commit = match event {
+            Event::Revert => self.ancestors.last().cloned(),
+            _ => self.head.edit(event),
+        };
+        if let Some(commit) = commit {
+            next.ancestors.push(std::mem::replace(&mut next.head, commit));
+        }
+        let spec = &mut next.spec;
+        match event.clone() {
+            Event::Variable { value } => spec.variable = value,
+            Event::EditSpec => spec.edits += 1,
+            Event::Mode { mode } => spec.mode = mode,
+            Event::Approval { policy } => spec.approval = policy,
+            Event::Safeguards { state } => spec.safeguards = state,
+            Event::DriftMode { mode } => spec.drift_mode = mode,
+            Event::Ignore { address, attribute } => spec.set_ignore(address, attribute, false),
+            Event::Preserve { address, attribute } => spec.set_ignore(address, Some(attribute), true),
+            Event::ClearIgnore => spec.ignore.clear(),
+            Event::CloseWindow => spec.is_window_closed = true,
+            Event::OpenWindow => spec.is_window_closed = false,
+            Event::Suspend => spec.is_suspended = true,
+            Event::Resume => spec.is_suspended = false,
+            Event::Policy { rule } => next.policy.rule = rule,
+            Event::Freeze => next.policy.is_frozen = true,
+            Event::Unfreeze => next.policy.is_frozen = false,
+            Event::RotateSecret => next.credentials.rotations += 1,
+            Event::Credentials { account } => next.credentials.account = account,
+            Event::Fail { operation } => next.faults.failing = Some(operation),
+            Event::Repair => next.faults.failing = None,
+            Event::GitDown => next.is_git_down = true,
+            Event::GitUp => next.is_git_down = false,
+            Event::Pause { run } => next.faults.pause = self.faults.pause.or(Some(run)),
+            Event::Release => next.faults.pause = None,
+            Event::Cancel if self.faults.pause == Some(Run::Plan) => next.faults.pause = None,
+            Event::Stop | Event::Kill if !self.is_operator_down => {
+                (next.is_operator_down, next.faults.pause) = (true, None);
+            }
+            Event::Start => next.is_operator_down = false,
+            _ => {}
+        }
+        next
+    }
+}
+
+impl Spec {
+    /// The attributes of a resource whose drift is ignored.
+    pub(super) fn ignored(&self, address: &str) -> BTreeSet<String> {
+        let rule = self.ignore.iter().find(|rule| rule.address == address);
+        let is_selected = |name: &String| {
+            rule.is_some_and(|rule| rule.attribute.as_ref().is_none_or(|selected| selected == name))
+        };
+        ATTRIBUTES
+            .into_iter()
+            .map(str::to_owned)
+            .filter(is_selected)
+            .collect()
+    }
+
+    pub(super) fn preserves(&self, address: &str, attribute: &str) -> bool {
+        self.ignore.iter().any(|rule| {
+            rule.preserve && rule.address == address && rule.attribute.as_deref() == Some(attribute)
+        })
+    }
+
+    /// An address has at most one rule.
+    fn set_ignore(&mut self, address: String, attribute: Option<String>, preserve: bool) {
+        self.ignore.retain(|rule| rule.address != address);
+        self.ignore.push(Ignore {
+            address,
+            attribute,
+            preserve,
+        });
+    }
+}

@@ -1,0 +1,254 @@
+//! Plays events in a namespace with its own operator, repository and provider accounts, and records what follows.
+//!
+//! An event arrives only when the operator is *settled*: idle, stopped, or waiting for a paused call. The order of events
+//! and provider calls is therefore exact, and a story has the same course each time.
+
+mod inspect;
+mod manifest;
+mod operator;
+mod request;
+mod traffic;
+
+use std::net::SocketAddr;
+use std::path::PathBuf;
+use std::sync::atomic::{AtomicUsize, Ordering};
+use std::time::Instant;
+
+use anyhow::Result;
+use serde_json::{Value, json};
+
+use super::event::{Account, Event, Line};
+use super::history::{History, State, Step, Subject, View};
+use super::setup::{Policy, Setup};
+use crate::testbed::kiln::World;
+use crate::testbed::{Api, GitServer, Launcher, Replica, Repository, Testbed};
+use traffic::Traffic;
+
+const POLICIES: &str = "/apis/ashlar.dev/v1alpha1/planpolicies";
+
+/// What all stories share.
+pub(super) struct Environment<'a> {
+    pub(super) testbed: &'a Testbed,
+    pub(super) launcher: Launcher<'a>,
+    pub(super) git: GitServer,
+    /// Contains the provider's directories.
+    pub(super) worlds: PathBuf,
+    pub(super) stages: AtomicUsize,
+}
+
+/// What a user knows when choosing the next event.
+#[derive(Clone)]
+pub(super) struct Situation {
+    pub(super) setup: Setup,
+    pub(super) view: View,
+    pub(super) state: State,
+    pub(super) has_uncertain_change: bool,
+    /// An Operation has not ended.
+    pub(super) has_operation: bool,
+    /// A CLI has left a lock behind.
+    pub(super) is_locked: bool,
+}
+
+pub(super) struct Stage<'a> {
+    /// The name of the Workspace, its namespace and its PlanPolicy.
+    pub(super) name: String,
+    pub(super) now: Situation,
+    pub(super) history: History,
+    environment: &'a Environment<'a>,
+    api: &'a Api,
+    operator: Option<Replica>,
+    traffic: Traffic,
+    api_relay: SocketAddr,
+    git_url: String,
+    repository: Repository,
+    main: World,
+    other: World,
+    has_policy: bool,
+    /// The Workspace's status after the last step.
+    status: Value,
+    /// Number of lines of the provider's log that the history covers.
+    log_lines: usize,
+    /// The name of the state edit that has not ended.
+    edit: Option<String>,
+    /// The pending plans since the last apply, as their status described them.
+    plans: Vec<Value>,
+    last_decision: Option<Instant>,
+}
+
+impl<'a> Stage<'a> {
+    /// Creates the Workspace, and waits for its first apply.
+    pub(super) fn new(environment: &'a Environment<'a>) -> Result<Self> {
+        let name = format!("s{}", environment.stages.fetch_add(1, Ordering::Relaxed));
+        environment.launcher.create_namespace(&name)?;
+        let mut traffic = Traffic::default();
+        let api_server = environment.testbed.cluster.url();
+        let main = World::create(environment.worlds.join(&name).join("main"))?;
+        let mut stage = Self {
+            now: Situation::new(),
+            history: History::default(),
+            environment,
+            api: &environment.testbed.api,
+            operator: None,
+            api_relay: traffic.relay(api_server.trim_start_matches("https://").parse()?)?,
+            git_url: format!(
+                "http://{}/git/{name}.git",
+                traffic.relay(environment.git.address)?
+            ),
+            traffic,
+            repository: environment.git.create_repository(&name)?,
+            other: main.create_sibling(main.0.with_file_name("other"))?,
+            main,
+            has_policy: false,
+            status: Value::Null,
+            log_lines: 0,
+            edit: None,
+            plans: Vec::new(),
+            last_decision: None,
+            name,
+        };
+        let setup = Setup::new();
+        stage.repository.commit(&setup.head.files())?;
+        stage.api.post(&stage.secrets(), &stage.secret(&setup))?;
+        let spec = manifest::spec(&setup.spec, &stage.git_url);
+        stage.api.create_workspace(&stage.name, &stage.name, &spec)?;
+        stage.start_operator()?;
+        stage.record(Line::create(), Subject::None)?;
+        Ok(stage)
+    }
+
+    /// Returns whether the event took effect. One that does not apply, such as `approve` without a plan, is skipped.
+    pub(super) fn play(&mut self, line: &Line) -> Result<bool> {
+        let next = self.now.setup.after(&line.event);
+        let subject = match self.request(&line.event)? {
+            Some(subject) => subject,
+            None if next == self.now.setup || line.event == Event::Cancel => return Ok(false),
+            None => Subject::None,
+        };
+        self.change_setup(next, &line.event)?;
+        self.record(line.clone(), subject)?;
+        Ok(true)
+    }
+
+    fn change_setup(&mut self, next: Setup, event: &Event) -> Result<()> {
+        let old = std::mem::replace(&mut self.now.setup, next.clone());
+        if next.head != old.head {
+            self.repository.commit(&next.head.files())?;
+        }
+        if next.spec != old.spec {
+            self.patch_workspace(&json!({"spec": manifest::spec(&next.spec, &self.git_url)}))?;
+        }
+        if next.policy != old.policy {
+            self.set_policy(next.policy)?;
+        }
+        if next.credentials != old.credentials {
+            let path = format!("{}/{}", self.secrets(), manifest::SECRET);
+            self.api.patch(&path, &self.secret(&next))?;
+        }
+        if next.is_git_down != old.is_git_down {
+            self.repository.set_outage(next.is_git_down)?;
+        }
+        match event {
+            Event::Start => self.start_operator()?,
+            Event::Stop => self.begin_shutdown()?,
+            Event::Kill => self.kill_operator()?,
+            _ => {}
+        }
+        if next.faults != old.faults {
+            self.main.set_faults(&manifest::faults(&next.faults))?;
+            if next.faults.pause.is_none() && self.now.view.is_paused {
+                self.now.view.is_paused = false;
+                self.wait_for_release();
+            }
+        }
+        if *event == Event::Stop {
+            self.operator.take().map(Replica::wait_for_exit).transpose()?;
+        }
+        Ok(())
+    }
+
+    fn record(&mut self, line: Line, subject: Subject) -> Result<()> {
+        self.settle()?;
+        let calls = self.take_calls()?;
+        self.inspect()?;
+        let view = self.now.view.clone();
+        self.history.steps.push(Step {
+            line,
+            subject,
+            calls,
+            view,
+        });
+        Ok(())
+    }
+
+    fn set_policy(&mut self, policy: Policy) -> Result<()> {
+        let object = manifest::object("PlanPolicy", &self.name, &manifest::policy(policy, &self.name));
+        match std::mem::replace(&mut self.has_policy, true) {
+            true => self.api.patch(&format!("{POLICIES}/{}", self.name), &object),
+            false => self.api.post(POLICIES, &object),
+        }
+    }
+
+    fn secret(&self, setup: &Setup) -> Value {
+        json!({
+            "metadata": {"name": manifest::SECRET},
+            "stringData": {
+                "account": self.world(setup.credentials.account).0,
+                "token": format!("token-{}", setup.credentials.rotations),
+            },
+        })
+    }
+
+    fn world(&self, account: Account) -> &World {
+        match account {
+            Account::Main => &self.main,
+            Account::Other => &self.other,
+        }
+    }
+
+    fn patch_workspace(&self, patch: &Value) -> Result<()> {
+        self.api.patch_workspace(&self.name, &self.name, patch)
+    }
+
+    /// The path of a collection in Ashlar's API group.
+    fn collection(&self, resource: &str) -> String {
+        format!("/apis/ashlar.dev/v1alpha1/namespaces/{}/{resource}", self.name)
+    }
+
+    fn workspace(&self) -> String {
+        format!("{}/{}", self.collection("workspaces"), self.name)
+    }
+
+    fn secrets(&self) -> String {
+        format!("/api/v1/namespaces/{}/secrets", self.name)
+    }
+
+    fn leases(&self) -> String {
+        format!("/apis/coordination.k8s.io/v1/namespaces/{}/leases", self.name)
+    }
+
+    fn list(&self, collection: &str) -> Result<Vec<Value>> {
+        Ok(serde_json::from_value(self.api.get(collection)?["items"].take())?)
+    }
+}
+
+impl Drop for Stage<'_> {
+    fn drop(&mut self) {
+        // Every other operator watches the policy.
+        if self.has_policy {
+            let _ = self.api.delete(&format!("{POLICIES}/{}", self.name));
+        }
+    }
+}
+
+impl Situation {
+    pub(super) fn new() -> Self {
+        Self {
+            setup: Setup::new(),
+            view: View::default(),
+            state: State::new(),
+            has_uncertain_change: false,
+            has_operation: false,
+            is_locked: false,
+        }
+    }
+}

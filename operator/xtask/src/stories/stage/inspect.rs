@@ -1,0 +1,197 @@
+//! Reads the provider's log, and what a user can see of the Workspace.
+
+use anyhow::{Context, Result};
+use base64::Engine as _;
+use serde_json::Value;
+
+use super::Stage;
+use crate::stories::commit::short_address;
+use crate::stories::event::Account;
+use crate::stories::history::{Action, Call, Change, Ending, Instance, Review, State, values_of};
+use crate::testbed::kiln::Entry;
+
+impl Stage<'_> {
+    pub(super) fn has_paused_call(&self) -> Result<bool> {
+        if self.now.setup.faults.pause.is_none() {
+            return Ok(false);
+        }
+        let entries = self.main.log_from(self.log_lines)?;
+        Ok(entries.iter().any(|entry| entry.event == "blocked"))
+    }
+
+    /// The calls since the previous step.
+    pub(super) fn take_calls(&mut self) -> Result<Vec<Call>> {
+        let entries = self.main.log_from(self.log_lines)?;
+        self.log_lines += entries.len();
+        let finished = entries.iter().filter(|entry| entry.event == "finish");
+        finished.filter_map(|entry| call(entry).transpose()).collect()
+    }
+
+    /// Updates the situation from the status that `settle` has read.
+    pub(super) fn inspect(&mut self) -> Result<()> {
+        self.now.view.edit_succeeded = None;
+        if self.now.has_operation {
+            let open = self.open_operations()?;
+            self.now.has_operation = !open.is_empty();
+            if let Some(name) = self.edit.take_if(|name| !open.contains(name)) {
+                let operation = self
+                    .api
+                    .get(&format!("{}/{name}", self.collection("operations")))?;
+                self.now.view.edit_succeeded = Some(operation["status"]["phase"] == "Succeeded");
+            }
+        }
+        let plan = &self.status["plan"];
+        let digest = plan["digest"].as_str().filter(|_| plan["standing"] == "Pending");
+        self.now.view.pending = digest.map(str::to_owned);
+        self.plans.retain(|earlier| {
+            earlier["basis"]["begunPlan"] == plan["basis"]["begunPlan"] && earlier["digest"] != plan["digest"]
+        });
+        self.plans.extend(digest.map(|_| plan.clone()));
+        self.now.view.reason = reason(&self.status).to_owned();
+        self.now.has_uncertain_change = self.uncertain_creation().is_some();
+        let secret = self
+            .api
+            .get(&format!("{}/tfstate-default-{}", self.secrets(), self.name))?;
+        self.now.state = instances(&decode(&secret["data"]["tfstate"])?);
+        Ok(())
+    }
+
+    /// Records the final state and objects.
+    pub(in crate::stories) fn end(&mut self) -> Result<()> {
+        let mut ending = Ending {
+            state: self.now.state.clone(),
+            ..Ending::default()
+        };
+        for account in [Account::Main, Account::Other] {
+            let world = self.world(account);
+            for pot in world.pots()? {
+                let values = world.attributes(&pot.id).as_ref().and_then(values_of);
+                ending
+                    .objects
+                    .extend(values.map(|values| (pot.id, (account, values))));
+            }
+        }
+        self.history.ending = Some(ending);
+        Ok(())
+    }
+
+    /// The names of the Operations that have not ended.
+    pub(super) fn open_operations(&self) -> Result<Vec<String>> {
+        let operations = self.list(&self.collection("operations"))?.into_iter();
+        let open = operations.filter(|operation| operation["status"]["finishedAt"].is_null());
+        Ok(open
+            .map(|operation| text(&operation["metadata"]["name"]))
+            .collect())
+    }
+
+    pub(super) fn uncertain_creation(&self) -> Option<String> {
+        let change = items(&self.status["run"]["uncertain"]).find(|change| change["action"] == "create")?;
+        Some(short_address(change["address"].as_str()?))
+    }
+
+    /// Reads the diff of a plan in the status.
+    pub(super) fn review(&self, plan: &Value) -> Result<Review> {
+        let mut review = Review {
+            digest: text(&plan["digest"]),
+            is_operation: plan["kind"] == "Operation",
+            changes: Vec::new(),
+        };
+        let plans = self.list(&self.collection("plans"))?;
+        let published = plans
+            .iter()
+            .find(|published| published["spec"]["digest"] == plan["digest"]);
+        let diff = published.and_then(|published| published["spec"]["json"].as_str());
+        let diff: Value = serde_json::from_str(diff.context("the pending plan has no diff")?)?;
+        for resource in items(&diff["resource_changes"]).filter(|resource| resource["mode"] == "managed") {
+            let actions =
+                items(&resource["change"]["actions"]).filter_map(|action| Action::parse(action.as_str()?));
+            review.changes.extend(actions.map(|action| Change {
+                address: short_address(&text(&resource["address"])),
+                action,
+                after: values_of(&resource["change"]["after"]).filter(|_| action != Action::Delete),
+            }));
+        }
+        Ok(review)
+    }
+
+    /// An entry of the state history.
+    pub(super) fn archived_state(&self, serial: &Value) -> Result<Option<State>> {
+        for secret in self.list(&format!("{}?labelSelector=ashlar.dev/history-of", self.secrets()))? {
+            let state = decode(&secret["data"]["state"])?;
+            if state["serial"] == *serial {
+                return Ok(Some(instances(&state)));
+            }
+        }
+        Ok(None)
+    }
+}
+
+/// The reason of the `Ready` condition.
+pub(super) fn reason(status: &Value) -> &str {
+    let ready = items(&status["conditions"]).find(|condition| condition["type"] == "Ready");
+    ready
+        .and_then(|ready| ready["reason"].as_str())
+        .unwrap_or_default()
+}
+
+fn call(entry: &Entry) -> Result<Option<Call>> {
+    let (id, object) = (text(&entry.detail["id"]), &entry.detail["object"]);
+    Ok(Some(
+        match (entry.op.as_str(), Action::parse(&entry.op), entry.result == "ok") {
+            ("read_data", ..) => Call::Plan {
+                account: if entry.detail["world"] == "main" {
+                    Account::Main
+                } else {
+                    Account::Other
+                },
+                desired: serde_json::from_str(&entry.key)
+                    .with_context(|| format!("unexpected input {}", entry.key))?,
+            },
+            ("read", _, true) => Call::Read {
+                id,
+                found: values_of(object),
+            },
+            ("read", _, false) => Call::ReadFailed,
+            (_, Some(action), true) => Call::Change {
+                action,
+                id,
+                address: (action == Action::Create).then(|| text(&object["color"])),
+                after: values_of(object),
+            },
+            (_, Some(_), false) => Call::ChangeFailed,
+            ("import", ..) => Call::Import,
+            _ => return Ok(None),
+        },
+    ))
+}
+
+/// Decodes a state file in a Secret.
+fn decode(data: &Value) -> Result<Value> {
+    let compressed = base64::engine::general_purpose::STANDARD.decode(text(data))?;
+    let json = std::io::read_to_string(flate2::read::GzDecoder::new(compressed.as_slice()))?;
+    Ok(serde_json::from_str(&json)?)
+}
+
+fn instances(state: &Value) -> State {
+    let mut instances = State::new();
+    for resource in items(&state["resources"]).filter(|resource| resource["mode"] == "managed") {
+        for instance in items(&resource["instances"]) {
+            let address = text(instance.get("index_key").unwrap_or(&resource["name"]));
+            let instance = Instance {
+                id: text(&instance["attributes"]["id"]),
+                values: values_of(&instance["attributes"]).unwrap_or_default(),
+                is_tainted: instance["status"] == "tainted",
+            };
+            instances.insert(address, instance);
+        }
+    }
+    instances
+}
+
+fn items(list: &Value) -> impl Iterator<Item = &Value> {
+    list.as_array().into_iter().flatten()
+}
+
+fn text(value: &Value) -> String {
+    value.as_str().unwrap_or_default().to_owned()
+}

@@ -1,0 +1,112 @@
+//! Starts and stops a story's operator, and detects when it has settled.
+
+use std::thread::sleep;
+use std::time::{Duration, Instant};
+
+use anyhow::{Result, bail};
+use serde_json::{Value, json};
+
+use super::Stage;
+
+const POLL: Duration = Duration::from_millis(100);
+/// Consecutive idle polls. Together they exceed the delay before the operator retries a conflicting write.
+const QUIET_POLLS: usize = 7;
+/// Exceeds the takeover of a lock on an overloaded machine.
+const TIMEOUT: Duration = Duration::from_secs(180);
+/// Exceeds the interval at which the provider checks whether a paused call is released.
+const RELEASE_DELAY: Duration = Duration::from_millis(250);
+
+impl Stage<'_> {
+    pub(super) fn start_operator(&mut self) -> Result<()> {
+        let id = format!("{}-{}", self.name, self.history.steps.len());
+        self.operator = Some(
+            self.environment
+                .launcher
+                .start_with_tls(id, &self.name, self.api_relay)?,
+        );
+        Ok(())
+    }
+
+    /// Returns when the operator has exited or is waiting for a paused call.
+    pub(super) fn begin_shutdown(&mut self) -> Result<()> {
+        self.operator
+            .iter()
+            .try_for_each(|operator| operator.terminate())?;
+        if self.now.view.is_paused {
+            self.wait_until_quiet(Instant::now())?;
+        }
+        Ok(())
+    }
+
+    /// Also backdates the operator's Leases, so that its successor does not wait for them to expire.
+    pub(super) fn kill_operator(&mut self) -> Result<()> {
+        self.operator = None;
+        for lease in self.list(&self.leases())? {
+            if let (Some(name), Some(_)) =
+                (lease["metadata"]["name"].as_str(), lease["spec"].get("renewTime"))
+            {
+                let expired = json!({"spec": {"renewTime": "2000-01-01T00:00:00.000000Z"}});
+                self.api.patch(&format!("{}/{name}", self.leases()), &expired)?;
+            }
+        }
+        Ok(())
+    }
+
+    pub(super) fn wait_for_release(&self) {
+        sleep(RELEASE_DELAY);
+    }
+
+    /// Waits until the operator does nothing more without another event, and reads the status.
+    pub(super) fn settle(&mut self) -> Result<()> {
+        let start = Instant::now();
+        loop {
+            self.wait_until_quiet(start)?;
+            let version = self.traffic.version();
+            let mut workspace = self.api.get(&self.workspace())?;
+            self.now.view.is_paused |= self.has_paused_call()?;
+            let is_settled = match &mut self.operator {
+                None => true,
+                Some(operator) => {
+                    operator.check_running()?;
+                    version == self.traffic.version() && !self.announces_work(&workspace)
+                }
+            };
+            self.status = workspace["status"].take();
+            if is_settled {
+                return Ok(());
+            }
+        }
+    }
+
+    /// Waits for a period without computation, traffic or an unanswered request.
+    fn wait_until_quiet(&self, start: Instant) -> Result<()> {
+        let Some(operator) = &self.operator else {
+            return Ok(());
+        };
+        let (mut last, mut quiet) = (self.traffic.version(), 0);
+        while quiet < QUIET_POLLS {
+            if start.elapsed() > TIMEOUT {
+                bail!(
+                    "the operator is still busy after {TIMEOUT:?}: {}",
+                    self.status["conditions"]
+                );
+            }
+            sleep(POLL);
+            let version = self.traffic.version();
+            let is_idle = version.is_some() && version == last && !operator.is_computing();
+            (last, quiet) = (version, if is_idle { quiet + 1 } else { 0 });
+        }
+        Ok(())
+    }
+
+    /// Whether the status shows that an idle operator is waiting for a timer or for a slow response.
+    fn announces_work(&self, workspace: &Value) -> bool {
+        let status = &workspace["status"];
+        let is_running = status["run"]["phase"]
+            .as_str()
+            .is_some_and(|phase| phase != "Ended");
+        let awaits_takeover = super::inspect::reason(status) == "LockHeld" && !self.now.is_locked;
+        status["observedGeneration"] != workspace["metadata"]["generation"]
+            || ((is_running || awaits_takeover) && !self.now.view.is_paused)
+    }
+}
