@@ -52,6 +52,18 @@ fn reported_drift_stays_until_a_user_changes_something() -> Result<()> {
 }
 
 #[test]
+fn the_time_of_a_plan_is_not_an_edit() -> Result<()> {
+    let module = pots("a") + r#"resource "terraform_data" "time" { input = plantimestamp() }"#;
+    let app = Unattended::start("time", &module, json!({"driftDetection": {"mode": "Report"}}))?;
+    app.drift("pot-a-1", "glaze", json!("blue"))?;
+    app.rotate("")?;
+    app.push(&module)?;
+    assert_eq!(app.attribute("pot-a-1", "glaze")?, "blue");
+    assert_eq!(ready(&app.push(&(pots("b") + &module))?), "Applied");
+    Ok(())
+}
+
+#[test]
 fn observed_drift_is_still_drift_in_manage_mode() -> Result<()> {
     let app = Unattended::start("observed", &pots("a"), json!({"mode": "Observe"}))?;
     app.drift("pot-a-1", "glaze", json!("blue"))?;

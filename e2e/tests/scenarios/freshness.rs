@@ -84,3 +84,29 @@ resource "kiln_pot" "a" {
     assert_eq!(app.objects()?, "");
     Ok(())
 }
+
+#[test]
+fn a_failed_check_still_counts_after_the_operation() -> Result<()> {
+    let app = Unattended::start("tainted", &pots("a"), json!({}))?;
+    set_reachable(&app, false)?;
+    let workspace = app.operate("taint", "kiln_pot.a")?;
+    assert_eq!(
+        reason(&workspace, "AwaitingApproval").as_deref(),
+        Some("SourceUnverified")
+    );
+    assert_eq!(app.objects()?, "pot-a-1");
+    Ok(())
+}
+
+#[test]
+fn an_unreachable_source_does_not_lift_prevent_destroy() -> Result<()> {
+    let app = Unattended::start("protected", &pot("a", ""), json!({}))?;
+    let workspace = app.push(&pot("a", "lifecycle { prevent_destroy = true }"))?;
+    assert_eq!(ready(&workspace), "NoChanges");
+    set_reachable(&app, false)?;
+    app.edit(json!({"mode": "Destroy", "source": {"git": {"ref": {"branch": "other"}}}}))?;
+    let workspace = app.namespace().wait_reason(NAME, "PlanFailed")?;
+    assert!(message(&workspace, "Ready").contains("prevent_destroy on kiln_pot.a"));
+    assert_eq!(app.objects()?, "pot-a-1");
+    Ok(())
+}

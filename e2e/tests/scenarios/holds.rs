@@ -276,3 +276,53 @@ fn another_account_does_not_recreate_everything() -> Result<()> {
     assert!(other.join("objects/kiln_pot/pot-a-1.json").exists());
     Ok(())
 }
+
+#[test]
+fn another_account_does_not_erase_a_rejection() -> Result<()> {
+    let app = Unattended::start("erased", &pots("a b"), json!({"approval": {"policy": "Manual"}}))?;
+    app.push(&pots("a"))?;
+    app.decide("carol", "reject")?;
+    app.edit(json!({"approval": {"policy": "Auto"}}))?;
+    app.rotate("other")?;
+    app.commit(&pots("a"))?;
+    app.rotate("")?;
+    assert_held(&app.reconcile()?, "ApprovalRejected: delete kiln_pot.b");
+    assert_eq!(app.objects()?, "pot-a-1 pot-b-1");
+    Ok(())
+}
+
+#[test]
+fn an_object_in_another_account_does_not_vouch_for_it() -> Result<()> {
+    let targeted = json!({"plan": {"targets": ["kiln_pot.new"]}});
+    let app = Unattended::start("vouch", &pots("a b"), targeted)?;
+    app.rotate("other")?;
+    assert_eq!(ready(&app.push(&pots("a b new"))?), "Applied");
+    let workspace = app.edit(json!({"plan": {"targets": null}}))?;
+    assert_held(&workspace, "ObjectsMissing: create kiln_pot.a, create kiln_pot.b");
+    Ok(())
+}
+
+#[test]
+fn a_rejection_overrides_an_earlier_approval_of_another_plan() -> Result<()> {
+    let closed = json!([{"name": "never", "kind": "Deny", "schedule": "* * * * *", "duration": "1h"}]);
+    let spec = json!({"applyWindows": closed, "approval": {"policy": "Manual"}});
+    let app = Unattended::start("overridden", &pots("a b"), spec)?;
+    let first = app.push(&pots("a"))?["status"]["plan"]["digest"].take();
+    app.push(&pots("a c"))?;
+    app.decide("bob", "approve")?;
+    // Creation times are whole seconds.
+    std::thread::sleep(std::time::Duration::from_secs(1));
+    let digest = first.as_str().unwrap_or_default();
+    app.team
+        .user("carol")
+        .plugin(&format!("reject {NAME} --digest {digest} --yes"))?;
+    app.settled(|status| status["holds"].is_array())?;
+    assert_eq!(
+        ready(&app.edit(json!({"applyWindows": null}))?),
+        "AwaitingApproval"
+    );
+    app.decide("bob", "approve")?;
+    app.namespace().wait_reason(NAME, "Applied")?;
+    assert_eq!(app.objects()?, "pot-a-1 pot-c-1");
+    Ok(())
+}

@@ -7,6 +7,7 @@ use ashlar_plan::{Hooks, NoHooks};
 pub struct Extensions<'a> {
     pub(crate) public_env: &'a [String],
     pub(crate) hooks: &'a dyn Hooks,
+    pub(crate) hides_time: bool,
 }
 
 impl Default for Extensions<'_> {
@@ -14,6 +15,7 @@ impl Default for Extensions<'_> {
         Self {
             public_env: &[],
             hooks: &NoHooks,
+            hides_time: false,
         }
     }
 }
@@ -27,5 +29,10 @@ impl<'a> Extensions<'a> {
     /// Sets the engine's hooks.
     pub fn with_hooks(self, hooks: &'a dyn Hooks) -> Self {
         Self { hooks, ..self }
+    }
+
+    /// Sets whether `plantimestamp()` is unknown. Such a plan is only for comparison with another one.
+    pub fn with_unknown_time(self, hides_time: bool) -> Self {
+        Self { hides_time, ..self }
     }
 }

@@ -304,7 +304,7 @@ impl Caps for Files {
     }
 
     fn plan_timestamp(&self) -> Option<String> {
-        Some(self.plan_timestamp.clone())
+        Some(self.plan_timestamp.clone()).filter(|time| !time.is_empty())
     }
 
     fn random(&self) -> Option<[u8; 16]> {

@@ -273,7 +273,11 @@ async fn attempt(
         confines: request.confines.clone(),
         held: request.held.clone(),
         home: home(request.confines.is_some()),
-        plan_timestamp: timestamp.clone(),
+        plan_timestamp: if extensions.hides_time {
+            String::new()
+        } else {
+            timestamp.clone()
+        },
         applying: false,
         made: Arc::default(),
         budget: budget.clone(),

@@ -20,11 +20,14 @@ pub(crate) struct Baseline {
     /// A keyed hash of the inputs of each provider configuration.
     #[serde(skip_serializing_if = "BTreeMap::is_empty")]
     pub(crate) providers: BTreeMap<String, String>,
+    /// One of the resources with `prevent_destroy`. Adding it changes no object, so the last applied plan may lack it.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(crate) protected: Option<String>,
 }
 
 impl Baseline {
     pub(crate) fn is_empty(&self) -> bool {
-        self.drift.is_empty() && self.providers.is_empty()
+        *self == Self::default()
     }
 
     /// Drops the drift that exceeds the size limit, and returns whether all of it fits.

@@ -7,8 +7,8 @@ pub(crate) mod authorship;
 mod explain;
 
 use ashlar_api::{
-    ApplyWindow, ApprovalPolicy, ApprovalRequirement, PlanPolicySpec, PlanStatus, Reason, RuleEffect,
-    RuleResult, Standing, Workspace, WorkspaceStatus,
+    ApplyWindow, ApprovalDecision, ApprovalPolicy, ApprovalRequirement, PlanPolicySpec, PlanStatus, Reason,
+    RuleEffect, RuleResult, Standing, Workspace, WorkspaceStatus,
 };
 use ashlar_policy::{Review, Rules, Tally, closure, covers, tally};
 use ashlar_store::kube::WorkspaceKeys;
@@ -63,6 +63,8 @@ pub(crate) struct Subject<'a> {
     pub(crate) keys: &'a WorkspaceKeys,
     /// The reasons, other than rules, for which the plan needs approval under every policy.
     pub(crate) concerns: &'a [Obstacle],
+    /// When a user last rejected one of the plan's changes, in this plan or in an earlier one.
+    pub(crate) rejected_at: Option<Timestamp>,
     pub(crate) now: Timestamp,
 }
 
@@ -144,6 +146,19 @@ fn judge(
             review
                 .unverified
                 .get_or_insert_with(|| "an input changed after it was given; approve again".to_owned());
+        }
+    }
+    let approvals = || {
+        let approves = |review: &&Review| review.spec.decision == ApprovalDecision::Approve;
+        reviews.iter().filter(approves)
+    };
+    if let Some(time) = subject.rejected_at
+        && approvals().all(|review| review.created < time)
+    {
+        for review in &mut reviews {
+            review
+                .unverified
+                .get_or_insert_with(|| "a change was rejected after it was given; approve again".to_owned());
         }
     }
     let mut verdict = count_approvals(subject, rules, results, &reviews);
@@ -288,13 +303,13 @@ fn pause(
 fn unreadable(error: &str) -> Obstacle {
     Obstacle {
         reason: Reason::Unreadable,
-        message: format!("{error} The plan is held until this succeeds."),
+        message: format!("{error} The plan is blocked until this succeeds."),
     }
 }
 
 fn invalid(origin: &str, error: &str) -> Obstacle {
     Obstacle {
         reason: Reason::PolicyInconclusive,
-        message: format!("{origin} is invalid: {error}. The plan is held until this is corrected."),
+        message: format!("{origin} is invalid: {error}. The plan is blocked until this is corrected."),
     }
 }

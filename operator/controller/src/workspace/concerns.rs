@@ -27,6 +27,10 @@ pub(super) fn find(
     let held = holds::of_pending_plan(spec, status).into_iter().take(MAX_NAMED);
     let mut concerns =
         Vec::from_iter(held.map(|(hold, changes)| (Reason::ChangesHeld, describe(hold, &changes))));
+    if plan.partial && !concerns.is_empty() && has_unknown_addresses(status) {
+        let message = "Only a plan without targets or exclusions can limit a hold to the affected addresses.";
+        concerns.push((Reason::ChangesHeld, message.to_owned()));
+    }
     let deletes = holds::pending_changes(status).is_some_and(|changes| changes.contains_key(DELETE));
     if is_source_unverified && deletes && plan.kind == PlanKind::Apply {
         let revision = status
@@ -50,6 +54,14 @@ pub(super) fn find(
         .into_iter()
         .map(|(reason, message)| Obstacle { reason, message })
         .collect()
+}
+
+fn has_unknown_addresses(status: &WorkspaceStatus) -> bool {
+    let mut held = status
+        .holds
+        .iter()
+        .flat_map(|hold| change_set::pairs(&hold.changes));
+    held.any(|(_, address)| address == "*")
 }
 
 fn describe(hold: &Hold, changes: &ChangeSet) -> String {

@@ -3,7 +3,7 @@
 use ashlar_api::{PlanKind, Reason, WorkspaceKey};
 use jiff::Timestamp;
 
-use super::observation::LockWait;
+use super::observation::{LockWait, Observation};
 use crate::{
     cluster::dependencies::Blocker,
     model::{
@@ -132,6 +132,16 @@ impl Decision {
 }
 
 /// The input digest of a plan that is created from the last applied plan. The format is stored in the status.
-pub(super) fn last_applied_inputs(plan_digest: &str) -> String {
-    format!("recorded:{plan_digest}")
+///
+/// Unless the inputs were deleted with the Workspace, an edit or a new revision must still invalidate such a plan.
+pub(super) fn last_applied_inputs(observed: &Observation) -> Option<String> {
+    let plan = observed.last_applied.as_ref()?;
+    Some(match observed.inputs_digest() {
+        None if observed.deleting => format!("recorded:{plan}"),
+        inputs => format!(
+            "recorded:{plan}:{}:{}",
+            observed.generation,
+            inputs.unwrap_or_default()
+        ),
+    })
 }

@@ -31,7 +31,7 @@ pub(super) fn correction(spec: &WorkspaceSpec, status: &mut WorkspaceStatus) -> 
     let Some((plan, drift)) = pending.and_then(|plan| Some((plan, plan.drift.as_ref()?))) else {
         return Correction::Allowed;
     };
-    // `plantimestamp()` looks like an edit, but changes no input. A restored Workspace does not know its last inputs.
+    // Without a hypothetical plan, `plantimestamp()` looks like an edit. A restored Workspace does not know its last inputs.
     let synced_inputs = status
         .synced_inputs
         .get_or_insert_with(|| plan.basis.inputs.clone());

@@ -42,7 +42,10 @@ pub(super) fn merge_check(
         {
             status.checked_for = Some(wanted.clone());
         }
-        status.checked_for.get_or_insert_default();
+        // An earlier check must not count again when an Operation ends.
+        if status.checked_for.as_ref() != Some(&wanted) {
+            status.checked_for = Some(String::new());
+        }
     }
     Some(wanted)
 }

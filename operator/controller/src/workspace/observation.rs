@@ -12,6 +12,7 @@ use crate::{
 #[derive(Clone, Debug, PartialEq)]
 pub(super) struct Observation {
     pub(super) now: Timestamp,
+    pub(super) generation: i64,
     pub(super) deleting: bool,
     pub(super) has_finalizer: bool,
     pub(super) deletion_policy: DeletionPolicy,

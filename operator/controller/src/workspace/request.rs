@@ -239,7 +239,10 @@ fn action(observed: &Observed, decision: &Decision) -> Option<RunAction> {
                 ),
                 PlanFrom::LastApplied => {
                     let digest = status.last_applied_plan.clone()?;
-                    (last_applied_inputs(&digest), Configuration::LastApplied(digest))
+                    (
+                        last_applied_inputs(observation)?,
+                        Configuration::LastApplied(digest),
+                    )
                 }
             };
             let scope = PlanScope {

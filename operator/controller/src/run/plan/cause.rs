@@ -152,12 +152,13 @@ impl<'a> DriftScope<'a> {
                 false if self.follows_missing_object(change) => ChangeCause::Missing,
                 false => ChangeCause::Drift,
             };
+            let other = hypothetical.get(&subject).copied().unwrap_or(change);
             causes.of_changes.insert(subject, cause);
             if is_configured && change.action != Action::Read {
                 causes.configured.insert(change.address.clone());
                 causes.has_edit = causes.has_edit
                     || cause == ChangeCause::Request
-                    || (!self.reverted.is_empty() && self.is_edit(change, &changed_data));
+                    || (!self.reverted.is_empty() && self.is_edit(change, other, &changed_data));
             }
         }
         // The plan has no change for a missing object whose block was removed.
@@ -198,7 +199,9 @@ impl<'a> DriftScope<'a> {
 
     /// Whether `other`, the hypothetical change of the same object, accounts for `change`.
     fn is_also_planned(&self, change: &Change, other: &Change) -> bool {
-        if find(&self.known, &change.address).is_some_and(BTreeSet::is_empty) {
+        if other.action == Action::Create
+            && find(&self.known, &change.address).is_some_and(BTreeSet::is_empty)
+        {
             return false;
         }
         let is_plain = |change: &Change| {
@@ -223,14 +226,14 @@ impl<'a> DriftScope<'a> {
         paths
     }
 
-    /// A data source or `timestamp()` changes a plan although nobody edited anything.
-    fn is_edit(&self, change: &Change, changed_data: &BTreeSet<ConfigResource>) -> bool {
+    /// A data source or the time changes a plan although nobody edited anything. In `other`, the time is unknown.
+    fn is_edit(&self, change: &Change, other: &Change, changed_data: &BTreeSet<ConfigResource>) -> bool {
         let is_update = change.action == Action::Update || change.action.is_replace();
         !change
             .dependencies
             .iter()
             .any(|resource| changed_data.contains(resource))
-            && (!is_update || change.previous_address.is_some() || !self.known_paths(change).is_empty())
+            && (!is_update || change.previous_address.is_some() || !self.known_paths(other).is_empty())
     }
 
     fn has_configured_outputs(&self, evidence: &Evidence<'_>) -> bool {

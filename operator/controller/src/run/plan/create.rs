@@ -105,7 +105,8 @@ pub(super) async fn create(
     let (public_env, hooks) = (credentials.public_env(inputs), RunHooks::new(&variant.preserved));
     let extensions = Extensions::default()
         .with_public_env(&public_env)
-        .with_hooks(&hooks);
+        .with_hooks(&hooks)
+        .with_unknown_time(variant.is_hypothetical);
     let progress: &dyn Progress = if variant.is_hypothetical {
         &Unwatched
     } else {

@@ -6,8 +6,10 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use ashlar_api::{ChangeCause, ChangeSet, DriftStatus, Reason};
+use ashlar_config::Tree;
 use ashlar_diag::Diag;
 use ashlar_plan::{Action, Drifted, Mode, Plan};
+use ashlar_state::State;
 use ashlar_store::{Recovered, kube::Slot};
 
 use super::{
@@ -15,11 +17,15 @@ use super::{
     create::{Created, Variant, create},
     drift::SortedDrift,
     known_drift::DriftMemory,
-    provider_inputs::lost_objects,
+    provider_inputs::{lost_objects, verified},
 };
 use crate::{
     model::{
-        baseline::Baseline, change_set, request::PlanParams, result::RunError, state_record::StateRecord,
+        baseline::Baseline,
+        change_set,
+        request::{Configuration, PlanParams},
+        result::RunError,
+        state_record::StateRecord,
     },
     run::{hooks::Preserved, session::RunSession},
 };
@@ -47,6 +53,15 @@ pub(super) async fn explain(
         &session.settings.ignored_drift,
         StateRecord::read(stored).baseline,
     );
+    if let (Configuration::LastApplied(_), false, Some(resource)) =
+        (&params.configuration, params.scope.deleting, &earlier.protected)
+    {
+        let message = format!(
+            "The source is unavailable, and its last revision set lifecycle.prevent_destroy on {resource}. Restore the source, \
+             and remove prevent_destroy."
+        );
+        return Err(RunError::failed(Reason::PlanFailed, message));
+    }
     let always = Preserved::always(rules);
     let plan_with = |also_preserved: &[Drifted], is_hypothetical| {
         let variant = Variant {
@@ -86,7 +101,11 @@ pub(super) async fn explain(
         .filter(|drifted| !causes.configured.contains(&drifted.address));
     let mut baseline = Baseline {
         drift: memory.after(plan, schemas, unconfigured, &always.rules),
-        providers: verified_providers(&created, &earlier),
+        providers: verified(plan, &created.provider_inputs, &earlier.providers),
+        protected: match &created.tree {
+            Some(tree) => protected_resource(tree, &plan.prior_state),
+            None => earlier.protected.clone(),
+        },
     };
     let remembers_all = baseline.limit_drift();
     let lost_objects = lost_objects(plan, &created.provider_inputs, &earlier.providers);
@@ -146,13 +165,15 @@ fn edited_changes(session: &RunSession) -> ChangeSet {
     edited
 }
 
-/// Only a plan that reads every object shows that new inputs still select the same account.
-fn verified_providers(created: &Created, earlier: &Baseline) -> BTreeMap<String, String> {
-    let mut providers = created.provider_inputs.clone();
-    if !created.refreshes_all {
-        providers.extend(earlier.providers.clone());
-    }
-    providers
+/// A resource of the state that the configuration protects with `prevent_destroy`.
+fn protected_resource(tree: &Tree, state: &State) -> Option<String> {
+    let mut resources = state.resources.keys().map(|address| address.config());
+    let found = resources.find(|resource| {
+        tree.resource(resource).is_some_and(|config| {
+            config.lifecycle.prevent_destroy == Some(true) || config.lifecycle.prevent_destroy_when.is_some()
+        })
+    });
+    found.map(|resource| resource.to_string())
 }
 
 /// Turns a plan that only reverts ignored drift into one that changes and saves nothing.

@@ -15,6 +15,10 @@ use crate::{
 /// The objects of these providers are files in the working directory, which every run discards.
 const FILE_PROVIDERS: [&str; 2] = ["hashicorp/local", "hashicorp/archive"];
 
+/// Replaces the hash after a limited plan has used new inputs without finding an object. It may have created objects in the
+/// wrong account, so finding some of them later proves nothing.
+const UNVERIFIED: &str = "unverified";
+
 /// A hash of everything that can select the account of each provider configuration.
 pub(super) fn hashes(
     session: &RunSession,
@@ -75,11 +79,10 @@ pub(super) fn lost_objects(
     let successful = providers_with_objects(plan);
     let is_suspect = |config: &ProviderConfig| {
         let (name, source) = (config.to_string(), config.provider.to_string());
-        !successful.contains(config)
-            && !FILE_PROVIDERS.iter().any(|suffix| source.ends_with(suffix))
-            && earlier
-                .get(&name)
-                .is_none_or(|hash| current.get(&name) != Some(hash))
+        let hash = earlier.get(&name);
+        let is_changed = hash.is_none_or(|hash| current.get(&name) != Some(hash));
+        !FILE_PROVIDERS.iter().any(|suffix| source.ends_with(suffix))
+            && ((is_changed && !successful.contains(config)) || hash.is_some_and(|hash| hash == UNVERIFIED))
     };
     // The configuration may have assigned the resource to another provider configuration.
     let drift = plan.drift.iter();
@@ -99,6 +102,29 @@ pub(super) fn lost_objects(
             .is_some_and(is_suspect)
     });
     lost.map(|(address, _)| address.to_string()).collect()
+}
+
+/// The hashes to store with the state. A plan shows that new inputs select the same account if it finds an object with them.
+pub(super) fn verified(
+    plan: &Plan,
+    current: &BTreeMap<String, String>,
+    earlier: &BTreeMap<String, String>,
+) -> BTreeMap<String, String> {
+    let mut hashes = current.clone();
+    if plan.options.refresh && plan.options.selection.is_whole() {
+        return hashes;
+    }
+    let successful = providers_with_objects(plan)
+        .into_iter()
+        .filter(|_| plan.options.refresh);
+    let successful = BTreeSet::from_iter(successful.map(|config| config.to_string()));
+    for (name, old) in earlier {
+        let hash = hashes.entry(name.clone()).or_insert_with(|| old.clone());
+        if old == UNVERIFIED || (hash != old && !successful.contains(name)) {
+            UNVERIFIED.clone_into(hash);
+        }
+    }
+    hashes
 }
 
 /// The provider configurations that found a managed object of the state.

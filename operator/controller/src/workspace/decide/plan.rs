@@ -85,13 +85,13 @@ pub(super) fn decide(observed: &Observation, kind: PlanKind) -> Decision {
 /// is in `Destroy` mode if the source is unavailable.
 fn select_inputs(observed: &Observation) -> Result<(String, PlanFrom), Wait> {
     let destroys = observed.deleting || observed.mode == Mode::Destroy;
-    let fallback = observed.last_applied.as_ref().filter(|_| destroys);
+    let fallback = last_applied_inputs(observed).filter(|_| destroys);
     let is_gone =
         |inputs: &Result<_, _>| inputs.is_err() && (observed.deleting || source::is_unavailable(observed));
     match (&observed.inputs, fallback) {
         (None, _) => Err(Wait::Unreadable("The inputs have not been read.".to_owned())),
-        (Some(inputs), Some(digest)) if is_gone(inputs) || source::is_lost(observed, digest) => {
-            Ok((last_applied_inputs(digest), PlanFrom::LastApplied))
+        (Some(inputs), Some(digest)) if is_gone(inputs) || source::is_lost(observed, &digest) => {
+            Ok((digest, PlanFrom::LastApplied))
         }
         (Some(Ok(digest)), _) => Ok((digest.clone(), PlanFrom::Spec)),
         (Some(Err(error)), _) => Err(Wait::Inputs(error.clone())),

@@ -5,7 +5,7 @@ use ashlar_api::{PlanKind, Reason};
 use crate::{
     model::{inputs::InputError, request::Cause},
     workspace::{
-        decision::{Decision, last_applied_inputs},
+        decision::Decision,
         observation::{Freshness, Observation},
     },
 };
@@ -54,14 +54,16 @@ pub(super) fn is_unavailable(observed: &Observation) -> bool {
     }
 }
 
-/// Whether a destroy plan failed to load the fetched revision. This stays true once a plan has been created without it.
-pub(super) fn is_lost(observed: &Observation, last_applied: &str) -> bool {
-    let failed = observed
-        .failure
-        .as_ref()
-        .is_some_and(|failure| failure.reason == Reason::SourceFailed);
-    let planned = observed.plan.as_ref().is_some_and(|plan| {
-        plan.kind == PlanKind::Destroy && plan.basis.inputs == last_applied_inputs(last_applied)
+/// Whether a destroy plan failed to load the fetched revision. This stays true while the plan that replaces it, whose input digest
+/// is `fallback`, is valid or backs off.
+pub(super) fn is_lost(observed: &Observation, fallback: &str) -> bool {
+    let failed = observed.failure.as_ref().is_some_and(|failure| {
+        failure.reason == Reason::SourceFailed
+            || (failure.inputs.as_deref() == Some(fallback) && failure.until > observed.now)
     });
+    let planned = observed
+        .plan
+        .as_ref()
+        .is_some_and(|plan| plan.kind == PlanKind::Destroy && plan.basis.inputs == fallback);
     observed.source.is_some() && (failed || planned)
 }

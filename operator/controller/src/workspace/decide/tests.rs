@@ -25,6 +25,7 @@ fn at(second: i64) -> Timestamp {
 pub(in crate::workspace) fn pending() -> Observation {
     Observation {
         now: at(1000),
+        generation: 1,
         deleting: false,
         has_finalizer: true,
         deletion_policy: DeletionPolicy::Retain,
@@ -420,7 +421,7 @@ fn a_destroy_falls_back_to_the_last_applied_plan() {
     };
     check(&[&destroying, &gone, &applied], from_applied);
     let planned = |observed: &mut Observation| {
-        observed.plan.as_mut().unwrap().basis.inputs = last_applied_inputs("sha256:00")
+        observed.plan.as_mut().unwrap().basis.inputs = last_applied_inputs(observed).unwrap()
     };
     check(&[&destroying, &gone, &applied, &planned], waiting(None));
     let missing = InputError::Missing("Secret x".to_owned());

@@ -72,7 +72,18 @@ pub(super) fn rejections(status: &mut WorkspaceStatus, reviews: &[Review], now: 
             });
         }
     }
-    holds.into_iter().for_each(|hold| add(status, hold));
+    for hold in holds {
+        // Approvals from before a repeated rejection do not count either.
+        for earlier in &mut status.holds {
+            if earlier.reason == hold.reason
+                && earlier.since.0 < hold.since.0
+                && !change_set::intersection(&earlier.changes, &hold.changes).is_empty()
+            {
+                earlier.since = hold.since.clone();
+            }
+        }
+        add(status, hold);
+    }
 }
 
 /// Holds what the run would have changed.

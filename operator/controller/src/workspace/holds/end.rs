@@ -48,7 +48,8 @@ fn planned(status: &mut WorkspaceStatus, contents: &PlanContents, now: Timestamp
             hold.changes = change_set::intersection(&hold.changes, &contents.lost_objects);
         }
     }
-    if contents.is_exhaustive && contents.is_managing {
+    // A plan for the wrong account has other changes than the one for the right account.
+    if contents.is_exhaustive && contents.is_managing && contents.lost_objects.is_empty() {
         shrink(status, |earlier| {
             change_set::essential(&change_set::intersection(earlier, &changes))
         });

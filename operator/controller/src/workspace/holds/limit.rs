@@ -50,5 +50,5 @@ fn merge_two(holds: &mut Vec<Hold>) {
     let merged = &mut holds[newer - 1];
     change_set::extend(&mut merged.changes, &older.changes);
     merged.user.take_if(|user| older.user.as_ref() != Some(user));
-    merged.since = older.since;
+    merged.since.0 = merged.since.0.max(older.since.0);
 }

@@ -12,11 +12,13 @@ mod end;
 mod limit;
 pub(super) mod state_edits;
 
-use ashlar_api::{ChangeSet, Hold, Reason, Safeguards, Standing, Workspace, WorkspaceSpec, WorkspaceStatus};
+use ashlar_api::{
+    ChangeSet, Hold, PlanKind, Reason, Safeguards, Standing, Workspace, WorkspaceSpec, WorkspaceStatus,
+};
 use ashlar_policy::Review;
 use jiff::Timestamp;
 
-use crate::model::{change_set, run_state::Run, state_record::StateRecord};
+use crate::model::{change_set, request::RunKind, run_state::Run, state_record::StateRecord};
 
 /// What a reconcile has learned.
 pub(super) struct Facts<'a> {
@@ -35,8 +37,14 @@ pub(super) struct Facts<'a> {
 pub(super) fn update(status: &mut WorkspaceStatus, facts: &Facts<'_>) {
     let stored_version = facts.record.holds_version.unwrap_or_default();
     let mut before = status.holds.clone();
-    if stored_version > status.holds_version {
-        (status.holds, status.holds_version) = (facts.record.holds.clone(), stored_version);
+    // The run of an Operation stores its hold while the status continues to change.
+    let has_operation = facts
+        .run
+        .is_some_and(|run| run.info.kind == RunKind::Apply(PlanKind::Operation));
+    let has_diverged = facts.record.holds != status.holds && stored_version == status.holds_version;
+    if stored_version > status.holds_version || has_diverged || (has_operation && stored_version > 0) {
+        status.holds.clone_from(&facts.record.holds);
+        status.holds_version = status.holds_version.max(stored_version);
         // The state may come from another Workspace, and then lacks the decisions about this one.
         for hold in std::mem::replace(&mut before, facts.record.holds.clone()) {
             begin::add(status, hold);
@@ -79,4 +87,12 @@ pub(super) fn of_pending_plan<'a>(
         .map(|hold| (hold, change_set::intersection(&hold.changes, planned)))
         .filter(|(_, shared)| !shared.is_empty())
         .collect()
+}
+
+/// The time of the latest rejection that the pending plan runs into.
+pub(super) fn rejected_at(spec: &WorkspaceSpec, status: &WorkspaceStatus) -> Option<Timestamp> {
+    let held = of_pending_plan(spec, status).into_iter();
+    held.filter(|(hold, _)| hold.reason == Reason::ApprovalRejected.as_str())
+        .map(|(hold, _)| hold.since.0)
+        .max()
 }

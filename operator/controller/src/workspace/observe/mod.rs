@@ -250,6 +250,7 @@ pub(super) fn observe(snapshot: Snapshot<'_>) -> Observed {
             status: &status,
             keys: &keys,
             concerns: &concerns,
+            rejected_at: holds::rejected_at(spec, &status),
             now,
         };
         policy::review(subject, &policies, &reviews)
@@ -261,6 +262,7 @@ pub(super) fn observe(snapshot: Snapshot<'_>) -> Observed {
     let has_unstored_holds = stored.is_writable && record.holds != status.holds;
     let mut observation = Observation {
         now,
+        generation: workspace.metadata.generation.unwrap_or_default(),
         deleting: workspace.metadata.deletion_timestamp.is_some(),
         has_finalizer: has_finalizer(&workspace),
         deletion_policy: spec.deletion_policy,

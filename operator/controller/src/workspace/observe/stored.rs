@@ -2,7 +2,7 @@
 
 use std::{collections::BTreeMap, sync::Arc};
 
-use ashlar_api::{Mode, SETTLED, Workspace, WorkspaceStatus};
+use ashlar_api::{Mode, SETTLED, Standing, Workspace, WorkspaceStatus};
 use ashlar_state::OutputState;
 use ashlar_store::{
     CompletedOperation, Recovered,
@@ -134,12 +134,11 @@ fn observe_state(stored: &Recovered, workspace: &Workspace, status: &WorkspaceSt
     }
 }
 
-/// A refresh can change the ID of an object.
+/// A plan without changes saves its refresh, which can change the ID of an object.
 fn may_have_changed_objects(run: &Run) -> bool {
     match run.result().map(|result| &result.outcome) {
         None | Some(Err(RunError::LockHeld(_) | RunError::Abandoned)) => false,
-        Some(outcome) => {
-            matches!(run.info.kind, RunKind::Apply(_)) || matches!(outcome, Ok(Outcome::Planned { .. }))
-        }
+        Some(Ok(Outcome::Planned { plan, .. })) => plan.standing != Standing::Pending,
+        Some(_) => matches!(run.info.kind, RunKind::Apply(_)),
     }
 }

@@ -135,7 +135,7 @@ fn a_deletion_does_not_need_the_source() {
     let gone: [Change<'_>; 4] = [&source(Freshness::PollAt(at(900))), &destroying, &applied, &lost];
     check(&gone, recorded(Cause::InputsChanged));
     let planned = |observed: &mut Observation| {
-        observed.plan.as_mut().unwrap().basis.inputs = last_applied_inputs("sha256:old");
+        observed.plan.as_mut().unwrap().basis.inputs = last_applied_inputs(observed).unwrap();
         observed.failure = None;
     };
     check(&[gone[0], gone[1], gone[2], &planned], waiting(None));
