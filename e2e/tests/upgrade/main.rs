@@ -106,3 +106,8 @@ fn upgrade_v5_flags_and_variables_still_exist() -> Result<()> {
 fn upgrade_v5_chart_values_keep_their_effect() -> Result<()> {
     run("v5/interface", interface::check_chart)
 }
+
+#[test]
+fn upgrade_v6_holds_and_known_drift_keep_their_effect() -> Result<()> {
+    run("v6/holds", operator::holds::check)
+}

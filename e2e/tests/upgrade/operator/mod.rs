@@ -1,5 +1,6 @@
 //! The current operator continues the approvals, Operations, Jobs and interrupted applies of an earlier one.
 
+pub(crate) mod holds;
 mod interruptions;
 mod jobs;
 mod plans;
@@ -68,7 +69,7 @@ pub(crate) fn check(build: &Build, set: &Path) -> Result<()> {
     check_examples(&cluster, &set.join("interface"))?;
 
     plans::open_window(&upgrade, "rejected")?;
-    states::restore_from_backup(&upgrade)?;
+    states::restore_from_backup(&upgrade, "backup")?;
     let _runner = jobs::start_queued(&upgrade)?;
     let _operator = cluster.start_operator()?;
     let started = Instant::now();

@@ -107,9 +107,12 @@ pub(super) fn check_rejected(upgrade: &Upgrade) -> Result<()> {
     let name = "rejected";
     let workspace = check_still_pending(upgrade, name)?;
     assert_eq!(workspace["status"]["approval"]["state"], "Rejected");
-    // The user who rejected the plan can lift the rejection.
+    super::holds::check_held(upgrade, name, "ApprovalRejected")?;
+    // The original inputs yield the original plan, whose rejection the same user can lift.
+    upgrade.cluster.set_variable(name, "release", "second")?;
+    upgrade.cluster.wait_for(name, "AwaitingApproval")?;
     approve(upgrade, name, Method::PlanApproval)?;
-    upgrade.check_stored_plan_applied(name)?;
+    upgrade.cluster.wait_for(name, "Ready")?;
     let (recorded, current) = upgrade.states(name)?;
     assert_second_release(recorded, &current);
     Ok(())

@@ -17,9 +17,9 @@ use crate::{
     upgrade::Upgrade,
 };
 
-/// Creates the Workspace `backup` again without its status and UID, so that it has only the recorded state record.
-pub(super) fn restore_from_backup(upgrade: &Upgrade) -> Result<()> {
-    let (name, cluster) = ("backup", upgrade.cluster);
+/// Creates a Workspace again without its status and UID, so that it has only the recorded state record.
+pub(super) fn restore_from_backup(upgrade: &Upgrade, name: &str) -> Result<()> {
+    let cluster = upgrade.cluster;
     let recorded = upgrade.recorded("workspaces", name)?;
     cluster.patch(name, &json!({"metadata": {"finalizers": null}}))?;
     cluster.kubectl(&["delete", "workspace", name])?;

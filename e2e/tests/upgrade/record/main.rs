@@ -44,6 +44,8 @@ enum Case {
     PlanFiles,
     /// Approvals, Operations, Jobs, Runs, Plans, state records, retained inputs, and encrypted states with their history.
     Operator,
+    /// Holds, known drift and the hashes of provider inputs.
+    Holds,
 }
 
 fn main() -> Result<()> {
@@ -67,6 +69,7 @@ fn main() -> Result<()> {
             Case::Interface => interface::record,
             Case::PlanFiles => cluster::record_plan_files,
             Case::Operator => operator::record,
+            Case::Holds => operator::holds::record,
         };
         record(&build, draft.path()).with_context(|| format!("failed to record {}", name.get_name()))?;
         fs::rename(draft.path(), output)?;

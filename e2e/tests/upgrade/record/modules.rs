@@ -170,6 +170,14 @@ action "kiln_fire" "once" {{
     )
 }
 
+/// See [`pot`] for the restriction on pending plans.
+pub(crate) fn glazed_pot(name: &str) -> String {
+    pot(name, "1.0.0").replace(
+        &format!(r#"{{ name = "{name}" }}"#),
+        &format!("{{\n  name  = \"{name}\"\n  glaze = \"red\"\n}}"),
+    )
+}
+
 pub(crate) fn files(directory: &str) -> String {
     format!(
         r#"

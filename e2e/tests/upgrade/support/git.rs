@@ -127,7 +127,7 @@ impl GitServer {
         .map(drop)
     }
 
-    fn path(&self, repository: &str) -> PathBuf {
+    pub(super) fn path(&self, repository: &str) -> PathBuf {
         self.directory.path().join(format!("git/{repository}.git"))
     }
 }

@@ -1,15 +1,16 @@
-//! The external systems of the `operator` case: a git server, and the directory in which providers store their objects.
+//! The external systems of the `operator` and `holds` cases: a git server, and the directory in which providers store their objects.
 //!
 //! States and plans contain the path of the directory, so the recorder and the test must use the same one.
 
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
-use anyhow::Result;
+use anyhow::{Context, Result};
 use ashlar_xtask::process::remove_folder;
 
 use super::{
     Build, copy_files,
     git::{GitServer, OPERATOR_ADDRESS},
+    list_files,
 };
 
 pub(crate) const DIRECTORY: &str = "/tmp/ashlar-upgrade";
@@ -20,6 +21,15 @@ pub(crate) const POTS: &str = "/tmp/ashlar-upgrade/objects/kiln_pot";
 
 const SUBDIRECTORIES: [(&str, &str); 2] = [("files", FILES), ("pots", POTS)];
 const REPOSITORIES: [&str; 2] = ["root", "child"];
+
+/// The file of a `kiln_pot`, whose name ends with a serial number.
+pub(crate) fn pot_file(name: &str) -> Result<PathBuf> {
+    let prefix = format!("{POTS}/pot-{name}-");
+    list_files(Path::new(POTS))?
+        .into_iter()
+        .find(|path| path.to_string_lossy().starts_with(&prefix))
+        .with_context(|| format!("the pot {name} does not exist"))
+}
 
 /// The directory and the git server. The server's port also gives this process exclusive use of the directory.
 pub(crate) struct Infrastructure {
@@ -48,6 +58,7 @@ impl Infrastructure {
         }
         REPOSITORIES
             .iter()
+            .filter(|name| self.git.path(name).exists())
             .try_for_each(|name| self.git.save(name, fixture))
     }
 
@@ -57,6 +68,7 @@ impl Infrastructure {
         }
         REPOSITORIES
             .iter()
+            .filter(|name| fixture.join(format!("{name}.bundle")).exists())
             .try_for_each(|name| self.git.restore(name, fixture))
     }
 }

@@ -68,7 +68,7 @@ pub(super) fn prepare(cluster: &Installation, git: &GitServer) -> Result<()> {
         cluster.wait_for(name, "AwaitingApproval")?;
     }
     report_drift(cluster)?;
-    reject(cluster)
+    reject(cluster, "rejected")
 }
 
 /// Approves plans after the operator has stopped, so that they remain pending.
@@ -111,7 +111,7 @@ fn create_references(cluster: &Installation) -> Result<()> {
     )
 }
 
-fn report_drift(cluster: &Installation) -> Result<()> {
+pub(super) fn report_drift(cluster: &Installation) -> Result<()> {
     let name = "drift";
     let spec = json!({"source": inline(&modules::files(FILES)), "driftDetection": {"mode": "Report"}});
     create_workspace(cluster, name, spec)?;
@@ -126,8 +126,7 @@ fn report_drift(cluster: &Installation) -> Result<()> {
 }
 
 /// Rejects an automatically approved plan while a window delays it.
-fn reject(cluster: &Installation) -> Result<()> {
-    let name = "rejected";
+pub(super) fn reject(cluster: &Installation, name: &str) -> Result<()> {
     create_workspace(cluster, name, json!({"source": changing_source("")}))?;
     release_again(cluster, name, json!({"applyWindows": closed_window()}))?;
     let workspace = cluster.wait(name, "the window delays the plan", |workspace| {
