@@ -64,6 +64,45 @@ fn the_time_of_a_plan_is_not_an_edit() -> Result<()> {
 }
 
 #[test]
+fn outputs_are_not_edits() -> Result<()> {
+    let module = pots("a") + "variable \"size\" { default = 1 }\n" + &pot("b", "size = var.size");
+    let app = Unattended::start("outputs", &module, json!({"driftDetection": {"mode": "Report"}}))?;
+    let publish = |size: u32| {
+        let files = json!({"main.tf": format!("output \"size\" {{ value = {size} }}")});
+        let spec = json!({"source": {"inline": {"files": files}}, "approval": {"policy": "Auto"}});
+        let manifest = json!({"apiVersion": "ashlar.dev/v1alpha1", "kind": "Workspace", "metadata": {"name": "up"}, "spec": spec});
+        app.namespace().apply(&manifest.to_string())
+    };
+    publish(1)?;
+    app.namespace().wait_reason("up", "Applied")?;
+    let reference = json!({"outputRef": {"name": "up", "output": "size"}});
+    app.edit(json!({"variables": [{"name": "size", "valueFrom": reference}]}))?;
+    app.drift("pot-a-1", "glaze", json!("blue"))?;
+    publish(2)?;
+    app.namespace().wait_reason(NAME, "AwaitingApproval")?;
+    publish(1)?;
+    app.namespace().wait_reason(NAME, "DriftDetected")?;
+    assert_eq!(
+        ready(&app.push(&(module + "output \"new\" { value = 1 }"))?),
+        "AwaitingApproval"
+    );
+    assert_eq!(app.attribute("pot-a-1", "glaze")?, "blue");
+    Ok(())
+}
+
+#[test]
+fn a_misspelled_attribute_causes_a_warning() -> Result<()> {
+    let ignore = json!([{"address": "kiln_pot.a", "attributes": ["glaze", "sise"], "preserve": true}]);
+    let app = Unattended::start("typo", &pots("a"), json!({"driftDetection": {"ignore": ignore}}))?;
+    let plan = app.reconcile()?["status"]["plan"].to_string();
+    assert!(
+        plan.contains("the attribute sise, which kiln_pot.a does not have"),
+        "{plan}"
+    );
+    Ok(())
+}
+
+#[test]
 fn observed_drift_is_still_drift_in_manage_mode() -> Result<()> {
     let app = Unattended::start("observed", &pots("a"), json!({"mode": "Observe"}))?;
     app.drift("pot-a-1", "glaze", json!("blue"))?;

@@ -326,3 +326,24 @@ fn a_rejection_overrides_an_earlier_approval_of_another_plan() -> Result<()> {
     assert_eq!(app.objects()?, "pot-a-1 pot-c-1");
     Ok(())
 }
+
+#[test]
+fn a_rejection_follows_its_object_through_a_move_or_a_recreation() -> Result<()> {
+    let app = Unattended::start("follows", &pots("a"), json!({"approval": {"policy": "Manual"}}))?;
+    app.push(&pot("a", "size = 99"))?;
+    app.decide("carol", "reject")?;
+    app.edit(json!({"approval": {"policy": "Auto"}}))?;
+    app.namespace().world.break_pot("pot-a-1")?;
+    assert_held(&app.reconcile()?, "ApprovalRejected: update kiln_pot.a");
+    assert_eq!(app.objects()?, "");
+    assert_eq!(ready(&app.push(&pots("b"))?), "Applied");
+
+    app.edit(json!({"approval": {"policy": "Manual"}, "mode": "Destroy"}))?;
+    app.decide("carol", "reject")?;
+    app.edit(json!({"approval": {"policy": "Auto"}}))?;
+    let renamed = pots("b").replace(r#""kiln_pot" "b""#, r#""kiln_pot" "z""#);
+    let workspace = app.push(&(renamed + "moved {\n  from = kiln_pot.b\n  to   = kiln_pot.z\n}\n"))?;
+    assert_held(&workspace, "ApprovalRejected: delete kiln_pot.b");
+    assert_eq!(app.objects()?, "pot-b-1");
+    Ok(())
+}

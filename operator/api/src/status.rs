@@ -94,6 +94,9 @@ pub struct WorkspaceStatus {
     /// Value of `inputs.digest` when the infrastructure was last up to date.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub synced_inputs: Option<String>,
+    /// Hash of the source and variables at that time, without the outputs of other Workspaces.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub synced_edits: Option<String>,
     /// Digests of the last 10 plans whose apply started, newest first. Their approvals are consumed, even if the state
     /// is later restored from a backup.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
@@ -162,6 +165,7 @@ impl Default for WorkspaceStatus {
             outputs: Vec::new(),
             last_applied_plan: None,
             synced_inputs: None,
+            synced_edits: None,
             spent_plans: Vec::new(),
             invoked: Vec::new(),
             replaced: Vec::new(),

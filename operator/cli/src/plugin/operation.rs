@@ -239,6 +239,9 @@ async fn wait(client: &Client, name: &str, request: &Request) -> anyhow::Result<
             Some(OperationPhase::Failed | OperationPhase::Skipped) => {
                 bail!("The Operation was not carried out. {message}")
             }
+            Some(OperationPhase::Running) if start.elapsed() >= request.timeout => {
+                bail!("The Operation is still running. {message}")
+            }
             _ if start.elapsed() >= request.timeout => bail!(
                 "The Operation is still pending. {message}\nTo withdraw it, run: kubectl delete operation -n {} {name}",
                 client.default_namespace()

@@ -89,6 +89,15 @@ pub(crate) fn intersection(one: &ChangeSet, other: &ChangeSet) -> ChangeSet {
     common
 }
 
+/// Adds an update for each creation, because a new object gets the values that the update would set.
+pub(crate) fn with_implied(changes: &ChangeSet) -> ChangeSet {
+    let mut all = changes.clone();
+    for address in changes.get(CREATE).into_iter().flatten() {
+        insert(&mut all, UPDATE, address);
+    }
+    all
+}
+
 /// The changes that remain once `applied` has been carried out.
 ///
 /// A pattern does not show which changes it stands for. It is removed only if `is_whole_plan`, which means that the

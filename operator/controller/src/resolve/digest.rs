@@ -16,6 +16,46 @@ pub(super) fn inputs_digest(
     inputs: &RunInputs,
     keys: &WorkspaceKeys,
 ) -> String {
+    let mut values = Vec::from_iter(value_parts(&inputs.variables));
+    values.push((b"env", b""));
+    values.extend(inputs.env_parts());
+    digest(spec, files, values, keys)
+}
+
+/// Covers only what users edit to change resources: neither credentials nor the outputs of other Workspaces.
+pub(super) fn edits_digest(
+    spec: &WorkspaceSpec,
+    files: &SourceFiles,
+    inputs: &RunInputs,
+    keys: &WorkspaceKeys,
+) -> String {
+    let mut variables = inputs.variables.clone();
+    for variable in &spec.variables {
+        if variable
+            .value_from
+            .as_ref()
+            .is_some_and(|source| source.output_ref.is_some())
+        {
+            variables.remove(&variable.name);
+        }
+    }
+    let references = json!(Vec::from_iter(spec.output_refs())).to_string();
+    let mut values = Vec::from_iter(value_parts(&variables));
+    values.push((b"outputs", references.as_bytes()));
+    values.extend(
+        inputs
+            .env_parts()
+            .filter(|(name, _)| name.starts_with(b"TF_VAR_")),
+    );
+    format!("{:.16}", digest(spec, files, values, keys))
+}
+
+fn digest(
+    spec: &WorkspaceSpec,
+    files: &SourceFiles,
+    values: Vec<(&[u8], &[u8])>,
+    keys: &WorkspaceKeys,
+) -> String {
     let settings = plan_settings(&spec.plan);
     let mut parts: Vec<(&[u8], &[u8])> = vec![
         (b"workspace", spec.terraform_workspace.as_bytes()),
@@ -58,9 +98,7 @@ pub(super) fn inputs_digest(
         SourceFiles::Fetched(_, fetched) => parts.push((b"\0fetched", fetched.config_digest.as_bytes())),
     }
     parts.push((b"values", b""));
-    parts.extend(value_parts(&inputs.variables));
-    parts.push((b"env", b""));
-    parts.extend(inputs.env_parts());
+    parts.extend(values);
     keys.keyed_hash(&canonical(parts))
 }
 

@@ -35,6 +35,8 @@ pub(crate) struct ResolvedInputs {
     pub(crate) files: SourceFiles,
     pub(crate) inputs: RunInputs,
     pub(crate) status: InputsStatus,
+    /// A digest of the inputs that users edit.
+    pub(crate) edits: String,
 }
 
 pub(crate) struct Resolution {
@@ -108,6 +110,7 @@ pub(crate) fn resolve(
             observed: objects.hashes(keys),
         };
         Ok(ResolvedInputs {
+            edits: digest::edits_digest(spec, &files, &inputs, keys),
             files,
             inputs,
             status,

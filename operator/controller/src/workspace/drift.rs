@@ -4,7 +4,10 @@ use ashlar_api::{DriftMode, PlanKind, PlanStatus, Standing, WorkspaceSpec, Works
 use jiff::Timestamp;
 
 use super::schedule::Schedule;
-use crate::model::{ignored_drift, operation::OPERATION_PREFIX, time::status_time_after};
+use crate::{
+    model::{ignored_drift, operation::OPERATION_PREFIX, time::status_time_after},
+    resolve::ResolvedInputs,
+};
 
 pub(super) fn mode(spec: &WorkspaceSpec) -> DriftMode {
     spec.drift_detection
@@ -24,7 +27,25 @@ pub(super) enum Correction {
     Withheld,
 }
 
-pub(super) fn correction(spec: &WorkspaceSpec, status: &mut WorkspaceStatus) -> Correction {
+/// `inputs` is `None` if they were not read.
+pub(super) fn correction(
+    spec: &WorkspaceSpec,
+    status: &mut WorkspaceStatus,
+    inputs: Option<&ResolvedInputs>,
+) -> Correction {
+    // After an Operation or a deferral, changes remain although nothing is edited.
+    if status
+        .synced_inputs
+        .as_ref()
+        .is_some_and(|synced| synced.is_empty() || synced.starts_with(OPERATION_PREFIX))
+    {
+        status.synced_edits = None;
+    } else if let Some(inputs) =
+        inputs.filter(|inputs| status.synced_inputs.as_ref() == Some(&inputs.status.digest))
+    {
+        status.synced_edits = Some(inputs.edits.clone());
+    }
+    let has_same_edits = inputs.is_some_and(|inputs| status.synced_edits.as_ref() == Some(&inputs.edits));
     let pending = status.plan.as_ref().filter(|plan| {
         plan.standing == Standing::Pending && matches!(plan.kind, PlanKind::Apply | PlanKind::Refresh)
     });
@@ -35,7 +56,7 @@ pub(super) fn correction(spec: &WorkspaceSpec, status: &mut WorkspaceStatus) -> 
     let synced_inputs = status
         .synced_inputs
         .get_or_insert_with(|| plan.basis.inputs.clone());
-    let is_edited = drift.accompanies_edit && *synced_inputs != plan.basis.inputs;
+    let is_edited = drift.accompanies_edit && *synced_inputs != plan.basis.inputs && !has_same_edits;
     let is_reported = mode(spec) == DriftMode::Report && drift.count > 0;
     match drift.explains_plan {
         true if is_reported || drift.count == 0 => Correction::Withheld,

@@ -47,7 +47,7 @@ pub(super) struct Causes {
     pub(super) configured: BTreeSet<ResourceInstance>,
     /// Whether everything in the plan follows from drift.
     pub(super) is_correction: bool,
-    /// Whether a user made or requested one of the changes.
+    /// Whether a user made or requested a change to an object. Outputs and moves do not count.
     pub(super) has_edit: bool,
 }
 
@@ -170,7 +170,7 @@ impl<'a> DriftScope<'a> {
         let removed = Vec::from_iter(removed.map(|drifted| drifted.address.clone()));
         let has_outputs = self.has_configured_outputs(evidence);
         let is_invocation = !plan.options.invoke.is_empty();
-        causes.has_edit |= is_invocation || !removed.is_empty() || (has_outputs && changed_data.is_empty());
+        causes.has_edit |= is_invocation || !removed.is_empty();
         causes.configured.extend(removed);
         causes.is_correction = causes.configured.is_empty() && !has_outputs && !is_invocation;
         causes
@@ -229,11 +229,12 @@ impl<'a> DriftScope<'a> {
     /// A data source or the time changes a plan although nobody edited anything. In `other`, the time is unknown.
     fn is_edit(&self, change: &Change, other: &Change, changed_data: &BTreeSet<ConfigResource>) -> bool {
         let is_update = change.action == Action::Update || change.action.is_replace();
-        !change
-            .dependencies
-            .iter()
-            .any(|resource| changed_data.contains(resource))
-            && (!is_update || change.previous_address.is_some() || !self.known_paths(other).is_empty())
+        other.action != Action::NoOp
+            && !change
+                .dependencies
+                .iter()
+                .any(|resource| changed_data.contains(resource))
+            && (!is_update || !self.known_paths(other).is_empty())
     }
 
     fn has_configured_outputs(&self, evidence: &Evidence<'_>) -> bool {

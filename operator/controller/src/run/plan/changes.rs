@@ -4,16 +4,22 @@ use std::collections::BTreeSet;
 
 use ashlar_api::ChangeSet;
 use ashlar_plan::{Action, Change, Mode, Plan, show::is_of_interest};
+use ashlar_state::State;
 
 use crate::model::{
-    change_set::{self, CREATE, FORGET, IMPORT, INVOKE, MAX_BYTES, MOVE, OUTPUT, REFRESH},
+    change_set::{self, CREATE, DELETE, FORGET, IMPORT, INVOKE, MAX_BYTES, MOVE, OUTPUT, REFRESH},
     result::PlanContents,
 };
 
 /// `lost_objects` are the addresses of the objects that a provider with changed inputs did not find.
-pub(super) fn contents(plan: &Plan, mode: ashlar_api::Mode, lost_objects: &BTreeSet<String>) -> PlanContents {
+pub(super) fn contents(
+    plan: &Plan,
+    stored: &State,
+    mode: ashlar_api::Mode,
+    lost_objects: &BTreeSet<String>,
+) -> PlanContents {
     let changes = match plan.wants_approval() {
-        true => of_plan(plan),
+        true => of_plan(plan, stored),
         false => ChangeSet::new(),
     };
     let lost = change_set::intersection(&changes, &change_set::product(&[CREATE, FORGET], lost_objects));
@@ -25,7 +31,7 @@ pub(super) fn contents(plan: &Plan, mode: ashlar_api::Mode, lost_objects: &BTree
     }
 }
 
-fn of_plan(plan: &Plan) -> ChangeSet {
+fn of_plan(plan: &Plan, stored: &State) -> ChangeSet {
     let mut changes = ChangeSet::new();
     for change in plan.changes.iter().filter(|change| is_of_interest(change)) {
         add_change(&mut changes, change);
@@ -42,6 +48,22 @@ fn of_plan(plan: &Plan) -> ChangeSet {
             .is_some_and(|created| created.contains(&address))
         {
             change_set::insert(&mut changes, FORGET, address);
+        }
+    }
+    if plan.options.mode == Mode::Destroy {
+        // The changes of a destroy have no previous addresses, although it follows `moved` blocks.
+        let vanished = BTreeSet::from_iter(
+            plan.vanished()
+                .into_iter()
+                .map(|(address, _)| address.to_string()),
+        );
+        for (address, deposed, _) in stored.objects() {
+            if address.resource.resource.mode == ashlar_addr::Mode::Managed
+                && plan.prior_state.object(&address, deposed).is_none()
+                && !vanished.contains(&address.to_string())
+            {
+                change_set::insert(&mut changes, DELETE, address);
+            }
         }
     }
     for invocation in &plan.invocations {

@@ -84,26 +84,49 @@ impl SortedDrift {
                 },
             );
         let list = truncate_to(&Vec::from_iter(names).join("; "), MAX_LIST_BYTES);
-        let detail =
-            format!("{list}. To keep changed attributes, set preserve: true in spec.driftDetection.ignore.");
+        let detail = match self.ignored.iter().all(|drifted| drifted.attributes.is_empty()) {
+            true => format!("{list}. To leave an object deleted, remove it from the configuration."),
+            false => format!(
+                "{list}. To keep changed attributes, set preserve: true in spec.driftDetection.ignore."
+            ),
+        };
         (!self.ignored.is_empty()).then(|| Diag::warning("This plan reverts ignored drift", detail))
     }
 }
 
-/// Warns about rules that select no resource, which is usually a typo.
+/// Warns about rules that select no resource or no attribute, which is usually a typo.
 pub(super) fn unmatched_rules(plan: &Plan, rules: &[DriftIgnore]) -> Option<Diag> {
     if rules.is_empty() || plan.options.mode != Mode::Normal || !plan.is_complete() {
         return None;
     }
-    let addresses = Vec::from_iter(plan.changes.iter().map(|change| change.address.to_string()));
-    let rule = rules
-        .iter()
-        .find(|rule| !addresses.iter().any(|address| selects(&rule.address, address)))?;
-    let detail = format!(
-        "spec.driftDetection.ignore names {}, which matches no resource instance.",
-        rule.address
+    let objects = Vec::from_iter(
+        plan.changes
+            .iter()
+            .map(|change| (change.address.to_string(), &change.after)),
     );
-    Some(Diag::warning("Nothing to ignore", detail))
+    let problem = rules.iter().find_map(|rule| {
+        let selected = objects
+            .iter()
+            .filter(|(address, _)| selects(&rule.address, address));
+        let selected = Vec::from_iter(selected.map(|(_, object)| object.as_entries()));
+        if selected.is_empty() {
+            return Some(format!("{}, which matches no resource instance", rule.address));
+        }
+        let path = rule.attributes.iter().find(|path| {
+            let name = path.split('.').next().unwrap_or(path);
+            selected
+                .iter()
+                .all(|object| object.is_some_and(|object| object.get(name).is_none()))
+        })?;
+        Some(format!(
+            "the attribute {path}, which {} does not have",
+            rule.address
+        ))
+    })?;
+    Some(Diag::warning(
+        "Nothing to ignore",
+        format!("spec.driftDetection.ignore names {problem}."),
+    ))
 }
 
 #[cfg(test)]

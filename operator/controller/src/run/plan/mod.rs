@@ -57,6 +57,7 @@ async fn run_admitted(session: &RunSession, params: PlanParams) -> Result<RunRes
             return Ok(Outcome::Rechecked {
                 contents: Some(changes::contents(
                     &pending,
+                    &state.stored().state,
                     session.settings.mode,
                     &explained.lost_objects,
                 )),

@@ -50,8 +50,9 @@ fn planned(status: &mut WorkspaceStatus, contents: &PlanContents, now: Timestamp
     }
     // A plan for the wrong account has other changes than the one for the right account.
     if contents.is_exhaustive && contents.is_managing && contents.lost_objects.is_empty() {
+        let planned = change_set::with_implied(&changes);
         shrink(status, |earlier| {
-            change_set::essential(&change_set::intersection(earlier, &changes))
+            change_set::essential(&change_set::intersection(earlier, &planned))
         });
     }
     begin::add(
@@ -66,7 +67,9 @@ fn planned(status: &mut WorkspaceStatus, contents: &PlanContents, now: Timestamp
 }
 
 fn applied(status: &mut WorkspaceStatus, digest: &str) {
-    let changes = begin::changes_of(status, digest).cloned().unwrap_or_default();
+    let changes = begin::changes_of(status, digest)
+        .map(change_set::with_implied)
+        .unwrap_or_default();
     let is_whole_plan = status
         .plan
         .as_ref()

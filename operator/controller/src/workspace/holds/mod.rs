@@ -75,7 +75,7 @@ pub(super) fn of_pending_plan<'a>(
     spec: &WorkspaceSpec,
     status: &'a WorkspaceStatus,
 ) -> Vec<(&'a Hold, ChangeSet)> {
-    let Some(planned) = pending_changes(status) else {
+    let Some(planned) = pending_changes(status).map(change_set::with_implied) else {
         return Vec::new();
     };
     let has_safeguards = spec.approval.safeguards.unwrap_or_default() == Safeguards::Enabled;
@@ -84,7 +84,7 @@ pub(super) fn of_pending_plan<'a>(
         .iter()
         .filter(|hold| has_safeguards || hold.reason == Reason::ApprovalRejected.as_str());
     enforced
-        .map(|hold| (hold, change_set::intersection(&hold.changes, planned)))
+        .map(|hold| (hold, change_set::intersection(&hold.changes, &planned)))
         .filter(|(_, shared)| !shared.is_empty())
         .collect()
 }

@@ -225,7 +225,13 @@ pub(super) fn observe(snapshot: Snapshot<'_>) -> Observed {
             freshness::merge_check(&mut status, &workspace, source, operations.current(), &keys);
     }
     let source = source.map(|source| freshness::observe(source, &status, &annotations, &memo, schedule));
-    let correction = drift::correction(spec, &mut status);
+    let correction = drift::correction(
+        spec,
+        &mut status,
+        resolution
+            .as_ref()
+            .and_then(|resolution| resolution.current.as_ref().ok()),
+    );
     let concerns = concerns::find(
         spec,
         &status,

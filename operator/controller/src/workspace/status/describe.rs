@@ -1,6 +1,6 @@
 //! Derives the conditions and the approval state from a decision. Repeating a decision changes nothing.
 
-use ashlar_api::{DeletionPolicy, PlanKind, Reason, Standing, WorkspaceStatus};
+use ashlar_api::{DeletionPolicy, Mode, PlanKind, Reason, Standing, WorkspaceStatus};
 
 use super::{
     approval,
@@ -38,7 +38,7 @@ pub(super) fn describe(
 ) {
     let mut conditions = Conditions::new(&status.conditions, generation, observed.now);
     match decision {
-        Decision::Idle(idle) => describe_idle(&mut conditions, *idle, status),
+        Decision::Idle(idle) => describe_idle(&mut conditions, *idle, status, observed),
         Decision::Wait(wait) => describe_wait(&mut conditions, wait, status, observed),
         _ if is_routine(observed, decision) && conditions.is_generation_reported() => {}
         _ => describe_work(&mut conditions, decision, status),
@@ -92,7 +92,20 @@ fn describe_work(conditions: &mut Conditions<'_>, decision: &Decision, status: &
     conditions.progressing(reason, message);
 }
 
-fn describe_idle(conditions: &mut Conditions<'_>, idle: Idle, status: &WorkspaceStatus) {
+fn drift_advice(observed: &Observation) -> &str {
+    match &observed.verdict.veto {
+        Some(veto) => &veto.message,
+        None if observed.mode == Mode::Observe => "To record this in the state, approve the pending plan.",
+        None => "To correct this, approve the pending plan.",
+    }
+}
+
+fn describe_idle(
+    conditions: &mut Conditions<'_>,
+    idle: Idle,
+    status: &WorkspaceStatus,
+    observed: &Observation,
+) {
     let changes = changes(status);
     let is_partial = status.plan.as_ref().is_some_and(|plan| plan.partial);
     let (ready, reason, message) = match idle {
@@ -126,10 +139,7 @@ fn describe_idle(conditions: &mut Conditions<'_>, idle: Idle, status: &Workspace
             Some(found) => (
                 True,
                 Reason::DriftDetected,
-                &*format!(
-                    "{} To correct this, approve the pending plan.",
-                    drift::message(found)
-                ),
+                &*format!("{} {}", drift::message(found), drift_advice(observed)),
             ),
             None => (
                 True,
