@@ -10,6 +10,7 @@ use std::{
 // The encoding is part of stored plans. No path contains a NUL character.
 const HEADER: &str = "\0view";
 const SEARCH: &str = "\0search ";
+const DIRECTORY: &str = "\0directory ";
 const ENTRY: &str = "\0entry ";
 const SUBMODULE: &str = "\0submodule ";
 
@@ -25,6 +26,7 @@ const NOT_SELECTED: &str = "The path could not be determined before planning, so
 pub struct SourceView {
     paths: BTreeSet<String>,
     searches: BTreeSet<String>,
+    directories: BTreeSet<String>,
     omitted: BTreeMap<String, Omission>,
 }
 
@@ -50,6 +52,16 @@ impl SourceView {
     /// Adds the files that match a `fileset` pattern.
     pub fn add_search(&mut self, pattern: &str) {
         self.searches.insert(pattern.to_owned());
+    }
+
+    /// Adds a directory without its contents.
+    pub fn add_directory(&mut self, path: &str) {
+        self.directories.insert(path.to_owned());
+    }
+
+    /// The arguments of [`Self::add_directory`] in the result of [`Self::encode`].
+    pub fn directories_in(encoded: &BTreeSet<String>) -> impl Iterator<Item = &str> {
+        encoded.iter().filter_map(|entry| entry.strip_prefix(DIRECTORY))
     }
 
     /// Records that the run lacks `path`, although the source has it.
@@ -82,7 +94,7 @@ impl SourceView {
 
     /// The directory that contains every match of a `fileset` pattern. A pattern without special characters is its own.
     pub fn search_directory(pattern: &str) -> &str {
-        match pattern.split_once(GLOB_SYNTAX) {
+        match pattern.split_once(|c| c == Self::WILDCARD || GLOB_SYNTAX.contains(&c)) {
             Some((start, _)) => start.rsplit_once('/').map_or(".", |(directory, _)| directory),
             None => pattern,
         }
@@ -98,6 +110,7 @@ impl SourceView {
         let paths = self.paths.iter().cloned();
         paths
             .chain(searches)
+            .chain(self.directories.iter().map(|path| format!("{DIRECTORY}{path}")))
             .chain(omitted)
             .chain([HEADER.to_owned()])
             .collect()
@@ -112,6 +125,8 @@ impl SourceView {
         for entry in held.iter().filter_map(|entry| entry.to_str()) {
             if let Some(pattern) = entry.strip_prefix(SEARCH) {
                 view.add_search(pattern);
+            } else if let Some(path) = entry.strip_prefix(DIRECTORY) {
+                view.add_directory(path);
             } else if let Some(path) = entry.strip_prefix(ENTRY) {
                 view.omit(path, Omission::Entry);
             } else if let Some(path) = entry.strip_prefix(SUBMODULE) {

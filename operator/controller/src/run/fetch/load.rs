@@ -18,7 +18,7 @@ use super::{
     files::EarlyFiles,
     modules::ModuleLoader,
     paths::{self, Inputs},
-    selection::{Selection, select},
+    selection::{Guesses, Selection, select},
 };
 use crate::{
     model::{
@@ -97,6 +97,7 @@ pub(super) async fn load_matching<F: Future<Output = Result<Loaded, FetchError>>
 pub(super) fn load_blocking(
     package: &RootPackage,
     request: &FetchRequest,
+    terraform_workspace: &str,
     scope: Scope,
     fetcher: Fetcher,
     deadline: Instant,
@@ -137,26 +138,34 @@ pub(super) fn load_blocking(
         "." => Selection::whole_source(),
         _ => Selection::of_directories(directories.iter().map(String::as_str)),
     };
-    let (selection, wants_everything) = match scope {
-        Scope::WholeSource => (Selection::whole_source(), false),
-        Scope::Readable if root == "." || diags.has_errors() => (modules.clone(), diags.has_errors()),
+    // If the paths could not be analyzed, the whole source is preferable, but a run can also detect a missing file.
+    let (selection, mut bundle) = match scope {
+        Scope::WholeSource => gather(Selection::whole_source(), mounts)?,
+        Scope::Readable if root == "." || diags.has_errors() => {
+            let everything = diags.has_errors().then(Selection::whole_source);
+            gather_first(everything, || modules.clone(), mounts)?
+        }
         Scope::Readable => {
             let are_complete = variables.is_ok();
             let values = &variables
                 .or_else(|_| parse(&RawValues::new()))
                 .unwrap_or_default();
+            let inputs = Inputs {
+                values,
+                are_complete,
+                workspace: terraform_workspace,
+            };
             let files = EarlyFiles::new(root, None, mounts.to_vec());
-            let uses = paths::find(&tree, Inputs { values, are_complete }, root, &files);
-            (
-                select(&modules, &uses, &sources, root, mounts),
-                uses.is_incomplete,
-            )
+            let uses = paths::find(&tree, inputs, root, &files);
+            let everything = uses.is_incomplete.then(Selection::whole_source);
+            let with = |guesses| select(&modules, &uses, &sources, root, mounts, guesses);
+            let guessed = [Guesses::All, Guesses::Narrow].into_iter().map(with);
+            gather_first(
+                everything.into_iter().chain(guessed),
+                || with(Guesses::None),
+                mounts,
+            )?
         }
-    };
-    // If the paths could not be analyzed, the whole source is preferable, but a run can also detect a missing file.
-    let (selection, mut bundle) = match wants_everything.then(|| gather(Selection::whole_source(), mounts)) {
-        None | Some(Err(FetchError::TooLarge(_))) => gather(selection, mounts)?,
-        Some(everything) => everything?,
     };
     if let RootPackage::Inline(inline) = package {
         bundle.files = inline.files.clone().into_iter().chain(bundle.files).collect();
@@ -173,6 +182,19 @@ pub(super) fn load_blocking(
         pins: loader.pins,
         depends_on_variables,
     })
+}
+
+/// Reads the first preferred selection that is not too large, or else the required one.
+fn gather_first(
+    preferred: impl IntoIterator<Item = Selection>,
+    required: impl FnOnce() -> Selection,
+    mounts: &[Mount],
+) -> Result<(Selection, Bundle), FetchError> {
+    preferred
+        .into_iter()
+        .map(|selection| gather(selection, mounts))
+        .find(|result| !matches!(result, Err(FetchError::TooLarge(_))))
+        .unwrap_or_else(|| gather(required(), mounts))
 }
 
 /// Reads the selected files, and completes the selection with the entries that are missing from the download.

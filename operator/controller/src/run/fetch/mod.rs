@@ -134,9 +134,10 @@ async fn load_modules(
     scope: Scope,
 ) -> Result<Loaded, FetchError> {
     let (fetcher, request) = (session.env.shared.fetcher.clone(), request.clone());
+    let workspace = session.workspace.terraform_workspace.clone();
     let deadline = Instant::now() + session.timeout;
     tokio::task::spawn_blocking(move || {
-        bounded(|| load_blocking(&package, &request, scope, fetcher, deadline))
+        bounded(|| load_blocking(&package, &request, &workspace, scope, fetcher, deadline))
     })
     .await?
 }

@@ -2,6 +2,7 @@
 
 use std::{collections::BTreeMap, sync::Arc};
 
+use ashlar_runner::SourceView;
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 use serde_bytes::ByteBuf;
 use sha2::{Digest, Sha256};
@@ -46,6 +47,10 @@ impl Snapshot {
     /// The source files, with the modes of a git checkout.
     pub(crate) fn of(bundle: &Bundle) -> Self {
         let mut entries = BTreeMap::new();
+        for path in SourceView::directories_in(&bundle.directories) {
+            let ends = path.match_indices('/').map(|(end, _)| end).chain([path.len()]);
+            entries.extend(ends.map(|end| (path[..end].to_owned(), Entry::Directory)));
+        }
         for (path, content) in &bundle.files {
             for (end, _) in path.match_indices('/') {
                 entries.entry(path[..end].to_owned()).or_insert(Entry::Directory);

@@ -7,6 +7,8 @@ use sha2::{Digest, Sha256};
 use super::*;
 use crate::model::{inputs::InputError, variables::RawValue};
 
+mod selection;
+
 type Texts<'a> = &'a [(&'a str, &'a str)];
 
 /// The files that every source has in addition to the root module `app`.
@@ -28,6 +30,7 @@ struct Source {
     runtime: tokio::runtime::Runtime,
     directory: tempfile::TempDir,
     cache: tempfile::TempDir,
+    root: &'static str,
 }
 
 impl Source {
@@ -36,6 +39,7 @@ impl Source {
             runtime: tokio::runtime::Runtime::new().unwrap(),
             directory: tempfile::tempdir().unwrap(),
             cache: tempfile::tempdir().unwrap(),
+            root: "app",
         };
         OTHER_FILES
             .iter()
@@ -51,14 +55,17 @@ impl Source {
             Reach::everything(),
         )
         .unwrap();
-        let address =
-            ModuleSource::parse(&format!("file://{}//app", self.directory.path().display()), false).unwrap();
+        let address = ModuleSource::parse(
+            &format!("file://{}//{}", self.directory.path().display(), self.root),
+            false,
+        )
+        .unwrap();
         let (constraints, keyring) = Default::default();
         let download = fetcher.module(&address, &constraints, &keyring, None, &|_, _| {});
         let package = RootPackage::Cached(self.runtime.block_on(download).unwrap().0);
         let raw = |(name, text): &(&str, &str)| ((*name).to_owned(), RawValue::of_text(text));
         let request = FetchRequest {
-            path: "app".to_owned(),
+            path: self.root.to_owned(),
             variables: variables
                 .map(|values| values.iter().map(raw).collect())
                 .map_err(|()| InputError::Missing(String::new())),
@@ -68,6 +75,7 @@ impl Source {
         load_blocking(
             &package,
             &request,
+            "prod",
             scope,
             fetcher,
             Instant::now() + std::time::Duration::from_secs(600),
@@ -81,8 +89,12 @@ impl Source {
             return "everything".to_owned();
         }
         let paths = bundle.files.into_keys();
-        Vec::from_iter(paths.filter(|path| !path.starts_with("app/") && !path.starts_with("modules/")))
-            .join(" ")
+        Vec::from_iter(
+            paths.filter(|path| {
+                !path.starts_with(&format!("{}/", self.root)) && !path.starts_with("modules/")
+            }),
+        )
+        .join(" ")
     }
 
     fn digest(&self, variables: Texts) -> String {
@@ -461,6 +473,7 @@ fn variables_and_files_can_select_modules() {
         load_blocking(
             &RootPackage::Inline(bundle),
             &request,
+            "default",
             Scope::Readable,
             fetcher,
             Instant::now(),

@@ -26,12 +26,15 @@ const MAX_DEPTH: usize = 400;
 /// The name of the current element of a splat. It is not an identifier.
 const SPLAT_ITEM: &str = "*";
 
-/// The values of the root module's variables.
+/// The inputs of a configuration.
 #[derive(Clone, Copy)]
 pub(in crate::run::fetch) struct Inputs<'a> {
+    /// The values of the root module's variables.
     pub(in crate::run::fetch) values: &'a ParsedValues,
     /// If not, each variable can also have any other value.
     pub(in crate::run::fetch) are_complete: bool,
+    /// The value of `terraform.workspace`.
+    pub(in crate::run::fetch) workspace: &'a str,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -235,6 +238,7 @@ impl<'a> Analysis<'a> {
             ("module", _) => self.outputs(scope, name, steps),
             ("path", "module") if !scope.module.is_root() => Values::text(&scope.member.folder),
             ("path", "module" | "root") => Values::text("."),
+            ("terraform" | "tofu", "workspace") => Values::text(self.inputs.workspace),
             ("path", "cwd") => Values::text(&self.context.working_directory()),
             _ => Values::unknown(),
         };

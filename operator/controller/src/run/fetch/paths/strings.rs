@@ -5,11 +5,14 @@ use ashlar_value::{Data, Value};
 
 use super::{
     context::Context,
-    values::{MAX_COMBINATIONS, Text, UNKNOWN, Values},
+    values::{MAX_COMBINATIONS, TOP_NAME, Text, UNKNOWN, Values},
 };
 
 /// Each condition in a template doubles its variants. Above this total size, they are treated line by line.
 const MAX_VARIANT_BYTES: usize = 32 << 10;
+/// The placeholders are control characters, which decoders reject. They receive these
+/// private-use characters instead.
+const PRINTABLE: [(char, char); 2] = [(UNKNOWN, '\u{f7a1}'), (TOP_NAME, '\u{f7a2}')];
 
 /// The result of a function that does not access files.
 pub(super) fn call(context: &Context<'_>, builtin: &Builtin, args: &[Values]) -> Values {
@@ -109,17 +112,29 @@ fn evaluate(context: &Context<'_>, builtin: &Builtin, args: &[Values]) -> Values
 }
 
 fn evaluate_once(context: &Context<'_>, builtin: &Builtin, texts: &[Text]) -> Values {
+    let is_decoder = matches!(builtin.name, "jsondecode" | "yamldecode" | "csvdecode");
     let args: Vec<Value> = texts
         .iter()
-        .map(|text| Value::shared_string(&text.text))
+        .map(|text| match is_decoder {
+            true => Value::string(translate(&text.text, PRINTABLE)),
+            false => Value::shared_string(&text.text),
+        })
         .collect();
     let Ok(result) = ashlar_funcs::call(builtin, &args, context) else {
-        return Values::transformed(&[Values::of_texts(texts.to_vec())]);
+        // Any word of a document that could not be decoded can be one of its values.
+        let texts = texts.iter().map(|text| Text {
+            text: text.text.clone(),
+            is_from_file: text.is_from_file && !is_decoder,
+        });
+        return Values::transformed(&[Values::of_texts(texts)]);
     };
     if matches!(result.data(), Data::Bool(_)) {
         return Values::unknown();
     }
-    let values = Values::of_value(&result, texts.iter().any(|text| text.is_from_file));
+    let mut values = Values::of_value(&result, texts.iter().any(|text| text.is_from_file));
+    if is_decoder {
+        values = values.map_texts(&|text| translate(text, PRINTABLE.map(|(from, to)| (to, from))));
+    }
     let retains_unknown = result.as_str().is_some() && !values.texts().iter().all(Text::is_known);
     if retains_unknown || texts.iter().all(Text::is_known) {
         values
@@ -128,6 +143,12 @@ fn evaluate_once(context: &Context<'_>, builtin: &Builtin, texts: &[Text]) -> Va
     } else {
         values.or(Values::unknown())
     }
+}
+
+/// Replaces the first character of each pair with the second.
+fn translate(text: &str, pairs: [(char, char); 2]) -> String {
+    let replacement = |c| pairs.iter().find(|(from, _)| *from == c).map_or(c, |(_, to)| *to);
+    text.chars().map(replacement).collect()
 }
 
 /// Substitutes the arguments of `format`. The result of any verb other than `%s` and `%v` is also unknown.

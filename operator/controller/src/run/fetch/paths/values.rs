@@ -14,6 +14,8 @@ use ashlar_value::{Data, Type, Value, convert};
 pub(in crate::run::fetch) const UNKNOWN: char = SourceView::WILDCARD;
 /// The absolute path of the source, which differs between runs.
 pub(in crate::run::fetch) const TOP: &str = "/\u{2}";
+/// The only segment of [`TOP`].
+pub(super) const TOP_NAME: char = '\u{2}';
 /// The key of all elements of a list or set.
 const ELEMENT: &str = "\u{3}";
 
@@ -209,6 +211,17 @@ impl Values {
             texts.extend((&*key.text != ELEMENT).then(|| key.clone()));
         }
         texts
+    }
+
+    /// Changes every string, including keys.
+    pub(super) fn map_texts(&self, change: &impl Fn(&str) -> String) -> Self {
+        let changed = |text: &Text| Text {
+            text: change(&text.text).into(),
+            ..*text
+        };
+        let entries = self.0.entries.iter();
+        let entries = entries.map(|(key, inner)| (changed(key), inner.map_texts(change)));
+        Self::new(self.texts().iter().map(changed).collect(), entries.collect())
     }
 
     /// The result of an operation that can rearrange or change its operands in any way.

@@ -4,11 +4,11 @@
 //! providers and provisioners. A function reads only what it names, but a program can read more. A script therefore brings
 //! its directory, and the paths that a provider's files mention are selected too.
 
+mod follow;
 mod words;
 
 use std::{
     collections::BTreeSet,
-    fs,
     os::unix::fs::PermissionsExt,
     path::{Path, PathBuf},
 };
@@ -19,17 +19,14 @@ use ashlar_runner::{Omission, SourceView};
 use ashlar_sources::{missing_submodules, omitted_entries};
 use ashlar_value::{Dialect, Value};
 
-use self::words::{is_above, parent, resolve, words};
+use self::words::{cancelled_directories, is_above, is_only_parents, parent, resolve, words};
 use super::{
     collect::{Mount, find_mount},
-    error::{FetchError, MAX_BUNDLE_BYTES},
+    error::FetchError,
     files::EarlyFiles,
     paths::{Argument, MAX_DIRECTORIES, UNKNOWN, Uses},
 };
-use crate::model::path::prefix;
 
-/// Larger files are not searched for paths.
-const MAX_TEXT_BYTES: u64 = 1 << 20;
 /// If more paths are selected, or more words are tested, the whole source is selected.
 const MAX_PATHS: usize = 4096;
 const MAX_WORDS: usize = 200_000;
@@ -78,6 +75,25 @@ impl Selection {
     }
 }
 
+/// Which guessed paths are selected. A guess is a word in a file, or in an argument that is not a command.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Guesses {
+    All,
+    /// Those that do not include the root module.
+    Narrow,
+    None,
+}
+
+/// How a provider or provisioner reaches a path.
+#[derive(Clone, Copy)]
+struct Mention {
+    /// Whether a command leads to it.
+    is_command: bool,
+    /// Whether it is in an argument, and not in a file.
+    is_direct: bool,
+    is_guess: bool,
+}
+
 /// Adds the paths that a configuration uses to the selection of its module directories.
 pub(super) fn select(
     modules: &Selection,
@@ -85,11 +101,13 @@ pub(super) fn select(
     sources: &Sources,
     root: &str,
     mounts: &[Mount],
+    guesses: Guesses,
 ) -> Selection {
     let mut selector = Selector {
         modules: &modules.view,
         root,
         mounts,
+        guesses,
         selection: modules.clone(),
         path_count: 0,
         word_count: 0,
@@ -98,7 +116,11 @@ pub(super) fn select(
         followed_bytes: 0,
     };
     for path in uses.files.iter().filter_map(|path| resolve(root, path)) {
-        selector.add(&path);
+        // Only `fileset` reads the contents of a directory.
+        match selector.is_directory(&path) {
+            true => selector.add_directory(&path),
+            false => selector.add(&path),
+        }
     }
     for pattern in uses.searches.iter().filter_map(|pattern| resolve(root, pattern)) {
         selector.add_search(&pattern);
@@ -109,8 +131,8 @@ pub(super) fn select(
     for path in paths_in_comments(sources).filter_map(|path| resolve(root, &path)) {
         selector.add(&path);
     }
-    while let Some(path) = selector.pending.pop() {
-        selector.follow(&path);
+    while let Some((path, is_executed)) = selector.pending.pop() {
+        selector.follow(&path, is_executed);
     }
     match selector.selection.view.contains(".") {
         true => Selection::whole_source(),
@@ -140,12 +162,13 @@ struct Selector<'a> {
     modules: &'a SourceView,
     root: &'a str,
     mounts: &'a [Mount],
+    guesses: Guesses,
     selection: Selection,
     path_count: usize,
     word_count: usize,
-    /// The files and directories that still have to be searched for paths.
-    pending: Vec<String>,
-    followed: BTreeSet<String>,
+    /// The files and directories that still have to be searched for paths, and whether their scripts can be executed.
+    pending: Vec<(String, bool)>,
+    followed: BTreeSet<(String, bool)>,
     followed_bytes: u64,
 }
 
@@ -157,6 +180,13 @@ impl Selector<'_> {
             self.selection
                 .view
                 .add_path(if is_everything { "." } else { path });
+        }
+    }
+
+    /// Makes a directory of the source exist, without its contents.
+    fn add_directory(&mut self, path: &str) {
+        if !is_above(path, self.root) && !self.modules.contains(path) && self.is_directory(path) {
+            self.selection.view.add_directory(path);
         }
     }
 
@@ -185,103 +215,92 @@ impl Selector<'_> {
         if bases.is_empty() || !is_command {
             bases.push(self.root.to_owned());
         }
-        // A path can contain spaces, but only the existence of a file distinguishes it from a sentence.
-        for path in Vec::from_iter(bases.iter().filter_map(|base| resolve(base, text.trim()))) {
-            if !text.trim().contains(char::is_whitespace)
-                || self.on_disk(&path).is_some_and(|path| path.exists())
-            {
-                self.add_for_provider(&path, is_command);
+        let whole = text.trim();
+        let mention = |is_guess| Mention {
+            is_command,
+            is_direct: true,
+            is_guess,
+        };
+        // A bare `../` is often a pattern, for example in a firewall rule.
+        let is_pattern = !is_command && whole.ends_with('/') && is_only_parents(whole);
+        for base in &bases {
+            // A path can contain spaces, but only the existence of a file distinguishes it from a sentence.
+            if !whole.contains(char::is_whitespace) || self.exists(base, whole) {
+                self.add_for_provider(base, whole, mention(is_pattern));
             }
         }
         if argument.text.is_from_file && !is_command {
             return;
         }
+        let mention = mention(!is_command || argument.text.is_from_file);
         for word in words(text) {
             if self.word_count > MAX_WORDS {
                 return;
             }
-            for path in Vec::from_iter(bases.iter().filter_map(|base| resolve(base, &word.path))) {
-                self.add_for_provider(&path, is_command);
+            for base in bases.clone() {
+                self.add_for_provider(&base, &word.path, mention);
                 if word.is_entered && bases.len() < MAX_DIRECTORIES {
-                    bases.push(path);
+                    bases.extend(resolve(&base, &word.path));
                 }
             }
         }
     }
 
-    fn add_for_provider(&mut self, path: &str, is_command: bool) {
+    /// Selects the path `written`, which starts in the directory `base`.
+    fn add_for_provider(&mut self, base: &str, written: &str, mention: Mention) {
+        let Some(path) = &resolve(base, written) else {
+            return;
+        };
+        if mention.is_guess && self.guesses == Guesses::None {
+            return;
+        }
         self.word_count += 1;
         if self.word_count > MAX_WORDS {
             return self.add(".");
         }
+        cancelled_directories(base, written).for_each(|directory| self.add_directory(&directory));
         let location = self.on_disk(path).filter(|location| location.exists());
         let is_script = location.as_ref().is_some_and(|location| is_script(location));
         let directory = parent(path);
         if self.modules.contains(path) {
             self.pending
-                .extend((is_command && is_script).then(|| path.to_owned()));
+                .extend((mention.is_command && is_script).then(|| (path.clone(), true)));
             return;
         }
         // A provider can create a file only if its directory exists. Those above the root module always do.
         let needs_directory = location.is_none()
             && !path.contains(UNKNOWN)
             && !is_above(directory, self.root)
-            && self
-                .on_disk(directory)
-                .is_some_and(|directory| directory.is_dir());
-        self.add(if is_script || needs_directory {
+            && self.is_directory(directory);
+        let mut selected = if is_script || needs_directory {
             directory
         } else {
             path
-        });
+        };
+        if mention.is_guess && self.guesses == Guesses::Narrow && self.includes_root(selected) {
+            if !is_script {
+                return;
+            }
+            selected = path;
+        }
+        self.add(selected);
+        let followed = if is_script { selected } else { path };
+        self.pending.push((followed.to_owned(), mention.is_command));
         self.pending
-            .push(if is_script { directory } else { path }.to_owned());
+            .extend((is_script && mention.is_direct).then(|| (path.clone(), true)));
     }
 
-    /// Selects the paths with `..` that are mentioned in a file, or in the files below a directory.
-    fn follow(&mut self, path: &str) {
-        let Some(location) = self.on_disk(path) else {
-            return;
-        };
-        if self.selection.view.contains(".") || !self.followed.insert(path.to_owned()) {
-            return;
-        }
-        for entry in fs::read_dir(&location).into_iter().flatten().flatten() {
-            let inner = format!("{}{}", prefix(path), entry.file_name().to_string_lossy());
-            self.pending
-                .extend((!self.modules.contains(&inner)).then_some(inner));
-        }
-        let size = location
-            .metadata()
-            .ok()
-            .filter(|found| found.is_file())
-            .map(|found| found.len());
-        let Some(size) =
-            size.filter(|size| *size <= MAX_TEXT_BYTES && self.followed_bytes <= MAX_BUNDLE_BYTES)
-        else {
-            return;
-        };
-        self.followed_bytes += size;
-        let text = fs::read_to_string(&location).unwrap_or_default();
-        let (is_script, is_in_module) = (is_script(&location), self.modules.contains(path));
-        for word in words(&text)
-            .into_iter()
-            .filter(|word| word.path.split('/').any(|name| name == ".."))
-        {
-            // A script's relative paths start in the working directory, unless it enters its own directory.
-            let from_root = (is_script && !word.follows_variable).then_some(self.root);
-            for found in Vec::from_iter(
-                from_root
-                    .into_iter()
-                    .chain([parent(path)])
-                    .filter_map(|base| resolve(base, &word.path)),
-            ) {
-                // Usually, `cd ..` in a module's own script only returns from a subdirectory.
-                if !(is_in_module && word.path == "..") {
-                    self.add_for_provider(&found, is_script);
-                }
-            }
-        }
+    fn includes_root(&self, path: &str) -> bool {
+        Selection::of_directories([path]).view.contains(self.root)
+    }
+
+    fn exists(&self, base: &str, path: &str) -> bool {
+        let location = resolve(base, path).and_then(|path| self.on_disk(&path));
+        location.is_some_and(|location| location.exists())
+    }
+
+    fn is_directory(&self, path: &str) -> bool {
+        self.on_disk(path).is_some_and(|location| location.is_dir())
     }
 
     fn on_disk(&self, path: &str) -> Option<PathBuf> {

@@ -8,6 +8,8 @@ use crate::{
 };
 
 const MAX_PATH_BYTES: usize = 4096;
+/// Enough for `$(dirname "$(readlink -f "$0")")`.
+const MAX_SUBSTITUTION_WORDS: usize = 6;
 
 /// Resolves `path` from the directory `base`. Both results and bases are relative to the source.
 ///
@@ -32,6 +34,23 @@ pub(super) fn resolve(base: &str, path: &str) -> Option<String> {
         });
     }
     Some(clean_path(&full)).filter(|path| !escapes(path))
+}
+
+/// The directories that a `..` in `path` leaves. The operating system resolves `path` only if they exist.
+pub(super) fn cancelled_directories(base: &str, path: &str) -> impl Iterator<Item = String> {
+    let known = path
+        .split(UNKNOWN)
+        .next()
+        .filter(|_| path.len() <= MAX_PATH_BYTES);
+    let known = known.unwrap_or_default();
+    known
+        .match_indices("/..")
+        .filter_map(move |(end, _)| resolve(base, &known[..end]))
+}
+
+/// Whether `path` consists only of `..` segments.
+pub(super) fn is_only_parents(path: &str) -> bool {
+    path.trim_end_matches('/').split('/').all(|name| name == "..")
 }
 
 /// The directory that contains `path`, or all paths that match it.
@@ -60,8 +79,19 @@ pub(super) fn words(text: &str) -> Vec<Word> {
     let is_separator = |c: char| c.is_whitespace() || "\"'`\\=,;:|&<>()@".contains(c);
     let mut words = Vec::new();
     let mut previous = "";
+    // The number of words since `cd $(`. The rest of the path follows the substitution.
+    let mut substituted = None;
     for word in text.split(is_separator).filter(|word| !word.is_empty()) {
-        let is_entered = matches!(std::mem::replace(&mut previous, word), "cd" | "pushd");
+        let follows_cd = matches!(previous, "cd" | "pushd");
+        let starts_substitution = follows_cd && matches!(word, "$" | "dirname");
+        let is_entered =
+            (follows_cd && !starts_substitution) || (substituted.is_some() && word.starts_with("/.."));
+        substituted = match substituted {
+            _ if starts_substitution => Some(0),
+            Some(count @ ..MAX_SUBSTITUTION_WORDS) if !is_entered => Some(count + 1),
+            _ => None,
+        };
+        previous = word;
         let word = word.trim_start_matches(['[', '{']).trim_end_matches([']', '}']);
         // This removes the rest of `file://`, and the name of an option such as `-I../include`.
         let word = word.strip_prefix("//").unwrap_or(word);
@@ -85,6 +115,26 @@ pub(super) fn words(text: &str) -> Vec<Word> {
         });
     }
     words
+}
+
+/// Joins consecutive `..` words, as in `join(directory, "..", "..")` or `directory / ".." / ".."`.
+pub(super) fn join_parents(words: Vec<Word>) -> Vec<Word> {
+    let mut joined: Vec<Word> = Vec::new();
+    for word in words.into_iter().filter(|word| !matches!(&*word.path, "/" | "+")) {
+        match joined.last_mut() {
+            Some(last)
+                if !last.is_entered
+                    && last.path.len() < MAX_PATH_BYTES
+                    && is_only_parents(&word.path)
+                    && is_only_parents(&last.path) =>
+            {
+                last.path.push('/');
+                last.path.push_str(&word.path);
+            }
+            _ => joined.push(word),
+        }
+    }
+    joined
 }
 
 #[cfg(test)]

@@ -123,11 +123,44 @@ impl<'a> Analysis<'a> {
             let mut sources = Sources::new();
             let file = sources.add("template", template.text.clone());
             let rendered = self.expr(&parse_template(&sources, file).0, &scope);
-            let texts = rendered.all_texts().into_iter().map(|text| Text {
+            let rendered = rendered.all_texts();
+            let paths = match template.is_from_file {
+                true => self.inserted_paths(&rendered, variables),
+                false => Vec::new(),
+            };
+            let texts = rendered.into_iter().map(|text| Text {
                 is_from_file: text.is_from_file || template.is_from_file,
                 ..text
             });
-            Values::of_texts(texts)
+            Values::of_texts(texts.chain(paths))
         }))
+    }
+
+    /// The paths that variables add to a rendered file, whose other words do not count as paths.
+    ///
+    /// A template can extend a path, as in `${top}/lambda`, so the result has the words that contain a variable. If there
+    /// are none, it has the variable itself.
+    fn inserted_paths(&self, rendered: &BTreeSet<Text>, variables: &Values) -> Vec<Text> {
+        let is_separator = |c: char| c.is_whitespace() || "\"'`=,;".contains(c);
+        let words = rendered.iter().flat_map(|text| text.text.split(is_separator));
+        let words: BTreeSet<Text> = words.map(Text::new).filter(Text::can_leave).collect();
+        let bytes = words.iter().map(|word| word.text.len()).sum();
+        let mut paths = Vec::new();
+        for variable in variables.all_texts().into_iter().filter(Text::can_leave) {
+            if !self.context.grant(bytes) {
+                break;
+            }
+            let count = paths.len();
+            paths.extend(
+                words
+                    .iter()
+                    .filter(|word| word.text.contains(&*variable.text))
+                    .cloned(),
+            );
+            if paths.len() == count {
+                paths.push(variable);
+            }
+        }
+        paths
     }
 }
