@@ -56,7 +56,7 @@ pub(crate) struct Args {
     #[arg(long, value_name = "DIRECTORY", default_value = "target/stories")]
     out: PathBuf,
     /// Maximum number of concurrent stories. The default suits two cores.
-    #[arg(long, default_value_t = 16, value_parser = clap::value_parser!(u16).range(1..))]
+    #[arg(long, default_value_t = 12, value_parser = clap::value_parser!(u16).range(1..))]
     concurrency: u16,
     /// Test this binary instead of building one.
     #[arg(long, value_name = "PROGRAM")]

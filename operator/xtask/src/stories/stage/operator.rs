@@ -7,6 +7,7 @@ use anyhow::{Result, bail};
 use serde_json::{Value, json};
 
 use super::Stage;
+use super::inspect::reason;
 
 const POLL: Duration = Duration::from_millis(100);
 /// Consecutive idle polls. Together they exceed the delay before the operator retries a conflicting write.
@@ -105,8 +106,8 @@ impl Stage<'_> {
         let is_running = status["run"]["phase"]
             .as_str()
             .is_some_and(|phase| phase != "Ended");
-        let awaits_takeover = super::inspect::reason(status) == "LockHeld" && !self.now.is_locked;
+        let awaits_lock = matches!(reason(status), "LockHeld" | "Planning") && !self.now.is_locked;
         status["observedGeneration"] != workspace["metadata"]["generation"]
-            || ((is_running || awaits_takeover) && !self.now.view.is_paused)
+            || ((is_running || awaits_lock) && !self.now.view.is_paused)
     }
 }
