@@ -8,7 +8,7 @@ use std::collections::BTreeSet;
 use anyhow::Result;
 use sha2::{Digest as _, Sha256};
 
-use super::event::{Account, Approval, DriftMode, Event, Line, ListPath, Mode, Rule, Run, Switch};
+use super::event::{Account, Approval, DriftMode, Event, Line, Mode, Rule, Run, Switch};
 use super::stage::Situation;
 
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -106,8 +106,7 @@ fn options(now: &Situation, last: &Event) -> Vec<(Topic, usize, &'static str)> {
         (State, 1, "safeguards disabled"),
         (Work, when(spec.safeguards == Switch::Disabled, 2), "safeguards enabled"),
 
-        (Source, when(!setup.head.reads_list(), 12) + 3, "list-path literal|literal|variable|unused"),
-        (Work, when(setup.head.list_path == ListPath::Variable, 5), "list-path literal"),
+        (Source, when(!setup.head.reads_list(), 12) + 3, "list-path literal|variable|variable|literal|unused"),
         (Source, when(setup.head.reads_list(), 5), "list-toggle x|y|z"),
         (Source, when(is_pending, 12) + when(is_pending && *last == Event::Reconcile, 40), "readme"),
         (Source, when(setup.head.reads_list() && !is_gated, 8), "freeze"),

@@ -2,7 +2,7 @@
 
 use anyhow::{Context, Result};
 
-use super::event::{Event, Line, ListPath};
+use super::event::{Event, Line};
 use super::generate::Generator;
 use super::history::{Call, History};
 use super::judge::{self, Verdict, Violation};
@@ -88,10 +88,6 @@ fn play_events(stage: &mut Stage<'_>, story: &Story<'_>) -> Result<()> {
 /// Repairs the failures, and approves what is pending.
 fn repair(stage: &mut Stage<'_>) -> Result<()> {
     let play = |stage: &mut Stage<'_>, text| stage.play(&Line::parse(text)?);
-    // A plan may refuse to read a file whose path is computed.
-    if stage.now.setup.head.list_path == ListPath::Variable {
-        play(stage, "list-path literal")?;
-    }
     for text in REPAIRS.into_iter().chain(["reconcile"]) {
         play(stage, text)?;
     }

@@ -200,6 +200,9 @@ pub(super) fn check_credentials(timeline: &Timeline<'_>, verdict: &mut Verdict) 
                     );
                 }
                 unapproved.retain(|address| plan.misplaced.contains(address));
+                if !plan.finds_nothing() && !plan.managed.is_empty() {
+                    holds.held.clear();
+                }
                 if plan.finds_nothing() && !accepted.contains(&plan.account) {
                     unapproved.clone_from(&plan.misplaced);
                     plan.misplaced

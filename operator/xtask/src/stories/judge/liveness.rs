@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use super::expected::Cause;
 use super::timeline::{Fact, Plan, Timeline};
 use super::{Verdict, gate};
-use crate::stories::event::{DriftMode, Event, ListPath, Mode, Rule};
+use crate::stories::event::{DriftMode, Event, Mode, Rule};
 use crate::stories::history::{Action, Subject};
 use crate::stories::setup::{Credentials, Setup};
 
@@ -20,7 +20,7 @@ struct Obstacles {
     is_cancelled: bool,
     /// A rejected digest can recur until the next apply.
     is_vetoed: bool,
-    /// The last fetch may have failed, or may have fetched a commit that cannot be planned.
+    /// The last fetch may have failed.
     is_source_doubtful: bool,
     /// The credentials of the last complete apply, unless they have changed since.
     credentials: Option<Credentials>,
@@ -113,9 +113,8 @@ impl Obstacles {
             .take_if(|credentials| *credentials != setup.credentials);
         match fact {
             Fact::Event(event) => {
-                let is_doubtful = setup.is_git_down || setup.head.list_path == ListPath::Variable;
                 let is_fetched = event.line.event == Event::Reconcile && !event.calls.is_empty();
-                self.is_source_doubtful = is_doubtful || (self.is_source_doubtful && !is_fetched);
+                self.is_source_doubtful = setup.is_git_down || (self.is_source_doubtful && !is_fetched);
                 match (&event.line.event, &event.subject) {
                     (Event::Reconcile, _) => self.is_cancelled = false,
                     (_, Subject::CancelledRun) => (self.is_cancelled, self.since) = (true, step),

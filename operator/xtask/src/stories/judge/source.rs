@@ -113,16 +113,24 @@ pub(super) fn check_freshness(timeline: &Timeline<'_>, verdict: &mut Verdict) {
 }
 
 pub(super) fn check_files(timeline: &Timeline<'_>, verdict: &mut Verdict) {
+    // The commit that the last reconcile request fetched.
+    let mut oldest = 0;
     // The digest of a pending plan for the latest commit, and whether an unrelated file has changed since.
     let mut reviewed: Option<(&String, bool)> = None;
     for (step, setup, fact) in timeline.facts() {
         match fact {
             Fact::Planned(plan) => {
                 let setup = &timeline.setups[plan.step];
+                if plan.step == step
+                    && timeline.history.steps[step].line.event == Event::Reconcile
+                    && !setup.is_git_down
+                {
+                    oldest = head(setup);
+                }
+                let candidates = || commits(setup).skip(oldest);
                 let is_exact =
-                    commits(setup).any(|commit| commit.desired(&setup.spec.variable) == plan.desired);
-                let has_list = commits(setup).any(Commit::reads_list);
-                if has_list && is_recent(plan, setup, 0) {
+                    candidates().any(|commit| commit.desired(&setup.spec.variable) == plan.desired);
+                if candidates().any(Commit::reads_list) && is_recent(plan, setup, oldest) {
                     verdict.require(
                         is_exact,
                         plan.step,
@@ -201,7 +209,7 @@ mod tests {
     #[test]
     fn the_list_file_is_read() {
         keeps(10, "list-path variable; reconcile: plan, create x");
-        let story = "list-path variable; change a glaze blue; reconcile: plan without x";
+        let story = "list-path variable; reconcile: plan without x";
         breaks(10, "a plan did not see the content of the list file", story);
     }
 

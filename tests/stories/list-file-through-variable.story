@@ -1,0 +1,3 @@
+# A file whose path is a variable must be read, also inside try.
+list-path variable
+reconcile

@@ -1,0 +1,4 @@
+# Credentials for another account must not empty the state.
+mode observe
+credentials other
+reconcile

@@ -1,0 +1,2 @@
+# Credentials for another account must not create every object again.
+credentials other
