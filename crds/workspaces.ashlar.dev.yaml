@@ -2657,6 +2657,11 @@ spec:
                   type: object
                 maxItems: 20
                 type: array
+              syncedEdits:
+                description: >-
+                  Hash of the source and variables at that time, without the outputs of other
+                  Workspaces.
+                type: string
               syncedInputs:
                 description: Value of `inputs.digest` when the infrastructure was last up to date.
                 type: string
