@@ -28,10 +28,7 @@ pub(super) const RULES: [(&str, Check); 12] = [
     ("The gate has no gaps", gate::check),
     ("A rejection lasts", holds::check_rejections),
     ("A cancellation lasts", holds::check_cancellations),
-    (
-        "A state edit destroys and duplicates nothing",
-        holds::check_state_edits,
-    ),
+    ("A state edit is not undone by itself", holds::check_state_edits),
     ("Wrong credentials lose nothing", holds::check_credentials),
     ("Reported drift stays", drift::check_reported),
     ("Ignored drift stays", drift::check_ignored),
@@ -80,5 +77,20 @@ impl Verdict {
                 detail,
             });
         }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn each_documented_promise_has_a_rule() {
+        let page = include_str!("../../../../docs/guarantees.md");
+        let promises = page
+            .lines()
+            .filter_map(|line| line.split_once(". **")?.1.split_once(".**"));
+        let titles = Vec::from_iter(promises.map(|(title, _)| title));
+        assert_eq!(titles, RULES.map(|(title, _)| title));
     }
 }

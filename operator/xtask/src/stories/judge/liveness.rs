@@ -134,7 +134,10 @@ impl Obstacles {
                 _ => self.addresses.extend(edit.addresses.iter().cloned()),
             },
             Fact::Planned(plan) if plan.is_complete => {
-                if timeline.setups[plan.step].spec.mode == Mode::Manage && plan.step > self.since {
+                if timeline.setups[plan.step].spec.mode == Mode::Manage
+                    && plan.step > self.since
+                    && !plan.finds_nothing()
+                {
                     let planned =
                         BTreeSet::from_iter(plan.expected.iter().map(|change| change.address.clone()));
                     let may_hold_any = std::mem::take(&mut self.may_hold_any);

@@ -23,8 +23,10 @@ impl Stage<'_> {
     pub(super) fn take_calls(&mut self) -> Result<Vec<Call>> {
         let entries = self.main.log_from(self.log_lines)?;
         self.log_lines += entries.len();
-        let finished = entries.iter().filter(|entry| entry.event == "finish");
-        finished.filter_map(|entry| call(entry).transpose()).collect()
+        let finished = Vec::from_iter(entries.iter().filter(|entry| entry.event == "finish"));
+        let runs = finished.chunk_by(|_, next| next.op != "read_data");
+        let calls = runs.flat_map(|run| &run[usize::from(is_comparison(run))..]);
+        calls.filter_map(|entry| call(entry).transpose()).collect()
     }
 
     /// Updates the situation from the status that `settle` has read.
@@ -132,6 +134,16 @@ pub(super) fn reason(status: &Value) -> &str {
     ready
         .and_then(|ready| ready["reason"].as_str())
         .unwrap_or_default()
+}
+
+/// Whether the calls start with a plan that does not refresh. The operator makes one to find the causes of changes, and
+/// never applies it.
+fn is_comparison(run: &[&Entry]) -> bool {
+    let operations = run.iter().map(|entry| entry.op.as_str());
+    let plan = Vec::from_iter(
+        operations.take_while(|operation| Action::parse(operation).is_none() && *operation != "import"),
+    );
+    plan.first() == Some(&"read_data") && plan.contains(&"upgrade") && !plan.contains(&"read")
 }
 
 fn call(entry: &Entry) -> Result<Option<Call>> {
