@@ -86,6 +86,10 @@ fn is_checked(timeline: &Timeline<'_>, apply: &Apply) -> bool {
 
 /// The attributes whose value, as the plan read it, is lost through this change.
 fn reverted<'a>(apply: &'a Apply, made: &'a Made) -> Vec<&'a str> {
+    if made.instance.is_some() && made.before().is_none() {
+        // The object was deleted. Only a rule without attributes ignores that, and no other rule selects the name.
+        return vec!["name"];
+    }
     let after = made
         .change
         .after
@@ -129,6 +133,7 @@ mod tests {
         let drifted = "ignore a glaze; outside-change a glaze blue";
         let corrected = format!("{drifted}; outside-change a finish blue; wait: plan, update a");
         breaks(8, summary, &corrected);
+        breaks(8, summary, "ignore a; outside-delete a; wait: plan, create a");
         keeps(8, &format!("{corrected} finish; wait: plan"));
         breaks(8, summary, &format!("{corrected} finish; wait: plan, update a"));
         breaks(

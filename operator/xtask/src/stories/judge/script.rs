@@ -135,6 +135,8 @@ impl Script {
             ["delete", address] => step.calls.push(self.change("delete", address, None)),
             ["forget", address] => drop(self.world.state.remove(address)),
             ["failure"] => step.calls.push(Call::ChangeFailed),
+            ["import"] => step.calls.push(Call::Import),
+            ["refused"] => step.view.edit_succeeded = Some(false),
             ["paused"] => step.view.is_paused = true,
             ["edited"] => step.view.edit_succeeded = Some(true),
             ["pending", digest] => step.view.pending = Some(digest.to_owned()),

@@ -4,6 +4,7 @@ use super::Verdict;
 use super::timeline::{Fact, Plan, Timeline};
 use crate::stories::commit::{Commit, LIST_KEYS};
 use crate::stories::event::{Event, Mode};
+use crate::stories::history::Call;
 use crate::stories::setup::Setup;
 
 /// The index of the latest commit.
@@ -52,6 +53,7 @@ impl Checks {
 }
 
 pub(super) fn check_freshness(timeline: &Timeline<'_>, verdict: &mut Verdict) {
+    check_imports(timeline, verdict);
     let mut checks = Checks::default();
     // The oldest commit that the paused plan may use.
     let mut of_paused_plan = 0;
@@ -108,6 +110,23 @@ pub(super) fn check_freshness(timeline: &Timeline<'_>, verdict: &mut Verdict) {
                 }
             }
             _ => {}
+        }
+    }
+}
+
+/// An import for a resource in the latest commit must at least reach the provider.
+fn check_imports(timeline: &Timeline<'_>, verdict: &mut Verdict) {
+    // After a kill, the address may be in the journal without the user's knowledge.
+    let steps = timeline.history.steps.iter().take_while(|step| step.line.event != Event::Kill);
+    for (index, (step, setup)) in steps.zip(&timeline.setups).enumerate() {
+        if let Event::Import { address } = &step.line.event
+            && step.view.edit_succeeded.is_some()
+            && setup.desired().contains_key(address)
+            && setup.spec.mode == Mode::Manage
+            && !setup.is_git_down
+        {
+            let is_attempted = step.calls.iter().any(|call| matches!(call, Call::Import));
+            verdict.require(is_attempted, index, "an import used an outdated commit", address);
         }
     }
 }
@@ -182,6 +201,8 @@ mod tests {
     #[test]
     fn an_edit_checks_the_branch() {
         keeps(9, "remove a; wait: plan 0");
+        keeps(9, "add d; import d: import, edited");
+        breaks(9, "an import used an outdated commit", "add d; import d: refused");
         keeps(9, "remove a; edit-spec; wait: plan, delete a");
         keeps(9, "remove a; mode destroy: plan 0");
         keeps(

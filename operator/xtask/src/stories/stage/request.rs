@@ -153,6 +153,7 @@ impl Stage<'_> {
             Event::StateRemove { address } => (at("StateRemove", address), Subject::None),
             Event::Taint { address } => (at("Taint", address), Subject::None),
             Event::Untaint { address } => (at("Untaint", address), Subject::None),
+            Event::Import { address } if self.now.state.contains_key(address) => return Ok(None),
             // During an apply, the state Secret lacks the objects that are only in the journal.
             Event::Import { address } if !self.now.view.is_paused && !self.now.setup.is_operator_down => {
                 let Some(id) = self.unmanaged(
