@@ -148,7 +148,7 @@ impl<'a> Stage<'a> {
             self.repository.set_outage(next.is_git_down)?;
         }
         match event {
-            Event::Start => self.start_operator()?,
+            Event::Start => self.start_operator().and_then(|()| self.wait_for_takeover())?,
             Event::Stop => self.begin_shutdown()?,
             Event::Kill => self.kill_operator()?,
             _ => {}
@@ -224,6 +224,10 @@ impl<'a> Stage<'a> {
 
     fn leases(&self) -> String {
         format!("/apis/coordination.k8s.io/v1/namespaces/{}/leases", self.name)
+    }
+
+    fn lock(&self) -> String {
+        format!("{}/lock-tfstate-default-{}", self.leases(), self.name)
     }
 
     fn list(&self, collection: &str) -> Result<Vec<Value>> {

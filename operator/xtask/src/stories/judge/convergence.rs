@@ -25,7 +25,7 @@ pub(super) fn check(timeline: &Timeline<'_>, verdict: &mut Verdict) {
         );
     }
     for id in ending.objects.keys() {
-        let is_known = timeline.inventory.released.contains(id)
+        let is_known = timeline.inventory.may_be_unmanaged(id)
             || ending.state.values().any(|instance| instance.id == *id);
         verdict.require(is_known, step, "an object is not in the state", id);
     }
@@ -46,6 +46,7 @@ mod tests {
 
     #[test]
     fn an_object_leaves_the_state_only_on_request() {
+        keeps(12, "remove a; credentials other: plan; approve [create b, create c]: forget a, create b, create c, end");
         keeps(12, "remove a; state-remove a: edited, plan, end");
         breaks(
             12,

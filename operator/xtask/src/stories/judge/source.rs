@@ -117,7 +117,11 @@ pub(super) fn check_freshness(timeline: &Timeline<'_>, verdict: &mut Verdict) {
 /// An import for a resource in the latest commit must at least reach the provider.
 fn check_imports(timeline: &Timeline<'_>, verdict: &mut Verdict) {
     // After a kill, the address may be in the journal without the user's knowledge.
-    let steps = timeline.history.steps.iter().take_while(|step| step.line.event != Event::Kill);
+    let steps = timeline
+        .history
+        .steps
+        .iter()
+        .take_while(|step| step.line.event != Event::Kill);
     for (index, (step, setup)) in steps.zip(&timeline.setups).enumerate() {
         if let Event::Import { address } = &step.line.event
             && step.view.edit_succeeded.is_some()

@@ -12,7 +12,10 @@ use super::inspect::reason;
 const POLL: Duration = Duration::from_millis(100);
 /// Consecutive idle polls. Together they exceed the delay before the operator retries a conflicting write.
 const QUIET_POLLS: usize = 7;
-/// Exceeds the takeover of a lock on an overloaded machine.
+const LONG_AGO: &str = "2000-01-01T00:00:00.000000Z";
+/// Exceeds the start of an operator, and the 20 seconds for which it observes an expired lock.
+const TAKEOVER_TIMEOUT: Duration = Duration::from_secs(45);
+/// Exceeds any step on an overloaded machine.
 const TIMEOUT: Duration = Duration::from_secs(180);
 /// Exceeds the interval at which the provider checks whether a paused call is released.
 const RELEASE_DELAY: Duration = Duration::from_millis(250);
@@ -46,9 +49,26 @@ impl Stage<'_> {
             if let (Some(name), Some(_)) =
                 (lease["metadata"]["name"].as_str(), lease["spec"].get("renewTime"))
             {
-                let expired = json!({"spec": {"renewTime": "2000-01-01T00:00:00.000000Z"}});
+                let expired = json!({"spec": {"renewTime": LONG_AGO}});
                 self.api.patch(&format!("{}/{name}", self.leases()), &expired)?;
             }
+        }
+        Ok(())
+    }
+
+    /// The status does not always show that a run is waiting for the lock of a killed operator. If no run takes the lock
+    /// over, an administrator releases it, so that it cannot delay a later step.
+    pub(super) fn wait_for_takeover(&self) -> Result<()> {
+        let start = Instant::now();
+        while !self.now.is_locked {
+            let lock = self.api.get(&self.lock())?["spec"].take();
+            if lock["holderIdentity"].is_null() || lock["renewTime"] != LONG_AGO {
+                break;
+            }
+            if start.elapsed() > TAKEOVER_TIMEOUT {
+                return self.api.patch(&self.lock(), &json!({"spec": {"holderIdentity": null}}));
+            }
+            sleep(Duration::from_secs(1));
         }
         Ok(())
     }

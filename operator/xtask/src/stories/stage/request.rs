@@ -274,10 +274,6 @@ impl Stage<'_> {
         self.world(self.now.setup.credentials.account)
     }
 
-    fn lock(&self) -> String {
-        format!("{}/lock-tfstate-default-{}", self.leases(), self.name)
-    }
-
     fn unique_name(&self) -> String {
         format!("step-{:03}", self.history.steps.len())
     }
