@@ -46,7 +46,10 @@ mod tests {
 
     #[test]
     fn an_object_leaves_the_state_only_on_request() {
-        keeps(12, "remove a; credentials other: plan; approve [create b, create c]: forget a, create b, create c, end");
+        keeps(
+            12,
+            "remove a; credentials other: plan; approve [create b, create c]: forget a, create b, create c, end",
+        );
         keeps(12, "remove a; state-remove a: edited, plan, end");
         breaks(
             12,

@@ -70,7 +70,11 @@ impl Inventory {
 
     /// Whether the object was released, or the last plan did not find it. Its apply then drops it without a call.
     pub(super) fn may_be_unmanaged(&self, id: &str) -> bool {
-        self.released.contains(id) || self.managed.values().any(|managed| managed.id == id && managed.found.is_none())
+        self.released.contains(id)
+            || self
+                .managed
+                .values()
+                .any(|managed| managed.id == id && managed.found.is_none())
     }
 
     /// Removes an instance that left the state without a request. That is legitimate only if its object was not found.

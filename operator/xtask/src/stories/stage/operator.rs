@@ -66,7 +66,9 @@ impl Stage<'_> {
                 break;
             }
             if start.elapsed() > TAKEOVER_TIMEOUT {
-                return self.api.patch(&self.lock(), &json!({"spec": {"holderIdentity": null}}));
+                return self
+                    .api
+                    .patch(&self.lock(), &json!({"spec": {"holderIdentity": null}}));
             }
             sleep(Duration::from_secs(1));
         }
