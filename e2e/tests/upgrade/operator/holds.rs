@@ -62,8 +62,9 @@ fn check_observed_drift(upgrade: &Upgrade) -> Result<()> {
         name,
         &json!({"spec": {"mode": "Manage", "driftDetection": {"mode": "Report"}}}),
     )?;
-    let workspace = cluster.wait_for(name, "AwaitingApproval")?;
-    assert_eq!(reason(&workspace, "Ready").as_deref(), Some("DriftDetected"));
+    cluster.wait(name, "the drift is reported", |workspace| {
+        reason(workspace, "Ready").as_deref() == Some("DriftDetected")
+    })?;
     let pot = read_json(&pot_file(name)?)?;
     assert_eq!(pot["attributes"]["glaze"], "blue");
     Ok(())
