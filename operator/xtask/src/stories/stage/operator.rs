@@ -60,10 +60,10 @@ impl Stage<'_> {
     /// over, an administrator releases it, so that it cannot delay a later step.
     pub(super) fn wait_for_takeover(&self) -> Result<()> {
         let start = Instant::now();
-        while !self.now.is_locked {
+        loop {
             let lock = self.api.get(&self.lock())?["spec"].take();
-            if lock["holderIdentity"].is_null() || lock["renewTime"] != LONG_AGO {
-                break;
+            if self.now.is_locked || lock["holderIdentity"].is_null() || lock["renewTime"] != LONG_AGO {
+                return Ok(());
             }
             if start.elapsed() > TAKEOVER_TIMEOUT {
                 return self
@@ -72,7 +72,6 @@ impl Stage<'_> {
             }
             sleep(Duration::from_secs(1));
         }
-        Ok(())
     }
 
     pub(super) fn wait_for_release(&self) {
