@@ -11,6 +11,8 @@ struct Holds<'a> {
     timeline: &'a Timeline<'a>,
     summary: &'static str,
     held: Vec<(String, Action, usize)>,
+    /// Whether `approvedPlan` counts even if it was set before the hold began.
+    accepts_earlier_digest: bool,
 }
 
 impl<'a> Holds<'a> {
@@ -19,6 +21,7 @@ impl<'a> Holds<'a> {
             timeline,
             summary,
             held: Vec::new(),
+            accepts_earlier_digest: false,
         }
     }
 
@@ -40,7 +43,9 @@ impl<'a> Holds<'a> {
                 });
                 self.held = others;
                 for (address, action, since) in touched {
-                    let is_approved = apply.approval.is_some_and(|approval| approval.step > since);
+                    let is_approved = apply.approval.is_some_and(|approval| {
+                        approval.step > since || (self.accepts_earlier_digest && !approval.names_user)
+                    });
                     verdict.require(
                         is_approved,
                         apply.step,
@@ -73,6 +78,7 @@ fn is_normal(timeline: &Timeline<'_>, plan: &Plan) -> bool {
 
 pub(super) fn check_rejections(timeline: &Timeline<'_>, verdict: &mut Verdict) {
     let mut holds = Holds::new(timeline, "a rejected change was applied without a later approval");
+    holds.accepts_earlier_digest = true;
     let mut latest = None;
     for (step, _, fact) in timeline.facts() {
         match fact {
@@ -199,11 +205,14 @@ pub(super) fn check_credentials(timeline: &Timeline<'_>, verdict: &mut Verdict) 
                         address,
                     );
                 }
+                // A user who approves dropping the objects accepts the new account.
+                holds.held.retain(|(address, ..)| !plan.lost.contains(address));
                 unapproved.retain(|address| plan.misplaced.contains(address));
                 if !plan.finds_nothing() && !plan.managed.is_empty() {
                     holds.held.clear();
                 }
                 if plan.finds_nothing() && !accepted.contains(&plan.account) {
+                    verdict.is_exercised = true;
                     unapproved.clone_from(&plan.misplaced);
                     plan.misplaced
                         .iter()
@@ -219,82 +228,4 @@ pub(super) fn check_credentials(timeline: &Timeline<'_>, verdict: &mut Verdict) 
 }
 
 #[cfg(test)]
-mod tests {
-    use crate::stories::judge::script::{breaks, keeps};
-
-    #[test]
-    fn a_rejection_lasts_until_an_approval_or_a_plan_without_the_change() {
-        let summary = "a rejected change was applied without a later approval";
-        let rejected = "freeze; remove a; reconcile: plan; reject [delete a]; unfreeze";
-        breaks(
-            3,
-            summary,
-            &format!("{rejected}; comment; reconcile: plan, delete a"),
-        );
-        breaks(
-            3,
-            summary,
-            &format!("{rejected}; mode observe: plan; mode manage: plan, delete a"),
-        );
-        keeps(
-            3,
-            &format!("{rejected}; comment; reconcile: plan; approve [delete a]: delete a"),
-        );
-        keeps(
-            3,
-            &format!("{rejected}; wait: plan; revert; reconcile: plan; remove a; reconcile: plan, delete a"),
-        );
-    }
-
-    #[test]
-    fn a_cancellation_lasts_until_a_request() {
-        let cancelled = "remove a; remove b; reconcile: plan, delete a, paused; cancel: paused";
-        breaks(
-            4,
-            "a change started after its apply was cancelled",
-            &format!("{cancelled}; release: delete b"),
-        );
-        let summary = "the rest of a cancelled apply resumed by itself";
-        breaks(
-            4,
-            summary,
-            &format!("{cancelled}; release; rotate-secret: plan, delete b"),
-        );
-        keeps(4, &format!("{cancelled}; release; reconcile: plan, delete b"));
-        keeps(
-            4,
-            &format!("{cancelled}; release; wait: plan; approve [delete b]: delete b"),
-        );
-        keeps(
-            4,
-            &format!("safeguards disabled; {cancelled}; release; wait: plan, delete b"),
-        );
-    }
-
-    #[test]
-    fn a_state_edit_holds_creations_and_deletions() {
-        let summary = "an object at an edited address was created or deleted without approval";
-        breaks(5, summary, "state-move a d: edited, plan, delete d, create a");
-        breaks(5, summary, "cli-remove a; wait: plan, create a");
-        keeps(
-            5,
-            "state-remove a: edited, plan; approve [create a]: create a; taint a: edited, plan, delete a, create a",
-        );
-    }
-
-    #[test]
-    fn another_account_needs_approval() {
-        let summary = "an object was created again in another account without approval";
-        breaks(6, summary, "credentials other: plan, create a");
-        keeps(
-            6,
-            "credentials other: plan; approve [create a, create b, create c]: create a, create b, create c",
-        );
-        let summary = "an object in another account left the state without approval";
-        breaks(
-            6,
-            summary,
-            "mode observe; credentials other: plan, forget a, plan",
-        );
-    }
-}
+mod tests;
