@@ -179,7 +179,11 @@ spec:
                         type: array
                     type: object
                   safeguards:
-                    description: Whether likely mistakes need approval under an automatic policy.
+                    description: >-
+                      With `Enabled` (the default), a plan needs approval under every policy if it
+                      undoes a state edit, repeats cancelled changes, or follows new credentials that
+                      find none of a provider's objects. `Disabled` leaves such plans to `policy`. It does
+                      not affect rejections or PlanPolicies.
                     enum:
                     - Enabled
                     - Disabled
@@ -2078,7 +2082,7 @@ spec:
                           description: Address of the resource instance.
                           type: string
                         cause:
-                          description: Why a plan contains a change.
+                          description: "Why the change is planned: `Configuration` (including variables and data sources), `Drift`, `Missing` (an object was not found), `Request` (a tainted object, `spec.plan.replace` or a destroy) or `StateEdit`."
                           enum:
                           - Configuration
                           - Drift

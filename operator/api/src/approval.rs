@@ -38,9 +38,7 @@ pub struct Approval {
     /// omitted, one PlanApproval or `approvedPlan` is enough.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub require: Option<ApprovalRequirement>,
-    /// With `Enabled` (the default), a plan needs approval under every policy if it undoes a state edit, repeats
-    /// cancelled changes, or follows new credentials that find none of a provider's objects. `Disabled` leaves such
-    /// plans to `policy`. It does not affect rejections or PlanPolicies.
+    /// The schema takes this field's description from its type.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub safeguards: Option<Safeguards>,
 }

@@ -40,7 +40,9 @@ pub struct UnappliedPlan {
     pub changes: ChangeSet,
 }
 
-/// Whether likely mistakes need approval under an automatic policy.
+/// With `Enabled` (the default), a plan needs approval under every policy if it undoes a state edit, repeats
+/// cancelled changes, or follows new credentials that find none of a provider's objects. `Disabled` leaves such
+/// plans to `policy`. It does not affect rejections or PlanPolicies.
 #[derive(Clone, Copy, Debug, Default, Deserialize, Serialize, PartialEq, Eq, JsonSchema)]
 pub enum Safeguards {
     /// State edits, cancellations and missing objects hold changes.
@@ -50,7 +52,8 @@ pub enum Safeguards {
     Disabled,
 }
 
-/// Why a plan contains a change.
+/// Why the change is planned: `Configuration` (including variables and data sources), `Drift`, `Missing` (an object
+/// was not found), `Request` (a tainted object, `spec.plan.replace` or a destroy) or `StateEdit`.
 #[derive(Clone, Copy, Debug, Deserialize, Serialize, PartialEq, Eq, PartialOrd, Ord, JsonSchema)]
 pub enum ChangeCause {
     /// The configuration, its variables or its data sources differ from the state.

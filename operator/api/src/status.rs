@@ -458,8 +458,7 @@ pub struct ChangeStatus {
     /// Planned action: `create`, `read`, `update`, `delete`, `replace`, `move`, `import` or `forget`. The plan of an
     /// Operation can also have `taint`, `untaint` and `restore`.
     pub action: String,
-    /// Why the change is planned: `Configuration` (including variables and data sources), `Drift`, `Missing` (an object
-    /// was not found), `Request` (a tainted object, `spec.plan.replace` or a destroy) or `StateEdit`.
+    /// The schema takes this field's description from its type.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub cause: Option<ChangeCause>,
     /// Reason for the action, like `action_reason` in Terraform's JSON plan format.
