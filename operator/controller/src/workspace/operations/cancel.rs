@@ -100,7 +100,8 @@ async fn conclusion(
                 };
                 Some((Failed, message.to_owned()))
             }
-            None if run.is_none()
+            // Storing the holds need not change the status, so no further reconcile may follow that run.
+            None if run.is_none_or(|run| run.result().is_some())
                 && is_recorded
                 && status.cancellation.is_none()
                 && other_holder(context, workspace).await?.is_none() =>

@@ -1,6 +1,7 @@
 //! Holds, as the gate and the status see them.
 
 use super::*;
+use crate::cluster::operations::ORIGINAL_UID;
 
 const OTHER: &str = "sha256:bb";
 
@@ -117,4 +118,35 @@ async fn a_pending_plan_of_an_earlier_release_is_held_after_its_rejection() {
     reject(&fixture, DIGEST);
     fixture.reconcile().await;
     assert_eq!(fixture.status().holds[0].changes, parse("create a.b, delete a.b"));
+}
+
+#[tokio::test]
+async fn a_cancellation_succeeds_as_soon_as_its_hold_is_stored() {
+    const CANCEL: &str = "operations/stop";
+    let fixture = Fixture::approved().await;
+    assert!(fixture.lock().await);
+    let metadata =
+        json!({"name": "stop", "namespace": "team", "uid": "stop", "annotations": {ORIGINAL_UID: "stop"}});
+    let spec = json!({"workspace": "app", "type": "Cancel", "requester": "bob"});
+    let status = json!({"phase": "Pending", "message": ""});
+    fixture.api.put(
+        CANCEL,
+        json!({"metadata": metadata, "spec": spec, "status": status}),
+    );
+    fixture.reconcile().await;
+    assert!(fixture.run().cancelled);
+
+    let reconcile_once = async || {
+        Box::pin(reconcile(&fixture.context, "team", "app"))
+            .await
+            .unwrap()
+    };
+    fixture
+        .executor
+        .finish(Err(RunError::Cancelled("Stopped.".to_owned())));
+    reconcile_once().await;
+    assert_eq!(fixture.run_kind(), Some(RunKind::StoreHolds));
+    fixture.store_holds();
+    reconcile_once().await;
+    assert_eq!(fixture.api.get(CANCEL).unwrap()["status"]["phase"], "Succeeded");
 }
