@@ -31,6 +31,9 @@ pub(crate) struct Bundle {
     /// The directory of each child module, relative to the root module. Only a run sets it, when it loads the modules.
     #[serde(skip)]
     pub(crate) modules: Option<Laid>,
+    /// Whether paths that the configuration may use were left out because of the size limit. It is set with `modules`.
+    #[serde(skip)]
+    pub(crate) is_reduced: bool,
 }
 
 impl Bundle {

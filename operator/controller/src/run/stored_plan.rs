@@ -200,6 +200,7 @@ impl Envelope {
             directories: self.directories,
             // The plan records where its modules are.
             modules: None,
+            is_reduced: false,
         };
         (self.plan, bundle)
     }
@@ -235,6 +236,7 @@ mod tests {
             executables: ["a/b/y.zip".to_owned()].into(),
             directories: ["a/b".to_owned()].into(),
             modules: None,
+            is_reduced: false,
         };
         let envelope = Envelope::new(vec![1, 2, 255], bundle.clone(), Changes::default());
         let encoded = envelope.encode().unwrap();

@@ -190,11 +190,17 @@ fn gather_first(
     required: impl FnOnce() -> Selection,
     mounts: &[Mount],
 ) -> Result<(Selection, Bundle), FetchError> {
-    preferred
+    let mut is_reduced = false;
+    let (selection, bundle) = preferred
         .into_iter()
         .map(|selection| gather(selection, mounts))
-        .find(|result| !matches!(result, Err(FetchError::TooLarge(_))))
-        .unwrap_or_else(|| gather(required(), mounts))
+        .find(|result| {
+            let is_too_large = matches!(result, Err(FetchError::TooLarge(_)));
+            is_reduced |= is_too_large;
+            !is_too_large
+        })
+        .unwrap_or_else(|| gather(required(), mounts))?;
+    Ok((selection, Bundle { is_reduced, ..bundle }))
 }
 
 /// Reads the selected files, and completes the selection with the entries that are missing from the download.

@@ -116,9 +116,16 @@ pub(super) async fn create(
         plan,
         schemas,
         sources,
-        diags,
+        mut diags,
         redact,
     } = plan_with(&settings, request, progress, extensions).await;
+    if bundle.is_reduced {
+        diags.push(Diag::warning(
+            "Some files of the source are not available",
+            "The paths that scripts and arguments may refer to exceed 32 MiB, so Ashlar left out the uncertain ones. If a \
+             script or provider needs such a path, name it in a local value.",
+        ));
+    }
     let redactor = inputs.redactor.with_engine(redact);
     if !variant.is_hypothetical {
         session

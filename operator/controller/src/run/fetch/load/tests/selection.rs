@@ -134,7 +134,11 @@ fn guesses_are_dropped_if_they_select_too_much() {
         let large = fs::File::create(source.directory.path().join("large")).unwrap();
         large.set_len(MAX_BUNDLE_BYTES + 1).unwrap();
         match want {
-            Some(want) => assert_eq!(source.selected(Ok(&[])), want, "{body}"),
+            Some(want) => {
+                assert_eq!(source.selected(Ok(&[])), want, "{body}");
+                let loaded = source.load(Ok(&[]), Scope::Readable).unwrap();
+                assert!(loaded.bundle.is_reduced, "{body}");
+            }
             None => {
                 let result = source.load(Ok(&[]), Scope::Readable);
                 assert!(matches!(result, Err(FetchError::TooLarge(_))), "{body}");
