@@ -278,6 +278,19 @@ fn another_account_does_not_recreate_everything() -> Result<()> {
 }
 
 #[test]
+fn objects_that_were_dropped_in_another_account_are_not_duplicated() -> Result<()> {
+    let app = Unattended::start("dropped", &pots("a b"), json!({"mode": "Observe"}))?;
+    app.rotate("other")?;
+    app.decide("bob", "approve")?;
+    app.settled(|status| status["state"]["resourceCount"] == 0)?;
+    app.rotate("")?;
+    let workspace = app.edit(json!({"mode": "Manage"}))?;
+    assert_eq!(app.objects()?, "pot-a-1 pot-b-1");
+    assert_held(&workspace, "ObjectsMissing: create kiln_pot.a, create kiln_pot.b");
+    Ok(())
+}
+
+#[test]
 fn another_account_does_not_erase_a_rejection() -> Result<()> {
     let app = Unattended::start("erased", &pots("a b"), json!({"approval": {"policy": "Manual"}}))?;
     app.push(&pots("a"))?;

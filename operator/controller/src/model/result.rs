@@ -90,6 +90,8 @@ pub(crate) struct PlanContents {
     pub(crate) changes: ChangeSet,
     /// The changes that recreate or drop the objects of a provider that found none of them after its inputs changed.
     pub(crate) lost_objects: ChangeSet,
+    /// The held creations of lost objects that an earlier apply removed from the state. No refresh can find them again.
+    pub(crate) dropped_objects: ChangeSet,
     /// Whether the plan refreshed every object and deferred nothing.
     pub(crate) is_exhaustive: bool,
     /// Whether the plan compared the whole configuration with the state, in `Manage` mode.

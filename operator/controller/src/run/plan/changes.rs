@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use ashlar_api::ChangeSet;
+use ashlar_api::{ChangeSet, Hold, Reason};
 use ashlar_plan::{Action, Change, Mode, Plan, show::is_of_interest};
 use ashlar_state::State;
 
@@ -17,18 +17,38 @@ pub(super) fn contents(
     stored: &State,
     mode: ashlar_api::Mode,
     lost_objects: &BTreeSet<String>,
+    holds: &[Hold],
 ) -> PlanContents {
     let changes = match plan.wants_approval() {
         true => of_plan(plan, stored),
         false => ChangeSet::new(),
     };
-    let lost = change_set::intersection(&changes, &change_set::product(&[CREATE, FORGET], lost_objects));
+    let mut lost = change_set::intersection(&changes, &change_set::product(&[CREATE, FORGET], lost_objects));
+    // Once an object is removed from the state, the next plan creates it.
+    if let Some(forgotten) = lost.get(FORGET).cloned() {
+        change_set::extend(&mut lost, &change_set::product(&[CREATE], &forgotten));
+    }
     PlanContents {
         changes: change_set::bounded(&changes, MAX_BYTES),
         lost_objects: change_set::bounded(&lost, MAX_BYTES),
+        dropped_objects: dropped_objects(holds, stored),
         is_exhaustive: plan.options.refresh && plan.options.invoke.is_empty() && plan.is_complete(),
         is_managing: mode == ashlar_api::Mode::Manage && plan.options.mode == Mode::Normal,
     }
+}
+
+fn dropped_objects(holds: &[Hold], stored: &State) -> ChangeSet {
+    let held = holds
+        .iter()
+        .filter(|hold| hold.reason == Reason::ObjectsMissing.as_str())
+        .filter_map(|hold| hold.changes.get(CREATE));
+    let mut dropped = BTreeSet::from_iter(held.flatten().cloned());
+    if !dropped.is_empty() {
+        for (address, ..) in stored.objects() {
+            dropped.remove(&address.to_string());
+        }
+    }
+    change_set::product(&[CREATE], &dropped)
 }
 
 fn of_plan(plan: &Plan, stored: &State) -> ChangeSet {

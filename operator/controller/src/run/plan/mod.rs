@@ -60,6 +60,7 @@ async fn run_admitted(session: &RunSession, params: PlanParams) -> Result<RunRes
                     &state.stored().state,
                     session.settings.mode,
                     &explained.lost_objects,
+                    &session.history.record.holds,
                 )),
                 drift: explained.drift,
             });

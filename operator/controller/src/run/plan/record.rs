@@ -140,7 +140,13 @@ pub(super) async fn record(
     );
     status.drift = drift.filter(|_| has_changes);
     add_causes(&mut status, &plan, &causes);
-    let contents = changes::contents(&plan, &stored.state, session.settings.mode, &lost_objects);
+    let contents = changes::contents(
+        &plan,
+        &stored.state,
+        session.settings.mode,
+        &lost_objects,
+        &session.history.record.holds,
+    );
     if has_changes {
         let (diff, json) = diff::render(plan, tree.as_ref(), &schemas, &redactor, &causes);
         let rules = &params.rules;

@@ -43,9 +43,11 @@ fn planned(status: &mut WorkspaceStatus, contents: &PlanContents, now: Timestamp
     }
     if contents.is_exhaustive {
         // Every plan that reads all objects examines this again, in any mode.
+        let mut missing = contents.lost_objects.clone();
+        change_set::extend(&mut missing, &contents.dropped_objects);
         let holds = status.holds.iter_mut();
         for hold in holds.filter(|hold| hold.reason == Reason::ObjectsMissing.as_str()) {
-            hold.changes = change_set::intersection(&hold.changes, &contents.lost_objects);
+            hold.changes = change_set::intersection(&hold.changes, &missing);
         }
     }
     // A plan for the wrong account has other changes than the one for the right account.
