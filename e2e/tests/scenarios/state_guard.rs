@@ -67,6 +67,8 @@ fn a_replaced_or_older_state_stops_the_workspace() -> Result<()> {
         .next()
         .context("no advice")?;
     namespace.kubectl(&["annotate", "asw", NAME, annotation])?;
+    // The accepted state lacks an object that exists, so its creation is held.
+    namespace.approve(NAME, &namespace.pending(NAME, "")?)?;
     namespace.wait_reason(NAME, "Applied")?;
 
     // The annotation is still set, but it does not cover a second rollback.

@@ -110,7 +110,7 @@ pub(super) fn check_rejected(upgrade: &Upgrade) -> Result<()> {
     super::holds::check_held(upgrade, name, "ApprovalRejected")?;
     // The original inputs yield the original plan, whose rejection the same user can lift.
     upgrade.cluster.set_variable(name, "release", "second")?;
-    upgrade.cluster.wait_for(name, "AwaitingApproval")?;
+    upgrade.cluster.wait_for(name, "Stalled")?;
     approve(upgrade, name, Method::PlanApproval)?;
     upgrade.cluster.wait_for(name, "Ready")?;
     let (recorded, current) = upgrade.states(name)?;
