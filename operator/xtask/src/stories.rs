@@ -150,18 +150,16 @@ fn test(environment: &Environment<'_>, stories: &[(String, Story<'_>)], args: &A
         let result = play::play(environment, story, true);
         let verdict = match &result {
             Err(error) => format!("ERROR {error:#}"),
-            Ok(outcome) => match outcome.violations().first() {
-                None => "ok".to_owned(),
-                Some((promise, violation)) => {
-                    let path = args.out.join(format!("{name}.story"));
-                    report::save(&path, outcome)?;
-                    format!(
-                        "FAILED promise {promise}: {} ({})",
-                        violation.summary,
-                        path.display()
-                    )
-                }
-            },
+            Ok(outcome) if outcome.has_passed() => "ok".to_owned(),
+            Ok(outcome) => {
+                let path = args.out.join(format!("{name}.story"));
+                report::save(&path, outcome)?;
+                let cause = match outcome.violations().first() {
+                    Some((promise, violation)) => format!("promise {promise}: {}", violation.summary),
+                    None => format!("because lines had no effect: {}", outcome.skipped.join("; ")),
+                };
+                format!("FAILED {cause} ({})", path.display())
+            }
         };
         eprintln!("stories: {:>4} s  {name}: {verdict}", start.elapsed().as_secs());
         result
@@ -182,7 +180,7 @@ fn test(environment: &Environment<'_>, stories: &[(String, Story<'_>)], args: &A
 
     let passed = outcomes
         .iter()
-        .filter(|(_, outcome)| outcome.violations().is_empty())
+        .filter(|(_, outcome)| outcome.has_passed())
         .count();
     let failed = stories.len() - passed;
     println!("\n{passed} passed, {failed} failed");

@@ -2,6 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use serde::Deserialize;
 use serde_json::json;
 
 use super::event::{Event, ListPath};
@@ -12,6 +13,8 @@ pub(super) const ATTRIBUTES: [&str; 4] = ["name", "clay", "glaze", "finish"];
 /// The keys that the list file can contain. They are not used as resource names.
 pub(super) const LIST_KEYS: [&str; 3] = ["x", "y", "z"];
 pub(super) const DEFAULT_VALUE: &str = "red";
+/// The name of the output. It is not used as a resource name.
+pub(super) const OUTPUT: &str = "release";
 const LIST_FILE: &str = "../shared/list.json";
 
 /// The values of [`ATTRIBUTES`].
@@ -19,9 +22,27 @@ pub(super) type Values = BTreeMap<String, String>;
 /// The objects of a configuration, by address.
 pub(super) type Desired = BTreeMap<String, Values>;
 
+/// The addresses of a `moved` block.
+#[derive(Clone, Debug, Deserialize, PartialEq)]
+pub(super) struct Move {
+    pub(super) from: String,
+    pub(super) to: String,
+}
+
+/// A configuration, as a plan evaluated it.
+#[derive(Clone, Debug, Deserialize)]
+pub(super) struct Evaluated {
+    pub(super) desired: Desired,
+    pub(super) moved: Option<Move>,
+    pub(super) output: u64,
+}
+
 #[derive(Clone, Debug, PartialEq)]
 pub(super) struct Commit {
     pub(super) pots: Desired,
+    pub(super) moved: Option<Move>,
+    /// The value of the only output. With 0, the module has none.
+    pub(super) output: u64,
     pub(super) list_path: ListPath,
     list: BTreeSet<String>,
     comments: usize,
@@ -34,6 +55,8 @@ impl Commit {
             pots: ["a", "b", "c"]
                 .map(|name| (name.to_owned(), new_pot(name)))
                 .into(),
+            moved: None,
+            output: 0,
             list_path: ListPath::Unused,
             list: BTreeSet::from([LIST_KEYS[0].to_owned()]),
             comments: 0,
@@ -52,16 +75,22 @@ impl Commit {
                 value,
             } => *next.pots.get_mut(&address)?.get_mut(&attribute)? = value,
             Event::Remove { address } => drop(next.pots.remove(&address)),
-            Event::Rename { from, to } if !self.pots.contains_key(&to) => {
+            Event::Rename { from, to } | Event::Move { from, to } if !self.pots.contains_key(&to) => {
                 let pot = next.pots.remove(&from)?;
-                next.pots.insert(to, pot);
+                next.pots.insert(to.clone(), pot);
+                if matches!(event, Event::Move { .. }) {
+                    next.moved = Some(Move { from, to });
+                }
             }
+            Event::Output => next.output += 1,
             Event::Comment => next.comments += 1,
             Event::Readme => next.readme += 1,
             Event::ListPath { path } => next.list_path = path,
             Event::ListToggle { address } => next.list = &self.list ^ &BTreeSet::from([address]),
             _ => return None,
         }
+        // A `moved` block is invalid while its source is declared.
+        next.moved.take_if(|moved| next.pots.contains_key(&moved.from));
         Some(next).filter(|next| next != self)
     }
 
@@ -121,10 +150,23 @@ impl Commit {
             listed("${each.key}")
         );
         resources += &resource("listed", &body);
+        if let Some(Move { from, to }) = &self.moved {
+            resources += &format!("moved {{\nfrom = kiln_pot.{from}\nto = kiln_pot.{to}\n}}\n");
+        }
+        let moved = json!(
+            self.moved
+                .as_ref()
+                .map(|Move { from, to }| json!({"from": from, "to": to}))
+        );
+        let output = self.output;
+        if output > 0 {
+            resources += &format!("output \"{OUTPUT}\" {{ value = {output} }}\n");
+        }
         format!(
             "# Comment {}\n{REQUIRED_PROVIDERS}variable \"value\" {{}}\nvariable \"list\" {{ default = \"\" }}\n\
              locals {{\nlist = {list}\n}}\n{resources}data \"kiln_echo\" \"desired\" {{\n\
-             input = jsonencode(merge({{\n{pots}}}, {{ for key in local.list : key => {{\n{}\n}} }}))\n}}\n",
+             input = jsonencode({{\nmoved = {moved}\noutput = {output}\n\
+             desired = merge({{\n{pots}}}, {{ for key in local.list : key => {{\n{}\n}} }})\n}})\n}}\n",
             self.comments,
             listed("${key}"),
         )

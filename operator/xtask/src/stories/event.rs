@@ -30,6 +30,13 @@ pub(super) enum Event {
         from: String,
         to: String,
     },
+    /// Commit a new address for a resource, with a `moved` block that replaces the earlier one.
+    Move {
+        from: String,
+        to: String,
+    },
+    /// Commit a new value for an output.
+    Output,
     /// Revert the last commit.
     Revert,
     /// Commit a comment in the module.

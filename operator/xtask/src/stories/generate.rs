@@ -46,18 +46,22 @@ fn options(now: &Situation, last: &Event) -> Vec<(Topic, usize, &'static str)> {
     let is_pending = now.view.pending.is_some() && !is_paused;
     let is_committed = *last == Event::Revert || setup.ancestors.last().is_some_and(|parent| parent.edit(last).is_some());
     let is_drifted = matches!(last, Event::OutsideChange { .. } | Event::OutsideDelete { .. });
+    let is_reported = spec.drift_mode == DriftMode::Report && (is_drifted || is_pending);
     let is_gated = spec.is_window_closed || setup.policy.is_frozen;
     let is_tainted = now.state.values().any(|instance| instance.is_tainted);
-    let is_armed = setup.faults.pause.is_some() && !is_paused;
+    let is_armed = setup.injection.pause.is_some() && !is_paused;
     let is_idle = spec.is_suspended || now.is_locked || setup.is_operator_down;
+    let is_unresolved = now.has_uncertain_change && !now.has_operation && !is_paused;
     let is_importable = matches!(last, Event::OutsideCreate { .. } | Event::StateRemove { .. });
     vec![
-        (Work, 4 + when(is_armed, 30), "add FREE"),
+        (Work, 4 + when(is_armed, 50), "add FREE"),
         (Work, 7, "change CONFIGURED glaze|finish|clay|clay red|blue|green|var"),
         (Work, when(is_armed, 25), "change CONFIGURED clay blue|green|gold"),
         (Work, when(is_armed, 15), "taint MANAGED"),
         (Work, 4 + when(is_armed, 10), "remove CONFIGURED"),
         (Work, 2, "revert"),
+        (Work, 1 + when(is_pending, 3), "output"),
+        (Work, 1 + when(is_pending, 3), "move CONFIGURED FREE"),
         (Work, 2 + when(is_pending, 4), "comment"),
         (Work, 1 + when(is_pending, 3), "readme"),
         (Work, 2, "variable red|blue|green"),
@@ -70,6 +74,7 @@ fn options(now: &Situation, last: &Event) -> Vec<(Topic, usize, &'static str)> {
 
         (Review, when(is_pending && *last != Event::Reject, 16) + when(is_paused, 2), "reject"),
         (Review, when(is_pending, 4), "reject-previous"),
+        (Review, when(*last == Event::Reject, 12), "move CONFIGURED FREE"),
         (Review, 1 + when(*last == Event::Reject, 12), "delete-approvals"),
         (Review, 3, "approval manual|manual|auto-when"),
         (Work, when(spec.approval != Approval::Auto, 3), "approval auto"),
@@ -81,6 +86,8 @@ fn options(now: &Situation, last: &Event) -> Vec<(Topic, usize, &'static str)> {
         (Work, when(setup.policy.rule != Rule::None, 3), "policy none"),
 
         (Drift, 12 + when(is_drifted, 20), "outside-change MANAGED glaze|glaze|glaze|finish|clay blue|green|gold"),
+        (Drift, when(is_reported, 8), "output"),
+        (Drift, when(is_reported, 8), "move CONFIGURED FREE"),
         (Drift, 3, "outside-delete MANAGED"),
         (Drift, when(spec.drift_mode != DriftMode::Report, 7), "drift-mode report"),
         (Drift, 2, "drift-mode correct|disabled"),
@@ -114,19 +121,22 @@ fn options(now: &Situation, last: &Event) -> Vec<(Topic, usize, &'static str)> {
         (Source, 3, "git-down"),
         (Work, when(setup.is_git_down, 9), "git-up"),
 
-        (Interruption, when(setup.faults.pause.is_none(), 18), "pause apply|apply|apply|plan"),
+        (Interruption, when(setup.injection.pause.is_none(), 18), "pause apply|apply|apply|plan"),
         (Work, when(is_paused, 24), "release"),
         (Interruption, when(is_paused && !now.has_operation, 45), "cancel"),
         (Interruption, 1 + when(is_paused, 10), "stop"),
-        (Interruption, 1 + when(is_paused && setup.faults.pause == Some(Run::Apply), 22), "kill"),
+        (Interruption, 1 + when(is_paused && setup.injection.pause == Some(Run::Apply), 12), "kill"),
+        (Interruption, when(is_paused && now.is_creating, 110), "kill"),
+        // The next operator then takes the lock over, and finds the uncertain change.
+        (Work, when(*last == Event::Kill, 200), "reconcile"),
         (Work, when(setup.is_operator_down, 60), "start"),
-        (Work, when(now.has_uncertain_change, 15), "resolve-import"),
-        (Work, when(now.has_uncertain_change, 12), "resolve-absent"),
+        (Work, when(is_unresolved, 50), "resolve-import"),
+        (Work, when(is_unresolved, 40), "resolve-absent"),
 
         (Environment, 3, "credentials other"),
         (Work, when(setup.credentials.account != Account::Main, 8), "credentials main"),
-        (Environment, when(setup.faults.failing.is_none(), 6), "fail read|create|update|delete"),
-        (Work, when(setup.faults.failing.is_some(), 9), "repair"),
+        (Environment, when(setup.injection.failing.is_none(), 6), "fail read|create|update|delete"),
+        (Work, when(setup.injection.failing.is_some(), 9), "repair"),
         (Environment, 4, "mode plan-only|observe|observe|destroy"),
         (Work, when(spec.mode != Mode::Manage, 14), "mode manage"),
     ]

@@ -1,8 +1,8 @@
 //! The record of a story, which is all that the judge receives.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
-use super::commit::{ATTRIBUTES, Desired, Values};
+use super::commit::{ATTRIBUTES, Evaluated, Values};
 use super::event::{Account, Line};
 
 #[derive(Default)]
@@ -45,6 +45,8 @@ pub(super) struct Review {
     pub(super) is_operation: bool,
     /// A replacement is a deletion and a creation.
     pub(super) changes: Vec<Change>,
+    /// Every address and output that the diff lists, also for a move.
+    pub(super) addresses: BTreeSet<String>,
 }
 
 #[derive(Clone, Debug, PartialEq)]
@@ -78,7 +80,7 @@ pub(super) enum Call {
     /// A plan has read the data source that receives the evaluated configuration.
     Plan {
         account: Account,
-        desired: Desired,
+        configuration: Evaluated,
     },
     /// `found` is absent if the object does not exist.
     Read {
@@ -105,6 +107,16 @@ pub(super) struct View {
     pub(super) is_paused: bool,
     /// The digest of the plan that is not applied yet.
     pub(super) pending: Option<String>,
+    /// The digests of the Runs that applied a plan, or began to. They are read only after a call that changes an object.
+    pub(super) applied: BTreeSet<String>,
+    /// The addresses in the state Secret, by ID. The provider receives no call for a move.
+    pub(super) addresses: BTreeMap<String, String>,
+    /// The value of the output in the state Secret, or 0.
+    pub(super) output: u64,
+    /// A `Cancel` or `ForceUnlock` Operation has not ended.
+    pub(super) has_open_request: bool,
+    /// A run started only after an administrator had released the lock of a killed operator.
+    pub(super) has_awaited_dead_lock: bool,
     /// Whether a state edit succeeded, if it ended in this step.
     pub(super) edit_succeeded: Option<bool>,
     /// The reason of the `Ready` condition. It appears in reports, and decides no verdict.
@@ -128,6 +140,12 @@ impl Action {
             _ => None,
         }
     }
+}
+
+/// The addresses of a state, by ID.
+pub(super) fn addresses_of(state: &State) -> BTreeMap<String, String> {
+    let entry = |(address, instance): (&String, &Instance)| (instance.id.clone(), address.clone());
+    state.iter().map(entry).collect()
 }
 
 /// Selects the attributes that stories use. Returns `None` for `null`.

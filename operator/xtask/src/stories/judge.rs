@@ -3,6 +3,7 @@
 //! `timeline` reconstructs the plans and applies from the events and the provider's calls. Each rule then checks one
 //! promise. Where the history allows two readings, a rule accepts both.
 
+mod accounts;
 mod approvals;
 mod convergence;
 mod drift;
@@ -12,6 +13,7 @@ mod holds;
 mod intent;
 mod inventory;
 mod liveness;
+mod operations;
 #[cfg(test)]
 mod script;
 mod source;
@@ -23,7 +25,7 @@ use timeline::Timeline;
 type Check = fn(&Timeline<'_>, &mut Verdict);
 
 /// The rules, in the order of the promises.
-pub(super) const RULES: [(&str, Check); 12] = [
+pub(super) const RULES: [(&str, Check); 13] = [
     ("Every change is intended", intent::check),
     ("The gate has no gaps", gate::check),
     ("A rejection lasts", holds::check_rejections),
@@ -34,8 +36,9 @@ pub(super) const RULES: [(&str, Check); 12] = [
     ("Ignored drift stays", drift::check_ignored),
     ("Edits meet the current source", source::check_freshness),
     ("Files are read as they are", source::check_files),
-    ("Ordinary work needs nobody", liveness::check),
+    ("Ordinary work needs no approval", liveness::check),
     ("The Workspace converges", convergence::check),
+    ("A valid Operation succeeds", operations::check),
 ];
 
 /// The result of one rule.

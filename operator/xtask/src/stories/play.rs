@@ -43,6 +43,8 @@ pub(super) struct Outcome {
     pub(super) history: History,
     /// The index of the first step of the repairs.
     pub(super) repairs: usize,
+    /// The lines of a written story that had no effect.
+    pub(super) skipped: Vec<String>,
     /// One for each rule.
     pub(super) verdicts: Vec<Verdict>,
 }
@@ -50,9 +52,9 @@ pub(super) struct Outcome {
 /// Without `is_ended`, the story stops after its last event, and convergence is not checked.
 pub(super) fn play(environment: &Environment<'_>, story: &Story<'_>, is_ended: bool) -> Result<Outcome> {
     let mut stage = Stage::new(environment)?;
-    let mut repairs = 0;
-    let result = play_events(&mut stage, story).and_then(|()| {
-        repairs = stage.history.steps.len();
+    let (mut repairs, mut skipped) = (0, Vec::new());
+    let result = play_events(&mut stage, story).and_then(|lines| {
+        (repairs, skipped) = (stage.history.steps.len(), lines);
         if is_ended { repair(&mut stage) } else { Ok(()) }
     });
     let history = std::mem::take(&mut stage.history);
@@ -62,12 +64,21 @@ pub(super) fn play(environment: &Environment<'_>, story: &Story<'_>, is_ended: b
         verdicts: judge::judge(&history),
         history,
         repairs,
+        skipped,
     })
 }
 
-fn play_events(stage: &mut Stage<'_>, story: &Story<'_>) -> Result<()> {
+/// Returns the lines of a written story that had no effect.
+fn play_events(stage: &mut Stage<'_>, story: &Story<'_>) -> Result<Vec<String>> {
+    let mut skipped = Vec::new();
     match *story {
-        Story::Written(ref lines) => lines.iter().try_for_each(|line| stage.play(line).map(drop)),
+        Story::Written(ref lines) => {
+            for line in lines {
+                if !stage.play(line)? {
+                    skipped.push(line.text.clone());
+                }
+            }
+        }
         Story::Random {
             seed,
             events,
@@ -80,9 +91,9 @@ fn play_events(stage: &mut Stage<'_>, story: &Story<'_>) -> Result<()> {
                     last = line.event;
                 }
             }
-            Ok(())
         }
     }
+    Ok(skipped)
 }
 
 /// Repairs the failures, and approves what is pending.
@@ -105,6 +116,11 @@ fn repair(stage: &mut Stage<'_>) -> Result<()> {
 }
 
 impl Outcome {
+    /// A story that skips a line no longer tests the situation that it describes.
+    pub(super) fn has_passed(&self) -> bool {
+        self.violations().is_empty() && self.skipped.is_empty()
+    }
+
     /// Each violation with the number of its promise, earliest first.
     pub(super) fn violations(&self) -> Vec<(usize, &Violation)> {
         let mut violations = Vec::new();

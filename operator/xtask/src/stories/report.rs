@@ -85,8 +85,8 @@ impl Failure<'_> {
     /// Saves the shortest story that still has this failure in `directory`, and prints it.
     pub(super) fn shrink(&self, environment: &Environment<'_>, directory: &Path) -> Result<()> {
         let (steps, summary) = (&self.outcome.history.steps, self.violation.summary);
-        // Only convergence is judged after the repairs.
-        let is_ended = self.promise == RULES.len();
+        // The repairs are not shrunk. A replay includes them only if the violation needs them.
+        let is_ended = self.violation.step >= self.outcome.repairs;
         let end = if is_ended {
             self.outcome.repairs
         } else {

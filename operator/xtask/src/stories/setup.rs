@@ -13,7 +13,7 @@ pub(super) struct Setup {
     pub(super) spec: Spec,
     pub(super) policy: Policy,
     pub(super) credentials: Credentials,
-    pub(super) faults: Faults,
+    pub(super) injection: Injection,
     pub(super) is_git_down: bool,
     pub(super) is_operator_down: bool,
 }
@@ -51,8 +51,9 @@ pub(super) struct Credentials {
     pub(super) rotations: usize,
 }
 
+/// The failures and delays that the provider simulates.
 #[derive(Clone, Debug, Default, PartialEq)]
-pub(super) struct Faults {
+pub(super) struct Injection {
     /// The provider operation that fails.
     pub(super) failing: Option<String>,
     pub(super) pause: Option<Run>,
@@ -69,7 +70,7 @@ impl Setup {
             },
             policy: Policy::default(),
             credentials: Credentials::default(),
-            faults: Faults::default(),
+            injection: Injection::default(),
             is_git_down: false,
             is_operator_down: false,
         }
@@ -83,15 +84,14 @@ impl Setup {
     /// The setup after `event`. Requests and outside changes leave it as it is.
     pub(super) fn after(&self, event: &Event) -> Self {
         let mut next = self.clone();
-        let commit = match event {
-            Event::Revert => self.ancestors.last().cloned(),
-            _ => self.head.edit(event),
-        };
-        if let Some(commit) = commit {
-            next.ancestors.push(std::mem::replace(&mut next.head, commit));
-        }
         let spec = &mut next.spec;
         match event.clone() {
+            #[rustfmt::skip]
+            Event::Add { .. } | Event::Change { .. } | Event::Remove { .. } | Event::Rename { .. } | Event::Move { .. }
+            | Event::Output | Event::Comment | Event::Readme | Event::ListPath { .. } | Event::ListToggle { .. } => {
+                next.commit(self.head.edit(event));
+            }
+            Event::Revert => next.commit(self.ancestors.last().cloned()),
             Event::Variable { value } => spec.variable = value,
             Event::EditSpec => spec.edits += 1,
             Event::Mode { mode } => spec.mode = mode,
@@ -110,20 +110,32 @@ impl Setup {
             Event::Unfreeze => next.policy.is_frozen = false,
             Event::RotateSecret => next.credentials.rotations += 1,
             Event::Credentials { account } => next.credentials.account = account,
-            Event::Fail { operation } => next.faults.failing = Some(operation),
-            Event::Repair => next.faults.failing = None,
+            Event::Fail { operation } => next.injection.failing = Some(operation),
+            Event::Repair => next.injection.failing = None,
             Event::GitDown => next.is_git_down = true,
             Event::GitUp => next.is_git_down = false,
-            Event::Pause { run } => next.faults.pause = self.faults.pause.or(Some(run)),
-            Event::Release => next.faults.pause = None,
-            Event::Cancel if self.faults.pause == Some(Run::Plan) => next.faults.pause = None,
+            Event::Pause { run } => next.injection.pause = self.injection.pause.or(Some(run)),
+            Event::Release => next.injection.pause = None,
+            Event::Cancel if self.injection.pause == Some(Run::Plan) => next.injection.pause = None,
             Event::Stop | Event::Kill if !self.is_operator_down => {
-                (next.is_operator_down, next.faults.pause) = (true, None);
+                (next.is_operator_down, next.injection.pause) = (true, None);
             }
             Event::Start => next.is_operator_down = false,
-            _ => {}
+            #[rustfmt::skip]
+            Event::Create | Event::Reconcile | Event::Wait | Event::Approve | Event::ApproveInSpec | Event::Reject
+            | Event::RejectPrevious | Event::DeleteApprovals | Event::StateMove { .. } | Event::StateRemove { .. }
+            | Event::Import { .. } | Event::Taint { .. } | Event::Untaint { .. } | Event::Restore { .. }
+            | Event::ResolveImport | Event::ResolveAbsent | Event::Cancel | Event::ForceUnlock | Event::DeleteOperations
+            | Event::CliRemove { .. } | Event::Lock | Event::OutsideChange { .. } | Event::OutsideDelete { .. }
+            | Event::OutsideCreate { .. } | Event::Stop | Event::Kill => {}
         }
         next
+    }
+
+    fn commit(&mut self, commit: Option<Commit>) {
+        if let Some(commit) = commit {
+            self.ancestors.push(std::mem::replace(&mut self.head, commit));
+        }
     }
 }
 

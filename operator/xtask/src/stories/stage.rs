@@ -3,6 +3,7 @@
 //! An event arrives only when the operator is *settled*: idle, stopped, or waiting for a paused call. The order of events
 //! and provider calls is therefore exact, and a story has the same course each time.
 
+mod edit;
 mod inspect;
 mod manifest;
 mod operator;
@@ -43,6 +44,8 @@ pub(super) struct Situation {
     pub(super) view: View,
     pub(super) state: State,
     pub(super) has_uncertain_change: bool,
+    /// The paused call is a creation.
+    pub(super) is_creating: bool,
     /// An Operation has not ended.
     pub(super) has_operation: bool,
     /// A CLI has left a lock behind.
@@ -73,6 +76,8 @@ pub(super) struct Stage<'a> {
     /// The pending plans since the last apply, as their status described them.
     plans: Vec<Value>,
     last_decision: Option<Instant>,
+    /// The length of the provider's log when an administrator released the lock of a killed operator in this step.
+    released_at: Option<usize>,
 }
 
 impl<'a> Stage<'a> {
@@ -104,6 +109,7 @@ impl<'a> Stage<'a> {
             edit: None,
             plans: Vec::new(),
             last_decision: None,
+            released_at: None,
             name,
         };
         let setup = Setup::new();
@@ -119,12 +125,19 @@ impl<'a> Stage<'a> {
     /// Returns whether the event took effect. One that does not apply, such as `approve` without a plan, is skipped.
     pub(super) fn play(&mut self, line: &Line) -> Result<bool> {
         let next = self.now.setup.after(&line.event);
+        let (transfers, is_watched) = (
+            self.traffic.transfers(),
+            is_watched(&line.event, &self.now.setup, &next),
+        );
         let subject = match self.request(&line.event)? {
             Some(subject) => subject,
             None if next == self.now.setup || line.event == Event::Cancel => return Ok(false),
             None => Subject::None,
         };
         self.change_setup(next, &line.event)?;
+        if is_watched {
+            self.wait_for_traffic(transfers);
+        }
         self.record(line.clone(), subject)?;
         Ok(true)
     }
@@ -153,9 +166,10 @@ impl<'a> Stage<'a> {
             Event::Kill => self.kill_operator()?,
             _ => {}
         }
-        if next.faults != old.faults {
-            self.main.set_faults(&manifest::faults(&next.faults))?;
-            if next.faults.pause.is_none() && self.now.view.is_paused {
+        if next.injection != old.injection {
+            self.main
+                .set_faults(&manifest::injected_faults(&next.injection))?;
+            if next.injection.pause.is_none() && self.now.view.is_paused {
                 self.now.view.is_paused = false;
                 self.wait_for_release();
             }
@@ -168,8 +182,12 @@ impl<'a> Stage<'a> {
 
     fn record(&mut self, line: Line, subject: Subject) -> Result<()> {
         self.settle()?;
+        self.now.view.has_awaited_dead_lock = match self.released_at.take() {
+            Some(lines) => !self.main.log_from(lines)?.is_empty(),
+            None => false,
+        };
         let calls = self.take_calls()?;
-        self.inspect()?;
+        self.inspect(&calls)?;
         let view = self.now.view.clone();
         self.history.steps.push(Step {
             line,
@@ -235,6 +253,26 @@ impl<'a> Stage<'a> {
     }
 }
 
+/// Whether the event writes an object that the operator watches.
+fn is_watched(event: &Event, old: &Setup, next: &Setup) -> bool {
+    use Event::{
+        Approve, ApproveInSpec, DeleteOperations, ForceUnlock, Reconcile, Reject, RejectPrevious, Wait,
+    };
+    (&old.spec, old.policy, old.credentials) != (&next.spec, next.policy, next.credentials)
+        || event.is_edit_operation()
+        || [
+            Reconcile,
+            Wait,
+            Approve,
+            ApproveInSpec,
+            Reject,
+            RejectPrevious,
+            ForceUnlock,
+            DeleteOperations,
+        ]
+        .contains(event)
+}
+
 impl Drop for Stage<'_> {
     fn drop(&mut self) {
         // Every other operator watches the policy.
@@ -251,6 +289,7 @@ impl Situation {
             view: View::default(),
             state: State::new(),
             has_uncertain_change: false,
+            is_creating: false,
             has_operation: false,
             is_locked: false,
         }

@@ -1,26 +1,76 @@
 //! Matches approvals with the applies and state edits that they cover.
 
+use std::collections::BTreeSet;
+
 use super::timeline::{Apply, Approval, Fact, Timeline};
 use crate::stories::event::Event;
-use crate::stories::history::{Review, Subject};
+use crate::stories::history::{Review, Step, Subject};
 
-/// Returns the approval of each apply, and of each state edit.
-pub(super) fn assign(timeline: &Timeline<'_>) -> (Vec<Option<Approval>>, Vec<Option<Approval>>) {
+/// The digests that a PlanApproval rejects at the moment.
+#[derive(Default)]
+pub(super) struct Vetoes<'a>(BTreeSet<&'a str>);
+
+impl<'a> Vetoes<'a> {
+    pub(super) fn follow(&mut self, step: &'a Step) {
+        match (&step.line.event, &step.subject) {
+            (Event::Reject | Event::RejectPrevious, Subject::Plan(review)) => {
+                self.0.insert(&review.digest);
+            }
+            (Event::Approve, Subject::Plan(review)) => {
+                self.0.remove(review.digest.as_str());
+            }
+            (Event::DeleteApprovals, _) => self.0.clear(),
+            _ => {}
+        }
+    }
+
+    pub(super) fn contains(&self, digest: &str) -> bool {
+        self.0.contains(digest)
+    }
+}
+
+/// An approval that no apply has consumed.
+struct Unused<'a> {
+    step: usize,
+    names_user: bool,
+    review: &'a Review,
+}
+
+/// Returns the approvals of each apply, and of each state edit.
+pub(super) fn assign(timeline: &Timeline<'_>) -> (Vec<Vec<Approval>>, Vec<Vec<Approval>>) {
     let (mut of_applies, mut of_edits) = (Vec::new(), Vec::new());
-    let mut unused: Vec<(Approval, Review)> = Vec::new();
+    let (mut unused, mut vetoes) = (Vec::<Unused<'_>>::new(), Vetoes::default());
     for (step, _, fact) in timeline.facts() {
+        let effective = |unused: &Unused<'_>| {
+            let (digest, applied) = (&unused.review.digest, &timeline.history.steps[step].view.applied);
+            (!vetoes.contains(digest)).then(|| Approval {
+                step: unused.step,
+                names_user: unused.names_user,
+                is_in_spec: !unused.names_user && applied.contains(digest),
+            })
+        };
         match fact {
-            Fact::Event(event) => match (&event.line.event, &event.subject) {
-                (kind @ (Event::Approve | Event::ApproveInSpec), Subject::Plan(review)) => {
-                    let names_user = *kind == Event::Approve;
-                    unused.push((Approval { step, names_user }, review.clone()));
+            Fact::Event(event) => {
+                vetoes.follow(event);
+                let Subject::Plan(review) = &event.subject else {
+                    continue;
+                };
+                let names_user = event.line.event != Event::ApproveInSpec;
+                // The spec has one digest, and only a user's latest decision on a digest counts.
+                unused.retain(|earlier| {
+                    earlier.names_user != names_user || (names_user && earlier.review.digest != review.digest)
+                });
+                if matches!(event.line.event, Event::Approve | Event::ApproveInSpec) {
+                    unused.push(Unused {
+                        step,
+                        names_user,
+                        review,
+                    });
                 }
-                (_, Subject::Plan(rejected)) => unused.retain(|(_, review)| review.digest != rejected.digest),
-                _ => {}
-            },
+            }
             Fact::Started(apply) => {
-                unused.retain(|(_, review)| covers(review, apply));
-                of_applies.push(combine(unused.iter().map(|(approval, _)| *approval)));
+                unused.retain(|unused| covers(unused.review, apply));
+                of_applies.push(unused.iter().filter_map(effective).collect());
                 // Only the rest of an interrupted apply shares its approval.
                 if !apply.is_interrupted || apply.cancelled.is_some() {
                     unused.clear();
@@ -29,10 +79,10 @@ pub(super) fn assign(timeline: &Timeline<'_>) -> (Vec<Option<Approval>>, Vec<Opt
             Fact::Edited(edit) => {
                 let of_edit = unused
                     .iter()
-                    .filter(|(approval, review)| review.is_operation && approval.step > edit.requested);
-                of_edits.push(combine(of_edit.map(|(approval, _)| *approval)));
+                    .filter(|unused| unused.review.is_operation && unused.step > edit.requested);
+                of_edits.push(of_edit.filter_map(effective).collect());
             }
-            Fact::Planned(_) | Fact::Ended(_) | Fact::Settled(_) => {}
+            Fact::Planned(_) | Fact::Ended(_) | Fact::Moved(_) | Fact::Settled(_) => {}
         }
     }
     (of_applies, of_edits)
@@ -43,12 +93,5 @@ fn covers(review: &Review, apply: &Apply) -> bool {
         && apply
             .changes
             .iter()
-            .all(|made| review.changes.contains(&made.change))
-}
-
-fn combine(approvals: impl Iterator<Item = Approval>) -> Option<Approval> {
-    approvals.reduce(|earlier, later| Approval {
-        step: later.step,
-        names_user: earlier.names_user || later.names_user,
-    })
+            .all(|applied| review.changes.contains(&applied.change))
 }

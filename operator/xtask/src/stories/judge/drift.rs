@@ -1,7 +1,7 @@
 //! Promises 7 and 8: reported drift and ignored drift are not reverted by themselves.
 
 use super::Verdict;
-use super::timeline::{Apply, Made, Plan, Timeline};
+use super::timeline::{AppliedChange, Apply, Plan, Timeline};
 use crate::stories::event::DriftMode;
 use crate::stories::history::Action;
 use crate::stories::setup::Spec;
@@ -11,11 +11,11 @@ pub(super) fn check_reported(timeline: &Timeline<'_>, verdict: &mut Verdict) {
     verdict.is_exercised = timeline
         .plans()
         .iter()
-        .any(|plan| is_reported(plan.step) && plan.only_corrects_drift());
+        .any(|plan| is_reported(plan.step) && plan.has_only_drift_changes());
     for apply in timeline.applies() {
-        if is_reported(apply.step) && is_checked(timeline, apply) && apply.plan.only_corrects_drift() {
+        if is_reported(apply.step) && is_checked(timeline, apply) && apply.plan.has_only_drift_changes() {
             verdict.require(
-                apply.approval.is_some(),
+                !apply.approvals.is_empty(),
                 apply.step,
                 "reported drift was reverted without approval",
                 apply,
@@ -40,15 +40,16 @@ pub(super) fn check_ignored(timeline: &Timeline<'_>, verdict: &mut Verdict) {
                 .iter()
                 .all(|setup| test(&setup.spec))
         };
-        for made in &apply.changes {
-            let address = &made.change.address;
-            for attribute in reverted(apply, made) {
-                let detail = format!("{} ({attribute})", made.change);
-                if made.change.action == Action::Update && always(&|spec| spec.preserves(address, attribute))
+        for applied in &apply.changes {
+            let address = &applied.change.address;
+            for attribute in reverted(apply, applied) {
+                let detail = format!("{} ({attribute})", applied.change);
+                if applied.change.action == Action::Update
+                    && always(&|spec| spec.preserves(address, attribute))
                 {
                     verdict.require(
                         false,
-                        made.step,
+                        applied.step,
                         "an update changed a preserved attribute",
                         detail,
                     );
@@ -56,10 +57,10 @@ pub(super) fn check_ignored(timeline: &Timeline<'_>, verdict: &mut Verdict) {
                     && always(&|spec| spec.ignored(address).contains(attribute))
                 {
                     // A replacement cannot leave the attribute alone, so a user decides.
-                    let is_approved = made.change.action != Action::Update && apply.approval.is_some();
+                    let is_approved = applied.change.action != Action::Update && !apply.approvals.is_empty();
                     verdict.require(
                         is_approved,
-                        made.step,
+                        applied.step,
                         "a drift correction reverted ignored drift",
                         detail,
                     );
@@ -85,17 +86,17 @@ fn is_checked(timeline: &Timeline<'_>, apply: &Apply) -> bool {
 }
 
 /// The attributes whose value, as the plan read it, is lost through this change.
-fn reverted<'a>(apply: &'a Apply, made: &'a Made) -> Vec<&'a str> {
-    if made.instance.is_some() && made.before().is_none() {
+fn reverted<'a>(apply: &'a Apply, applied: &'a AppliedChange) -> Vec<&'a str> {
+    if applied.instance.is_some() && applied.before().is_none() {
         // The object was deleted. Only a rule without attributes ignores that, and no other rule selects the name.
         return vec!["name"];
     }
-    let after = made
+    let after = applied
         .change
         .after
         .as_ref()
-        .or(apply.plan.desired.get(&made.change.address));
-    let Some((before, after)) = made.before().zip(after) else {
+        .or(apply.plan.desired.get(&applied.change.address));
+    let Some((before, after)) = applied.before().zip(after) else {
         return Vec::new();
     };
     let changed = before.iter().filter(|(name, value)| after[*name] != **value);
@@ -121,9 +122,38 @@ mod tests {
             7,
             &format!("{drifted}; add d; reconcile: plan, update a, create d"),
         );
+    }
+
+    #[test]
+    fn recorded_drift_is_still_drift() {
+        let summary = "reported drift was reverted without approval";
+        let changed = "outside-change a glaze blue; mode observe: plan; drift-mode report";
+        breaks(7, summary, &format!("{changed}; mode manage: plan, update a"));
+        let deleted = "outside-delete a; mode observe: plan, forget a; drift-mode report";
+        breaks(7, summary, &format!("{deleted}; mode manage: plan, create a"));
         keeps(
             7,
-            &format!("{drifted}; mode observe: plan; mode manage: plan, update a"),
+            &format!("{changed}; mode manage: plan; change a glaze green; reconcile: plan, update a"),
+        );
+    }
+
+    #[test]
+    fn an_output_or_a_move_does_not_revert_reported_drift() {
+        let summary = "reported drift was reverted without approval";
+        let drifted = "drift-mode report; outside-change a glaze blue";
+        breaks(
+            7,
+            summary,
+            &format!("{drifted}; output; reconcile: plan, update a"),
+        );
+        breaks(
+            7,
+            summary,
+            &format!("{drifted}; move a d; reconcile: plan, move, update d"),
+        );
+        keeps(
+            7,
+            &format!("{drifted}; move a d; reconcile: plan; approve [update d]: move, update d"),
         );
     }
 
@@ -145,6 +175,7 @@ mod tests {
             8,
             &format!("{drifted}; add d; reconcile: plan, update a, create d"),
         );
+        keeps(8, &format!("{drifted}; output; reconcile: plan, update a"));
     }
 
     #[test]

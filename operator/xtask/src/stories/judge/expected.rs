@@ -31,7 +31,8 @@ pub(super) fn changes(inventory: &Inventory, desired: &Desired, spec: &Spec) -> 
     let addresses = BTreeSet::from_iter(desired.keys().chain(inventory.managed.keys()));
     for address in addresses.into_iter().filter(|_| spec.mode != Mode::Observe) {
         let wanted = desired.get(address).filter(|_| spec.mode != Mode::Destroy);
-        let (actions, cause) = match (inventory.managed.get(address), wanted) {
+        let vanished = inventory.vanished.get(address).filter(|_| wanted.is_some());
+        let (actions, cause) = match (inventory.managed.get(address).or(vanished), wanted) {
             (None, None) => continue,
             (None, Some(_)) => (vec![(Action::Create, true)], Cause::User),
             // A missing object leaves the state without a call.
@@ -61,9 +62,17 @@ fn compare(address: &str, managed: &Managed, wanted: &Values, spec: &Spec) -> (V
         let values = record.values.as_ref();
         values.map(|values| values[attribute] != wanted[attribute] && !is_ignored_drift)
     };
-    let records = || managed.records.iter();
+    // What `Observe` mode saves does not alter the cause of a change, unless a commit has adopted it.
+    let records = || managed.records.iter().filter(|record| !record.is_observed);
+    let is_adopted = |attribute: &str| {
+        managed
+            .records
+            .iter()
+            .any(|record| differs(record, attribute) == Some(false))
+    };
     let is_edited = |attribute: &str| {
         !spec.preserves(address, attribute)
+            && !is_adopted(attribute)
             && records().all(|record| differs(record, attribute) == Some(true))
     };
     let is_unedited = ATTRIBUTES

@@ -14,7 +14,7 @@ pub(super) fn check(timeline: &Timeline<'_>, verdict: &mut Verdict) {
                     && !setup.spec.is_suspended
                     && !(setup.policy.rule == Rule::DenyDeletes && apply.deletes());
                 verdict.require(is_open, step, "an apply started while the gate was closed", apply);
-                let is_approved = is_approved(setup, apply.approval, apply.deletes());
+                let is_approved = is_approved(setup, &apply.approvals, apply.deletes());
                 verdict.require(
                     is_approved,
                     step,
@@ -23,7 +23,7 @@ pub(super) fn check(timeline: &Timeline<'_>, verdict: &mut Verdict) {
                 );
             }
             Fact::Edited(edit) if !matches!(edit.event, Event::CliRemove { .. }) => {
-                let is_allowed = is_open(setup) && is_approved(setup, edit.approval, false);
+                let is_allowed = is_open(setup) && is_approved(setup, &edit.approvals, false);
                 let request = &timeline.history.steps[edit.requested].line.text;
                 verdict.require(is_allowed, step, "an Operation bypassed the gate", request);
             }
@@ -37,12 +37,12 @@ pub(super) fn is_open(setup: &Setup) -> bool {
     setup.spec.mode != Mode::PlanOnly && !setup.spec.is_window_closed && !setup.policy.is_frozen
 }
 
-pub(super) fn is_approved(setup: &Setup, approval: Option<Approval>, deletes: bool) -> bool {
+pub(super) fn is_approved(setup: &Setup, approvals: &[Approval], deletes: bool) -> bool {
     match (setup.policy.rule, setup.spec.approval) {
-        (Rule::ReviewDeletes, _) if deletes => approval.is_some_and(|approval| approval.names_user),
+        (Rule::ReviewDeletes, _) if deletes => approvals.iter().any(|approval| approval.names_user),
         (_, event::Approval::Auto) => true,
         (_, event::Approval::AutoWhen) if !deletes => true,
-        _ => approval.is_some(),
+        _ => !approvals.is_empty(),
     }
 }
 

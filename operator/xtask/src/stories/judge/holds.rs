@@ -1,18 +1,39 @@
 //! Promises 3 to 6: after a rejection, a cancellation, a state edit or a change of account, some changes need approval.
 
 use super::Verdict;
-use super::timeline::{Fact, Plan, Timeline};
-use crate::stories::event::{Account, Event, Mode, Switch};
-use crate::stories::history::{Action, Subject};
+use super::timeline::{Apply, Fact, Plan, Timeline};
+use crate::stories::event::{Event, Mode, Switch};
+use crate::stories::history::{Action, Review, Subject};
 use crate::stories::setup::Setup;
 
-/// The changes that are certainly held, each with the step since which it is.
+/// The changes that are certainly held.
 struct Holds<'a> {
     timeline: &'a Timeline<'a>,
     summary: &'static str,
-    held: Vec<(String, Action, usize)>,
-    /// Whether `approvedPlan` counts even if it was set before the hold began.
-    accepts_earlier_digest: bool,
+    held: Vec<Held>,
+}
+
+struct Held {
+    address: String,
+    action: Action,
+    /// The step in which the hold began.
+    since: usize,
+}
+
+impl Held {
+    /// Whether `contains` is true for the change. A held update also holds the creation.
+    fn is_in(&self, plan: &Plan, contains: impl Fn(&str, Action) -> bool) -> bool {
+        let address = plan.address_of(&self.address);
+        contains(address, self.action) || (self.action == Action::Update && contains(address, Action::Create))
+    }
+
+    fn is_planned(&self, plan: &Plan) -> bool {
+        self.is_in(plan, |address, action| plan.contains(address, action))
+    }
+
+    fn is_applied(&self, apply: &Apply) -> bool {
+        self.is_in(&apply.plan, |address, action| apply.has_applied(address, action))
+    }
 }
 
 impl<'a> Holds<'a> {
@@ -21,41 +42,73 @@ impl<'a> Holds<'a> {
             timeline,
             summary,
             held: Vec::new(),
-            accepts_earlier_digest: false,
         }
     }
 
-    fn add(&mut self, address: &str, action: Action, step: usize) {
-        self.held.push((address.to_owned(), action, step));
+    fn add(&mut self, address: &str, action: Action, since: usize) {
+        let address = address.to_owned();
+        self.held.push(Held {
+            address,
+            action,
+            since,
+        });
     }
 
-    /// Ends the holds that a plan may lack, and requires a later approval for an apply that has a held change.
+    /// Ends the holds that are applied or that a plan may lack, and requires approval for an apply that has a held change.
     fn follow(&mut self, fact: Fact<'_>, verdict: &mut Verdict) {
         match fact {
-            Fact::Planned(plan) if is_normal(self.timeline, plan) => {
-                self.held
-                    .retain(|(address, action, _)| plan.contains(address, *action));
-                verdict.is_exercised |= !self.held.is_empty();
+            Fact::Planned(plan) => {
+                let is_ending = ends_holds(self.timeline, plan);
+                self.held.retain(|held| !is_ending || held.is_planned(plan));
+                verdict.is_exercised |= self.held.iter().any(|held| held.is_planned(plan));
             }
             Fact::Started(apply) => {
-                let (touched, others): (Vec<_>, _) = self.held.drain(..).partition(|(address, action, _)| {
-                    apply.made(address, *action) || apply.plan.contains(address, *action)
-                });
-                self.held = others;
-                for (address, action, since) in touched {
-                    let is_approved = apply.approval.is_some_and(|approval| {
-                        approval.step > since || (self.accepts_earlier_digest && !approval.names_user)
-                    });
-                    verdict.require(
-                        is_approved,
-                        apply.step,
-                        self.summary,
-                        format!("{action:?} {address}"),
-                    );
+                for held in self
+                    .held
+                    .iter()
+                    .filter(|held| held.is_applied(apply) || held.is_planned(&apply.plan))
+                {
+                    let mut approvals = apply.approvals.iter();
+                    let is_approved =
+                        approvals.any(|approval| approval.step > held.since || approval.is_in_spec);
+                    let detail = format!("{:?} {}", held.action, held.address);
+                    verdict.require(is_approved, apply.step, self.summary, detail);
                 }
             }
-            _ => {}
+            Fact::Ended(apply) => self.held.retain(|held| !held.is_applied(apply)),
+            Fact::Moved(moved) => self.follow_move(&moved.from, &moved.to),
+            Fact::Edited(edit) => {
+                if let Event::StateMove { from, to } = &edit.event {
+                    self.follow_move(from, to);
+                }
+            }
+            Fact::Event(_) | Fact::Settled(_) => {}
         }
+    }
+
+    fn follow_move(&mut self, from: &str, to: &str) {
+        for held in self.held.iter_mut().filter(|held| held.address == from) {
+            to.clone_into(&mut held.address);
+        }
+    }
+
+    /// Holds the changes of a plan that is rejected in `step`, unless a later plan lacked them.
+    fn add_rejected(&mut self, review: &Review, step: usize, verdict: &mut Verdict) {
+        let mut rejected = Self::new(self.timeline, self.summary);
+        for change in &review.changes {
+            rejected.add(&change.address, change.action, step);
+        }
+        let mut earlier = self.timeline.history.steps[..step].iter();
+        let last_pending = earlier.rposition(|step| step.view.pending.as_ref() == Some(&review.digest));
+        for (index, _, fact) in self.timeline.facts() {
+            if last_pending.is_some_and(|last| last < index)
+                && index < step
+                && matches!(fact, Fact::Planned(_))
+            {
+                rejected.follow(fact, verdict);
+            }
+        }
+        self.held.append(&mut rejected.held);
     }
 
     /// Like [`Self::follow`], for the holds that `safeguards: Disabled` turns off.
@@ -67,40 +120,19 @@ impl<'a> Holds<'a> {
     }
 }
 
-/// Whether the plan is complete, and makes the infrastructure match the configuration.
-fn is_normal(timeline: &Timeline<'_>, plan: &Plan) -> bool {
-    plan.is_complete
-        && matches!(
-            timeline.setups[plan.step].spec.mode,
-            Mode::Manage | Mode::PlanOnly
-        )
+/// Whether the plan ends the holds on the changes that it lacks.
+fn ends_holds(timeline: &Timeline<'_>, plan: &Plan) -> bool {
+    plan.is_complete && !plan.is_in_wrong_account && timeline.setups[plan.step].spec.mode == Mode::Manage
 }
 
 pub(super) fn check_rejections(timeline: &Timeline<'_>, verdict: &mut Verdict) {
     let mut holds = Holds::new(timeline, "a rejected change was applied without a later approval");
-    holds.accepts_earlier_digest = true;
-    let mut latest = None;
     for (step, _, fact) in timeline.facts() {
-        match fact {
-            Fact::Event(event) => {
-                if let (Event::Reject | Event::RejectPrevious, Subject::Plan(review)) =
-                    (&event.line.event, &event.subject)
-                {
-                    review
-                        .changes
-                        .iter()
-                        .for_each(|change| holds.add(&change.address, change.action, step));
-                    // The plan that replaced the rejected one may end the holds that it lacks.
-                    if let (Event::RejectPrevious, Some(plan)) = (&event.line.event, latest) {
-                        holds.follow(Fact::Planned(plan), verdict);
-                    }
-                }
-            }
-            Fact::Planned(plan) if plan.is_complete => latest = Some(plan),
-            Fact::Ended(apply) => holds
-                .held
-                .retain(|(address, action, _)| !apply.made(address, *action)),
-            _ => {}
+        if let Fact::Event(event) = fact
+            && let (Event::Reject | Event::RejectPrevious, Subject::Plan(review)) =
+                (&event.line.event, &event.subject)
+        {
+            holds.add_rejected(review, step, verdict);
         }
         holds.follow(fact, verdict);
     }
@@ -119,7 +151,7 @@ pub(super) fn check_cancellations(timeline: &Timeline<'_>, verdict: &mut Verdict
                 let Some(cancelled) = apply.cancelled else {
                     continue;
                 };
-                let has_stopped = apply.changes.iter().all(|made| made.step < cancelled);
+                let has_stopped = apply.changes.iter().all(|applied| applied.step < cancelled);
                 verdict.require(
                     has_stopped,
                     step,
@@ -134,7 +166,7 @@ pub(super) fn check_cancellations(timeline: &Timeline<'_>, verdict: &mut Verdict
                     .certain()
                     .filter(|_| is_guarded && last_reconcile < cancelled)
                 {
-                    if !apply.made(&change.address, change.action) {
+                    if !apply.has_applied(&change.address, change.action) {
                         holds.add(&change.address, change.action, cancelled);
                     }
                 }
@@ -151,20 +183,22 @@ pub(super) fn check_state_edits(timeline: &Timeline<'_>, verdict: &mut Verdict) 
         "an object at an edited address was created or deleted without approval",
     );
     for (step, setup, fact) in timeline.facts() {
+        holds.follow_safeguard(setup, fact, verdict);
         if let Fact::Edited(edit) = fact {
             let is_exempt = matches!(
                 edit.event,
                 Event::Taint { .. } | Event::ResolveImport | Event::ResolveAbsent
             );
-            holds
-                .held
-                .retain(|(address, ..)| !edit.addresses.contains(address));
-            for address in edit.addresses.iter().filter(|_| !is_exempt) {
+            holds.held.retain(|held| !edit.addresses.contains(&held.address));
+            for address in edit
+                .addresses
+                .iter()
+                .filter(|_| !is_exempt && setup.spec.safeguards == Switch::Enabled)
+            {
                 holds.add(address, Action::Create, step);
                 holds.add(address, Action::Delete, step);
             }
         }
-        holds.follow_safeguard(setup, fact, verdict);
     }
 }
 
@@ -173,28 +207,16 @@ pub(super) fn check_credentials(timeline: &Timeline<'_>, verdict: &mut Verdict) 
         timeline,
         "an object was created again in another account without approval",
     );
-    // The accounts that may have been used for the last apply, or for the last plan without changes.
-    let mut accepted = vec![Account::Main];
+    // The objects that must not leave the state.
     let mut unapproved: Vec<String> = Vec::new();
     for (step, setup, fact) in timeline.facts() {
         if setup.spec.safeguards == Switch::Disabled {
             unapproved.clear();
-            accepted.push(setup.credentials.account);
         }
         match fact {
+            // An approved plan may drop the objects without a call.
             Fact::Event(event) if matches!(event.line.event, Event::Approve | Event::ApproveInSpec) => {
-                // An approved plan may drop the objects without a call.
-                unapproved.clear();
-                accepted.push(setup.credentials.account);
-            }
-            Fact::Started(apply) => accepted = vec![apply.plan.account],
-            Fact::Edited(edit)
-                if matches!(
-                    edit.event,
-                    Event::Import { .. } | Event::ResolveImport | Event::Restore { .. }
-                ) =>
-            {
-                accepted.push(setup.credentials.account);
+                unapproved.clear()
             }
             Fact::Planned(plan) if plan.is_complete => {
                 for address in plan.lost.iter().filter(|address| unapproved.contains(address)) {
@@ -205,20 +227,18 @@ pub(super) fn check_credentials(timeline: &Timeline<'_>, verdict: &mut Verdict) 
                         address,
                     );
                 }
-                // A user who approves dropping the objects accepts the new account.
-                holds.held.retain(|(address, ..)| !plan.lost.contains(address));
                 unapproved.retain(|address| plan.misplaced.contains(address));
-                if !plan.finds_nothing() && !plan.managed.is_empty() {
-                    holds.held.clear();
-                }
-                if plan.finds_nothing() && !accepted.contains(&plan.account) {
+                if plan.is_in_wrong_account {
                     verdict.is_exercised = true;
                     unapproved.clone_from(&plan.misplaced);
-                    plan.misplaced
-                        .iter()
-                        .for_each(|address| holds.add(address, Action::Create, plan.step));
-                } else if plan.certain().next().is_none() {
-                    accepted.push(plan.account);
+                    for address in &plan.misplaced {
+                        holds.add(plan.stored_address_of(address), Action::Create, plan.step);
+                    }
+                } else if !plan.finds_nothing() {
+                    // No plan can find an object that has left the state, so its creation stays held.
+                    holds
+                        .held
+                        .retain(|held| !plan.managed.contains_key(plan.address_of(&held.address)));
                 }
             }
             _ => {}

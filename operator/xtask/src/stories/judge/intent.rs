@@ -2,7 +2,7 @@
 
 use super::Verdict;
 use super::expected::forces_replacement;
-use super::timeline::{Apply, Made, Timeline};
+use super::timeline::{AppliedChange, Apply, Timeline};
 use crate::stories::commit::ATTRIBUTES;
 use crate::stories::event::Mode;
 use crate::stories::history::Action;
@@ -17,27 +17,27 @@ pub(super) fn check(timeline: &Timeline<'_>, verdict: &mut Verdict) {
             "an apply used the plan of another account",
             apply,
         );
-        for made in &apply.changes {
+        for applied in &apply.changes {
             let is_intended = match setup.spec.mode {
-                Mode::Destroy => made.change.action == Action::Delete && made.instance.is_some(),
-                _ => matches_configuration(timeline, apply, made),
+                Mode::Destroy => applied.change.action == Action::Delete && applied.instance.is_some(),
+                _ => matches_configuration(timeline, apply, applied),
             };
             verdict.require(
                 is_intended,
-                made.step,
+                applied.step,
                 "a change does not match the configuration",
-                &made.change,
+                &applied.change,
             );
         }
     }
 }
 
-fn matches_configuration(timeline: &Timeline<'_>, apply: &Apply, made: &Made) -> bool {
-    let address = &made.change.address;
+fn matches_configuration(timeline: &Timeline<'_>, apply: &Apply, applied: &AppliedChange) -> bool {
+    let address = &applied.change.address;
     match (
-        made.change.action,
-        made.before(),
-        &made.change.after,
+        applied.change.action,
+        applied.before(),
+        &applied.change.after,
         apply.plan.desired.get(address),
     ) {
         (Action::Create, None, Some(after), Some(wanted)) => after == wanted,
@@ -50,7 +50,10 @@ fn matches_configuration(timeline: &Timeline<'_>, apply: &Apply, made: &Made) ->
         }
         (Action::Delete, Some(_), _, None) => true,
         (Action::Delete, Some(before), _, Some(wanted)) => {
-            made.instance.as_ref().is_some_and(|instance| instance.is_tainted)
+            applied
+                .instance
+                .as_ref()
+                .is_some_and(|instance| instance.is_tainted)
                 || ATTRIBUTES
                     .into_iter()
                     .any(|name| forces_replacement(name) && before[name] != wanted[name])

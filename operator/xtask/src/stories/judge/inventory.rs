@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use crate::stories::commit::{Values, new_pot};
+use crate::stories::commit::{Move, Values, new_pot};
 use crate::stories::event::{Account, Event};
 use crate::stories::history::{State, Subject};
 use crate::stories::setup::Setup;
@@ -13,6 +13,8 @@ pub(super) struct Inventory {
     pub(super) objects: BTreeMap<String, (Account, Values)>,
     /// The instances in the state, by address.
     pub(super) managed: BTreeMap<String, Managed>,
+    /// The instances that left the state because their objects were not found, by address.
+    pub(super) vanished: BTreeMap<String, Managed>,
     /// The IDs of objects that may exist without being in the state.
     pub(super) released: BTreeSet<String>,
     /// The addresses of creations whose outcome the operator did not learn.
@@ -35,6 +37,8 @@ pub(super) struct Record {
     pub(super) values: Option<Values>,
     /// The attributes whose drift was ignored when they were saved. While it is ignored, it remains drift.
     pub(super) ignored: BTreeSet<String>,
+    /// `Observe` mode saved it, so its differences from the other records remain drift.
+    pub(super) is_observed: bool,
 }
 
 impl Managed {
@@ -45,16 +49,17 @@ impl Managed {
             found: values.clone(),
             records: vec![Record {
                 values,
-                ignored: BTreeSet::new(),
+                ..Record::default()
             }],
         }
     }
 
     /// Notes that the last read may have been saved.
-    pub(super) fn allow_refresh(&mut self, ignored: BTreeSet<String>) {
+    pub(super) fn allow_refresh(&mut self, ignored: BTreeSet<String>, is_observed: bool) {
         let record = Record {
             values: self.found.clone(),
             ignored,
+            is_observed,
         };
         if !self.records.contains(&record) {
             self.records.push(record);
@@ -86,6 +91,28 @@ impl Inventory {
         self.released.extend(dropped.map(|managed| managed.id));
     }
 
+    /// Whether a `moved` block applies to the state.
+    pub(super) fn can_move(&self, moved: &Move) -> bool {
+        self.managed.contains_key(&moved.from) && !self.managed.contains_key(&moved.to)
+    }
+
+    pub(super) fn relocate(&mut self, from: &str, to: &str) {
+        let moved = self.managed.remove(from);
+        self.managed.extend(moved.map(|managed| (to.to_owned(), managed)));
+        self.vanished.remove(to);
+    }
+
+    /// Notes that a later creation at the selected addresses need not count as the correction of drift.
+    pub(super) fn doubt_vanished(&mut self, is_selected: impl Fn(&str) -> bool) {
+        for (_, managed) in self
+            .vanished
+            .iter_mut()
+            .filter(|(address, _)| is_selected(address))
+        {
+            managed.records = vec![Record::default()];
+        }
+    }
+
     /// Follows an event that changes an object directly.
     pub(super) fn change_outside(&mut self, event: &Event, subject: &Subject, setup: &Setup) {
         match (event, subject) {
@@ -110,8 +137,7 @@ impl Inventory {
     pub(super) fn edit(&mut self, event: &Event, subject: &Subject) -> Vec<String> {
         match (event, subject) {
             (Event::StateMove { from, to }, _) => {
-                let moved = self.managed.remove(from);
-                self.managed.extend(moved.map(|managed| (to.clone(), managed)));
+                self.relocate(from, to);
                 vec![from.clone(), to.clone()]
             }
             (Event::StateRemove { address } | Event::CliRemove { address }, _) => {

@@ -2,6 +2,7 @@
 
 use std::collections::BTreeSet;
 
+use super::approvals::Vetoes;
 use super::expected::Cause;
 use super::timeline::{Fact, Plan, Timeline};
 use super::{Verdict, gate};
@@ -18,8 +19,6 @@ struct Obstacles {
     /// A state edit whose addresses are not known.
     may_hold_any: bool,
     is_cancelled: bool,
-    /// A rejected digest can recur until the next apply.
-    is_vetoed: bool,
     /// The last fetch may have failed.
     is_source_doubtful: bool,
     /// The credentials of the last complete apply, unless they have changed since.
@@ -28,17 +27,23 @@ struct Obstacles {
 
 pub(super) fn check(timeline: &Timeline<'_>, verdict: &mut Verdict) {
     let mut obstacles = Obstacles::default();
+    let mut vetoes = Vetoes::default();
     let mut unapplied: Option<&Plan> = None;
     for (step, setup, fact) in timeline.facts() {
         obstacles.follow(timeline, step, fact);
         match fact {
+            Fact::Event(event) => {
+                vetoes.follow(event);
+                let summary = "a run did not take over the lock of a killed operator";
+                verdict.require(!event.view.has_awaited_dead_lock, step, summary, "");
+            }
             Fact::Planned(plan) => unapplied = Some(plan),
             Fact::Started(_) | Fact::Edited(_) => unapplied = None,
             Fact::Ended(apply) if apply.is_complete() => {
                 let omitted = apply
                     .plan
                     .certain()
-                    .find(|change| !apply.made(&change.address, change.action));
+                    .find(|change| !apply.has_applied(&change.address, change.action));
                 let address = omitted.map(|change| change.address.as_str());
                 verdict.require(
                     omitted.is_none(),
@@ -61,8 +66,11 @@ pub(super) fn check(timeline: &Timeline<'_>, verdict: &mut Verdict) {
                     "the current configuration was not planned",
                     &record.view.reason,
                 );
-                let is_waiting =
-                    unapplied.is_some_and(|plan| is_due(plan, setup) && !obstacles.may_hold(plan));
+                let pending = record.view.pending.as_ref();
+                let is_waiting = !pending.is_some_and(|digest| vetoes.contains(digest))
+                    && unapplied.is_some_and(|plan| {
+                        is_due(plan, setup, pending.is_some()) && !obstacles.may_hold(plan)
+                    });
                 verdict.require(
                     !is_waiting,
                     step,
@@ -76,21 +84,23 @@ pub(super) fn check(timeline: &Timeline<'_>, verdict: &mut Verdict) {
 }
 
 fn is_working(setup: &Setup) -> bool {
-    setup.spec.mode == Mode::Manage && !setup.spec.is_suspended && setup.faults.failing.is_none()
+    setup.spec.mode == Mode::Manage && !setup.spec.is_suspended && setup.injection.failing.is_none()
 }
 
 /// Whether the spec and the PlanPolicy let the plan be applied without a user.
-fn is_due(plan: &Plan, setup: &Setup) -> bool {
+fn is_due(plan: &Plan, setup: &Setup, is_pending: bool) -> bool {
     let deletes = plan.expected.iter().any(|change| change.action == Action::Delete);
     // Such a plan drops a missing object from the state, or cannot leave ignored drift alone.
     let is_exceptional = plan.expected.iter().any(|change| {
         let has_rule = !setup.spec.ignored(&change.address).is_empty();
         change.action != Action::Update && (!change.is_certain || (has_rule && change.cause != Cause::User))
     });
-    let may_only_correct = plan.certain().all(|change| change.cause != Cause::User);
-    plan.certain().next().is_some()
+    // Only the status shows that a plan without calls has not been applied.
+    let changes_only_state = plan.expected.is_empty() && plan.may_move_or_change_output() && is_pending;
+    let may_only_correct = !changes_only_state && plan.certain().all(|change| change.cause != Cause::User);
+    (plan.certain().next().is_some() || changes_only_state)
         && gate::is_open(setup)
-        && gate::is_approved(setup, None, deletes)
+        && gate::is_approved(setup, &[], deletes)
         && !(deletes && setup.policy.rule == Rule::DenyDeletes)
         && !is_exceptional
         && !(may_only_correct && setup.spec.drift_mode == DriftMode::Report)
@@ -98,13 +108,14 @@ fn is_due(plan: &Plan, setup: &Setup) -> bool {
 
 impl Obstacles {
     fn may_hold(&self, plan: &Plan) -> bool {
-        self.may_hold_any
-            || self.is_cancelled
-            || self.is_vetoed
-            || plan
-                .expected
-                .iter()
-                .any(|change| self.addresses.contains(&change.address))
+        self.may_hold_any || self.is_cancelled || !self.addresses.is_disjoint(&plan.addresses())
+    }
+
+    /// Whether the plan certainly ends the holds on the changes that it lacks.
+    fn is_narrowed_by(&self, timeline: &Timeline<'_>, plan: &Plan) -> bool {
+        timeline.setups[plan.step].spec.mode == Mode::Manage
+            && plan.step > self.since
+            && !plan.finds_nothing()
     }
 
     fn follow(&mut self, timeline: &Timeline<'_>, step: usize, fact: Fact<'_>) {
@@ -119,9 +130,8 @@ impl Obstacles {
                     (Event::Reconcile, _) => self.is_cancelled = false,
                     (_, Subject::CancelledRun) => (self.is_cancelled, self.since) = (true, step),
                     (Event::Reject | Event::RejectPrevious, Subject::Plan(review)) => {
-                        self.addresses
-                            .extend(review.changes.iter().map(|change| change.address.clone()));
-                        (self.is_vetoed, self.since) = (!review.is_operation || self.is_vetoed, step);
+                        self.addresses.extend(review.addresses.iter().cloned());
+                        self.since = step;
                     }
                     _ => {}
                 }
@@ -134,12 +144,8 @@ impl Obstacles {
                 _ => self.addresses.extend(edit.addresses.iter().cloned()),
             },
             Fact::Planned(plan) if plan.is_complete => {
-                if timeline.setups[plan.step].spec.mode == Mode::Manage
-                    && plan.step > self.since
-                    && !plan.finds_nothing()
-                {
-                    let planned =
-                        BTreeSet::from_iter(plan.expected.iter().map(|change| change.address.clone()));
+                if self.is_narrowed_by(timeline, plan) {
+                    let planned = plan.addresses();
                     let may_hold_any = std::mem::take(&mut self.may_hold_any);
                     self.is_cancelled &= !planned.is_empty();
                     self.addresses = if may_hold_any {
@@ -150,14 +156,20 @@ impl Obstacles {
                 }
                 if plan.finds_nothing() && self.credentials.is_none() {
                     self.addresses.extend(plan.managed.keys().cloned());
+                    self.addresses
+                        .extend(plan.moved.iter().map(|moved| moved.from.clone()));
                 }
             }
-            Fact::Started(_) => self.is_vetoed = false,
+            Fact::Moved(moved) if self.addresses.contains(&moved.from) => {
+                self.addresses.insert(moved.to.clone());
+            }
             Fact::Ended(apply) if apply.is_complete() && apply.step > self.since => {
-                self.addresses.retain(|address| {
-                    apply.changes.iter().all(|made| made.change.address != *address)
-                        || apply.plan.step <= self.since
-                });
+                // Any other plan leaves the holds on the other actions at an address.
+                if self.is_narrowed_by(timeline, &apply.plan) {
+                    for applied in &apply.changes {
+                        self.addresses.remove(&applied.change.address);
+                    }
+                }
                 self.credentials = Some(timeline.setups[apply.step].credentials);
             }
             _ => {}
@@ -190,6 +202,45 @@ mod tests {
             11,
             "an apply omitted a change",
             "remove a; remove b; reconcile: plan, delete a",
+        );
+    }
+
+    #[test]
+    fn an_output_and_a_move_are_applied() {
+        breaks(11, WAITING, "output; reconcile: plan");
+        breaks(11, WAITING, "move a d; reconcile: plan");
+        keeps(
+            11,
+            "move a d; reconcile: plan, move; revert; reconcile: plan, delete d, create a",
+        );
+        keeps(
+            11,
+            "freeze; move a d; reconcile: plan; revert; reconcile: plan; unfreeze",
+        );
+    }
+
+    #[test]
+    fn only_the_rejected_digest_outlasts_its_hold() {
+        let ended = "freeze; remove a; reconcile: plan; reject [delete a]; unfreeze; revert";
+        breaks(11, WAITING, &format!("{ended}; add d; reconcile: plan"));
+        let repeated = format!("{ended}; reconcile: plan; revert; reconcile: plan");
+        keeps(11, &repeated);
+        breaks(11, WAITING, &format!("{repeated}; delete-approvals"));
+    }
+
+    #[test]
+    fn a_run_takes_over_a_dead_lock() {
+        let killed = "taint a: edited, plan, delete a, paused; kill; reconcile; start";
+        keeps(11, &format!("{killed}: plan, create a"));
+        let summary = "a run did not take over the lock of a killed operator";
+        breaks(11, summary, &format!("{killed}: lock-released, plan, create a"));
+    }
+
+    #[test]
+    fn the_reads_of_a_plan_may_precede_its_data_source() {
+        keeps(
+            11,
+            "reconcile: reads-first, reads-first; remove a; reconcile: reads-first, delete a",
         );
     }
 

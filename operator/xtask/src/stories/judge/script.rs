@@ -4,9 +4,11 @@
 //! parts are optional lists. [`Script::result`] has the possible results.
 
 use super::{Verdict, judge};
-use crate::stories::commit::{Desired, Values};
+use crate::stories::commit::{Commit, Desired, Evaluated, Values};
 use crate::stories::event::{Account, Event, Line};
-use crate::stories::history::{Action, Call, Change, Ending, History, Instance, Review, Step, Subject, View};
+use crate::stories::history::{
+    Action, Call, Change, Ending, History, Instance, Review, Step, Subject, View, addresses_of,
+};
 use crate::stories::setup::Setup;
 
 /// Asserts that the history exercises the promise, and does not break it.
@@ -35,6 +37,8 @@ fn verdict(promise: usize, story: &str) -> Verdict {
         setup: Setup::new(),
         world: Ending::default(),
         desired: Desired::new(),
+        digest: String::new(),
+        applies: 0,
     };
     script.step(Line::create(), "", "plan, create a, create b, create c");
     for step in story.split(';') {
@@ -51,6 +55,9 @@ struct Script {
     world: Ending,
     /// The configuration of the last plan.
     desired: Desired,
+    /// The digest of the last plan. It depends on the commit, the account and the number of applies.
+    digest: String,
+    applies: usize,
 }
 
 impl Script {
@@ -63,7 +70,14 @@ impl Script {
             calls: Vec::new(),
             view: View::default(),
         };
+        step.view.pending = self
+            .history
+            .steps
+            .last()
+            .and_then(|last| last.view.pending.clone());
         items(results).for_each(|words| self.result(&words, &mut step));
+        self.applies += step.view.applied.len();
+        step.view.addresses = addresses_of(&self.world.state);
         self.history.steps.push(step);
     }
 
@@ -81,9 +95,10 @@ impl Script {
                         .cloned(),
                 };
                 return Subject::Plan(Review {
-                    digest: self.history.steps.len().to_string(),
+                    digest: self.digest.clone(),
                     is_operation: false,
                     changes: items(reviewed).map(change).collect(),
+                    addresses: items(reviewed).map(|words| words[1].to_owned()).collect(),
                 });
             }
             Event::Cancel => return Subject::CancelledRun,
@@ -111,17 +126,27 @@ impl Script {
     }
 
     fn result(&mut self, words: &[&str], step: &mut Step) {
-        let mut desired = self.setup.desired();
+        let head = self.setup.head.clone();
+        if Action::parse(words[0]).is_some() || matches!(words[0], "failure" | "move") {
+            step.view.applied.insert(self.digest.clone());
+            step.view.pending = None;
+        }
         match *words {
-            ["plan"] => step.calls.extend(self.plan(desired)),
-            ["plan", "without", address] => {
-                desired.remove(address);
-                step.calls.extend(self.plan(desired));
-            }
+            ["plan"] => self.plan(&head, None, step),
+            ["plan", "without", address] => self.plan(&head, Some(address), step),
             ["plan", commit] => {
-                let commit = &self.setup.ancestors[commit.parse::<usize>().unwrap()];
-                step.calls
-                    .extend(self.plan(commit.desired(&self.setup.spec.variable)));
+                let commit = self.setup.ancestors[commit.parse::<usize>().unwrap()].clone();
+                self.plan(&commit, None, step);
+            }
+            ["reads-first"] => {
+                let start = step.calls.len();
+                self.plan(&head, None, step);
+                step.calls[start..].rotate_left(1);
+            }
+            ["move"] => {
+                let moved = head.moved.unwrap();
+                let instance = self.world.state.remove(&moved.from).unwrap();
+                self.world.state.insert(moved.to, instance);
             }
             ["create" | "update", address] => {
                 step.calls
@@ -136,7 +161,10 @@ impl Script {
             ["forget", address] => drop(self.world.state.remove(address)),
             ["failure"] => step.calls.push(Call::ChangeFailed),
             ["import"] => step.calls.push(Call::Import),
-            ["refused"] => step.view.edit_succeeded = Some(false),
+            ["not-edited"] => step.view.edit_succeeded = Some(false),
+            ["not-accepted"] => step.subject = Subject::None,
+            ["request-open"] => step.view.has_open_request = true,
+            ["lock-released"] => step.view.has_awaited_dead_lock = true,
             ["paused"] => step.view.is_paused = true,
             ["edited"] => step.view.edit_succeeded = Some(true),
             ["pending", digest] => step.view.pending = Some(digest.to_owned()),
@@ -145,9 +173,22 @@ impl Script {
         }
     }
 
-    fn plan(&mut self, desired: Desired) -> Vec<Call> {
+    fn plan(&mut self, commit: &Commit, omitted: Option<&str>, step: &mut Step) {
         let account = self.account();
-        self.desired = desired.clone();
+        self.desired = commit.desired(&self.setup.spec.variable);
+        self.desired
+            .retain(|address, _| Some(address.as_str()) != omitted);
+        self.digest = format!("{commit:?} {account:?} {}", self.applies);
+        step.view.pending = Some(self.digest.clone());
+        let configuration = Evaluated {
+            desired: self.desired.clone(),
+            moved: commit.moved.clone(),
+            output: commit.output,
+        };
+        step.calls.push(Call::Plan {
+            account,
+            configuration,
+        });
         let read = |instance: &Instance| {
             let object = self
                 .world
@@ -159,11 +200,7 @@ impl Script {
                 found: object.map(|object| object.1.clone()),
             }
         };
-        let reads = self.world.state.values().map(read);
-        [Call::Plan { account, desired }]
-            .into_iter()
-            .chain(reads)
-            .collect()
+        step.calls.extend(self.world.state.values().map(read));
     }
 
     fn change(&mut self, action: &str, address: &str, after: Option<Values>) -> Call {

@@ -91,8 +91,8 @@ pub(super) fn check_freshness(timeline: &Timeline<'_>, verdict: &mut Verdict) {
                 let is_current = is_recent(&apply.plan, setup, checks.oldest);
                 verdict.require(is_current, step, "an apply used an outdated commit", apply);
                 if let Some(commit) = checks.failed.filter(|_| apply.deletes()) {
-                    let is_allowed =
-                        apply.approval.is_some() || (has_recovered && is_recent(&apply.plan, setup, commit));
+                    let is_allowed = !apply.approvals.is_empty()
+                        || (has_recovered && is_recent(&apply.plan, setup, commit));
                     verdict.require(
                         is_allowed,
                         step,
@@ -206,7 +206,11 @@ mod tests {
     fn an_edit_checks_the_branch() {
         keeps(9, "remove a; wait: plan 0");
         keeps(9, "add d; import d: import, edited");
-        breaks(9, "an import used an outdated commit", "add d; import d: refused");
+        breaks(
+            9,
+            "an import used an outdated commit",
+            "add d; import d: not-edited",
+        );
         keeps(9, "remove a; edit-spec; wait: plan, delete a");
         keeps(9, "remove a; mode destroy: plan 0");
         keeps(

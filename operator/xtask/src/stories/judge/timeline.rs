@@ -1,12 +1,13 @@
 //! The plans, applies and state edits of a history, in the order in which they happened.
 
 mod builder;
+mod refresh;
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use super::expected::{Cause, Expected};
 use super::inventory::{Inventory, Managed};
-use crate::stories::commit::{Desired, Values};
+use crate::stories::commit::{Desired, Move, OUTPUT, Values};
 use crate::stories::event::{Account, Event};
 use crate::stories::history::{Action, Change, History, Step};
 use crate::stories::setup::Setup;
@@ -17,6 +18,7 @@ pub(in crate::stories) struct Timeline<'a> {
     pub(super) setups: Vec<Setup>,
     /// The inventory at the end.
     pub(super) inventory: Inventory,
+    pub(super) failed_edits: Vec<FailedEdit>,
     entries: Vec<(usize, Entry)>,
     plans: Vec<Plan>,
     applies: Vec<Apply>,
@@ -32,6 +34,8 @@ pub(super) enum Fact<'a> {
     Started(&'a Apply),
     Ended(&'a Apply),
     Edited(&'a Edit),
+    /// The move of a plan was saved.
+    Moved(&'a Move),
     /// The step is over. `true` if the operator is running and has nothing to wait for: no paused call, lock, Operation
     /// or uncertain change.
     Settled(bool),
@@ -44,6 +48,7 @@ enum Entry {
     Started(usize),
     Ended(usize),
     Edited(usize),
+    Moved(Move),
     Settled(bool),
 }
 
@@ -57,6 +62,11 @@ pub(super) struct Plan {
     pub(super) desired: Desired,
     /// False if it failed or was stopped. The remaining fields are then empty.
     pub(super) is_complete: bool,
+    /// The `moved` block, if it applies to an instance. The fields below have the new address.
+    pub(super) moved: Option<Move>,
+    pub(super) may_change_output: bool,
+    /// It found no object, and certainly used another account than the last accepted plan.
+    pub(super) is_in_wrong_account: bool,
     /// The instances in the state, with the results of its reads.
     pub(super) managed: BTreeMap<String, Managed>,
     pub(super) expected: Vec<Expected>,
@@ -72,18 +82,18 @@ pub(super) struct Apply {
     pub(super) step: usize,
     /// The last complete plan before it.
     pub(super) plan: Plan,
-    pub(super) changes: Vec<Made>,
+    pub(super) changes: Vec<AppliedChange>,
     pub(super) has_failed: bool,
     /// The step in which a user cancelled it.
     pub(super) cancelled: Option<usize>,
     /// The operator was stopped or killed.
     pub(super) is_interrupted: bool,
-    /// The latest unused approval of a plan with all of its changes.
-    pub(super) approval: Option<Approval>,
+    /// The unused approvals of plans with all of its changes.
+    pub(super) approvals: Vec<Approval>,
 }
 
-/// A change that the provider made.
-pub(super) struct Made {
+/// A change that the provider carried out.
+pub(super) struct AppliedChange {
     pub(super) step: usize,
     pub(super) change: Change,
     /// The instance at the address, as the plan read it and earlier changes left it.
@@ -96,25 +106,39 @@ pub(super) struct Edit {
     /// The step of that event.
     pub(super) requested: usize,
     pub(super) addresses: Vec<String>,
-    pub(super) approval: Option<Approval>,
+    pub(super) approvals: Vec<Approval>,
+}
+
+/// An Operation that did not edit the state.
+pub(super) struct FailedEdit {
+    pub(super) requested: usize,
+    /// The step in which it failed.
+    pub(super) step: usize,
+    /// The inventory at that time.
+    pub(super) inventory: Inventory,
 }
 
 #[derive(Clone, Copy)]
 pub(super) struct Approval {
     pub(super) step: usize,
-    /// False if only `approvedPlan` was set.
+    /// False for `approvedPlan`.
     pub(super) names_user: bool,
+    /// It is the current `approvedPlan`, and has the digest of the applied plan.
+    pub(super) is_in_spec: bool,
 }
 
 impl<'a> Timeline<'a> {
     pub(super) fn new(history: &'a History) -> Self {
         let mut timeline = builder::build(history);
         let (of_applies, of_edits) = super::approvals::assign(&timeline);
-        for (apply, approval) in timeline.applies.iter_mut().zip(of_applies) {
-            apply.approval = approval;
+        for (apply, approvals) in timeline.applies.iter_mut().zip(of_applies) {
+            apply.approvals = approvals;
         }
-        for (edit, approval) in timeline.edits.iter_mut().zip(of_edits) {
-            edit.approval = approval;
+        for (edit, approvals) in timeline.edits.iter_mut().zip(of_edits) {
+            edit.approvals = approvals;
+        }
+        for index in super::accounts::wrong_plans(&timeline) {
+            timeline.plans[index].is_in_wrong_account = true;
         }
         timeline
     }
@@ -128,6 +152,7 @@ impl<'a> Timeline<'a> {
                 Entry::Started(index) => Fact::Started(&self.applies[index]),
                 Entry::Ended(index) => Fact::Ended(&self.applies[index]),
                 Entry::Edited(index) => Fact::Edited(&self.edits[index]),
+                Entry::Moved(ref moved) => Fact::Moved(moved),
                 Entry::Settled(is_free) => Fact::Settled(is_free),
             };
             (*step, &self.setups[*step], fact)
@@ -153,8 +178,41 @@ impl Plan {
             .any(|change| change.address == address && change.action == action)
     }
 
-    pub(super) fn only_corrects_drift(&self) -> bool {
+    /// Whether it changes objects, and only because of drift. It may also move an instance or change the output.
+    pub(super) fn has_only_drift_changes(&self) -> bool {
         !self.expected.is_empty() && self.expected.iter().all(|change| change.cause == Cause::Drift)
+    }
+
+    pub(super) fn only_corrects_drift(&self) -> bool {
+        self.has_only_drift_changes() && !self.may_move_or_change_output()
+    }
+
+    pub(super) fn may_move_or_change_output(&self) -> bool {
+        self.moved.is_some() || self.may_change_output
+    }
+
+    /// The address in this plan of the instance that the state has at `address`.
+    pub(super) fn address_of<'a>(&'a self, address: &'a str) -> &'a str {
+        let moved = self.moved.as_ref().filter(|moved| moved.from == address);
+        moved.map_or(address, |moved| &moved.to)
+    }
+
+    /// The inverse of [`Self::address_of`].
+    pub(super) fn stored_address_of<'a>(&'a self, address: &'a str) -> &'a str {
+        let moved = self.moved.as_ref().filter(|moved| moved.to == address);
+        moved.map_or(address, |moved| &moved.from)
+    }
+
+    /// Every address and output that it may change.
+    pub(super) fn addresses(&self) -> BTreeSet<String> {
+        let changed = self.expected.iter().map(|change| change.address.clone());
+        let moved = self
+            .moved
+            .clone()
+            .into_iter()
+            .flat_map(|moved| [moved.from, moved.to]);
+        let output = self.may_change_output.then(|| OUTPUT.to_owned());
+        changed.chain(moved).chain(output).collect()
     }
 
     pub(super) fn finds_nothing(&self) -> bool {
@@ -163,16 +221,17 @@ impl Plan {
 }
 
 impl Apply {
-    pub(super) fn made(&self, address: &str, action: Action) -> bool {
+    pub(super) fn has_applied(&self, address: &str, action: Action) -> bool {
         self.changes
             .iter()
-            .any(|made| made.change.address == address && made.change.action == action)
+            .any(|applied| applied.change.address == address && applied.change.action == action)
     }
 
-    /// Whether it makes a deletion, or its plan contains one.
+    /// Whether it deletes an object, or its plan contains a deletion.
     pub(super) fn deletes(&self) -> bool {
-        let made = self.changes.iter().map(|made| made.change.action);
-        made.chain(self.plan.certain().map(|change| change.action))
+        let applied = self.changes.iter().map(|applied| applied.change.action);
+        applied
+            .chain(self.plan.certain().map(|change| change.action))
             .any(|action| action == Action::Delete)
     }
 
@@ -181,7 +240,7 @@ impl Apply {
     }
 }
 
-impl Made {
+impl AppliedChange {
     pub(super) fn before(&self) -> Option<&Values> {
         self.instance.as_ref()?.found.as_ref()
     }
@@ -189,7 +248,7 @@ impl Made {
 
 impl std::fmt::Display for Apply {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        let changes = Vec::from_iter(self.changes.iter().map(|made| made.change.to_string()));
+        let changes = Vec::from_iter(self.changes.iter().map(|applied| applied.change.to_string()));
         f.write_str(&changes.join(", "))
     }
 }

@@ -5,18 +5,23 @@ use base64::Engine as _;
 use serde_json::Value;
 
 use super::Stage;
-use crate::stories::commit::short_address;
+use crate::stories::commit::{OUTPUT, short_address};
 use crate::stories::event::Account;
-use crate::stories::history::{Action, Call, Change, Ending, Instance, Review, State, values_of};
+use crate::stories::history::{
+    Action, Call, Change, Ending, Instance, Review, State, addresses_of, values_of,
+};
 use crate::testbed::kiln::Entry;
 
 impl Stage<'_> {
-    pub(super) fn has_paused_call(&self) -> Result<bool> {
-        if self.now.setup.faults.pause.is_none() {
-            return Ok(false);
+    /// The operation of a call that was paused in this step.
+    pub(super) fn paused_call(&self) -> Result<Option<String>> {
+        if self.now.setup.injection.pause.is_none() {
+            return Ok(None);
         }
-        let entries = self.main.log_from(self.log_lines)?;
-        Ok(entries.iter().any(|entry| entry.event == "blocked"))
+        let mut entries = self.main.log_from(self.log_lines)?.into_iter();
+        Ok(entries
+            .find(|entry| entry.event == "blocked")
+            .map(|entry| entry.op))
     }
 
     /// The calls since the previous step.
@@ -30,11 +35,21 @@ impl Stage<'_> {
     }
 
     /// Updates the situation from the status that `settle` has read.
-    pub(super) fn inspect(&mut self) -> Result<()> {
+    pub(super) fn inspect(&mut self, calls: &[Call]) -> Result<()> {
         self.now.view.edit_succeeded = None;
+        self.now.view.has_open_request = false;
+        if calls
+            .iter()
+            .any(|call| matches!(call, Call::Change { .. } | Call::ChangeFailed))
+        {
+            let runs = self.list(&self.collection("runs"))?;
+            let applies = runs.iter().filter(|run| run["spec"]["type"] == "Apply");
+            self.now.view.applied = applies.map(|run| text(&run["spec"]["digest"])).collect();
+        }
         if self.now.has_operation {
             let open = self.open_operations()?;
             self.now.has_operation = !open.is_empty();
+            self.now.view.has_open_request = open.iter().any(|name| self.edit.as_ref() != Some(name));
             if let Some(name) = self.edit.take_if(|name| !open.contains(name)) {
                 let operation = self
                     .api
@@ -54,7 +69,10 @@ impl Stage<'_> {
         let secret = self
             .api
             .get(&format!("{}/tfstate-default-{}", self.secrets(), self.name))?;
-        self.now.state = instances(&decode(&secret["data"]["tfstate"])?);
+        let state = decode(&secret["data"]["tfstate"])?;
+        self.now.state = instances(&state);
+        self.now.view.addresses = addresses_of(&self.now.state);
+        self.now.view.output = state["outputs"][OUTPUT]["value"].as_u64().unwrap_or_default();
         Ok(())
     }
 
@@ -96,7 +114,7 @@ impl Stage<'_> {
         let mut review = Review {
             digest: text(&plan["digest"]),
             is_operation: plan["kind"] == "Operation",
-            changes: Vec::new(),
+            ..Review::default()
         };
         let plans = self.list(&self.collection("plans"))?;
         let published = plans
@@ -105,6 +123,12 @@ impl Stage<'_> {
         let diff = published.and_then(|published| published["spec"]["json"].as_str());
         let diff: Value = serde_json::from_str(diff.context("the pending plan has no diff")?)?;
         for resource in items(&diff["resource_changes"]).filter(|resource| resource["mode"] == "managed") {
+            if resource["change"]["actions"][0] != "no-op" || resource["previous_address"].is_string() {
+                let addresses = ["address", "previous_address"].map(|field| resource[field].as_str());
+                review
+                    .addresses
+                    .extend(addresses.into_iter().flatten().map(short_address));
+            }
             let actions =
                 items(&resource["change"]["actions"]).filter_map(|action| Action::parse(action.as_str()?));
             review.changes.extend(actions.map(|action| Change {
@@ -112,6 +136,9 @@ impl Stage<'_> {
                 action,
                 after: values_of(&resource["change"]["after"]).filter(|_| action != Action::Delete),
             }));
+        }
+        if items(&diff["output_changes"][OUTPUT]["actions"]).any(|action| action != "no-op") {
+            review.addresses.insert(OUTPUT.to_owned());
         }
         Ok(review)
     }
@@ -136,7 +163,7 @@ pub(super) fn reason(status: &Value) -> &str {
         .unwrap_or_default()
 }
 
-/// Whether the calls start with a plan that does not refresh. The operator makes one to find the causes of changes, and
+/// Whether the calls start with a plan that does not refresh. The operator creates one to find the causes of changes, and
 /// never applies it.
 fn is_comparison(run: &[&Entry]) -> bool {
     let operations = run.iter().map(|entry| entry.op.as_str());
@@ -156,7 +183,7 @@ fn call(entry: &Entry) -> Result<Option<Call>> {
                 } else {
                     Account::Other
                 },
-                desired: serde_json::from_str(&entry.key)
+                configuration: serde_json::from_str(&entry.key)
                     .with_context(|| format!("unexpected input {}", entry.key))?,
             },
             ("read", _, true) => Call::Read {

@@ -1,10 +1,10 @@
-//! The Kubernetes objects and provider faults that correspond to a [`Setup`](crate::stories::setup::Setup). Pure.
+//! The Kubernetes objects and provider settings that correspond to a [`Setup`](crate::stories::setup::Setup). Pure.
 
 use serde_json::{Value, json};
 
 use crate::stories::commit::full_address;
 use crate::stories::event::{Approval, Rule, Run};
-use crate::stories::setup::{Faults, Ignore, Policy, Spec};
+use crate::stories::setup::{Ignore, Injection, Policy, Spec};
 
 pub(super) const SECRET: &str = "credentials";
 
@@ -63,13 +63,14 @@ pub(super) fn policy(policy: Policy, namespace: &str) -> Value {
     })
 }
 
-pub(super) fn faults(faults: &Faults) -> Vec<Value> {
-    let paused: &[&str] = match faults.pause {
+/// The entries of the provider's `faults.json`.
+pub(super) fn injected_faults(injection: &Injection) -> Vec<Value> {
+    let paused: &[&str] = match injection.pause {
         None => &[],
         Some(Run::Plan) => &["read_data"],
         Some(Run::Apply) => &["create", "update", "delete"],
     };
-    let failures = faults
+    let failures = injection
         .failing
         .iter()
         .map(|operation| json!({"op": operation, "summary": "Injected failure"}));

@@ -12,6 +12,8 @@ use super::inspect::reason;
 const POLL: Duration = Duration::from_millis(100);
 /// Consecutive idle polls. Together they exceed the delay before the operator retries a conflicting write.
 const QUIET_POLLS: usize = 7;
+/// Exceeds the delay of a watch event on an overloaded machine.
+const WATCH_TIMEOUT: Duration = Duration::from_secs(15);
 const LONG_AGO: &str = "2000-01-01T00:00:00.000000Z";
 /// Exceeds the start of an operator, and the 20 seconds for which it observes an expired lock.
 const TAKEOVER_TIMEOUT: Duration = Duration::from_secs(45);
@@ -57,8 +59,8 @@ impl Stage<'_> {
     }
 
     /// The status does not always show that a run is waiting for the lock of a killed operator. If no run takes the lock
-    /// over, an administrator releases it, so that it cannot delay a later step.
-    pub(super) fn wait_for_takeover(&self) -> Result<()> {
+    /// over, an administrator releases it, so that it cannot delay a later step. The judge learns whether a run was waiting.
+    pub(super) fn wait_for_takeover(&mut self) -> Result<()> {
         let start = Instant::now();
         loop {
             let lock = self.api.get(&self.lock())?["spec"].take();
@@ -66,6 +68,7 @@ impl Stage<'_> {
                 return Ok(());
             }
             if start.elapsed() > TAKEOVER_TIMEOUT {
+                self.released_at = Some(self.main.log()?.len());
                 return self
                     .api
                     .patch(&self.lock(), &json!({"spec": {"holderIdentity": null}}));
@@ -78,6 +81,18 @@ impl Stage<'_> {
         sleep(RELEASE_DELAY);
     }
 
+    /// An operator that has not received a write yet is as quiet as one that has handled it. `transfers` is the count
+    /// before the write.
+    pub(super) fn wait_for_traffic(&self, transfers: usize) {
+        let start = Instant::now();
+        while self.operator.is_some()
+            && self.traffic.transfers() == transfers
+            && start.elapsed() < WATCH_TIMEOUT
+        {
+            sleep(POLL / 10);
+        }
+    }
+
     /// Waits until the operator does nothing more without another event, and reads the status.
     pub(super) fn settle(&mut self) -> Result<()> {
         let start = Instant::now();
@@ -85,7 +100,9 @@ impl Stage<'_> {
             self.wait_until_quiet(start)?;
             let version = self.traffic.version();
             let mut workspace = self.api.get(&self.workspace())?;
-            self.now.view.is_paused |= self.has_paused_call()?;
+            if let Some(operation) = self.paused_call()? {
+                (self.now.view.is_paused, self.now.is_creating) = (true, operation == "create");
+            }
             let is_settled = match &mut self.operator {
                 None => true,
                 Some(operator) => {

@@ -19,12 +19,12 @@ const LOCK_ID: &str = "left-behind";
 const DECISION_INTERVAL: Duration = Duration::from_millis(1100);
 
 /// `None` if the event does not apply.
-type Outcome = Result<Option<Subject>>;
+pub(super) type Outcome = Result<Option<Subject>>;
 
 impl Stage<'_> {
     pub(super) fn request(&mut self, event: &Event) -> Outcome {
         let is_down = self.now.setup.is_operator_down;
-        let is_applying = self.now.view.is_paused && self.now.setup.faults.pause == Some(Run::Apply);
+        let is_applying = self.now.view.is_paused && self.now.setup.injection.pause == Some(Run::Apply);
         match event {
             Event::Reconcile => {
                 let annotations = json!({"ashlar.dev/requestedAt": self.unique_name()});
@@ -42,7 +42,9 @@ impl Stage<'_> {
                 done(self.api.delete(&self.collection("planapprovals")))
             }
             Event::Cancel if self.now.view.is_paused => {
+                let transfers = self.traffic.transfers();
                 let name = self.create_operation(json!({"type": "Cancel"}))?;
+                self.wait_for_traffic(transfers);
                 self.settle()?;
                 let operation = self
                     .api
@@ -89,8 +91,25 @@ impl Stage<'_> {
             Event::OutsideChange { .. } | Event::OutsideDelete { .. } | Event::OutsideCreate { .. } => {
                 Ok(self.change_outside(event).transpose()?.map(Subject::Object))
             }
-            _ if self.edit.is_none() => self.edit_state(event),
-            _ => Ok(None),
+            #[rustfmt::skip]
+            Event::StateMove { .. } | Event::StateRemove { .. } | Event::Import { .. } | Event::Taint { .. }
+            | Event::Untaint { .. } | Event::Restore { .. } | Event::ResolveImport | Event::ResolveAbsent => {
+                if self.edit.is_none() { self.edit_state(event) } else { Ok(None) }
+            },
+            // The requests whose conditions above are not met.
+            #[rustfmt::skip]
+            Event::Wait | Event::Approve | Event::ApproveInSpec | Event::RejectPrevious | Event::DeleteApprovals
+            | Event::Cancel | Event::Lock | Event::ForceUnlock | Event::DeleteOperations | Event::CliRemove { .. } => Ok(None),
+            // The changes of the setup.
+            #[rustfmt::skip]
+            Event::Create | Event::Add { .. } | Event::Change { .. } | Event::Remove { .. } | Event::Rename { .. }
+            | Event::Move { .. } | Event::Output | Event::Revert | Event::Comment | Event::Readme | Event::ListPath { .. }
+            | Event::ListToggle { .. } | Event::Variable { .. } | Event::EditSpec | Event::Mode { .. } | Event::Approval { .. }
+            | Event::Safeguards { .. } | Event::DriftMode { .. } | Event::Ignore { .. } | Event::Preserve { .. }
+            | Event::ClearIgnore | Event::CloseWindow | Event::OpenWindow | Event::Suspend | Event::Resume
+            | Event::Policy { .. } | Event::Freeze | Event::Unfreeze | Event::RotateSecret | Event::Credentials { .. }
+            | Event::Fail { .. } | Event::Repair | Event::GitDown | Event::GitUp | Event::Pause { .. } | Event::Release
+            | Event::Stop | Event::Kill | Event::Start => Ok(None),
         }
     }
 
@@ -138,74 +157,8 @@ impl Stage<'_> {
         Ok(Some(Subject::Plan(review)))
     }
 
-    /// Creates the Operation for an event that edits the state.
-    fn edit_state(&mut self, event: &Event) -> Outcome {
-        let at = |kind: &str, address: &str| json!({"type": kind, "address": full_address(address)});
-        let with = |mut spec: Value, field: &str, value: Value| {
-            spec[field] = value;
-            spec
-        };
-        let (spec, subject) = match event {
-            Event::StateMove { from, to } => (
-                with(at("StateMove", from), "destination", full_address(to).into()),
-                Subject::None,
-            ),
-            Event::StateRemove { address } => (at("StateRemove", address), Subject::None),
-            Event::Taint { address } => (at("Taint", address), Subject::None),
-            Event::Untaint { address } => (at("Untaint", address), Subject::None),
-            Event::Import { address } if self.now.state.contains_key(address) => return Ok(None),
-            // During an apply, the state Secret lacks the objects that are only in the journal.
-            Event::Import { address } if !self.now.view.is_paused && !self.now.setup.is_operator_down => {
-                let Some(id) = self.unmanaged(
-                    self.current_world(),
-                    "name",
-                    self.now.setup.head.pot_name(address),
-                )?
-                else {
-                    return Ok(None);
-                };
-                (
-                    with(at("Import", address), "importID", json!(id)),
-                    Subject::Object(id),
-                )
-            }
-            Event::Restore { index } => {
-                let serial = self.status["stateHistory"][index]["serial"].clone();
-                let Some(state) = self.archived_state(&serial)? else {
-                    return Ok(None);
-                };
-                (
-                    json!({"type": "RestoreState", "serial": serial}),
-                    Subject::State(state),
-                )
-            }
-            Event::ResolveImport | Event::ResolveAbsent if !self.now.view.is_paused => {
-                let Some(address) = self.uncertain_creation() else {
-                    return Ok(None);
-                };
-                match (self.unmanaged(self.current_world(), "color", &address)?, event) {
-                    (Some(id), Event::ResolveImport) => (
-                        with(at("Resolve", &address), "importID", json!(id)),
-                        Subject::Resolved(address, Some(id)),
-                    ),
-                    (None, Event::ResolveImport) => return Ok(None),
-                    _ => {
-                        let id = self.delete_unmanaged(&address)?;
-                        (
-                            with(at("Resolve", &address), "absent", true.into()),
-                            Subject::Resolved(address, id),
-                        )
-                    }
-                }
-            }
-            _ => return Ok(None),
-        };
-        self.edit = Some(self.create_operation(spec)?);
-        Ok(Some(subject))
-    }
-
     /// Returns the Operation's name.
-    fn create_operation(&mut self, mut spec: Value) -> Result<String> {
+    pub(super) fn create_operation(&mut self, mut spec: Value) -> Result<String> {
         (spec["workspace"], spec["requester"]) = (json!(self.name), json!(USER));
         let name = self.unique_name();
         self.api.post(
@@ -245,32 +198,7 @@ impl Stage<'_> {
         }
     }
 
-    /// Deletes the object that an uncertain creation left, and returns its ID.
-    fn delete_unmanaged(&self, address: &str) -> Result<Option<String>> {
-        let mut newest = Vec::new();
-        for world in [&self.main, &self.other] {
-            newest.extend(self.unmanaged(world, "color", address)?.map(|id| (id, world)));
-        }
-        let newest = newest.into_iter().max_by_key(|(id, _)| (id.len(), id.clone()));
-        newest
-            .map(|(id, world)| world.delete(&id).map(|()| id))
-            .transpose()
-    }
-
-    /// The ID of the newest object with this value that is not in the state.
-    fn unmanaged(&self, world: &World, attribute: &str, value: &str) -> Result<Option<String>> {
-        let ids = world.pots()?.into_iter().map(|pot| pot.id);
-        Ok(ids
-            .filter(|id| self.now.state.values().all(|instance| instance.id != *id))
-            .filter(|id| {
-                world
-                    .attributes(id)
-                    .is_some_and(|attributes| attributes[attribute] == value)
-            })
-            .max_by_key(|id| (id.len(), id.clone())))
-    }
-
-    fn current_world(&self) -> &World {
+    pub(super) fn current_world(&self) -> &World {
         self.world(self.now.setup.credentials.account)
     }
 

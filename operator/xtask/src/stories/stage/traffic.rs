@@ -41,6 +41,10 @@ impl Traffic {
         Ok(address)
     }
 
+    pub(super) fn transfers(&self) -> usize {
+        self.shared.transfers.load(SeqCst)
+    }
+
     /// A number that changes with each transfer, or `None` while a request is unanswered.
     pub(super) fn version(&self) -> Option<usize> {
         let mut connections = self
@@ -50,7 +54,7 @@ impl Traffic {
             .unwrap_or_else(PoisonError::into_inner);
         connections.retain(|connection| connection.strong_count() > 0);
         let mut open = connections.iter().filter_map(Weak::upgrade);
-        (!open.any(|is_waiting| is_waiting.load(SeqCst))).then(|| self.shared.transfers.load(SeqCst))
+        (!open.any(|is_waiting| is_waiting.load(SeqCst))).then(|| self.transfers())
     }
 }
 

@@ -1,12 +1,11 @@
 //! Divides the provider's calls into plans and applies, and keeps the inventory current.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 
-use super::{Apply, Edit, Entry, Made, Plan, Timeline};
-use crate::stories::commit::Values;
-use crate::stories::event::{Event, Mode};
+use super::{AppliedChange, Apply, Edit, Entry, FailedEdit, Plan, Timeline, refresh};
+use crate::stories::commit::{Move, Values};
+use crate::stories::event::Event;
 use crate::stories::history::{Action, Call, Change, History, Step, Subject};
-use crate::stories::judge::expected;
 use crate::stories::judge::inventory::{Inventory, Managed, Record};
 use crate::stories::setup::Setup;
 
@@ -17,11 +16,23 @@ struct Builder<'a> {
     /// The step of the Operation that is waiting to edit the state.
     requested_edit: Option<usize>,
     is_locked: bool,
+    /// The reads of a plan that has not read the data source yet.
+    early_reads: Reads,
+    /// The value of the output in the state, if it is known.
+    output: Option<u64>,
+}
+
+#[derive(Default)]
+struct Reads {
+    /// By ID.
+    results: BTreeMap<String, Option<Values>>,
+    has_failed: bool,
 }
 
 enum Run {
-    /// A plan, and the results of its reads by ID.
-    Plan(Plan, BTreeMap<String, Option<Values>>),
+    Plan(Box<Plan>, Reads),
+    /// The plan of an Operation, until it has read the imported object.
+    Import,
     /// The last of the timeline's applies. `true` if its last call succeeded.
     Apply(bool),
 }
@@ -32,6 +43,7 @@ pub(super) fn build(history: &History) -> Timeline<'_> {
             history,
             setups: Vec::new(),
             inventory: Inventory::default(),
+            failed_edits: Vec::new(),
             entries: Vec::new(),
             plans: Vec::new(),
             applies: Vec::new(),
@@ -41,6 +53,8 @@ pub(super) fn build(history: &History) -> Timeline<'_> {
         run: None,
         requested_edit: None,
         is_locked: false,
+        early_reads: Reads::default(),
+        output: None,
     };
     let mut setup = Setup::new();
     for (index, step) in history.steps.iter().enumerate() {
@@ -49,6 +63,7 @@ pub(super) fn build(history: &History) -> Timeline<'_> {
         builder.step = index;
         builder.follow_event(step, &setup);
         builder.follow_calls(step);
+        builder.follow_state(step);
         let is_waiting = step.view.is_paused || builder.is_locked || builder.requested_edit.is_some();
         let is_free =
             !is_waiting && !setup.is_operator_down && builder.timeline.inventory.uncertain.is_empty();
@@ -97,7 +112,7 @@ impl Builder<'_> {
         let is_continued = |call: &&Call| match self.run {
             Some(Run::Plan(..)) => matches!(call, Call::Read { .. } | Call::ReadFailed),
             Some(Run::Apply(_)) => matches!(call, Call::Change { .. } | Call::ChangeFailed),
-            None => false,
+            Some(Run::Import) | None => false,
         };
         let (rest, later) = step
             .calls
@@ -105,35 +120,83 @@ impl Builder<'_> {
         rest.iter().for_each(|call| self.follow_call(call));
         if let Some(has_succeeded) = step.view.edit_succeeded {
             self.end_run();
-            if let Some(requested) = self.requested_edit.take().filter(|_| has_succeeded) {
-                self.edit(requested);
+            match self.requested_edit.take() {
+                Some(requested) if has_succeeded => self.edit(requested),
+                Some(requested) => self.timeline.failed_edits.push(FailedEdit {
+                    requested,
+                    step: self.step,
+                    inventory: self.timeline.inventory.clone(),
+                }),
+                None => {}
             }
         }
         later.iter().for_each(|call| self.follow_call(call));
         if !step.view.is_paused {
             self.end_run();
+            self.early_reads = Reads::default();
         }
     }
 
+    /// A plan may have saved a move or the output without a call.
+    fn follow_state(&mut self, step: &Step) {
+        if step.view.is_paused {
+            return;
+        }
+        self.output = Some(step.view.output);
+        let plan = self.timeline.plans.iter().rfind(|plan| plan.is_complete);
+        let is_saved = |moved: &Move| {
+            let instance = self.timeline.inventory.managed.get(&moved.from);
+            instance.is_some_and(|instance| step.view.addresses.get(&instance.id) == Some(&moved.to))
+        };
+        if let Some(moved) = plan.and_then(|plan| plan.moved.clone()).filter(is_saved) {
+            self.save_move(moved);
+        }
+    }
+
+    fn save_move(&mut self, moved: Move) {
+        if self.timeline.inventory.can_move(&moved) {
+            self.timeline.inventory.relocate(&moved.from, &moved.to);
+            self.push(Entry::Moved(moved));
+        }
+    }
+
+    /// A plan reads the data source and each object once, in any order.
     fn follow_call(&mut self, call: &Call) {
         match (call, &mut self.run) {
-            (Call::Plan { account, desired }, _) => {
+            (
+                Call::Plan {
+                    account,
+                    configuration,
+                },
+                _,
+            ) => {
                 self.end_run();
                 let plan = Plan {
                     step: self.step,
                     account: *account,
-                    desired: desired.clone(),
+                    desired: configuration.desired.clone(),
                     is_complete: true,
+                    moved: configuration.moved.clone(),
+                    may_change_output: self.output != Some(configuration.output),
                     ..Plan::default()
                 };
-                self.run = Some(Run::Plan(plan, BTreeMap::new()));
+                self.output.take_if(|_| plan.may_change_output);
+                self.run = Some(Run::Plan(Box::new(plan), std::mem::take(&mut self.early_reads)));
             }
-            (Call::Import, _) => self.end_run(),
-            (Call::Read { id, found }, Some(Run::Plan(_, reads))) => {
-                drop(reads.insert(id.clone(), found.clone()))
+            (Call::Import, _) => {
+                self.end_run();
+                self.run = Some(Run::Import);
             }
-            (Call::ReadFailed, Some(Run::Plan(plan, _))) => plan.is_complete = false,
-            (Call::Read { .. } | Call::ReadFailed, _) => {}
+            (Call::Read { .. } | Call::ReadFailed, Some(Run::Import)) => self.end_run(),
+            (Call::Read { id, found }, Some(Run::Plan(_, reads))) if !reads.results.contains_key(id) => {
+                reads.results.insert(id.clone(), found.clone());
+            }
+            (Call::Read { id, found }, _) => {
+                self.end_run();
+                self.early_reads.results.insert(id.clone(), found.clone());
+            }
+            (Call::ReadFailed, Some(Run::Plan(_, reads))) => reads.has_failed = true,
+            (Call::ReadFailed, _) => self.early_reads.has_failed = true,
             (Call::Change { .. } | Call::ChangeFailed, run) => {
                 if !matches!(run, Some(Run::Apply(_))) {
                     self.start_apply();
@@ -148,8 +211,14 @@ impl Builder<'_> {
         self.end_run();
         let plan = self.timeline.plans.iter().rfind(|plan| plan.is_complete);
         let plan = plan.cloned().unwrap_or_default();
-        self.allow_refresh(&plan);
+        refresh::allow(
+            &mut self.timeline.inventory,
+            &plan,
+            &self.timeline.setups[plan.step].spec,
+        );
         self.push(Entry::Started(self.timeline.applies.len()));
+        plan.moved.iter().for_each(|moved| self.save_move(moved.clone()));
+        self.output.take_if(|_| plan.may_change_output);
         self.timeline.applies.push(Apply {
             step: self.step,
             plan,
@@ -180,6 +249,7 @@ impl Builder<'_> {
             .unwrap_or_else(|| id.clone());
         let instance = inventory.managed.get(&address).cloned();
         inventory.drop_instance(&address);
+        inventory.vanished.remove(&address);
         inventory.released.remove(&id);
         inventory.objects.remove(&id);
         if let Some(values) = &after {
@@ -192,7 +262,7 @@ impl Builder<'_> {
             {
                 // The update left ignored drift alone. The state may have either value.
                 managed.records[0].values = Some(wanted.clone());
-                managed.allow_refresh(setups[apply.plan.step].spec.ignored(&address));
+                managed.allow_refresh(setups[apply.plan.step].spec.ignored(&address), false);
             }
             inventory.managed.insert(address.clone(), managed);
             inventory.objects.insert(id, (apply.plan.account, values.clone()));
@@ -202,7 +272,7 @@ impl Builder<'_> {
             action,
             after,
         };
-        apply.changes.push(Made {
+        apply.changes.push(AppliedChange {
             step: self.step,
             change,
             instance,
@@ -211,79 +281,52 @@ impl Builder<'_> {
 
     fn end_run(&mut self) {
         match self.run.take() {
-            None => {}
+            None | Some(Run::Import) => {}
             Some(Run::Apply(_)) => self.push(Entry::Ended(self.timeline.applies.len() - 1)),
             Some(Run::Plan(mut plan, reads)) => {
+                plan.is_complete &= !reads.has_failed;
                 if plan.is_complete {
-                    self.complete(&mut plan, &reads);
+                    let spec = &self.timeline.setups[plan.step].spec;
+                    refresh::complete(&mut self.timeline.inventory, &mut plan, &reads.results, spec);
+                } else {
+                    (plan.moved, plan.may_change_output) = (None, false);
                 }
                 self.push(Entry::Planned(self.timeline.plans.len()));
-                self.timeline.plans.push(plan);
+                self.timeline.plans.push(*plan);
             }
-        }
-    }
-
-    /// A complete plan reads exactly the instances in the state.
-    fn complete(&mut self, plan: &mut Plan, reads: &BTreeMap<String, Option<Values>>) {
-        let inventory = &mut self.timeline.inventory;
-        for (address, mut managed) in inventory.managed.clone() {
-            let exists = inventory.objects.get(&managed.id);
-            let is_elsewhere = exists.is_some_and(|(account, _)| *account != plan.account);
-            let Some(found) = reads.get(&managed.id) else {
-                plan.lost
-                    .extend((exists.is_some() && managed.found.is_none()).then(|| address.clone()));
-                inventory.drop_instance(&address);
-                continue;
-            };
-            plan.misplaced.extend(is_elsewhere.then(|| address.clone()));
-            managed.found.clone_from(found);
-            inventory.managed.insert(address, managed);
-        }
-        plan.managed = inventory.managed.clone();
-        plan.expected = expected::changes(inventory, &plan.desired, &self.timeline.setups[plan.step].spec);
-        // Such a plan may be saved or applied without a call.
-        if plan.certain().next().is_none() {
-            self.allow_refresh(plan);
-        }
-    }
-
-    fn allow_refresh(&mut self, plan: &Plan) {
-        let spec = &self.timeline.setups[plan.step].spec;
-        let leaves_ignored = spec.mode != Mode::Observe && plan.only_corrects_drift();
-        for (address, managed) in &mut self.timeline.inventory.managed {
-            managed.allow_refresh(if leaves_ignored {
-                spec.ignored(address)
-            } else {
-                BTreeSet::new()
-            });
         }
     }
 
     fn edit(&mut self, requested: usize) {
         let step = &self.timeline.history.steps[requested];
         let addresses = self.timeline.inventory.edit(&step.line.event, &step.subject);
+        let is_restore = matches!(step.line.event, Event::Restore { .. });
+        self.output.take_if(|_| is_restore);
+        self.timeline
+            .inventory
+            .doubt_vanished(|address| is_restore || addresses.iter().any(|edited| edited == address));
         self.push(Entry::Edited(self.timeline.edits.len()));
         let event = step.line.event.clone();
         self.timeline.edits.push(Edit {
             event,
             requested,
             addresses,
-            approval: None,
+            approvals: Vec::new(),
         });
     }
 }
 
 /// The operator was killed before it received the response to a change, so the state lacks that change.
-fn lose_response(inventory: &mut Inventory, unanswered: Option<&Made>) {
-    let Some(Made { change, instance, .. }) = unanswered else {
+fn lose_response(inventory: &mut Inventory, unanswered: Option<&AppliedChange>) {
+    let Some(AppliedChange { change, instance, .. }) = unanswered else {
         // A call that failed is just as uncertain to the operator, but the log does not name its address.
         inventory.uncertain.insert(String::new());
         return;
     };
-    let made = inventory.managed.remove(&change.address);
+    let created = inventory.managed.remove(&change.address);
     if change.action == Action::Create {
         inventory.uncertain.insert(change.address.clone());
-        inventory.released.extend(made.map(|managed| managed.id));
+        inventory.released.extend(created.map(|managed| managed.id));
     }
     if let Some(mut instance) = instance.clone() {
         instance.records.push(Record::default());
