@@ -356,7 +356,10 @@ fn a_rejection_follows_its_object_through_a_move_or_a_recreation() -> Result<()>
     app.edit(json!({"approval": {"policy": "Auto"}}))?;
     let renamed = pots("b").replace(r#""kiln_pot" "b""#, r#""kiln_pot" "z""#);
     let workspace = app.push(&(renamed + "moved {\n  from = kiln_pot.b\n  to   = kiln_pot.z\n}\n"))?;
-    assert_held(&workspace, "ApprovalRejected: delete kiln_pot.b");
+    assert_held(
+        &workspace,
+        "ApprovalRejected: delete kiln_pot.b, delete kiln_pot.z",
+    );
     assert_eq!(app.objects()?, "pot-b-1");
     Ok(())
 }

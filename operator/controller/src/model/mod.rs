@@ -14,6 +14,7 @@ pub(crate) mod job;
 pub(crate) mod kubeconfig;
 pub(crate) mod measurements;
 pub(crate) mod message;
+pub(crate) mod moves;
 pub(crate) mod object_name;
 pub(crate) mod operation;
 pub(crate) mod ownership;

@@ -8,7 +8,7 @@ use ashlar_diag::Diags;
 use ashlar_store::kube::Holder;
 use serde::{Deserialize, Serialize};
 
-use super::{message::format_errors, request::FormatVersion, source::FetchRequest};
+use super::{message::format_errors, moves::Move, request::FormatVersion, source::FetchRequest};
 
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub(crate) struct RunResult {
@@ -92,6 +92,7 @@ pub(crate) struct PlanContents {
     pub(crate) lost_objects: ChangeSet,
     /// The held creations of lost objects that an earlier apply removed from the state. No refresh can find them again.
     pub(crate) dropped_objects: ChangeSet,
+    pub(crate) moves: Vec<Move>,
     /// Whether the plan refreshed every object and deferred nothing.
     pub(crate) is_exhaustive: bool,
     /// Whether the plan compared the whole configuration with the state, in `Manage` mode.

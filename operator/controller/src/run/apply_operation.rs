@@ -10,9 +10,11 @@ use super::{lock::LockedState, session::RunSession, state_ops::resolve_intents, 
 use crate::model::{
     bundle::engine_dialect,
     message::format_errors,
+    moves::{Move, follow_drift},
     request::OperationApplyParams,
     result::{Outcome, RunError, RunResult},
     state::plan_basis,
+    state_record::StateRecord,
 };
 
 pub(super) async fn run(session: &RunSession, params: &OperationApplyParams) -> Result<RunResult, RunError> {
@@ -69,7 +71,13 @@ async fn write(
         .max(params.expected_serial)
         + 1;
     let bytes = ashlar_state::write(&state, engine_dialect(session.settings.dialect).version())?;
-    locked.begin(session, &params.digest, None).await?;
+    let mut baseline = StateRecord::read(&locked.stored).baseline;
+    follow_drift(
+        &mut baseline.drift,
+        Move::of_operation(&params.operation.spec).as_slice(),
+    );
+    baseline.limit_drift();
+    locked.begin(session, &params.digest, Some(baseline)).await?;
     let completed = CompletedOperation {
         name: params.operation.name.clone(),
         uid: params.operation.uid.clone(),

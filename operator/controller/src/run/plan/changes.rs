@@ -6,6 +6,7 @@ use ashlar_api::{ChangeSet, Hold, Reason};
 use ashlar_plan::{Action, Change, Mode, Plan, show::is_of_interest};
 use ashlar_state::State;
 
+use super::moves;
 use crate::model::{
     change_set::{self, CREATE, DELETE, FORGET, IMPORT, INVOKE, MAX_BYTES, MOVE, OUTPUT, REFRESH},
     result::PlanContents,
@@ -32,6 +33,7 @@ pub(super) fn contents(
         changes: change_set::bounded(&changes, MAX_BYTES),
         lost_objects: change_set::bounded(&lost, MAX_BYTES),
         dropped_objects: dropped_objects(holds, stored),
+        moves: moves::bounded(moves::of_plan(plan), holds),
         is_exhaustive: plan.options.refresh && plan.options.invoke.is_empty() && plan.is_complete(),
         is_managing: mode == ashlar_api::Mode::Manage && plan.options.mode == Mode::Normal,
     }

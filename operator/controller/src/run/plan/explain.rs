@@ -17,12 +17,14 @@ use super::{
     create::{Created, Variant, create},
     drift::SortedDrift,
     known_drift::DriftMemory,
+    moves,
     provider_inputs::{lost_objects, verified},
 };
 use crate::{
     model::{
         baseline::Baseline,
         change_set,
+        moves::follow_drift,
         request::{Configuration, PlanParams},
         result::RunError,
         state_record::StateRecord,
@@ -71,14 +73,16 @@ pub(super) async fn explain(
         };
         Box::pin(create(session, slot, stored, params, variant))
     };
-    let memory = DriftMemory {
-        known: &earlier.drift,
-        key: session.env.keys.hash_key(),
-    };
     let edited = edited_changes(session);
 
     let mut created = plan_with(&[], false).await?;
     let Created { plan, schemas, .. } = &created;
+    let mut known = earlier.drift.clone();
+    follow_drift(&mut known, &moves::of_plan(plan));
+    let memory = DriftMemory {
+        known: &known,
+        key: session.env.keys.hash_key(),
+    };
     let scope = DriftScope::new(plan, schemas, memory.reverted_by(plan, schemas));
     // The inputs of a check are those of a plan that left nothing to do.
     let is_obvious = !scope.affects_plan() || (params.defer_lock && scope.only_restores_values());

@@ -7,6 +7,7 @@ mod diff;
 mod drift;
 mod explain;
 mod known_drift;
+mod moves;
 pub(super) mod operation;
 pub(crate) mod options;
 mod prepare;

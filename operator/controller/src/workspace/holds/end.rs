@@ -6,6 +6,7 @@ use jiff::Timestamp;
 use super::begin;
 use crate::model::{
     change_set::{self, MAX_BYTES},
+    moves::follow_changes,
     result::{Outcome, PlanContents},
     run_state::Run,
 };
@@ -40,6 +41,10 @@ fn planned(status: &mut WorkspaceStatus, contents: &PlanContents, now: Timestamp
     status.unapplied_plans.retain(|earlier| earlier.digest != digest);
     for earlier in &mut status.unapplied_plans {
         earlier.changes = change_set::essential(&earlier.changes);
+    }
+    let held = status.holds.iter_mut().map(|hold| &mut hold.changes);
+    for changes in held.chain(status.unapplied_plans.iter_mut().map(|plan| &mut plan.changes)) {
+        follow_changes(changes, &contents.moves);
     }
     if contents.is_exhaustive {
         // Every plan that reads all objects examines this again, in any mode.

@@ -1,6 +1,6 @@
 //! Holds the creations and deletions that can follow from a state edit, until the configuration agrees with it.
 
-use ashlar_api::{ChangeSet, OperationSpec, OperationType, Reason, WorkspaceStatus};
+use ashlar_api::{OperationSpec, OperationType, Reason, WorkspaceStatus};
 use ashlar_state::object_id;
 use ashlar_store::{Recovered, kube::WorkspaceKeys};
 use jiff::Timestamp;
@@ -9,6 +9,7 @@ use serde_json::json;
 use super::{begin, limit};
 use crate::model::{
     change_set::{self, CREATE, DELETE, EDIT},
+    moves::{Move, follow_changes},
     state::state_identity,
 };
 
@@ -24,11 +25,9 @@ pub(in crate::workspace) fn hold_operation(
         return;
     }
     let before = status.holds.clone();
-    if let (Some(from), Some(to)) = (&operation.address, &operation.destination) {
-        status
-            .holds
-            .iter_mut()
-            .for_each(|hold| follow_move(&mut hold.changes, from, to));
+    let moved = Move::of_operation(operation);
+    for hold in &mut status.holds {
+        follow_changes(&mut hold.changes, moved.as_slice());
     }
     let edited = begin::changes_of(status, digest).and_then(|changes| changes.get(EDIT));
     let changes = edited
@@ -39,18 +38,6 @@ pub(in crate::workspace) fn hold_operation(
         begin::new(Reason::StateEdited, Some(&operation.requester), &changes, now),
     );
     limit::conclude(status, &before);
-}
-
-/// A decision about an object also applies at its new address.
-fn follow_move(changes: &mut ChangeSet, from: &str, to: &str) {
-    for (action, address) in change_set::pairs(&changes.clone()) {
-        if let Some(rest) = address
-            .strip_prefix(from)
-            .filter(|rest| rest.is_empty() || rest.starts_with(['.', '[']))
-        {
-            change_set::insert(changes, action, format!("{to}{rest}"));
-        }
-    }
 }
 
 /// The affected addresses are unknown, so the hold applies to all of them until a plan narrows it.
