@@ -76,8 +76,6 @@ pub(super) struct Stage<'a> {
     /// The pending plans since the last apply, as their status described them.
     plans: Vec<Value>,
     last_decision: Option<Instant>,
-    /// The length of the provider's log when an administrator released the lock of a killed operator in this step.
-    released_at: Option<usize>,
 }
 
 impl<'a> Stage<'a> {
@@ -109,7 +107,6 @@ impl<'a> Stage<'a> {
             edit: None,
             plans: Vec::new(),
             last_decision: None,
-            released_at: None,
             name,
         };
         let setup = Setup::new();
@@ -182,13 +179,10 @@ impl<'a> Stage<'a> {
 
     fn record(&mut self, line: Line, subject: Subject) -> Result<()> {
         self.settle()?;
-        self.now.view.has_awaited_dead_lock = match self.released_at.take() {
-            Some(lines) => !self.main.log_from(lines)?.is_empty(),
-            None => false,
-        };
         let calls = self.take_calls()?;
         self.inspect(&calls)?;
         let view = self.now.view.clone();
+        self.now.view.has_awaited_dead_lock = false;
         self.history.steps.push(Step {
             line,
             subject,

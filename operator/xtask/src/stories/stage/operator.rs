@@ -17,6 +17,8 @@ const WATCH_TIMEOUT: Duration = Duration::from_secs(15);
 const LONG_AGO: &str = "2000-01-01T00:00:00.000000Z";
 /// Exceeds the start of an operator, and the 20 seconds for which it observes an expired lock.
 const TAKEOVER_TIMEOUT: Duration = Duration::from_secs(45);
+/// Exceeds the time that a waiting run needs to notice a released lock and call the provider.
+const LOCK_RETRY_TIMEOUT: Duration = Duration::from_secs(12);
 /// Exceeds any step on an overloaded machine.
 const TIMEOUT: Duration = Duration::from_secs(180);
 /// Exceeds the interval at which the provider checks whether a paused call is released.
@@ -68,13 +70,21 @@ impl Stage<'_> {
                 return Ok(());
             }
             if start.elapsed() > TAKEOVER_TIMEOUT {
-                self.released_at = Some(self.main.log()?.len());
-                return self
-                    .api
-                    .patch(&self.lock(), &json!({"spec": {"holderIdentity": null}}));
+                return self.release_dead_lock();
             }
             sleep(Duration::from_secs(1));
         }
+    }
+
+    fn release_dead_lock(&mut self) -> Result<()> {
+        let (start, lines) = (Instant::now(), self.main.log()?.len());
+        self.api
+            .patch(&self.lock(), &json!({"spec": {"holderIdentity": null}}))?;
+        while !self.now.view.has_awaited_dead_lock && start.elapsed() < LOCK_RETRY_TIMEOUT {
+            sleep(Duration::from_secs(1));
+            self.now.view.has_awaited_dead_lock = !self.main.log_from(lines)?.is_empty();
+        }
+        Ok(())
     }
 
     pub(super) fn wait_for_release(&self) {
