@@ -56,6 +56,21 @@ fn edits_and_imports_use_the_latest_commit() -> Result<()> {
 }
 
 #[test]
+fn an_import_only_reads_its_object() -> Result<()> {
+    let app = Unattended::start("reads", &pots("a b"), json!({"suspend": true}))?;
+    app.operate("state rm", "kiln_pot.b")?;
+    // A full plan would move one object, replace the other, and fail.
+    let moved = pots("a").replace(r#""kiln_pot" "a""#, r#""kiln_pot" "z""#)
+        + "moved {\n  from = kiln_pot.a\n  to   = kiln_pot.z\n}\n";
+    let arguments = "clay = \"porcelain\"\nsize = kiln_pot.new.size\nlifecycle { prevent_destroy = true }";
+    app.commit(&(moved + &pots("new") + &pot("b", arguments)))?;
+    let workspace = app.operate("import", "kiln_pot.b pot-b-1")?;
+    assert_eq!(workspace["status"]["state"]["resourceCount"], 2);
+    assert_eq!(app.objects()?, "pot-a-1 pot-b-1");
+    app.operate("state rm", "kiln_pot.a").map(drop)
+}
+
+#[test]
 fn an_unreachable_source_holds_deletions_but_not_a_destroy() -> Result<()> {
     let module = r#"
 variable "count_of" { default = 2 }

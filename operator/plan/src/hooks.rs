@@ -13,6 +13,12 @@ pub trait Hooks: Sync {
         Vec::new()
     }
 
+    /// Whether the plan only reads objects, including those that it imports. It then changes no instance, checks no
+    /// condition of one, and allows moves outside its targets. It must not be applied.
+    fn only_reads(&self) -> bool {
+        false
+    }
+
     /// Receives the evaluated arguments of a provider configuration, with their marks.
     fn provider_evaluated(&self, _config: &ProviderConfig, _arguments: &Value) {}
 }

@@ -163,7 +163,9 @@ async fn plan_checked(inputs: Inputs<'_>, checked: &Diags, hooks: &dyn Hooks) ->
     };
     let asked = &inputs.options.invoke;
     let mut refused = actions::undeclared(inputs.tree, asked);
-    refused.extend(selection.move_faults(&moves.from));
+    if !hooks.only_reads() {
+        refused.extend(selection.move_faults(&moves.from));
+    }
     if refused.has_errors() {
         return refused_with(refused);
     }

@@ -33,6 +33,7 @@ impl Preserved {
 
 pub(super) struct RunHooks<'a> {
     preserved: &'a Preserved,
+    pub(super) only_reads: bool,
     arguments: Mutex<BTreeMap<ProviderConfig, Value>>,
 }
 
@@ -40,6 +41,7 @@ impl<'a> RunHooks<'a> {
     pub(super) fn new(preserved: &'a Preserved) -> Self {
         Self {
             preserved,
+            only_reads: false,
             arguments: Mutex::default(),
         }
     }
@@ -63,6 +65,10 @@ impl Hooks for RunHooks<'_> {
             paths.extend(rule.attributes.iter().cloned());
         }
         paths
+    }
+
+    fn only_reads(&self) -> bool {
+        self.only_reads
     }
 
     fn provider_evaluated(&self, config: &ProviderConfig, arguments: &Value) {

@@ -138,6 +138,9 @@ impl Instance<'_, '_> {
                 live.dependencies = sorted_dependencies(both.cloned().collect());
             }
         }
+        if self.engine.hooks.only_reads() {
+            return Ok(self.unchanged(previous, refreshed, importing, diags));
+        }
         if options.mode == Mode::RefreshOnly {
             // What is not there is unknown, not null: what refers to it must not fail for that.
             let value = refreshed
@@ -270,6 +273,26 @@ impl Instance<'_, '_> {
             failed: diags.has_errors(),
             diags,
         })
+    }
+
+    /// The outcome of reading an object without comparing it with the configuration.
+    fn unchanged(
+        &self,
+        previous: Option<Live>,
+        refreshed: Option<Live>,
+        importing: Option<&Importing>,
+        diags: Diags,
+    ) -> Outcome {
+        let live = refreshed.as_ref();
+        Outcome {
+            change: live.map(|live| Change {
+                importing: importing.cloned(),
+                ..no_op(self, live)
+            }),
+            value: live.map_or_else(Value::dynamic, |live| live.value.clone()),
+            failed: diags.has_errors(),
+            ..Outcome::unplanned(previous, refreshed, None, diags)
+        }
     }
 
     /// What references see of a deferred change. A provider that defers may only hand back what was proposed, in which all that it

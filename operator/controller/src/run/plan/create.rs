@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use ashlar_api::Reason;
+use ashlar_api::{PlanKind, Reason};
 use ashlar_config::{Files, Tree};
 use ashlar_diag::{Diag, Diags, Sources};
 use ashlar_plan::{Plan, Schemas};
@@ -102,7 +102,8 @@ pub(super) async fn create(
         generate: None,
     };
     let settings = session.runner_settings(inputs, &workdir, &credentials);
-    let (public_env, hooks) = (credentials.public_env(inputs), RunHooks::new(&variant.preserved));
+    let (public_env, mut hooks) = (credentials.public_env(inputs), RunHooks::new(&variant.preserved));
+    hooks.only_reads = scope.kind == PlanKind::Operation;
     let extensions = Extensions::default()
         .with_public_env(&public_env)
         .with_hooks(&hooks)

@@ -1,9 +1,8 @@
-//! Reads an existing object, by planning the configuration with one more `import` block.
+//! Reads an existing object, with a plan that has one more `import` block and compares no object with the configuration.
 
 use ashlar_addr::ResourceInstance;
 use ashlar_api::{ChangeCause, PlanDiff};
 use ashlar_eval::source_text;
-use ashlar_plan::Action;
 use ashlar_state::State;
 use ashlar_value::Value;
 use serde_json::Value as Json;
@@ -55,11 +54,6 @@ pub(super) async fn read(
         return Err(Error::Invalid(format!(
             "Nothing was imported into {address}. If a moved block assigns another object to that address, apply it first."
         )));
-    }
-    for change in &mut plan.changes {
-        (change.action, change.reason) = (Action::NoOp, None);
-        change.after = change.before.clone();
-        change.replace_paths.clear();
     }
     plan.drift.clear();
     plan.outputs.clear();
