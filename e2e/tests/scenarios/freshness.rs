@@ -67,6 +67,15 @@ fn an_import_only_reads_its_object() -> Result<()> {
     let workspace = app.operate("import", "kiln_pot.b pot-b-1")?;
     assert_eq!(workspace["status"]["state"]["resourceCount"], 2);
     assert_eq!(app.objects()?, "pot-a-1 pot-b-1");
+
+    let counted = "resource \"kiln_pot\" \"z\" {\n  count = 2\n  name = \"a\"\n}\n";
+    app.commit(&format!(
+        "{counted}moved {{\n  from = kiln_pot.a\n  to   = kiln_pot.z\n}}\n"
+    ))?;
+    assert_fails(
+        app.operate("import", "kiln_pot.z[1] pot-b-1"),
+        "Apply the move first",
+    );
     app.operate("state rm", "kiln_pot.a").map(drop)
 }
 

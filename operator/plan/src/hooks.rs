@@ -13,8 +13,8 @@ pub trait Hooks: Sync {
         Vec::new()
     }
 
-    /// Whether the plan only reads objects, including those that it imports. It then changes no instance, checks no
-    /// condition of one, and allows moves outside its targets. It must not be applied.
+    /// Whether the plan only serves to read the objects that it imports. It then plans no change to them, ignores
+    /// `prevent_destroy`, and allows moves outside its targets. It must not be applied.
     fn only_reads(&self) -> bool {
         false
     }

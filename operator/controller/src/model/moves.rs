@@ -40,9 +40,10 @@ pub(crate) fn follow_changes(changes: &mut ChangeSet, moves: &[Move]) {
             }
         }
         // A pattern can include the old address and not the new one.
-        for action in earlier.keys() {
-            if includes(action, &moved.from) && !includes(action, &moved.to) {
-                change_set::insert(changes, action, &moved.to);
+        for (action, addresses) in &earlier {
+            let is_matched = includes(action, &moved.from) && !addresses.contains(&moved.from);
+            if is_matched && !includes(action, &moved.to) {
+                change_set::insert(changes, action, format!("{}*", moved.to));
             }
         }
     }
@@ -67,7 +68,8 @@ mod tests {
             ("update a.b", "a.b", "a.c", ", update a.c"),
             ("delete a.b[0]", "a.b", "a.c", ", delete a.c[0]"),
             ("delete a.b[*", "a.b", "a.c", ", delete a.c[*"),
-            ("delete a.b[*", "a.b[1]", "a.c", ", delete a.c"),
+            ("delete a.b[*", "a.b[1]", "a.c", ", delete a.c*"),
+            ("delete module.m.*", "module.m.a.b", "a.b", ", delete a.b*"),
             (
                 "delete module.m.a.b",
                 "module.m",

@@ -138,8 +138,20 @@ impl Instance<'_, '_> {
                 live.dependencies = sorted_dependencies(both.cloned().collect());
             }
         }
-        if self.engine.hooks.only_reads() {
-            return Ok(self.unchanged(previous, refreshed, importing, diags));
+        if let Some(live) = refreshed
+            .as_ref()
+            .filter(|_| fresh && self.engine.hooks.only_reads())
+        {
+            let change = Change {
+                importing: importing.cloned(),
+                ..no_op(self, live)
+            };
+            return Ok(Outcome {
+                change: Some(change),
+                value: live.value.clone(),
+                failed: diags.has_errors(),
+                ..Outcome::unplanned(previous, refreshed, None, diags)
+            });
         }
         if options.mode == Mode::RefreshOnly {
             // What is not there is unknown, not null: what refers to it must not fail for that.
@@ -273,26 +285,6 @@ impl Instance<'_, '_> {
             failed: diags.has_errors(),
             diags,
         })
-    }
-
-    /// The outcome of reading an object without comparing it with the configuration.
-    fn unchanged(
-        &self,
-        previous: Option<Live>,
-        refreshed: Option<Live>,
-        importing: Option<&Importing>,
-        diags: Diags,
-    ) -> Outcome {
-        let live = refreshed.as_ref();
-        Outcome {
-            change: live.map(|live| Change {
-                importing: importing.cloned(),
-                ..no_op(self, live)
-            }),
-            value: live.map_or_else(Value::dynamic, |live| live.value.clone()),
-            failed: diags.has_errors(),
-            ..Outcome::unplanned(previous, refreshed, None, diags)
-        }
     }
 
     /// What references see of a deferred change. A provider that defers may only hand back what was proposed, in which all that it

@@ -9,6 +9,7 @@ use ashlar_state::State;
 use super::moves;
 use crate::model::{
     change_set::{self, CREATE, DELETE, FORGET, IMPORT, INVOKE, MAX_BYTES, MOVE, OUTPUT, REFRESH},
+    moves::follow_changes,
     result::PlanContents,
 };
 
@@ -29,11 +30,13 @@ pub(super) fn contents(
     if let Some(forgotten) = lost.get(FORGET).cloned() {
         change_set::extend(&mut lost, &change_set::product(&[CREATE], &forgotten));
     }
+    let moves = moves::of_plan(plan);
+    follow_changes(&mut lost, &moves);
     PlanContents {
         changes: change_set::bounded(&changes, MAX_BYTES),
         lost_objects: change_set::bounded(&lost, MAX_BYTES),
         dropped_objects: dropped_objects(holds, stored),
-        moves: moves::bounded(moves::of_plan(plan), holds),
+        moves: moves::bounded(moves, holds),
         is_exhaustive: plan.options.refresh && plan.options.invoke.is_empty() && plan.is_complete(),
         is_managing: mode == ashlar_api::Mode::Manage && plan.options.mode == Mode::Normal,
     }

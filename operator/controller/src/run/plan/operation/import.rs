@@ -1,8 +1,11 @@
-//! Reads an existing object, with a plan that has one more `import` block and compares no object with the configuration.
+//! Reads an existing object, with a plan that has one more `import` block and does not compare the object with the configuration.
 
-use ashlar_addr::ResourceInstance;
+use std::collections::BTreeSet;
+
+use ashlar_addr::{InstanceKey, Mode, ModuleInstance, ResourceInstance};
 use ashlar_api::{ChangeCause, PlanDiff};
 use ashlar_eval::source_text;
+use ashlar_plan::Plan;
 use ashlar_state::State;
 use ashlar_value::Value;
 use serde_json::Value as Json;
@@ -47,6 +50,12 @@ pub(super) async fn read(
         error => Error::Run(error),
     })?;
     let mut plan = created.plan;
+    if let Some(destination) = pending_destination(&plan, address) {
+        return Err(Error::Invalid(format!(
+            "A moved block assigns objects to {destination}, and importing {address} could prevent that move. Apply the \
+             move first."
+        )));
+    }
     let state = plan.prior_state.clone();
     plan.changes
         .retain(|change| change.address == *address && change.importing.is_some());
@@ -70,4 +79,34 @@ pub(super) async fn read(
             &causes,
         ),
     ))
+}
+
+/// The resource or module around `address` that receives its first objects from a move. A move needs an empty destination.
+fn pending_destination(plan: &Plan, address: &ResourceInstance) -> Option<String> {
+    let imports = plan.changes.iter().filter(|change| change.importing.is_some());
+    let imported = BTreeSet::from_iter(imports.map(|change| &change.address));
+    let addresses = |state: &State| {
+        let objects = state.objects().map(|(address, ..)| address);
+        let managed = objects.filter(|address| address.resource.resource.mode == Mode::Managed);
+        Vec::from_iter(
+            managed
+                .filter(|address| !imported.contains(address))
+                .map(|address| address.to_string()),
+        )
+    };
+    let (stored, moved) = (addresses(&plan.previous_state), addresses(&plan.prior_state));
+    let (mut containers, mut module) = (Vec::new(), ModuleInstance::root());
+    for (name, key) in address.resource.module.0.iter() {
+        containers.push(module.child(name.clone(), InstanceKey::None).to_string());
+        module = module.child(name.clone(), key.clone());
+        containers.push(module.to_string());
+    }
+    containers.push(address.resource.to_string());
+    containers.into_iter().find(|container| {
+        let is_inside = |address: &String| {
+            let rest = address.strip_prefix(container);
+            rest.is_some_and(|rest| rest.is_empty() || rest.starts_with(['.', '[']))
+        };
+        moved.iter().any(is_inside) && !stored.iter().any(is_inside)
+    })
 }
