@@ -50,6 +50,13 @@ pub(super) struct Commit {
 }
 
 impl Commit {
+    /// Whether a `moved` block assigns an object of the state to `address`. `stored` has the state's addresses by ID.
+    pub(super) fn moves_object_to(&self, address: &str, stored: &BTreeMap<String, String>) -> bool {
+        self.moved
+            .as_ref()
+            .is_some_and(|Move { from, to }| to == address && stored.values().any(|stored| stored == from))
+    }
+
     pub(super) fn first() -> Self {
         Self {
             pots: ["a", "b", "c"]

@@ -131,11 +131,23 @@ pub(super) fn check_rejections(timeline: &Timeline<'_>, verdict: &mut Verdict) {
         if let Fact::Event(event) = fact
             && let (Event::Reject | Event::RejectPrevious, Subject::Plan(review)) =
                 (&event.line.event, &event.subject)
+            && !is_withdrawn(timeline, review, step)
         {
             holds.add_rejected(review, step, verdict);
         }
         holds.follow(fact, verdict);
     }
+}
+
+/// Whether the user approved the rejected plan before an operator could see the rejection.
+fn is_withdrawn(timeline: &Timeline<'_>, rejected: &Review, step: usize) -> bool {
+    let steps = timeline.history.steps.iter().zip(&timeline.setups).skip(step);
+    steps
+        .take_while(|(_, setup)| setup.is_operator_down)
+        .any(|(later, _)| {
+            later.line.event == Event::Approve
+                && matches!(&later.subject, Subject::Plan(review) if review.digest == rejected.digest)
+        })
 }
 
 pub(super) fn check_cancellations(timeline: &Timeline<'_>, verdict: &mut Verdict) {

@@ -113,6 +113,7 @@ fn is_valid(timeline: &Timeline<'_>, edit: &FailedEdit) -> bool {
         let object = inventory.objects.get(id);
         setup.desired().contains_key(address)
             && !inventory.managed.contains_key(address)
+            && !setup.head.moves_object_to(address, &request.view.addresses)
             && object.is_some_and(|(account, _)| *account == setup.credentials.account)
     };
     match (&request.line.event, &request.subject) {

@@ -126,6 +126,7 @@ fn check_imports(timeline: &Timeline<'_>, verdict: &mut Verdict) {
         if let Event::Import { address } = &step.line.event
             && step.view.edit_succeeded.is_some()
             && setup.desired().contains_key(address)
+            && !setup.head.moves_object_to(address, &step.view.addresses)
             && setup.spec.mode == Mode::Manage
             && !setup.is_git_down
         {
@@ -206,6 +207,7 @@ mod tests {
     fn an_edit_checks_the_branch() {
         keeps(9, "remove a; wait: plan 0");
         keeps(9, "add d; import d: import, edited");
+        keeps(9, "move a d; import d: not-edited");
         breaks(
             9,
             "an import used an outdated commit",

@@ -28,6 +28,18 @@ fn a_rejection_lasts_until_an_approval_or_a_plan_without_the_change() {
 }
 
 #[test]
+fn a_rejection_that_no_operator_saw_can_be_withdrawn() {
+    let story = |events| {
+        format!(
+            "freeze; remove a; reconcile: plan; stop; reject [delete a]; {events}; add d; reconcile: plan; \
+             unfreeze: delete a, create d; remove b; freeze; reconcile: plan; reject [delete b]; wait: plan"
+        )
+    };
+    keeps(3, &story("approve [delete a]; start"));
+    breaks(3, REJECTED, &story("start; approve [delete a]"));
+}
+
+#[test]
 fn an_earlier_approval_counts_only_as_the_digest_of_the_applied_plan_in_the_spec() {
     let story = |approval, events| {
         format!(
