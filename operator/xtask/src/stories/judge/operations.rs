@@ -113,7 +113,9 @@ fn is_valid(timeline: &Timeline<'_>, edit: &FailedEdit) -> bool {
         let object = inventory.objects.get(id);
         setup.desired().contains_key(address)
             && !inventory.managed.contains_key(address)
-            && !setup.head.moves_object_to(address, &request.view.addresses)
+            && !setup
+                .head
+                .moves_object_to(address, &timeline.history.steps[edit.step - 1].view.addresses)
             && object.is_some_and(|(account, _)| *account == setup.credentials.account)
     };
     match (&request.line.event, &request.subject) {

@@ -126,7 +126,9 @@ fn check_imports(timeline: &Timeline<'_>, verdict: &mut Verdict) {
         if let Event::Import { address } = &step.line.event
             && step.view.edit_succeeded.is_some()
             && setup.desired().contains_key(address)
-            && !setup.head.moves_object_to(address, &step.view.addresses)
+            && !setup
+                .head
+                .moves_object_to(address, &timeline.history.steps[index - 1].view.addresses)
             && setup.spec.mode == Mode::Manage
             && !setup.is_git_down
         {

@@ -130,7 +130,13 @@ impl Builder<'_> {
                 None => {}
             }
         }
-        later.iter().for_each(|call| self.follow_call(call));
+        // An import fails after it has read the object that a `moved` block assigns to its address.
+        let is_of_import = step.view.edit_succeeded == Some(false)
+            && matches!(later, [Call::Read { id, .. }, rest @ ..]
+                if rest.iter().any(|call| matches!(call, Call::Read { id: again, .. } if again == id)));
+        later[usize::from(is_of_import)..]
+            .iter()
+            .for_each(|call| self.follow_call(call));
         if !step.view.is_paused {
             self.end_run();
             self.early_reads = Reads::default();
