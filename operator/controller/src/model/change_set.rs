@@ -28,7 +28,8 @@ pub(crate) const ACTIONS: [&str; 10] = [
 /// The size limit of one plan's changes.
 pub(crate) const MAX_BYTES: usize = 16 << 10;
 
-const ANY: &str = "*";
+/// Ends a pattern, and matches any text.
+pub(crate) const ANY: &str = "*";
 
 pub(crate) fn insert(changes: &mut ChangeSet, action: &str, address: impl ToString) {
     changes

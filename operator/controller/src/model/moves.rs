@@ -5,9 +5,14 @@
 use ashlar_api::{ChangeSet, OperationSpec};
 use serde::{Deserialize, Serialize};
 
-use super::{baseline::KnownDrift, change_set};
+use super::{
+    baseline::KnownDrift,
+    change_set::{self, ANY, MAX_BYTES},
+};
 
 /// A move of an instance, a resource or a module.
+///
+/// If both addresses are patterns, any object that matches `from` may have moved to any address that matches `to`.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub(crate) struct Move {
     pub(crate) from: String,
@@ -22,12 +27,55 @@ impl Move {
         })
     }
 
-    /// The new address of an object that the move includes.
-    pub(crate) fn destination(&self, address: &str) -> Option<String> {
-        let rest = address.strip_prefix(&self.from)?;
-        let keeps_key = rest.starts_with('[') && !self.to.ends_with(']');
-        (rest.is_empty() || rest.starts_with('.') || keeps_key).then(|| format!("{}{rest}", self.to))
+    /// One move between patterns that includes every move from one of `sources` to one of `destinations`.
+    pub(crate) fn covering<T: ToString>(
+        sources: impl IntoIterator<Item = T>,
+        destinations: impl IntoIterator<Item = T>,
+    ) -> Option<Self> {
+        Some(Self {
+            from: common_pattern(sources)?,
+            to: common_pattern(destinations)?,
+        })
     }
+
+    /// The new address of an object that the move includes, or a pattern that matches it.
+    pub(crate) fn destination(&self, address: &str) -> Option<String> {
+        if let Some(prefix) = self.from.strip_suffix(ANY) {
+            return address.starts_with(prefix).then(|| self.to.clone());
+        }
+        let rest = relative_to(address, &self.from)?;
+        let has_two_keys = rest.starts_with('[') && self.to.ends_with(']');
+        (!has_two_keys).then(|| format!("{}{rest}", self.to))
+    }
+}
+
+/// What follows `container` in `address`, if the address is that module, resource or instance, or is inside it.
+pub(crate) fn relative_to<'a>(address: &'a str, container: &str) -> Option<&'a str> {
+    let rest = address.strip_prefix(container)?;
+    (rest.is_empty() || rest.starts_with(['.', '['])).then_some(rest)
+}
+
+fn common_pattern(addresses: impl IntoIterator<Item = impl ToString>) -> Option<String> {
+    let addresses = addresses.into_iter().map(|address| address.to_string());
+    let prefix = addresses.reduce(|prefix, address| {
+        let pairs = prefix.chars().zip(address.chars());
+        pairs
+            .map_while(|(one, other)| (one == other).then_some(one))
+            .collect()
+    })?;
+    Some(format!("{}{ANY}", prefix.trim_end_matches(ANY)))
+}
+
+/// Limits the size of a run's result. Moves beyond the limit become one pattern, so that no hold loses its object.
+pub(crate) fn bounded(moves: Vec<Move>) -> Vec<Move> {
+    let mut bytes = 0;
+    let (mut kept, excess): (Vec<_>, Vec<_>) = moves.into_iter().partition(|moved| {
+        bytes += moved.from.len() + moved.to.len();
+        bytes <= 2 * MAX_BYTES
+    });
+    let sources = excess.iter().map(|moved| &moved.from);
+    kept.extend(Move::covering(sources, excess.iter().map(|moved| &moved.to)));
+    kept
 }
 
 pub(crate) fn follow_changes(changes: &mut ChangeSet, moves: &[Move]) {
@@ -43,7 +91,11 @@ pub(crate) fn follow_changes(changes: &mut ChangeSet, moves: &[Move]) {
         for (action, addresses) in &earlier {
             let is_matched = includes(action, &moved.from) && !addresses.contains(&moved.from);
             if is_matched && !includes(action, &moved.to) {
-                change_set::insert(changes, action, format!("{}*", moved.to));
+                change_set::insert(
+                    changes,
+                    action,
+                    format!("{}{ANY}", moved.to.trim_end_matches(ANY)),
+                );
             }
         }
     }
@@ -78,11 +130,37 @@ mod tests {
             ),
             ("update a.b[0]", "a.b", "a.b[0]", ""),
             ("update a.bc", "a.b", "a.c", ""),
+            ("update a.b1", "a.b*", "a.c*", ", update a.c*"),
+            ("update a.b*", "a.b*", "a.c*", ", update a.c*"),
+            ("update a.*", "a.b*", "x.*", ", update x.*"),
+            ("update a.d", "a.b*", "a.c*", ""),
         ] {
             let (from, to) = (from.to_owned(), to.to_owned());
             let mut changes = parse(held);
             follow_changes(&mut changes, &[Move { from, to }]);
             assert_eq!(changes, parse(&format!("{held}{added}")));
+        }
+    }
+
+    #[test]
+    fn holds_follow_moves_beyond_the_size_limit() {
+        let numbered = |index| Move {
+            from: format!("a.old_{index}"),
+            to: format!("module.m.a.new_{index}"),
+        };
+        let moves = bounded((0..5000).map(numbered).collect());
+        assert!(moves.len() < 2000);
+        for (held, index) in [
+            ("a.old_7", 7),
+            ("a.old_4999", 4999),
+            ("a.old_49*", 4999),
+            ("a.*", 4999),
+        ] {
+            let mut changes = parse(&format!("delete {held}"));
+            follow_changes(&mut changes, &moves);
+            let includes = change_set::includes(&changes);
+            assert!(includes("delete", &numbered(index).to), "{held}");
+            assert!(!includes("delete", "b.unrelated"), "{held}");
         }
     }
 }

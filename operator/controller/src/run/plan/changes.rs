@@ -9,7 +9,7 @@ use ashlar_state::State;
 use super::moves;
 use crate::model::{
     change_set::{self, CREATE, DELETE, FORGET, IMPORT, INVOKE, MAX_BYTES, MOVE, OUTPUT, REFRESH},
-    moves::follow_changes,
+    moves::{bounded, follow_changes},
     result::PlanContents,
 };
 
@@ -36,7 +36,7 @@ pub(super) fn contents(
         changes: change_set::bounded(&changes, MAX_BYTES),
         lost_objects: change_set::bounded(&lost, MAX_BYTES),
         dropped_objects: dropped_objects(holds, stored),
-        moves: moves::bounded(moves, holds),
+        moves: bounded(moves),
         is_exhaustive: plan.options.refresh && plan.options.invoke.is_empty() && plan.is_complete(),
         is_managing: mode == ashlar_api::Mode::Manage && plan.options.mode == Mode::Normal,
     }

@@ -3,14 +3,13 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use ashlar_addr::ResourceInstance;
-use ashlar_api::Hold;
 use ashlar_plan::{Mode, Plan};
 use ashlar_state::{State, object_id};
 
-use crate::model::{
-    change_set::{self, MAX_BYTES},
-    moves::Move,
-};
+use crate::model::moves::Move;
+
+/// Addresses by resource type and ID.
+type ByIdentity = BTreeMap<(String, Option<String>), Vec<ResourceInstance>>;
 
 pub(super) fn of_plan(plan: &Plan) -> Vec<Move> {
     let changes = plan.changes.iter().chain(&plan.drift);
@@ -18,24 +17,10 @@ pub(super) fn of_plan(plan: &Plan) -> Vec<Move> {
     let mut moves = BTreeSet::from_iter(listed);
     // The changes of a destroy have no previous addresses.
     if plan.options.mode == Mode::Destroy {
-        let destinations = only_in(&plan.prior_state, &plan.previous_state);
-        for (identity, from) in only_in(&plan.previous_state, &plan.prior_state) {
-            moves.extend(destinations.get(&identity).map(|to| new(&from, to)));
-        }
+        let (before, after) = (&plan.previous_state, &plan.prior_state);
+        moves.extend(infer(only_in(before, after), only_in(after, before)));
     }
     Vec::from_iter(moves)
-}
-
-/// As many moves as fit in the result of a run. Those of held addresses come first.
-pub(super) fn bounded(mut moves: Vec<Move>, holds: &[Hold]) -> Vec<Move> {
-    let held = || holds.iter().flat_map(|hold| change_set::pairs(&hold.changes));
-    moves.sort_by_cached_key(|moved| !held().any(|(_, address)| moved.destination(address).is_some()));
-    let mut bytes = 0;
-    moves.retain(|moved| {
-        bytes += moved.from.len() + moved.to.len();
-        bytes <= 2 * MAX_BYTES
-    });
-    moves
 }
 
 /// Instances that keep their keys share one move.
@@ -47,11 +32,64 @@ fn new(from: &ResourceInstance, to: &ResourceInstance) -> Move {
     Move { from, to }
 }
 
-/// By ID, the addresses that `other` lacks.
-fn only_in(state: &State, other: &State) -> BTreeMap<String, ResourceInstance> {
-    let own = state
-        .objects()
-        .filter(|(address, deposed, _)| other.object(address, *deposed).is_none());
-    own.filter_map(|(address, _, object)| Some((object_id(object)?, address)))
-        .collect()
+/// Pairs the objects that have a unique identity. One pattern covers all others.
+fn infer(sources: ByIdentity, mut destinations: ByIdentity) -> Vec<Move> {
+    let (mut moves, mut unpaired) = (Vec::new(), Vec::new());
+    for (identity, addresses) in sources {
+        let candidates = destinations.get(&identity).map(Vec::as_slice);
+        if let (Some(_), [from], Some([to])) = (&identity.1, &addresses[..], candidates) {
+            moves.push(new(from, to));
+            destinations.remove(&identity);
+        } else {
+            unpaired.extend(addresses);
+        }
+    }
+    moves.extend(Move::covering(unpaired, destinations.into_values().flatten()));
+    moves
+}
+
+/// The managed objects that `other` lacks.
+fn only_in(state: &State, other: &State) -> ByIdentity {
+    let mut found = ByIdentity::new();
+    for (address, deposed, object) in state.objects() {
+        let resource = &address.resource.resource;
+        if resource.mode == ashlar_addr::Mode::Managed && other.object(&address, deposed).is_none() {
+            let identity = (resource.kind.to_string(), object_id(object));
+            found.entry(identity).or_default().push(address);
+        }
+    }
+    found
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// Parses `ADDRESS=ID` pairs. The ID is optional.
+    fn objects(text: &str) -> ByIdentity {
+        let mut found = ByIdentity::new();
+        for object in text.split_whitespace() {
+            let mut parts = object.split('=');
+            let address: ResourceInstance = parts.next().unwrap().parse().unwrap();
+            let kind = address.resource.resource.kind.to_string();
+            let identity = (kind, parts.next().map(str::to_owned));
+            found.entry(identity).or_default().push(address);
+        }
+        found
+    }
+
+    #[test]
+    fn every_move_of_a_destroy_is_paired_or_covered() {
+        for (sources, destinations, expected) in [
+            ("a.x=1 b.x=1", "a.y=1 b.z=1", "a.x>a.y b.x>b.z"),
+            ("a.x1=1 a.x2=1", "a.y1=1 a.y2=1", "a.x*>a.y*"),
+            ("a.x", "a.y", "a.x*>a.y*"),
+            ("a.x=1 a.gone=2", "a.y=1", "a.x>a.y"),
+            ("a.x=1", "b.x=2", "a.x*>b.x*"),
+        ] {
+            let moves = infer(objects(sources), objects(destinations));
+            let moves = Vec::from_iter(moves.iter().map(|Move { from, to }| format!("{from}>{to}")));
+            assert_eq!(moves.join(" "), expected);
+        }
+    }
 }

@@ -12,7 +12,7 @@ use serde_json::Value as Json;
 
 use super::error::Error;
 use crate::{
-    model::{request::PlanParams, result::RunError},
+    model::{moves::relative_to, request::PlanParams, result::RunError},
     run::{
         lock::LockedState,
         plan::{
@@ -103,10 +103,7 @@ fn pending_destination(plan: &Plan, address: &ResourceInstance) -> Option<String
     }
     containers.push(address.resource.to_string());
     containers.into_iter().find(|container| {
-        let is_inside = |address: &String| {
-            let rest = address.strip_prefix(container);
-            rest.is_some_and(|rest| rest.is_empty() || rest.starts_with(['.', '[']))
-        };
+        let is_inside = |address: &String| relative_to(address, container).is_some();
         moved.iter().any(is_inside) && !stored.iter().any(is_inside)
     })
 }
