@@ -12,6 +12,7 @@ mod job_runner;
 mod namespace;
 mod operator;
 mod prometheus;
+mod reader;
 mod sidecar;
 mod world;
 

@@ -11,15 +11,21 @@ use ashlar_xtask::{process, release::Release};
 use rustix::process::Signal;
 use serde_json::Value;
 
-use crate::{Bench, World, job_runner::JobRunner};
+use crate::{Bench, World, job_runner::JobRunner, reader::Reader};
 
 /// How long a scenario waits for one thing, on a slow and busy machine.
 const PATIENCE: Duration = Duration::from_secs(180);
 
-/// Sleeps between two polls of a wait that times out at `end`. Each poll starts kubectl, so long waits poll less often.
+/// Sleeps between two polls of a wait that times out at `end`. A poll may start kubectl, so long waits poll less often.
 fn pause(end: Instant) {
     let waited = PATIENCE.saturating_sub(end.saturating_duration_since(Instant::now()));
     sleep((waited / 5).clamp(Duration::from_millis(400), Duration::from_millis(1500)));
+}
+
+fn polled_resource(kind: &str) -> Option<&'static str> {
+    let mut resources = ["workspaces", "operations"].into_iter();
+    let kind = kind.trim_end_matches(".ashlar.dev").trim_end_matches('s');
+    resources.find(|resource| resource.strip_suffix('s') == Some(kind))
 }
 
 /// A namespace, removed when it is dropped.
@@ -31,6 +37,7 @@ pub struct Namespace {
     /// What the test provider manages.
     pub world: World,
     jobs: Option<JobRunner>,
+    reader: Reader,
 }
 
 impl Namespace {
@@ -49,6 +56,7 @@ impl Namespace {
             name,
             world: World::new()?,
             jobs: None,
+            reader: Reader::start(bench)?,
         })
     }
 
@@ -110,6 +118,9 @@ impl Namespace {
 
     /// One object; `None` if there is none.
     pub fn get(&self, kind: &str, name: &str) -> Result<Option<Value>> {
+        if let Some(resource) = polled_resource(kind) {
+            return self.reader.get(&self.name, resource, name);
+        }
         let text = self.kubectl(&["get", kind, name, "--ignore-not-found", "-o", "json"])?;
         if text.trim().is_empty() {
             Ok(None)

@@ -74,7 +74,8 @@ pub(crate) fn conformance() -> Result<Command> {
 /// Builds one executable target, such as `--bin NAME`, and returns its path.
 pub(crate) fn build(target: &str, profile: Profile) -> Result<PathBuf> {
     let options = match profile {
-        Profile::Dev => WORKSPACE,
+        // Selecting a test target enables the features of dev-dependencies, so the build is shared with the tests.
+        Profile::Dev => &format!("{WORKSPACE} --test api_reference"),
         Profile::Optimized => "--workspace --profile optimized",
         // The selection of `cargo install`: development tools must not add features to a release.
         Profile::Release => "--package ashlar-cli --locked --release",
@@ -89,6 +90,7 @@ pub(crate) fn build(target: &str, profile: Profile) -> Result<PathBuf> {
     messages
         .lines()
         .filter_map(|line| serde_json::from_str::<Value>(line).ok())
+        .filter(|message| message["target"]["name"].as_str() == target.split(' ').next_back())
         .find_map(|message| Some(PathBuf::from(message.get("executable")?.as_str()?)))
         .filter(|_| output.status.success())
         .with_context(|| format!("cannot build `{target}`"))

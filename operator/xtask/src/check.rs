@@ -34,14 +34,20 @@ pub(crate) fn steps() -> Vec<Step> {
             step::stream(deny("licenses bans sources")?).map(|()| None)
         }),
         Step::new("advisories", advisories),
-        // Before `generated files`: building all targets together keeps every core busy.
-        Step::new("unit tests", || {
-            let mut command = Suite::Unit.command()?;
-            command.arg("--quiet");
-            step::counted(command).map(Some)
-        }),
-        Step::new("generated files", || generate::check().map(|()| None)),
     ];
+    let unit_tests = Step::new("unit tests", || {
+        let mut command = Suite::Unit.command()?;
+        command.arg("--quiet");
+        step::counted(command).map(Some)
+    });
+    steps.extend(Step::during(
+        &[("plugin protocol", || step::counted(Suite::Protocol.command()?))],
+        // In this order, because building all targets together keeps every core busy.
+        vec![
+            unit_tests,
+            Step::new("generated files", || generate::check().map(|()| None)),
+        ],
+    ));
     if has_doctests() {
         steps.push(Step::command(
             "documentation tests",

@@ -44,8 +44,10 @@ const IN_PROCESS_ONLY: &[&str] = &[
     "identity::credential_files",
     "plan_diff::history",
     "requests::a_plan_without_the_lock",
-    "upgrade_",
+    UPGRADE,
 ];
+/// Selects the upgrade tests.
+pub(crate) const UPGRADE: &str = "upgrade_";
 /// The scenarios that CI repeats with Jobs.
 pub(crate) const JOB_SAMPLE: &[&str] = &["approval::", "provider_configs::"];
 

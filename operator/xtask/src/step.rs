@@ -42,6 +42,9 @@ impl Count {
     }
 }
 
+/// Runs tests and counts them.
+type Tests = fn() -> Result<Count>;
+
 /// Work with a name. It answers with its tests, or `None` when it is itself the test.
 pub(crate) struct Step {
     name: String,
@@ -57,17 +60,21 @@ impl Step {
         }
     }
 
-    /// Starts `work`, which mostly waits, on a thread when the first of `others` starts. Its step follows them.
-    pub(crate) fn during(name: &str, work: fn() -> Result<Count>, mut others: Vec<Self>) -> Vec<Self> {
-        let (sender, receiver) = mpsc::channel();
+    /// Starts the `background` steps, which mostly wait, when the first of `others` starts. They run in order on one
+    /// thread, and are reported after `others`.
+    pub(crate) fn during(background: &[(&str, Tests)], mut others: Vec<Self>) -> Vec<Self> {
         let first = others.remove(0);
-        let first_work = first.work;
+        let mut queue = Vec::new();
+        for &(name, work) in background {
+            let (sender, receiver) = mpsc::channel();
+            queue.push(move || drop(sender.send(work())));
+            others.push(Self::new(name, move || receiver.recv()?.map(Some)));
+        }
         let start = move || {
-            thread::spawn(move || sender.send(work()));
-            first_work()
+            thread::spawn(move || queue.into_iter().for_each(|run| run()));
+            (first.work)()
         };
         others.insert(0, Self::new(&first.name, start));
-        others.push(Self::new(name, move || receiver.recv()?.map(Some)));
         others
     }
 

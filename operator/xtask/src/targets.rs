@@ -16,6 +16,8 @@ use crate::cargo::{WORKSPACE, cargo};
 pub(crate) enum Suite {
     /// No environment. Includes the tests inside libraries and binaries.
     Unit,
+    /// No environment. The plugin protocol tests mostly wait for timeouts, so they run beside the unit tests.
+    Protocol,
     /// A plugin mirror.
     Providers,
     /// A control plane, without the operator.
@@ -82,6 +84,7 @@ impl Suite {
         match (package.name.as_str(), target.name.as_str()) {
             ("ashlar-e2e", "node") => Self::Node,
             ("ashlar-e2e", _) => Self::EndToEnd,
+            ("ashlar-provider", "conformance") => Self::Protocol,
             _ if requires("real-cluster") => Self::Stores,
             _ if requires("real-providers") => Self::Providers,
             _ => Self::Unit,

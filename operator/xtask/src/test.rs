@@ -42,7 +42,10 @@ pub(crate) fn run(Args {}: &Args) -> Result<()> {
         let arguments = format!("{kind} {cases} --pending tests/oracle/pending.txt");
         Step::new(&format!("conformance {kind}"), move || conformance(&arguments))
     });
-    steps.extend(Step::during("stores on a cluster", e2e::stores, oracles.into()));
+    steps.extend(Step::during(
+        &[("stores on a cluster", e2e::stores)],
+        oracles.into(),
+    ));
     steps.extend([
         Step::new("conformance differences", || conformance("differences")),
         Step::new("conformance random", || {
@@ -60,17 +63,20 @@ pub(crate) fn run(Args {}: &Args) -> Result<()> {
             conformance("real tests/real --filter kubernetes")
         }),
     ]);
-    let scenarios = Step::new("end to end", || e2e::fresh(&[], false, None).map(Some));
+    let scenarios = Step::new("end to end", || {
+        e2e::fresh(&["--skip", e2e::UPGRADE], false, None).map(Some)
+    });
     steps.extend(Step::during(
-        "fault injection sample",
-        faults::sample,
+        &[("fault injection sample", faults::sample)],
         vec![scenarios],
     ));
     steps.push(Step::new("stories", || stories::sample().map(Some)));
     let on_node = Step::new("end to end on a node", || node::test_in_ci().map(Some));
     steps.extend(Step::during(
-        "end to end with Jobs",
-        || e2e::fresh(e2e::JOB_SAMPLE, true, None),
+        &[
+            ("end to end with Jobs", || e2e::fresh(e2e::JOB_SAMPLE, true, None)),
+            ("upgrades", || e2e::fresh(&[e2e::UPGRADE], false, None)),
+        ],
         vec![on_node],
     ));
     steps.extend(release_steps()?);

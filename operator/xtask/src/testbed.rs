@@ -1,6 +1,5 @@
 //! A temporary control plane with the chart installed cluster-wide and operator replicas running as processes.
 
-mod api;
 mod exit_hook;
 mod git;
 pub(crate) mod kiln;
@@ -22,7 +21,7 @@ use ashlar_xtask::release::Release;
 use ashlar_xtask::tools::Tools;
 use serde_json::json;
 
-pub(crate) use api::Api;
+pub(crate) use ashlar_xtask::cluster::Api;
 use exit_hook::ExitHook;
 pub(crate) use git::{GitServer, Repository};
 pub(crate) use launcher::Launcher;
@@ -100,7 +99,7 @@ impl Testbed {
                 .args(["wait", "crd", "--all", "--for=condition=Established"]),
         )?;
         let process_group = ExitHook::new("kill -KILL 0", &[])?;
-        let api = Api::start(cluster.kubectl(), &scratch.path, &process_group)?;
+        let api = process_group.start_proxy(cluster.kubectl(), &scratch.path)?;
         Ok(Self {
             replicas: Vec::new(),
             watch: Watch::start(api.clone()),
@@ -222,7 +221,7 @@ impl Testbed {
             fs::copy(&file, directory.join(file.file_name().unwrap_or_default()))?;
         }
         // The API server may be what failed.
-        if let Ok(workspaces) = self.api.get(api::WORKSPACES) {
+        if let Ok(workspaces) = self.api.get(Api::WORKSPACES) {
             fs::write(directory.join("workspaces.json"), format!("{workspaces:#}"))?;
         }
         Ok(directory)

@@ -3,6 +3,7 @@
 //! All state of one lies in one folder, and every port is picked at random, so several run side by side. The programs
 //! outlive the process that started them, until [`Cluster::down`]; nothing outside the folder is written.
 
+mod api;
 mod pki;
 mod program;
 
@@ -16,6 +17,7 @@ use std::time::{Duration, Instant};
 use anyhow::{Context, Result, bail};
 use serde::{Deserialize, Serialize};
 
+pub use api::Api;
 pub use program::Program;
 
 use crate::process::{self, Progress};

@@ -201,6 +201,8 @@ impl Cluster {
         let pki = self.pki();
         let ports = &self.settings.ports;
         let mut command = Command::new(&self.settings.programs.api_server);
+        // Trades memory for CPU time, which limits the speed of the tests.
+        command.env("GOGC", "300");
         command.arg(format!("--etcd-servers=http://127.0.0.1:{}", ports.etcd));
         command.arg(format!("--secure-port={}", ports.api_server));
         command.args([

@@ -3,8 +3,10 @@
 use std::os::unix::process::CommandExt as _;
 use std::path::Path;
 use std::process::{Child, Command, Stdio};
+use std::thread;
 
 use anyhow::{Context, Result};
+use ashlar_xtask::cluster::Api;
 
 /// A shell in its own process group. It runs a script when its standard input closes: on drop, or when this process dies.
 pub(super) struct ExitHook(Child);
@@ -30,6 +32,15 @@ impl ExitHook {
             .process_group(i32::try_from(self.0.id())?)
             .spawn()
             .with_context(|| format!("cannot start {}", command.get_program().display()))
+    }
+
+    /// Starts `kubectl proxy` in the hook's process group.
+    pub(super) fn start_proxy(&self, mut kubectl: Command, directory: &Path) -> Result<Api> {
+        kubectl.process_group(i32::try_from(self.0.id())?);
+        let (api, mut proxy) = Api::start(kubectl, directory)?;
+        // Reaps the proxy after the group is killed.
+        thread::spawn(move || proxy.wait());
+        Ok(api)
     }
 }
 

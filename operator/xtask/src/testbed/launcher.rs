@@ -8,7 +8,7 @@ use std::process::Command;
 use anyhow::Result;
 use serde_json::{Value, json};
 
-use super::{Api, OPERATOR_NAMESPACE, Replica, Testbed};
+use super::{OPERATOR_NAMESPACE, Replica, Testbed};
 
 const RBAC: &str = "/apis/rbac.authorization.k8s.io/v1/namespaces";
 
@@ -36,7 +36,7 @@ impl<'a> Launcher<'a> {
         fs::write(&file, anonymous.to_string())?;
         let mut kubectl = Command::new(testbed.cluster.kubectl().get_program());
         kubectl.arg("--kubeconfig").arg(file);
-        let upstream = Api::start(kubectl, &directory, &testbed.process_group)?.socket;
+        let upstream = testbed.process_group.start_proxy(kubectl, &directory)?.socket;
         let mut permissions = Vec::new();
         for resource in ["roles", "rolebindings"] {
             let list = testbed

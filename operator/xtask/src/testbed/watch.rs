@@ -9,7 +9,7 @@ use std::time::Instant;
 use anyhow::{Context, Result, bail};
 use serde::Deserialize;
 
-use super::api::{Api, WORKSPACES};
+use super::Api;
 
 type Cache = BTreeMap<String, Workspace>;
 
@@ -27,7 +27,7 @@ impl Watch {
             // A watch without a resourceVersion starts with every existing object, so reconnecting needs no list.
             loop {
                 for line in api
-                    .request("GET", &format!("{WORKSPACES}?watch=true"), "")?
+                    .request("GET", &format!("{}?watch=true", Api::WORKSPACES), "")?
                     .lines()
                 {
                     let received = Instant::now();

@@ -4,37 +4,39 @@ use std::fs::File;
 use std::io::{self, BufRead as _, BufReader, Write as _};
 use std::os::unix::net::UnixStream;
 use std::path::{Path, PathBuf};
-use std::process::Command;
+use std::process::{Child, Command, Stdio};
 use std::thread;
 use std::time::{Duration, Instant};
 
 use anyhow::{Context, Result, bail, ensure};
-use ashlar_xtask::process;
 use serde_json::{Value, json};
 
-use super::ExitHook;
+use crate::process;
 
-/// The Workspaces of all namespaces.
-pub(super) const WORKSPACES: &str = "/apis/ashlar.dev/v1alpha1/workspaces";
 const START_TIMEOUT: Duration = Duration::from_secs(60);
 const MAX_ATTEMPTS: u32 = 30;
 
+/// A client that starts no process per request.
 #[derive(Clone)]
-pub(crate) struct Api {
-    pub(super) socket: PathBuf,
+pub struct Api {
+    /// The socket of the proxy.
+    pub socket: PathBuf,
 }
 
 impl Api {
-    pub(super) fn start(mut kubectl: Command, directory: &Path, group: &ExitHook) -> Result<Self> {
+    /// The Workspaces of all namespaces.
+    pub const WORKSPACES: &str = "/apis/ashlar.dev/v1alpha1/workspaces";
+
+    /// Starts the proxy with its files in `directory`. The caller stops the returned process.
+    pub fn start(mut kubectl: Command, directory: &Path) -> Result<(Self, Child)> {
         let (socket, log) = (directory.join("api"), directory.join("proxy.log"));
         let file = File::create(&log)?;
-        let mut proxy = group.spawn_in_group(
-            kubectl
-                .args(["proxy", "--unix-socket"])
-                .arg(&socket)
-                .stdout(file.try_clone()?)
-                .stderr(file),
-        )?;
+        kubectl.args(["proxy", "--unix-socket"]).arg(&socket);
+        kubectl
+            .stdin(Stdio::null())
+            .stdout(file.try_clone()?)
+            .stderr(file);
+        let mut proxy = kubectl.spawn().context("cannot start kubectl proxy")?;
         let start = Instant::now();
         while UnixStream::connect(&socket).is_err() {
             ensure!(
@@ -44,12 +46,11 @@ impl Api {
             );
             thread::sleep(Duration::from_millis(50));
         }
-        // Reaps the proxy after its process group is killed.
-        thread::spawn(move || proxy.wait());
-        Ok(Self { socket })
+        Ok((Self { socket }, proxy))
     }
 
-    pub(crate) fn create_workspace(&self, namespace: &str, name: &str, spec: &Value) -> Result<()> {
+    /// Creates a Workspace with this spec.
+    pub fn create_workspace(&self, namespace: &str, name: &str, spec: &Value) -> Result<()> {
         let workspace = json!({
             "apiVersion": "ashlar.dev/v1alpha1", "kind": "Workspace", "metadata": {"name": name}, "spec": spec,
         });
@@ -57,24 +58,27 @@ impl Api {
     }
 
     /// Applies a JSON merge patch.
-    pub(crate) fn patch_workspace(&self, namespace: &str, name: &str, patch: &Value) -> Result<()> {
+    pub fn patch_workspace(&self, namespace: &str, name: &str, patch: &Value) -> Result<()> {
         self.patch(&format!("{}/{name}", workspaces_in(namespace)), patch)
     }
 
     /// Applies a JSON merge patch.
-    pub(crate) fn patch(&self, path: &str, patch: &Value) -> Result<()> {
+    pub fn patch(&self, path: &str, patch: &Value) -> Result<()> {
         self.write("PATCH", path, patch)
     }
 
-    pub(crate) fn delete(&self, path: &str) -> Result<()> {
+    /// Deletes an object.
+    pub fn delete(&self, path: &str) -> Result<()> {
         self.write("DELETE", path, &json!({}))
     }
 
-    pub(crate) fn post(&self, path: &str, body: &Value) -> Result<()> {
+    /// Creates an object.
+    pub fn post(&self, path: &str, body: &Value) -> Result<()> {
         self.write("POST", path, body)
     }
 
-    pub(crate) fn get(&self, path: &str) -> Result<Value> {
+    /// Reads an object or a list.
+    pub fn get(&self, path: &str) -> Result<Value> {
         Ok(serde_json::from_reader(self.request("GET", path, "")?)?)
     }
 
@@ -87,7 +91,7 @@ impl Api {
     }
 
     /// Returns the body of a successful response. With HTTP/1.0 it is not chunked, and ends with the connection.
-    pub(super) fn request(&self, method: &str, path: &str, body: &str) -> Result<BufReader<UnixStream>> {
+    pub fn request(&self, method: &str, path: &str, body: &str) -> Result<BufReader<UnixStream>> {
         let content_type = match method {
             "PATCH" => "application/merge-patch+json",
             _ => "application/json",
