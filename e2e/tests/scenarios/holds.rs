@@ -363,3 +363,27 @@ fn a_rejection_follows_its_object_through_a_move_or_a_recreation() -> Result<()>
     assert_eq!(app.objects()?, "pot-b-1");
     Ok(())
 }
+
+#[test]
+fn a_rejection_follows_an_earlier_or_later_state_move() -> Result<()> {
+    let app = Unattended::start("renamed", &pots("a b"), json!({"approval": {"policy": "Manual"}}))?;
+    let resized = pot("a", "size = 99") + &pot("b", "size = 99");
+    let digest = app.push(&resized)?["status"]["plan"]["digest"].take();
+    let digest = digest.as_str().unwrap_or_default();
+    app.edit(json!({"suspend": true, "approval": {"policy": "Auto"}}))?;
+    app.operate("state mv", "kiln_pot.a kiln_pot.y")?;
+    app.team
+        .user("carol")
+        .plugin(&format!("reject {NAME} --digest {digest} --yes"))?;
+    app.operate("state mv", "kiln_pot.b kiln_pot.z")?;
+    app.commit(
+        &resized
+            .replace(r#"pot" "a""#, r#"pot" "y""#)
+            .replace(r#"pot" "b""#, r#"pot" "z""#),
+    )?;
+    assert_held(
+        &app.edit(json!({"suspend": false}))?,
+        "ApprovalRejected: update kiln_pot.y, update kiln_pot.z",
+    );
+    Ok(())
+}

@@ -2,6 +2,9 @@
 //!
 //! The old address keeps its entry, because the move may never be saved.
 
+use std::collections::BTreeMap;
+
+use ashlar_addr::Target;
 use ashlar_api::{ChangeSet, OperationSpec};
 use serde::{Deserialize, Serialize};
 
@@ -12,7 +15,7 @@ use super::{
 
 /// A move of an instance, a resource or a module.
 ///
-/// If both addresses are patterns, any object that matches `from` may have moved to any address that matches `to`.
+/// `to`, or both addresses, may be patterns. Then an object of `from` may have moved to any address that matches `to`.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub(crate) struct Move {
     pub(crate) from: String,
@@ -21,20 +24,11 @@ pub(crate) struct Move {
 
 impl Move {
     pub(crate) fn of_operation(operation: &OperationSpec) -> Option<Self> {
+        let canonical =
+            |address: &Option<String>| Some(address.as_ref()?.parse::<Target>().ok()?.to_string());
         Some(Self {
-            from: operation.address.clone()?,
-            to: operation.destination.clone()?,
-        })
-    }
-
-    /// One move between patterns that includes every move from one of `sources` to one of `destinations`.
-    pub(crate) fn covering<T: ToString>(
-        sources: impl IntoIterator<Item = T>,
-        destinations: impl IntoIterator<Item = T>,
-    ) -> Option<Self> {
-        Some(Self {
-            from: common_pattern(sources)?,
-            to: common_pattern(destinations)?,
+            from: canonical(&operation.address)?,
+            to: canonical(&operation.destination)?,
         })
     }
 
@@ -44,6 +38,9 @@ impl Move {
             return address.starts_with(prefix).then(|| self.to.clone());
         }
         let rest = relative_to(address, &self.from)?;
+        if self.to.ends_with(ANY) {
+            return Some(self.to.clone());
+        }
         let has_two_keys = rest.starts_with('[') && self.to.ends_with(']');
         (!has_two_keys).then(|| format!("{}{rest}", self.to))
     }
@@ -55,7 +52,8 @@ pub(crate) fn relative_to<'a>(address: &'a str, container: &str) -> Option<&'a s
     (rest.is_empty() || rest.starts_with(['.', '['])).then_some(rest)
 }
 
-fn common_pattern(addresses: impl IntoIterator<Item = impl ToString>) -> Option<String> {
+/// The narrowest pattern that matches all addresses.
+pub(crate) fn common_pattern(addresses: impl IntoIterator<Item = impl ToString>) -> Option<String> {
     let addresses = addresses.into_iter().map(|address| address.to_string());
     let prefix = addresses.reduce(|prefix, address| {
         let pairs = prefix.chars().zip(address.chars());
@@ -66,15 +64,27 @@ fn common_pattern(addresses: impl IntoIterator<Item = impl ToString>) -> Option<
     Some(format!("{}{ANY}", prefix.trim_end_matches(ANY)))
 }
 
-/// Limits the size of a run's result. Moves beyond the limit become one pattern, so that no hold loses its object.
+/// Limits the size of a run's result. Moves beyond the limit become patterns, so that no hold loses its object: one for
+/// each resource type of the root module, and one for all other modules.
 pub(crate) fn bounded(moves: Vec<Move>) -> Vec<Move> {
     let mut bytes = 0;
     let (mut kept, excess): (Vec<_>, Vec<_>) = moves.into_iter().partition(|moved| {
         bytes += moved.from.len() + moved.to.len();
         bytes <= 2 * MAX_BYTES
     });
-    let sources = excess.iter().map(|moved| &moved.from);
-    kept.extend(Move::covering(sources, excess.iter().map(|moved| &moved.to)));
+    let mut groups = BTreeMap::<_, Vec<_>>::new();
+    for moved in &excess {
+        groups
+            .entry(moved.from.split('.').next())
+            .or_default()
+            .push(moved);
+    }
+    kept.extend(groups.values().filter_map(|group| {
+        Some(Move {
+            from: common_pattern(group.iter().map(|moved| &moved.from))?,
+            to: common_pattern(group.iter().map(|moved| &moved.to))?,
+        })
+    }));
     kept
 }
 
@@ -134,6 +144,7 @@ mod tests {
             ("update a.b*", "a.b*", "a.c*", ", update a.c*"),
             ("update a.*", "a.b*", "x.*", ", update x.*"),
             ("update a.d", "a.b*", "a.c*", ""),
+            ("update a.b[0]", "a.b", "a.c*", ", update a.c*"),
         ] {
             let (from, to) = (from.to_owned(), to.to_owned());
             let mut changes = parse(held);
@@ -148,7 +159,11 @@ mod tests {
             from: format!("a.old_{index}"),
             to: format!("module.m.a.new_{index}"),
         };
-        let moves = bounded((0..5000).map(numbered).collect());
+        let other_type = Move {
+            from: "z.a".to_owned(),
+            to: "z.b".to_owned(),
+        };
+        let moves = bounded((0..5000).map(numbered).chain([other_type]).collect());
         assert!(moves.len() < 2000);
         for (held, index) in [
             ("a.old_7", 7),
@@ -162,5 +177,17 @@ mod tests {
             assert!(includes("delete", &numbered(index).to), "{held}");
             assert!(!includes("delete", "b.unrelated"), "{held}");
         }
+        let mut unrelated = parse("delete a.stays, delete b.stays");
+        follow_changes(&mut unrelated, &moves);
+        assert_eq!(unrelated, parse("delete a.stays, delete b.stays"));
+    }
+
+    #[test]
+    fn the_addresses_of_an_operation_are_normalized() {
+        let spec = serde_json::json!({
+            "workspace": "w", "type": "StateMove", "requester": "u", "address": "a.b[01]", "destination": "a.c[02]",
+        });
+        let moved = Move::of_operation(&serde_json::from_value(spec).unwrap()).unwrap();
+        assert_eq!(moved.destination("a.b[1]").as_deref(), Some("a.c[2]"));
     }
 }

@@ -6,7 +6,7 @@ use ashlar_addr::ResourceInstance;
 use ashlar_plan::{Mode, Plan};
 use ashlar_state::{State, object_id};
 
-use crate::model::moves::Move;
+use crate::model::moves::{Move, common_pattern};
 
 /// Addresses by resource type and ID.
 type ByIdentity = BTreeMap<(String, Option<String>), Vec<ResourceInstance>>;
@@ -32,7 +32,8 @@ fn new(from: &ResourceInstance, to: &ResourceInstance) -> Move {
     Move { from, to }
 }
 
-/// Pairs the objects that have a unique identity. One pattern covers all others.
+/// Pairs the objects that have a unique identity. Any other object moves to a pattern for the remaining destinations,
+/// of its own type if there are any.
 fn infer(sources: ByIdentity, mut destinations: ByIdentity) -> Vec<Move> {
     let (mut moves, mut unpaired) = (Vec::new(), Vec::new());
     for (identity, addresses) in sources {
@@ -44,7 +45,26 @@ fn infer(sources: ByIdentity, mut destinations: ByIdentity) -> Vec<Move> {
             unpaired.extend(addresses);
         }
     }
-    moves.extend(Move::covering(unpaired, destinations.into_values().flatten()));
+    let mut by_type = BTreeMap::<_, Vec<_>>::new();
+    for ((kind, _), addresses) in &destinations {
+        by_type.entry(kind.as_str()).or_default().extend(addresses);
+    }
+    let patterns = by_type
+        .into_iter()
+        .map(|(kind, addresses)| (kind, common_pattern(addresses)));
+    let (patterns, any) = (
+        BTreeMap::from_iter(patterns),
+        common_pattern(destinations.values().flatten()),
+    );
+    moves.extend(unpaired.iter().filter_map(|from| {
+        Some(Move {
+            from: from.to_string(),
+            to: patterns
+                .get(&*from.resource.resource.kind)
+                .unwrap_or(&any)
+                .clone()?,
+        })
+    }));
     moves
 }
 
@@ -82,10 +102,10 @@ mod tests {
     fn every_move_of_a_destroy_is_paired_or_covered() {
         for (sources, destinations, expected) in [
             ("a.x=1 b.x=1", "a.y=1 b.z=1", "a.x>a.y b.x>b.z"),
-            ("a.x1=1 a.x2=1", "a.y1=1 a.y2=1", "a.x*>a.y*"),
-            ("a.x", "a.y", "a.x*>a.y*"),
+            ("a.x1=1 a.x2=1", "a.y1=1 a.y2=1", "a.x1>a.y* a.x2>a.y*"),
+            ("a.x b.x", "a.y b.y", "a.x>a.y* b.x>b.y*"),
             ("a.x=1 a.gone=2", "a.y=1", "a.x>a.y"),
-            ("a.x=1", "b.x=2", "a.x*>b.x*"),
+            ("a.x=1", "b.x=2", "a.x>b.x*"),
         ] {
             let moves = infer(objects(sources), objects(destinations));
             let moves = Vec::from_iter(moves.iter().map(|Move { from, to }| format!("{from}>{to}")));

@@ -9,7 +9,6 @@ use serde_json::json;
 use super::{begin, limit};
 use crate::model::{
     change_set::{self, CREATE, DELETE, EDIT},
-    moves::{Move, follow_changes},
     state::state_identity,
 };
 
@@ -25,10 +24,6 @@ pub(in crate::workspace) fn hold_operation(
         return;
     }
     let before = status.holds.clone();
-    let moved = Move::of_operation(operation);
-    for hold in &mut status.holds {
-        follow_changes(&mut hold.changes, moved.as_slice());
-    }
     let edited = begin::changes_of(status, digest).and_then(|changes| changes.get(EDIT));
     let changes = edited
         .map(|addresses| change_set::product(&[CREATE, DELETE], addresses))

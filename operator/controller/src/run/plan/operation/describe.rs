@@ -6,8 +6,8 @@ use std::fmt::Write;
 
 use ashlar_addr::ResourceInstance;
 use ashlar_api::{
-    Basis, ChangeCause, ChangeSet, ChangeStatus, OperationRef, PlanDiff, PlanKind, PlanStatus, PlanSummary,
-    Standing,
+    Basis, ChangeCause, ChangeSet, ChangeStatus, OperationRef, OperationSpec, PlanDiff, PlanKind, PlanStatus,
+    PlanSummary, Standing,
 };
 use ashlar_state::State;
 use jiff::Timestamp;
@@ -18,6 +18,7 @@ use crate::{
     model::{
         change_set::{self, EDIT, MAX_BYTES},
         message::REDACTED,
+        moves::Move,
         operation::StateOperation,
         request::OperationPlanParams,
         result::PlanContents,
@@ -120,7 +121,7 @@ pub(super) fn status(
     }
 }
 
-pub(super) fn contents(changes: &Changes) -> PlanContents {
+pub(super) fn contents(changes: &Changes, operation: &OperationSpec) -> PlanContents {
     let mut set = ChangeSet::new();
     for (address, effect) in changes {
         for address in [address.to_string()].into_iter().chain(effect.previous_address()) {
@@ -130,6 +131,7 @@ pub(super) fn contents(changes: &Changes) -> PlanContents {
     }
     PlanContents {
         changes: change_set::bounded(&set, MAX_BYTES),
+        moves: Vec::from_iter(Move::of_operation(operation)),
         ..PlanContents::default()
     }
 }

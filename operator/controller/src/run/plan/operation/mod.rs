@@ -97,7 +97,7 @@ async fn plan(
         outputs: None,
         providers: session.history.record.providers.clone(),
         remainder_of: None,
-        contents: Some(describe::contents(&changes)),
+        contents: Some(describe::contents(&changes, &params.operation.spec)),
     })
 }
 
