@@ -34,6 +34,10 @@ pub(crate) fn steps() -> Vec<Step> {
             step::stream(deny("licenses bans sources")?).map(|()| None)
         }),
         Step::new("advisories", advisories),
+        // All other builds have the features of the development tools too.
+        Step::command("release features", cargo("check --package ashlar-cli --locked")),
+        // Building all targets together keeps every core busy, and no test competes with the compiler.
+        Step::command("build", cargo(&format!("build {WORKSPACE} --bins --tests"))),
     ];
     let unit_tests = Step::new("unit tests", || {
         let mut command = Suite::Unit.command()?;
@@ -42,7 +46,6 @@ pub(crate) fn steps() -> Vec<Step> {
     });
     steps.extend(Step::during(
         &[("plugin protocol", || step::counted(Suite::Protocol.command()?))],
-        // In this order, because building all targets together keeps every core busy.
         vec![
             unit_tests,
             Step::new("generated files", || generate::check().map(|()| None)),

@@ -16,7 +16,7 @@ use crate::cargo::{WORKSPACE, cargo};
 pub(crate) enum Suite {
     /// No environment. Includes the tests inside libraries and binaries.
     Unit,
-    /// No environment. The plugin protocol tests mostly wait for timeouts, so they run beside the unit tests.
+    /// No environment. The plugin protocol tests mostly wait for timeouts, so they run concurrently with the unit tests.
     Protocol,
     /// A plugin mirror.
     Providers,

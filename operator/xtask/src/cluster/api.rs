@@ -8,7 +8,7 @@ use std::process::{Child, Command, Stdio};
 use std::thread;
 use std::time::{Duration, Instant};
 
-use anyhow::{Context, Result, bail, ensure};
+use anyhow::{Context, Result, bail};
 use serde_json::{Value, json};
 
 use crate::process;
@@ -39,11 +39,11 @@ impl Api {
         let mut proxy = kubectl.spawn().context("cannot start kubectl proxy")?;
         let start = Instant::now();
         while UnixStream::connect(&socket).is_err() {
-            ensure!(
-                proxy.try_wait()?.is_none() && start.elapsed() < START_TIMEOUT,
-                "kubectl proxy did not start: {}",
-                process::tail(&log, 2000)?
-            );
+            if proxy.try_wait()?.is_some() || start.elapsed() > START_TIMEOUT {
+                proxy.kill()?;
+                proxy.wait()?;
+                bail!("kubectl proxy did not start: {}", process::tail(&log, 2000)?);
+            }
             thread::sleep(Duration::from_millis(50));
         }
         Ok((Self { socket }, proxy))
