@@ -31,6 +31,12 @@ fn is_about_this_tool(name: &str) -> bool {
     names.contains(&name) || prefixes.iter().any(|prefix| name.starts_with(prefix))
 }
 
+/// The path of this program. `current_exe` names a deleted file once a workspace build has replaced the binary.
+pub(crate) fn this_program() -> Result<PathBuf> {
+    let name = std::env::args_os().next();
+    Ok(name.context("this process has no program name")?.into())
+}
+
 /// A Cargo profile.
 #[derive(Clone, Copy, clap::ValueEnum)]
 pub(crate) enum Profile {

@@ -69,7 +69,10 @@ pub(crate) fn test(filter: Option<&str>, ashlar: Option<&Path>) -> Result<Count>
     let ashlar = cargo::ashlar_or_build(ashlar, Profile::Dev)?;
     let tests = cargo::build("--test node", Profile::Dev)?;
     let mut command = isolation::child_command();
-    command.arg(executable()?).args(["node", "--ashlar"]).arg(ashlar);
+    command
+        .arg(cargo::this_program()?)
+        .args(["node", "--ashlar"])
+        .arg(ashlar);
     command.arg("--").arg(tests).arg("--test-threads=1").args(filter);
     if filter.is_some_and(|filter| filter.contains("long")) {
         command.args(["--ignored", "--nocapture"]);
@@ -85,11 +88,6 @@ pub(crate) fn test_in_ci() -> Result<Count> {
         ));
     }
     test(None, None)
-}
-
-/// The path of this program. `current_exe` names a deleted file once a workspace build has replaced the binary.
-fn executable() -> Result<OsString> {
-    env::args_os().next().context("this process has no program name")
 }
 
 /// Fails with a remedy if this machine cannot run a node.
@@ -127,7 +125,7 @@ pub(crate) fn run(args: &Args) -> Result<()> {
     clean()?;
     process::remove_folder(&logs)?;
     let status = isolation::unshare()
-        .arg(executable()?)
+        .arg(cargo::this_program()?)
         .args(["node", "--isolated", "--ashlar"])
         .arg(&args.ashlar)
         .arg("--")

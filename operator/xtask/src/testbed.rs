@@ -51,7 +51,7 @@ impl Scratch {
             .keep();
         let cleanup = ExitHook::new(
             r#""$1" cluster down --delete --dir "$2/cluster"; rm -rf "$2""#,
-            &[&std::env::current_exe()?, &path],
+            &[&crate::cargo::this_program()?, &path],
         )?;
         Ok(Self {
             path,
