@@ -42,6 +42,7 @@ mod read;
 mod request;
 mod retained;
 mod schedule;
+mod state_keys;
 mod status;
 mod undecodable;
 mod warnings;

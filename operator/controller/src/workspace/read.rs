@@ -14,9 +14,9 @@ use kube::{Api, Client, ResourceExt};
 use super::{
     context::Context,
     inputs::read_objects,
-    key_copy::{self, StateKeys},
     memo::Memo,
     neighbors::{self, Neighbors},
+    state_keys::{self, StateKeys},
     status::conditions::STALLED,
 };
 use crate::{
@@ -141,7 +141,7 @@ pub(super) async fn read_snapshot(
                 .as_ref()
                 .map(|(objects, _)| objects)
                 .map_err(ToString::to_string);
-            let keys = key_copy::read(context, client, &workspace, &slot, referenced).await;
+            let keys = state_keys::read(context, client, &workspace, &slot, referenced).await;
             let state = match (keys, &workspace.metadata.deletion_timestamp) {
                 (Err(message), _) => Err(message),
                 (Ok(keys), Some(_)) => read_state_for_deletion(context, &mut reference, &slot, keys).await,

@@ -21,7 +21,6 @@ use self::stored::Stored;
 use super::{
     annotations::reconcile_request,
     concerns, continuation, delays, drift, freshness, holds,
-    key_copy::StateKeys,
     memo::Memo,
     neighbors::Neighbors,
     observation::{Failure, Gate, Observation, ObservedOperation, ObservedPlan, ObservedState},
@@ -29,6 +28,7 @@ use super::{
     ordering::{self, SourceCheck},
     read::{Contents, Snapshot, has_finalizer},
     schedule::Schedule,
+    state_keys::StateKeys,
     status::{
         outdated_crd::{self, is_crd_outdated},
         run_result::{merge_cancellation, merge_result},

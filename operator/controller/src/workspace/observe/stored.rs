@@ -24,9 +24,9 @@ use crate::{
     workspace::{
         continuation,
         holds::state_edits,
-        key_copy::StateKeys,
         observation::ObservedState,
         read::StoredState,
+        state_keys::StateKeys,
         status::state::{merge_state, take_settled},
     },
 };
