@@ -12,14 +12,13 @@ use std::{
 };
 
 use anyhow::{Context, Result};
-use ashlar_xtask::{
-    process::{self, remove_folder, tail},
-    tools,
-};
 use base64::{Engine, prelude::BASE64_STANDARD};
 use rustix::process::{Pid, Signal, kill_process};
 use serde_json::{Value, json};
 use tempfile::TempDir;
+
+use crate::process::{self, remove_folder, tail};
+use crate::tools;
 
 /// Runs Pods until it is dropped, which kills their processes.
 pub struct JobRunner {
