@@ -90,6 +90,12 @@ impl JobRunner {
         Ok(Self { watch, node })
     }
 
+    /// Ignores the Pods that are created from now on, so that another runner can take them. Running Pods continue.
+    pub fn cordon(&mut self) {
+        let _ = self.watch.kill();
+        let _ = self.watch.wait();
+    }
+
     /// Sends a signal to the process of every running Pod.
     pub fn signal(&self, signal: Signal) {
         for pid in lock(&self.node.processes).values() {
@@ -100,8 +106,7 @@ impl JobRunner {
 
 impl Drop for JobRunner {
     fn drop(&mut self) {
-        let _ = self.watch.kill();
-        let _ = self.watch.wait();
+        self.cordon();
         self.signal(Signal::KILL);
     }
 }
