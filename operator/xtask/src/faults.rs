@@ -1,20 +1,29 @@
-//! `cargo xtask faults`: injects each fault at each API request of a mixed apply, and checks the outcome.
+//! `cargo xtask faults`: injects faults at the API requests of several workloads, and checks the outcome.
 //!
-//! Applies without a fault record the requests. Each combination of a request and a fault is a *point*, and gets its own
+//! Runs without a fault record the requests. Each combination of a request and a fault is a *point*, and gets its own
 //! *trial*: a Workspace, operator replicas and a proxy in front of the API server.
 
+mod baseline;
 mod check;
 mod http;
+mod namespace;
 mod point;
 mod proxy;
+mod report;
+mod request;
+mod secret;
+mod select;
+mod spec;
 mod trial;
 mod user;
 mod workload;
+mod write;
 
 use std::path::PathBuf;
+use std::sync::OnceLock;
 use std::time::Instant;
 
-use anyhow::{Context, Result, ensure};
+use anyhow::{Context, Result, anyhow, ensure};
 use ashlar_xtask::cluster::Cluster;
 use ashlar_xtask::tools::{self, Group};
 use clap::Parser;
@@ -22,23 +31,30 @@ use clap::Parser;
 use crate::cargo::{Profile, ashlar_or_build};
 use crate::step::Count;
 use crate::testbed::{Launcher, Scratch, Testbed, kiln, pool};
-use point::{Fault, Point, RequestId};
-use trial::{Baseline, Environment, Outcome, Trial};
+use baseline::Baseline;
+use point::{Fault, Point};
+use request::RequestId;
+use trial::{Environment, Outcome, Trial};
+use workload::Workload;
 
-/// A complete campaign fails if it injects fewer faults.
-const MIN_POINTS: usize = 300;
-/// A request that is missing from one of these applies depends on timing, and gets no points.
-const REFERENCE_APPLIES: usize = 2;
+/// A request that is missing from one of these runs depends on timing, and gets no points.
+const REFERENCE_RUNS: usize = 2;
 /// Number of trials that can be starting their operator and creating their first plan.
 const STARTING_TRIALS: usize = 4;
 
-/// Inject a fault at each API request of an apply, and compare the provider's objects with the state.
+/// Inject faults at the API requests of applies, key rotations, Operations and Jobs, and compare the provider's objects with the state.
 #[derive(Parser)]
 pub(crate) struct Args {
+    /// Run only these workloads, separated by commas.
+    #[arg(long, value_delimiter = ',')]
+    workload: Vec<Workload>,
+    /// Run every point. By default, only `mixed` does, and the other workloads spread a fixed number over their requests.
+    #[arg(long, conflicts_with = "sample")]
+    exhaustive: bool,
     /// Run only this many points of each fault.
     #[arg(long, value_name = "COUNT")]
     sample: Option<usize>,
-    /// Seed for the choice of --sample.
+    /// Seed for the choice of points.
     #[arg(long, default_value_t = 1)]
     seed: u64,
     /// Inject only these faults, separated by commas.
@@ -55,6 +71,39 @@ pub(crate) struct Args {
     ashlar: Option<PathBuf>,
 }
 
+impl Args {
+    fn workloads(&self) -> Vec<Workload> {
+        let all = Workload::ALL.into_iter();
+        all.filter(|workload| self.workload.is_empty() || self.workload.contains(workload))
+            .collect()
+    }
+
+    fn has_filter(&self) -> bool {
+        self.sample.is_some() || !self.fault.is_empty() || self.request.is_some()
+    }
+}
+
+/// Runs trials, and creates each baseline when the first trial needs it.
+struct Campaign<'a> {
+    environment: Environment<'a>,
+    /// One for each origin.
+    baselines: [OnceLock<Result<Baseline>>; 3],
+}
+
+impl Campaign<'_> {
+    fn run<P>(&self, name: &str, workload: Workload, point: Option<&Point>, permit: P) -> Result<Outcome> {
+        let origin = workload.origin();
+        let index = origin as usize;
+        let baseline = self.baselines[index]
+            .get_or_init(|| {
+                Trial::new(&self.environment, &format!("baseline{index}"))?.create_baseline(origin)
+            })
+            .as_ref()
+            .map_err(|error| anyhow!("cannot create the initial state: {error:#}"))?;
+        Trial::new(&self.environment, name)?.run(workload, baseline, point, permit)
+    }
+}
+
 pub(crate) fn run(args: &Args) -> Result<()> {
     campaign(args).map(drop)
 }
@@ -69,33 +118,34 @@ fn campaign(args: &Args) -> Result<Count> {
     let tools = tools::build(&[Group::Kube, Group::Helm, Group::Providers])?;
     let scratch = Scratch::new()?;
     let (logs, worlds) = (scratch.path.clone(), scratch.path.join("worlds"));
-    let values = kiln::chart_values(&tools, &worlds)?;
+    let mut values = kiln::chart_values(&tools, &worlds)?.to_vec();
+    values.push("jobs.mode=optional".to_owned());
     let cluster = Cluster::up(&scratch.cluster(), &tools)?;
     let testbed = Testbed::install(scratch, cluster, &tools, &ashlar, &values)?;
     let environment = Environment {
         testbed: &testbed,
         launcher: Launcher::new(&testbed)?,
+        ashlar,
         worlds,
         logs,
     };
-    testbed.diagnose(test(&environment, args), &[])
+    let campaign = Campaign {
+        environment,
+        baselines: Default::default(),
+    };
+    testbed.diagnose(test(&campaign, args), &[])
 }
 
-fn test(environment: &Environment<'_>, args: &Args) -> Result<Count> {
+fn test(campaign: &Campaign<'_>, args: &Args) -> Result<Count> {
     let start = Instant::now();
-    let baseline = Trial::new(environment, "baseline")?.create_baseline()?;
-    let requests = record_requests(environment, &baseline)?;
-    let points = select(point::enumerate(&requests), args);
-    eprintln!("faults: {} requests, {} points", requests.len(), points.len());
-
+    let points = select_points(&record_requests(campaign, args)?, args);
     let outcomes = pool::run(
         points.len(),
         args.concurrency.into(),
         STARTING_TRIALS,
         |index, permit| {
             let (name, point) = (format!("p{index}"), &points[index]);
-            let outcome =
-                Trial::new(environment, &name).and_then(|trial| trial.run(&baseline, Some(point), permit));
+            let outcome = campaign.run(&name, point.workload, Some(point), permit);
             let verdict = match &outcome {
                 Ok(outcome) if outcome.is_injected => "ok".to_owned(),
                 Ok(_) => "not reached".to_owned(),
@@ -108,86 +158,78 @@ fn test(environment: &Environment<'_>, args: &Args) -> Result<Count> {
             outcome
         },
     );
-    let count = report(&points, &outcomes);
+    let results = Vec::from_iter(points.iter().zip(&outcomes));
+    report::print(&results);
+    let count = report::count(&results, |_| true);
     ensure!(
         count.failed == 0,
         "{} of {} fault points failed",
         count.failed,
         points.len()
     );
-    let is_complete = args.sample.is_none() && args.fault.is_empty() && args.request.is_none();
-    let minimum = if is_complete { MIN_POINTS } else { 1 };
-    ensure!(
-        count.passed >= minimum as u64,
-        "only {} faults were injected, and at least {minimum} are required",
-        count.passed
-    );
+    ensure!(count.passed > 0, "no fault was injected");
+    for workload in args.workloads() {
+        let passed = report::count(&results, |point| point.workload == workload).passed;
+        let minimum = workload.min_points();
+        ensure!(
+            args.has_filter() || passed >= minimum as u64,
+            "only {passed} faults were injected into the workload {workload}, and at least {minimum} are required"
+        );
+    }
     Ok(count)
 }
 
-/// The requests from the approval until the Workspace is Ready.
-fn record_requests(environment: &Environment<'_>, baseline: &Baseline) -> Result<Vec<RequestId>> {
-    let outcomes = pool::run(
-        REFERENCE_APPLIES,
-        REFERENCE_APPLIES,
-        REFERENCE_APPLIES,
-        |index, permit| Trial::new(environment, &format!("reference{index}"))?.run(baseline, None, permit),
-    );
-    let outcomes: Result<Vec<Outcome>> = outcomes.into_iter().collect();
-    let traces = outcomes.context("an apply without a fault failed")?.into_iter();
-    let common = traces
-        .map(|outcome| outcome.requests)
-        .reduce(|mut common, other| {
-            common.retain(|request| other.contains(request));
-            common
-        });
-    Ok(common.unwrap_or_default())
-}
-
-fn select(mut points: Vec<Point>, args: &Args) -> Vec<Point> {
-    let text = args.request.as_deref().unwrap_or_default();
-    points.retain(|point| {
-        (args.fault.is_empty() || args.fault.contains(&point.fault))
-            && point.request.to_string().contains(text)
+/// The requests of each workload that get faults.
+fn record_requests(campaign: &Campaign<'_>, args: &Args) -> Result<Vec<(Workload, Vec<RequestId>)>> {
+    // A sample prefers the requests that do not depend on timing.
+    let runs = if args.sample.is_some() { 1 } else { REFERENCE_RUNS };
+    let workloads = args.workloads();
+    let count = workloads.len() * runs;
+    let outcomes = pool::run(count, count, count, |index, permit| {
+        let workload = workloads[index / runs];
+        let outcome = campaign.run(&format!("reference{index}"), workload, None, permit);
+        outcome.with_context(|| format!("the workload {workload} failed without a fault"))
     });
-    match args.sample {
-        Some(count) => point::sample(points, count, args.seed),
-        None => points,
+    let outcomes = outcomes.into_iter().collect::<Result<Vec<Outcome>>>()?;
+    let mut recorded = Vec::new();
+    for (workload, outcomes) in workloads.into_iter().zip(outcomes.chunks(runs)) {
+        let mut requests = outcomes[0].requests.clone();
+        requests.retain(|request| {
+            workload.covers(request) && outcomes.iter().all(|outcome| outcome.requests.contains(request))
+        });
+        let required = workload.required_request();
+        ensure!(
+            requests.iter().any(|request| request.to_string() == required),
+            "the workload {workload} did not make the request {required}"
+        );
+        recorded.push((workload, requests));
     }
+    Ok(recorded)
 }
 
-/// Prints a row for each fault, and returns the totals. A point whose request did not occur counts as skipped.
-fn report(points: &[Point], outcomes: &[Result<Outcome>]) -> Count {
-    let row = |fault: Option<Fault>| {
-        let mut row = [0; 5];
-        let trials = points.iter().zip(outcomes);
-        for (_, outcome) in trials.filter(|(point, _)| fault.is_none_or(|fault| point.fault == fault)) {
-            let [passed, failed, not_reached, uncertain, approved_again] = &mut row;
-            match outcome {
-                Err(_) => *failed += 1,
-                Ok(outcome) if !outcome.is_injected => *not_reached += 1,
-                Ok(outcome) => {
-                    *passed += 1;
-                    *uncertain += u64::from(outcome.has_uncertain_changes);
-                    *approved_again += u64::from(outcome.approvals > 1);
-                }
-            }
+fn select_points(recorded: &[(Workload, Vec<RequestId>)], args: &Args) -> Vec<Point> {
+    let text = args.request.as_deref().unwrap_or_default();
+    let mut selected = Vec::new();
+    for (workload, requests) in recorded {
+        let mut points = point::enumerate(*workload, requests);
+        eprintln!(
+            "faults: {workload} has {} requests and {} points",
+            requests.len(),
+            points.len()
+        );
+        points.retain(|point| {
+            (args.fault.is_empty() || args.fault.contains(&point.fault))
+                && point.request.to_string().contains(text)
+        });
+        if !args.exhaustive && !args.has_filter() {
+            points = select::spread(points, workload.max_points(), args.seed);
         }
-        row
-    };
-    let print = |label: String, cells: [String; 5]| {
-        println!("{label:<18}{}", cells.map(|cell| format!("{cell:>16}")).concat());
-    };
-    let header = ["passed", "failed", "not reached", "uncertain", "approved again"];
-    print("fault".to_owned(), header.map(str::to_owned));
-    for fault in Fault::ALL.map(Some).into_iter().chain([None]) {
-        let label = fault.map_or("total".to_owned(), |fault| fault.to_string());
-        print(label, row(fault).map(|count| count.to_string()));
+        selected.extend(points);
     }
-    let [passed, failed, skipped, ..] = row(None);
-    Count {
-        passed,
-        failed,
-        skipped,
+    if let Some(count) = args.sample {
+        selected = select::sample(&selected, count, args.seed);
     }
+    selected.sort_by_key(|point| Fault::ALL.iter().position(|fault| *fault == point.fault));
+    eprintln!("faults: running {} points", selected.len());
+    selected
 }

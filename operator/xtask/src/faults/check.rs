@@ -1,25 +1,26 @@
 //! Judges a finished trial. Pure.
 
+pub(super) mod operation;
+pub(super) mod storage;
+
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 
-use super::workload::FINAL;
+use super::point::{Fault, Point};
+use super::secret::Secret;
+use super::spec::FINAL;
+use super::write::{Object, Write};
 use crate::testbed::kiln::{Entry, Pot};
 
-/// A write to the state or the journal that the API server accepted.
-#[derive(Clone, Debug)]
-pub(super) struct FencedWrite {
-    /// The resource version. All Secrets are in one etcd, so it orders the writes.
-    pub(super) version: u64,
-    pub(super) secret: String,
-    pub(super) fence: u64,
-}
-
+#[derive(Default)]
 pub(super) struct Approval {
+    pub(super) digest: String,
     /// The operations in the approved plan, such as `create a`.
     pub(super) changes: BTreeSet<String>,
     /// The lines of the provider's log from the approval to its revocation.
     pub(super) lines: Range<usize>,
+    /// The resource versions in the same period.
+    pub(super) versions: Range<u64>,
 }
 
 /// The status listed an uncertain change of this pot when the provider's log had `line` lines.
@@ -30,14 +31,22 @@ pub(super) struct Report {
 
 #[derive(Default)]
 pub(super) struct Evidence {
+    pub(super) point: Option<Point>,
     pub(super) log: Vec<Entry>,
     pub(super) approvals: Vec<Approval>,
     pub(super) reports: Vec<Report>,
     pub(super) in_provider: Vec<Pot>,
     pub(super) in_state: Vec<Pot>,
     /// The names in the configuration.
-    pub(super) desired: &'static [&'static str],
-    pub(super) writes: Vec<FencedWrite>,
+    pub(super) desired: Vec<&'static str>,
+    /// The active key in the spec.
+    pub(super) key: Option<&'static str>,
+    /// The Secrets of the state before the trial.
+    pub(super) initial: Vec<Secret>,
+    /// Ordered by version.
+    pub(super) writes: Vec<Write>,
+    /// All Secrets after the trial.
+    pub(super) secrets: Vec<Secret>,
     pub(super) lock_holder: Option<String>,
 }
 
@@ -45,11 +54,18 @@ pub(super) struct Evidence {
 pub(super) fn violations(evidence: &Evidence) -> Vec<String> {
     let stuck = evidence.lock_holder.iter();
     let stuck = stuck.map(|holder| format!("stuck lock: {holder} still holds it"));
-    [unapproved, unreported_creates, differences, stale_writes]
-        .iter()
-        .flat_map(|check| check(evidence))
-        .chain(stuck)
-        .collect()
+    [
+        unapproved,
+        unreported_creates,
+        differences,
+        stale_writes,
+        failed_runs,
+        storage::violations,
+    ]
+    .iter()
+    .flat_map(|check| check(evidence))
+    .chain(stuck)
+    .collect()
 }
 
 fn starts(log: &[Entry]) -> impl Iterator<Item = (usize, &Entry)> {
@@ -103,11 +119,10 @@ fn differences(evidence: &Evidence) -> Vec<String> {
 }
 
 fn stale_writes(evidence: &Evidence) -> Vec<String> {
-    let mut writes = Vec::from_iter(&evidence.writes);
-    writes.sort_by_key(|write| write.version);
+    let secrets = evidence.writes.iter().filter_map(Write::secret);
     let mut highest = BTreeMap::new();
     let mut violations = Vec::new();
-    for FencedWrite { secret, fence, .. } in writes {
+    for (secret, fence) in secrets.filter_map(|secret| Some((&secret.name, secret.fence()?))) {
         let highest = highest.entry(secret).or_insert(fence);
         if fence < *highest {
             violations.push(format!(
@@ -119,9 +134,38 @@ fn stale_writes(evidence: &Evidence) -> Vec<String> {
     violations
 }
 
+/// A conflict about the usage of a ResourceQuota is routine, and must not fail a run.
+fn failed_runs(evidence: &Evidence) -> Vec<String> {
+    if evidence
+        .point
+        .as_ref()
+        .is_none_or(|point| point.fault != Fault::QuotaConflict)
+    {
+        return Vec::new();
+    }
+    let failure = evidence.writes.iter().find_map(|write| match &write.object {
+        Object::Workspace(status) => status.get("lastFailure").filter(|failure| failure.is_object()),
+        _ => None,
+    });
+    Vec::from_iter(failure.map(|failure| format!("failed run: {failure}")))
+}
+
 #[cfg(test)]
 mod tests {
+    use serde_json::json;
+
     use super::*;
+    use crate::faults::request::{Client, RequestId};
+    use crate::faults::secret::Role;
+    use crate::faults::workload::Workload;
+
+    /// The part of each message before the colon.
+    pub(super) fn kinds(violations: &[String]) -> Vec<&str> {
+        violations
+            .iter()
+            .filter_map(|message| message.split(':').next())
+            .collect()
+    }
 
     fn start(op: &str, name: &str) -> Entry {
         Entry {
@@ -142,13 +186,15 @@ mod tests {
         }
     }
 
-    fn write(version: u64, fence: u64) -> FencedWrite {
-        let secret = "state".to_owned();
-        FencedWrite {
-            version,
-            secret,
-            fence,
-        }
+    /// Writes to the state with these fencing numbers.
+    fn writes(fences: &[u64]) -> Vec<Write> {
+        Write::sequence(fences.iter().map(|fence| {
+            Object::Secret(Secret {
+                role: Role::State,
+                annotations: json!({"ashlar.dev/fence": fence.to_string()}),
+                ..Secret::default()
+            })
+        }))
     }
 
     /// Changes the evidence of a correct create, and compares the kinds of the violations.
@@ -159,17 +205,17 @@ mod tests {
             approvals: vec![Approval {
                 changes: ["create a".to_owned()].into(),
                 lines: 1..usize::MAX,
+                ..Approval::default()
             }],
             in_provider: vec![pot("a-1")],
             in_state: vec![pot("a-1")],
-            desired: &["a"],
-            writes: vec![write(11, 2), write(10, 1)],
+            desired: vec!["a"],
+            writes: writes(&[1, 2]),
             ..Evidence::default()
         };
         change(&mut evidence);
         let found = violations(&evidence);
-        let kinds = Vec::from_iter(found.iter().filter_map(|message| message.split(':').next()));
-        assert_eq!(kinds, expected, "{found:?}");
+        assert_eq!(kinds(&found), expected, "{found:?}");
     }
 
     #[test]
@@ -202,12 +248,32 @@ mod tests {
         check(|found| found.in_provider.push(pot("a-2")), &["lost"]);
         check(|found| found.in_provider.clear(), &["wrong state"]);
         check(|found| found.in_provider[0].revision = 2, &["wrong state"]);
-        check(|found| found.desired = &["b"], &["incomplete"]);
+        check(|found| found.desired = vec!["b"], &["incomplete"]);
     }
 
     #[test]
     fn the_lock_must_exclude_earlier_holders_and_end_up_free() {
-        check(|found| found.writes.push(write(12, 1)), &["stale write"]);
+        check(|found| found.writes = writes(&[1, 2, 1]), &["stale write"]);
         check(|found| found.lock_holder = Some("id".to_owned()), &["stuck lock"]);
+    }
+
+    #[test]
+    fn only_a_quota_conflict_must_not_fail_a_run() {
+        for (fault, expected) in [
+            (Fault::QuotaConflict, &["failed run"][..]),
+            (Fault::ServerError, &[]),
+        ] {
+            let fail = |found: &mut Evidence| {
+                let status = json!({"lastFailure": {"reason": "ApplyFailed"}});
+                found.writes.extend(Write::sequence([Object::Workspace(status)]));
+                found.point = Some(Point {
+                    workload: Workload::Mixed,
+                    fault,
+                    request: RequestId::after(&[], Client::Operator, "POST a".to_owned()),
+                    edits_spec: false,
+                });
+            };
+            check(fail, expected);
+        }
     }
 }

@@ -14,6 +14,8 @@ pub(super) struct Request {
     pub(super) method: String,
     pub(super) target: String,
     pub(super) body: Vec<u8>,
+    /// The value of the `Authorization` header.
+    pub(super) authorization: String,
     /// The header lines, including the empty one that ends them.
     headers: String,
 }
@@ -42,12 +44,17 @@ impl Request {
             Some(header) => str::from_utf8(header.value)?.parse()?,
             None => 0,
         };
+        let authorization = match header("authorization") {
+            Some(header) => str::from_utf8(header.value)?.to_owned(),
+            None => String::new(),
+        };
         let mut body = vec![0; length];
         reader.read_exact(&mut body)?;
         Ok(Some(Self {
             method: parsed.method.context("the request has no method")?.to_owned(),
             target: parsed.path.context("the request has no path")?.to_owned(),
             body,
+            authorization,
             headers: head.split_once("\r\n").unwrap_or_default().1.to_owned(),
         }))
     }
@@ -73,10 +80,29 @@ pub(super) fn accepted_object(response: &[u8]) -> Option<Value> {
 
 /// An error response in the API server's format.
 pub(super) fn failure(code: u16, reason: &str) -> Vec<u8> {
-    let body = json!({
+    status(code, reason, "injected fault", &Value::Null)
+}
+
+/// The response to a create if admission cannot update the usage of a ResourceQuota.
+pub(super) fn quota_conflict() -> Vec<u8> {
+    let message = "Operation cannot be fulfilled on resourcequotas \"injected\": the object has been modified; please \
+                   apply your changes to the latest version and try again";
+    status(
+        409,
+        "Conflict",
+        message,
+        &json!({"name": "injected", "kind": "resourcequotas"}),
+    )
+}
+
+fn status(code: u16, reason: &str, message: &str, details: &Value) -> Vec<u8> {
+    let mut body = json!({
         "apiVersion": "v1", "kind": "Status", "status": "Failure",
-        "code": code, "reason": reason, "message": "injected fault",
+        "code": code, "reason": reason, "message": message,
     });
+    if !details.is_null() {
+        body["details"] = details.clone();
+    }
     let retry = if code == 429 { "Retry-After: 1\r\n" } else { "" };
     format!("HTTP/1.0 {code} {reason}\r\nContent-Type: application/json\r\n{retry}\r\n{body}").into_bytes()
 }

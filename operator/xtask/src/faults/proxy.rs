@@ -1,4 +1,4 @@
-//! A proxy between the replicas of one trial and the API server. It records their requests and injects one fault.
+//! A proxy between the replicas and Jobs of one trial and the API server. It records their requests and injects one fault.
 
 use std::io::{self, Read as _, Write as _};
 use std::net::{Shutdown, SocketAddr, TcpListener, TcpStream};
@@ -10,18 +10,18 @@ use std::thread;
 use std::time::{Duration, Instant};
 
 use anyhow::Result;
-use serde_json::Value;
 
-use super::check::FencedWrite;
 use super::http::{self, Request};
-use super::point::{self, Fault, Point, RequestId};
+use super::point::{Fault, Point};
+use super::request::{self, Client, RequestId};
+use super::write::Write;
 
 /// How long a stale watch delivers no events.
 pub(super) const WATCH_DELAY: Duration = Duration::from_secs(15);
 
 /// The request of the fault point has arrived. The proxy holds it, or its response, until this is dropped.
 pub(super) struct Hit {
-    /// Whether an earlier request has tried to acquire the state lock.
+    /// Whether a request since the last approval has tried to acquire the state lock.
     pub(super) follows_lock: bool,
     _release: Sender<()>,
 }
@@ -41,7 +41,9 @@ struct State {
     /// The labelled requests since [`Proxy::arm`].
     requests: Vec<RequestId>,
     armed: Option<(Point, Sender<Hit>)>,
-    writes: Vec<FencedWrite>,
+    follows_lock: bool,
+    /// Ordered by version.
+    writes: Vec<Write>,
     stale_until: Option<Instant>,
     watches: Vec<Arc<UnixStream>>,
     /// One line for each labelled request, for diagnosis.
@@ -86,12 +88,20 @@ impl Proxy {
         receiver
     }
 
-    pub(super) fn requests(&self) -> Vec<RequestId> {
-        self.shared.state().requests.clone()
+    /// Stops waiting for the point, and returns the requests since [`Self::arm`].
+    pub(super) fn disarm(&self) -> Vec<RequestId> {
+        let mut state = self.shared.state();
+        state.armed = None;
+        state.requests.clone()
     }
 
-    /// The writes to the state and the journal that the API server has accepted.
-    pub(super) fn writes(&self) -> Vec<FencedWrite> {
+    /// Call this before each approval. See [`Hit::follows_lock`].
+    pub(super) fn forget_locks(&self) {
+        self.shared.state().follows_lock = false;
+    }
+
+    /// The writes that the API server has accepted, in their order.
+    pub(super) fn writes(&self) -> Vec<Write> {
         self.shared.state().writes.clone()
     }
 
@@ -121,7 +131,7 @@ impl Shared {
         let Some(request) = Request::read(&client)? else {
             return Ok(());
         };
-        if point::is_watch(&request.target) {
+        if request::is_watch(&request.target) {
             return self.relay_watch(&request, client);
         }
         let response = match self.register(&request) {
@@ -133,10 +143,11 @@ impl Shared {
 
     /// Counts the request. If it is the awaited one, returns the fault and a function that blocks until the [`Hit`] is dropped.
     fn register(&self, request: &Request) -> Option<(Fault, impl FnOnce() + use<>)> {
-        let label = point::label(&request.method, &request.target, &request.body)?;
+        let label = request::label(&request.method, &request.target, &request.body)?;
         let mut state = self.state();
-        let id = RequestId::after(&state.requests, label);
-        let follows_lock = state.requests.iter().any(RequestId::writes_lock);
+        let id = RequestId::after(&state.requests, Client::of(&request.authorization), label);
+        let follows_lock = state.follows_lock;
+        state.follows_lock |= id.writes_lock();
         let armed = state.armed.take_if(|(point, _)| point.request == id);
         let marker = if armed.is_some() { " <- fault" } else { "" };
         state.transcript.push(format!("{id} {}{marker}", request.target));
@@ -167,6 +178,7 @@ impl Shared {
             Fault::Kill => Vec::new(),
             Fault::Conflict if request.method == "POST" => http::failure(409, "AlreadyExists"),
             Fault::Conflict => http::failure(409, "Conflict"),
+            Fault::QuotaConflict => http::quota_conflict(),
             Fault::TooManyRequests => http::failure(429, "TooManyRequests"),
             Fault::ServerError => http::failure(500, "InternalError"),
         };
@@ -178,12 +190,20 @@ impl Shared {
         let mut response = Vec::new();
         request.send(&self.upstream)?.read_to_end(&mut response)?;
         if request.method != "GET"
-            && request.target.contains("/secrets")
-            && let Some(write) = http::accepted_object(&response).as_ref().and_then(fenced_write)
+            && !request.target.contains("/leases")
+            && let Some(object) = http::accepted_object(&response)
+            && let Some(mut write) = Write::parse(&request.method, &request.target, &object)
         {
             let mut state = self.state();
-            state.transcript.push(format!("accepted {write:?}"));
-            state.writes.push(write);
+            // The response to a deletion has no version. It follows the writes that its client can have seen.
+            if request.method == "DELETE" {
+                write.version = state.writes.last().map_or(0, |last| last.version);
+            }
+            state.transcript.push(format!("accepted {write}"));
+            let index = state
+                .writes
+                .partition_point(|other| other.version <= write.version);
+            state.writes.insert(index, write);
         }
         Ok(response)
     }
@@ -208,16 +228,4 @@ impl Shared {
             .retain(|other| !Arc::ptr_eq(other, &upstream));
         Ok(result?)
     }
-}
-
-fn fenced_write(secret: &Value) -> Option<FencedWrite> {
-    let metadata = &secret["metadata"];
-    Some(FencedWrite {
-        version: metadata["resourceVersion"].as_str()?.parse().ok()?,
-        secret: metadata["name"].as_str()?.to_owned(),
-        fence: metadata["annotations"]["ashlar.dev/fence"]
-            .as_str()?
-            .parse()
-            .ok()?,
-    })
 }

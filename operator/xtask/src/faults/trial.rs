@@ -1,4 +1,6 @@
-//! One apply with at most one fault, in a namespace with its own replicas, proxy and provider objects.
+//! One workload with at most one fault, in a namespace with its own replicas, proxy and provider objects.
+
+mod inject;
 
 use std::fs;
 use std::path::PathBuf;
@@ -6,27 +8,25 @@ use std::sync::mpsc::Receiver;
 use std::thread::sleep;
 use std::time::{Duration, Instant};
 
-use anyhow::{Context, Result, ensure};
-use rustix::process::Signal;
-use serde_json::{Value, json};
+use anyhow::{Result, ensure};
+use ashlar_xtask::job_runner::JobRunner;
 
+use super::baseline::Baseline;
 use super::check::{self, Evidence};
-use super::point::{Fault, Point, RequestId};
-use super::proxy::{Hit, Proxy, WATCH_DELAY};
+use super::namespace::{Namespace, pots_in};
+use super::point::Point;
+use super::proxy::{Hit, Proxy};
+use super::request::RequestId;
+use super::secret::Secret;
+use super::spec::{CANARY, Spec};
 use super::user::{Task, User};
-use super::workload::Revision;
+use super::workload::{Origin, Workload};
 use crate::testbed::kiln::World;
 use crate::testbed::{Launcher, Replica, Testbed};
 
 const POLL: Duration = Duration::from_millis(200);
 /// Exceeds a takeover and two applies on an overloaded machine.
 const TIMEOUT: Duration = Duration::from_secs(400);
-/// The successor starts shortly before the lock expires. An earlier start would only cost CPU time.
-const SUCCESSOR_DELAY: Duration = Duration::from_secs(50);
-/// The duration of a lock, and the time for which a successor observes it.
-const MIN_PAUSE: Duration = Duration::from_secs(80);
-/// How long a resumed replica runs together with its successor.
-const OVERLAP: Duration = Duration::from_secs(10);
 /// How long the Workspace must remain Ready.
 const QUIET: Duration = Duration::from_secs(2);
 /// How long the lock may remain held after that.
@@ -36,30 +36,28 @@ const RELEASE_TIMEOUT: Duration = Duration::from_secs(30);
 pub(super) struct Environment<'a> {
     pub(super) testbed: &'a Testbed,
     pub(super) launcher: Launcher<'a>,
+    pub(super) ashlar: PathBuf,
     /// Contains the provider's directories.
     pub(super) worlds: PathBuf,
     /// Receives the diagnostics of failed trials.
     pub(super) logs: PathBuf,
 }
 
-/// The result of applying the initial configuration. Trials start from a copy of it.
-pub(super) struct Baseline {
-    world: World,
-    state: Value,
-}
-
 pub(super) struct Outcome {
     pub(super) is_injected: bool,
     pub(super) has_uncertain_changes: bool,
+    /// The number of approvals before any follow-up.
     pub(super) approvals: usize,
     pub(super) requests: Vec<RequestId>,
 }
 
 pub(super) struct Trial<'a> {
     environment: &'a Environment<'a>,
-    name: String,
+    namespace: Namespace<'a>,
     world: World,
     replica: Option<Replica>,
+    /// Runs the Pods of Jobs. They use the operator's address of the API server, which is the proxy.
+    node: Option<JobRunner>,
     proxy: Proxy,
 }
 
@@ -68,98 +66,158 @@ impl<'a> Trial<'a> {
         environment.launcher.create_namespace(name)?;
         Ok(Self {
             environment,
-            name: name.to_owned(),
+            namespace: Namespace {
+                testbed: environment.testbed,
+                name: name.to_owned(),
+            },
             world: World::create(environment.worlds.join(name))?,
             replica: None,
+            node: None,
             proxy: Proxy::start(&environment.launcher.upstream)?,
         })
     }
 
-    pub(super) fn create_baseline(mut self) -> Result<Baseline> {
-        self.apply(Revision::Initial, None, ())?;
-        let path = format!("{}/{}", self.secrets(), self.state_secret());
-        Ok(Baseline {
-            state: self.environment.testbed.api.get(&path)?,
-            world: self.world,
-        })
+    pub(super) fn create_baseline(mut self, origin: Origin) -> Result<Baseline> {
+        let mut specs = origin.specs().into_iter();
+        let mut user = User::new(&self.namespace, &self.world, specs.next().unwrap_or_default())?;
+        self.start_replica("a")?;
+        self.converge(&mut user, None)?;
+        for next in specs {
+            user.edit(|spec| *spec = next)?;
+            self.converge(&mut user, None)?;
+        }
+        self.replica = None;
+        Baseline::capture(&self.namespace, self.world)
     }
 
-    /// Runs the mixed apply. A violation is an error. `permit` is dropped once the first plan is approved.
-    pub(super) fn run<P>(mut self, baseline: &Baseline, point: Option<&Point>, permit: P) -> Result<Outcome> {
-        self.world.copy_from(&baseline.world)?;
-        let mut labels = baseline.state["metadata"]["labels"].clone();
-        labels["tfstateSecretSuffix"] = self.name.as_str().into();
-        let secret = json!({
-            "metadata": {"name": self.state_secret(), "labels": labels, "annotations": {"encoding": "gzip"}},
-            "data": baseline.state["data"],
+    /// A violation is an error. `permit` is dropped when the workload begins.
+    pub(super) fn run<P>(
+        mut self,
+        workload: Workload,
+        baseline: &Baseline,
+        point: Option<&Point>,
+        permit: P,
+    ) -> Result<Outcome> {
+        let initial = baseline.restore(workload, &self.namespace, &self.world)?;
+        let outcome = self.prepare(workload).and_then(|user| {
+            drop(permit);
+            self.play(workload, user, point, initial)
         });
-        self.environment.testbed.api.post(&self.secrets(), &secret)?;
-        let outcome = self.apply(Revision::Mixed, point, permit);
         if outcome.is_err() {
-            let log = |kind: &str| self.environment.logs.join(format!("{}-{kind}.log", self.name));
+            let log = |kind: &str| {
+                self.environment
+                    .logs
+                    .join(format!("{}-{kind}.log", self.namespace.name))
+            };
             fs::write(log("requests"), self.proxy.transcript())?;
             fs::copy(self.world.log_path(), log("provider"))?;
         }
         outcome
     }
 
-    fn apply<P>(&mut self, revision: Revision, point: Option<&Point>, permit: P) -> Result<Outcome> {
-        let (testbed, name, world) = (
-            self.environment.testbed,
-            self.name.clone(),
-            World(self.world.0.clone()),
-        );
-        let mut user = User::new(testbed, &name, &world, revision)?;
+    /// Brings the Workspace to the start of the workload.
+    fn prepare(&mut self, workload: Workload) -> Result<User<'a>> {
+        let mut user = User::new(&self.namespace, &self.world, workload.spec())?;
         self.start_replica("a")?;
-        self.wait("the first plan", |_| {
-            Ok(matches!(user.task(), Task::Approve { .. }))
+        if user.spec.uses_jobs {
+            self.start_node()?;
+        }
+        self.wait("the first plan", |trial| {
+            Ok(match user.task()? {
+                Task::Approve { .. } => workload.is_apply() && trial.job_objects()?.is_empty(),
+                Task::Done => !workload.is_apply(),
+                Task::Wait(_) | Task::Settle(_) => false,
+            })
         })?;
-        drop(permit);
-        // The requests that report the plan must not count as part of the apply.
+        if workload == Workload::Operation {
+            user.edit(|spec| (spec.is_suspended, spec.is_renamed) = (true, true))?;
+            self.wait("the suspension", |_| Ok(matches!(user.task()?, Task::Done)))?;
+        }
+        Ok(user)
+    }
+
+    fn play(
+        &mut self,
+        workload: Workload,
+        mut user: User<'_>,
+        point: Option<&Point>,
+        initial: Vec<Secret>,
+    ) -> Result<Outcome> {
+        // The requests that report the plan must not count as part of the workload.
         sleep(QUIET);
         let hits = self.proxy.arm(point);
+        match workload {
+            Workload::Rotation => user.edit(Spec::rotate_key)?,
+            Workload::Operation => user.request_move()?,
+            Workload::Mixed | Workload::Encrypted | Workload::Job => {}
+        }
         let is_injected = self.converge(&mut user, point.map(|point| (point, hits)))?;
-        let requests = self.proxy.requests();
+        let outcome = Outcome {
+            is_injected,
+            has_uncertain_changes: !user.reports.is_empty(),
+            approvals: user.approvals.len(),
+            requests: self.proxy.disarm(),
+        };
+        let mut violations = Vec::new();
+        if workload == Workload::Operation {
+            violations = check::operation::violations(&initial, &self.proxy.writes(), &user.approvals);
+            // The plan after resuming changes nothing unless the edit was lost.
+            user.edit(|spec| spec.is_suspended = false)?;
+            self.converge(&mut user, None)?;
+        }
+        // An interrupted run can leave chunks, and a lock that nothing needs yet. The next apply must remove them.
+        let was_interrupted = point.is_some_and(|point| point.fault.interrupts());
+        let is_locked = workload == Workload::Rotation && was_interrupted && self.namespace.lock()?.is_some();
+        if is_locked || !check::storage::leftovers(&self.namespace.secrets()?).is_empty() {
+            user.edit(Spec::add_pot)?;
+            self.converge(&mut user, None)?;
+        }
+        violations.extend(check::violations(&self.collect(user, point, initial)?));
+        ensure!(violations.is_empty(), "{}", violations.join("; "));
+        Ok(outcome)
+    }
 
+    /// Stops the operator, and reads what it has left.
+    fn collect(&mut self, user: User<'_>, point: Option<&Point>, initial: Vec<Secret>) -> Result<Evidence> {
         let deadline = Instant::now() + RELEASE_TIMEOUT;
-        while self.lock()?.is_some() && Instant::now() < deadline {
+        while self.namespace.lock()?.is_some() && Instant::now() < deadline {
             sleep(Duration::from_secs(1));
         }
-        let lock_holder = self.lock()?.map(|(holder, _)| holder);
+        let lock_holder = self.namespace.lock()?.map(|(holder, _)| holder);
         self.replica = None;
-        let evidence = Evidence {
-            log: world.log()?,
+        user.remove_unused_keys()?;
+        let state = self.namespace.pull_state()?;
+        ensure!(
+            user.spec.key.is_none() || state.contains(CANARY),
+            "lost: the state lacks its sensitive value"
+        );
+        Ok(Evidence {
+            point: point.cloned(),
+            log: self.world.log()?,
             approvals: user.approvals,
             reports: user.reports,
-            in_provider: world.pots()?,
-            in_state: testbed.pots_in_state(&name, &name)?,
-            desired: user.revision.names(),
+            in_provider: self.world.pots()?,
+            in_state: pots_in(&state)?,
+            desired: user.spec.pots,
+            key: user.spec.key,
+            initial,
             writes: self.proxy.writes(),
+            secrets: self.namespace.secrets()?,
             lock_holder,
-        };
-        if revision != Revision::Initial {
-            let violations = check::violations(&evidence);
-            ensure!(violations.is_empty(), "{}", violations.join("; "));
-        }
-        Ok(Outcome {
-            is_injected,
-            has_uncertain_changes: !evidence.reports.is_empty(),
-            approvals: evidence.approvals.len(),
-            requests,
         })
     }
 
-    /// Lets the user work until the Workspace remains Ready. Returns whether the fault was injected.
+    /// Lets the user work until nothing remains to do. Returns whether the fault was injected.
     fn converge(&mut self, user: &mut User<'_>, pending: Option<(&Point, Receiver<Hit>)>) -> Result<bool> {
         let (mut is_injected, mut start, mut last_busy) = (false, Instant::now(), Instant::now());
-        while last_busy.elapsed() < QUIET || !matches!(user.task(), Task::Done) {
+        loop {
             self.check_replica()?;
-            let task = user.task();
-            if let Task::Wait(reason) = &task {
-                ensure!(
-                    start.elapsed() < TIMEOUT,
-                    "stuck: the Workspace is not Ready ({reason})"
-                );
+            let task = self.task(user)?;
+            match &task {
+                Task::Done if last_busy.elapsed() >= QUIET => return Ok(is_injected),
+                Task::Wait(reason) => ensure!(start.elapsed() < TIMEOUT, "stuck: still waiting ({reason})"),
+                Task::Approve { .. } => self.proxy.forget_locks(),
+                Task::Done | Task::Settle(_) => {}
             }
             if !matches!(task, Task::Done) {
                 last_busy = Instant::now();
@@ -175,67 +233,39 @@ impl<'a> Trial<'a> {
                 }
             }
         }
-        Ok(is_injected)
     }
 
-    /// Does the part of a fault that the proxy cannot do.
-    fn inject(&mut self, point: &Point, hit: Hit, user: &mut User<'_>) -> Result<()> {
-        match point.fault {
-            Fault::Kill => {
-                self.replica = None;
-                drop(hit);
-                self.start_successor(point, user)?;
-            }
-            Fault::Pause | Fault::PauseAfterWrite => {
-                let mut paused = self.replica.take().context("no replica is running")?;
-                paused.signal(Signal::STOP)?;
-                let (start, lock) = (Instant::now(), self.lock()?);
-                self.start_successor(point, user)?;
-                sleep(MIN_PAUSE.saturating_sub(start.elapsed()));
-                if let Some((_, fence)) = lock {
-                    self.wait("a takeover of the stuck lock", |trial| {
-                        Ok(trial.is_claimed_after(fence))
-                    })?;
-                }
-                if point.resumes_late() {
-                    self.converge(user, None)?;
-                }
-                drop(hit);
-                paused.signal(Signal::CONT)?;
-                sleep(OVERLAP);
-                // The user inspects the provider's objects only after the old replica's calls have ended.
-                paused.check_running()?;
-                paused.terminate()?;
-                paused.wait_for_exit()?;
-            }
-            Fault::StaleWatch => {
-                // The gate is evaluated again under the lock, and must not rely on the watch for that.
-                if !hit.follows_lock {
-                    user.revoke()?;
-                }
-                drop(hit);
-                sleep(WATCH_DELAY);
-            }
-            Fault::LostResponse | Fault::Conflict | Fault::TooManyRequests | Fault::ServerError => {}
+    /// The user's task. Jobs and their Secrets must disappear without the user's help.
+    fn task(&self, user: &User<'_>) -> Result<Task> {
+        let task = user.task()?;
+        if matches!(task, Task::Done)
+            && let Some(name) = self.job_objects()?.first()
+        {
+            return Ok(Task::Wait(format!("{name} is left behind")));
         }
-        Ok(())
+        Ok(task)
     }
 
-    fn start_successor(&mut self, point: &Point, user: &mut User<'_>) -> Result<()> {
-        if point.edits_spec {
-            user.add_resource()?;
+    fn job_objects(&self) -> Result<Vec<String>> {
+        match self.node {
+            Some(_) => self.namespace.job_objects(),
+            None => Ok(Vec::new()),
         }
-        sleep(SUCCESSOR_DELAY);
-        self.start_replica("b")
     }
 
     fn start_replica(&mut self, suffix: &str) -> Result<()> {
-        let id = format!("{}{suffix}", self.name);
-        self.replica = Some(
-            self.environment
-                .launcher
-                .start(id, &self.name, self.proxy.address)?,
-        );
+        let (launcher, name) = (&self.environment.launcher, &self.namespace.name);
+        self.replica = Some(launcher.start(format!("{name}{suffix}"), name, self.proxy.address)?);
+        Ok(())
+    }
+
+    fn start_node(&mut self) -> Result<()> {
+        let kubeconfig = self.environment.testbed.cluster.kubeconfig();
+        self.node = Some(JobRunner::start(
+            &self.environment.ashlar,
+            &kubeconfig,
+            &self.namespace.name,
+        )?);
         Ok(())
     }
 
@@ -251,31 +281,5 @@ impl<'a> Trial<'a> {
             sleep(POLL);
         }
         Ok(())
-    }
-
-    /// The holder of the state lock and its fencing number.
-    fn lock(&self) -> Result<Option<(String, u64)>> {
-        let lease = self.environment.testbed.api.get(&format!(
-            "/apis/coordination.k8s.io/v1/namespaces/{}/leases/lock-{}",
-            self.name,
-            self.state_secret()
-        ))?;
-        let holder = lease["spec"]["holderIdentity"].as_str().map(str::to_owned);
-        Ok(holder.zip(lease["spec"]["leaseTransitions"].as_u64()))
-    }
-
-    fn is_claimed_after(&self, fence: u64) -> bool {
-        let (writes, secret) = (self.proxy.writes(), self.state_secret());
-        writes
-            .iter()
-            .any(|write| write.secret == secret && write.fence > fence)
-    }
-
-    fn secrets(&self) -> String {
-        format!("/api/v1/namespaces/{}/secrets", self.name)
-    }
-
-    fn state_secret(&self) -> String {
-        format!("tfstate-default-{}", self.name)
     }
 }
