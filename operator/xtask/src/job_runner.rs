@@ -12,14 +12,13 @@ use std::{
 };
 
 use anyhow::{Context, Result};
-use ashlar_xtask::{
-    process::{self, remove_folder, tail},
-    tools,
-};
 use base64::{Engine, prelude::BASE64_STANDARD};
 use rustix::process::{Pid, Signal, kill_process};
 use serde_json::{Value, json};
 use tempfile::TempDir;
+
+use crate::process::{self, remove_folder, tail};
+use crate::tools;
 
 /// Runs Pods until it is dropped, which kills their processes.
 pub struct JobRunner {
@@ -91,6 +90,12 @@ impl JobRunner {
         Ok(Self { watch, node })
     }
 
+    /// Ignores the Pods that are created from now on, so that another runner can take them. Running Pods continue.
+    pub fn cordon(&mut self) {
+        let _ = self.watch.kill();
+        let _ = self.watch.wait();
+    }
+
     /// Sends a signal to the process of every running Pod.
     pub fn signal(&self, signal: Signal) {
         for pid in lock(&self.node.processes).values() {
@@ -101,8 +106,7 @@ impl JobRunner {
 
 impl Drop for JobRunner {
     fn drop(&mut self) {
-        let _ = self.watch.kill();
-        let _ = self.watch.wait();
+        self.cordon();
         self.signal(Signal::KILL);
     }
 }
