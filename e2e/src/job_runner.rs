@@ -7,7 +7,10 @@ use std::{
     os::unix::process::ExitStatusExt,
     path::{Path, PathBuf},
     process::{Child, Command, Stdio},
-    sync::{Arc, Mutex, MutexGuard, PoisonError},
+    sync::{
+        Arc, Mutex, MutexGuard, PoisonError,
+        atomic::{AtomicBool, Ordering},
+    },
     thread,
 };
 
@@ -34,6 +37,8 @@ struct Node {
     directory: TempDir,
     /// The running processes, by Pod.
     processes: Mutex<BTreeMap<String, Pid>>,
+    /// Set before the processes are killed, so that a Pod that is still being prepared does not start.
+    is_stopped: AtomicBool,
     /// The volume directory of each Workspace. A Pod has it exclusively, so paths are as stable as in a container.
     volumes: Mutex<BTreeMap<String, Arc<Mutex<PathBuf>>>>,
 }
@@ -73,6 +78,7 @@ impl JobRunner {
             // The path is short, because it holds Unix sockets.
             directory: tempfile::Builder::new().prefix("j").tempdir_in("/tmp")?,
             processes: Mutex::default(),
+            is_stopped: AtomicBool::new(false),
             volumes: Mutex::default(),
         });
         let shared = node.clone();
@@ -103,6 +109,7 @@ impl Drop for JobRunner {
     fn drop(&mut self) {
         let _ = self.watch.kill();
         let _ = self.watch.wait();
+        self.node.is_stopped.store(true, Ordering::SeqCst);
         self.signal(Signal::KILL);
     }
 }
@@ -144,12 +151,18 @@ impl Node {
         let log = root.join("log");
         let output = File::create(&log)?;
         self.set_status(pod, "Running", &json!({"running": {}}))?;
+        let mut processes = lock(&self.processes);
+        anyhow::ensure!(
+            !self.is_stopped.load(Ordering::SeqCst),
+            "the Job runner has stopped"
+        );
         let mut child = command
             .stdin(Stdio::null())
             .stdout(output.try_clone()?)
             .stderr(output)
             .spawn()?;
-        lock(&self.processes).insert(name.to_owned(), Pid::from_child(&child));
+        processes.insert(name.to_owned(), Pid::from_child(&child));
+        drop(processes);
         let status = child.wait();
         lock(&self.processes).remove(name);
         let status = status?;

@@ -7,6 +7,7 @@ use std::{
 };
 
 use anyhow::{Context, Result, bail};
+use ashlar_xtask::process::Process;
 
 use crate::Bench;
 
@@ -46,10 +47,16 @@ impl Sidecar {
         self.end()
     }
 
+    /// SIGKILL gives `ashlar sidecar` no chance to stop its provider, so this kills it too, as a container runtime would.
     fn end(&mut self) -> Result<()> {
+        // The ID of a process that has been waited for may belong to another one.
+        if self.0.try_wait()?.is_some() {
+            return Ok(());
+        }
+        let providers = Process::descendants(self.0.id());
         self.0.kill()?;
         self.0.wait()?;
-        Ok(())
+        providers?.iter().try_for_each(Process::kill)
     }
 }
 

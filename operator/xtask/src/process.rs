@@ -2,6 +2,8 @@
 //!
 //! Every program named here is found on PATH; one that is missing is reported with how to get it, never skipped.
 
+mod running;
+
 use std::env;
 use std::fs::{self, File, OpenOptions};
 use std::io::{ErrorKind, Read as _, Seek as _, SeekFrom};
@@ -11,6 +13,8 @@ use std::thread;
 use std::time::{Duration, Instant};
 
 use anyhow::{Context, Result, bail};
+
+pub use running::Process;
 
 /// How to get each program the tool calls and does not build.
 const SOURCES: &[(&str, &str)] = &[

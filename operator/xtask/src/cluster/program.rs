@@ -1,18 +1,14 @@
 //! The programs of a control plane: their flags, and starting and stopping one.
-//!
-//! A program is known by its process id **and** its start time, so that a reused id is never signalled.
 
 use std::fs::{self, File};
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 use std::process::{Command, Stdio};
-use std::thread;
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 use anyhow::{Context, Result, bail};
-use rustix::process::{Pid, Signal, kill_process};
 
 use super::{AUDIT_POLICY, Cluster};
-use crate::process;
+use crate::process::{self, Process};
 
 /// The API server waits for open watches before it ends.
 const STOP_WITHIN: Duration = Duration::from_secs(30);
@@ -42,57 +38,6 @@ impl Program {
     }
 }
 
-/// A process as the kernel tells it apart from a later one of the same id.
-#[derive(Debug, PartialEq, Eq)]
-struct Process {
-    id: i32,
-    started: u64,
-}
-
-impl Process {
-    /// What runs under this id now. A process that ended but was not waited for does not run.
-    fn now(id: i32) -> Option<Self> {
-        let stat = fs::read_to_string(format!("/proc/{id}/stat")).ok()?;
-        // The second field is a name in parentheses, which may hold anything.
-        let mut fields = stat.get(stat.rfind(')')? + 1..)?.split_whitespace();
-        let state = fields.next()?;
-        let started = fields.nth(18)?.parse().ok()?;
-        (state != "Z" && state != "X").then_some(Self { id, started })
-    }
-
-    fn read(file: &Path) -> Option<Self> {
-        let text = fs::read_to_string(file).ok()?;
-        let (id, started) = text.trim().split_once(' ')?;
-        Some(Self {
-            id: id.parse().ok()?,
-            started: started.parse().ok()?,
-        })
-    }
-
-    fn is_running(&self) -> bool {
-        Self::now(self.id).as_ref() == Some(self)
-    }
-
-    fn signal(&self, signal: Signal) -> Result<()> {
-        let id = Pid::from_raw(self.id).context("a process id is never zero")?;
-        match kill_process(id, signal) {
-            Ok(()) | Err(rustix::io::Errno::SRCH) => Ok(()),
-            Err(error) => Err(error).with_context(|| format!("cannot signal process {}", self.id)),
-        }
-    }
-
-    fn ends_within(&self, time: Duration) -> bool {
-        let deadline = Instant::now() + time;
-        while self.is_running() {
-            if Instant::now() > deadline {
-                return false;
-            }
-            thread::sleep(Duration::from_millis(20));
-        }
-        true
-    }
-}
-
 impl Cluster {
     fn pid_file(&self, program: Program) -> PathBuf {
         self.folder.join("pids").join(program.name())
@@ -105,7 +50,7 @@ impl Cluster {
 
     /// Whether the program runs now.
     pub fn is_running(&self, program: Program) -> bool {
-        Process::read(&self.pid_file(program)).is_some_and(|process| process.is_running())
+        Process::load(&self.pid_file(program)).is_some_and(|process| process.is_running())
     }
 
     /// Starts one program, unless it runs, without waiting until it serves.
@@ -126,44 +71,32 @@ impl Cluster {
             .spawn()
             .with_context(|| format!("cannot start {}", process::show(&command)))?;
         let id = i32::try_from(child.id())?;
-        let Some(started) = Process::now(id) else {
+        let Some(started) = Process::find(id) else {
             bail!(
                 "{} ended at once:\n{}",
                 program.name(),
                 process::tail(&self.log(program), 3000)?
             );
         };
-        fs::write(
-            self.pid_file(program),
-            format!("{} {}\n", started.id, started.started),
-        )?;
-        Ok(())
+        started.save(&self.pid_file(program))
     }
 
     /// Stops one program in an orderly way, and by force after half a minute.
     pub fn stop(&self, program: Program) -> Result<()> {
-        self.end(program, Signal::TERM, STOP_WITHIN)
+        self.end(program, |process| process.stop(STOP_WITHIN))
     }
 
     /// Ends one program as a crash would.
     pub fn kill(&self, program: Program) -> Result<()> {
-        self.end(program, Signal::KILL, Duration::ZERO)
+        self.end(program, Process::kill)
     }
 
-    fn end(&self, program: Program, signal: Signal, patience: Duration) -> Result<()> {
+    fn end(&self, program: Program, terminate: impl FnOnce(&Process) -> Result<()>) -> Result<()> {
         let file = self.pid_file(program);
-        let Some(process) = Process::read(&file) else {
+        let Some(process) = Process::load(&file) else {
             return Ok(());
         };
-        if process.is_running() {
-            process.signal(signal)?;
-            if !process.ends_within(patience) {
-                process.signal(Signal::KILL)?;
-                if !process.ends_within(STOP_WITHIN) {
-                    bail!("{} (process {}) does not end", program.name(), process.id);
-                }
-            }
-        }
+        terminate(&process).with_context(|| format!("cannot stop {}", program.name()))?;
         fs::remove_file(&file).with_context(|| format!("cannot remove {}", file.display()))
     }
 
@@ -267,23 +200,5 @@ impl Cluster {
             command.arg(flag).arg(pki.join(file));
         }
         command
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn a_process_is_told_from_a_later_one_of_the_same_id() {
-        let own = Process::now(i32::try_from(std::process::id()).unwrap()).unwrap();
-        assert!(own.is_running());
-        assert!(
-            !Process {
-                started: own.started + 1,
-                ..own
-            }
-            .is_running()
-        );
     }
 }
