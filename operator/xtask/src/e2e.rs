@@ -11,9 +11,9 @@ use ashlar_xtask::tools::{self, Group, Tools};
 use ashlar_xtask::{layout, process};
 
 use crate::cargo::{Profile, ashlar_or_build};
-use crate::node;
 use crate::step::{self, Count};
 use crate::targets::Suite;
+use crate::{node, supervise};
 
 /// Run the end-to-end tests.
 #[derive(clap::Args)]
@@ -138,7 +138,7 @@ impl Bench {
             .env("KUBECONFIG", cluster.kubeconfig())
             .env("ASHLAR_BIN", &self.ashlar);
         self.tools.set(&mut command);
-        step::counted(command)
+        step::counted(supervise::wrap(&command)?)
     }
 }
 

@@ -25,6 +25,7 @@ mod quickstart;
 mod record_api;
 mod step;
 mod stories;
+mod supervise;
 mod targets;
 mod test;
 mod testbed;
@@ -61,6 +62,8 @@ enum Task {
     Quickstart(quickstart::Args),
     RecordApi(record_api::Args),
     Stories(stories::Args),
+    #[command(hide = true)]
+    Supervise(supervise::Args),
     Test(test::Args),
     Tidy(tidy::Args),
     Tools(tool_paths::Args),
@@ -84,6 +87,7 @@ fn main() -> ExitCode {
         Task::Quickstart(args) => quickstart::run(&args),
         Task::RecordApi(args) => record_api::run(&args),
         Task::Stories(args) => stories::run(&args),
+        Task::Supervise(args) => supervise::run(&args),
         Task::Test(args) => test::run(&args),
         Task::Tidy(args) => tidy::run(&args),
         Task::Tools(args) => tool_paths::run(&args),
