@@ -21,7 +21,7 @@ pub use api::Api;
 pub use program::Program;
 
 use crate::process::{self, Progress};
-use crate::tools::Tools;
+use crate::tools::{KubernetesVersion, Tools};
 
 /// A start on a slow and busy machine takes 15 s; this is for a machine that does nothing any more.
 const READY_WITHIN: Duration = Duration::from_secs(180);
@@ -56,6 +56,9 @@ struct Programs {
     controller_manager: PathBuf,
     /// Absent in older settings files, which use the `kubectl` on PATH.
     kubectl: Option<PathBuf>,
+    /// Whether this API server needs flags to serve MutatingAdmissionPolicy.
+    #[serde(default)]
+    has_beta_mutating_policies: bool,
 }
 
 impl Programs {
@@ -65,6 +68,7 @@ impl Programs {
             api_server: tools.path("ASHLAR_KUBE_APISERVER")?.to_path_buf(),
             controller_manager: tools.path("ASHLAR_KUBE_CONTROLLER_MANAGER")?.to_path_buf(),
             kubectl: Some(tools.path("ASHLAR_KUBECTL")?.to_path_buf()),
+            has_beta_mutating_policies: KubernetesVersion::selected()?.has_beta_mutating_policies(),
         })
     }
 }

@@ -153,10 +153,14 @@ impl Cluster {
             "--service-cluster-ip-range=10.96.0.0/16",
             "--service-account-issuer=https://kubernetes.default.svc",
             "--allow-privileged=true",
-            // The chart value `approvals.recordAuthor` needs both before Kubernetes 1.36.
-            "--feature-gates=MutatingAdmissionPolicy=true",
-            "--runtime-config=admissionregistration.k8s.io/v1beta1=true",
         ]);
+        if self.settings.programs.has_beta_mutating_policies {
+            // The chart value `approvals.recordAuthor` needs both.
+            command.args([
+                "--feature-gates=MutatingAdmissionPolicy=true",
+                "--runtime-config=admissionregistration.k8s.io/v1beta1=true",
+            ]);
+        }
         for (flag, file) in [
             ("--tls-cert-file", "api-server.crt"),
             ("--tls-private-key-file", "api-server.key"),

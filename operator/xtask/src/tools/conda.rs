@@ -9,18 +9,25 @@ use std::process::Command;
 use anyhow::{Context, Result};
 
 use super::cache::{self, Key};
-use super::{go, python};
+use super::{KubernetesVersion, go, python};
 use crate::{layout, process};
 
 /// Packages that share one cache entry. Programs are in its `bin` directory, and providers in `plugins`.
-pub(super) struct Packages {
-    name: &'static str,
-    specs: &'static [&'static str],
+pub(super) struct Packages<'a> {
+    name: &'a str,
+    specs: &'a [&'a str],
 }
 
-pub(super) const KUBE_SERVER: Packages = Packages::new("kubernetes-server", &["kubernetes-server==1.34.3"]);
-pub(super) const KUBE_NODE: Packages = Packages::new("kubernetes-node", &["kubernetes-node==1.34.3"]);
-pub(super) const KUBECTL: Packages = Packages::new("kubectl", &["kubernetes-client==1.34.3"]);
+/// A package that is installed at the selected version of Kubernetes.
+pub(super) struct KubernetesPackage {
+    name: &'static str,
+    package: &'static str,
+}
+
+pub(super) const KUBE_SERVER: KubernetesPackage =
+    KubernetesPackage::new("kubernetes-server", "kubernetes-server");
+pub(super) const KUBE_NODE: KubernetesPackage = KubernetesPackage::new("kubernetes-node", "kubernetes-node");
+pub(super) const KUBECTL: KubernetesPackage = KubernetesPackage::new("kubectl", "kubernetes-client");
 pub(super) const HELM: Packages = Packages::new("helm", &["kubernetes-helm==4.2.0"]);
 /// Terraform is under the Business Source License: tests run it, and no release contains it.
 pub(super) const TERRAFORM: Packages = Packages::new("terraform", &["terraform==1.15.5", "opentofu==1.11.5"]);
@@ -63,8 +70,21 @@ pub(super) const LINTERS: Packages = Packages::new(
     &["ruff==0.16.9", "selene==0.29.0", "shellcheck==0.11.0"],
 );
 
-impl Packages {
-    const fn new(name: &'static str, specs: &'static [&'static str]) -> Self {
+impl KubernetesPackage {
+    const fn new(name: &'static str, package: &'static str) -> Self {
+        Self { name, package }
+    }
+
+    /// Installs the package if necessary and returns the path of one program.
+    pub(super) fn program(&self, name: &str) -> Result<PathBuf> {
+        let spec = format!("{}=={}", self.package, KubernetesVersion::selected()?);
+        let specs = [spec.as_str()];
+        Packages::new(self.name, &specs).program(name)
+    }
+}
+
+impl<'a> Packages<'a> {
+    const fn new(name: &'a str, specs: &'a [&'a str]) -> Self {
         Self { name, specs }
     }
 

@@ -6,6 +6,7 @@ mod cache;
 mod conda;
 mod fuzz;
 mod go;
+mod kubernetes;
 mod mirror;
 mod python;
 
@@ -16,6 +17,8 @@ use std::process::Command;
 
 use anyhow::{Context, Result, bail};
 use clap::ValueEnum;
+
+pub use kubernetes::KubernetesVersion;
 
 /// Tools that are built together.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, ValueEnum)]
