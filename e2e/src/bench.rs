@@ -4,12 +4,14 @@ use std::{
     env,
     io::Write,
     path::PathBuf,
-    process::{Command, Stdio},
-    sync::OnceLock,
+    process::{Command, Output, Stdio},
+    sync::{Arc, OnceLock},
 };
 
 use anyhow::{Context, Result, bail};
-use ashlar_xtask::process;
+use ashlar_xtask::{cluster::quota, process};
+
+use crate::private_cluster::PrivateCluster;
 
 /// Where things are.
 #[derive(Clone, Debug)]
@@ -27,6 +29,9 @@ pub struct Bench {
     pub(crate) flux_source_controller: PathBuf,
     pub(crate) flux_definitions: PathBuf,
     pub(crate) kubectl: PathBuf,
+    is_strict: bool,
+    /// The control plane that [`Self::private`] started.
+    private: Option<Arc<PrivateCluster>>,
 }
 
 impl Bench {
@@ -48,6 +53,8 @@ impl Bench {
             flux_source_controller: path("ASHLAR_FLUX_SOURCE_CONTROLLER")?,
             flux_definitions: path("ASHLAR_FLUX_DEFINITIONS")?,
             kubectl: process::need("kubectl", "it is how the scenarios look at the cluster")?,
+            is_strict: env::var_os("ASHLAR_E2E_PLAIN").is_none(),
+            private: None,
         };
         static INSTALLED: OnceLock<Result<(), String>> = OnceLock::new();
         let installed = INSTALLED.get_or_init(|| bench.install().map_err(|error| format!("{error:#}")));
@@ -57,10 +64,36 @@ impl Bench {
         }
     }
 
+    /// Starts a control plane for one scenario, with the CRDs. It stops when the last clone of the result is dropped.
+    ///
+    /// `prefix` begins the name of its temporary directory.
+    pub fn private(prefix: &str) -> Result<Self> {
+        let shared = Self::open()?;
+        let private = PrivateCluster::start(prefix, shared.is_strict)?;
+        let mut bench = shared.on_cluster(private.cluster.kubeconfig())?;
+        bench.private = Some(Arc::new(private));
+        Ok(bench)
+    }
+
+    /// Kills the API server of a [`Self::private`] control plane, starts it again, and returns as soon as it is ready.
+    pub fn restart_api_server(&self) -> Result<()> {
+        let private = self.private.as_ref();
+        private
+            .context("other scenarios share this API server: use `Bench::private`")?
+            .cluster
+            .restart_api_server()
+    }
+
+    /// Whether namespaces get a ResourceQuota and a LimitRange, which they do unless `--plain` was given.
+    pub fn is_strict(&self) -> bool {
+        self.is_strict
+    }
+
     /// The same programs with another control plane, in which the CRDs are installed.
     pub fn on_cluster(&self, kubeconfig: PathBuf) -> Result<Self> {
         let bench = Self {
             kubeconfig,
+            private: None,
             ..self.clone()
         };
         bench.install().map(|()| bench)
@@ -111,6 +144,18 @@ impl Bench {
 
     /// The same, with this on its standard input.
     pub fn kubectl_with(&self, arguments: &[&str], input: &str) -> Result<String> {
+        let output = quota::retry(|| self.run_kubectl(arguments, input))?;
+        if !output.status.success() {
+            bail!(
+                "kubectl {}: {}",
+                arguments.join(" "),
+                String::from_utf8_lossy(&output.stderr).trim()
+            );
+        }
+        Ok(String::from_utf8_lossy(&output.stdout).into_owned())
+    }
+
+    fn run_kubectl(&self, arguments: &[&str], input: &str) -> Result<Output> {
         let mut child = Command::new(&self.kubectl)
             .args(arguments)
             .env("KUBECONFIG", &self.kubeconfig)
@@ -125,14 +170,6 @@ impl Bench {
             // kubectl may end before it has read all; then it says why.
             let _ = stdin.write_all(input.as_bytes());
         }
-        let output = child.wait_with_output()?;
-        if !output.status.success() {
-            bail!(
-                "kubectl {}: {}",
-                arguments.join(" "),
-                String::from_utf8_lossy(&output.stderr).trim()
-            );
-        }
-        Ok(String::from_utf8_lossy(&output.stdout).into_owned())
+        Ok(child.wait_with_output()?)
     }
 }

@@ -11,6 +11,7 @@ mod hosts;
 mod job_runner;
 mod namespace;
 mod operator;
+mod private_cluster;
 mod prometheus;
 mod reader;
 mod sidecar;

@@ -7,7 +7,11 @@ use std::{
 };
 
 use anyhow::{Context, Result, bail};
-use ashlar_xtask::{cluster::Api, process, release::Release};
+use ashlar_xtask::{
+    cluster::{Api, quota},
+    process,
+    release::Release,
+};
 use rustix::process::Signal;
 use serde_json::Value;
 
@@ -48,21 +52,35 @@ impl Namespace {
 
     /// Creates a namespace for a release in another one to watch.
     pub fn without_release(bench: &Bench, prefix: &str) -> Result<Self> {
+        Self::create(bench, prefix)?.with_quota()
+    }
+
+    fn create(bench: &Bench, prefix: &str) -> Result<Self> {
         let since = SystemTime::now().duration_since(SystemTime::UNIX_EPOCH)?;
         let name = format!("{prefix}-{}-{}", std::process::id(), since.subsec_nanos());
-        bench.kubectl(&["create", "namespace", &name])?;
+        let reader = Reader::start(bench)?;
+        let manifest =
+            serde_json::json!({"apiVersion": "v1", "kind": "Namespace", "metadata": {"name": name}});
+        reader.api.post("/api/v1/namespaces", &manifest)?;
         Ok(Self {
             bench: bench.clone(),
             name,
             world: World::new()?,
             jobs: None,
-            reader: Reader::start(bench)?,
+            reader,
         })
+    }
+
+    fn with_quota(self) -> Result<Self> {
+        if self.bench.is_strict() {
+            quota::install(self.api(), &self.name)?;
+        }
+        Ok(self)
     }
 
     /// Like [`Self::new`], with chart values (`name=value`) that override the usual ones.
     pub fn with_values(bench: &Bench, prefix: &str, more: &[String]) -> Result<Self> {
-        let mut namespace = Self::without_release(bench, prefix)?;
+        let mut namespace = Self::create(bench, prefix)?;
         let list = |name: &str, path: &Path| format!("{name}={{{}}}", path.display());
         // It looks after its own namespace only: the scenarios run side by side.
         let values = [
@@ -86,7 +104,8 @@ impl Namespace {
         }
         process::output(&mut namespace.release().install(&values))
             .context("the chart cannot be installed")?;
-        Ok(namespace)
+        // The quota comes last, because helm does not retry a conflict when it stores the release.
+        namespace.with_quota()
     }
 
     /// Sends a signal to the process of every running Job, as a node would.

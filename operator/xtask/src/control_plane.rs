@@ -21,7 +21,11 @@ pub(crate) struct Args {
 #[derive(Subcommand)]
 enum Order {
     /// Start the control plane and wait until it is ready.
-    Up,
+    Up {
+        /// Enforce the permissions for owner references, as `cargo xtask e2e --dir` requires.
+        #[arg(long)]
+        strict: bool,
+    },
     /// Stop the control plane.
     Down {
         /// Skip the graceful shutdown and delete the data.
@@ -49,8 +53,9 @@ pub(crate) fn run(args: &Args) -> Result<()> {
         })
     };
     match args.command {
-        Order::Up => {
-            let cluster = Cluster::up(&folder, &tools::build(&[Group::Kube])?)?;
+        Order::Up { strict } => {
+            let up = if strict { Cluster::up_strict } else { Cluster::up };
+            let cluster = up(&folder, &tools::build(&[Group::Kube])?)?;
             println!("The API server is at {}; for kubectl:", cluster.url());
             println!("export KUBECONFIG={}", cluster.kubeconfig().display());
             Ok(())

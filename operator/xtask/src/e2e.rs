@@ -32,6 +32,9 @@ pub(crate) struct Args {
     /// Execute the scenarios' plans and applies as Jobs.
     #[arg(long)]
     jobs: bool,
+    /// Omit the ResourceQuotas, the LimitRanges and the enforcement of permissions for owner references.
+    #[arg(long)]
+    plain: bool,
 }
 
 /// Scenarios about what only the operator's own process has: sidecars, reused providers, its files and Role, and runs that
@@ -69,38 +72,47 @@ pub(crate) fn run(args: &Args) -> Result<()> {
         args.filter.is_none(),
         "give one test name, or `node` followed by one"
     );
+    let bench = Bench {
+        is_plain: args.plain,
+        ..Bench::build(ashlar)?
+    };
+    let tests = |cluster: &Cluster| bench.tests(names, args.jobs, cluster);
     match &args.dir {
-        Some(folder) => {
-            let bench = Bench::build(ashlar)?;
-            bench
-                .tests(names, args.jobs, &Cluster::up(folder, &bench.tools)?)
-                .map(drop)
-        }
-        None => fresh(names, args.jobs, ashlar).map(drop),
+        Some(folder) => tests(&bench.start(folder)?).map(drop),
+        None => on_fresh(|folder| bench.start(folder), tests).map(drop),
     }
 }
 
-/// Runs the tests against a control plane of their own.
+/// Runs the tests against a strict control plane of their own.
 pub(crate) fn fresh(names: &[&str], jobs: bool, ashlar: Option<&Path>) -> Result<Count> {
     let bench = Bench::build(ashlar)?;
-    on_fresh(&bench.tools, |cluster| bench.tests(names, jobs, cluster))
+    on_fresh(
+        |folder| bench.start(folder),
+        |cluster| bench.tests(names, jobs, cluster),
+    )
 }
 
 /// The stores' tests against a control plane of their own.
 pub(crate) fn stores() -> Result<Count> {
     let tools = tools::build(&[Group::Kube])?;
-    on_fresh(&tools, |cluster| {
-        let mut command = Suite::Stores.command()?;
-        command.env("KUBECONFIG", cluster.kubeconfig());
-        step::counted(command)
-    })
+    on_fresh(
+        |folder| Cluster::up(folder, &tools),
+        |cluster| {
+            let mut command = Suite::Stores.command()?;
+            command.env("KUBECONFIG", cluster.kubeconfig());
+            step::counted(command)
+        },
+    )
 }
 
 /// Starts a control plane, which is removed afterwards, whatever became of the tests.
-fn on_fresh(tools: &Tools, tests: impl FnOnce(&Cluster) -> Result<Count>) -> Result<Count> {
+fn on_fresh(
+    start: impl FnOnce(&Path) -> Result<Cluster>,
+    tests: impl FnOnce(&Cluster) -> Result<Count>,
+) -> Result<Count> {
     let folder = layout::cache()?.join("e2e");
     remove_abandoned(&folder)?;
-    let cluster = Cluster::up(&folder.join(std::process::id().to_string()), tools)?;
+    let cluster = start(&folder.join(std::process::id().to_string()))?;
     let outcome = tests(&cluster);
     let removed = cluster.destroy();
     let count = outcome?;
@@ -111,6 +123,7 @@ fn on_fresh(tools: &Tools, tests: impl FnOnce(&Cluster) -> Result<Count>) -> Res
 struct Bench {
     ashlar: PathBuf,
     tools: Tools,
+    is_plain: bool,
 }
 
 impl Bench {
@@ -118,7 +131,16 @@ impl Bench {
         Ok(Self {
             ashlar: ashlar_or_build(ashlar, Profile::Dev)?,
             tools: tools::build(&Group::DEFAULT)?,
+            is_plain: false,
         })
+    }
+
+    fn start(&self, folder: &Path) -> Result<Cluster> {
+        if self.is_plain {
+            Cluster::up(folder, &self.tools)
+        } else {
+            Cluster::up_strict(folder, &self.tools)
+        }
     }
 
     fn tests(&self, names: &[&str], jobs: bool, cluster: &Cluster) -> Result<Count> {
@@ -128,6 +150,9 @@ impl Bench {
         }
         if names == ["long"] {
             command.arg("--ignored");
+        }
+        if self.is_plain {
+            command.env("ASHLAR_E2E_PLAIN", "true");
         }
         if jobs {
             command.env("ASHLAR_E2E_JOBS", "true");

@@ -11,6 +11,7 @@ use std::time::{Duration, Instant};
 use anyhow::{Context, Result, bail};
 use serde_json::{Value, json};
 
+use super::quota;
 use crate::process;
 
 const START_TIMEOUT: Duration = Duration::from_secs(60);
@@ -104,14 +105,18 @@ impl Api {
         let mut attempts = 1;
         loop {
             let (status, response) = self.send(&request)?;
-            match status {
-                200..300 => return Ok(response),
+            if (200..300).contains(&status) {
+                return Ok(response);
+            }
+            let error = io::read_to_string(response)?;
+            let delay = match status {
                 // The API server is overloaded, or its watch cache for a new CRD is still starting.
-                429 if attempts < MAX_ATTEMPTS => thread::sleep(Duration::from_secs(1)),
-                _ => bail!(
-                    "{method} {path} failed ({status}): {}",
-                    io::read_to_string(response)?
-                ),
+                429 => Some(Duration::from_secs(1)),
+                _ => quota::is_transient(&error).then_some(quota::RETRY_DELAY),
+            };
+            match delay {
+                Some(delay) if attempts < MAX_ATTEMPTS => thread::sleep(delay),
+                _ => bail!("{method} {path} failed ({status}): {error}"),
             }
             attempts += 1;
         }

@@ -6,25 +6,23 @@
 mod api;
 mod pki;
 mod program;
+pub mod quota;
+mod startup;
 
 use std::fs;
 use std::net::TcpListener;
 use std::path::{Path, PathBuf};
 use std::process::Command;
-use std::thread;
-use std::time::{Duration, Instant};
 
-use anyhow::{Context, Result, bail};
+use anyhow::{Context, Result, ensure};
 use serde::{Deserialize, Serialize};
 
 pub use api::Api;
 pub use program::Program;
 
-use crate::process::{self, Progress};
+use crate::process;
 use crate::tools::{KubernetesVersion, Tools};
 
-/// A start on a slow and busy machine takes 15 s; this is for a machine that does nothing any more.
-const READY_WITHIN: Duration = Duration::from_secs(180);
 const SETTINGS: &str = "cluster.json";
 /// The API server writes an audit log if this file exists.
 const AUDIT_POLICY: &str = "audit-policy.json";
@@ -46,6 +44,17 @@ struct Settings {
     /// Whether Pods and a kubelet use the API server.
     #[serde(default)]
     has_node: bool,
+    /// Whether the API server enforces the permissions for owner references.
+    #[serde(default)]
+    is_strict: bool,
+}
+
+/// The kind of control plane to create.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Variant {
+    Plain,
+    Strict,
+    ForNode,
 }
 
 /// Where the programs are.
@@ -85,13 +94,19 @@ impl Cluster {
     /// Starts the control plane of this folder, laying the folder out when it is new, and waits until it serves. What
     /// runs already is left alone. `tools` needs the group `Kube`.
     pub fn up(folder: &Path, tools: &Tools) -> Result<Self> {
-        Self::launch(folder, tools, false)
+        Self::launch(folder, tools, Variant::Plain)
+    }
+
+    /// Like [`Self::up`], with the admission plugin `OwnerReferencesPermissionEnforcement`, which OpenShift enables.
+    /// Call [`quota::install`] for each namespace to complete the strict setup.
+    pub fn up_strict(folder: &Path, tools: &Tools) -> Result<Self> {
+        Self::launch(folder, tools, Variant::Strict)
     }
 
     /// Like [`Self::up`], but the API server listens on port 443 of [`SERVICE_ADDRESS`], so Pods need no kube-proxy.
     /// The caller's network namespace must have that address.
     pub fn up_for_node(folder: &Path, tools: &Tools) -> Result<Self> {
-        Self::launch(folder, tools, true)
+        Self::launch(folder, tools, Variant::ForNode)
     }
 
     /// Like [`Self::up`] for a new control plane, and records the requests of `user` in [`Self::audit_log`].
@@ -112,7 +127,7 @@ impl Cluster {
         self.folder.join("logs").join("audit.jsonl")
     }
 
-    fn launch(folder: &Path, tools: &Tools, has_node: bool) -> Result<Self> {
+    fn launch(folder: &Path, tools: &Tools, variant: Variant) -> Result<Self> {
         let folder = std::path::absolute(folder)?;
         fs::create_dir_all(&folder).with_context(|| format!("cannot make {}", folder.display()))?;
         let _lock = process::lock(&folder.join("lock"), "cluster")?;
@@ -121,10 +136,15 @@ impl Cluster {
         loop {
             attempts -= 1;
             let cluster = if fresh {
-                Self::lay_out(&folder, tools, has_node)?
+                Self::lay_out(&folder, tools, variant)?
             } else {
                 Self::resume(&folder, tools)?
             };
+            ensure!(
+                cluster.settings.is_strict || variant != Variant::Strict,
+                "the control plane in {} is not strict: use another directory, or delete it with `cargo xtask cluster down --delete --dir`",
+                folder.display()
+            );
             match cluster.start_all() {
                 Ok(()) => return Ok(cluster),
                 // Another process took a port between our asking for a free one and the program's binding it.
@@ -162,7 +182,8 @@ impl Cluster {
         })
     }
 
-    fn lay_out(folder: &Path, tools: &Tools, has_node: bool) -> Result<Self> {
+    fn lay_out(folder: &Path, tools: &Tools, variant: Variant) -> Result<Self> {
+        let has_node = variant == Variant::ForNode;
         let [etcd, etcd_peer, api_server, controller_manager] = free_ports()?;
         let ports = Ports {
             etcd,
@@ -174,6 +195,7 @@ impl Cluster {
             ports,
             programs: Programs::of(tools)?,
             has_node,
+            is_strict: variant == Variant::Strict,
         };
         let cluster = Self {
             folder: folder.to_path_buf(),
@@ -206,70 +228,6 @@ impl Cluster {
         let file = self.folder.join(SETTINGS);
         fs::write(&file, serde_json::to_vec_pretty(&self.settings)?)
             .with_context(|| format!("cannot write {}", file.display()))
-    }
-
-    fn start_all(&self) -> Result<()> {
-        let mut progress = Progress::new("cluster");
-        self.start(Program::Etcd)?;
-        self.wait(&mut progress, |cluster| cluster.etcd_answers())?;
-        self.start(Program::ApiServer)?;
-        self.wait(&mut progress, Self::api_answers)?;
-        self.start(Program::ControllerManager)?;
-        // Pods and token requests fail before this account is there.
-        self.wait(&mut progress, |cluster| {
-            cluster.asks(&["get", "serviceaccount", "default", "-n", "default"])
-        })?;
-        progress.done();
-        Ok(())
-    }
-
-    /// Polls until `ready` says so. A program that ended meanwhile is reported with the end of its log.
-    fn wait(&self, progress: &mut Progress<'_>, ready: impl Fn(&Self) -> bool) -> Result<()> {
-        let deadline = Instant::now() + READY_WITHIN;
-        while !ready(self) {
-            for program in Program::IN_ORDER {
-                if self.was_started(program) && !self.is_running(program) {
-                    let log = process::tail(&self.log(program), 3000)?;
-                    bail!(
-                        "{} ended; the end of {}:\n{log}",
-                        program.name(),
-                        self.log(program).display()
-                    );
-                }
-            }
-            if Instant::now() > deadline {
-                bail!(
-                    "the control plane in {} is not ready after {READY_WITHIN:?}",
-                    self.folder.display()
-                );
-            }
-            progress.tick();
-            thread::sleep(Duration::from_millis(100));
-        }
-        Ok(())
-    }
-
-    fn etcd_answers(&self) -> bool {
-        std::net::TcpStream::connect(("127.0.0.1", self.settings.ports.etcd)).is_ok()
-    }
-
-    /// Whether the API server calls itself ready.
-    pub fn api_answers(&self) -> bool {
-        self.asks(&["get", "--raw", "/readyz"])
-    }
-
-    fn asks(&self, args: &[&str]) -> bool {
-        self.kubectl()
-            .args(["--request-timeout", "5s"])
-            .args(args)
-            .output()
-            .is_ok_and(|done| done.status.success())
-    }
-
-    fn lost_a_port(&self) -> bool {
-        Program::IN_ORDER.into_iter().any(|program| {
-            process::tail(&self.log(program), 20_000).is_ok_and(|log| log.contains("address already in use"))
-        })
     }
 
     /// A `kubectl` command as the administrator of this control plane.
@@ -339,7 +297,8 @@ impl Cluster {
         process::remove_folder(&self.folder)
     }
 
-    fn kill_all(&self) -> Result<()> {
+    /// Kills all programs and retains the data.
+    pub fn kill_all(&self) -> Result<()> {
         let mut order = Program::IN_ORDER;
         order.reverse();
         order.into_iter().try_for_each(|program| self.kill(program))

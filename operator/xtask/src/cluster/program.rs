@@ -43,11 +43,6 @@ impl Cluster {
         self.folder.join("pids").join(program.name())
     }
 
-    /// Whether the program was started and not stopped since; it may have ended by itself.
-    pub(super) fn was_started(&self, program: Program) -> bool {
-        self.pid_file(program).exists()
-    }
-
     /// Whether the program runs now.
     pub fn is_running(&self, program: Program) -> bool {
         Process::load(&self.pid_file(program)).is_some_and(|process| process.is_running())
@@ -149,11 +144,16 @@ impl Cluster {
             // An Endpoints object may not hold a loopback address.
             "--endpoint-reconciler-type=none",
             "--authorization-mode=Node,RBAC",
-            "--enable-admission-plugins=NodeRestriction",
             "--service-cluster-ip-range=10.96.0.0/16",
             "--service-account-issuer=https://kubernetes.default.svc",
             "--allow-privileged=true",
         ]);
+        // ResourceQuota and LimitRanger are enabled by default.
+        command.arg(if self.settings.is_strict {
+            "--enable-admission-plugins=NodeRestriction,OwnerReferencesPermissionEnforcement"
+        } else {
+            "--enable-admission-plugins=NodeRestriction"
+        });
         if self.settings.programs.has_beta_mutating_policies {
             // The chart value `approvals.recordAuthor` needs both.
             command.args([
