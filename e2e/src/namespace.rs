@@ -32,7 +32,7 @@ fn polled_resource(kind: &str) -> Option<&'static str> {
     resources.find(|resource| resource.strip_suffix('s') == Some(kind))
 }
 
-/// A namespace, removed when it is dropped.
+/// The namespace of one scenario. It remains until the control plane is removed.
 pub struct Namespace {
     /// Where it is.
     pub bench: Bench,
@@ -256,11 +256,24 @@ impl Namespace {
 }
 
 impl Drop for Namespace {
+    /// Deletes the release's admission policies, which the API server would match against every later request.
+    ///
+    /// The namespace is not deleted. No operator is left to remove the finalizers of its Workspaces, so the namespace
+    /// controller would list all its resources again every few seconds.
     fn drop(&mut self) {
-        // The control plane goes as a whole afterwards: what cannot be removed now does no harm.
-        let _ = self
-            .bench
-            .kubectl(&["delete", "namespace", &self.name, "--wait=false"]);
+        let path = "/apis/admissionregistration.k8s.io/v1/validatingadmissionpolicies";
+        let list = self.api().get(path).unwrap_or_default();
+        for policy in list["items"].as_array().into_iter().flatten() {
+            let metadata = &policy["metadata"];
+            // Policies with parameters share an informer, which the API server would stop with the last of them.
+            if metadata["annotations"]["meta.helm.sh/release-namespace"] == self.name
+                && policy["spec"]["paramKind"].is_null()
+                && let Some(name) = metadata["name"].as_str()
+            {
+                // A policy that remains only costs time.
+                let _ = self.api().delete(&format!("{path}/{name}"));
+            }
+        }
     }
 }
 
