@@ -70,12 +70,12 @@ pub(crate) fn run(Args {}: &Args) -> Result<()> {
         &[("fault injection sample", faults::sample)],
         vec![scenarios],
     ));
-    steps.push(Step::new("stories", || stories::sample().map(Some)));
     let on_node = Step::new("end to end on a node", || node::test_in_ci().map(Some));
     steps.extend(Step::during(
         &[
             ("end to end with Jobs", || e2e::fresh(e2e::JOB_SAMPLE, true, None)),
             ("upgrades", || e2e::fresh(&[e2e::UPGRADE], false, None)),
+            ("stories", stories::sample),
         ],
         vec![on_node],
     ));
