@@ -9,6 +9,7 @@ mod replica;
 mod watch;
 
 use std::fs;
+use std::os::unix::process::CommandExt as _;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 use std::thread::sleep;
@@ -16,6 +17,7 @@ use std::time::{Duration, Instant};
 
 use anyhow::{Context, Result, ensure};
 use ashlar_xtask::cluster::Cluster;
+use ashlar_xtask::job_runner::JobRunner;
 use ashlar_xtask::process::{self, Progress};
 use ashlar_xtask::release::Release;
 use ashlar_xtask::tools::Tools;
@@ -209,6 +211,22 @@ impl Testbed {
             .env_clear()
             .env("KUBECONFIG", self.cluster.kubeconfig());
         command
+    }
+
+    /// `kubectl ashlar`, as the administrator.
+    pub(crate) fn plugin_command(&self, namespace: &str) -> Command {
+        let mut command = Command::new(&self.ashlar);
+        command
+            .arg0("kubectl-ashlar")
+            .args(["--namespace", namespace])
+            .env_clear()
+            .env("KUBECONFIG", self.cluster.kubeconfig());
+        command
+    }
+
+    /// Runs the Pods of the Jobs in `namespace` as processes, until the result is dropped.
+    pub(crate) fn run_jobs(&self, namespace: &str) -> Result<JobRunner> {
+        JobRunner::start(&self.ashlar, &self.cluster.kubeconfig(), namespace)
     }
 
     /// The objects in the state of a Workspace, including those that are only in its journal.

@@ -69,7 +69,8 @@ impl<'a> Launcher<'a> {
 
     /// Starts a replica whose key and Leases are also in `namespace`, so that it sees no replica of another one.
     pub(crate) fn start(&self, id: String, namespace: &str, proxy: SocketAddr) -> Result<Replica> {
-        self.launch(id, namespace, json!({"server": format!("http://{proxy}")}), None)
+        let cluster = json!({"server": format!("http://{proxy}")});
+        self.launch(id, namespace, namespace, cluster, None)
     }
 
     /// Like [`Self::start`], for a relay that passes TLS connections to the API server. The replica serves its
@@ -81,15 +82,29 @@ impl<'a> Launcher<'a> {
         relay: SocketAddr,
         metrics: SocketAddr,
     ) -> Result<Replica> {
+        self.start_apart(id, namespace, namespace, relay, metrics)
+    }
+
+    /// Like [`Self::start_with_tls`], with the key, the Leases and the moved states in `operator_namespace`, which
+    /// [`Self::create_namespace`] must have created. `namespace` can then be deleted.
+    pub(crate) fn start_apart(
+        &self,
+        id: String,
+        namespace: &str,
+        operator_namespace: &str,
+        relay: SocketAddr,
+        metrics: SocketAddr,
+    ) -> Result<Replica> {
         let mut cluster = self.kubeconfig["clusters"][0]["cluster"].clone();
         cluster["server"] = format!("https://{relay}").into();
-        self.launch(id, namespace, cluster, Some(metrics))
+        self.launch(id, namespace, operator_namespace, cluster, Some(metrics))
     }
 
     fn launch(
         &self,
         id: String,
         namespace: &str,
+        operator_namespace: &str,
         cluster: Value,
         metrics: Option<SocketAddr>,
     ) -> Result<Replica> {
@@ -107,7 +122,7 @@ impl<'a> Launcher<'a> {
             .envs(variables.filter_map(|(name, value)| Some((name, value?))))
             .envs(metrics.map(|address| ("ASHLAR_METRICS_ADDRESS", address.to_string())))
             .env("ASHLAR_NAMESPACES", namespace)
-            .env("ASHLAR_OPERATOR_NAMESPACE", namespace)
+            .env("ASHLAR_OPERATOR_NAMESPACE", operator_namespace)
             .env("ASHLAR_WORK_DIR", directory.join("w"))
             .env("KUBECONFIG", directory.join("kubeconfig"));
         let log = scratch.join(format!("{id}.log"));
