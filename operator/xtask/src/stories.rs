@@ -1,21 +1,29 @@
 //! `cargo xtask stories`: plays sequences of ordinary events, and checks the promises in `docs/guarantees.md`.
 //!
 //! `generate` chooses an `event`, and `stage` carries it out and adds what followed to the `history`. The `judge` checks
-//! that history, and `shrink` shortens a story that fails.
+//! that history, and `shrink` shortens a story that fails. Those stories have one Workspace. `fleet` has the same parts
+//! for the second `family`, whose stories have several.
 
+mod audience;
 mod canary;
 mod commit;
+mod dice;
 mod event;
+mod family;
+mod fleet;
 mod generate;
 mod history;
 mod judge;
+mod outcome;
 mod play;
 mod report;
 mod setup;
 mod shrink;
 mod stage;
 mod team;
+mod traffic;
 
+use std::collections::BTreeSet;
 use std::fs;
 use std::path::{Path, PathBuf};
 use std::time::Instant;
@@ -23,13 +31,14 @@ use std::time::Instant;
 use anyhow::{Context, Result, ensure};
 use ashlar_xtask::cluster::{Cluster, Program};
 use ashlar_xtask::layout;
-use ashlar_xtask::tools::{self, Group};
+use ashlar_xtask::tools::{self, Group, Tools};
 use clap::Parser;
 
 use crate::cargo::{Profile, ashlar_or_build};
 use crate::step::Count;
 use crate::testbed::{GitServer, Launcher, Scratch, Testbed, kiln, pool};
-use play::Story;
+use family::{Family, Story};
+use outcome::Outcome;
 use stage::Environment;
 
 const COMMITTED: &str = "tests/stories";
@@ -45,6 +54,9 @@ pub(crate) struct Args {
     /// Seed of the first random story. Each further story uses the next number.
     #[arg(long, default_value_t = 1)]
     seed: u64,
+    /// Play only the stories of this family. By default, an odd seed is a single story and an even seed a fleet story.
+    #[arg(long)]
+    family: Option<Family>,
     /// Number of events in a random story, without the final repairs.
     #[arg(long, default_value_t = 25)]
     events: usize,
@@ -65,6 +77,12 @@ pub(crate) struct Args {
     ashlar: Option<PathBuf>,
 }
 
+/// The stories of one family, with their names.
+struct Selection<'a> {
+    family: Family,
+    stories: Vec<(String, Story<'a>)>,
+}
+
 pub(crate) fn run(args: &Args) -> Result<()> {
     campaign(args).map(drop)
 }
@@ -77,40 +95,78 @@ pub(crate) fn sample() -> Result<Count> {
 }
 
 fn campaign(args: &Args) -> Result<Count> {
-    let stories = select(args)?;
+    let families = [select(Family::Single, args)?, select(Family::Fleet, args)?];
+    let total: usize = families.iter().map(|selection| selection.stories.len()).sum();
+    ensure!(total > 0, "found no story files");
     let ashlar = ashlar_or_build(args.ashlar.as_deref(), Profile::Dev)?;
     let tools = tools::build(&[Group::Kube, Group::Helm, Group::Providers, Group::Hosts])?;
+    let (mut passed, mut errors) = (0, Vec::new());
+    for selection in families.iter().filter(|selection| !selection.stories.is_empty()) {
+        let result = with_environment(selection.family, &tools, &ashlar, |environment| {
+            let outcomes = play_all(environment, selection, args);
+            let count = outcomes
+                .iter()
+                .filter(|(_, outcome)| outcome.has_passed())
+                .count();
+            passed += count;
+            summarize(environment, selection.family, &outcomes, args)?;
+            let played = selection.stories.len();
+            ensure!(count == played, "{} of {played} stories failed", played - count);
+            Ok(())
+        });
+        errors.extend(result.err().map(|error| format!("{error:#}")));
+    }
+    println!("\n{passed} passed, {} failed", total - passed);
+    ensure!(errors.is_empty(), "{}", errors.join("\n"));
+    Ok(Count {
+        passed: passed as u64,
+        ..Count::default()
+    })
+}
+
+/// Each family has its own control plane, because only fleets need Jobs, ServiceAccounts and the controller manager.
+fn with_environment(
+    family: Family,
+    tools: &Tools,
+    ashlar: &Path,
+    work: impl FnOnce(&Environment<'_>) -> Result<()>,
+) -> Result<()> {
     let scratch = Scratch::new()?;
     let worlds = scratch.path.join("worlds");
-    let mut values = kiln::chart_values(&tools, &worlds)?.to_vec();
+    let mut values = kiln::chart_values(tools, &worlds)?.to_vec();
     values.push("sources.permittedNetworks={127.0.0.1/32}".to_owned());
-    let cluster = Cluster::up(&scratch.cluster(), &tools)?;
-    let testbed = Testbed::install(scratch, cluster, &tools, &ashlar, &values)?;
-    // No story needs it, and its garbage collector would process every write.
-    testbed.cluster.kill(Program::ControllerManager)?;
+    if family == Family::Fleet {
+        values.push("jobs.mode=optional,identity.serviceAccounts=optional".to_owned());
+    }
+    let cluster = Cluster::up(&scratch.cluster(), tools)?;
+    let testbed = Testbed::install(scratch, cluster, tools, ashlar, &values)?;
+    if family == Family::Single {
+        // Its garbage collector would process every write.
+        testbed.cluster.kill(Program::ControllerManager)?;
+    }
     let environment = Environment {
         testbed: &testbed,
         launcher: Launcher::new(&testbed)?,
-        git: GitServer::start(&testbed, &tools)?,
+        git: GitServer::start(&testbed, tools)?,
         users: stage::connect_users(&testbed)?,
         worlds,
         stages: 0.into(),
     };
-    testbed.diagnose(test(&environment, &stories, args), &[])
+    testbed.diagnose(work(&environment), &[])
 }
 
-/// The stories to play, with their names.
-fn select(args: &Args) -> Result<Vec<(String, Story<'_>)>> {
-    let kinds = event::kinds();
+fn select(family: Family, args: &Args) -> Result<Selection<'_>> {
+    let kinds = BTreeSet::from_iter(Family::ALL.into_iter().flat_map(Family::kinds));
     for kind in &args.without {
         ensure!(
             kinds.contains(kind),
             "--without {kind}: the kinds of events are {}",
-            kinds.join(", ")
+            Vec::from_iter(kinds.iter().cloned()).join(", ")
         );
     }
     let random = (0..args.count)
         .map(|index| args.seed.wrapping_add(index))
+        .filter(|seed| args.family.unwrap_or(Family::of_seed(*seed)) == family)
         .map(|seed| {
             let (events, excluded) = (args.events, args.without.as_slice());
             (
@@ -126,14 +182,15 @@ fn select(args: &Args) -> Result<Vec<(String, Story<'_>)>> {
     let default = (args.paths.is_empty() && args.count == 0).then(|| layout::root().join(COMMITTED));
     for path in args.paths.iter().chain(&default) {
         for file in story_files(path)? {
-            let read = || event::parse(&fs::read_to_string(&file)?);
-            let lines = read().with_context(|| format!("cannot read {}", file.display()))?;
-            let name = file.file_stem().unwrap_or_default().to_string_lossy();
-            stories.push((name.into_owned(), Story::Written(lines)));
+            let read = || family::parse(&fs::read_to_string(&file)?);
+            let (found, lines) = read().with_context(|| format!("cannot read {}", file.display()))?;
+            if found == family && args.family.is_none_or(|wanted| wanted == family) {
+                let name = file.file_stem().unwrap_or_default().to_string_lossy();
+                stories.push((name.into_owned(), Story::Written(lines)));
+            }
         }
     }
-    ensure!(!stories.is_empty(), "found no story files");
-    Ok(stories)
+    Ok(Selection { family, stories })
 }
 
 fn story_files(path: &Path) -> Result<Vec<PathBuf>> {
@@ -146,17 +203,23 @@ fn story_files(path: &Path) -> Result<Vec<PathBuf>> {
     Ok(files)
 }
 
-fn test(environment: &Environment<'_>, stories: &[(String, Story<'_>)], args: &Args) -> Result<Count> {
+/// Returns the outcomes of the stories that ended without an error.
+fn play_all<'a>(
+    environment: &Environment<'_>,
+    selection: &'a Selection<'_>,
+    args: &Args,
+) -> Vec<(&'a str, Outcome)> {
+    let (family, stories) = (selection.family, &selection.stories);
     let (start, threads) = (Instant::now(), usize::from(args.concurrency));
     let results = pool::run(stories.len(), threads, threads, |index, _permit| {
         let (name, story) = &stories[index];
-        let result = play::play(environment, story, true);
+        let result = family.play(environment, story, true);
         let verdict = match &result {
             Err(error) => format!("ERROR {error:#}"),
             Ok(outcome) if outcome.has_passed() => "ok".to_owned(),
             Ok(outcome) => {
                 let path = args.out.join(format!("{name}.story"));
-                report::save(&path, outcome)?;
+                report::save(&path, family, outcome)?;
                 let cause = match outcome.violations().first() {
                     Some((promise, violation)) => format!("promise {promise}: {}", violation.summary),
                     None => format!("because lines had no effect: {}", outcome.skipped.join("; ")),
@@ -167,29 +230,25 @@ fn test(environment: &Environment<'_>, stories: &[(String, Story<'_>)], args: &A
         eprintln!("stories: {:>4} s  {name}: {verdict}", start.elapsed().as_secs());
         result
     });
-    let named = stories.iter().zip(&results);
-    let outcomes =
-        Vec::from_iter(named.filter_map(|((name, _), result)| Some((name.as_str(), result.as_ref().ok()?))));
-    report::print_summary(&outcomes);
-    let failures = if args.no_shrink {
-        Vec::new()
-    } else {
-        report::failures(&outcomes)
-    };
-    let shrink = |index: usize, _permit| failures[index].shrink(environment, &args.out);
+    let named = stories.iter().zip(results);
+    Vec::from_iter(named.filter_map(|((name, _), result)| Some((name.as_str(), result.ok()?))))
+}
+
+/// Prints the summary, and shrinks the failures.
+fn summarize(
+    environment: &Environment<'_>,
+    family: Family,
+    outcomes: &[(&str, Outcome)],
+    args: &Args,
+) -> Result<()> {
+    let outcomes = Vec::from_iter(outcomes.iter().map(|(name, outcome)| (*name, outcome)));
+    report::print_summary(family, &outcomes);
+    if args.no_shrink {
+        return Ok(());
+    }
+    let (failures, threads) = (report::failures(&outcomes), usize::from(args.concurrency));
+    let shrink = |index: usize, _permit| failures[index].shrink(family, environment, &args.out);
     pool::run(failures.len(), threads, threads, shrink)
         .into_iter()
-        .collect::<Result<()>>()?;
-
-    let passed = outcomes
-        .iter()
-        .filter(|(_, outcome)| outcome.has_passed())
-        .count();
-    let failed = stories.len() - passed;
-    println!("\n{passed} passed, {failed} failed");
-    ensure!(failed == 0, "{failed} of {} stories failed", stories.len());
-    Ok(Count {
-        passed: passed as u64,
-        ..Count::default()
-    })
+        .collect()
 }

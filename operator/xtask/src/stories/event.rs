@@ -1,4 +1,4 @@
-//! The events of a story, and the text format: one event per line, written like a command. Pure.
+//! The events of a story about one Workspace. Each is written like a command. Pure.
 
 use anyhow::{Context, Result, anyhow};
 use clap::{Parser, ValueEnum};
@@ -326,11 +326,6 @@ impl Line {
             user: User::Admin,
         }
     }
-
-    /// The first word.
-    pub(super) fn kind(&self) -> &str {
-        self.text.split(' ').next().unwrap_or_default()
-    }
 }
 
 /// The first words of all events.
@@ -340,29 +335,9 @@ pub(super) fn kinds() -> Vec<String> {
     events.map(|event| event.get_name().to_owned()).collect()
 }
 
-/// Parses a story file, in which `#` starts a comment.
-pub(super) fn parse(story: &str) -> Result<Vec<Line>> {
-    let lines = story.lines().filter_map(|line| line.split('#').next());
-    lines
-        .map(str::trim)
-        .filter(|line| !line.is_empty())
-        .map(Line::parse)
-        .collect()
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
-
-    #[test]
-    fn a_story_has_one_event_per_line() {
-        let story = parse("# Title\n\nmode plan-only  # why\nremove a\n").unwrap();
-        let events = Vec::from_iter(story.iter().map(|line| line.event.clone()));
-        let (mode, address) = (Mode::PlanOnly, "a".to_owned());
-        assert_eq!(events, [Event::Mode { mode }, Event::Remove { address }]);
-        assert_eq!(story[0].text, "mode plan-only");
-        assert_eq!(parse("remove").unwrap_err().to_string(), "invalid event `remove`");
-    }
 
     #[test]
     fn a_line_can_name_its_user() {

@@ -6,8 +6,8 @@
 use std::collections::BTreeSet;
 
 use anyhow::Result;
-use sha2::{Digest as _, Sha256};
 
+use super::dice::Dice;
 use super::event::{Account, Approval, DriftMode, Event, Line, Mode, Rule, Run, Switch};
 use super::stage::Situation;
 use super::team::User;
@@ -172,8 +172,7 @@ fn options(now: &Situation, last: &Event) -> Vec<(Topic, usize, &'static str)> {
 }
 
 pub(super) struct Generator<'a> {
-    seed: u64,
-    draws: u64,
+    dice: Dice,
     topics: BTreeSet<Topic>,
     /// The kinds of events to leave out.
     excluded: &'a [String],
@@ -185,15 +184,14 @@ pub(super) struct Generator<'a> {
 impl<'a> Generator<'a> {
     pub(super) fn new(seed: u64, excluded: &'a [String]) -> Self {
         let mut generator = Self {
-            seed,
-            draws: 0,
+            dice: Dice::new(seed),
             topics: BTreeSet::from([Topic::Work]),
             excluded,
             last_address: String::new(),
             approvals: 0,
         };
         for _ in 0..3 {
-            let topic = OPTIONAL_TOPICS[generator.below(OPTIONAL_TOPICS.len())];
+            let topic = OPTIONAL_TOPICS[generator.dice.below(OPTIONAL_TOPICS.len())];
             generator.topics.insert(topic);
         }
         generator
@@ -214,7 +212,7 @@ impl<'a> Generator<'a> {
         }
         anyhow::ensure!(!templates.is_empty(), "--without leaves no event to choose");
         loop {
-            let template = templates[self.below(templates.len())];
+            let template = templates[self.dice.below(templates.len())];
             let words: Option<Vec<String>> = template.split(' ').map(|word| self.fill(word, now)).collect();
             if let Some(words) = words {
                 let line = Line::parse(words.join(" ").trim_end())?;
@@ -233,12 +231,12 @@ impl<'a> Generator<'a> {
         let index = match line.event {
             _ if !is_team && !needs_team => return None,
             Event::Approve => {
-                self.approvals += usize::from(self.below(5) > 0);
+                self.approvals += usize::from(self.dice.below(5) > 0);
                 self.approvals % User::TEAM.len()
             }
-            Event::ApproveInSpec | Event::Reject | Event::RejectPrevious => self.below(User::TEAM.len()),
+            Event::ApproveInSpec | Event::Reject | Event::RejectPrevious => self.dice.below(User::TEAM.len()),
             _ if line.event.is_edit_operation() || now.setup.after(line).spec != now.setup.spec => {
-                self.below(2)
+                self.dice.below(2)
             }
             _ => return None,
         };
@@ -248,10 +246,10 @@ impl<'a> Generator<'a> {
     /// Returns `None` if no address suits the placeholder.
     fn fill(&mut self, word: &str, now: &Situation) -> Option<String> {
         let choices = Self::choices(word, now);
-        if choices.contains(&self.last_address) && self.below(2) == 0 {
+        if choices.contains(&self.last_address) && self.dice.below(2) == 0 {
             return Some(self.last_address.clone());
         }
-        let choice = choices.get(self.below(choices.len().max(1)))?.clone();
+        let choice = choices.get(self.dice.below(choices.len().max(1)))?.clone();
         if word.starts_with(char::is_uppercase) {
             self.last_address.clone_from(&choice);
         }
@@ -274,15 +272,6 @@ impl<'a> Generator<'a> {
                 .collect(),
             _ => return word.split('|').map(str::to_owned).collect(),
         })
-    }
-
-    fn below(&mut self, limit: usize) -> usize {
-        self.draws += 1;
-        let hash = Sha256::digest(format!("{}/{}", self.seed, self.draws));
-        hash[..4]
-            .iter()
-            .fold(0, |number, byte| number << 8 | usize::from(*byte))
-            % limit
     }
 }
 

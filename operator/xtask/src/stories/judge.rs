@@ -24,6 +24,7 @@ mod source;
 mod timeline;
 
 use super::history::History;
+pub(super) use secrets::search_canaries;
 use timeline::Timeline;
 
 type Check = fn(&Timeline<'_>, &mut Verdict);
@@ -77,7 +78,13 @@ pub(super) fn judge(history: &History) -> Vec<Verdict> {
 }
 
 impl Verdict {
-    fn require(&mut self, is_kept: bool, step: usize, summary: &'static str, detail: impl ToString) {
+    pub(super) fn require(
+        &mut self,
+        is_kept: bool,
+        step: usize,
+        summary: &'static str,
+        detail: impl ToString,
+    ) {
         self.is_exercised = true;
         if !is_kept {
             let detail = detail.to_string();
@@ -87,20 +94,5 @@ impl Verdict {
                 detail,
             });
         }
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn each_documented_promise_has_a_rule() {
-        let page = include_str!("../../../../docs/guarantees.md");
-        let promises = page
-            .lines()
-            .filter_map(|line| line.split_once(". **")?.1.split_once(".**"));
-        let titles = Vec::from_iter(promises.map(|(title, _)| title));
-        assert_eq!(titles, RULES.map(|(title, _)| title));
     }
 }

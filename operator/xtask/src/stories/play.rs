@@ -1,13 +1,15 @@
-//! Plays one story to its end, and has it judged.
+//! Plays a story about one Workspace to its end, and has it judged.
 
 use std::collections::BTreeSet;
 
 use anyhow::{Context, Result};
 
 use super::event::{Event, Line};
+use super::family::Story;
 use super::generate::Generator;
 use super::history::{Call, History};
-use super::judge::{self, Verdict, Violation};
+use super::judge;
+use super::outcome::{Outcome, Played, transcript};
 use super::stage::{Environment, Stage};
 use super::team::User;
 
@@ -31,29 +33,6 @@ const REPAIRS: [&str; 14] = [
 /// The most approvals and resolutions that a repaired Workspace may need.
 const FINAL_DECISIONS: usize = 8;
 
-pub(super) enum Story<'a> {
-    /// `events` counts those that take effect.
-    Random {
-        seed: u64,
-        events: usize,
-        excluded: &'a [String],
-    },
-    Written(Vec<Line>),
-}
-
-pub(super) struct Outcome {
-    /// The namespace, which is also the prefix of the operator's logs.
-    pub(super) namespace: String,
-    pub(super) history: History,
-    /// The index of the first step of the repairs.
-    pub(super) repairs: usize,
-    /// The lines of a written story that had no effect.
-    pub(super) skipped: Vec<String>,
-    /// One for each rule.
-    pub(super) verdicts: Vec<Verdict>,
-}
-
-/// Without `is_ended`, the story stops after its last event, and convergence is not checked.
 pub(super) fn play(environment: &Environment<'_>, story: &Story<'_>, is_ended: bool) -> Result<Outcome> {
     let mut stage = Stage::new(environment)?;
     let (mut repairs, mut skipped) = (0, Vec::new());
@@ -61,19 +40,14 @@ pub(super) fn play(environment: &Environment<'_>, story: &Story<'_>, is_ended: b
         (repairs, skipped) = (stage.history.steps.len(), lines);
         if is_ended { repair(&mut stage) } else { Ok(()) }
     });
-    let mut history = std::mem::take(&mut stage.history);
-    result.with_context(|| format!("in namespace {}, after:\n{}", stage.name, transcript(&history)))?;
-    let verdicts = judge::judge(&history);
-    // A campaign retains every history, and these texts are most of its size.
-    for step in &mut history.steps {
-        step.published.clear();
-    }
+    let steps = describe(&stage.history);
+    result.with_context(|| format!("in namespace {}, after:\n{}", stage.name, transcript(&steps)))?;
     Ok(Outcome {
         namespace: stage.name.clone(),
-        verdicts,
-        history,
+        steps,
         repairs,
         skipped,
+        verdicts: (1..).zip(judge::judge(&stage.history)).collect(),
     })
 }
 
@@ -83,8 +57,8 @@ fn play_events(stage: &mut Stage<'_>, story: &Story<'_>) -> Result<Vec<String>> 
     match *story {
         Story::Written(ref lines) => {
             for line in lines {
-                if !stage.play(line)? {
-                    skipped.push(line.text.clone());
+                if !stage.play(&Line::parse(line)?)? {
+                    skipped.push(line.clone());
                 }
             }
         }
@@ -140,27 +114,9 @@ fn approve(stage: &mut Stage<'_>) -> Result<bool> {
     Ok(is_open)
 }
 
-impl Outcome {
-    /// A story that skips a line no longer tests the situation that it describes.
-    pub(super) fn has_passed(&self) -> bool {
-        self.violations().is_empty() && self.skipped.is_empty()
-    }
-
-    /// Each violation with the number of its promise, earliest first.
-    pub(super) fn violations(&self) -> Vec<(usize, &Violation)> {
-        let mut violations = Vec::new();
-        for (index, verdict) in self.verdicts.iter().enumerate() {
-            violations.extend(verdict.violations.iter().map(|violation| (index + 1, violation)));
-        }
-        violations.sort_by_key(|(_, violation)| violation.step);
-        violations
-    }
-}
-
-/// The story as a file, with what followed each event as a comment.
-pub(super) fn transcript(history: &History) -> String {
-    let mut text = String::new();
-    for step in history.steps.iter().skip(1) {
+fn describe(history: &History) -> Vec<Played> {
+    let mut steps = Vec::new();
+    for step in &history.steps {
         let mut results = Vec::from_iter(step.view.edit_succeeded.map(|has_succeeded| {
             format!("Operation {}", if has_succeeded { "succeeded" } else { "failed" })
         }));
@@ -172,7 +128,10 @@ pub(super) fn transcript(history: &History) -> String {
         }));
         results.extend(step.view.is_paused.then(|| "paused".to_owned()));
         results.push(step.view.reason.clone());
-        text += &format!("{:<32} # {}\n", step.line.text, results.join(", "));
+        steps.push(Played {
+            text: step.line.text.clone(),
+            results,
+        });
     }
-    text
+    steps
 }

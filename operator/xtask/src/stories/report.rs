@@ -6,9 +6,10 @@ use std::path::Path;
 
 use anyhow::Result;
 
-use super::event::{self, Line};
-use super::judge::{RULES, Violation};
-use super::play::{Outcome, Story, play, transcript};
+use super::family::{Family, Story};
+use super::fleet;
+use super::judge::Violation;
+use super::outcome::{Outcome, transcript};
 use super::shrink::shrink;
 use super::stage::Environment;
 
@@ -21,16 +22,17 @@ pub(super) struct Failure<'a> {
     violation: &'a Violation,
 }
 
-pub(super) fn print_summary(outcomes: &[(&str, &Outcome)]) {
+pub(super) fn print_summary(family: Family, outcomes: &[(&str, &Outcome)]) {
     let mut counts = BTreeMap::new();
     for step in outcomes
         .iter()
-        .flat_map(|(_, outcome)| &outcome.history.steps[..outcome.repairs])
+        .flat_map(|(_, outcome)| &outcome.steps[..outcome.repairs])
     {
-        *counts.entry(step.line.kind()).or_insert(0) += 1;
+        *counts.entry(step.kind()).or_insert(0) += 1;
     }
-    println!("Events that took effect, without the final repairs:");
-    for row in event::kinds().chunks(4) {
+    let (count, name) = (outcomes.len(), format!("{family:?}").to_lowercase());
+    println!("\nEvents that took effect in {count} {name} stories, without the final repairs:");
+    for row in family.kinds().chunks(4) {
         let cell = |kind: &String| format!("{:>7} {kind:<18}", counts.get(kind.as_str()).unwrap_or(&0));
         println!("{}", String::from_iter(row.iter().map(cell)).trim_end());
     }
@@ -38,13 +40,13 @@ pub(super) fn print_summary(outcomes: &[(&str, &Outcome)]) {
         "\n{:<50}{:>10}{:>10}",
         "Stories by promise", "exercised", "broken"
     );
-    for (index, (title, _)) in RULES.iter().enumerate() {
-        let verdicts = || outcomes.iter().map(|(_, outcome)| &outcome.verdicts[index]);
+    for (index, (promise, title)) in family.promises().into_iter().enumerate() {
+        let verdicts = || outcomes.iter().map(|(_, outcome)| &outcome.verdicts[index].1);
         let exercised = verdicts().filter(|verdict| verdict.is_exercised).count();
         let broken = verdicts()
             .filter(|verdict| !verdict.violations.is_empty())
             .count();
-        println!("{:>3} {title:<46}{exercised:>10}{broken:>10}", index + 1);
+        println!("{promise:>3} {title:<46}{exercised:>10}{broken:>10}");
     }
 }
 
@@ -66,16 +68,20 @@ pub(super) fn failures<'a>(outcomes: &[(&'a str, &'a Outcome)]) -> Vec<Failure<'
 }
 
 /// Writes a story file that starts with its violations, and returns its text.
-pub(super) fn save(path: &Path, outcome: &Outcome) -> Result<String> {
+pub(super) fn save(path: &Path, family: Family, outcome: &Outcome) -> Result<String> {
     let mut text = format!("# The operator's logs have the prefix {}-.\n", outcome.namespace);
     let mut violations = outcome.violations();
     violations.dedup_by_key(|(_, violation)| (violation.step, violation.summary));
     for (promise, violation) in violations {
-        let (step, summary, detail) = (violation.step, violation.summary, &violation.detail);
+        let (step, summary) = (violation.step, violation.summary);
+        let detail = violation.detail.replace('\n', " ");
         text += format!("# Promise {promise}, event {step}: {summary}. {detail}").trim_end();
         text.push('\n');
     }
-    text += &transcript(&outcome.history);
+    if family == Family::Fleet {
+        text += &format!("{}\n", fleet::HEADER);
+    }
+    text += &transcript(&outcome.steps);
     fs::create_dir_all(path.parent().unwrap_or(path))?;
     fs::write(path, &text)?;
     Ok(text)
@@ -83,8 +89,13 @@ pub(super) fn save(path: &Path, outcome: &Outcome) -> Result<String> {
 
 impl Failure<'_> {
     /// Saves the shortest story that still has this failure in `directory`, and prints it.
-    pub(super) fn shrink(&self, environment: &Environment<'_>, directory: &Path) -> Result<()> {
-        let (steps, summary) = (&self.outcome.history.steps, self.violation.summary);
+    pub(super) fn shrink(
+        &self,
+        family: Family,
+        environment: &Environment<'_>,
+        directory: &Path,
+    ) -> Result<()> {
+        let (steps, summary) = (&self.outcome.steps, self.violation.summary);
         // The repairs are not shrunk. A replay includes them only if the violation needs them.
         let is_ended = self.violation.step >= self.outcome.repairs;
         let end = if is_ended {
@@ -93,9 +104,11 @@ impl Failure<'_> {
             self.violation.step + 1
         };
         let mut shortest = None;
-        let lines = Vec::from_iter(steps[1..end].iter().map(|step| step.line.clone()));
-        let mut fails = |lines: &[Line]| {
-            let outcome = play(environment, &Story::Written(lines.to_vec()), is_ended).ok();
+        let lines = Vec::from_iter(steps[1..end].iter().map(|step| step.text.clone()));
+        let mut fails = |lines: &[String]| {
+            let outcome = family
+                .play(environment, &Story::Written(lines.to_vec()), is_ended)
+                .ok();
             let outcome = outcome.filter(|outcome| {
                 outcome
                     .violations()
@@ -116,7 +129,7 @@ impl Failure<'_> {
             "\n{}, from {}:\n{}",
             path.display(),
             self.name,
-            save(&path, &outcome)?
+            save(&path, family, &outcome)?
         );
         Ok(())
     }

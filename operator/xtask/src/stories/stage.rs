@@ -3,14 +3,12 @@
 //! An event arrives only when the operator is *settled*: idle, stopped, or waiting for a paused call. The order of events
 //! and provider calls is therefore exact, and a story has the same course each time.
 
-mod audience;
 mod edit;
 mod inspect;
 mod manifest;
 mod operator;
 mod request;
 mod team;
-mod traffic;
 
 use std::collections::BTreeMap;
 use std::net::SocketAddr;
@@ -21,15 +19,15 @@ use std::time::Instant;
 use anyhow::Result;
 use serde_json::{Value, json};
 
+use super::audience::{self, Audience};
 use super::event::{Account, Event, Line};
 use super::history::{History, State, Step, Subject, View};
 use super::setup::{Policy, Setup};
 use super::team::User;
+use super::traffic::Traffic;
 use crate::testbed::kiln::World;
 use crate::testbed::{Api, GitServer, Launcher, Replica, Repository, Testbed};
-use audience::Audience;
 pub(super) use team::connect_users;
-use traffic::Traffic;
 
 const POLICIES: &str = "/apis/ashlar.dev/v1alpha1/planpolicies";
 
@@ -204,7 +202,7 @@ impl<'a> Stage<'a> {
         let mut published = self.audience.take(self.api)?;
         // Only a run can put the text of a Secret into a metric.
         if self.operator.is_some() && !calls.is_empty() {
-            published.push(audience::scrape_metrics(self.metrics_address())?);
+            published.push(audience::scrape_metrics(self.api_relay)?);
         }
         let view = self.now.view.clone();
         self.now.view.has_awaited_dead_lock = false;

@@ -6,25 +6,17 @@ use base64::engine::general_purpose::STANDARD;
 use super::Verdict;
 use super::timeline::Timeline;
 use crate::stories::canary::MARKER;
-use crate::stories::history::{Call, SecretCopy};
+use crate::stories::history::{Call, Publication, SecretCopy};
 
 /// The number of bytes that a report shows before and after the start of a match.
 const CONTEXT: usize = 80;
 
 pub(super) fn check(timeline: &Timeline<'_>, verdict: &mut Verdict) {
-    let (steps, patterns) = (&timeline.history.steps, patterns());
+    let steps = &timeline.history.steps;
     let is_failure = |call: &Call| matches!(call, Call::ReadFailed | Call::ChangeFailed);
     for (index, step) in steps.iter().enumerate() {
         verdict.is_exercised |= step.view.copy == SecretCopy::Complete || step.calls.iter().any(is_failure);
-        for publication in &step.published {
-            let text = publication.text.as_str();
-            // `contains` is faster than `find`.
-            let found = patterns.iter().find(|pattern| text.contains(pattern.as_str()));
-            if let Some(position) = found.and_then(|pattern| text.find(pattern.as_str())) {
-                let detail = format!("In the {}: {}", publication.place, excerpt(text, position));
-                verdict.require(false, index, "a secret was published", detail);
-            }
-        }
+        search_canaries(&step.published, index, verdict);
     }
     if let Some(last) = steps.last()
         && timeline.history.ending.is_some()
@@ -33,6 +25,19 @@ pub(super) fn check(timeline: &Timeline<'_>, verdict: &mut Verdict) {
     {
         let summary = "a Workspace with a withheld output is not ready";
         verdict.require(last.view.is_ready, steps.len() - 1, summary, &last.view.reason);
+    }
+}
+
+pub(in crate::stories) fn search_canaries(published: &[Publication], step: usize, verdict: &mut Verdict) {
+    let patterns = patterns();
+    for publication in published {
+        let text = publication.text.as_str();
+        // `contains` is faster than `find`.
+        let found = patterns.iter().find(|pattern| text.contains(pattern.as_str()));
+        if let Some(position) = found.and_then(|pattern| text.find(pattern.as_str())) {
+            let detail = format!("In the {}: {}", publication.place, excerpt(text, position));
+            verdict.require(false, step, "a secret was published", detail);
+        }
     }
 }
 

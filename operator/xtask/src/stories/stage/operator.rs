@@ -1,6 +1,5 @@
 //! Starts and stops a story's operator, and detects when it has settled.
 
-use std::net::SocketAddr;
 use std::thread::sleep;
 use std::time::{Duration, Instant};
 
@@ -9,12 +8,9 @@ use serde_json::{Value, json};
 
 use super::Stage;
 use super::inspect::reason;
+use crate::stories::audience::metrics_address;
+use crate::stories::traffic::{POLL, QUIET_POLLS};
 
-const POLL: Duration = Duration::from_millis(100);
-/// Consecutive idle polls. Together they exceed the delay before the operator retries a conflicting write.
-const QUIET_POLLS: usize = 7;
-/// Exceeds the delay of a watch event on an overloaded machine.
-const WATCH_TIMEOUT: Duration = Duration::from_secs(15);
 const LONG_AGO: &str = "2000-01-01T00:00:00.000000Z";
 /// Exceeds the start of an operator, and the 20 seconds for which it observes an expired lock.
 const TAKEOVER_TIMEOUT: Duration = Duration::from_secs(45);
@@ -29,15 +25,11 @@ impl Stage<'_> {
     pub(super) fn start_operator(&mut self) -> Result<()> {
         let id = format!("{}-{}", self.name, self.history.steps.len());
         let launcher = &self.environment.launcher;
-        let operator = launcher.start_with_tls(id, &self.name, self.api_relay, self.metrics_address())?;
+        let operator =
+            launcher.start_with_tls(id, &self.name, self.api_relay, metrics_address(self.api_relay))?;
         self.audience.follow_log(operator.open_log()?);
         self.operator = Some(operator);
         Ok(())
-    }
-
-    /// The relay holds this port on another loopback address, so no other story chooses it.
-    pub(super) fn metrics_address(&self) -> SocketAddr {
-        SocketAddr::from(([127, 0, 0, 2], self.api_relay.port()))
     }
 
     /// Returns when the operator has exited or is waiting for a paused call.
@@ -96,15 +88,9 @@ impl Stage<'_> {
         sleep(RELEASE_DELAY);
     }
 
-    /// An operator that has not received a write yet is as quiet as one that has handled it. `transfers` is the count
-    /// before the write.
     pub(super) fn wait_for_traffic(&self, transfers: usize) {
-        let start = Instant::now();
-        while self.operator.is_some()
-            && self.traffic.transfers() == transfers
-            && start.elapsed() < WATCH_TIMEOUT
-        {
-            sleep(POLL / 10);
+        if self.operator.is_some() {
+            self.traffic.wait_for_transfer(transfers);
         }
     }
 

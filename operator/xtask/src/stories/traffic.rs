@@ -5,9 +5,16 @@ use std::net::{Shutdown, SocketAddr, TcpListener, TcpStream};
 use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering::SeqCst};
 use std::sync::{Arc, Mutex, PoisonError, Weak};
 use std::thread;
+use std::time::{Duration, Instant};
 
 use anyhow::Result;
 
+/// The interval at which a stage checks whether its operator is idle.
+pub(super) const POLL: Duration = Duration::from_millis(100);
+/// Consecutive idle polls. Together they exceed the delay before the operator retries a conflicting write.
+pub(super) const QUIET_POLLS: usize = 7;
+/// Exceeds the delay of a watch event on an overloaded machine.
+const WATCH_TIMEOUT: Duration = Duration::from_secs(15);
 /// The last message of a TLS handshake gets no response. It is shorter than this, and a request is longer.
 const HANDSHAKE_END_BYTES: usize = 128;
 
@@ -43,6 +50,15 @@ impl Traffic {
 
     pub(super) fn transfers(&self) -> usize {
         self.shared.transfers.load(SeqCst)
+    }
+
+    /// An operator that has not received a write yet is as quiet as one that has handled it. `transfers` is the count
+    /// before the write.
+    pub(super) fn wait_for_transfer(&self, transfers: usize) {
+        let start = Instant::now();
+        while self.transfers() == transfers && start.elapsed() < WATCH_TIMEOUT {
+            thread::sleep(POLL / 10);
+        }
     }
 
     /// A number that changes with each transfer, or `None` while a request is unanswered.

@@ -8,7 +8,7 @@ use std::time::Duration;
 
 use anyhow::{Context, Result, ensure};
 
-use crate::stories::history::Publication;
+use super::history::Publication;
 use crate::testbed::Api;
 
 const ASHLAR: &str = "/apis/ashlar.dev/v1alpha1";
@@ -100,7 +100,14 @@ fn open(api: &Api, path: &str) -> Result<BufReader<UnixStream>> {
     Ok(stream)
 }
 
-pub(super) fn scrape_metrics(address: SocketAddr) -> Result<Publication> {
+/// The address of the metrics of the operator that uses `relay`. The relay holds this port on another loopback address,
+/// so no other story chooses it.
+pub(super) fn metrics_address(relay: SocketAddr) -> SocketAddr {
+    SocketAddr::from(([127, 0, 0, 2], relay.port()))
+}
+
+pub(super) fn scrape_metrics(relay: SocketAddr) -> Result<Publication> {
+    let address = metrics_address(relay);
     let mut stream = TcpStream::connect(address).context("cannot connect to the operator's metrics")?;
     stream.set_read_timeout(Some(SCRAPE_TIMEOUT))?;
     stream.write_all(b"GET /metrics HTTP/1.0\r\n\r\n")?;

@@ -1,0 +1,283 @@
+//! Chooses random events that apply to the situation. Pure.
+//!
+//! A story first builds a graph. It then concentrates on a few topics, so that their events meet.
+
+use std::collections::BTreeSet;
+
+use anyhow::{Result, bail};
+
+use super::event::{Event, Line};
+use super::setup::{Life, Namespace, Stack};
+use super::situation::Situation;
+use crate::stories::dice::Dice;
+
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum Topic {
+    /// Always in focus.
+    Work,
+    Order,
+    Rename,
+    Prune,
+    Keys,
+    Backup,
+    Eviction,
+    /// Has no events, but lets one stack run in Jobs.
+    Jobs,
+}
+
+const OPTIONAL_TOPICS: [Topic; 7] = [
+    Topic::Order,
+    Topic::Rename,
+    Topic::Prune,
+    Topic::Keys,
+    Topic::Backup,
+    Topic::Eviction,
+    Topic::Jobs,
+];
+/// The factor for the weights of a story's topics.
+const FOCUS: usize = 8;
+/// The alphabet gives no hint of the order of dependencies, because a name is chosen at random.
+const NAMES: [&str; 12] = [
+    "app", "auth", "cache", "db", "dns", "gateway", "logs", "mail", "net", "queue", "vault", "web",
+];
+/// The number of attempts to fill in a template so that its event applies.
+const FILLS: usize = 8;
+
+/// Each event with its topic and weight. `a|b` is a choice, and [`Generator::fill`] replaces the words in capitals. A weight
+/// counts only if the event applies. The events that undo a disruption belong to `Work`, so that no story is stuck for long.
+#[rustfmt::skip]
+fn options(now: &Situation, last: &Event) -> Vec<(Topic, usize, &'static str)> {
+    use Topic::{Backup, Eviction, Keys, Order, Prune, Rename, Work};
+    let setup = &now.setup;
+    let when = |condition: bool, weight: usize| if condition { weight } else { 0 };
+    let count = setup.declared().count();
+    let is_committed = matches!(last, Event::Commit { .. });
+    let is_pruned = matches!(last, Event::Prune { .. } | Event::PruneKey { .. });
+    let is_rotated = matches!(last, Event::RotateKey { .. });
+    let is_deleting = now.workspaces.iter().any(|workspace| workspace.is_deleting);
+    let has_account = setup.stacks.values().any(|stack| stack.options.account);
+    let has_graph = now.objects.len() > 1;
+    vec![
+        (Work, 3 + when(count < 2, 300) + when(count == 2, 50), "add NEW USES OPTIONS"),
+        (Work, 5, "commit SOME"),
+        (Order, 8, "commit ALL"),
+        (Work, 1 + when(is_committed, 90), "reconcile DEPENDENT"),
+        (Work, when(is_committed, 15), "reconcile STACK|"),
+        (Work, 2, "retry"),
+        (Work, 22, "approve STACK"),
+        (Work, 2, "use STACK USES"),
+        (Order, 6, "use DEPENDENT USES"),
+        (Order, 8, "replace USED NEW"),
+        (Order, 3, "destroy SOME"),
+        (Work, 3, "manage STACK"),
+
+        (Work, 3 + when(is_pruned, 30) + when(is_rotated, 10), "delete SOME"),
+        (Order, 3, "delete USED"),
+        (Work, 1, "retain STACK"),
+        (Rename, 10 + when(is_rotated, 10), "rename STACK"),
+        (Rename, 4, "delete RETAINED"),
+        (Rename, 14, "recreate STACK --new-name|--new-name|"),
+        (Work, 40, "adopt STACK"),
+
+        (Prune, 5 + when(is_pruned || is_deleting, 12), "prune credentials"),
+        (Prune, when(has_account, 8) + when(has_account && (is_pruned || is_deleting), 30), "prune service-account|role|role-binding"),
+        (Prune, 4 + when(is_pruned || is_deleting, 12), "prune-key STACK"),
+        (Keys, 5, "prune-key STACK"),
+        (Work, when(!is_pruned, 12), "apply-inputs"),
+        (Keys, 6, "encrypt STACK"),
+        (Keys, 14, "rotate-key STACK add|replace|replace|overwrite"),
+
+        (Backup, when(has_graph, 10), "backup"),
+        (Work, 70, "restore --workspaces-first|"),
+        (Work, 25, "restore-secrets"),
+        (Eviction, when(has_graph && *last != Event::DeleteNamespace, 9), "delete-namespace"),
+        (Work, 40, "create-namespace"),
+
+        (Work, 3, "stop"),
+        (Work, 25 + when(setup.namespace == Namespace::Deleted, 50), "start"),
+    ]
+}
+
+pub(super) struct Generator<'a> {
+    dice: Dice,
+    topics: BTreeSet<Topic>,
+    /// The kinds of events to leave out.
+    excluded: &'a [String],
+}
+
+impl<'a> Generator<'a> {
+    pub(super) fn new(seed: u64, excluded: &'a [String]) -> Self {
+        let mut dice = Dice::new(seed);
+        let mut topics = BTreeSet::from([Topic::Work]);
+        for _ in 0..3 {
+            topics.insert(OPTIONAL_TOPICS[dice.below(OPTIONAL_TOPICS.len())]);
+        }
+        Self {
+            dice,
+            topics,
+            excluded,
+        }
+    }
+
+    /// `last` is the previous event.
+    pub(super) fn next(&mut self, now: &Situation, last: &Event) -> Result<Line> {
+        let mut templates: Vec<&'static str> = Vec::new();
+        for (topic, weight, template) in options(now, last) {
+            let kind = template.split(' ').next().unwrap_or_default();
+            if !self.excluded.iter().any(|excluded| excluded == kind) {
+                let factor = if self.topics.contains(&topic) { FOCUS } else { 1 };
+                templates.extend(std::iter::repeat_n(template, weight * factor));
+            }
+        }
+        // Parsing takes most of the time, so no text is tried twice.
+        let mut tried = BTreeSet::new();
+        while let Some(template) = self.choose(&templates) {
+            for _ in 0..FILLS {
+                let words: Option<Vec<String>> =
+                    template.split(' ').map(|word| self.fill(word, now)).collect();
+                if let Some(text) = words.map(|words| words.join(" "))
+                    && tried.insert(text.clone())
+                {
+                    let line = Line::parse(&text)?;
+                    if now.after(&line.event).is_some() {
+                        return Ok(line);
+                    }
+                }
+            }
+            templates.retain(|other| *other != template);
+        }
+        bail!("--without leaves no event to choose")
+    }
+
+    /// Returns `None` if no stack suits the placeholder.
+    fn fill(&mut self, word: &str, now: &Situation) -> Option<String> {
+        let setup = &now.setup;
+        let select = |suits: &dyn Fn(&String, &Stack) -> bool| {
+            let stacks = setup.declared().filter(|&(name, stack)| suits(name, stack));
+            Vec::from_iter(stacks.map(|(name, _)| name.clone()))
+        };
+        let declared = select(&|_, _| true);
+        let choices = Vec::from_iter(word.split('|'));
+        match self.choose(&choices)? {
+            "STACK" => self.choose(&Vec::from_iter(setup.stacks.keys().cloned())),
+            "DEPENDENT" => self.choose(&select(&|_, stack| !stack.uses.is_empty())),
+            "RETAINED" => self.choose(&select(&|_, stack| stack.options.retain)),
+            "USED" => self.choose(&select(&|name, _| {
+                setup.declared().any(|(_, other)| other.uses.contains(name))
+            })),
+            "NEW" => {
+                let free = NAMES.into_iter().filter(|name| !setup.stacks.contains_key(*name));
+                self.choose(&Vec::from_iter(free.map(str::to_owned)))
+            }
+            "ALL" => (!declared.is_empty()).then(|| declared.join(" ")),
+            "SOME" => {
+                let count = self.choose(&[1_usize, 1, 2, 3, 5])?;
+                (!declared.is_empty()).then(|| self.sample(declared, count))
+            }
+            "USES" => {
+                // A dependency on a dependent makes a chain.
+                let dependents = select(&|_, stack| !stack.uses.is_empty());
+                let is_chain = !dependents.is_empty() && self.dice.below(2) == 0;
+                let count = self.choose(&[0_usize, 1, 1, 1, 1, 1, 2, 2])?;
+                Some(self.sample(if is_chain { dependents } else { declared }, count))
+            }
+            "OPTIONS" => Some(self.flags(now)),
+            literal => Some(literal.to_owned()),
+        }
+    }
+
+    fn flags(&mut self, now: &Situation) -> String {
+        let percent = |topic: Topic, in_focus: usize, otherwise: usize| {
+            if self.topics.contains(&topic) {
+                in_focus
+            } else {
+                otherwise
+            }
+        };
+        let setup = &now.setup;
+        // A run in a Job costs several times as much as one in the operator.
+        let has_job = setup
+            .stacks
+            .values()
+            .any(|stack| stack.options.job && stack.life == Life::Declared);
+        let has_root = setup.declared().count() > 0;
+        let chances = [
+            ("--manual", 35),
+            (
+                "--retain",
+                percent(Topic::Eviction, 50, percent(Topic::Rename, 40, 15)),
+            ),
+            (
+                "--no-resources",
+                if has_root {
+                    percent(Topic::Order, 35, 15)
+                } else {
+                    0
+                },
+            ),
+            (
+                "--encrypted",
+                percent(Topic::Keys, 60, percent(Topic::Prune, 40, 15)),
+            ),
+            ("--other-repository", 12),
+            ("--job", if has_job { 0 } else { percent(Topic::Jobs, 40, 0) }),
+            ("--account", percent(Topic::Prune, 55, 10)),
+        ];
+        let mut flags: Vec<&str> = Vec::new();
+        for (flag, chance) in chances {
+            if self.dice.below(100) < chance && !flags.contains(&"--job") {
+                flags.push(flag);
+            }
+        }
+        flags.join(" ")
+    }
+
+    fn choose<T: Clone>(&mut self, choices: &[T]) -> Option<T> {
+        choices.get(self.dice.below(choices.len().max(1))).cloned()
+    }
+
+    /// At most `count` of the names, in random order.
+    fn sample(&mut self, mut names: Vec<String>, count: usize) -> String {
+        let mut chosen = Vec::new();
+        while chosen.len() < count && !names.is_empty() {
+            chosen.push(names.swap_remove(self.dice.below(names.len())));
+        }
+        chosen.join(" ")
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::stories::fleet::kinds;
+
+    #[test]
+    fn every_kind_of_event_has_a_template() {
+        let options = options(&Situation::default(), &Event::Begin);
+        let generated = options
+            .iter()
+            .filter_map(|(_, _, template)| template.split(' ').next());
+        assert_eq!(
+            BTreeSet::from_iter(generated.map(str::to_owned)),
+            BTreeSet::from_iter(kinds())
+        );
+    }
+
+    #[test]
+    fn the_seed_determines_the_events() {
+        let events = |seed: u64, excluded: &[String]| {
+            let (mut generator, mut now) = (Generator::new(seed, excluded), Situation::default());
+            let mut texts = Vec::new();
+            for _ in 0..40 {
+                let line = generator.next(&now, &Event::Begin).unwrap();
+                now.setup = now.after(&line.event).unwrap();
+                texts.push(line.text);
+            }
+            texts
+        };
+        assert_eq!(events(2, &[]), events(2, &[]));
+        assert_ne!(events(2, &[]), events(4, &[]));
+        let commits = |texts: Vec<String>| texts.iter().any(|text| text.starts_with("commit "));
+        assert!(commits(events(2, &[])) && !commits(events(2, &["commit".to_owned()])));
+    }
+}

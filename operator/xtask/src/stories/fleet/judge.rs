@@ -1,0 +1,102 @@
+//! Checks the history of a fleet against the promises in `docs/guarantees.md`. Pure.
+//!
+//! What exists and what it uses comes from the provider's log and objects. A status is evidence only against the operator:
+//! it shows that a Workspace is still waiting, or that the operator has had the opportunity to act.
+
+mod convergence;
+mod deletion;
+mod inventory;
+mod order;
+#[cfg(test)]
+mod script;
+mod usage;
+
+use super::history::{Call, History, Objects};
+use super::setup::Setup;
+use super::situation::Overdue;
+use crate::stories::judge::{Verdict, search_canaries};
+
+type Check = fn(&History, &mut Verdict);
+
+/// The rules, with the numbers and titles of their promises.
+pub(super) const RULES: [(usize, &str, Check); 8] = [
+    (1, "Every change is intended", usage::check_intent),
+    (12, "The Workspace converges", convergence::check),
+    (16, "Secrets stay secret", check_secrets),
+    (17, "Nothing in use is destroyed", usage::check),
+    (18, "A commit is applied in dependency order", order::check),
+    (19, "No object is orphaned or duplicated", inventory::check),
+    (20, "A state stays readable", inventory::check_readability),
+    (21, "Every deletion ends", deletion::check),
+];
+
+/// Returns a verdict for each of [`RULES`], with the number of its promise.
+pub(super) fn judge(history: &History) -> Vec<(usize, Verdict)> {
+    let mut verdicts = Vec::new();
+    for (promise, _, check) in RULES {
+        let mut verdict = Verdict::default();
+        check(history, &mut verdict);
+        verdicts.push((promise, verdict));
+    }
+    verdicts
+}
+
+/// A call of the provider, and its circumstances.
+struct Moment<'a> {
+    step: usize,
+    call: &'a Call,
+    /// The objects before the call.
+    objects: Objects,
+    /// The setups before and after the step's event. A slow run can belong to either, so a rule accepts both.
+    setups: [&'a Setup; 2],
+}
+
+fn moments(history: &History) -> Vec<Moment<'_>> {
+    let (mut moments, mut objects) = (Vec::new(), Objects::new());
+    for (index, step) in history.steps.iter().enumerate() {
+        let previous = &history.steps[index.saturating_sub(1)];
+        for call in &step.calls {
+            moments.push(Moment {
+                step: index,
+                call,
+                objects: objects.clone(),
+                setups: [&previous.now.setup, &step.now.setup],
+            });
+            call.apply_to(&mut objects);
+        }
+    }
+    moments
+}
+
+/// Reports each Workspace that has this kind of unexplained wait at the checkpoint.
+fn check_waits(history: &History, kind: Overdue, summary: &'static str, verdict: &mut Verdict) {
+    let Some(index) = history.checkpoint else { return };
+    let now = &history.steps[index].now;
+    for workspace in &now.workspaces {
+        if now.overdue(workspace) == Some(kind) {
+            verdict.require(false, index, summary, workspace.describe());
+        }
+    }
+}
+
+fn check_secrets(history: &History, verdict: &mut Verdict) {
+    for (index, step) in history.steps.iter().enumerate() {
+        let setup = &step.now.setup;
+        verdict.is_exercised |=
+            !setup.pruned.is_empty() || setup.stacks.values().any(|stack| stack.key.is_some());
+        search_canaries(&step.published, index, verdict);
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::script::{breaks, keeps};
+    use crate::stories::canary::MARKER;
+
+    #[test]
+    fn a_key_must_not_be_published() {
+        keeps(16, "add net --encrypted: create net, logs key0");
+        let story = format!("add net --encrypted: create net, logs {MARKER}net");
+        breaks(16, "a secret was published", &story);
+    }
+}

@@ -1,0 +1,147 @@
+//! Handwritten histories for the tests of the rules.
+//!
+//! Steps are separated by `;`. A step is `EVENT: RESULTS`, where the results are an optional list. Unless a result gives a
+//! reason, a declared Workspace is ready or reports that it lacks its state, and any other Workspace is gone.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use super::{Verdict, judge};
+use crate::stories::fleet::event::Line;
+use crate::stories::fleet::history::{Call, Ending, History, Object, Objects, Step, stacks_of};
+use crate::stories::fleet::situation::{Situation, Workspace};
+use crate::stories::history::Publication;
+
+/// Asserts that the history exercises the promise, and does not break it.
+#[track_caller]
+pub(super) fn keeps(promise: usize, story: &str) {
+    let verdict = verdict(promise, story);
+    let summaries = Vec::from_iter(verdict.violations.iter().map(|violation| violation.summary));
+    assert!(summaries.is_empty(), "{story}: {summaries:?}");
+    assert!(verdict.is_exercised, "{story}: the rule was not exercised");
+}
+
+#[track_caller]
+pub(super) fn breaks(promise: usize, summary: &str, story: &str) {
+    let verdict = verdict(promise, story);
+    let summaries = Vec::from_iter(verdict.violations.iter().map(|violation| violation.summary));
+    assert!(summaries.contains(&summary), "{story}: {summaries:?}");
+}
+
+fn verdict(promise: usize, story: &str) -> Verdict {
+    let mut script = Script::default();
+    script.history.steps.push(step(Line::begin()));
+    for text in story.split(';') {
+        let (event, results) = text.split_once(':').unwrap_or((text, ""));
+        script.play(Line::parse(event).unwrap(), results);
+    }
+    let mut verdicts = judge(&script.history).into_iter();
+    verdicts.find(|(number, _)| *number == promise).unwrap().1
+}
+
+fn step(line: Line) -> Step {
+    Step {
+        line,
+        error: None,
+        calls: Vec::new(),
+        now: Situation::default(),
+        published: Vec::new(),
+    }
+}
+
+#[derive(Default)]
+struct Script {
+    history: History,
+    now: Situation,
+    objects: Objects,
+    /// The reasons that the results of the current step give, by Workspace.
+    reasons: BTreeMap<String, String>,
+}
+
+impl Script {
+    fn play(&mut self, line: Line, results: &str) {
+        let next = self.now.after(&line.event);
+        let next = next.unwrap_or_else(|| panic!("`{}` does not apply", line.text));
+        if !results.contains("error ") {
+            self.now.setup = next;
+        }
+        let mut step = step(line);
+        for result in results.split(',').filter(|result| !result.trim().is_empty()) {
+            self.result(&Vec::from_iter(result.split_whitespace()), &mut step);
+        }
+        let workspaces = self.workspaces();
+        self.now.observe(workspaces, stacks_of(&self.objects));
+        step.now = self.now.clone();
+        self.history.steps.push(step);
+    }
+
+    /// An ID is the name of a stack, with an optional number. A write has the current revision, and uses the other IDs.
+    fn result(&mut self, words: &[&str], step: &mut Step) {
+        match *words {
+            ["create" | "update", id, ref uses @ ..] => {
+                let stack = id.trim_end_matches(char::is_numeric);
+                let object = Object {
+                    id: id.to_owned(),
+                    stack: stack.to_owned(),
+                    revision: self.now.setup.stacks[stack].revision,
+                    uses: uses.iter().map(|id| (*id).to_owned()).collect(),
+                };
+                self.call(Call::Write(object), step);
+            }
+            ["delete", id] => self.call(Call::Delete(id.to_owned()), step),
+            ["error", ref text @ ..] => step.error = Some(text.join(" ")),
+            ["logs", text] => step.published.push(Publication {
+                place: "log",
+                text: text.to_owned(),
+            }),
+            [name, "is", reason] => drop(self.reasons.insert(name.to_owned(), reason.to_owned())),
+            ["checkpoint"] => self.history.checkpoint = Some(self.history.steps.len()),
+            ["end"] => {
+                let state = |object: &Object| (object.stack.clone(), Ok(BTreeSet::from([object.id.clone()])));
+                self.history.ending = Some(Ending {
+                    objects: self.objects.clone(),
+                    states: self.objects.values().map(state).collect(),
+                });
+            }
+            ["untracked", stack] => drop(self.ending().states.remove(stack)),
+            ["unreadable", stack] => drop(
+                self.ending()
+                    .states
+                    .insert(stack.to_owned(), Err("no key".to_owned())),
+            ),
+            _ => panic!("unknown result {words:?}"),
+        }
+    }
+
+    fn call(&mut self, call: Call, step: &mut Step) {
+        call.apply_to(&mut self.objects);
+        step.calls.push(call);
+    }
+
+    fn ending(&mut self) -> &mut Ending {
+        self.history.ending.as_mut().unwrap()
+    }
+
+    fn workspaces(&mut self) -> Vec<Workspace> {
+        let (mut reasons, setup) = (std::mem::take(&mut self.reasons), &self.now.setup);
+        for (name, stack) in setup.declared() {
+            let reason = if setup.lacks_state(name) {
+                "StateElsewhere"
+            } else {
+                "Applied"
+            };
+            reasons
+                .entry(stack.workspace.clone())
+                .or_insert_with(|| reason.to_owned());
+        }
+        let workspace = |(name, reason): (String, String)| Workspace {
+            is_ready: reason == "Applied",
+            is_deleting: setup.declared().all(|(_, stack)| stack.workspace != name),
+            has_finalizer: true,
+            pending: (reason == "AwaitingApproval").then(String::new),
+            name,
+            reason,
+            ..Workspace::default()
+        };
+        reasons.into_iter().map(workspace).collect()
+    }
+}

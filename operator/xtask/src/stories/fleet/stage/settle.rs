@@ -1,0 +1,103 @@
+//! Detects when the operator does nothing more without another event.
+//!
+//! Some waits of the operator end on a timer, such as that for dependents. So while the situation shows work that is due,
+//! a quiet operator is not enough: the work must happen, or the operator must be idle for longer than any such timer.
+
+use std::thread::sleep;
+use std::time::{Duration, Instant};
+
+use anyhow::{Result, ensure};
+
+use super::{Stage, secrets};
+use crate::stories::fleet::setup::Namespace;
+use crate::stories::fleet::situation::Workspace;
+use crate::stories::traffic::{POLL, QUIET_POLLS};
+
+/// Exceeds the retry of a failed reconcile. Only the time in which the operator is idle counts.
+const PATIENCE: Duration = Duration::from_secs(15);
+/// Exceeds the longest retry of the move of a state.
+const TERMINATING_PATIENCE: Duration = Duration::from_secs(45);
+/// Several waiting Workspaces can poll so often that the operator is never quiet.
+const POLLS_BETWEEN_READS: usize = 30;
+/// Exceeds any step on an overloaded machine.
+const TIMEOUT: Duration = Duration::from_secs(420);
+
+impl Stage<'_> {
+    pub(super) fn settle(&mut self) -> Result<()> {
+        let (start, mut idle) = (Instant::now(), Duration::ZERO);
+        loop {
+            let (quiet_version, waited) = self.wait_until_quiet();
+            let before = self.now.workspaces.clone();
+            self.inspect()?;
+            let Some(operator) = &mut self.operator else {
+                return Ok(());
+            };
+            operator.check_running()?;
+            idle = if self.now.workspaces == before {
+                idle + waited
+            } else {
+                Duration::ZERO
+            };
+            let is_quiet = quiet_version.is_some() && quiet_version == self.traffic.version();
+            let is_due = self.now.workspaces.iter().any(|workspace| self.is_due(workspace));
+            let patience = if self.is_terminating() {
+                TERMINATING_PATIENCE
+            } else {
+                PATIENCE
+            };
+            if ((is_quiet && !is_due) || idle > patience) && !self.is_working()? {
+                return Ok(());
+            }
+            ensure!(
+                start.elapsed() < TIMEOUT,
+                "the operator is still busy after {TIMEOUT:?}: {}",
+                Vec::from_iter(self.now.workspaces.iter().map(Workspace::describe)).join("; ")
+            );
+        }
+    }
+
+    /// Returns the version of the traffic if there was a quiet period, and the total time in which the operator was idle.
+    fn wait_until_quiet(&self) -> (Option<usize>, Duration) {
+        let (mut last, mut quiet, mut idle) = (self.traffic.version(), 0, Duration::ZERO);
+        let Some(operator) = &self.operator else {
+            return (last, idle);
+        };
+        for _ in 0..POLLS_BETWEEN_READS {
+            sleep(POLL);
+            let version = self.traffic.version();
+            if version.is_some() && version == last && !operator.is_computing() {
+                (quiet, idle) = (quiet + 1, idle + POLL);
+            } else {
+                (quiet, last) = (0, version);
+            }
+            if quiet == QUIET_POLLS {
+                return (last, idle);
+            }
+        }
+        (None, idle)
+    }
+
+    fn is_terminating(&self) -> bool {
+        self.now.setup.namespace == Namespace::Deleted
+    }
+
+    /// Whether the Workspace should proceed. The judge decides what it means if it does not.
+    fn is_due(&self, workspace: &Workspace) -> bool {
+        self.now.overdue(workspace).is_some()
+            || workspace.pending.as_ref().is_some_and(|digest| self.approved.contains(digest))
+            || (workspace.is_ready && workspace.has_open_request)
+            // It is waiting for the move of its state.
+            || (self.is_terminating() && workspace.reason == "Unreadable")
+    }
+
+    /// Whether something that must end is in progress: a run, a Job, or the start of the namespace's deletion.
+    fn is_working(&self) -> Result<bool> {
+        let is_working =
+            |workspace: &Workspace| workspace.is_working || (self.is_terminating() && !workspace.is_deleting);
+        if self.now.workspaces.iter().any(is_working) {
+            return Ok(true);
+        }
+        let jobs = format!("{}?fieldSelector=type%3Dashlar.dev/job", secrets(&self.name));
+        Ok(self.jobs.is_some() && !self.list(&jobs)?.is_empty())
+    }
+}
