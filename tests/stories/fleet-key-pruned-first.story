@@ -1,0 +1,5 @@
+# A destroy needs no key Secret.
+fleet
+add net --encrypted
+prune-key net
+delete net
