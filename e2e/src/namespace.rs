@@ -15,7 +15,7 @@ use ashlar_xtask::{
 use rustix::process::Signal;
 use serde_json::Value;
 
-use crate::{Bench, World, job_runner::JobRunner, reader::Reader};
+use crate::{Bench, JobRunner, World, reader::Reader};
 
 /// How long a scenario waits for one thing, on a slow and busy machine.
 const PATIENCE: Duration = Duration::from_secs(180);

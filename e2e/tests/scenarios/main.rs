@@ -63,6 +63,7 @@ mod sources;
 mod state_guard;
 mod state_history;
 mod states;
+mod strict_cluster;
 mod succession;
 mod team;
 mod terraform;

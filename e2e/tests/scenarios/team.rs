@@ -9,7 +9,7 @@ use std::{
 
 use anyhow::{Result, ensure};
 use ashlar_e2e::{Bench, Namespace, Operator, eventually, message};
-use ashlar_xtask::tools;
+use ashlar_xtask::{cluster::quota, tools};
 use serde_json::{Value, json};
 
 /// The operator does not trust approvals that are created this soon after the admission policy.
@@ -142,7 +142,13 @@ impl<'a> User<'a> {
     }
 
     pub(crate) fn kubectl(&self, line: &str, input: &str) -> Result<String> {
-        let output = self.output(line, input)?;
+        let run = || self.output(line, input);
+        // The plugin must handle quota conflicts itself.
+        let output = if line.starts_with("ashlar ") {
+            run()?
+        } else {
+            quota::retry(run)?
+        };
         ensure!(
             output.status.success(),
             "kubectl {line}: {}",

@@ -40,6 +40,9 @@ pub(crate) fn check(build: &Build, set: &Path) -> Result<()> {
     ] {
         upgrade.check_no_changes(name)?;
     }
+    for name in ["small", "chunked"] {
+        upgrade.check_owners_removed(name)?;
+    }
     upgrade.check_updates()?;
     upgrade.check_module_pin()?;
     upgrade.check_uncertain_change()?;

@@ -5,6 +5,7 @@ mod compare;
 mod interface;
 mod local;
 mod operator;
+mod owners;
 mod restore;
 mod support;
 mod upgrade;

@@ -77,7 +77,7 @@ pub struct WorkspaceStatus {
     #[schemars(length(max = 32))]
     pub requesters: Vec<String>,
     /// Direct and indirect dependencies that the resources may use, as `NAMESPACE/NAME`. Their destroys wait for this Workspace.
-    /// An entry is removed when the Workspace is up to date without it.
+    /// An entry is removed when a plan without it is applied or has no changes.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub dependencies: Vec<String>,
     /// Run in progress, or the last run if it left uncertain changes. Otherwise absent.
@@ -111,6 +111,12 @@ pub struct WorkspaceStatus {
     /// Digest of the last plan that was applied successfully.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub last_applied_plan: Option<String>,
+    /// Digest of a stored plan without changes. Until the first apply on an existing state, a destroy uses it if its inputs are gone.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub fallback_plan: Option<String>,
+    /// Hash of the dependencies with which the latest plan was created. For internal use.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub planned_dependencies: Option<String>,
     /// Value of `inputs.digest` when the infrastructure was last up to date.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub synced_inputs: Option<String>,
@@ -189,6 +195,8 @@ impl Default for WorkspaceStatus {
             lock: None,
             outputs: Vec::new(),
             last_applied_plan: None,
+            fallback_plan: None,
+            planned_dependencies: None,
             synced_inputs: None,
             synced_edits: None,
             spent_plans: Vec::new(),

@@ -3,6 +3,7 @@
 //! - [`tools`] installs pinned programs and providers into a cache outside the repository.
 //! - [`cluster`] runs a Kubernetes control plane on loopback.
 //! - [`release`] installs the chart there and runs the operator with the chart's ServiceAccount.
+//! - [`job_runner`] runs the Pods of Jobs as local processes.
 //! - [`layout`] locates the repository and the cache, and [`process`] runs commands.
 //! - [`skip`] reports tests that the machine cannot run.
 //!
@@ -14,6 +15,7 @@
 )]
 
 pub mod cluster;
+pub mod job_runner;
 pub mod layout;
 pub mod process;
 pub mod release;

@@ -120,7 +120,8 @@ pub(crate) async fn read(client: &Client, workspace: &Workspace) -> Result<Depen
                     .as_ref()
                     .and_then(|status| status.source.as_ref()?.revision.clone()),
                 is_suspended: other.spec.suspend,
-                unreadiness: unreadiness(other),
+                unreadiness: unreadiness(other)
+                    .or_else(|| (!is_planned(other)).then(|| "has not planned its revision yet".to_owned())),
             };
             peers.insert(key.clone(), peer);
         }
@@ -129,6 +130,13 @@ pub(crate) async fn read(client: &Client, workspace: &Workspace) -> Result<Depen
         dependencies.blocker = Some(Blocker::Cycle(cycle));
     }
     let prefix = format!("{}/", own.namespace);
+    // The spec of a dependency can have moved on before its objects have.
+    reached.extend(
+        workspace
+            .status
+            .iter()
+            .flat_map(|status| status.dependencies.clone()),
+    );
     for (key, dependency) in &dependencies.workspaces {
         let indirect = dependency.status.iter().flat_map(|status| &status.dependencies);
         let indirect = indirect.filter(|name| name.starts_with(&prefix) || reached.contains(*name));
@@ -208,6 +216,13 @@ async fn search(
         }
     }
     Ok(None)
+}
+
+/// A Workspace stays ready while it checks its source again.
+fn is_planned(workspace: &Workspace) -> bool {
+    let status = workspace.status.as_ref();
+    let both = status.and_then(|status| status.plan.as_ref().zip(status.inputs.as_ref()));
+    both.is_some_and(|(plan, inputs)| plan.basis.inputs == inputs.digest)
 }
 
 /// Whether both follow one branch, tag or Flux source, so that one commit can change both.

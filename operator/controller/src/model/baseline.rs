@@ -8,6 +8,7 @@ use super::withheld::Withheld;
 
 /// The size limit of [`Baseline::drift`], which shares an annotation with the rest of the state record.
 const MAX_DRIFT_BYTES: usize = 64 << 10;
+const MAX_FORMER_OWNERS: usize = 16;
 const MAX_ONCE_WITHHELD: usize = 200;
 
 /// By address and attribute path, a hash of the value that the attribute had before it drifted. The empty path stands for an
@@ -29,6 +30,12 @@ pub(crate) struct Baseline {
     /// The outputs that contain a secret without being sensitive. Each save of an apply updates this in the same write.
     #[serde(skip_serializing_if = "BTreeMap::is_empty")]
     pub(crate) withheld: Withheld,
+    /// Whether the source of the last complete plan was a Flux artifact.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(crate) is_from_flux: Option<bool>,
+    /// The latest Workspaces that were deleted without destroying this state. Dependents may still use their names.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub(crate) former_owners: Vec<String>,
     /// The outputs that are no longer withheld. A restore can bring back their earlier values.
     #[serde(skip_serializing_if = "BTreeSet::is_empty")]
     pub(crate) once_withheld: BTreeSet<String>,
@@ -40,6 +47,12 @@ pub(crate) struct Baseline {
 impl Baseline {
     pub(crate) fn is_empty(&self) -> bool {
         *self == Self::default()
+    }
+
+    pub(crate) fn add_former_owner(&mut self, name: &str) {
+        self.former_owners.retain(|other| other != name);
+        self.former_owners.insert(0, name.to_owned());
+        self.former_owners.truncate(MAX_FORMER_OWNERS);
     }
 
     pub(crate) fn set_withheld(&mut self, withheld: Withheld) {

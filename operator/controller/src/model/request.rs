@@ -10,7 +10,7 @@ use ashlar_api::{
     WorkspaceSpec, WorkspaceStatus,
 };
 use ashlar_policy::Rules;
-use ashlar_store::kube::Keyring;
+use ashlar_store::{StateOwner, kube::Keyring};
 use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
 use sha2::{Digest, Sha256};
@@ -198,6 +198,9 @@ pub(crate) struct HandledAnnotations {
     /// The value of `status.source.checkedFor` that a fetch establishes.
     #[serde(default)]
     pub(crate) source_check: Option<String>,
+    /// The value of `status.plannedDependencies` that a plan establishes.
+    #[serde(default)]
+    pub(crate) dependencies: Option<String>,
 }
 
 impl HandledAnnotations {
@@ -226,6 +229,9 @@ pub(crate) enum RunAction {
     Finalize {
         delete_state: bool,
         state_exists: bool,
+        /// The Workspace that becomes the owner.
+        #[serde(default)]
+        successor: Option<StateOwner>,
     },
 }
 
@@ -407,14 +413,22 @@ pub(crate) struct History {
     /// Whether another tool may be managing the state, so that a plan must not even repair or encrypt it.
     #[serde(default)]
     pub(crate) is_read_only: bool,
+    /// Whether the current source is a Flux artifact.
+    #[serde(default)]
+    pub(crate) is_from_flux: bool,
 }
 
 #[derive(Clone, Serialize, Deserialize)]
 pub(crate) struct Elsewhere {
     /// A clause with the evidence, and then the remedy.
     pub(crate) text: String,
-    /// Whether a plan may proceed if it imports objects, or creates none with a provider.
+    /// Whether a plan may proceed if it creates no object with a provider.
     pub(crate) is_of_provider_objects: bool,
+}
+
+/// The stored plan whose configuration the state reflects.
+pub(crate) fn last_applied(status: &WorkspaceStatus) -> Option<String> {
+    status.last_applied_plan.clone().or(status.fallback_plan.clone())
 }
 
 impl History {
@@ -422,10 +436,11 @@ impl History {
         Self {
             consumed_approvals: status.spent_plans.clone(),
             expected_state: state_conflict::expected(status).cloned(),
-            last_applied: status.last_applied_plan.clone(),
+            last_applied: last_applied(status),
             record: StateRecord::of(status),
             elsewhere: None,
             is_read_only: false,
+            is_from_flux: false,
             interrupted: status
                 .continuation
                 .as_ref()

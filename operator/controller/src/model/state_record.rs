@@ -21,7 +21,7 @@ pub(crate) fn add_requester(requesters: &mut Vec<String>, requester: &str) {
     }
 }
 
-/// A stored format. Each field but the last four copies the status field of the same name.
+/// A stored format. Each field but the last three copies the status field of the same name.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default, rename_all = "camelCase")]
 pub(crate) struct StateRecord {
@@ -42,9 +42,6 @@ pub(crate) struct StateRecord {
     /// Identifies the settings with which the objects were created; see `model::origin`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(crate) origin: Option<String>,
-    /// Whether the source is a Flux artifact.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub(crate) is_from_flux: Option<bool>,
     /// The users whose Operations have edited the state since the last apply or plan without changes.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub(crate) requesters: Vec<String>,
@@ -68,7 +65,6 @@ impl StateRecord {
             holds_version: Some(status.holds_version).filter(|version| *version > 0),
             dependencies: status.dependencies.clone(),
             origin: None,
-            is_from_flux: None,
             requesters: Vec::new(),
             baseline: Baseline::default(),
         }

@@ -24,7 +24,10 @@ pub(super) fn add(
 ) -> Result<(), InputError> {
     let account = spec.service_account_name.as_ref();
     inputs.files = files(&spec.credential_files, &spec.env, account, objects)?;
-    if wants_kubeconfig(spec, objects.is_namespace_terminating) {
+    if wants_kubeconfig(
+        spec,
+        objects.is_namespace_terminating || objects.missing_account.is_some(),
+    ) {
         let token_file = KUBERNETES_TOKEN.to_owned();
         let files = [
             (
@@ -127,14 +130,14 @@ fn check_secret_size(files: &[FileRequest]) -> Result<(), InputError> {
     }
 }
 
-/// Without a token, the default kubeconfig would make every destroy in a terminating namespace fail.
-fn wants_kubeconfig(spec: &WorkspaceSpec, is_namespace_terminating: bool) -> bool {
+/// Without a token, the default kubeconfig would make every destroy fail in a terminating namespace, or without its account.
+fn wants_kubeconfig(spec: &WorkspaceSpec, lacks_tokens: bool) -> bool {
     let explicit = spec.providers.as_ref().and_then(|providers| providers.kubeconfig);
     let files = spec.credential_files.iter().filter_map(|file| file.env.as_ref());
     let mut variables = spec.env.iter().map(|variable| &variable.name).chain(files);
     explicit.unwrap_or(
         spec.service_account_name.is_some()
-            && !is_namespace_terminating
+            && !lacks_tokens
             && !variables.any(|name| name.starts_with("KUBE_")),
     )
 }

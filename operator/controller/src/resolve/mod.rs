@@ -74,12 +74,12 @@ pub(crate) fn resolve(
     keys: &WorkspaceKeys,
 ) -> Resolution {
     let spec = &workspace.spec;
-    let deleting = workspace.metadata.deletion_timestamp.is_some();
+    let destroys = workspace.metadata.deletion_timestamp.is_some() || spec.mode == Mode::Destroy;
     if let Some(error) = &objects.identity_error {
         return Resolution {
             current: Err(error.clone()),
             source: None,
-            remaining: deleting.then(|| Err(error.clone())),
+            remaining: destroys.then(|| Err(error.clone())),
         };
     }
     let complete = |inputs: Result<RunInputs, InputError>| {
@@ -135,7 +135,6 @@ pub(crate) fn resolve(
             status,
         })
     });
-    let destroys = deleting || spec.mode == Mode::Destroy;
     let remaining = destroys.then(|| complete(variables::resolve(spec, objects, OnError::SkipVariable)));
     Resolution {
         current,

@@ -87,6 +87,10 @@ impl RetainedInputs {
 
     /// Adds what only an earlier copy has, because some inputs are missing now.
     pub(crate) fn or(mut self, earlier: Self) -> Self {
+        // What one account has read must not pass to another.
+        if self.account != earlier.account {
+            return self;
+        }
         self.objects.add_missing(earlier.objects);
         for (name, (spec, objects)) in earlier.configs {
             self.configs

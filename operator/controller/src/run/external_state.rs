@@ -51,9 +51,11 @@ pub(super) async fn check(
 
 fn in_cluster(session: &RunSession, plan: &Plan) -> Option<String> {
     let found = session.history.elsewhere.as_ref()?;
-    let mut changes = plan.changes.iter();
-    let duplicates = changes.clone().all(|change| change.importing.is_none())
-        && changes.any(|change| change.action == Action::Create && !change.provider.provider.is_builtin());
+    let mut created = plan
+        .changes
+        .iter()
+        .filter(|change| change.action == Action::Create);
+    let duplicates = created.any(|change| !change.provider.provider.is_builtin());
     (duplicates || !found.is_of_provider_objects).then(|| found.text.clone())
 }
 

@@ -30,6 +30,15 @@ pub(super) struct LockedState {
 impl LockedState {
     /// Tries once to acquire the lock.
     pub(super) async fn acquire(session: &RunSession, operation: &str) -> Result<Self, RunError> {
+        Self::acquire_for(session, operation, None).await
+    }
+
+    /// Like [`Self::acquire`], but claiming the state makes `successor` its owner.
+    pub(super) async fn acquire_for(
+        session: &RunSession,
+        operation: &str,
+        successor: Option<StateOwner>,
+    ) -> Result<Self, RunError> {
         let failed = RunError::with_reason(Reason::LockFailed);
         let WorkspaceRef { name, uid, .. } = &session.workspace;
         let (slot, lock, lock_id) = take_lock(session, operation).await?;
@@ -37,7 +46,7 @@ impl LockedState {
             name: name.clone(),
             uid: uid.clone(),
         };
-        let error = match KubeStore::open(session.client(), &lock, Some(owner)).await {
+        let error = match KubeStore::open(session.client(), &lock, successor.or(Some(owner))).await {
             // The state was replaced while the run waited. The next reconcile reports the conflict.
             Ok((_, stored)) if diverges(session, &stored) => RunError::Abandoned,
             Ok((store, stored)) => {
@@ -117,19 +126,26 @@ impl LockedState {
 
     /// Brings the holds in the state up to date, and leaves the rest of its record unchanged.
     pub(super) async fn store_holds(&self, session: &RunSession) -> Result<(), Diags> {
-        let (wanted, stored) = (&session.history.record, StateRecord::read(&self.stored));
-        if stored.holds == wanted.holds || stored.holds_version > wanted.holds_version {
+        let record = self.record_with_holds(session);
+        if record.holds == StateRecord::read(&self.stored).holds {
             return Ok(());
         }
-        let mut record = if self.stored.record.is_some() {
-            stored
-        } else {
-            wanted.clone()
-        };
-        record.holds.clone_from(&wanted.holds);
-        record.holds_version = wanted.holds_version;
         self.store.set_record(record.encode());
         self.store.save_record().await
+    }
+
+    /// The stored record, with the holds of the request unless its own are newer.
+    pub(super) fn record_with_holds(&self, session: &RunSession) -> StateRecord {
+        let wanted = &session.history.record;
+        let mut record = match self.stored.record {
+            Some(_) => StateRecord::read(&self.stored),
+            None => wanted.clone(),
+        };
+        if record.holds_version <= wanted.holds_version {
+            record.holds.clone_from(&wanted.holds);
+            record.holds_version = wanted.holds_version;
+        }
+        record
     }
 
     /// Releases the lock and reports the outcome together with the state.

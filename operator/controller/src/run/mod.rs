@@ -67,11 +67,15 @@ pub(crate) async fn execute(env: RunEnv, request: RunRequest, handle: Arc<RunHan
         RunAction::Finalize {
             delete_state,
             state_exists,
-        } => Ok(
-            Box::pin(state_ops::finalize(&session, delete_state, state_exists))
-                .await
-                .into(),
-        ),
+            successor,
+        } => Ok(Box::pin(state_ops::finalize(
+            &session,
+            delete_state,
+            state_exists,
+            successor,
+        ))
+        .await
+        .into()),
     };
     let mut result = result.unwrap_or_else(|error| Err(error).into());
     if result.outcome.is_err() {

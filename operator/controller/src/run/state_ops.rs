@@ -4,7 +4,7 @@ use ashlar_api::Reason;
 use ashlar_diag::Diags;
 use ashlar_port::{Intent, Record, RunStore};
 use ashlar_state::{State, settled_as};
-use ashlar_store::kube::lock_exists;
+use ashlar_store::{StateOwner, kube::lock_exists};
 
 use super::{lock::LockedState, session::RunSession};
 use crate::model::{
@@ -62,6 +62,7 @@ pub(super) async fn finalize(
     session: &RunSession,
     delete_state: bool,
     state_exists: bool,
+    successor: Option<StateOwner>,
 ) -> Result<Outcome, RunError> {
     let failed = RunError::with_reason(Reason::Unreadable);
     // Nothing can have been stored under an invalid name.
@@ -72,14 +73,20 @@ pub(super) async fn finalize(
     if !state_exists && !lock_exists(session.client(), &slot).await.map_err(failed)? {
         return Ok(Outcome::Finalized);
     }
-    let locked = match LockedState::acquire(session, "OperationTypeDelete").await {
+    let locked = match LockedState::acquire_for(session, "OperationTypeDelete", successor).await {
         // A user's lock protects the state, which stays. It does not block the deletion of the Workspace.
         Err(RunError::LockHeld(lock)) if !lock.by_replica => return Ok(Outcome::Finalized),
         locked => locked?,
     };
     if !delete_state {
-        // The next Workspace that uses the state inherits its holds.
-        let stored = locked.store_holds(session).await;
+        // The next Workspace that uses the state inherits its holds and dependencies.
+        let mut record = locked.record_with_holds(session);
+        record
+            .dependencies
+            .clone_from(&session.history.record.dependencies);
+        record.baseline.add_former_owner(&session.workspace.name);
+        locked.store.set_record(record.encode());
+        let stored = locked.store.claim().await;
         locked.retain().await.and(stored).map_err(failed)?;
     } else if entry_count(&locked.stored) == 0 && locked.stored.uncertain.is_empty() {
         locked.delete().await.map_err(failed)?;

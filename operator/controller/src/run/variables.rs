@@ -8,7 +8,7 @@ use ashlar_config::{Files, Input, InputValue, Module, Origin, parse_values_file}
 use ashlar_diag::{Diag, Diags, Sources};
 use ashlar_plan::Plan;
 use ashlar_runner::{bounded, load_module};
-use ashlar_value::{Data, Dialect, Marks, Type, Value, json};
+use ashlar_value::{Data, Dialect, Marks, Type, Value, convert::convert, json};
 
 use crate::model::{
     inputs::RunInputs,
@@ -60,12 +60,17 @@ pub(super) fn available(plan: &Plan, inputs: &RunInputs, tfvars: Files) -> Parse
     let parse = |tfvars| parse_valid(&plan.config, plan.options.dialect, &inputs.variables, tfvars).0;
     let (of_spec, mut parsed) = (parse(Files::new()), parse(tfvars));
     // A value of lower precedence must not replace one that is gone.
-    parsed.retain(|name, _| {
+    parsed.retain(|name, input| {
+        // The value may be meant for a later declaration.
+        let fits = match (&input.value, plan.variables.get(name)) {
+            (InputValue::Value(value, _), Some(stored)) => convert(value, &stored.ty()).is_ok(),
+            (_, stored) => stored.is_some(),
+        };
         let is_highest = inputs
             .variables
             .get(&**name)
             .is_some_and(|raw| raw.precedence == Precedence::Variables);
-        of_spec.contains_key(name)
+        fits && of_spec.contains_key(name)
             && !inputs.unavailable.contains(&**name)
             && (is_highest || !inputs.unavailable.contains(""))
     });

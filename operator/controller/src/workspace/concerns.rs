@@ -49,7 +49,7 @@ pub(super) fn find(
         );
         concerns.push((Reason::SourceUnverified, message));
     }
-    let is_new_to_flux = record.is_from_flux == Some(false) && spec.source.source_ref.is_some();
+    let is_new_to_flux = record.baseline.is_from_flux == Some(false) && spec.source.source_ref.is_some();
     let has_safeguards = spec.approval.safeguards.unwrap_or_default() == Safeguards::Enabled;
     if is_new_to_flux && has_safeguards && deletes && plan.kind == PlanKind::Apply {
         let message = "It deletes or replaces objects, and is the first from a Flux source. Flux omits symbolic links and ignored files.";

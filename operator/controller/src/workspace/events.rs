@@ -167,9 +167,14 @@ pub(super) fn retention_notice(observed: &Observation) -> Option<Notice> {
     if observed.deletion_policy != DeletionPolicy::Destroy || observed.state.entry_count == 0 {
         return None;
     }
-    if let Some(successor) = observed.successor.as_ref().filter(|_| !observed.state.foreign) {
+    if let Some(successor) = observed
+        .successor
+        .as_ref()
+        .filter(|_| !observed.state.foreign || observed.finalization.is_some())
+    {
         let message = format!(
-            "Nothing was destroyed, because Workspace {successor} names the same state and takes it over."
+            "Nothing was destroyed, because Workspace {} names the same state and takes it over.",
+            successor.name
         );
         return Some(Notice::normal(Reason::StateHandedOver, message));
     }

@@ -13,7 +13,11 @@ pub(super) async fn update(context: &Context, observed: &Observed) {
     let (Some(current), Ok(slot)) = (current, observed.reference.slot()) else {
         return;
     };
-    if !observation.is_reliable() || !observation.has_finalizer || observation.deleting {
+    // Nothing can be created in a terminating namespace, and a finalized state may be gone.
+    let is_leaving = observation.is_namespace_terminating
+        || observation.state.awaits_move
+        || (observation.deleting && observation.state.lineage.is_empty());
+    if !observation.is_reliable() || !observation.has_finalizer || is_leaving {
         return;
     }
     let wanted = match copy {

@@ -202,7 +202,9 @@ async fn reconcile_decoded(context: &Context, mut workspace: Workspace) -> Resul
     let delay = retry
         .or(poll)
         .unwrap_or_else(|| requeue_after(&observed.observation, &decision, schedule));
-    let is_blocked = matches!(decision, Decision::Wait(Wait::Unreadable(_) | Wait::Outputs(_)));
+    let is_blocked = matches!(decision, Decision::Wait(Wait::Unreadable(_) | Wait::Outputs(_)))
+        || (matches!(decision, Decision::Wait(Wait::Inputs(_)))
+            && observed.observation.has_unreadable_outputs);
     let early = context.memos.early_retry(&uid, is_blocked, now);
     Ok(Action::requeue(early.map_or(delay, |early| early.min(delay))))
 }

@@ -3,6 +3,7 @@
 use std::collections::BTreeSet;
 
 use ashlar_api::{Mode, Workspace, WorkspaceKey};
+use ashlar_store::StateOwner;
 use kube::ResourceExt;
 
 use super::context::Context;
@@ -23,7 +24,7 @@ pub(super) struct Neighbors {
     pub(super) peers: Vec<Peer>,
     pub(super) dependents: Vec<WorkspaceKey>,
     /// The Workspace that takes over the state if this one is being deleted.
-    pub(super) successor: Option<String>,
+    pub(super) successor: Option<StateOwner>,
 }
 
 pub(super) async fn read(
@@ -67,7 +68,7 @@ pub(super) async fn read(
     Ok(neighbors)
 }
 
-fn successor(workspace: &Workspace, others: &[Workspace]) -> Option<String> {
+fn successor(workspace: &Workspace, others: &[Workspace]) -> Option<StateOwner> {
     workspace.metadata.deletion_timestamp.as_ref()?;
     let secret = |workspace: &Workspace| Some(WorkspaceRef::of(workspace).slot().ok()?.secret());
     let own = secret(workspace)?;
@@ -76,5 +77,8 @@ fn successor(workspace: &Workspace, others: &[Workspace]) -> Option<String> {
             && other.metadata.deletion_timestamp.is_none()
             && secret(other).as_ref() == Some(&own)
     });
-    found.map(ResourceExt::name_any)
+    found.map(|other| StateOwner {
+        name: other.name_any(),
+        uid: other.uid().unwrap_or_default(),
+    })
 }

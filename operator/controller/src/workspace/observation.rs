@@ -1,6 +1,7 @@
 //! The facts about a Workspace on which a decision is based. They contain no sensitive values.
 
 use ashlar_api::{ApprovalMethod, Basis, DeletionPolicy, Mode, PlanKind, Reason, Standing, WorkspaceKey};
+use ashlar_store::StateOwner;
 use jiff::Timestamp;
 
 use crate::{
@@ -69,8 +70,12 @@ pub(super) struct Observation {
     pub(super) blocker: Option<Blocker>,
     /// The Workspaces that must be destroyed first. They are read only if this one is to be destroyed.
     pub(super) dependents: Vec<WorkspaceKey>,
+    /// Whether a dependency was removed after the latest plan.
+    pub(super) has_unplanned_dependencies: bool,
+    /// Whether an `outputRef` could not be read.
+    pub(super) has_unreadable_outputs: bool,
     /// The Workspace that takes over the state of this deleted one.
-    pub(super) successor: Option<String>,
+    pub(super) successor: Option<StateOwner>,
     /// Why the outputs Secret or ConfigMap is not up to date.
     pub(super) outputs_error: Option<String>,
 }
@@ -170,6 +175,8 @@ pub(super) struct ObservedState {
     pub(super) uncertain: Vec<String>,
     /// Whether a state exists that this Workspace has not taken ownership of.
     pub(super) foreign: bool,
+    /// Whether its owner is another Workspace that is being deleted.
+    pub(super) is_owner_deleted: bool,
     /// Whether the state has yet to be moved out of a terminating namespace.
     pub(super) awaits_move: bool,
     pub(super) needs_reencryption: bool,

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use ashlar_api::{Mode, PlanKind, WorkspaceKey, WorkspaceSpec, WorkspaceStatus};
-use serde_json::json;
+use serde_json::{Value, json};
 use sha2::{Digest, Sha256};
 
 use super::neighbors::Neighbors;
@@ -20,32 +20,55 @@ pub(super) struct SourceCheck {
     pub(super) dependencies: Vec<WorkspaceKey>,
 }
 
-/// Updates `status.dependencies`. A dependency is added before the apply that can use it, and removed only after one that does not.
+/// What a plan that starts now establishes about the dependencies.
+#[derive(Default)]
+pub(super) struct Tracking {
+    /// The next value of `status.plannedDependencies`. It is set only if a dependency is to be removed.
+    pub(super) planned_for: Option<String>,
+    /// Whether only a new plan can show that the dependency is unused.
+    pub(super) needs_plan: bool,
+}
+
+/// Updates `status.dependencies`. A dependency is added before the apply that can use it. It is removed once a plan without it is
+/// applied or has no changes, because a data source can read it without any input changing.
 ///
 /// `is_source_current` is false while the commit that goes with an edit of the spec may be unknown.
 pub(super) fn track(
     status: &mut WorkspaceStatus,
-    spec: &WorkspaceSpec,
+    mode: Mode,
     neighbors: &Neighbors,
     inputs: Option<&str>,
     is_source_current: bool,
-) {
-    let plan = status
+) -> Tracking {
+    let (Some(inputs), Some(used), Mode::Manage) = (inputs, &neighbors.used, mode) else {
+        return Tracking::default();
+    };
+    let hash = short_hash(&json!(used));
+    let is_planned = status.planned_dependencies.as_ref() == Some(&hash);
+    if is_planned && is_applied(mode, status, inputs) {
+        status.dependencies.clear();
+        status.planned_dependencies = None;
+    }
+    if status
         .plan
         .as_ref()
-        .filter(|plan| plan.kind == PlanKind::Apply && spec.mode == Mode::Manage);
-    let planned = inputs.filter(|inputs| plan.is_some_and(|plan| plan.basis.inputs == *inputs));
-    let (Some(inputs), Some(used)) = (planned, &neighbors.used) else {
-        return;
-    };
-    // A missing dependency no longer shows what it used.
-    let is_final = is_applied(spec.mode, status, inputs)
-        && is_source_current
-        && !spec.suspend
-        && neighbors.missing_dependencies.is_empty();
-    let earlier = status.dependencies.iter().filter(|_| !is_final);
-    let all = BTreeSet::from_iter(used.iter().chain(earlier).cloned());
-    status.dependencies = all.into_iter().take(MAX_DEPENDENCIES).collect();
+        .is_some_and(|plan| plan.kind == PlanKind::Apply && plan.basis.inputs == inputs)
+    {
+        let all = BTreeSet::from_iter(used.iter().chain(&status.dependencies).cloned());
+        status.dependencies = all.into_iter().take(MAX_DEPENDENCIES).collect();
+    }
+    // A dependency that is missing or not ready may not show what it uses.
+    let removes = status.dependencies.iter().any(|name| !used.contains(name))
+        && neighbors.blocker.is_none()
+        && is_source_current;
+    Tracking {
+        planned_for: removes.then_some(hash),
+        needs_plan: removes && !is_planned,
+    }
+}
+
+fn short_hash(value: &Value) -> String {
+    hex::encode(&Sha256::digest(value.to_string())[..8])
 }
 
 /// Blocks the Workspace until its dependencies with the same source are ready at its own revision.
@@ -76,7 +99,7 @@ pub(super) fn await_peers(
     );
     let revisions = json!([own, Vec::from_iter(others.iter().map(|peer| &peer.revision))]);
     (!others.is_empty() && spec.source.source_ref.is_none()).then(|| SourceCheck {
-        token: hex::encode(&Sha256::digest(revisions.to_string())[..8]),
+        token: short_hash(&revisions),
         dependencies: others.iter().map(|peer| peer.key.clone()).collect(),
     })
 }

@@ -9,7 +9,7 @@ use ashlar_store::{
     kube::{Slot, WorkspaceKeys, peek},
 };
 use jiff::Timestamp;
-use kube::{Api, Client, ResourceExt};
+use kube::{Api, Client, Resource, ResourceExt};
 
 use super::{
     context::Context,
@@ -75,9 +75,14 @@ pub(super) struct StoredState {
     pub(super) keys: StateKeys,
     pub(super) stored: Recovered,
     /// Set if another existing Workspace owns the state, or if that could not be ruled out.
-    pub(super) ownership_error: Option<String>,
+    pub(super) other_owner: Option<OtherOwner>,
     /// Whether the state is still in a terminating namespace.
     pub(super) awaits_move: bool,
+}
+
+pub(super) struct OtherOwner {
+    pub(super) message: String,
+    pub(super) is_deleted: bool,
 }
 
 pub(super) fn has_finalizer(workspace: &Workspace) -> bool {
@@ -253,7 +258,7 @@ async fn read_state(
     let permit = context.state_reads.acquire().await;
     let stored = peek(client, &slot).await.map_err(|diags| format_errors(&diags))?;
     drop(permit);
-    let ownership_error = match &stored.owner {
+    let other_owner = match &stored.owner {
         Some(owner) => other_owner(context, workspace, &slot, owner).await,
         None => None,
     };
@@ -261,7 +266,7 @@ async fn read_state(
         slot,
         keys,
         stored,
-        ownership_error,
+        other_owner,
         awaits_move: false,
     }))
 }
@@ -272,7 +277,7 @@ pub(super) async fn other_owner(
     workspace: &WorkspaceRef,
     slot: &Slot,
     owner: &StateOwner,
-) -> Option<String> {
+) -> Option<OtherOwner> {
     let owner = Some(&owner.name).filter(|name| **name != workspace.name)?;
     let api: Api<Identity<Workspace>> = Api::namespaced(context.client.clone(), &workspace.namespace);
     let key = WorkspaceKey::new(owner, None, &workspace.namespace);
@@ -281,19 +286,24 @@ pub(super) async fn other_owner(
         &workspace.name,
         dependencies::watch_key(&key),
     );
-    match api.get_opt(owner).await {
-        Ok(None) => None,
-        Ok(Some(_)) => Some(format!(
-            "The state in Secret {:?} belongs to Workspace {owner:?}. To hand it over, delete that Workspace while this one is in \
-             Manage mode, which destroys nothing. To use another state, delete this Workspace and create it again with another \
-             spec.state.secretSuffix.",
-            slot.secret()
-        )),
-        Err(error) => Some(format!(
-            "Failed to read Workspace {owner:?}, which owns the state: {}.",
-            api_error(&error)
-        )),
-    }
+    Some(match api.get_opt(owner).await.transpose()? {
+        Ok(found) => OtherOwner {
+            message: format!(
+                "The state in Secret {:?} belongs to Workspace {owner:?}. To hand it over, delete that Workspace while this one is in \
+                 Manage mode, which destroys nothing. To use another state, delete this Workspace and create it again with another \
+                 spec.state.secretSuffix.",
+                slot.secret()
+            ),
+            is_deleted: found.meta().deletion_timestamp.is_some(),
+        },
+        Err(error) => OtherOwner {
+            message: format!(
+                "Failed to read Workspace {owner:?}, which owns the state: {}.",
+                api_error(&error)
+            ),
+            is_deleted: false,
+        },
+    })
 }
 
 /// The objects whose changes trigger a reconcile.

@@ -157,7 +157,7 @@ fn history(
             .clone_from(&annotations.provider_upgrade);
     }
     history.record.origin = Some(origin::of(&workspace.spec));
-    history.record.is_from_flux = Some(workspace.spec.source.source_ref.is_some());
+    history.is_from_flux = workspace.spec.source.source_ref.is_some();
     history.is_read_only = observation.is_read_only();
     history
 }
@@ -254,7 +254,7 @@ fn action(observed: &Observed, decision: &Decision) -> Option<RunAction> {
                     Configuration::Current(current?.files.clone()),
                 ),
                 PlanFrom::LastApplied => {
-                    let digest = status.last_applied_plan.clone()?;
+                    let digest = observation.last_applied.clone()?;
                     (
                         last_applied_inputs(observation)?,
                         Configuration::LastApplied(digest),
@@ -300,6 +300,7 @@ fn action(observed: &Observed, decision: &Decision) -> Option<RunAction> {
         Decision::Finalize { delete_state } => RunAction::Finalize {
             delete_state: *delete_state,
             state_exists: observation.state != ObservedState::default(),
+            successor: observation.successor.clone(),
         },
         _ => return None,
     })

@@ -18,6 +18,8 @@ struct Node {
     key: WorkspaceKey,
     /// Its own namespace and those in `shareWith`. Only these can delay it.
     namespaces: BTreeSet<String>,
+    /// Its own key, and those of the deleted Workspaces whose state it has.
+    names: BTreeSet<String>,
     /// The dependencies in its spec.
     declared: BTreeSet<String>,
     /// `status.dependencies`.
@@ -31,6 +33,7 @@ impl Node {
         let (key, spec, status) = (key_of(workspace), &workspace.spec, workspace.status.as_ref());
         let shared = spec.outputs.iter().flat_map(|outputs| &outputs.share_with);
         Self {
+            names: [key.to_string()].into(),
             namespaces: shared.chain([&key.namespace]).cloned().collect(),
             declared: spec
                 .dependencies(&key.namespace)
@@ -54,8 +57,10 @@ impl Node {
     }
 
     fn uses(&self, other: &Self) -> bool {
-        let name = other.key.to_string();
-        self.declared.contains(&name) || self.applied.contains(&name)
+        other
+            .names
+            .iter()
+            .any(|name| self.declared.contains(name) || self.applied.contains(name))
     }
 }
 
@@ -72,8 +77,13 @@ pub(crate) async fn find(
     workspace: &Workspace,
     local: &[Workspace],
 ) -> Result<Vec<WorkspaceKey>, String> {
-    let own = Node::of(workspace);
-    let mut namespaces = BTreeMap::from([(own.key.namespace.clone(), nodes(client, local).await?)]);
+    let (key, local) = (key_of(workspace), nodes(client, local).await?);
+    let own = local
+        .iter()
+        .find(|node| node.key == key)
+        .cloned()
+        .unwrap_or_else(|| Node::of(workspace));
+    let mut namespaces = BTreeMap::from([(key.namespace, local)]);
     loop {
         let unread = match search(&own, &namespaces) {
             Ok(dependents) => return Ok(dependents),
@@ -95,46 +105,48 @@ pub(crate) async fn find(
 
 /// After a restore or a handover, only the state Secret shows what a Workspace uses.
 async fn nodes(client: &Client, workspaces: &[Workspace]) -> Result<Vec<Node>, String> {
-    let lacks_state = |workspace: &Workspace| {
-        workspace
-            .status
-            .as_ref()
-            .is_none_or(|status| status.state.is_none())
+    let Some(namespace) = workspaces.first().and_then(ResourceExt::namespace) else {
+        return Ok(Vec::new());
     };
-    let states = match workspaces.iter().find(|workspace| lacks_state(workspace)) {
-        Some(workspace) => StateEntry::list(
-            client,
-            workspace.metadata.namespace.as_deref(),
-            ListParams::default(),
-        )
-        .await
-        .map_err(|error| format!("Failed to list the states: {}.", api_error(&error)))?,
-        None => Vec::new(),
-    };
-    let uids = BTreeSet::from_iter(workspaces.iter().filter_map(ResourceExt::uid));
-    let is_inherited = |state: &&StateEntry| {
-        state
-            .owner
-            .as_ref()
-            .is_some_and(|owner| !uids.contains(&owner.uid))
-    };
-    let inherited = BTreeMap::from_iter(
-        states
+    let states = StateEntry::list(client, Some(&namespace), ListParams::default()).await;
+    let states = states.map_err(|error| format!("Failed to list the states: {}.", api_error(&error)))?;
+    let states = BTreeMap::from_iter(states.iter().map(|state| (state.slot.secret(), state)));
+    let uids = BTreeMap::from_iter(
+        workspaces
             .iter()
-            .filter(is_inherited)
-            .map(|state| (state.slot.secret(), state)),
+            .map(|workspace| (workspace.name_any(), workspace.uid().unwrap_or_default())),
     );
     let nodes = workspaces.iter().map(|workspace| {
         let mut node = Node::of(workspace);
-        let slot = WorkspaceRef::of(workspace)
+        let state = WorkspaceRef::of(workspace)
             .slot()
             .ok()
-            .filter(|_| lacks_state(workspace));
-        if let Some(state) = slot.and_then(|slot| inherited.get(&slot.secret())) {
-            node.applied
-                .extend(StateRecord::parse(state.record.as_deref()).dependencies);
+            .and_then(|slot| states.get(&slot.secret()));
+        let Some((state, owner)) = state.and_then(|state| Some((state, state.owner.as_ref()?))) else {
+            return node;
+        };
+        let StateRecord {
+            dependencies,
+            baseline,
+            ..
+        } = StateRecord::parse(state.record.as_deref());
+        let is_inherited = uids.get(&owner.name) != Some(&owner.uid)
+            || (owner.name == node.key.name && !baseline.former_owners.is_empty());
+        if is_inherited
+            && workspace
+                .status
+                .as_ref()
+                .is_none_or(|status| status.state.is_none())
+        {
+            node.applied.extend(dependencies);
             node.may_have_resources = true;
         }
+        let former = baseline
+            .former_owners
+            .iter()
+            .filter(|name| !uids.contains_key(*name));
+        node.names
+            .extend(former.map(|name| format!("{namespace}/{name}")));
         node
     });
     Ok(nodes.collect())
@@ -173,7 +185,7 @@ fn search(own: &Node, namespaces: &BTreeMap<String, Vec<Node>>) -> Result<Vec<Wo
 mod tests {
     use super::*;
 
-    /// `text` is `NAMESPACE/NAME` and words: `spec:KEY`, `applied:KEY`, `share:NAMESPACE`, `empty` and `destroyed`.
+    /// `text` is `NAMESPACE/NAME` and words: `spec:KEY`, `applied:KEY`, `was:KEY`, `share:NAMESPACE`, `empty` and `destroyed`.
     fn node(text: &str) -> Node {
         let words = Vec::from_iter(text.split(' '));
         let values = |prefix: &str| {
@@ -186,6 +198,7 @@ mod tests {
         let (namespace, name) = words[0].split_once('/').unwrap();
         Node {
             key: WorkspaceKey::new(name, None, namespace),
+            names: values("was:").into_iter().chain([words[0].to_owned()]).collect(),
             namespaces: values("share:")
                 .into_iter()
                 .chain([namespace.to_owned()])
@@ -203,6 +216,7 @@ mod tests {
             ("a/net, a/app spec:a/new applied:a/net", "a/app"),
             ("a/net, a/app spec:a/net empty", ""),
             ("a/net, a/facts spec:a/net empty, a/app spec:a/facts", "a/app"),
+            ("a/net was:a/old, a/app applied:a/old", "a/app"),
             ("a/net, b/app applied:a/net", ""),
             (
                 "a/net share:b, b/facts spec:a/net share:c empty, c/app spec:b/facts",

@@ -38,6 +38,7 @@ pub(super) fn contents(
         dropped_objects: dropped_objects(holds, stored),
         moves: bounded(moves),
         is_exhaustive: plan.options.refresh && plan.options.invoke.is_empty() && plan.is_complete(),
+        is_fallback: false,
         is_managing: mode == ashlar_api::Mode::Manage && plan.options.mode == Mode::Normal,
     }
 }

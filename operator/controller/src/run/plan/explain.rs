@@ -110,6 +110,11 @@ pub(super) async fn explain(
             }
             _ => earlier.protected.clone(),
         },
+        is_from_flux: match plan.is_complete() && plan.options.mode == Mode::Normal {
+            true => Some(session.history.is_from_flux),
+            false => earlier.is_from_flux,
+        },
+        former_owners: earlier.former_owners.clone(),
         withheld: earlier.withheld.clone(),
         once_withheld: earlier.once_withheld.clone(),
         suspected: earlier.suspected.clone(),

@@ -27,8 +27,8 @@ use crate::{
         hash::canonical,
         message::format_errors,
         request::{Configuration, PlanParams},
-        result::{Outcome, RunError},
-        state::plan_basis,
+        result::{Outcome, PlanContents, RunError},
+        state::{has_managed_resources, plan_basis},
         workspace_ref::RETAINED_INPUTS,
     },
     run::{
@@ -138,7 +138,12 @@ pub(super) async fn record(
         ..
     } = created;
     let (review, applied_inputs) = pending.unzip();
-    if has_changes {
+    // After a handover, a restore or an adoption, no applied plan is stored.
+    let is_fallback = !has_changes
+        && session.history.last_applied.is_none()
+        && session.settings.mode.changes_infrastructure()
+        && has_managed_resources(stored);
+    if has_changes || is_fallback {
         let notes = PlanNotes {
             preserved,
             baseline: Some(baseline),
@@ -151,7 +156,7 @@ pub(super) async fn record(
             .map_err(|diags| RunError::failed(Reason::PlanFailed, redactor.errors(&diags, &sources)))?;
     }
     if state.holds_lock() {
-        prune_plans(session, stored, has_changes.then_some(&digest)).await;
+        prune_plans(session, stored, (has_changes || is_fallback).then_some(&digest)).await;
     }
 
     let mut warnings = stored.warnings.clone();
@@ -201,7 +206,10 @@ pub(super) async fn record(
         outputs,
         providers,
         remainder_of,
-        contents: Some(contents),
+        contents: Some(PlanContents {
+            is_fallback,
+            ..contents
+        }),
     })
 }
 

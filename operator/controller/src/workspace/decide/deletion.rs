@@ -1,6 +1,6 @@
 //! Decisions for a Workspace that is being deleted.
 
-use ashlar_api::{DeletionPolicy, Mode, PlanKind, Standing};
+use ashlar_api::{DeletionPolicy, Mode};
 
 use crate::workspace::{
     decision::{Decision, Wait},
@@ -16,14 +16,6 @@ pub(super) fn needs_destroy(observed: &Observation) -> bool {
         && !not_owned
         && observed.successor.is_none()
         && !is_state_empty(observed)
-}
-
-/// Whether the state was released for a successor that has since been deleted too.
-pub(super) fn has_lost_successor(observed: &Observation) -> bool {
-    let plan = observed.plan.as_ref();
-    let is_destroyed =
-        plan.is_some_and(|plan| plan.kind == PlanKind::Destroy && plan.standing != Standing::Pending);
-    observed.is_reliable() && needs_destroy(observed) && !is_destroyed
 }
 
 /// The last steps of a deletion. A state that is unreadable, not owned or only planned against is left untouched.

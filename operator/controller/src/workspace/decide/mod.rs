@@ -11,7 +11,7 @@ mod operation;
 mod plan;
 mod source;
 
-use ashlar_api::{Mode, PlanKind};
+use ashlar_api::{DeletionPolicy, Mode, PlanKind};
 
 use super::{
     decision::{Decision, Idle, Wait},
@@ -69,7 +69,7 @@ fn next_step(observed: &Observation) -> Decision {
     if observed.deleting && !observed.has_finalizer {
         return Decision::Idle(Idle::Gone);
     }
-    if observed.finalization == Some(Ok(())) && !deletion::has_lost_successor(observed) {
+    if observed.finalization == Some(Ok(())) {
         return Decision::RemoveFinalizer;
     }
     if observed.draining {
@@ -82,6 +82,15 @@ fn next_step(observed: &Observation) -> Decision {
     }
     if observed.deleting && observed.deletion_protection {
         return Decision::Wait(Wait::Protected);
+    }
+    // The owner may be handing the state to this Workspace, which must then destroy it.
+    if observed.deleting
+        && observed.state.is_owner_deleted
+        && observed.deletion_policy == DeletionPolicy::Destroy
+    {
+        let message =
+            "The state belongs to another Workspace that is being deleted. Waiting until that one is gone.";
+        return Decision::Wait(Wait::Unreadable(message.to_owned()));
     }
     if observed.deleting && !deletion::needs_destroy(observed) {
         return deletion::finalize(observed);

@@ -17,7 +17,7 @@ pub(super) fn decide(observed: &Observation, kind: PlanKind) -> Decision {
         && lacks_input(observed)
         && deletion::is_state_empty(observed)
         && !observed.deleting
-        && !observed.requested
+        && (!observed.requested || observed.last_applied.is_none())
     {
         return Decision::Idle(Idle::Destroyed);
     }
@@ -43,6 +43,9 @@ pub(super) fn decide(observed: &Observation, kind: PlanKind) -> Decision {
             true => deletion::finalize(observed),
             false => Decision::Wait(Wait::Uncertain(observed.state.uncertain.clone())),
         };
+    }
+    if done && observed.has_unplanned_dependencies {
+        return replan(Cause::InputsChanged);
     }
     if done && plan.invokes {
         return replan(Cause::Invoked);

@@ -51,6 +51,7 @@ pub(in crate::workspace) fn pending() -> Observation {
             begun_plan: None,
             uncertain: Vec::new(),
             foreign: false,
+            is_owner_deleted: false,
             awaits_move: false,
             needs_reencryption: false,
         },
@@ -87,6 +88,8 @@ pub(in crate::workspace) fn pending() -> Observation {
         detects_drift: false,
         blocker: None,
         dependents: Vec::new(),
+        has_unplanned_dependencies: false,
+        has_unreadable_outputs: false,
         successor: None,
         outputs_error: None,
     }

@@ -41,7 +41,7 @@ use crate::{
         binding,
         inputs::InputError,
         operation::operation_inputs,
-        request::{HandledAnnotations, RunKind},
+        request::{HandledAnnotations, RunKind, last_applied},
         result::{RunError, RunResult},
         run_state::Run,
         workspace_ref::WorkspaceRef,
@@ -134,7 +134,7 @@ pub(super) fn observe(snapshot: Snapshot<'_>) -> Observed {
     let mut annotations = reconcile_request(&workspace, &status);
     let (mut stored, mut others) = (Stored::default(), Neighbors::default());
     let (mut inputs, mut resolution, mut unreadable) = (None, None, None);
-    let (mut policy_inputs, mut retainable) = (None, None);
+    let (mut policy_inputs, mut retainable, mut has_unreadable_outputs) = (None, None, false);
     match contents {
         Contents::Skipped => {}
         Contents::InvalidStateName(message) => inputs = Some(Err(InputError::Invalid(message))),
@@ -163,6 +163,7 @@ pub(super) fn observe(snapshot: Snapshot<'_>) -> Observed {
                         .identity_error
                         .is_none()
                         .then(|| RetainedInputs::of(spec, &objects, &configs));
+                    has_unreadable_outputs = objects.outputs.values().any(Result::is_err);
                     resolution = Some(resolved);
                 }
                 // The RoleBindings of a ServiceAccount are often deleted together with the Workspace.
@@ -251,8 +252,9 @@ pub(super) fn observe(snapshot: Snapshot<'_>) -> Observed {
     let is_source_unverified = source.as_ref().is_some_and(|source| source.is_unverified);
     let concerns = concerns::find(spec, &status, &record, correction, is_source_unverified);
     let digest = inputs.as_ref().and_then(|inputs| inputs.as_deref().ok());
-    ordering::track(&mut status, spec, &others, digest, !is_source_unverified);
     let source_check = ordering::await_peers(&mut others, spec, &status);
+    let tracking = ordering::track(&mut status, spec.mode, &others, digest, !is_source_unverified);
+    annotations.dependencies = tracking.planned_for;
     // Repeating an uncertain change needs a decision of its own.
     let continues = match state.uncertain.is_empty() {
         true => continuation::continued_plans(&status).to_vec(),
@@ -324,8 +326,10 @@ pub(super) fn observe(snapshot: Snapshot<'_>) -> Observed {
             && (spec.plan.refresh || spec.mode == Mode::Observe),
         blocker: others.blocker,
         dependents: others.dependents,
+        has_unplanned_dependencies: tracking.needs_plan,
         // Every other Workspace of a terminating namespace is about to be deleted.
         successor: others.successor.filter(|_| reference.relocation.is_none()),
+        has_unreadable_outputs,
         outputs_error: None,
         verdict,
         run: run
@@ -352,7 +356,7 @@ pub(super) fn observe(snapshot: Snapshot<'_>) -> Observed {
             .plan
             .as_ref()
             .map(|plan| observe_plan(plan, spec, references.as_ref())),
-        last_applied: status.last_applied_plan.clone(),
+        last_applied: last_applied(&status),
         failure: observe_failure(&status),
         due: status.next_run_at.as_ref().map(|time| time.0),
         requested: annotations.is_new_request(status.last_handled_reconcile_at.as_ref())

@@ -76,10 +76,11 @@ pub(super) fn merge(
     let mut found = Stored {
         state: ObservedState {
             awaits_move: read.awaits_move,
+            is_owner_deleted: read.other_owner.as_ref().is_some_and(|owner| owner.is_deleted),
             ..observe_state(&stored, workspace, status)
         },
         keys: read.keys,
-        error: read.ownership_error,
+        error: read.other_owner.map(|owner| owner.message),
         ..Stored::default()
     };
     if found.error.is_none() {
@@ -152,6 +153,7 @@ fn observe_state(stored: &Recovered, workspace: &Workspace, status: &WorkspaceSt
             .map(|intent| intent.subject.to_string())
             .collect(),
         foreign,
+        is_owner_deleted: false,
         awaits_move: false,
         needs_reencryption: stored.needs_reencryption,
     }

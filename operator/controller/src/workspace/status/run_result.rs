@@ -170,8 +170,15 @@ impl Merge<'_> {
                 plan,
                 outputs,
                 providers,
+                contents,
                 ..
             } => {
+                if contents.as_ref().is_some_and(|contents| contents.is_fallback) {
+                    self.status.fallback_plan = Some(plan.digest.clone());
+                }
+                self.status
+                    .planned_dependencies
+                    .clone_from(&self.run.annotations.dependencies);
                 self.status.providers.clone_from(providers);
                 self.planned((**plan).clone());
                 if let Some(outputs) = outputs {
@@ -186,6 +193,7 @@ impl Merge<'_> {
             } => {
                 self.applied(digest, basis);
                 self.status.last_applied_plan = Some(digest.clone());
+                self.status.fallback_plan = None;
                 self.status.outputs.clone_from(outputs);
                 self.status.last_failure = None;
                 self.status.failures = 0;
