@@ -121,7 +121,7 @@ async fn unlock(
     if let Some(owner) = owner_of(&context.client, &slot).await.map_err(failed)?
         && let Some(error) = crate::workspace::read::other_owner(context, workspace, &slot, &owner).await
     {
-        return Ok((Failed, error));
+        return Ok((Failed, error.message));
     }
     let id = operation.spec.lock_id.as_deref().unwrap_or_default();
     Ok(match force_unlock(&context.client, &slot, id).await.map_err(failed)? {
