@@ -360,7 +360,7 @@ jobs:
   allowedImages: []
   # Copy the registry credentials of `providers.secret` to the namespace of each Job. If false, Jobs get only its `ca.crt`.
   shareProviderSecret: false
-  # Resource requests and limits of Jobs whose Workspace sets none. Unless you set `ephemeral-storage`, Jobs request 2Gi
+  # Resource requests and limits of Jobs whose Workspace sets none. Unless you set `ephemeral-storage`, Jobs request 1Gi
   # of it. See docs/scaling.md.
   resources:
     requests:
@@ -420,7 +420,7 @@ terminationGracePeriodSeconds: 600
 uninstallHook: true
 
 # Resource requests and limits of the operator container, which also runs the provider processes. With a memory
-# limit, provider starts wait for free memory. Unless you set `ephemeral-storage`, the container requests 6Gi of it. See
+# limit, provider starts wait for free memory. Unless you set `ephemeral-storage`, the container requests 1Gi of it. See
 # docs/providers.md and docs/scaling.md for sizing.
 resources:
   requests:

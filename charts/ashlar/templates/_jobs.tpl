@@ -6,11 +6,6 @@
 {{- define "ashlar.jobTemplate" -}}
 {{- $values := include "ashlar.values" . | fromJson }}
 {{- $jobs := $values.jobs }}
-{{- $volumes := list }}
-{{- range $name, $volume := dict "cache" $values.cache "sources" $values.sources.cache "work" $values.work }}
-{{- $volumes = append $volumes (dict "name" $name "emptyDir" (pick $volume "sizeLimit")) }}
-{{- end }}
-{{- $volumes = concat $volumes ($jobs.extraVolumes | default list) }}
 {{- $noEviction := dict "cluster-autoscaler.kubernetes.io/safe-to-evict" "false" "karpenter.sh/do-not-disrupt" "true" }}
 metadata:
   labels: {{ merge (dict "app.kubernetes.io/name" "ashlar-job") ($jobs.podLabels | default dict) | toJson }}
@@ -31,7 +26,7 @@ spec:
       imagePullPolicy: {{ $values.image.pullPolicy }}
       terminationMessagePolicy: FallbackToLogsOnError
       securityContext: {{ toJson $values.securityContext }}
-      resources: {{ include "ashlar.resources" (dict "field" "jobs.resources" "resources" $jobs.resources "volumes" $volumes "requestMiB" 2048) }}
+      resources: {{ include "ashlar.resources" (list "jobs.resources" $jobs.resources) }}
       env:
         - {name: ASHLAR_CACHE_DIR, value: /cache}
         - {name: ASHLAR_SOURCE_CACHE_DIR, value: /sources}
@@ -47,7 +42,13 @@ spec:
         {{- range $jobs.extraVolumeMounts }}
         - {{ toJson . }}
         {{- end }}
-  volumes: {{ toJson $volumes }}
+  volumes:
+    - {name: cache, emptyDir: {sizeLimit: {{ toJson $values.cache.sizeLimit }}}}
+    - {name: sources, emptyDir: {sizeLimit: {{ toJson $values.sources.cache.sizeLimit }}}}
+    - {name: work, emptyDir: {sizeLimit: {{ toJson $values.work.sizeLimit }}}}
+    {{- range $jobs.extraVolumes }}
+    - {{ toJson . }}
+    {{- end }}
 {{- end }}
 
 {{- /* The additional permissions that Jobs need in each namespace with Workspaces. */ -}}

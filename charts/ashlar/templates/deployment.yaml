@@ -316,10 +316,8 @@ spec:
           {{- end }}
           securityContext:
             {{- include "ashlar.securityContext" $values | nindent 12 }}
-          {{- with include "ashlar.operatorResources" . | fromJson }}
           resources:
-            {{- toYaml . | nindent 12 }}
-          {{- end }}
+            {{- include "ashlar.resources" (list "resources" $values.resources) | fromJson | toYaml | nindent 12 }}
           volumeMounts:
             - name: cache
               mountPath: /cache

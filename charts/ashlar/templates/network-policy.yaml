@@ -1,4 +1,9 @@
-{{- $policy := .Values.networkPolicy | default dict }}
+{{- /* The policies for some Pods, given the root context, the policies' metadata and the Pods' labels. */ -}}
+{{- define "ashlar.networkPolicies" -}}
+{{- $root := index . 0 }}
+{{- $metadata := index . 1 }}
+{{- $podLabels := index . 2 }}
+{{- $policy := $root.Values.networkPolicy | default dict }}
 {{- if $policy.enabled }}
 {{- $restrictsEgress := or $policy.apiServerCIDRs $policy.cilium }}
 {{- if and $policy.egress (not $restrictsEgress) }}
@@ -7,19 +12,16 @@
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:
-  name: {{ include "ashlar.fullname" . }}
-  namespace: {{ .Release.Namespace }}
-  labels:
-    {{- include "ashlar.labels" . | nindent 4 }}
+  {{- toYaml $metadata | nindent 2 }}
 spec:
   podSelector:
     matchLabels:
-      {{- include "ashlar.selector" . | nindent 6 }}
+      {{- toYaml $podLabels | nindent 6 }}
   policyTypes: [Ingress{{ if $restrictsEgress }}, Egress{{ end }}]
-  {{- if .Values.metrics.port }}
+  {{- if $root.Values.metrics.port }}
   ingress:
     - ports:
-        - {protocol: TCP, port: {{ int .Values.metrics.port }}}
+        - {protocol: TCP, port: {{ int $root.Values.metrics.port }}}
       {{- with $policy.metricsFrom }}
       from:
         {{- toYaml . | nindent 8 }}
@@ -52,15 +54,16 @@ spec:
 apiVersion: cilium.io/v2
 kind: CiliumNetworkPolicy
 metadata:
-  name: {{ include "ashlar.fullname" . }}
-  namespace: {{ .Release.Namespace }}
-  labels:
-    {{- include "ashlar.labels" . | nindent 4 }}
+  {{- toYaml $metadata | nindent 2 }}
 spec:
   endpointSelector:
     matchLabels:
-      {{- include "ashlar.selector" . | nindent 6 }}
+      {{- toYaml $podLabels | nindent 6 }}
   egress:
     - toEntities: [kube-apiserver]
 {{- end }}
 {{- end }}
+{{- end }}
+
+{{- $metadata := dict "name" (include "ashlar.fullname" .) "namespace" .Release.Namespace "labels" (include "ashlar.labels" . | fromYaml) }}
+{{- include "ashlar.networkPolicies" (list . $metadata (include "ashlar.selector" . | fromYaml)) }}

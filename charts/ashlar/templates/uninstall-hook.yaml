@@ -1,12 +1,22 @@
 {{- $values := include "ashlar.values" . | fromJson }}
-{{- /* The output of `helm template` must not contain the hook, because kubectl would run it immediately. */}}
-{{- $hasCluster := include "ashlar.limitRanges" . | fromJson }}
-{{- if and $hasCluster $values.rbac.create (dig "uninstallHook" true $values) (int $values.replicaCount) }}
+{{- $isRendered := and $values.rbac.create (dig "uninstallHook" true $values) (int $values.replicaCount) }}
+{{- if $isRendered }}
+{{- /* Only with a cluster does this return a list. `helm template` must omit the hook, because kubectl would run it immediately. */}}
+{{- $isRendered = lookup "apps/v1" "Deployment" .Release.Namespace "" }}
+{{- end }}
+{{- if $isRendered }}
 {{- $name := include "ashlar.fullname" . | trunc 53 | trimSuffix "-" | printf "%s-uninstall" }}
 {{- $account := ternary $name (include "ashlar.serviceAccount" .) $values.serviceAccount.create }}
 {{- $hook := dict "helm.sh/hook" "pre-delete" "helm.sh/hook-delete-policy" "before-hook-creation,hook-succeeded" }}
 {{- $metadata := dict "name" $name "namespace" .Release.Namespace "labels" (include "ashlar.labels" . | fromYaml) "annotations" $hook }}
 {{- $selector := include "ashlar.selector" . | replace ": " "=" | replace "\n" "," }}
+{{- /* Selectors for the operator's Pods must not match the hook's. Their anti-affinity could otherwise exclude every node. */}}
+{{- $ownLabels := dict "app.kubernetes.io/name" $name }}
+{{- $podLabels := ($values.affinity | default dict).podAntiAffinity | empty | ternary ($values.podLabels | default dict) dict }}
+{{- with include "ashlar.networkPolicies" (list . $metadata $ownLabels) }}
+{{- . }}
+---
+{{- end }}
 {{- if $values.serviceAccount.create }}
 apiVersion: v1
 kind: ServiceAccount
@@ -38,8 +48,8 @@ spec:
   ttlSecondsAfterFinished: 3600
   template:
     metadata:
-      # The operator's labels select the NetworkPolicies that allow the API server. A proxy sidecar would never exit.
-      labels: {{ merge (dict "sidecar.istio.io/inject" "false") $metadata.labels ($values.podLabels | default dict) | toJson }}
+      # A proxy sidecar would never exit.
+      labels: {{ merge (dict "sidecar.istio.io/inject" "false") $ownLabels $podLabels | toJson }}
       annotations: {{ merge (dict "linkerd.io/inject" "disabled") ($values.podAnnotations | default dict) | toJson }}
     spec:
       restartPolicy: Never
@@ -59,7 +69,7 @@ spec:
             - stop-operator
             - --namespace={{ .Release.Namespace }}
             - --deployment={{ include "ashlar.fullname" . }}
-            - --selector={{ $selector }},!batch.kubernetes.io/job-name
+            - --selector={{ $selector }}
           terminationMessagePolicy: FallbackToLogsOnError
           securityContext: {{ toJson $values.securityContext }}
           resources:

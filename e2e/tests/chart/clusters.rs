@@ -1,4 +1,4 @@
-//! Settings for autoscalers, LimitRanges, IPv6 and uninstalling.
+//! Settings for autoscalers, resources, IPv6 and uninstalling.
 
 use std::{env, fs, process::Command};
 
@@ -8,11 +8,16 @@ use serde_json::{Value, json};
 
 use crate::{Deployment, RELEASED_VALUES};
 
-const LOOKUP: &str = r#"lookup "v1" "LimitRange" .Release.Namespace """#;
+const LOOKUP: &str = r#"lookup "apps/v1" "Deployment" .Release.Namespace """#;
 const STORAGE: &str = "ephemeral-storage";
+const TEMPLATE: &str = "template ashlar ./ashlar";
 
-/// Renders all objects for a cluster with these LimitRanges, or as `helm template` does if there is no list.
-fn render(values: &str, limit_ranges: Option<Value>, reuses_values: bool) -> Result<Vec<Value>> {
+/// Replacements for the chart's lookup: with a cluster, with one that denies it, and without one.
+const ALLOWED: &str = r#"dict "items" list"#;
+const FORBIDDEN: &str = r#"fail "forbidden""#;
+const OFFLINE: &str = LOOKUP;
+
+fn helm(command: &str, values: &str, lookup: &str, reuses_values: bool) -> Result<String> {
     let directory = tempfile::tempdir()?;
     let directory = directory.path();
     let chart = layout::root().join("charts/ashlar");
@@ -21,16 +26,19 @@ fn render(values: &str, limit_ranges: Option<Value>, reuses_values: bool) -> Res
     if reuses_values {
         fs::write(directory.join("ashlar/values.yaml"), RELEASED_VALUES)?;
     }
-    if let Some(items) = limit_ranges {
-        let path = directory.join("ashlar/templates/_resources.tpl");
-        let template = fs::read_to_string(&path)?;
-        ensure!(template.contains(LOOKUP), "the lookup has changed");
-        let list = format!("fromJson `{}`", json!({"items": items}));
-        fs::write(path, template.replace(LOOKUP, &list))?;
-    }
+    let path = directory.join("ashlar/templates/uninstall-hook.yaml");
+    let template = fs::read_to_string(&path)?;
+    ensure!(template.contains(LOOKUP), "the lookup has changed");
+    fs::write(path, template.replace(LOOKUP, lookup))?;
     let helm = env::var_os("ASHLAR_HELM").context("ASHLAR_HELM is not set: run `cargo xtask e2e`")?;
-    let arguments = "template ashlar ./ashlar --values=user.yaml --set=crds.install=false".split(' ');
-    let yaml = process::output(Command::new(helm).args(arguments).current_dir(directory))?;
+    let arguments = command
+        .split(' ')
+        .chain(["--values=user.yaml", "--set=crds.install=false"]);
+    process::output(Command::new(helm).args(arguments).current_dir(directory))
+}
+
+fn render(values: &str, lookup: &str, reuses_values: bool) -> Result<Vec<Value>> {
+    let yaml = helm(TEMPLATE, values, lookup, reuses_values)?;
     Ok(serde_saphyr::from_multiple(&yaml)?)
 }
 
@@ -43,8 +51,8 @@ fn storage(container: &Value) -> Value {
     json!(["requests", "limits"].map(|kind| &container["resources"][kind][STORAGE]))
 }
 
-fn hooks(values: &str, limit_ranges: Option<Value>, reuses_values: bool) -> Result<Vec<Value>> {
-    let mut objects = render(values, limit_ranges, reuses_values)?;
+fn hooks(values: &str, lookup: &str, reuses_values: bool) -> Result<Vec<Value>> {
+    let mut objects = render(values, lookup, reuses_values)?;
     objects.retain(|object| object["metadata"]["annotations"]["helm.sh/hook"] == "pre-delete");
     Ok(objects)
 }
@@ -57,21 +65,14 @@ fn metrics_listen_on_both_address_families() -> Result<()> {
 }
 
 #[test]
-fn the_storage_limit_covers_the_volumes_unless_the_user_sets_storage() -> Result<()> {
+fn the_default_storage_fits_a_small_quota_and_yields_to_the_users() -> Result<()> {
     for (values, expected) in [
-        ("", json!(["6144Mi", "12800Mi"])),
-        ("cache: {sizeLimit: 20.5Gi}", json!(["6144Mi", "28160Mi"])),
+        ("", json!(["1Gi", null])),
+        ("resources: null", json!(["1Gi", null])),
+        ("resources: {requests: {ephemeral-storage: 0}}", json!([0, null])),
         (
-            "{cache: {existingClaim: a}, sources: {cache: {existingClaim: b}}}",
-            json!(["4096Mi", "4096Mi"]),
-        ),
-        (
-            "extraVolumes: [{name: a, emptyDir: {}}, {name: b, emptyDir: {sizeLimit: 1G}}]",
-            json!(["6144Mi", "23994Mi"]),
-        ),
-        (
-            "resources: {limits: {ephemeral-storage: 1Gi}}",
-            json!([null, "1Gi"]),
+            "resources: {limits: {ephemeral-storage: 500Mi}}",
+            json!([null, "500Mi"]),
         ),
     ] {
         assert_eq!(
@@ -84,40 +85,47 @@ fn the_storage_limit_covers_the_volumes_unless_the_user_sets_storage() -> Result
 }
 
 #[test]
-fn a_limit_range_with_bounds_sets_the_operators_storage() -> Result<()> {
-    for (field, expected) in [
-        ("default", json!(["6144Mi", "12800Mi"])),
-        ("max", json!([null, null])),
-    ] {
-        let ranges = json!([{"spec": {"limits": [{"type": "Container", field: {STORAGE: "1Gi"}}]}}]);
-        let deployment = Deployment(find(&render("", Some(ranges), false)?, "Deployment")?.clone());
-        assert_eq!(storage(deployment.container()), expected);
+fn only_the_hook_reads_from_the_cluster() -> Result<()> {
+    for entry in fs::read_dir(layout::root().join("charts/ashlar/templates"))? {
+        let path = entry?.path();
+        let others = fs::read_to_string(&path)?.replace(LOOKUP, "");
+        assert!(!others.contains("lookup "), "{}", path.display());
     }
-    Ok(())
+    assert!(render("", FORBIDDEN, false).is_err());
+    render("uninstallHook: false", FORBIDDEN, false).map(drop)
 }
 
 #[test]
-fn a_size_with_the_wrong_unit_is_rejected() {
-    for values in [
-        "resources: {requests: {memory: 512m}}",
-        "jobs: {mode: optional, resources: {limits: {memory: 512}}}",
+fn a_wrong_unit_is_an_error_in_a_limit_and_a_warning_in_a_request() -> Result<()> {
+    const INSTALL: &str = "install ashlar ./ashlar --dry-run=client";
+    for (values, expected) in [
+        (
+            "resources: {KIND: {memory: 512m}}",
+            "resources.KIND.memory is 512m",
+        ),
+        (
+            "jobs: {mode: optional, resources: {KIND: {ephemeral-storage: 512}}}",
+            "jobs.resources.KIND.ephemeral-storage is 512",
+        ),
     ] {
-        let error = render(values, None, false).unwrap_err().to_string();
-        assert!(error.contains("use the suffix Mi or Gi"), "{error}");
+        let install = |kind: &str| helm(INSTALL, &values.replace("KIND", kind), OFFLINE, false);
+        let error = install("limits").unwrap_err().to_string();
+        assert!(error.contains(&expected.replace("KIND", "limits")), "{error}");
+        let warning = format!("WARNING: {}", expected.replace("KIND", "requests"));
+        assert!(install("requests")?.contains(&warning), "{warning}");
     }
+    assert!(!helm(INSTALL, "", OFFLINE, false)?.contains("less than 1Mi"));
+    Ok(())
 }
 
 #[test]
 fn jobs_request_storage_and_are_not_evicted_by_autoscalers() -> Result<()> {
     for reuses_values in [false, true] {
-        let objects = render("jobs: {mode: optional}", None, reuses_values)?;
+        let objects = render("jobs: {mode: optional}", OFFLINE, reuses_values)?;
         let deployment = Deployment(find(&objects, "Deployment")?.clone());
         let template: Value =
             serde_json::from_str(deployment.env("ASHLAR_JOB_TEMPLATE").context("no template")?)?;
-        assert_eq!(
-            storage(&template["spec"]["containers"][0]),
-            json!(["2048Mi", "12800Mi"])
-        );
+        assert_eq!(storage(&template["spec"]["containers"][0]), json!(["1Gi", null]));
         assert_eq!(
             template["metadata"]["annotations"],
             json!({"cluster-autoscaler.kubernetes.io/safe-to-evict": "false", "karpenter.sh/do-not-disrupt": "true"})
@@ -129,7 +137,7 @@ fn jobs_request_storage_and_are_not_evicted_by_autoscalers() -> Result<()> {
 #[test]
 fn helm_stops_the_operator_before_it_deletes_anything() -> Result<()> {
     for reuses_values in [false, true] {
-        let hooks = hooks("providers: {uid: 65533}", Some(json!([])), reuses_values)?;
+        let hooks = hooks("providers: {uid: 65533}", ALLOWED, reuses_values)?;
         let pod = &find(&hooks, "Job")?["spec"]["template"]["spec"];
         assert_eq!(pod["containers"][0]["args"][0], "stop-operator");
         assert_eq!(pod["securityContext"]["runAsNonRoot"], true);
@@ -147,13 +155,42 @@ fn helm_stops_the_operator_before_it_deletes_anything() -> Result<()> {
 }
 
 #[test]
+fn the_hooks_pod_has_its_own_labels_and_network_policies() -> Result<()> {
+    let own = json!({"app.kubernetes.io/name": "ashlar-uninstall"});
+    for (affinity, team) in [
+        ("{}", json!("a")),
+        (
+            "{podAntiAffinity: {requiredDuringSchedulingIgnoredDuringExecution: []}}",
+            Value::Null,
+        ),
+    ] {
+        let values = format!(
+            "podLabels: {{team: a}}\nnetworkPolicy: {{enabled: true, cilium: true}}\naffinity: {affinity}"
+        );
+        let hooks = hooks(&values, ALLOWED, false)?;
+        let labels = &find(&hooks, "Job")?["spec"]["template"]["metadata"]["labels"];
+        assert_eq!(labels["app.kubernetes.io/name"], own["app.kubernetes.io/name"]);
+        assert_eq!(labels.get("app.kubernetes.io/instance"), None);
+        assert_eq!(labels["team"], team);
+        for (kind, field) in [
+            ("NetworkPolicy", "podSelector"),
+            ("CiliumNetworkPolicy", "endpointSelector"),
+        ] {
+            assert_eq!(find(&hooks, kind)?["spec"][field]["matchLabels"], own);
+        }
+    }
+    assert!(find(&hooks("", ALLOWED, false)?, "NetworkPolicy").is_err());
+    Ok(())
+}
+
+#[test]
 fn the_hook_is_omitted_where_it_is_harmful_or_useless() -> Result<()> {
     assert!(
-        hooks("", None, false)?.is_empty(),
+        hooks("", OFFLINE, false)?.is_empty(),
         "kubectl apply would run the hook"
     );
     for values in ["uninstallHook: false", "replicaCount: 0", "rbac: {create: false}"] {
-        assert!(hooks(values, Some(json!([])), false)?.is_empty(), "{values}");
+        assert!(hooks(values, ALLOWED, false)?.is_empty(), "{values}");
     }
     Ok(())
 }
@@ -162,7 +199,7 @@ fn the_hook_is_omitted_where_it_is_harmful_or_useless() -> Result<()> {
 fn argo_cd_deletes_the_operators_permissions_after_its_deployment() -> Result<()> {
     let wave = |object: &Value| object["metadata"]["annotations"]["argocd.argoproj.io/sync-wave"].clone();
     for values in ["", "{watchNamespaces: [a], protectNamespaces: false}"] {
-        let objects = render(values, None, false)?;
+        let objects = render(values, OFFLINE, false)?;
         assert_eq!(wave(find(&objects, "Deployment")?), Value::Null);
         assert_eq!(wave(find(&objects, "ServiceAccount")?), "-1");
         let bindings = Vec::from_iter(objects.iter().filter(|object| object["roleRef"].is_object()));

@@ -158,7 +158,7 @@ fn a_job_whose_pod_is_terminated_is_reported_as_stopping() -> Result<()> {
 #[test]
 fn a_job_reports_a_full_quota_and_fits_a_limit_range() -> Result<()> {
     let namespace = Namespace::with_values(&Bench::open()?, "quota", &["jobs.mode=required".to_owned()])?;
-    let limits = json!([{"type": "Container", "max": {"ephemeral-storage": "1Gi"}}]);
+    let limits = json!([{"type": "Container", "max": {"ephemeral-storage": "500Mi"}}]);
     let range = json!({"apiVersion": "v1", "kind": "LimitRange", "metadata": {"name": "small"}, "spec": {"limits": limits}});
     namespace.apply(&range.to_string())?;
     namespace.kubectl(&["create", "quota", "no-pods", "--hard=pods=0"])?;
@@ -180,6 +180,26 @@ fn a_job_reports_a_full_quota_and_fits_a_limit_range() -> Result<()> {
 }
 
 #[test]
+fn a_job_runs_with_a_tiny_request_under_a_small_storage_quota() -> Result<()> {
+    let namespace = Namespace::with_values(&Bench::open()?, "small", &["jobs.mode=required".to_owned()])?;
+    namespace.kubectl(&["delete", "limitranges", "--all"])?;
+    let limits =
+        json!([{"type": "Container", "default": {"ephemeral-storage": "1Gi", "memory": "8Gi", "cpu": "4"}}]);
+    let range = json!({"apiVersion": "v1", "kind": "LimitRange", "metadata": {"name": "small"}, "spec": {"limits": limits}});
+    namespace.apply(&range.to_string())?;
+    let hard = "--hard=requests.ephemeral-storage=2Gi,limits.ephemeral-storage=4Gi";
+    namespace.kubectl(&["create", "quota", "small", hard])?;
+    let _operator = Operator::start(&namespace, &[])?;
+    let execution = json!({"resources": {"requests": {"memory": "512m"}}});
+    namespace.apply(&kiln::workspace(&namespace, "", json!({"execution": execution})))?;
+    namespace.wait_reason(NAME, "NoChanges")?;
+    namespace.wait(NAME, "the request is reported", |workspace| {
+        let warnings = workspace["status"]["warnings"].to_string();
+        warnings.contains("requests.memory is 512m").then_some(())
+    })
+}
+
+#[test]
 fn settings_that_cannot_work_are_reported() -> Result<()> {
     let namespace = Namespace::with_values(&Bench::open()?, "required", &["jobs.mode=required".to_owned()])?;
     let _operator = Operator::start(&namespace, &[])?;
@@ -187,7 +207,7 @@ fn settings_that_cannot_work_are_reported() -> Result<()> {
         (json!({"mode": "InProcess"}), "requires Jobs"),
         (json!({"image": "other:1"}), "jobs.allowedImages"),
         (
-            json!({"resources": {"requests": {"memory": "512m"}}}),
+            json!({"resources": {"limits": {"memory": "512m"}}}),
             "less than 1Mi",
         ),
         (

@@ -1,5 +1,10 @@
 //! Parses Kubernetes quantities, such as `512Mi`.
 
+use std::collections::BTreeMap;
+
+use k8s_openapi::apimachinery::pkg::util::intstr::IntOrString;
+
+const MEBIBYTE: f64 = 1024.0 * 1024.0;
 const SUFFIXES: [(&str, f64); 13] = [
     ("Ki", (1_u64 << 10) as f64),
     ("Mi", (1_u64 << 20) as f64),
@@ -23,6 +28,27 @@ pub(crate) fn parse(text: &str) -> Option<f64> {
         .find_map(|(suffix, factor)| Some((text.strip_suffix(suffix)?, factor)))
         .unwrap_or((text, 1.0));
     Some(number.parse::<f64>().ok()? * factor).filter(|value| value.is_finite())
+}
+
+/// Describes each size between 0 and 1Mi in `spec.execution.resources`, such as `512m`. `kind` is `requests` or `limits`.
+pub(crate) fn tiny_sizes(kind: &str, quantities: &BTreeMap<String, IntOrString>) -> Vec<String> {
+    let describe = |name: &str| {
+        let text = match quantities.get(name)? {
+            IntOrString::String(text) => text.clone(),
+            IntOrString::Int(number) => number.to_string(),
+        };
+        let bytes = parse(&text)?;
+        (bytes > 0.0 && bytes < MEBIBYTE).then(|| {
+            format!(
+                "spec.execution.resources.{kind}.{name} is {text:.32}, which is less than 1Mi. Use the suffix Mi or Gi: m means \
+                 thousandths of a byte."
+            )
+        })
+    };
+    ["memory", "ephemeral-storage"]
+        .into_iter()
+        .filter_map(describe)
+        .collect()
 }
 
 #[cfg(test)]

@@ -1,11 +1,8 @@
 //! Decides whether the plans and applies of a Workspace execute as Jobs.
 
-use ashlar_api::{Execution, ExecutionMode, JobResources, WorkspaceSpec};
-use k8s_openapi::apimachinery::pkg::util::intstr::IntOrString;
+use ashlar_api::{Execution, ExecutionMode, WorkspaceSpec};
 
-use crate::model::{inputs::InputError, quantity};
-
-const MEBIBYTE: f64 = 1024.0 * 1024.0;
+use crate::model::{inputs::InputError, quantity::tiny_sizes};
 
 /// Whether Workspaces may or must execute as Jobs.
 #[derive(clap::ValueEnum, Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -76,7 +73,12 @@ impl JobPolicy {
         if sidecars.is_some_and(|sidecars| !sidecars.is_empty()) {
             return invalid("A Job cannot use the operator's sidecars. Remove spec.providers.sidecars.");
         }
-        execution.resources.iter().try_for_each(check_sizes)?;
+        // No container can run within such a limit. Such a request works, so it is only a warning.
+        if let Some(resources) = &execution.resources
+            && let Some(message) = tiny_sizes("limits", &resources.limits).first()
+        {
+            return invalid(message.as_str());
+        }
         Ok(Some(execution))
     }
 
@@ -88,26 +90,6 @@ impl JobPolicy {
                 None => image == pattern,
             })
     }
-}
-
-/// Kubernetes accepts a memory request of `512m`, which is about half a byte.
-fn check_sizes(resources: &JobResources) -> Result<(), InputError> {
-    for (kind, quantities) in [("requests", &resources.requests), ("limits", &resources.limits)] {
-        for name in ["memory", "ephemeral-storage"] {
-            let text = match quantities.get(name) {
-                Some(IntOrString::String(text)) => text.clone(),
-                Some(IntOrString::Int(number)) => number.to_string(),
-                None => continue,
-            };
-            if quantity::parse(&text).is_some_and(|bytes| bytes > 0.0 && bytes < MEBIBYTE) {
-                return Err(InputError::Invalid(format!(
-                    "spec.execution.resources.{kind}.{name} is {text:.32}, which is less than 1Mi. Use the suffix Mi or Gi: m means \
-                     thousandths of a byte."
-                )));
-            }
-        }
-    }
-    Ok(())
 }
 
 #[cfg(test)]
@@ -141,28 +123,23 @@ mod tests {
     }
 
     #[test]
-    fn a_size_with_the_wrong_unit_is_rejected() {
-        let accepts = |resources: serde_json::Value| {
-            select(JobMode::Default, json!({"resources": resources})).is_some()
+    fn a_wrong_unit_is_rejected_only_in_a_limit() {
+        let accepts = |kind: &str, name: &str, size: serde_json::Value| {
+            select(JobMode::Default, json!({"resources": {kind: {name: size}}})).is_some()
         };
-        for (kind, name) in [
-            ("requests", "memory"),
-            ("limits", "memory"),
-            ("requests", "ephemeral-storage"),
-        ] {
-            let sizes = [
-                json!("512m"),
-                json!(512),
-                json!("512Mi"),
-                json!("1288490188800m"),
-                json!(0),
-            ];
-            assert_eq!(
-                sizes.map(|size| accepts(json!({kind: {name: size}}))),
-                [false, false, true, true, true]
-            );
+        for name in ["memory", "ephemeral-storage"] {
+            for (size, is_valid) in [
+                (json!("512m"), false),
+                (json!(512), false),
+                (json!("512Mi"), true),
+                (json!("1288490188800m"), true),
+                (json!(0), true),
+            ] {
+                assert!(accepts("requests", name, size.clone()), "{name} {size}");
+                assert_eq!(accepts("limits", name, size.clone()), is_valid, "{name} {size}");
+            }
         }
-        assert!(accepts(json!({"requests": {"cpu": "512m"}})));
+        assert!(accepts("limits", "cpu", json!("512m")));
     }
 
     #[test]

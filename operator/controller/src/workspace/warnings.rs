@@ -10,6 +10,7 @@ use ashlar_state::OutputState;
 
 use crate::model::{
     change_set::{self, OUTPUT},
+    quantity::tiny_sizes,
     warnings::{bounded, entry},
 };
 
@@ -42,6 +43,13 @@ pub(super) fn find(spec: &WorkspaceSpec, status: &WorkspaceStatus, facts: &Facts
              PlanPolicy, or set the chart value approvals.twoPerson or approvals.restrictSpec."
                 .to_owned(),
         );
+    }
+    if let Some(resources) = spec
+        .execution
+        .as_ref()
+        .and_then(|execution| execution.resources.as_ref())
+    {
+        warnings.extend(tiny_sizes("requests", &resources.requests));
     }
     warnings.extend(dependencies(spec, facts));
     warnings.extend(status.outputs.iter().filter(|output| output.withheld).map(|output| {

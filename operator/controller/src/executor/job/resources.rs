@@ -10,44 +10,55 @@ const STORAGE: &str = "ephemeral-storage";
 const KINDS: [&str; 2] = ["requests", "limits"];
 
 /// The Workspace's resources replace the template's, except for ephemeral storage that the Workspace does not mention.
+/// If a LimitRange would reject the template's storage, it is omitted, so that the LimitRange's defaults apply.
 pub(super) fn select(template: &Value, own: Option<&JobResources>, ranges: &[LimitRange]) -> Value {
     let mut resources = own.map_or_else(|| template.clone(), |own| json!(own));
     if own.is_some() && KINDS.iter().any(|kind| !resources[kind][STORAGE].is_null()) {
         return resources;
     }
-    let defaults = KINDS.map(|kind| template[kind][STORAGE].clone());
-    for (kind, size) in KINDS.into_iter().zip(fit(&defaults, ranges).unwrap_or(defaults)) {
-        if !size.is_null() {
-            resources[kind][STORAGE] = size;
+    let inherits = is_admitted(template, ranges);
+    for kind in KINDS {
+        let size = &template[kind][STORAGE];
+        if inherits && !size.is_null() {
+            resources[kind][STORAGE] = size.clone();
+        } else if let Some(Value::Object(quantities)) = resources.get_mut(kind) {
+            quantities.remove(STORAGE);
         }
     }
     resources
 }
 
-/// The nearest request and limit that the LimitRanges accept. Returns `None` if one of the two is not set.
-fn fit([request, limit]: &[Value; 2], ranges: &[LimitRange]) -> Option<[Value; 2]> {
-    let parse = |value: &Value| quantity::parse(value.as_str()?);
+/// Whether the LimitRanges accept the ephemeral storage of a container, after they have added their default limit.
+fn is_admitted(resources: &Value, ranges: &[LimitRange]) -> bool {
+    let size = |quantities: &Value| quantity::parse(quantities[STORAGE].as_str()?);
     let specs = ranges.iter().filter_map(|range| range.spec.as_ref());
     let items = Vec::from_iter(specs.flat_map(|spec| &spec.limits).map(|item| json!(item)));
-    let bound = |field: &str, stricter: fn(f64, f64) -> f64, unbounded: f64| {
-        let values = items.iter().filter_map(|item| parse(&item[field][STORAGE]));
-        values.fold(unbounded, stricter)
+    let all = |field: &str| Vec::from_iter(items.iter().filter_map(|item| size(&item[field])));
+    let [request, limit] = KINDS.map(|kind| size(&resources[kind]));
+    let Some(request) = request.or(limit) else {
+        return true;
     };
-    let min = bound("min", f64::max, 0.0);
-    let max = bound("max", f64::min, f64::MAX);
-    let ratio = bound("maxLimitRequestRatio", f64::min, f64::MAX);
-    let request = parse(request)?.max(min).min(max);
-    let limit = parse(limit)?.min(max).min(request.max(1.0) * ratio).max(request);
-    Some([request, limit].map(|bytes| json!(bytes.floor().to_string())))
+    // It is undefined which of several defaults applies.
+    let limits = limit.map_or_else(|| all("default"), |limit| vec![limit]);
+    all("min").into_iter().all(|min| min <= request)
+        && limits.into_iter().all(|limit| {
+            let ratios = all("maxLimitRequestRatio");
+            request <= limit
+                && all("max").into_iter().all(|max| limit <= max)
+                && ratios.into_iter().all(|ratio| limit <= request * ratio)
+        })
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
 
-    /// The request and limit in KiB, for a template with 2 and 12.
-    fn storage(own: Value, bounds: Value) -> [Option<f64>; 2] {
-        let template = json!({"requests": {"cpu": "1", STORAGE: "2Ki"}, "limits": {STORAGE: "12Ki"}});
+    /// The request and the limit, for a template that requests 1Gi and has this limit.
+    fn storage(limit: Option<&str>, own: Value, bounds: &Value) -> Value {
+        let mut template = json!({"requests": {"cpu": "1", STORAGE: "1Gi"}});
+        if let Some(limit) = limit {
+            template["limits"] = json!({STORAGE: limit});
+        }
         let own: Option<JobResources> = serde_json::from_value(own).unwrap();
         let mut item = json!({"type": "Container"});
         for (field, size) in bounds.as_object().unwrap() {
@@ -56,27 +67,39 @@ mod tests {
         let range = serde_json::from_value(json!({"metadata": {}, "spec": {"limits": [item]}})).unwrap();
         let resources = select(&template, own.as_ref(), &[range]);
         assert_eq!(resources["requests"]["cpu"].is_null(), own.is_some());
-        KINDS.map(|kind| Some(quantity::parse(resources[kind][STORAGE].as_str()?)? / 1024.0))
+        json!(KINDS.map(|kind| resources[kind][STORAGE].clone()))
     }
 
     #[test]
-    fn the_default_storage_fits_the_limit_ranges() {
-        for (bounds, expected) in [
-            (json!({"default": "1Ki"}), [2.0, 12.0]),
-            (json!({"max": "5Ki"}), [2.0, 5.0]),
-            (json!({"max": "1Ki"}), [1.0, 1.0]),
-            (json!({"min": "20Ki"}), [20.0, 20.0]),
-            (json!({"maxLimitRequestRatio": "1500m"}), [2.0, 3.0]),
+    fn storage_that_a_limit_range_would_reject_is_omitted() {
+        for (limit, bounds, is_kept) in [
+            (None, json!({}), true),
+            (None, json!({"default": "1Gi"}), true),
+            (None, json!({"default": "500Mi"}), false),
+            (None, json!({"min": "2Gi"}), false),
+            (None, json!({"default": "4Gi", "maxLimitRequestRatio": "4"}), true),
+            (
+                None,
+                json!({"default": "4Gi", "maxLimitRequestRatio": "1500m"}),
+                false,
+            ),
+            (Some("8Gi"), json!({"default": "500Mi"}), true),
+            (Some("8Gi"), json!({"default": "4Gi", "max": "4Gi"}), false),
         ] {
-            assert_eq!(storage(Value::Null, bounds), expected.map(Some));
+            let expected = if is_kept {
+                json!(["1Gi", limit])
+            } else {
+                json!([null, null])
+            };
+            assert_eq!(storage(limit, Value::Null, &bounds), expected, "{bounds}");
         }
     }
 
     #[test]
     fn a_workspace_inherits_storage_unless_it_sets_its_own() {
         let memory = json!({"limits": {"memory": "1Gi"}});
-        assert_eq!(storage(memory, json!({})), [Some(2.0), Some(12.0)]);
-        let own = json!({"limits": {STORAGE: "9Ki"}});
-        assert_eq!(storage(own, json!({"max": "5Ki"})), [None, Some(9.0)]);
+        assert_eq!(storage(Some("8Gi"), memory, &json!({})), json!(["1Gi", "8Gi"]));
+        let own = json!({"limits": {STORAGE: "9Gi"}});
+        assert_eq!(storage(None, own, &json!({"max": "5Gi"})), json!([null, "9Gi"]));
     }
 }
