@@ -13,12 +13,20 @@ matchResources:
 {{ include "ashlar.clusterName" . }}.ashlar.dev
 {{- end }}
 
+{{- /* A CEL expression: whether a terminating namespace has this condition, with all these texts in its message. */}}
+{{- define "ashlar.hasCondition" -}}
+(has(namespaceObject.status.conditions) && namespaceObject.status.conditions.exists(condition,
+  condition.type == '{{ first . }}' && condition.status == 'True' && has(condition.message)
+  {{- range rest . }} && condition.message.contains('{{ . }}'){{ end }}))
+{{- end }}
+
 {{- if include "ashlar.protectsNamespaces" . }}
 {{- $name := include "ashlar.clusterName" . }}
 {{- $prefix := include "ashlar.annotationPrefix" . }}
 {{- /* The garbage collector deletes an object whose owner the namespace controller has deleted. */}}
 {{- $controllers := append (include "ashlar.namespaceControllers" . | fromJsonArray) "system:serviceaccount:kube-system:generic-garbage-collector" | toJson }}
 {{- $labels := include "ashlar.selector" . }}
+{{- $bindingMessage := "Ashlar keeps this RoleBinding until no state remains" }}
 # Keeps the credentials and permissions in a terminating namespace while it has Workspaces.
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
@@ -45,11 +53,20 @@ spec:
     # Covers a namespace that is already terminating and has no annotation yet, as during an upgrade.
     - name: hasFinalizers
       expression: >-
-        has(namespaceObject.status.conditions) && namespaceObject.status.conditions.exists(condition,
-          condition.type == 'NamespaceFinalizersRemaining' && condition.status == 'True' &&
-          has(condition.message) && condition.message.contains(' ashlar.dev/workspace in '))
+        {{- include "ashlar.hasCondition" (list "NamespaceFinalizersRemaining" " ashlar.dev/workspace in ") | nindent 8 }}
+    # The conditions appear after the namespace controller's first attempt. With watchNamespaces, that attempt must fail, because
+    # it would delete the operator's Role. Otherwise, this would delay every namespace of the cluster.
+    - name: isFirstAttempt
+      expression: >-
+        {{- if .Values.watchNamespaces }}
+        !{{ include "ashlar.hasCondition" (list "NamespaceDeletionContentFailure") | indent 8 | trim }}
+        {{- else }}
+        false
+        {{- end }}
   validations:
-    - expression: "namespaceObject.status.phase != 'Terminating' || !(variables.isAnnotated || variables.hasFinalizers)"
+    - expression: >-
+        namespaceObject.status.phase != 'Terminating' ||
+        !(variables.isAnnotated || variables.hasFinalizers || variables.isFirstAttempt)
       messageExpression: >-
         'Ashlar is deleting the Workspaces of this namespace; see their Ready conditions. If none remain and the operator is not running, run ' +
         'kubectl annotate namespace ' + namespaceObject.metadata.name + ' {{ $prefix }}/has-workspaces-'
@@ -92,16 +109,20 @@ spec:
       expression: >-
         oldObject.metadata.?labels[?'app.kubernetes.io/managed-by'].orValue('') == 'ashlar' &&
         oldObject.metadata.name.matches('^ashlar-(journal|chunk)-')
-    - name: hasStates
+    - name: isTerminating
+      expression: namespaceObject.status.phase == 'Terminating'
+    # The namespace controller reports one error for each kind. If the only one is about the RoleBinding, no Secret is held.
+    - name: onlyBindingRemains
       expression: >-
-        has(namespaceObject.metadata.annotations) && '{{ $prefix }}/has-states' in namespaceObject.metadata.annotations
-    - name: isKept
-      expression: >-
-        request.resource.resource == 'secrets'
-          ? variables.isState || variables.isPart
-          : oldObject.metadata.name == '{{ $name }}-rescue' && variables.hasStates
+        {{- include "ashlar.hasCondition" (list "NamespaceDeletionContentFailure" " 1 remaining: " $bindingMessage) | nindent 8 }}
   validations:
-    - expression: "namespaceObject.status.phase != 'Terminating' || !variables.isKept"
+    - expression: >-
+        !variables.isTerminating || request.resource.resource == 'secrets' ||
+        oldObject.metadata.name != '{{ $name }}-rescue' || variables.onlyBindingRemains
+      message: {{ $bindingMessage }}
+      reason: Forbidden
+    - expression: >-
+        !variables.isTerminating || request.resource.resource != 'secrets' || !(variables.isState || variables.isPart)
       messageExpression: >-
         'Ashlar has not moved the states of this namespace yet; check that they are unlocked and that the operator is running, or delete ' +
         oldObject.metadata.name + ' yourself to discard it'
@@ -153,7 +174,7 @@ spec:
   {{- include "ashlar.protectedNamespaces" . | nindent 2 }}
 {{- if .Values.watchNamespaces }}
 ---
-# The operator's Role is deleted with a namespace. If there are states, its binding to this role remains until the operator deletes it.
+# The operator's Role is deleted with a namespace. Its binding to this role remains until no state is left to move.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:

@@ -1,6 +1,7 @@
 //! Deleting a Workspace together with its inputs or its namespace.
 
 mod keys;
+mod obstacles;
 mod protection;
 mod states;
 

@@ -34,22 +34,9 @@ fn a_moved_state_stays_readable_if_its_key_was_deleted_earlier() -> Result<()> {
         &tenant,
         &format!("patch secret encrypted-left --patch={replacement}"),
     )?;
-    eventually("only the states protect the namespace", || {
-        let annotations = run(
-            &tenant,
-            &format!(
-                "get namespace {} --output=jsonpath={{.metadata.annotations}}",
-                tenant.name
-            ),
-        )?;
-        Ok(annotations.contains("/has-states") && !annotations.contains("/has-workspaces"))
-    })?;
 
     operator.stop()?;
     delete_namespace(&tenant)?;
-    eventually("the namespace controller has deleted the last key Secret", || {
-        Ok(tenant.get("secret", "encrypted-left")?.is_none())
-    })?;
     assert_eq!(key_secrets(&tenant)?.len(), 2);
     let _operator = Operator::start(&system, &[])?;
     wait_namespace_gone(&tenant)?;

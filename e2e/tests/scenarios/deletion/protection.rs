@@ -27,7 +27,7 @@ fn try_delete(tenant: &Namespace, object: &str, user: &str) -> Result<String> {
 }
 
 /// Waits until deleting the namespace is rejected with this text, or is allowed.
-fn wait_verdict(tenant: &Namespace, rejection: Option<&str>) -> Result<()> {
+pub(super) fn wait_verdict(tenant: &Namespace, rejection: Option<&str>) -> Result<()> {
     let line = format!("delete namespace {} --dry-run=server", tenant.name);
     eventually(rejection.unwrap_or("the deletion is allowed"), || {
         Ok(match (run(tenant, &line), rejection) {
@@ -156,12 +156,58 @@ fn a_namespace_without_workspaces_or_states_does_not_wait_for_the_operator() -> 
     let operator = Operator::start(&system, &[])?;
     create(&tenant, &system, "app", json!({"deletionPolicy": "Destroy"}))?;
     tenant.wait_reason("app", "Applied")?;
-    let key = annotation(&system, "has-states");
+    let key = annotation(&system, "has-workspaces");
     eventually("the namespace is annotated", || is_annotated(&tenant, &key))?;
     run(&tenant, "delete workspace app")?;
     operator.stop()?;
     delete_namespace(&tenant)?;
     wait_namespace_gone(&tenant)
+}
+
+/// An earlier release wrote no annotations, and a chart upgrade replaces the policies before the new operator starts.
+#[test]
+fn the_operator_keeps_its_permissions_in_a_namespace_without_annotations() -> Result<()> {
+    for has_workspace in [true, false] {
+        let (tenant, system) = protected(&Bench::open()?, "unannotated")?;
+        let operator = Operator::start(&system, &[])?;
+        create(&tenant, &system, "app", json!({}))?;
+        tenant.wait_reason("app", "Applied")?;
+        if !has_workspace {
+            run(&tenant, "delete workspace app")?;
+        }
+        operator.stop()?;
+        run(
+            &tenant,
+            &format!(
+                "annotate namespace {} {}-",
+                tenant.name,
+                annotation(&system, "has-workspaces")
+            ),
+        )?;
+        delete_namespace(&tenant)?;
+
+        let cause = if has_workspace {
+            "ashlar.dev/workspace in"
+        } else {
+            "Ashlar has not moved the states"
+        };
+        eventually("the namespace names the cause", || {
+            let namespace = tenant.get("namespace", &tenant.name)?.unwrap_or_default();
+            let has_role = tenant.get("role", "ashlar-workspaces")?.is_some();
+            Ok(namespace["status"].to_string().contains(cause) && has_role == has_workspace)
+        })?;
+        let binding = format!("rolebinding/ashlar-{}-rescue", system.name);
+        assert_fails(
+            try_delete(&tenant, &binding, CONTROLLERS[0]),
+            "ValidatingAdmissionPolicy",
+        );
+
+        let _operator = Operator::start(&system, &[])?;
+        wait_namespace_gone(&tenant)?;
+        let states = run(&system, "get secrets --selector=tfstate --output=name")?;
+        assert_eq!(states.lines().count(), 1, "{states}");
+    }
+    Ok(())
 }
 
 #[test]

@@ -1,6 +1,7 @@
 //! Decides whether the destroy of a Workspace can finish in a terminating namespace. Pure.
 //!
-//! It cannot if it needs something to be created there: a Job, a PlanApproval or a token. A wait that an edit ends, such as
+//! It cannot if it needs something to be created there: a Job, a PlanApproval or a token. Nor can it if a rule denies it, a resource
+//! has `prevent_destroy`, or it waits for a Workspace that outlives the namespace. A wait that an edit of the spec ends, such as
 //! `approvedPlan`, `suspend` or `deletionProtection`, is no obstacle. Without a plan, a rule counts if it might match.
 
 use std::collections::BTreeSet;
@@ -23,6 +24,8 @@ pub(super) struct Destroy {
     pub(super) workspace: WorkspaceRef,
     pub(super) state: Option<StateStatus>,
     pub(super) configs: Vec<ProviderConfigRef>,
+    /// `spec.outputs.shareWith`. Only dependents in these namespaces can delay the destroy from outside.
+    pub(super) shared_with: BTreeSet<String>,
     execution: Option<ExecutionMode>,
     requires_approvals: bool,
     /// What the spec needs a token for.
@@ -38,13 +41,19 @@ pub(super) struct Circumstances<'a> {
     pub(super) types: Option<&'a BTreeSet<String>>,
     /// One of [`Destroy::configs`] that has a token.
     pub(super) token_config: Option<&'a ProviderConfigRef>,
+    /// The address of a resource with `prevent_destroy`.
+    pub(super) protected: Option<&'a str>,
+    /// A dependent in another namespace.
+    pub(super) dependent: Option<String>,
 }
 
 impl Destroy {
     pub(super) fn of(workspace: &Workspace) -> Option<Self> {
         let (spec, status) = (&workspace.spec, workspace.status.as_ref()?);
         let destroys = spec.deletion_policy == DeletionPolicy::Destroy && spec.mode.changes_infrastructure();
-        (destroys && may_have_entries(status)).then(|| Self {
+        // Removing outputs takes a plan too.
+        let has_entries = may_have_resources(status) || !status.outputs.is_empty();
+        (destroys && has_entries).then(|| Self {
             workspace: WorkspaceRef::of(workspace),
             state: status.state.clone(),
             configs: spec
@@ -52,14 +61,26 @@ impl Destroy {
                 .as_ref()
                 .map(|providers| providers.config_refs.clone())
                 .unwrap_or_default(),
+            shared_with: spec
+                .outputs
+                .iter()
+                .flat_map(|outputs| &outputs.share_with)
+                .cloned()
+                .collect(),
             execution: spec.execution.as_ref().and_then(|execution| execution.mode),
             requires_approvals: spec.approval.require.is_some(),
             token_use: token_use(spec, status),
         })
     }
 
-    /// What the destroy needs that a terminating namespace cannot have.
+    /// What the destroy needs, and would not get in a terminating namespace.
     pub(super) fn obstacle(&self, circumstances: &Circumstances<'_>) -> Option<String> {
+        if let Some(address) = circumstances.protected {
+            return Some(format!("prevent_destroy to be removed from {address:.200}"));
+        }
+        if let Some(dependent) = &circumstances.dependent {
+            return Some(format!("its dependent {dependent} to be deleted first"));
+        }
         let uses_jobs = self
             .execution
             .map_or(circumstances.jobs_by_default, |mode| mode == ExecutionMode::Job);
@@ -71,7 +92,12 @@ impl Destroy {
         }
         let mut rules = circumstances.rules.iter();
         if let Some((policy, rule)) = rules.find(|(_, rule)| may_select(rule, circumstances.types)) {
-            return Some(format!("PlanApprovals if rule {policy}/{} matches", rule.name));
+            let need = if rule.effect == RuleEffect::Deny {
+                "a change of policy"
+            } else {
+                "PlanApprovals"
+            };
+            return Some(format!("{need} if rule {policy}/{} matches", rule.name));
         }
         let config = circumstances
             .token_config
@@ -81,12 +107,30 @@ impl Destroy {
     }
 }
 
-/// Outputs count, because removing them takes a plan too.
-fn may_have_entries(status: &WorkspaceStatus) -> bool {
+/// The dependencies in other namespaces whose destroys would wait until a user deletes or changes this Workspace.
+pub(super) fn foreign_dependencies(workspace: &Workspace) -> BTreeSet<String> {
+    let stays = workspace.metadata.deletion_timestamp.is_none();
+    let Some(status) = workspace
+        .status
+        .as_ref()
+        .filter(|status| stays && may_have_resources(status))
+    else {
+        return BTreeSet::new();
+    };
+    let namespace = workspace.metadata.namespace.as_deref().unwrap_or_default();
+    let declared = workspace.spec.dependencies(namespace);
+    let all = declared
+        .iter()
+        .map(ToString::to_string)
+        .chain(status.dependencies.iter().cloned());
+    all.filter(|key| key.split('/').next() != Some(namespace))
+        .collect()
+}
+
+fn may_have_resources(status: &WorkspaceStatus) -> bool {
     let (run, state) = (status.run.as_ref(), status.state.as_ref());
     run.is_some_and(|run| !matches!(run.phase, RunPhase::Fetching | RunPhase::Planning))
         || state.is_some_and(|state| state.resource_count > 0)
-        || !status.outputs.is_empty()
 }
 
 pub(super) fn has_token(files: &[CredentialFile]) -> bool {
@@ -113,14 +157,19 @@ fn token_use(spec: &WorkspaceSpec, status: &WorkspaceStatus) -> Option<&'static 
         .then_some("spec.providers.kubeconfig")
 }
 
-/// Whether the rule can require PlanApprovals for some destroy plan.
+/// Whether the rule can deny some destroy plan, or require PlanApprovals for it.
 pub(super) fn may_hold_destroys(rule: &PolicyRule) -> bool {
     let removes = |action: &ChangeAction| matches!(action, ChangeAction::Delete | ChangeAction::Forget);
-    rule.effect == RuleEffect::RequireApproval
-        && rule
-            .changes
+    match (rule.effect, &rule.changes) {
+        (RuleEffect::Warn, _) => false,
+        (_, Some(changes)) => changes.actions.is_empty() || changes.actions.iter().any(removes),
+        (RuleEffect::RequireApproval, None) => true,
+        // Most such rules restrict what may be created, often in every namespace.
+        (RuleEffect::Deny, None) => rule
+            .expression
             .as_ref()
-            .is_none_or(|changes| changes.actions.is_empty() || changes.actions.iter().any(removes))
+            .is_none_or(|text| text.contains("delete")),
+    }
 }
 
 /// The patterns of the resource types that the rule is limited to.
@@ -159,164 +208,4 @@ pub(super) fn rejection<'a>(mut obstacles: impl Iterator<Item = (&'a str, String
 }
 
 #[cfg(test)]
-mod tests {
-    use serde_json::{Value, json};
-
-    use super::*;
-
-    /// Changes an applied `Destroy` Workspace whose state has one `aws_vpc`, under one rule.
-    fn obstacle(spec: Value, status: Value, rule: Option<Value>, jobs_by_default: bool) -> String {
-        let mut object = json!({
-            "metadata": {"name": "app"},
-            "spec": {"source": {}, "deletionPolicy": "Destroy"},
-            "status": {"state": state(1)},
-        });
-        for (part, fields) in [("spec", spec), ("status", status)] {
-            for (key, value) in fields.as_object().unwrap() {
-                object[part][key] = value.clone();
-            }
-        }
-        let rule: Option<PolicyRule> = rule.map(|rule| serde_json::from_value(rule).unwrap());
-        let holding = rule.iter().filter(|rule| may_hold_destroys(rule));
-        let rules = Vec::from_iter(holding.map(|rule| ("p", rule)));
-        let types = BTreeSet::from(["aws_vpc".to_owned()]);
-        let Some(destroy) = Destroy::of(&serde_json::from_str(&object.to_string()).unwrap()) else {
-            return String::new();
-        };
-        let circumstances = Circumstances {
-            jobs_by_default,
-            rules: &rules,
-            types: Some(&types),
-            token_config: destroy.configs.iter().find(|config| config.name == "federated"),
-        };
-        destroy.obstacle(&circumstances).unwrap_or_default()
-    }
-
-    fn state(resources: i64) -> Value {
-        json!({"secret": "s", "lineage": "l", "serial": 1, "resourceCount": resources, "bytes": 1})
-    }
-
-    #[test]
-    fn only_a_workspace_with_something_to_destroy_has_an_obstacle() {
-        let empty = state(0);
-        for (spec, status, expected) in [
-            (json!({}), json!({}), "Jobs"),
-            (json!({"mode": "Destroy"}), json!({}), "Jobs"),
-            (json!({"execution": {"mode": "InProcess"}}), json!({}), ""),
-            (json!({"deletionPolicy": "Retain"}), json!({}), ""),
-            (json!({"mode": "PlanOnly"}), json!({}), ""),
-            (json!({"mode": "Observe"}), json!({}), ""),
-            (json!({}), json!({"state": empty}), ""),
-            (
-                json!({}),
-                json!({"state": null, "run": {"phase": "Planning"}}),
-                "",
-            ),
-            (
-                json!({}),
-                json!({"state": null, "run": {"phase": "Applying"}}),
-                "Jobs",
-            ),
-            (
-                json!({}),
-                json!({"state": empty, "run": {"phase": "Ended"}}),
-                "Jobs",
-            ),
-        ] {
-            let case = format!("{spec} {status}");
-            assert_eq!(obstacle(spec, status, None, true), expected, "{case}");
-        }
-    }
-
-    #[test]
-    fn a_destroy_cannot_use_what_must_be_created() {
-        let kubeconfig = "a ServiceAccount token for spec.providers.kubeconfig";
-        for (spec, provider, expected) in [
-            (json!({"suspend": true, "deletionProtection": true}), "aws", ""),
-            (json!({"execution": {"mode": "Job"}}), "aws", "Jobs"),
-            (
-                json!({"approval": {"require": {}}}),
-                "aws",
-                "PlanApprovals for spec.approval.require",
-            ),
-            (
-                json!({"credentialFiles": [{"name": "f", "serviceAccountToken": {}}]}),
-                "aws",
-                "a ServiceAccount token for spec.credentialFiles",
-            ),
-            (
-                json!({"providers": {"configRefs": [{"name": "static"}]}}),
-                "aws",
-                "",
-            ),
-            (
-                json!({"providers": {"configRefs": [{"name": "federated"}]}}),
-                "aws",
-                "a ServiceAccount token for ProviderConfig federated",
-            ),
-            (json!({}), "helm", ""),
-            (json!({"serviceAccountName": "a"}), "aws", ""),
-            (json!({"serviceAccountName": "a"}), "helm", kubeconfig),
-            (
-                json!({"serviceAccountName": "a", "providers": {"kubeconfig": true}}),
-                "aws",
-                kubeconfig,
-            ),
-            (
-                json!({"serviceAccountName": "a", "providers": {"kubeconfig": false}}),
-                "helm",
-                "",
-            ),
-            (
-                json!({"serviceAccountName": "a", "env": [{"name": "KUBE_HOST", "value": "h"}]}),
-                "helm",
-                "",
-            ),
-        ] {
-            let source = format!("registry.terraform.io/hashicorp/{provider}");
-            let status = json!({"providers": [{"source": source, "version": "1.0.0"}]});
-            let case = format!("{spec} {provider}");
-            assert_eq!(obstacle(spec, status, None, false), expected, "{case}");
-        }
-    }
-
-    #[test]
-    fn a_rule_counts_if_it_might_require_approvals_for_the_destroy() {
-        for (effect, changes, counts) in [
-            ("RequireApproval", json!(null), true),
-            ("RequireApproval", json!({}), true),
-            ("RequireApproval", json!({"actions": ["update", "delete"]}), true),
-            (
-                "RequireApproval",
-                json!({"actions": ["create", "replace"]}),
-                false,
-            ),
-            ("RequireApproval", json!({"types": ["aws_*"]}), true),
-            ("RequireApproval", json!({"types": ["aws_vpc"]}), true),
-            (
-                "RequireApproval",
-                json!({"types": ["aws_db_instance", "aws"]}),
-                false,
-            ),
-            ("Warn", json!(null), false),
-            ("Deny", json!(null), false),
-        ] {
-            let rule = json!({"name": "r", "effect": effect, "changes": changes});
-            let found = obstacle(json!({}), json!({}), Some(rule), false);
-            assert_eq!(
-                found == "PlanApprovals if rule p/r matches",
-                counts,
-                "{effect} {changes}"
-            );
-        }
-    }
-
-    #[test]
-    fn the_message_stops_changing_when_the_list_is_long() {
-        let message = |count| rejection(std::iter::repeat_n(("app", "Jobs".to_owned()), count));
-        assert_eq!(message(0), None);
-        assert!(message(1).unwrap().contains(": Workspace app needs Jobs. Delete"));
-        assert_ne!(message(MAX_NAMED), message(MAX_NAMED + 1));
-        assert_eq!(message(MAX_NAMED + 1), message(5000));
-    }
-}
+mod tests;

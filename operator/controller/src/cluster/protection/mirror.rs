@@ -51,11 +51,20 @@ impl<T: PartialEq> Mirror<T> {
             Some(summary) => self.items.insert(key.clone(), summary),
             None => self.items.remove(&key),
         };
-        Changed::Object(key)
+        // The end of a list reports all its objects.
+        if self.is_listed {
+            Changed::Object(key)
+        } else {
+            Changed::Nothing
+        }
     }
 
     pub(super) fn get(&self, namespace: &str, name: &str) -> Option<&T> {
         self.items.get(&(namespace.to_owned(), name.to_owned()))
+    }
+
+    pub(super) fn values(&self) -> impl Iterator<Item = &T> {
+        self.items.values()
     }
 
     /// The names and summaries of the objects in a namespace, sorted by name.

@@ -3,7 +3,6 @@
 //! | Annotation | Meaning | Effect |
 //! |---|---|---|
 //! | `has-workspaces` | A Workspace is not finalized yet | A terminating namespace keeps its inputs |
-//! | `has-states` | With `watchNamespaces`, there are states to move | It keeps the RoleBinding for moving them |
 //! | `deletion-blocked` | A destroy could not finish there, and why | The namespace cannot be deleted |
 //!
 //! Every replica computes them from its own watches, and writes a difference conditionally. Each release has its own prefix, so

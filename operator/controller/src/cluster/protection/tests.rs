@@ -2,7 +2,7 @@
 
 use std::{collections::BTreeSet, time::Instant};
 
-use ashlar_api::PlanPolicy;
+use ashlar_api::{FINALIZER, PlanPolicy};
 use k8s_openapi::api::core::v1::Namespace;
 use kube::runtime::watcher::Event;
 use serde_json::{Value, json};
@@ -11,8 +11,10 @@ use super::{
     mirror::Changed,
     object::Lenient,
     view::{ProtectionSettings, RELEASE_TIME, View},
-    watches::member,
+    watches::{member, protected_resource},
 };
+
+const SECRET: &str = "tfstate-default-app";
 
 /// An operator that watches the namespace `team`.
 struct Fixture {
@@ -22,6 +24,15 @@ struct Fixture {
 
 fn object<K: serde::de::DeserializeOwned>(json: &Value) -> Lenient<K> {
     serde_json::from_str(&json.to_string()).unwrap()
+}
+
+fn applied(namespace: &str, execution: &str, serial: i64) -> Value {
+    let state = json!({"secret": SECRET, "lineage": "l", "serial": serial, "resourceCount": 1, "bytes": 1});
+    json!({
+        "metadata": {"namespace": namespace, "name": "app", "uid": "uid"},
+        "spec": {"source": {}, "deletionPolicy": "Destroy", "execution": {"mode": execution}},
+        "status": {"state": state},
+    })
 }
 
 impl Fixture {
@@ -36,6 +47,7 @@ impl Fixture {
         (view.policies.is_listed, view.token_configs.is_listed) = (true, true);
         let contents = view.scopes.entry(None).or_default();
         (contents.workspaces.is_listed, contents.token_configs.is_listed) = (true, true);
+        contents.protected.is_listed = true;
         Self {
             view,
             now: Instant::now(),
@@ -44,14 +56,12 @@ impl Fixture {
 
     /// Reports a `Destroy` Workspace with one resource.
     fn workspace(&mut self, namespace: &str, execution: &str, serial: i64) -> Changed {
-        let state = json!({"secret": "s", "lineage": "l", "serial": serial, "resourceCount": 1, "bytes": 1});
-        let workspace = json!({
-            "metadata": {"namespace": namespace, "name": "app", "uid": "uid"},
-            "spec": {"source": {}, "deletionPolicy": "Destroy", "execution": {"mode": execution}},
-            "status": {"state": state},
-        });
+        self.report(&applied(namespace, execution, serial))
+    }
+
+    fn report(&mut self, workspace: &Value) -> Changed {
         let workspaces = &mut self.view.scopes.entry(None).or_default().workspaces;
-        workspaces.apply(Event::Apply(object(&workspace)), member)
+        workspaces.apply(Event::Apply(object(workspace)), member)
     }
 
     /// The annotations to set (`+`) and to remove (`-`).
@@ -143,5 +153,53 @@ fn a_rule_with_types_counts_until_the_state_shows_that_it_cannot_match() {
         fixture.view.set_types(destroy, types, now);
         assert_eq!(fixture.changes().unwrap(), expected, "{serial}");
         assert!(fixture.view.take_unread(now).is_none());
+    }
+}
+
+#[test]
+fn prevent_destroy_counts_while_the_state_records_it() {
+    let mut fixture = Fixture::new(json!({"annotations": {"r/has-workspaces": "true"}}));
+    fixture.workspace("team", "InProcess", 1);
+    for (baseline, expected) in [
+        (json!({"protected": "a.b"}), "+r/deletion-blocked"),
+        (json!({}), ""),
+    ] {
+        let record = json!({"baseline": baseline}).to_string();
+        let secret = json!({"metadata": {
+            "namespace": "team", "name": SECRET,
+            "labels": {"tfstateWorkspace": "default", "tfstateSecretSuffix": "app"},
+            "annotations": {"ashlar.dev/record": record},
+        }});
+        let protected = &mut fixture.view.scopes.entry(None).or_default().protected;
+        protected.apply(Event::Apply(object(&secret)), protected_resource);
+        assert_eq!(fixture.changes().unwrap(), expected);
+    }
+}
+
+#[test]
+fn a_dependent_counts_if_it_has_resources_and_outlives_the_namespace() {
+    for (namespace, resources, deleted, expected) in [
+        ("shared", 1, None, "+r/deletion-blocked"),
+        ("shared", 0, None, ""),
+        ("shared", 1, Some("2020-01-01T00:00:00Z"), ""),
+        ("unshared", 1, None, ""),
+        ("team", 1, None, ""),
+    ] {
+        let mut fixture = Fixture::new(json!({"annotations": {"r/has-workspaces": "true"}}));
+        let mut own = applied("team", "InProcess", 1);
+        own["spec"]["outputs"] = json!({"shareWith": ["shared", "team"]});
+        fixture.report(&own);
+        let mut dependent = applied(namespace, "InProcess", 1);
+        dependent["metadata"] = json!({
+            "namespace": namespace, "name": "user", "deletionTimestamp": deleted, "finalizers": [FINALIZER],
+        });
+        dependent["status"]["dependencies"] = json!(["team/app"]);
+        dependent["status"]["state"]["resourceCount"] = json!(resources);
+        fixture.report(&dependent);
+        assert_eq!(fixture.changes().unwrap(), expected, "{dependent}");
+
+        fixture.view.schedule_with_dependencies(namespace, fixture.now);
+        let due = fixture.view.take_due(fixture.now);
+        assert_eq!(due.contains(&"team".to_owned()), namespace != "unshared");
     }
 }

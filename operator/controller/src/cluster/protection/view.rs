@@ -17,7 +17,6 @@ use super::{
 use crate::cluster::trigger::Scope;
 
 pub(super) const HAS_WORKSPACES: &str = "has-workspaces";
-const HAS_STATES: &str = "has-states";
 const DELETION_BLOCKED: &str = "deletion-blocked";
 
 /// How long a Workspace counts as gone after the reconciler has announced the removal of its finalizer.
@@ -40,6 +39,8 @@ pub(crate) struct ProtectionSettings {
 pub(super) struct Member {
     pub(super) uid: String,
     pub(super) destroy: Option<Destroy>,
+    /// The Workspaces of other namespaces whose destroys would wait for it, as `NAMESPACE/NAME`.
+    pub(super) uses: BTreeSet<String>,
 }
 
 /// The objects in one scope.
@@ -48,8 +49,8 @@ pub(super) struct Contents {
     pub(super) workspaces: Mirror<Member>,
     /// The ProviderConfigs that have a token.
     pub(super) token_configs: Mirror<()>,
-    /// The Secrets that the operator must move or delete. They are watched only in a scope of one namespace.
-    pub(super) held_secrets: Mirror<()>,
+    /// By state Secret, the address of a resource with `prevent_destroy`.
+    pub(super) protected: Mirror<String>,
 }
 
 #[derive(Default)]
@@ -101,6 +102,22 @@ impl View {
         *scheduled = time.min(*scheduled);
     }
 
+    /// Also schedules the namespaces that share outputs with this one, because it may have gained or lost a dependent of theirs.
+    pub(super) fn schedule_with_dependencies(&mut self, namespace: &str, time: Instant) {
+        let members = self
+            .scopes
+            .values()
+            .flat_map(|contents| contents.workspaces.values());
+        let sharing = members
+            .filter_map(|member| member.destroy.as_ref())
+            .filter(|destroy| destroy.shared_with.contains(namespace));
+        let mut names = BTreeSet::from_iter(sharing.map(|destroy| destroy.workspace.namespace.clone()));
+        names.insert(namespace.to_owned());
+        for name in names {
+            self.schedule(&name, time);
+        }
+    }
+
     pub(super) fn schedule_all(&mut self, time: Instant) {
         for name in Vec::from_iter(self.namespaces.within("").map(|(name, _)| name.to_owned())) {
             self.schedule(&name, time);
@@ -150,12 +167,11 @@ impl View {
         self.released.retain(|_, end| *end > now);
         self.request_types(namespace, now);
         let (metadata, contents) = (self.namespaces.get("", namespace)?, self.contents(namespace)?);
-        let is_scoped = !settings.scopes.contains(&None);
         let is_listed = self.policies.is_listed
             && self.token_configs.is_listed
             && contents.workspaces.is_listed
             && contents.token_configs.is_listed
-            && (contents.held_secrets.is_listed || !is_scoped);
+            && contents.protected.is_listed;
         if !is_listed || namespace == settings.operator_namespace {
             return None;
         }
@@ -166,14 +182,9 @@ impl View {
             .within(namespace)
             .map(|(_, member)| member)
             .partition(|member| is_active && self.released.contains_key(&member.uid));
-        let flag = |is_set: bool| is_set.then(|| "true".to_owned());
         let blocked = is_active.then(|| self.blocked(settings, namespace, contents, &members));
         let wanted = [
-            (HAS_WORKSPACES, flag(!members.is_empty())),
-            (
-                HAS_STATES,
-                flag(contents.held_secrets.within(namespace).next().is_some()),
-            ),
+            (HAS_WORKSPACES, (!members.is_empty()).then(|| "true".to_owned())),
             (DELETION_BLOCKED, blocked.flatten()),
         ];
         let current = metadata.annotations.as_ref();
@@ -206,14 +217,28 @@ impl View {
         rejection(destroys.filter_map(|destroy| {
             let name = destroy.workspace.name.as_str();
             let types = self.types.get(&(namespace.to_owned(), name.to_owned()));
+            let secret = destroy.state.as_ref().map(|state| state.secret.as_str());
+            let protected = secret.and_then(|secret| contents.protected.get(namespace, secret));
             let circumstances = Circumstances {
                 jobs_by_default: settings.jobs_by_default,
                 rules: &rules,
                 types: types.map(|types| &types.names),
                 token_config: destroy.configs.iter().find(has_token),
+                protected: protected.map(String::as_str),
+                dependent: self.foreign_dependent(destroy),
             };
             Some((name, destroy.obstacle(&circumstances)?))
         }))
+    }
+
+    /// A Workspace that the destroy would wait for, and that is not deleted with the namespace.
+    fn foreign_dependent(&self, destroy: &Destroy) -> Option<String> {
+        let key = format!("{}/{}", destroy.workspace.namespace, destroy.workspace.name);
+        destroy.shared_with.iter().find_map(|namespace| {
+            let mut members = self.contents(namespace)?.workspaces.within(namespace);
+            let (name, _) = members.find(|(_, member)| member.uses.contains(&key))?;
+            Some(format!("{namespace}/{name}"))
+        })
     }
 
     /// Drops the types that are no longer needed, and queues the outdated ones. Those remain in use meanwhile.
@@ -241,7 +266,7 @@ impl View {
         }
     }
 
-    /// The rules that might require PlanApprovals for a destroy in the namespace.
+    /// The rules that might deny, or require PlanApprovals for, a destroy in the namespace.
     fn rules(&self, namespace: &str) -> Vec<(&str, &PolicyRule)> {
         let metadata = self.namespaces.get("", namespace);
         let labels = metadata

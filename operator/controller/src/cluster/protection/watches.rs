@@ -8,7 +8,7 @@ use std::{
 };
 
 use ashlar_api::{ClusterProviderConfig, PlanPolicy, ProviderConfig, Workspace};
-use ashlar_store::kube::is_held;
+use ashlar_store::kube::StateEntry;
 use futures::StreamExt;
 use k8s_openapi::api::core::v1::{Namespace, Secret};
 use kube::{
@@ -20,17 +20,21 @@ use serde::de::DeserializeOwned;
 use tokio::task::JoinSet;
 
 use super::{
-    destroy::{Destroy, has_token},
+    destroy::{Destroy, foreign_dependencies, has_token},
     mirror::{Changed, Mirror},
     object::Lenient,
     view::{Member, ProtectionSettings, View, lock},
 };
-use crate::cluster::{identity::Identity, trigger::Scope};
+use crate::{
+    cluster::{identity::Identity, trigger::Scope},
+    model::state_record::StateRecord,
+};
 
 /// Changes are collected for this long. It also lets another replica remove a finalizer after it has removed the annotations.
 pub(super) const DELAY: Duration = Duration::from_millis(300);
 /// Limits the memory that a list of whole Workspaces takes.
 const PAGE_SIZE: u32 = 100;
+const STATES: &str = "tfstate=true";
 
 /// Where the objects of one watch are stored, and in what form.
 struct Feed<K, T> {
@@ -83,15 +87,12 @@ pub(super) fn start(view: &Arc<Mutex<View>>, client: &Client, settings: &Protect
             is_optional: true,
         };
         watches.follow(scoped_api(client, scope), scope, None, configs);
-        // Only permissions that are granted inside a namespace must be kept for moving its states.
-        if scope.is_some() {
-            let secrets = Feed::<Identity<Secret>, _> {
-                mirror: |view, scope| &mut view.scopes.entry(scope.clone()).or_default().held_secrets,
-                summarize: |secret| is_held(&secret.metadata).then_some(()),
-                is_optional: false,
-            };
-            watches.follow(scoped_api(client, scope), scope, None, secrets);
-        }
+        let states = Feed::<Identity<Secret>, _> {
+            mirror: |view, scope| &mut view.scopes.entry(scope.clone()).or_default().protected,
+            summarize: protected_resource,
+            is_optional: false,
+        };
+        watches.follow(scoped_api(client, scope), scope, Some(STATES.to_owned()), states);
     }
     watches.tasks
 }
@@ -100,7 +101,17 @@ pub(super) fn member(workspace: Lenient<Workspace>) -> Option<Member> {
     (!workspace.is_finalized()).then(|| Member {
         uid: workspace.metadata.uid.clone().unwrap_or_default(),
         destroy: workspace.decoded.as_ref().and_then(Destroy::of),
+        uses: workspace
+            .decoded
+            .as_ref()
+            .map(foreign_dependencies)
+            .unwrap_or_default(),
     })
+}
+
+pub(super) fn protected_resource(secret: Lenient<Identity<Secret>>) -> Option<String> {
+    let record = StateEntry::from_metadata(&secret.metadata)?.record;
+    StateRecord::parse(record.as_deref()).baseline.protected
 }
 
 fn scoped_api<K>(client: &Client, scope: &Scope) -> Api<K>
@@ -153,7 +164,9 @@ impl<K: Resource<DynamicType = ()>, T: PartialEq> Feed<K, T> {
         let changed = (self.mirror)(view, scope).apply(event, self.summarize);
         match changed {
             Changed::Nothing => {}
-            Changed::Object((namespace, _)) if !namespace.is_empty() => view.schedule(&namespace, due),
+            Changed::Object((namespace, _)) if !namespace.is_empty() => {
+                view.schedule_with_dependencies(&namespace, due)
+            }
             Changed::Object((_, name)) if K::kind(&()) == "Namespace" => view.schedule(&name, due),
             Changed::Object(_) | Changed::Everything => view.schedule_all(due),
         }
