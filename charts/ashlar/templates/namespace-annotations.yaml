@@ -3,7 +3,7 @@
 {{- $account := include "ashlar.serviceAccount" . }}
 {{- $labels := include "ashlar.selector" . }}
 {{- /* Any release's prefix is allowed, because shards can share a ServiceAccount. */}}
-{{- $ownKeys := "[.]ashlar[.]dev/(has-workspaces|has-states|deletion-blocked)$" }}
+{{- $ownKeys := "[.]ashlar[.]dev/(has-workspaces|deletion-blocked)$" }}
 # Lets the operator write the annotations that protect namespaces.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
