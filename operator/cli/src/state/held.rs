@@ -143,7 +143,7 @@ impl Held {
 
 /// Lets the command release its lock after an interrupt, which sets the returned flag. A second interrupt exits immediately: a
 /// save is atomic, and the lock expires.
-fn defer_interrupt(printer: Printer) -> StopFlag {
+pub(crate) fn defer_interrupt(printer: Printer) -> StopFlag {
     let stop = StopFlag::new();
     let flag = stop.clone();
     tokio::spawn(async move {

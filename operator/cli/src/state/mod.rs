@@ -14,6 +14,7 @@ use ashlar_state::{edit, instances, object_id, select};
 use ashlar_store::{Pulled, file::FileStore, kube::pull};
 use ashlar_value::Dialect;
 
+pub(crate) use self::held::defer_interrupt;
 use self::held::{Found, Held, change, glance};
 use crate::{
     args::{ListArgs, MoveArgs, PushArgs, RemoveArgs, ReplaceProviderArgs, StateCommand, StatePlace},

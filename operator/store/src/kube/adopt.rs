@@ -5,7 +5,8 @@
 //! 3. One write stores the state, its annotations, and a receipt that identifies this version of the source.
 //! 4. The source is deleted, its state Secret last.
 //!
-//! After an interruption, a target with the receipt continues at step 4, and any other starts again.
+//! After an interruption, a target with the receipt continues at step 4, and any other starts again. The locks of a stopped
+//! command expire. If it was only paused, it deletes nothing that a later holder has written.
 
 use std::time::{Duration, Instant};
 
@@ -106,7 +107,7 @@ impl Adoption<'_> {
     async fn lock(&self, slot: &Slot) -> Result<Lock, Diags> {
         let start = Instant::now();
         loop {
-            let info = LockInfo::here("OperationTypeAdopt");
+            let info = LockInfo::here("OperationTypeAdopt").expiring();
             match acquire_by_hand(self.client, slot, info, self.stop.clone()).await? {
                 Asked::Held(lock) => return Ok(lock),
                 Asked::Busy(holder) if self.stop.is_set() || start.elapsed() >= self.lock_timeout => {
@@ -262,8 +263,10 @@ async fn delete_source(
 ) -> Result<(), Fault> {
     let slot = &source.slot;
     let api: Api<Secret> = Api::namespaced(client.clone(), slot.namespace());
-    History::new(client, slot).archive(None, 0).await?;
-    state::chunks(client, slot).sweep(&[]).await?;
+    History::new(client, slot).archive(None, 0, &state_secret).await?;
+    state::chunks(client, slot)
+        .sweep_fenced(&[], &state_secret)
+        .await?;
     let (what, params) = (
         format!("Secrets in {}", slot.namespace()),
         ListParams::default().labels(&slot.selector()),
@@ -276,10 +279,13 @@ async fn delete_source(
     names.extend(keys.filter(|name| source.moved_from.is_some() && *name == slot.moved_keys()));
     names.push(slot.key_copy());
     for name in names {
+        state_secret.confirm_claim().await?;
         remove(&api, &name).await?;
     }
     journal_secret.delete().await?;
-    journal::chunks(client, slot).sweep(&[]).await?;
+    journal::chunks(client, slot)
+        .sweep_fenced(&[], &state_secret)
+        .await?;
     state_secret.delete().await
 }
 

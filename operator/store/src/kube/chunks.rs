@@ -180,7 +180,8 @@ impl Chunks {
         Ok(())
     }
 
-    /// Like [`Self::sweep`], for a lock holder that may have been paused for longer than its lock lasts. `claimed` holds the manifests.
+    /// Like [`Self::sweep`], for a lock holder that may have been paused for longer than its lock lasts. `claimed` holds the manifests,
+    /// or is the Secret of their state.
     ///
     /// A later holder claims that Secret before it writes a chunk. If the claim is intact after the list, no listed chunk is its.
     pub(super) async fn sweep_fenced(&self, keep: &[&Manifest], claimed: &Guarded) -> Result<(), Fault> {

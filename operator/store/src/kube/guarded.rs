@@ -9,7 +9,10 @@ mod fencing;
 #[cfg(test)]
 mod model;
 
-use ::kube::{Api, Client, api::Preconditions};
+use ::kube::{
+    Api, Client, ResourceExt,
+    api::{DeleteParams, ObjectMeta, Preconditions},
+};
 use k8s_openapi::api::core::v1::Secret;
 
 use self::fencing::Writer;
@@ -53,6 +56,23 @@ pub(super) fn annotate(secret: &mut Secret, key: &str, value: impl ToString) {
         .annotations
         .get_or_insert_default()
         .insert(key.to_owned(), value.to_string());
+}
+
+/// Deletes a Secret, and fails if it no longer has this resource version.
+pub(super) async fn remove_version(
+    api: &Api<Secret>,
+    name: &str,
+    resource_version: Option<String>,
+) -> Result<(), Fault> {
+    let params = DeleteParams::default().preconditions(Preconditions {
+        uid: None,
+        resource_version,
+    });
+    let what = format!("Secret {}/{name}", api.namespace().unwrap_or_default());
+    match persist("delete", &what, || api.delete(name, &params)).await {
+        Err(fault) if !fault.is_not_found() => Err(fault),
+        _ => Ok(()),
+    }
 }
 
 impl Guarded {
@@ -99,6 +119,11 @@ impl Guarded {
     /// The Secret as last seen, or as it would be made.
     pub(super) fn secret(&self) -> &Secret {
         &self.writer.last
+    }
+
+    /// The fencing number of this writer.
+    pub(super) fn fence(&self) -> u64 {
+        self.writer.fence
     }
 
     /// Is there such a Secret?
@@ -150,16 +175,28 @@ impl Guarded {
         }
     }
 
-    /// Fails unless the stored Secret still has this writer's fencing number, so that no later holder has claimed it.
+    /// Fails unless the Secret still has this writer's fencing number, or is still absent, so that no later holder has claimed it.
     pub(super) async fn confirm_claim(&self) -> Result<(), Fault> {
+        match self.read_claimed().await? {
+            None if self.exists() => Err(self.fenced()),
+            _ => Ok(()),
+        }
+    }
+
+    /// The current metadata, if the Secret exists. Fails if it lacks this writer's fencing number.
+    async fn read_claimed(&self) -> Result<Option<ObjectMeta>, Fault> {
         let found = persist("read", &self.what, || self.api.get_metadata_opt(&self.name)).await?;
-        let fence = found.and_then(|secret| secret.metadata.annotations?.get(FENCE)?.parse::<u64>().ok());
-        if fence == Some(self.writer.fence) {
-            Ok(())
-        } else {
-            Err(Fault::Fenced {
-                what: self.what.clone(),
-            })
+        match found {
+            Some(secret) if secret.annotations().get(FENCE) != Some(&self.fence().to_string()) => {
+                Err(self.fenced())
+            }
+            found => Ok(found.map(|secret| secret.metadata)),
+        }
+    }
+
+    fn fenced(&self) -> Fault {
+        Fault::Fenced {
+            what: self.what.clone(),
         }
     }
 
@@ -173,26 +210,16 @@ impl Guarded {
         }
     }
 
-    /// Removes the Secret as it was last seen.
+    /// Deletes the Secret, unless a later holder has claimed it.
     pub(super) async fn delete(&mut self) -> Result<(), Fault> {
-        let params = ::kube::api::DeleteParams {
-            preconditions: Some(Preconditions {
-                uid: self.writer.last.metadata.uid.clone(),
-                resource_version: None,
-            }),
-            ..Default::default()
-        };
-        if !self.exists() {
-            return Ok(());
-        }
-        match persist("delete", &self.what, || async {
-            self.api.delete(&self.name, &params).await.map(drop)
-        })
-        .await
+        if self.exists()
+            && let Some(current) = self.read_claimed().await?
         {
-            Err(fault) if !fault.is_not_found() => Err(fault),
-            _ => Ok(()),
+            remove_version(&self.api, &self.name, current.resource_version).await?;
         }
+        self.writer.last.metadata.resource_version = None;
+        self.writer.last.metadata.uid = None;
+        Ok(())
     }
 }
 

@@ -1,6 +1,9 @@
 //! Earlier versions of a state, each in a Secret of its own. Only the holder of the state lock writes them.
+//!
+//! Each change takes `claimed`, the state Secret, and fails if a later holder has claimed it.
 
 mod retry;
+mod write;
 
 use std::{cmp::Reverse, collections::BTreeMap};
 
@@ -8,18 +11,18 @@ use ::kube::{Api, Client, ResourceExt, api::ListParams};
 use ashlar_diag::Diags;
 use ashlar_state::State;
 use jiff::Timestamp;
-use k8s_openapi::{ByteString, api::core::v1::Secret};
+use k8s_openapi::api::core::v1::Secret;
 
 pub use self::retry::Attempt;
 pub(super) use self::retry::Purpose;
 use self::retry::{Need, has_same_objects, need_after_failure};
 use super::{
     blob,
-    call::{Fault, as_ashlar, persist},
-    chunks::{Chunks, Manifest},
-    guarded::annotate,
-    names::{GROUP, Slot, ours, short_hash},
-    state::{decode, encode, remove},
+    call::{Fault, persist},
+    chunks::Chunks,
+    guarded::{Guarded, remove_version},
+    names::{GROUP, Slot, short_hash},
+    state::{decode, remove},
 };
 
 use crate::ArchivedState;
@@ -42,6 +45,8 @@ struct Entry {
     state: ArchivedState,
     purpose: Option<Purpose>,
     is_chunked: bool,
+    /// As listed, or `None` for a new entry.
+    resource_version: Option<String>,
 }
 
 /// A state that is about to be replaced.
@@ -70,8 +75,7 @@ impl History {
 
     /// The state file of a version.
     pub async fn load(&self, state: &ArchivedState) -> Result<Vec<u8>, Diags> {
-        let (what, stored, _) = self.read(&self.name(state)).await.map_err(read_error)?;
-        decode(&self.slot, &what, &stored).map_err(read_error)
+        self.read(&self.name(state)).await.map_err(read_error)
     }
 
     /// Adds a version, if there is one that needs an entry, and retains the newest `limit`. Returns the versions that remain.
@@ -79,8 +83,9 @@ impl History {
         &self,
         added: Option<Version<'_>>,
         limit: usize,
+        claimed: &Guarded,
     ) -> Result<Vec<ArchivedState>, Fault> {
-        let mut entries = self.entries_without_orphans().await?;
+        let mut entries = self.entries_without_orphans(claimed).await?;
         if let Some(version) = added
             && self.needs_entry(&version, entries.first()).await
         {
@@ -99,17 +104,19 @@ impl History {
                 name,
                 state,
                 purpose: Some(version.purpose),
-                is_chunked: replaced.is_some_and(|entry| entry.is_chunked),
+                is_chunked: replaced.as_ref().is_some_and(|entry| entry.is_chunked),
+                resource_version: replaced.and_then(|entry| entry.resource_version),
             };
-            self.write(&entry, version.bytes).await?;
+            self.write(&entry, version.bytes, claimed).await?;
             entries.insert(0, entry);
         }
         for entry in entries.iter().skip(limit) {
             // The entry is deleted last, so that an interrupted deletion is repeated.
             if entry.is_chunked {
-                self.chunks(&entry.name).sweep(&[]).await?;
+                self.chunks(&entry.name).sweep_fenced(&[], claimed).await?;
             }
-            remove(&self.api, &entry.name).await?;
+            claimed.confirm_claim().await?;
+            remove_version(&self.api, &entry.name, entry.resource_version.clone()).await?;
         }
         Ok(entries.into_iter().take(limit).map(|entry| entry.state).collect())
     }
@@ -136,22 +143,12 @@ impl History {
     }
 
     /// Rewrites each version with the active key. One that is already unreadable is left unchanged.
-    pub(super) async fn reencrypt(&self) -> Result<(), Fault> {
-        for entry in self.entries_without_orphans().await? {
-            let version = self.read(&entry.name).await.and_then(|(what, stored, manifest)| {
-                let is_current = self.slot.keyring().is_current(&stored);
-                Ok((
-                    (!is_current)
-                        .then(|| decode(&self.slot, &what, &stored))
-                        .transpose()?,
-                    manifest,
-                ))
-            });
-            match version {
-                Ok((Some(outdated), _)) => self.write(&entry, &outdated).await?,
-                // An interrupted rewrite may have left the earlier chunks.
-                Ok((None, Some(manifest))) => self.chunks(&entry.name).sweep(&[&manifest]).await?,
-                Ok((None, None)) => {}
+    ///
+    /// One that has this key is rewritten too, which rejects a delayed write of an earlier holder with another key.
+    pub(super) async fn reencrypt(&self, claimed: &Guarded) -> Result<(), Fault> {
+        for entry in self.entries_without_orphans(claimed).await? {
+            match self.read(&entry.name).await {
+                Ok(bytes) => self.write(&entry, &bytes, claimed).await?,
                 Err(error) if error.is_not_found() || matches!(error, Fault::Damaged { .. }) => {
                     tracing::warn!(%error, "skipping an earlier state that cannot be read");
                 }
@@ -193,8 +190,12 @@ impl History {
         ])
     }
 
-    async fn entries_without_orphans(&self) -> Result<Vec<Entry>, Fault> {
+    async fn entries_without_orphans(&self, claimed: &Guarded) -> Result<Vec<Entry>, Fault> {
         let (entries, orphans) = self.entries().await?;
+        // The chunks of a successor's unfinished write look like orphans.
+        if !orphans.is_empty() {
+            claimed.confirm_claim().await?;
+        }
         for name in orphans {
             remove(&self.api, &name).await?;
         }
@@ -219,6 +220,7 @@ impl History {
                     .get(PURPOSE)
                     .and_then(|text| serde_json::from_str(text).ok()),
                 is_chunked: annotations.contains_key(CHUNKED),
+                resource_version: secret.resource_version(),
                 state,
             })
         });
@@ -244,55 +246,16 @@ impl History {
         Ok((entries, orphans.map(ResourceExt::name_any).collect()))
     }
 
-    /// Returns the name of the Secret for messages, its compressed and possibly encrypted state, and its chunks.
-    async fn read(&self, name: &str) -> Result<(String, Vec<u8>, Option<Manifest>), Fault> {
+    /// The state file in an entry.
+    async fn read(&self, name: &str) -> Result<Vec<u8>, Fault> {
         let what = self.slot.tell("Secret", name);
         let secret = persist("read", &what, || self.api.get(name)).await?;
         let value = secret
             .data
             .and_then(|mut data| data.remove(KEY))
             .unwrap_or_default();
-        let (stored, manifest) = blob::load(&self.chunks(name), &what, &value.0).await?;
-        Ok((what, stored, manifest))
-    }
-
-    async fn write(&self, entry: &Entry, bytes: &[u8]) -> Result<(), Fault> {
-        let (name, chunks) = (&entry.name, self.chunks(&entry.name));
-        let note = format!("An earlier version of {}.", self.slot.secret());
-        let (value, manifest) = blob::store(&chunks, encode(&self.slot, bytes)?, note).await?;
-        let mut secret = Secret {
-            metadata: ours(name, None),
-            data: Some(BTreeMap::from([(KEY.to_owned(), ByteString(value))])),
-            ..Secret::default()
-        };
-        secret.labels_mut().extend(self.labels());
-        annotate(&mut secret, DESCRIPTION, serde_json::json!(entry.state));
-        if let Some(purpose) = &entry.purpose {
-            annotate(&mut secret, PURPOSE, serde_json::json!(purpose));
-        }
-        if manifest.is_some() {
-            annotate(&mut secret, CHUNKED, true);
-        }
-        let (what, params) = (self.slot.tell("Secret", name), as_ashlar());
-        // Unlike a creation, an update succeeds in a namespace that is at its quota.
-        match persist("write", &what, || self.api.replace(name, &params, &secret)).await {
-            Err(error) if error.is_not_found() => {
-                match persist("create", &what, || self.api.create(&params, &secret)).await {
-                    // The response to an earlier attempt was lost.
-                    Err(error) if error.is_already_exists() => {}
-                    Err(error) if !error.is_passing() => {
-                        chunks.sweep(&[]).await?;
-                        return Err(error);
-                    }
-                    result => drop(result?),
-                }
-            }
-            result => drop(result?),
-        }
-        if entry.is_chunked || manifest.is_some() {
-            chunks.sweep(&Vec::from_iter(&manifest)).await?;
-        }
-        Ok(())
+        let (stored, _) = blob::load(&self.chunks(name), &what, &value.0).await?;
+        decode(&self.slot, &what, &stored)
     }
 }
 

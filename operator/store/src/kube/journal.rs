@@ -179,7 +179,7 @@ impl JournalSecret {
     /// Removes the journal for good.
     pub(super) async fn delete(mut self) -> Result<(), Fault> {
         self.secret.delete().await?;
-        self.chunks().sweep(&[]).await
+        self.chunks().sweep_fenced(&[], &self.secret).await
     }
 }
 

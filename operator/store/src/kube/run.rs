@@ -120,7 +120,7 @@ impl KubeStore {
                 if let Some(bytes) = bytes {
                     state.write(&shared, &bytes, &saved, &[]).await?;
                 }
-                history.reencrypt().await?;
+                history.reencrypt(state.claimed()).await?;
                 state
                     .note(&shared, &[state::encryption_note(slot), (REENCRYPTING, None)])
                     .await
@@ -193,7 +193,11 @@ impl KubeStore {
             },
             follows_failure: attempt.is_some_and(|attempt| attempt.follows_failure),
         });
-        let retained = self.history.archive(added, limit).await.map_err(failed)?;
+        let retained = self
+            .history
+            .archive(added, limit, state.claimed())
+            .await
+            .map_err(failed)?;
         let index = (!retained.is_empty()).then(|| serde_json::json!(retained).to_string());
         state.note(&self.lock, &[(HISTORY, index)]).await.map_err(failed)
     }
@@ -293,8 +297,12 @@ impl KubeStore {
     pub async fn delete(self) -> Result<(), Diags> {
         let failed = |fault: Fault| fault.diags("Failed to remove state");
         self.lock.check().map_err(failed)?;
-        self.history.archive(None, 0).await.map_err(failed)?;
-        let removed = self.state.into_inner().delete(&self.lock).await;
+        let state = self.state.into_inner();
+        self.history
+            .archive(None, 0, state.claimed())
+            .await
+            .map_err(failed)?;
+        let removed = state.delete(&self.lock).await;
         let removed = match removed {
             Ok(()) => self.journal.into_inner().delete().await,
             Err(fault) => Err(fault),

@@ -101,6 +101,11 @@ impl StateSecret {
         self.secret.secret()
     }
 
+    /// The claim, which also fences the writes of the history.
+    pub(super) fn claimed(&self) -> &Guarded {
+        &self.secret
+    }
+
     /// Creates the Secret if it does not exist.
     pub(super) async fn ensure(&mut self, lock: &Shared) -> Result<(), Fault> {
         if !self.secret.exists() {
@@ -185,7 +190,7 @@ impl StateSecret {
         if key_reference(&self.secret().metadata).is_some_and(|reference| reference.secret == copy) {
             remove(&self.api, &copy).await?;
         }
-        self.chunks().sweep(&[]).await
+        self.chunks().sweep_fenced(&[], &self.secret).await
     }
 }
 

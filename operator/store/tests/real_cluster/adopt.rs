@@ -1,29 +1,24 @@
-//! Adopting a retained state, with an interruption at each write.
+//! Adopting a retained state, with an interruption at each write and a pause at each request.
 
-use std::{
-    collections::BTreeMap,
-    sync::{
-        Arc,
-        atomic::{AtomicUsize, Ordering},
-    },
-    time::Duration,
-};
+use std::{collections::BTreeMap, time::Duration};
 
 use ashlar_diag::Diags;
 use ashlar_port::{RunStore, StopFlag};
 use ashlar_store::{
     StateOwner,
     kube::{
-        KeyCopy, Keyring, KubeStore, OperatorKey, Slot, StateEntry, adopt_state, is_adopted_from,
-        lock_exists, pull,
+        History, KeyCopy, Keyring, KubeStore, OperatorKey, Slot, StateEntry, adopt_state, is_adopted_from,
+        lock_exists, lock_holder, pull,
     },
 };
-use http::{Method, Request, Response, StatusCode};
 use k8s_openapi::api::core::v1::Secret;
-use kube::{Client, ResourceExt, client::Body};
+use kube::{Client, ResourceExt};
 use serde_json::json;
 
-use crate::world::*;
+use crate::{
+    clients::{Pausable, interrupting},
+    world::*,
+};
 
 const KEYS: &str = "state-keys";
 const RECORD: &str = r#"{"providers":[]}"#;
@@ -82,25 +77,6 @@ async fn adopt(client: &Client, source: &StateEntry, target: &World) -> Result<(
         &merge,
     )
     .await
-}
-
-/// Rejects every change to a Secret after the first `allowed`.
-fn interrupting(client: &Client, allowed: usize) -> Client {
-    let (client, writes) = (client.clone(), Arc::new(AtomicUsize::new(0)));
-    let service = tower::service_fn(move |request: Request<Body>| {
-        let (client, writes) = (client.clone(), writes.clone());
-        async move {
-            let is_write = request.method() != Method::GET && request.uri().path().contains("/secrets");
-            if is_write && writes.fetch_add(1, Ordering::SeqCst) >= allowed {
-                let status = json!({"status": "Failure", "code": 403, "message": "interrupted"});
-                let mut response = Response::new(Body::from(status.to_string().into_bytes()));
-                *response.status_mut() = StatusCode::FORBIDDEN;
-                return Ok(response);
-            }
-            client.send(request).await.map_err(std::io::Error::other)
-        }
-    });
-    Client::new(service, "default")
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -194,4 +170,48 @@ async fn the_key_can_be_in_the_targets_secret_alone() {
     assert!(error.to_string().contains("Restore the original key"), "{error}");
     adopt(&from.client, &source, &same).await.unwrap();
     assert!(tell(&same.peek().await).ends_with("t.done t.open?"));
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_paused_adoption_deletes_nothing_that_a_successor_has_written() {
+    let (archived, current) = (state(8, 0), state(9, CHUNKED));
+    let mut expiring_locks = 0;
+    for number in 1.. {
+        let (from, to) = (encrypted("a").await, encrypted("b").await);
+        let source = retain(&from, 0).await;
+        let pausable = Pausable::new(&from.client);
+        let adoption = async { drop(adopt(&pausable.client, &source, &to).await) };
+        let successor = async {
+            for locked in [&from, &to] {
+                if let Some(holder) = lock_holder(&locked.client, &locked.slot).await.unwrap() {
+                    assert!(holder.can_expire(), "{holder}");
+                    expiring_locks += 1;
+                }
+            }
+            let (_lock, store, _) = from.take_over().await;
+            store.save(archived.clone(), 0).await.unwrap();
+            store
+                .archive(&ashlar_state::read(&archived).unwrap(), 1)
+                .await
+                .unwrap();
+            store.save(current.clone(), 0).await.unwrap();
+            store.journal(vec![intent("t.new")]).await.unwrap();
+        };
+        if !pausable.interleave(number, adoption, successor).await {
+            break;
+        }
+        let found = from.peek().await;
+        let summary = tell(&found);
+        assert!(
+            summary.starts_with("9 t.big") && summary.contains("t.new?"),
+            "request {number}: {summary}"
+        );
+        let history = History::new(&from.client, &from.slot);
+        assert_eq!(
+            history.load(&found.history[0]).await.unwrap(),
+            archived,
+            "request {number}"
+        );
+    }
+    assert!(expiring_locks > 20, "only {expiring_locks} locks were seen");
 }

@@ -113,10 +113,7 @@ async fn a_command_that_pauses_after_its_save_spares_the_chunks_of_its_successor
         .unwrap();
     let (saved, ()) = tokio::join!(old.save(state(1, 1_500_000), 0), async {
         paused.notified().await;
-        world
-            .meddle(|lease| lease.spec.as_mut().unwrap().holder_identity = None)
-            .await;
-        let (_lock, new, _) = world.open().await;
+        let (_lock, new, _) = world.take_over().await;
         new.save(state(2, 1_500_000), 0).await.unwrap();
         resumed.notify_one();
     });

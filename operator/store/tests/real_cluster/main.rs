@@ -3,6 +3,7 @@
 #![expect(clippy::unwrap_used, clippy::panic, reason = "a test")]
 
 mod adopt;
+mod clients;
 mod command_lock;
 mod encryption;
 mod faults;

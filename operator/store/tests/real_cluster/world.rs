@@ -99,6 +99,13 @@ impl World {
         (lock, store, found)
     }
 
+    /// Opens the store as the successor of a holder that does not notice the loss of its lock.
+    pub(crate) async fn take_over(&self) -> (Lock, KubeStore, Recovered) {
+        self.meddle(|lease| lease.spec.as_mut().unwrap().holder_identity = None)
+            .await;
+        self.open().await
+    }
+
     /// What stands there, without a lock.
     pub(crate) async fn peek(&self) -> Recovered {
         peek(&self.client, &self.slot).await.unwrap()

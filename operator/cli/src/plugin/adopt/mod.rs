@@ -9,7 +9,6 @@ use std::{collections::BTreeMap, time::Duration};
 use anyhow::{Context, anyhow, bail, ensure};
 use ashlar_api::{Workspace, WorkspaceSpec};
 use ashlar_controller::{StateUsers, state_slot};
-use ashlar_port::StopFlag;
 use ashlar_store::kube::{Keyring, Slot, StateEntry, adopt_state, is_adopted_from};
 use k8s_openapi::api::core::v1::{Namespace, Secret};
 use kube::{Api, Client, ResourceExt, api::ObjectMeta};
@@ -19,7 +18,7 @@ use super::{
     names::{self, SecretPath},
     state::to_error,
 };
-use crate::printer::Printer;
+use crate::{printer::Printer, state::defer_interrupt};
 
 #[derive(clap::Args)]
 pub(super) struct Args {
@@ -75,7 +74,7 @@ pub(super) async fn run(client: &Client, args: &Args, printer: &Printer) -> anyh
 
     let holds_version = workspace.status.as_ref().map_or(0, |status| status.holds_version);
     let merge = |adopted: Option<&str>, own: Option<&str>| record::merge(adopted, own, holds_version);
-    let stop = stop_on_interrupt(*printer);
+    let stop = defer_interrupt(*printer);
     let adopted = adopt_state(client, &source, &target, name, args.lock_timeout, &stop, &merge).await;
     adopted.map_err(to_error)?;
     printer.result(&format!(
@@ -205,17 +204,4 @@ async fn keyring(client: &Client, workspace: &Workspace) -> anyhow::Result<Keyri
     let data = BTreeMap::from_iter(entries.map(|(key, value)| (key, value.0)));
     Keyring::new(name, &data, encryption.active_key.as_deref())
         .map_err(|problem| anyhow!("Secret {name:?} of spec.state.encryption {problem}."))
-}
-
-/// An interrupt ends the wait for a lock. Once both are held, the command completes so that it releases them.
-fn stop_on_interrupt(printer: Printer) -> StopFlag {
-    let stop = StopFlag::new();
-    let flag = stop.clone();
-    tokio::spawn(async move {
-        while tokio::signal::ctrl_c().await.is_ok() {
-            flag.set();
-            printer.note("Interrupted: the command will exit after it releases the state locks.");
-        }
-    });
-    stop
 }

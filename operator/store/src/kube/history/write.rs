@@ -1,0 +1,118 @@
+//! Writes a history entry for a lock holder that can be paused, and superseded, between any two requests.
+//!
+//! A successor claims the state Secret before it reads the history. An update therefore names a version that was read before
+//! that claim was checked, and fails if the successor has written the entry. A creation can have no such precondition, so
+//! the claim is checked again afterwards.
+
+use std::collections::BTreeMap;
+
+use ::kube::ResourceExt;
+use k8s_openapi::{ByteString, api::core::v1::Secret};
+
+use super::{CHUNKED, DESCRIPTION, Entry, History, KEY, PURPOSE};
+use crate::kube::{
+    blob,
+    call::{Fault, RETRY_AFTER, as_ashlar, call, persist},
+    chunks::Manifest,
+    guarded::{Guarded, annotate, remove_version},
+    names::{FENCE, ours},
+    state::encode,
+    stored_keys::{key_reference, state_metadata},
+};
+
+impl History {
+    /// Creates or replaces an entry. `claimed` is the state Secret.
+    pub(super) async fn write(&self, entry: &Entry, bytes: &[u8], claimed: &Guarded) -> Result<(), Fault> {
+        let chunks = self.chunks(&entry.name);
+        let note = format!("An earlier version of {}.", self.slot.secret());
+        let (value, manifest) = blob::store(&chunks, encode(&self.slot, bytes)?, note).await?;
+        let mut secret = Secret {
+            metadata: ours(&entry.name, None),
+            data: Some(BTreeMap::from([(KEY.to_owned(), ByteString(value))])),
+            ..Secret::default()
+        };
+        secret.labels_mut().extend(self.labels());
+        // This also changes the resource version if the content is the same.
+        annotate(&mut secret, FENCE, claimed.fence());
+        annotate(&mut secret, DESCRIPTION, serde_json::json!(entry.state));
+        if let Some(purpose) = &entry.purpose {
+            annotate(&mut secret, PURPOSE, serde_json::json!(purpose));
+        }
+        if manifest.is_some() {
+            annotate(&mut secret, CHUNKED, true);
+        }
+        if let Err(error) = self.store(&entry.name, secret, claimed).await {
+            // After a transient error, the write may still succeed.
+            if !error.is_passing()
+                && let Err(error) = self.roll_back(entry, manifest.as_ref(), claimed).await
+            {
+                tracing::warn!(%error, "failed to clean up after a failed write to the state history");
+            }
+            return Err(error);
+        }
+        if entry.is_chunked || manifest.is_some() {
+            chunks.sweep_fenced(&Vec::from_iter(&manifest), claimed).await?;
+        }
+        Ok(())
+    }
+
+    /// A write whose response was lost is repeated.
+    async fn store(&self, name: &str, mut secret: Secret, claimed: &Guarded) -> Result<(), Fault> {
+        let mut delays = RETRY_AFTER.into_iter();
+        while let Err(error) = self.try_store(name, &mut secret, claimed).await {
+            match delays.next() {
+                Some(delay) if error.may_pass() => tokio::time::sleep(delay).await,
+                _ => return Err(error),
+            }
+        }
+        claimed.confirm_claim().await
+    }
+
+    async fn try_store(&self, name: &str, secret: &mut Secret, claimed: &Guarded) -> Result<(), Fault> {
+        let (what, params) = (self.slot.tell("Secret", name), as_ashlar());
+        let found = call("read", &what, self.api.get_metadata_opt(name)).await?;
+        claimed.confirm_claim().await?;
+        secret.metadata.resource_version = found.and_then(|found| found.metadata.resource_version);
+        if secret.metadata.resource_version.is_some() {
+            call("write", &what, self.api.replace(name, &params, secret)).await?;
+        } else {
+            call("create", &what, self.api.create(&params, secret)).await?;
+        }
+        Ok(())
+    }
+
+    /// Deletes what a failed write has left, unless a successor can use it.
+    async fn roll_back(
+        &self,
+        entry: &Entry,
+        manifest: Option<&Manifest>,
+        claimed: &Guarded,
+    ) -> Result<(), Fault> {
+        let (name, fence) = (entry.name.as_str(), claimed.fence().to_string());
+        let what = self.slot.tell("Secret", name);
+        let found = persist("read", &what, || self.api.get_metadata_opt(name)).await?;
+        if let Some(own) = found.filter(|found| found.annotations().get(FENCE) == Some(&fence)) {
+            let was_replaced = entry.resource_version.is_some();
+            if was_replaced || self.is_usable(name).await? {
+                return Ok(());
+            }
+            remove_version(&self.api, name, own.resource_version()).await?;
+        }
+        if let Some(manifest) = manifest {
+            self.chunks(name).remove(manifest).await;
+        }
+        Ok(())
+    }
+
+    /// Before a late creation, a successor may have deleted its chunks as orphans, changed the key, or deleted the state.
+    async fn is_usable(&self, name: &str) -> Result<bool, Fault> {
+        let state = state_metadata(&self.client, &self.slot).await?;
+        if state.is_none_or(|state| key_reference(&state) != self.slot.keyring().reference()) {
+            return Ok(false);
+        }
+        match self.read(name).await {
+            Err(error) if error.is_not_found() => Ok(false),
+            result => result.map(|_| true),
+        }
+    }
+}
