@@ -1,14 +1,11 @@
 //! Plans in Secrets: sealed, in chunks, found by digest.
 //!
-//! The manifest Secret is written last, so a plan is there in whole or not at all. Planning again with the same digest
+//! The manifest Secret is written last, so a plan is never read before it is complete. Planning again with the same digest
 //! gives other bytes (times, ids) for the same change: the manifest then points at the new ones.
 
 use std::collections::BTreeMap;
 
-use ::kube::{
-    Api, Client,
-    api::{DeleteParams, ListParams},
-};
+use ::kube::{Api, Client, api::ListParams};
 use ashlar_diag::{Diag, Diags};
 use k8s_openapi::{ByteString, api::core::v1::Secret, apimachinery::pkg::apis::meta::v1::OwnerReference};
 use serde::{Deserialize, Serialize};
@@ -19,6 +16,7 @@ use super::{
     key::{OperatorKey, WorkspaceKeys},
     names::{ours, short_hash},
     sealed::{self, Place, Seal},
+    state::remove,
 };
 
 const KEEPING: &str = "Failed to store the plan";
@@ -26,6 +24,8 @@ const READING: &str = "Failed to read plan";
 const KEY: &str = "manifest";
 /// On manifests: the uid of the workspace.
 const PLANS_OF: &str = "ashlar.dev/plans-of";
+/// On chunks: the same UID. Earlier releases would mistake a chunk with the other label for a manifest.
+const CHUNKS_OF: &str = "ashlar.dev/plan-chunks-of";
 
 /// The plans of one workspace.
 pub struct PlanStore {
@@ -155,6 +155,7 @@ impl PlanStore {
                 self.chunks(digest).remove(&kept.manifest).await;
                 return Err(fault);
             }
+            // Other chunks of this plan are deleted with it. They may belong to a writer that is about to replace the manifest.
             result => return result.map(drop),
         }
         if let Err(error) = self.chunks(digest).sweep(&[&kept.manifest]).await {
@@ -193,7 +194,7 @@ impl PlanStore {
             .map_err(|error| fault(Fault::damaged(what, error.to_string())))
     }
 
-    /// Forgets all plans of this workspace but these.
+    /// Deletes all plans of this Workspace but these. Without any digest, this also deletes the chunks of unfinished saves.
     pub async fn retain(&self, digests: &[&str]) -> Result<(), Diags> {
         self.try_retain(digests)
             .await
@@ -202,29 +203,36 @@ impl PlanStore {
 
     async fn try_retain(&self, digests: &[&str]) -> Result<(), Fault> {
         let keep: Vec<String> = digests.iter().map(|digest| self.name(digest)).collect();
-        let params = ListParams::default().labels(&format!("{PLANS_OF}={}", self.owner.uid));
-        let what = format!("Secrets in {}", self.namespace);
-        let found = persist("list", &what, || self.api.list_metadata(&params)).await?;
-        for name in found.items.into_iter().filter_map(|object| object.metadata.name) {
+        for name in self.labelled(PLANS_OF).await? {
             if !keep.contains(&name) {
                 self.drop_plan(&name, &self.chunks_of(&name)).await?;
+            }
+        }
+        // Otherwise, a chunk without a manifest may belong to a save in progress, which needs no lock.
+        if digests.is_empty() {
+            for name in self.labelled(CHUNKS_OF).await? {
+                remove(&self.api, &name).await?;
             }
         }
         Ok(())
     }
 
-    /// The manifest first: without it nobody looks for the chunks.
+    /// The names of the Secrets in which this label has the Workspace's UID.
+    async fn labelled(&self, label: &str) -> Result<Vec<String>, Fault> {
+        let params = ListParams::default().labels(&format!("{label}={}", self.owner.uid));
+        let what = format!("Secrets in {}", self.namespace);
+        let found = persist("list", &what, || self.api.list_metadata(&params)).await?;
+        Ok(found
+            .items
+            .into_iter()
+            .filter_map(|object| object.metadata.name)
+            .collect())
+    }
+
+    /// The manifest is deleted last, so that an interrupted deletion is repeated.
     async fn drop_plan(&self, name: &str, chunks: &Chunks) -> Result<(), Fault> {
-        match call(
-            "delete",
-            self.what(name),
-            self.api.delete(name, &DeleteParams::default()),
-        )
-        .await
-        {
-            Err(fault) if !fault.is_not_found() => Err(fault),
-            _ => chunks.sweep(&[]).await,
-        }
+        chunks.sweep(&[]).await?;
+        remove(&self.api, name).await
     }
 
     fn place<'a>(&'a self, digest: &'a str) -> Place<'a> {
@@ -254,5 +262,6 @@ impl PlanStore {
             name.to_owned(),
             self.is_owned.then(|| self.owner.clone()),
         )
+        .with_labels(BTreeMap::from([(CHUNKS_OF.to_owned(), self.owner.uid.clone())]))
     }
 }

@@ -1,9 +1,9 @@
 //! Plans: sealed, found by digest, and gone with their workspace.
 
 use ashlar_store::kube::{OperatorKey, PlanStore};
-use kube::api::ListParams;
+use kube::{Client, api::ListParams};
 
-use crate::world::*;
+use crate::{clients::interrupting, world::*};
 
 #[tokio::test(flavor = "multi_thread")]
 async fn plans_are_sealed_and_found_by_digest() {
@@ -45,4 +45,37 @@ async fn plans_are_sealed_and_found_by_digest() {
     assert_eq!(plans.load("sha256:bb").await.unwrap().unwrap(), b"small secret");
     plans.retain(&[]).await.unwrap();
     assert_eq!(world.chunks().await, 0);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn an_interrupted_save_or_deletion_leaves_no_chunk_without_an_owner() {
+    let (world, key) = (world().await, OperatorKey::new([7; 32]));
+    let owner = world.owner().await;
+    let plans =
+        |client: &Client| PlanStore::new(client, &key, &world.namespace, owner.clone()).without_owner();
+    let (intact, digest) = (plans(&world.client), "sha256:aa");
+    // The chunk is created, and the manifest is not.
+    let save_partly = async || {
+        let saved = plans(&interrupting(&world.client, 1)).save(digest, b"plan").await;
+        assert!(saved.is_err());
+        assert_eq!(world.chunks().await, 1);
+    };
+
+    for allowed in 0..3 {
+        save_partly().await;
+        intact.save(digest, b"plan").await.unwrap();
+        let removed = plans(&interrupting(&world.client, allowed)).remove(digest).await;
+        assert!(removed.is_err());
+        intact.retain(&["sha256:other"]).await.unwrap();
+        assert_eq!(world.chunks().await, 0, "after {allowed} deletions");
+    }
+
+    save_partly().await;
+    intact.retain(&["sha256:other"]).await.unwrap();
+    assert_eq!(world.chunks().await, 1, "the save could be in progress");
+    intact.retain(&[]).await.unwrap();
+    assert_eq!(
+        world.secrets().list(&ListParams::default()).await.unwrap().items,
+        []
+    );
 }
