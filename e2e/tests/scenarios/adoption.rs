@@ -133,7 +133,7 @@ fn an_encrypted_chunked_state_of_a_deleted_namespace_is_adopted_with_its_pins() 
     let listed = admin.plugin(&format!("state adopt {APP} {AS_ADMIN}"))?;
     let command = listed
         .lines()
-        .find(|line| line.starts_with(&old.name))
+        .find(|line| line.starts_with(&format!("{}/tfstate-default-{APP} ", old.name)))
         .and_then(|line| line.split_once("kubectl ashlar "))
         .and_then(|(_, command)| command.strip_suffix(&format!(" -n {}", new.name)))
         .with_context(|| format!("the state is not listed:\n{listed}"))?;

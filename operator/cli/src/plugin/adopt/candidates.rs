@@ -40,7 +40,7 @@ pub(super) async fn list(
         printer.note("No retained states found.");
         return Ok(());
     }
-    retained.sort_by_cached_key(|entry| (entry.origin() != own, entry.origin().to_owned()));
+    retained.sort_by_cached_key(|entry| (entry.origin() != own, original_secret(entry)));
     let mut lines = vec![Vec::from(
         ["ORIGIN", "LAST WORKSPACE", "ENCRYPTED", "COMMAND"].map(str::to_owned),
     )];
@@ -78,9 +78,51 @@ fn row(entry: &StateEntry, target: Option<(&str, &str)>) -> Vec<String> {
         entry.slot.secret()
     );
     vec![
-        entry.origin().to_owned(),
+        original_secret(entry),
         owner.unwrap_or_else(|| "<none>".to_owned()),
         entry.is_encrypted.to_string(),
         command,
     ]
+}
+
+/// `NAMESPACE/SECRET` before any move. Only this distinguishes a moved state from a moved backup of its Secret.
+fn original_secret(entry: &StateEntry) -> String {
+    match &entry.moved_from {
+        Some((namespace, secret)) => format!("{namespace}/{secret}"),
+        None => format!("{}/{}", entry.slot.namespace(), entry.slot.secret()),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::json;
+
+    use super::*;
+
+    #[test]
+    fn a_row_names_the_original_secret() {
+        for (moved_from, expected) in [
+            (None, "system/tfstate-default-kept"),
+            (Some("team/tfstate-default-app"), "team/tfstate-default-app"),
+            (
+                Some("team/tfstate-default-app-backup"),
+                "team/tfstate-default-app-backup",
+            ),
+        ] {
+            let mut metadata = json!({
+                "namespace": "system", "name": "tfstate-default-kept",
+                "labels": {"tfstateWorkspace": "default", "tfstateSecretSuffix": "kept"},
+            });
+            if let Some(path) = moved_from {
+                metadata["annotations"] = json!({"ashlar.dev/moved-from": path});
+            }
+            let entry = StateEntry::from_metadata(&serde_json::from_value(metadata).unwrap()).unwrap();
+            let cells = row(&entry, None);
+            assert_eq!(cells[0], expected);
+            assert!(
+                cells[3].contains("--from system/tfstate-default-kept "),
+                "{cells:?}"
+            );
+        }
+    }
 }
