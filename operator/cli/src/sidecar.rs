@@ -6,11 +6,13 @@
 use std::{ffi::OsString, path::PathBuf, process::ExitCode};
 
 use anyhow::{Context as _, bail};
-use ashlar_provider::{Listen, ProviderLog, Served, relay_with_log};
+use ashlar_provider::{Listen, ProviderLog, Served, relay_with_launcher};
 use tokio::{
     signal::unix::{SignalKind, signal},
     sync::oneshot,
 };
+
+use crate::local::session::launcher;
 
 /// Where it listens and what it runs.
 #[derive(clap::Args)]
@@ -38,7 +40,15 @@ pub(crate) async fn run(args: &SidecarArgs) -> anyhow::Result<ExitCode> {
     } else {
         ProviderLog::Withheld
     };
-    let serve = relay_with_log(&args.listen, &args.program, &args.arguments, log, stopped);
+    let launcher = launcher()?;
+    let serve = relay_with_launcher(
+        &launcher,
+        &args.listen,
+        &args.program,
+        &args.arguments,
+        log,
+        stopped,
+    );
     let told = async {
         tokio::select! {
             _ = terminate.recv() => {

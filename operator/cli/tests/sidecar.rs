@@ -134,3 +134,14 @@ fn told_twice_or_interrupted_it_ends_at_once() {
     setup.send("-TERM");
     setup.ends();
 }
+
+#[cfg(target_os = "linux")]
+#[test]
+fn the_provider_exits_when_the_sidecar_is_killed() {
+    let mut setup = Setup::new();
+    let _connection = setup.connection();
+    let providers = ashlar_xtask::process::Process::descendants(setup.child.id()).unwrap();
+    assert_eq!(providers.len(), 1);
+    setup.child.kill().unwrap();
+    until("the provider exits", || !providers[0].is_running());
+}

@@ -2,7 +2,7 @@
 
 #![allow(clippy::unwrap_used)]
 
-use std::{fs, process::Command};
+use std::{fs, os::unix::fs::PermissionsExt, process::Command};
 
 const SERVE: &str = "echo '1|6|unix|provider.sock|grpc'; cat log; cat log >&2; exit 2";
 
@@ -74,4 +74,21 @@ fn a_startup_error_is_reported_without_debug_output() {
     let log = container_log(&[], "cat log >&2; exit 127", &output);
     assert!(!log.contains("hunter2"));
     assert!(log.contains("libexample.so: cannot open"), "{log}");
+}
+
+#[test]
+fn a_provider_that_cannot_be_executed_is_explained() {
+    let directory = tempfile::tempdir().unwrap();
+    let foreign = directory.path().join("foreign");
+    fs::write(&foreign, b"MZ\0\0").unwrap();
+    fs::set_permissions(&foreign, fs::Permissions::from_mode(0o755)).unwrap();
+    for (program, expected) in [("./foreign", "built for Windows"), ("./absent", "was not found")] {
+        let output = Command::new(env!("CARGO_BIN_EXE_ashlar"))
+            .current_dir(directory.path())
+            .args(["sidecar", "--listen", "unix:sidecar.sock", program])
+            .output()
+            .unwrap();
+        let log = String::from_utf8_lossy(&output.stderr);
+        assert!(!output.status.success() && log.contains(expected), "{log}");
+    }
 }

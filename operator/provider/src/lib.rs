@@ -76,7 +76,7 @@ pub use pool::Plugins;
 pub use private_inputs::PrivateInputs;
 pub use process::{Environment, LaunchOptions, Launcher};
 pub use program::{Ending, Program};
-pub use relay::{Listen, ProviderLog, Served, relay, relay_with_log};
+pub use relay::{Listen, ProviderLog, Served, relay, relay_with_launcher, relay_with_log};
 pub use sandbox::{Sandbox, SandboxError};
 pub use schema_cache::{Binary, FileDigest, SchemaCache};
 pub use sidecar::{REATTACH, Sidecar, Taken, Turns};

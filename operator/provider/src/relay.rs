@@ -30,6 +30,8 @@ use self::exit_report::ExitReport;
 use crate::{
     executable,
     handshake::{self, Address},
+    launch::{Fence, Request},
+    process::{self, Launcher},
 };
 
 /// How long to read standard error after the provider exits. A child process can hold the pipe open indefinitely.
@@ -114,11 +116,37 @@ pub async fn relay_with_log(
     log: ProviderLog,
     stop: impl Future<Output = ()>,
 ) -> io::Result<Served> {
-    let mut child = spawn(program, arguments, log)?;
+    start_and_serve(None, listen, program, arguments, log, stop).await
+}
+
+/// Like [`relay_with_log`], but starts the provider through `launcher`, without a sandbox. On Linux, the provider then exits
+/// even if this process is killed.
+pub async fn relay_with_launcher(
+    launcher: &Launcher,
+    listen: &Listen,
+    program: &Path,
+    arguments: &[OsString],
+    log: ProviderLog,
+    stop: impl Future<Output = ()>,
+) -> io::Result<Served> {
+    start_and_serve(Some(launcher), listen, program, arguments, log, stop).await
+}
+
+async fn start_and_serve(
+    launcher: Option<&Launcher>,
+    listen: &Listen,
+    program: &Path,
+    arguments: &[OsString],
+    log: ProviderLog,
+    stop: impl Future<Output = ()>,
+) -> io::Result<Served> {
+    let mut child = spawn(launcher, program, arguments, log).await?;
     let stderr = child.stderr.take();
     let mut has_served = false;
     let run = async {
-        let (address, stdout) = read_handshake(&mut child).await?;
+        // The launcher may see no error: the C library passes a binary that the kernel rejects to /bin/sh.
+        let explain = |error: io::Error| executable::wrong_platform(program).map_or(error, io::Error::other);
+        let (address, stdout) = read_handshake(&mut child).await.map_err(explain)?;
         let listener = bind(listen)?;
         has_served = true;
         serve(listen, listener, &address, child, stdout, stop).await
@@ -147,8 +175,23 @@ pub async fn relay_with_log(
     }
 }
 
-fn spawn(program: &Path, arguments: &[OsString], log: ProviderLog) -> io::Result<Child> {
-    let mut command = Command::new(program);
+async fn spawn(
+    launcher: Option<&Launcher>,
+    program: &Path,
+    arguments: &[OsString],
+    log: ProviderLog,
+) -> io::Result<Child> {
+    let path = launcher.map_or(program, |launcher| launcher.program.as_path());
+    let mut command = Command::new(path);
+    if let Some(launcher) = launcher {
+        let request = Request {
+            fence: Fence::Off,
+            parent: std::process::id(),
+            binary: program.to_owned(),
+            ..Request::default()
+        };
+        command.args(&launcher.arguments).args(request.arguments());
+    }
     command
         .args(arguments)
         .stdin(Stdio::null())
@@ -161,9 +204,9 @@ fn spawn(program: &Path, arguments: &[OsString], log: ProviderLog) -> io::Result
         .env(handshake::VERSIONS.0, handshake::VERSIONS.1)
         .env_remove(handshake::CLIENT_CERTIFICATE)
         .kill_on_drop(true);
-    command
-        .spawn()
-        .map_err(|error| executable::explain(program, std::env::var_os("PATH").as_deref(), error))
+    process::spawn(command)
+        .await
+        .map_err(|error| executable::explain(path, std::env::var_os("PATH").as_deref(), error))
 }
 
 async fn read_handshake(child: &mut Child) -> io::Result<(Address, BufReader<ChildStdout>)> {

@@ -345,6 +345,14 @@ pub(crate) fn scratch() -> anyhow::Result<tempfile::TempDir> {
     made.context("Failed to create a temporary directory (check TMPDIR)")
 }
 
+/// This executable's `launch` command.
+pub(crate) fn launcher() -> anyhow::Result<Launcher> {
+    Ok(Launcher {
+        program: std::env::current_exe().context("Failed to locate the ashlar executable")?,
+        arguments: vec!["launch".into()],
+    })
+}
+
 /// How providers are found and started for a folder.
 pub(crate) fn settings(
     place: &Place,
@@ -352,10 +360,7 @@ pub(crate) fn settings(
     scratch: &Path,
     printer: &Printer,
 ) -> anyhow::Result<Settings> {
-    let launcher = Launcher {
-        program: std::env::current_exe().context("Failed to locate the ashlar executable")?,
-        arguments: vec!["launch".into()],
-    };
+    let launcher = launcher()?;
     Ok(Settings {
         installer: installing::installer(place, dir, printer)?,
         scratch: scratch.to_owned(),
