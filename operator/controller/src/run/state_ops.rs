@@ -84,6 +84,8 @@ pub(super) async fn finalize(
         record
             .dependencies
             .clone_from(&session.history.record.dependencies);
+        // The record of an earlier release has no origin.
+        record.origin = record.origin.or_else(|| session.history.record.origin.clone());
         record.baseline.add_former_owner(&session.workspace.name);
         locked.store.set_record(record.encode());
         let stored = locked.store.claim().await;

@@ -175,7 +175,7 @@ pub(super) struct ObservedState {
     pub(super) uncertain: Vec<String>,
     /// Whether a state exists that this Workspace has not taken ownership of.
     pub(super) foreign: bool,
-    /// Whether its owner is another Workspace that is being deleted.
+    /// Whether its owner is another Workspace that is being deleted, and may hand it to this one.
     pub(super) is_owner_deleted: bool,
     /// Whether the state has yet to be moved out of a terminating namespace.
     pub(super) awaits_move: bool,

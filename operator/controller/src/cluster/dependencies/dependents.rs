@@ -116,12 +116,14 @@ async fn nodes(client: &Client, workspaces: &[Workspace]) -> Result<Vec<Node>, S
             .iter()
             .map(|workspace| (workspace.name_any(), workspace.uid().unwrap_or_default())),
     );
+    let secrets = BTreeMap::from_iter(workspaces.iter().filter_map(|workspace| {
+        let slot = WorkspaceRef::of(workspace).slot().ok()?;
+        Some((workspace.name_any(), slot.secret()))
+    }));
     let nodes = workspaces.iter().map(|workspace| {
         let mut node = Node::of(workspace);
-        let state = WorkspaceRef::of(workspace)
-            .slot()
-            .ok()
-            .and_then(|slot| states.get(&slot.secret()));
+        let secret = secrets.get(&node.key.name);
+        let state = secret.and_then(|secret| states.get(secret));
         let Some((state, owner)) = state.and_then(|state| Some((state, state.owner.as_ref()?))) else {
             return node;
         };
@@ -141,10 +143,11 @@ async fn nodes(client: &Client, workspaces: &[Workspace]) -> Result<Vec<Node>, S
             node.applied.extend(dependencies);
             node.may_have_resources = true;
         }
+        // A former owner can outlast the handover. Its name stops counting only when it stands for another state.
         let former = baseline
             .former_owners
             .iter()
-            .filter(|name| !uids.contains_key(*name));
+            .filter(|name| secrets.get(*name).is_none_or(|other| Some(other) == secret));
         node.names
             .extend(former.map(|name| format!("{namespace}/{name}")));
         node

@@ -87,6 +87,7 @@ fn next_step(observed: &Observation) -> Decision {
     if observed.deleting
         && observed.state.is_owner_deleted
         && observed.deletion_policy == DeletionPolicy::Destroy
+        && observed.mode.changes_infrastructure()
     {
         let message =
             "The state belongs to another Workspace that is being deleted. Waiting until that one is gone.";

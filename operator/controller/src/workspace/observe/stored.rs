@@ -76,7 +76,9 @@ pub(super) fn merge(
     let mut found = Stored {
         state: ObservedState {
             awaits_move: read.awaits_move,
-            is_owner_deleted: read.other_owner.as_ref().is_some_and(|owner| owner.is_deleted),
+            // A Workspace that has handed the state over must not wait until its successor has deleted it.
+            is_owner_deleted: status.state.is_none()
+                && read.other_owner.as_ref().is_some_and(|owner| owner.is_deleted),
             ..observe_state(&stored, workspace, status)
         },
         keys: read.keys,
