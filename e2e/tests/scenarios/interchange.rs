@@ -116,8 +116,8 @@ fn ashlar_takes_over_what_terraform_made() -> Result<()> {
         data(&namespace.get("secret", "tfstate-default-theirs")?),
         data(&state)
     );
-    // And Terraform can go on, as if nothing had been.
-    let plan = terraform.run(&["plan", "-detailed-exitcode"])?;
+    // And Terraform can go on, as if nothing had been. The operator briefly locks the state to end the hold of the adoption.
+    let plan = terraform.run(&["plan", "-detailed-exitcode", "-lock-timeout=60s"])?;
     assert!(plan.contains("No changes."), "{plan}");
     Ok(())
 }

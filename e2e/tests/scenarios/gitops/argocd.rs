@@ -91,18 +91,20 @@ fn tracked_objects(namespace: &Namespace) -> Result<Vec<String>> {
         .collect())
 }
 
-fn assert_operator_owns_only_status_and_finalizers(workspace: &Value) -> Result<()> {
+fn is_own_metadata(name: &str, fields: &Value) -> bool {
+    name == "f:finalizers" || (name == "f:annotations" && *fields == json!({"f:ashlar.dev/has-state": {}}))
+}
+
+fn assert_operator_owns_only_its_own_fields(workspace: &Value) -> Result<()> {
     let entries = workspace["metadata"]["managedFields"].as_array();
     for entry in entries.context("the Workspace has no managed fields")? {
         if entry["manager"] == SYNC_MANAGER || entry["manager"] == ACTION_MANAGER {
             continue;
         }
         for (name, fields) in entry["fieldsV1"].as_object().context("the entry has no fields")? {
-            let is_finalizers = name == "f:metadata"
-                && fields
-                    .as_object()
-                    .is_some_and(|fields| fields.keys().eq(["f:finalizers"]));
-            assert!(name == "f:status" || is_finalizers, "{entry:#}");
+            let mut members = fields.as_object().into_iter().flatten();
+            let is_own = name == "f:metadata" && members.all(|(name, fields)| is_own_metadata(name, fields));
+            assert!(name == "f:status" || is_own, "{entry:#}");
         }
     }
     Ok(())
@@ -210,5 +212,5 @@ fn argo_cd_syncs_operates_and_prunes_a_workspace() -> Result<()> {
     watch
         .versions()?
         .iter()
-        .try_for_each(assert_operator_owns_only_status_and_finalizers)
+        .try_for_each(assert_operator_owns_only_its_own_fields)
 }

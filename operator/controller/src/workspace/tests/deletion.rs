@@ -60,9 +60,14 @@ async fn switching_to_destroy_while_finalizing_keeps_the_finalizer() {
 
 #[tokio::test]
 async fn a_read_only_mode_retains_the_resources_with_a_warning() {
-    let fixture = deleted(json!({"deletionPolicy": "Destroy", "mode": "PlanOnly"})).await;
+    let fixture = deleted(json!({"deletionPolicy": "Destroy", "mode": "Observe"})).await;
     assert!(!deletes_state(&fixture));
     fixture.finish(Ok(Outcome::Finalized)).await;
+    assert_eq!(fixture.api.event_reasons().last().unwrap(), "ResourcesRetained");
+
+    // Releasing the state would write it.
+    let fixture = deleted(json!({"deletionPolicy": "Destroy", "mode": "PlanOnly"})).await;
+    assert_eq!((fixture.api.get(WORKSPACE), fixture.run_kind()), (None, None));
     assert_eq!(fixture.api.event_reasons().last().unwrap(), "ResourcesRetained");
 }
 

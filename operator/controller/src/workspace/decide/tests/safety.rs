@@ -5,15 +5,15 @@ use crate::model::state_conflict::{Conflict, Divergence};
 
 #[test]
 fn a_read_only_mode_changes_nothing_on_deletion() {
-    for mode in [Mode::PlanOnly, Mode::Observe] {
+    for (mode, expected) in [
+        (Mode::PlanOnly, Decision::RemoveFinalizer),
+        (Mode::Observe, Decision::Finalize { delete_state: false }),
+    ] {
         let read_only = |observed: &mut Observation| observed.mode = mode;
         let empty = |observed: &mut Observation| observed.state.entry_count = 0;
         let others: [Change<'_>; 3] = [&auto, &approve, &empty];
         for other in others {
-            check(
-                &[&destroying, &read_only, other],
-                Decision::Finalize { delete_state: false },
-            );
+            check(&[&destroying, &read_only, other], expected.clone());
         }
         let running = |observed: &mut Observation| observed.run = Some(RunKind::Apply(PlanKind::Destroy));
         check(

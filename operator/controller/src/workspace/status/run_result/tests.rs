@@ -55,11 +55,8 @@ fn merge(mut status: WorkspaceStatus, result: RunResult) -> WorkspaceStatus {
         inputs_digest: Some("i".to_owned()),
         precondition: None,
         annotations: HandledAnnotations {
-            other_requested_at: None,
-            provider_upgrade: None,
-            source_check: None,
             requested_at: Some("now".to_owned()),
-            settled: None,
+            ..HandledAnnotations::default()
         },
     };
     let schedule = Schedule {
