@@ -5,7 +5,7 @@ use ashlar_e2e::{eventually, message};
 use serde_json::{Value, json};
 
 use crate::{
-    fleet::{Fleet, module},
+    fleet::{Fleet, module, uses},
     unattended::{holds, pots},
 };
 
@@ -27,6 +27,58 @@ fn deleting_the_owner_hands_the_state_to_a_workspace_that_names_it() -> Result<(
     assert!(fleet.kubectl("get events")?.contains("StateHandedOver"));
     fleet.remove("new")?;
     assert_eq!(fleet.objects()?, "");
+    Ok(())
+}
+
+#[test]
+fn a_renamed_dependency_keeps_its_dependents() -> Result<()> {
+    let fleet = Fleet::start("inherited", &[])?;
+    let namespace = &fleet.namespace;
+    let patch_old =
+        |patch: Value| fleet.kubectl(&format!("patch workspace old --type=json --patch=[{patch}]"));
+    fleet.create("old", &module("net", false), json!({}))?;
+    fleet.create("app", &module("app", true), uses("old"))?;
+    // Another controller's finalizer makes the former owner outlast the handover.
+    patch_old(json!({"op": "add", "path": "/metadata/finalizers/-", "value": "example.com/keep"}))?;
+    fleet.write(
+        "new",
+        &module("net", false),
+        json!({"state": {"secretSuffix": "old"}}),
+    )?;
+    fleet.kubectl("delete workspace old --wait=false")?;
+    namespace.wait_reason("new", "NoChanges")?;
+    fleet.kubectl("delete workspace new --wait=false")?;
+    assert!(message(&namespace.wait_reason("new", "DependentsExist")?, "Ready").contains("/app"));
+
+    patch_old(json!({"op": "remove", "path": "/metadata/finalizers"}))?;
+    namespace.wait_gone("old")?;
+    fleet.edit("new", json!({"interval": "1h"}))?;
+    namespace.wait_reason("new", "DependentsExist")?;
+    fleet.remove("app")?;
+    namespace.wait_gone("new")?;
+    assert_eq!(fleet.calls("delete", "key")?, "app net");
+    Ok(())
+}
+
+#[test]
+fn a_renamed_workspace_is_destroyed_after_its_producer_is_gone() -> Result<()> {
+    let fleet = Fleet::start("unapplied", &[])?;
+    let namespace = &fleet.namespace;
+    fleet.create("net", &module("net", false), json!({"deletionPolicy": "Retain"}))?;
+    fleet.create("old", &module("app", true), uses("net"))?;
+    let mut spec = uses("net");
+    spec["state"] = json!({"secretSuffix": "old"});
+    fleet.write("new", &module("app", true), spec)?;
+    fleet.remove("old")?;
+    let status = namespace.wait_reason("new", "NoChanges")?["status"].take();
+    assert!(
+        status["lastAppliedPlan"].is_null() && status["fallbackPlan"].is_string(),
+        "{status:#}"
+    );
+    fleet.remove("net")?;
+    namespace.wait_reason("new", "DependencyNotReady")?;
+    fleet.remove("new")?;
+    assert_eq!(fleet.objects()?, "pot-net-1");
     Ok(())
 }
 

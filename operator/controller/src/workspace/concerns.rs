@@ -109,3 +109,46 @@ fn describe(hold: &Hold, changes: &ChangeSet) -> String {
         _ => format!("It has held changes: {list}."),
     })
 }
+
+#[cfg(test)]
+mod tests {
+    use ashlar_api::UnappliedPlan;
+    use serde_json::json;
+
+    use super::*;
+    use crate::{model::change_set::tests::parse, workspace::tests::plan};
+
+    #[test]
+    fn deletions_in_the_first_plan_from_a_flux_source_need_approval() {
+        let flux = json!({"sourceRef": {"kind": "GitRepository", "name": "all"}});
+        let git = json!({"git": {"url": "https://git.test/all.git"}});
+        for (was_from_flux, source, safeguards, changes, expected) in [
+            (Some(false), &flux, "Enabled", "delete a.b", true),
+            (Some(false), &flux, "Enabled", "update a.b", false),
+            (Some(false), &flux, "Disabled", "delete a.b", false),
+            (Some(false), &git, "Enabled", "delete a.b", false),
+            (Some(true), &flux, "Enabled", "delete a.b", false),
+            // An earlier release recorded no source.
+            (None, &flux, "Enabled", "delete a.b", false),
+        ] {
+            let spec = json!({"source": source, "approval": {"safeguards": safeguards}});
+            let spec: WorkspaceSpec = serde_json::from_value(spec).unwrap();
+            let status = WorkspaceStatus {
+                plan: Some(plan("sha256:aa", Standing::Pending)),
+                unapplied_plans: vec![UnappliedPlan {
+                    digest: "sha256:aa".to_owned(),
+                    changes: parse(changes),
+                }],
+                ..WorkspaceStatus::default()
+            };
+            let stored = json!({"baseline": {"isFromFlux": was_from_flux}}).to_string();
+            let record = StateRecord::parse(Some(&stored));
+            let concerns = find(&spec, &status, &record, Correction::Allowed, false);
+            assert_eq!(
+                Vec::from_iter(concerns.iter().map(|concern| concern.reason)),
+                Vec::from_iter(expected.then_some(Reason::SourceChanged)),
+                "{was_from_flux:?} {source} {safeguards} {changes}"
+            );
+        }
+    }
+}

@@ -103,3 +103,6 @@ pub(super) fn await_peers(
         dependencies: others.iter().map(|peer| peer.key.clone()).collect(),
     })
 }
+
+#[cfg(test)]
+mod tests;

@@ -12,6 +12,7 @@ use crate::{
     },
 };
 
+mod fleet;
 mod safety;
 mod sources;
 

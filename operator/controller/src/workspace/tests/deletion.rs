@@ -99,3 +99,41 @@ async fn deletion_cancels_an_apply_and_waits_for_it() {
     assert!(fixture.run().cancelled);
     assert_eq!(fixture.ready(), "Unknown/Stopping");
 }
+
+/// Stores the Workspace `new`, which names the state of `app`.
+fn put_successor(fixture: &Fixture, deleted_at: Option<&str>) {
+    let metadata = json!({"name": "new", "namespace": "team", "uid": "new", "deletionTimestamp": deleted_at});
+    let spec = json!({"source": {}, "state": {"secretSuffix": "app"}});
+    fixture
+        .api
+        .put("workspaces/new", json!({"metadata": metadata, "spec": spec}));
+}
+
+#[tokio::test]
+async fn after_a_handover_the_former_owner_does_not_wait_for_its_successor() {
+    let fixture = Fixture::applied().await;
+    put_successor(&fixture, None);
+    fixture.edit(json!({"deletionPolicy": "Destroy"}));
+    fixture.delete();
+    fixture.reconcile().await;
+    assert!(!deletes_state(&fixture));
+    let request = fixture.run().request;
+    let RunAction::Finalize {
+        successor: Some(owner),
+        ..
+    } = &request.action
+    else {
+        panic!("the state is not handed over")
+    };
+    assert_eq!(owner.name, "new");
+
+    // The operator restarts before it reads the result, and the successor is deleted in the meantime.
+    let annotations = json!({"ashlar.dev/workspace": json!(owner).to_string()});
+    fixture
+        .api
+        .patch(STATE, &json!({"metadata": {"annotations": annotations}}));
+    put_successor(&fixture, Some("2026-01-01T00:00:00Z"));
+    let fixture = Fixture::start_operator(fixture.api);
+    fixture.reconcile().await;
+    assert_eq!((fixture.api.get(WORKSPACE), fixture.run_kind()), (None, None));
+}

@@ -60,3 +60,25 @@ fn a_conflict_blocks_apply_and_destroy_but_not_retention() {
         Decision::RemoveFinalizer,
     );
 }
+
+#[test]
+fn a_state_that_another_tool_may_manage_is_neither_encrypted_nor_repaired() {
+    for (mode, foreign, expected) in [
+        (Mode::PlanOnly, true, Decision::Idle(Idle::PlanOnly)),
+        (Mode::PlanOnly, false, Decision::Idle(Idle::PlanOnly)),
+        (Mode::Observe, true, plan(PlanKind::Refresh, Cause::ModeChanged)),
+        (Mode::Observe, false, Decision::Reencrypt),
+        (Mode::Manage, true, Decision::Reencrypt),
+    ] {
+        let unencrypted = |observed: &mut Observation| {
+            (observed.mode, observed.state.foreign) = (mode, foreign);
+            observed.state.needs_reencryption = true;
+        };
+        check(&[&unencrypted], expected);
+    }
+    let settled = |observed: &mut Observation| {
+        observed.mode = Mode::PlanOnly;
+        observed.settled = vec!["a.b".to_owned()];
+    };
+    check(&[&uncertain, &settled], Decision::Idle(Idle::PlanOnly));
+}
