@@ -117,3 +117,8 @@ fn upgrade_v6_holds_and_known_drift_keep_their_effect() -> Result<()> {
 fn upgrade_v7_bound_plans_and_recorded_inputs_keep_their_effect() -> Result<()> {
     run("v7/reviews", operator::reviews::check)
 }
+
+#[test]
+fn upgrade_v8_dependencies_markers_and_key_copies_keep_their_effect() -> Result<()> {
+    run("v8/fleet", operator::fleet::check)
+}

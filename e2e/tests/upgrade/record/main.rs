@@ -48,6 +48,8 @@ enum Case {
     Holds,
     /// The inputs of an apply, a withheld output, and a plan whose digest covers its provider settings.
     Reviews,
+    /// Dependencies, former owners, evidence of an earlier state, the copy of a state's keys, and the purpose of a history entry.
+    Fleet,
 }
 
 fn main() -> Result<()> {
@@ -73,6 +75,7 @@ fn main() -> Result<()> {
             Case::Operator => operator::record,
             Case::Holds => operator::holds::record,
             Case::Reviews => operator::reviews::record,
+            Case::Fleet => operator::fleet::record,
         };
         record(&build, draft.path()).with_context(|| format!("failed to record {}", name.get_name()))?;
         fs::rename(draft.path(), output)?;
