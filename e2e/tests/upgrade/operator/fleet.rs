@@ -72,7 +72,7 @@ fn check_handover(upgrade: &Upgrade) -> Result<()> {
     let (name, secret, cluster) = ("network", "tfstate-default-old", upgrade.cluster);
     upgrade.check_no_changes(name)?;
     let recorded = record_of(&upgrade.recorded("secrets", secret)?)?;
-    assert_eq!(recorded["baseline"]["isFromFlux"], false);
+    assert_eq!(recorded["baseline"]["is_from_flux"], false);
     ensure_contains(&recorded, &record_of(&cluster.get("secret", secret)?)?, "record")?;
 
     let missing = json!([{"kind": "Secret", "name": "missing"}]);

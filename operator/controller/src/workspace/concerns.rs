@@ -141,7 +141,7 @@ mod tests {
                 }],
                 ..WorkspaceStatus::default()
             };
-            let stored = json!({"baseline": {"isFromFlux": was_from_flux}}).to_string();
+            let stored = json!({"baseline": {"is_from_flux": was_from_flux}}).to_string();
             let record = StateRecord::parse(Some(&stored));
             let concerns = find(&spec, &status, &record, Correction::Allowed, false);
             assert_eq!(
