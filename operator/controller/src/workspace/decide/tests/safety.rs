@@ -5,15 +5,15 @@ use crate::model::state_conflict::{Conflict, Divergence};
 
 #[test]
 fn a_read_only_mode_changes_nothing_on_deletion() {
-    for mode in [Mode::PlanOnly, Mode::Observe] {
+    for (mode, expected) in [
+        (Mode::PlanOnly, Decision::RemoveFinalizer),
+        (Mode::Observe, Decision::Finalize { delete_state: false }),
+    ] {
         let read_only = |observed: &mut Observation| observed.mode = mode;
         let empty = |observed: &mut Observation| observed.state.entry_count = 0;
         let others: [Change<'_>; 3] = [&auto, &approve, &empty];
         for other in others {
-            check(
-                &[&destroying, &read_only, other],
-                Decision::Finalize { delete_state: false },
-            );
+            check(&[&destroying, &read_only, other], expected.clone());
         }
         let running = |observed: &mut Observation| observed.run = Some(RunKind::Apply(PlanKind::Destroy));
         check(
@@ -59,4 +59,26 @@ fn a_conflict_blocks_apply_and_destroy_but_not_retention() {
         &[&replaced, &|observed: &mut Observation| observed.deleting = true],
         Decision::RemoveFinalizer,
     );
+}
+
+#[test]
+fn a_state_that_another_tool_may_manage_is_neither_encrypted_nor_repaired() {
+    for (mode, foreign, expected) in [
+        (Mode::PlanOnly, true, Decision::Idle(Idle::PlanOnly)),
+        (Mode::PlanOnly, false, Decision::Idle(Idle::PlanOnly)),
+        (Mode::Observe, true, plan(PlanKind::Refresh, Cause::ModeChanged)),
+        (Mode::Observe, false, Decision::Reencrypt),
+        (Mode::Manage, true, Decision::Reencrypt),
+    ] {
+        let unencrypted = |observed: &mut Observation| {
+            (observed.mode, observed.state.foreign) = (mode, foreign);
+            observed.state.needs_reencryption = true;
+        };
+        check(&[&unencrypted], expected);
+    }
+    let settled = |observed: &mut Observation| {
+        observed.mode = Mode::PlanOnly;
+        observed.settled = vec!["a.b".to_owned()];
+    };
+    check(&[&uncertain, &settled], Decision::Idle(Idle::PlanOnly));
 }
