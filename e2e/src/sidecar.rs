@@ -47,16 +47,10 @@ impl Sidecar {
         self.end()
     }
 
-    /// SIGKILL gives `ashlar sidecar` no chance to stop its provider, so this kills it too, as a container runtime would.
     fn end(&mut self) -> Result<()> {
-        // The ID of a process that has been waited for may belong to another one.
-        if self.0.try_wait()?.is_some() {
-            return Ok(());
-        }
-        let providers = Process::descendants(self.0.id());
         self.0.kill()?;
         self.0.wait()?;
-        providers?.iter().try_for_each(Process::kill)
+        Ok(())
     }
 }
 

@@ -86,7 +86,7 @@ impl Point {
     }
 
     /// Whether the point pauses a process before it deletes the chunks in a list, or replaces an earlier state. Those
-    /// Secrets have no fencing number.
+    /// Secrets have no fencing number of their own.
     pub(super) fn delays_unfenced_write(&self) -> bool {
         let request = &self.request;
         let is_unfenced = request.is_for("secrets/chunk") || request.is_for("secrets/history");

@@ -28,7 +28,7 @@ pub(super) fn violations(evidence: &Evidence) -> Vec<String> {
     let incomplete = needed.filter_map(|secret| missing_chunk(secret, &secrets));
     let mut violations = Vec::from_iter(unreadable);
     violations.extend(incomplete.map(|problem| format!("unreadable: {problem}")));
-    violations.extend(missing_history(evidence, &secrets));
+    violations.extend(missing_history(&secrets));
     violations.extend(leftovers(&evidence.secrets));
     if let Some(key) = evidence.key {
         violations.extend(evidence.writes.iter().find_map(wrong_format));
@@ -107,14 +107,7 @@ fn missing_chunk(secret: &Secret, secrets: &Secrets<'_>) -> Option<String> {
 }
 
 /// Every earlier version that the state lists must exist.
-fn missing_history(evidence: &Evidence, secrets: &Secrets<'_>) -> Option<String> {
-    // This fault claims that the Secret exists.
-    if let Some(point) = &evidence.point
-        && point.fault == Fault::Conflict
-        && point.request.label == "POST secrets/history"
-    {
-        return None;
-    }
+fn missing_history(secrets: &Secrets<'_>) -> Option<String> {
     let listed = state(secrets)?.json_annotation("history");
     let is_stored = |serial: &Value| {
         let mut all = secrets.values();
