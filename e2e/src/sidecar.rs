@@ -7,7 +7,6 @@ use std::{
 };
 
 use anyhow::{Context, Result, bail};
-use ashlar_xtask::process::Process;
 
 use crate::Bench;
 

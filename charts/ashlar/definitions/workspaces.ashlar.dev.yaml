@@ -630,7 +630,7 @@ spec:
                   resources:
                     description: >-
                       Resources of the Job's container. If set, they replace the chart value
-                      `jobs.resources`.
+                      `jobs.resources`, except for `ephemeral-storage` if they omit it.
                     properties:
                       limits:
                         additionalProperties:
@@ -1007,8 +1007,8 @@ spec:
                     description: >-
                       Whether `KUBE_CONFIG_PATH` names a kubeconfig for this cluster and
                       `spec.serviceAccountName`, for the `kubernetes` and `helm` providers. Defaults to true if
-                      there is a ServiceAccount and `spec.env` has no `KUBE_` variable. Set it to false if
-                      those providers manage another cluster.
+                      there is a ServiceAccount and `spec.env` has no `KUBE_` variable. Unless it is set
+                      to true, a provider block that names a host or a kubeconfig does not receive it.
                     type: boolean
                   sidecars:
                     description: >-
@@ -1370,7 +1370,7 @@ spec:
                         true, but not both
                       rule: has(self.activeKey) != (has(self.decrypt) && self.decrypt)
                   ignoreExternal:
-                    description: "If true, the first apply may start from an empty state even if the operator finds evidence of a state elsewhere: a `backend` or `cloud` block, a state file in the source, or another state Secret for this name. Set it only if the resources do not exist yet. Defaults to false."
+                    description: "If true, the first apply may start from an empty state even if the operator finds evidence of a state elsewhere: a `backend` or `cloud` block, a state file in the source, another state Secret for this name or these settings, or the annotation `ashlar.dev/has-state` from a backup. Set it only if the resources do not exist yet. Defaults to false."
                     type: boolean
                   secretSuffix:
                     description: >-
@@ -1853,12 +1853,25 @@ spec:
                   type: string
                 maxItems: 8
                 type: array
+              dependencies:
+                description: >-
+                  Direct and indirect dependencies that the resources may use, as
+                  `NAMESPACE/NAME`. Their destroys wait for this Workspace. An entry is removed when a plan
+                  without it is applied or has no changes.
+                items:
+                  type: string
+                type: array
               failures:
                 description: >-
                   Number of consecutive failed runs, which determines the retry delay. Absent if
                   zero.
                 format: int32
                 type: integer
+              fallbackPlan:
+                description: >-
+                  Digest of a stored plan without changes. Until the first apply on an existing
+                  state, a destroy uses it if its inputs are gone.
+                type: string
               holds:
                 description: >-
                   Changes that need approval under every policy. A hold ends when its change is
@@ -1881,7 +1894,7 @@ spec:
                         type: string
                       type: array
                     reason:
-                      description: "Origin of the hold: `ApprovalRejected`, `Cancelled`, `StateEdited` or `ObjectsMissing`."
+                      description: "Origin of the hold: `ApprovalRejected`, `Cancelled`, `StateEdited`, `StateAdopted` or `ObjectsMissing`."
                       type: string
                     since:
                       description: Time at which the hold began.
@@ -2423,6 +2436,11 @@ spec:
                 - standing
                 - summary
                 type: object
+              plannedDependencies:
+                description: >-
+                  Hash of the dependencies with which the latest plan was created. For internal
+                  use.
+                type: string
               providers:
                 description: >-
                   Provider versions that the latest plan selected. Later plans use them while the

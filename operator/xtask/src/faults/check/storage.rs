@@ -5,7 +5,6 @@ use std::collections::BTreeMap;
 use serde_json::Value;
 
 use super::Evidence;
-use crate::faults::point::Fault;
 use crate::faults::secret::{Role, Secret};
 use crate::faults::write::{Object, Write};
 
