@@ -81,7 +81,7 @@ mod tests {
     fn a_marker_follows_a_restore_or_a_rename_but_not_a_new_environment() {
         let git = json!({"url": "https://git.test/a.git", "ref": {"tag": "v1"}});
         let original = marker(&workspace("app", git.clone(), 1));
-        assert_eq!(original, "PINNED");
+        assert_eq!(original, "909b5d4e40a6dbb72038.8017b205e465c64b1d70");
         for (name, git, size, expected) in [
             ("app", git.clone(), 2, true),
             (
