@@ -9,6 +9,8 @@ apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:
   name: {{ $name }}
+  annotations:
+    {{- include "ashlar.permissionAnnotations" . | nindent 4 }}
   labels:
     {{- $labels | nindent 4 }}
 rules:
@@ -23,6 +25,8 @@ apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRoleBinding
 metadata:
   name: {{ $name }}
+  annotations:
+    {{- include "ashlar.permissionAnnotations" . | nindent 4 }}
   labels:
     {{- $labels | nindent 4 }}
 roleRef: {apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: {{ $name }}}

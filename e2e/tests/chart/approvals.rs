@@ -64,7 +64,7 @@ fn only_the_viewer_and_editor_are_aggregated() -> Result<()> {
 fn namespaced_releases_do_not_conflict() -> Result<()> {
     let values = "watchNamespaces={a},approvals.restrictSpec=true";
     let (first, second) = (cluster_objects("a", values)?, cluster_objects("b", values)?);
-    assert_eq!(first.len(), 20);
+    assert_eq!(first.len(), 26);
     assert!(
         first
             .iter()
