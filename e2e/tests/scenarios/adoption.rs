@@ -85,7 +85,7 @@ fn wait_counted(system: &Namespace, origin: &Namespace) -> Result<()> {
         let metrics = scrape(&address).unwrap_or_default();
         let samples = metrics
             .lines()
-            .filter(|line| line.starts_with("ashlar_retained_states"));
+            .filter(|line| line.starts_with("ashlar_retained_states") && !line.ends_with(" 0"));
         Ok(samples.eq([expected.as_str()]))
     })
 }

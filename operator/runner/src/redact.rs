@@ -69,6 +69,10 @@ impl Hooks for RedactingHooks<'_> {
         self.inner.only_reads()
     }
 
+    fn ignores_prevent_destroy(&self) -> bool {
+        self.inner.ignores_prevent_destroy()
+    }
+
     fn provider_evaluated(&self, config: &ProviderConfig, arguments: &Value) {
         self.inner.provider_evaluated(config, arguments);
     }

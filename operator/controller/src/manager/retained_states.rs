@@ -67,7 +67,8 @@ async fn count(
             entry.moved_from = None;
         }
     }
-    let mut counts = BTreeMap::new();
+    // One series always exists, so that no retained states can be distinguished from no count.
+    let mut counts = BTreeMap::from([(operator_namespace.to_owned(), 0)]);
     for entry in StateUsers::retained(client, entries).await? {
         *counts.entry(entry.origin().to_owned()).or_insert(0) += 1;
     }
