@@ -334,8 +334,12 @@ pub(super) fn watched_objects(workspace: &Workspace) -> BTreeSet<ObjectKey> {
         objects.extend(targets.map(|(kind, name)| ObjectKey::new(kind, &reference.namespace, name)));
     }
     let mut conditions = workspace.status.iter().flat_map(|status| &status.conditions);
-    // Restoring or migrating the state can unblock a stalled Workspace.
-    if conditions.any(|condition| condition.type_ == STALLED)
+    // A restored, migrated or adopted state unblocks a stalled Workspace, and replaces the plan of one that had none.
+    let lacks_state = workspace
+        .status
+        .as_ref()
+        .is_some_and(|status| status.state.is_none() && status.plan.is_some());
+    if (lacks_state || conditions.any(|condition| condition.type_ == STALLED))
         && let Ok(slot) = reference.slot()
     {
         objects.insert(ObjectKey::new("Secret", &reference.namespace, &slot.secret()));
