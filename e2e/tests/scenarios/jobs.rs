@@ -229,3 +229,26 @@ fn settings_that_cannot_work_are_reported() -> Result<()> {
     namespace.wait_reason(NAME, "NoChanges")?;
     wait_cleaned_up(&namespace)
 }
+
+#[test]
+fn a_job_checks_a_pending_plan_again() -> Result<()> {
+    let namespace = Namespace::with_values(&Bench::open()?, "recheck", &["jobs.mode=required".to_owned()])?;
+    let _operator = Operator::start(&namespace, &[])?;
+    let module = r#"resource "kiln_pot" "base" { name = "base" }"#;
+    namespace.apply(&kiln::workspace(&namespace, module, json!({})))?;
+    let digest = namespace.pending(NAME, "")?;
+
+    namespace.patch(
+        NAME,
+        &json!({"metadata": {"annotations": {"ashlar.dev/requestedAt": "again"}}}),
+    )?;
+    let outcomes = || namespace.kubectl(&["get", "runs", "--output=jsonpath={.items[*].status.outcome}"]);
+    let workspace = namespace.wait(NAME, "the request is handled", |workspace| {
+        (workspace["status"]["lastHandledReconcileAt"] == "again").then(|| workspace.clone())
+    })?;
+    assert!(!outcomes()?.contains("Failed"), "{workspace:#}");
+    assert_eq!(namespace.pending(NAME, "")?, digest);
+    namespace.approve(NAME, &digest)?;
+    namespace.wait_reason(NAME, "Applied")?;
+    Ok(())
+}

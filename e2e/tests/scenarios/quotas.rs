@@ -2,6 +2,7 @@
 
 use anyhow::{Result, ensure};
 use ashlar_e2e::{Bench, Namespace, Operator, condition, eventually, output};
+use ashlar_xtask::cluster::quota;
 use serde_json::{Value, json};
 
 const EDITS: usize = 3;
@@ -16,21 +17,8 @@ fn source(round: usize) -> Value {
 
 /// Creates a quota that counts these resources, but is never exceeded.
 fn create_quota(namespace: &Namespace, resources: &[&str]) -> Result<()> {
-    let limits = Vec::from_iter(resources.iter().map(|resource| format!("{resource}=5000")));
-    namespace.kubectl(&[
-        "create",
-        "quota",
-        "counted",
-        &format!("--hard={}", limits.join(",")),
-    ])?;
-    let path = format!("/api/v1/namespaces/{}/resourcequotas/counted", namespace.name);
-    // Until then, admission rejects every creation.
-    eventually("the quota's usage is known", || {
-        let quota = namespace.api().get(&path)?;
-        Ok(resources
-            .iter()
-            .all(|resource| quota["status"]["used"][*resource].is_string()))
-    })
+    let limits = Vec::from_iter(resources.iter().map(|resource| (*resource, "5000")));
+    quota::create(namespace.api(), &namespace.name, "counted", &limits)
 }
 
 fn edit_concurrently(workspaces: usize, resources: &[&str]) -> Result<()> {
@@ -91,7 +79,6 @@ fn six_workspaces_are_edited_under_a_quota() -> Result<()> {
     edit_concurrently(6, &["secrets", "configmaps", "count/leases.coordination.k8s.io"])
 }
 
-/// The quota controller can take half a minute to discover custom resources, so only this variant counts them.
 #[test]
 #[ignore = "applies 160 plans; run `cargo xtask e2e long`"]
 fn long_forty_workspaces_are_edited_under_a_quota() -> Result<()> {

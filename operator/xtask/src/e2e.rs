@@ -52,7 +52,11 @@ const IN_PROCESS_ONLY: &[&str] = &[
 /// Selects the upgrade tests.
 pub(crate) const UPGRADE: &str = "upgrade_";
 /// The scenarios that CI repeats with Jobs.
-pub(crate) const JOB_SAMPLE: &[&str] = &["approval::", "provider_configs::"];
+pub(crate) const JOB_SAMPLE: &[&str] = &[
+    "approval::",
+    "operations::the_state_is_edited",
+    "provider_configs::",
+];
 
 /// Scenarios mostly wait for leases and polling intervals, so more of them run than a small machine has cores.
 const TEST_THREADS: &str = "6";

@@ -37,7 +37,6 @@ const HARD: [(&str, &str); 15] = [
 /// Creates the ResourceQuota and the LimitRange in an existing namespace.
 pub fn install(api: &Api, namespace: &str) -> Result<()> {
     let path = format!("/api/v1/namespaces/{namespace}");
-    let object = |kind: &str, spec: Value| json!({"apiVersion": "v1", "kind": kind, "metadata": {"name": NAME}, "spec": spec});
     let defaults = json!({
         "type": "Container",
         "defaultRequest": {"cpu": "50m", "memory": "64Mi", "ephemeral-storage": "64Mi"},
@@ -45,21 +44,32 @@ pub fn install(api: &Api, namespace: &str) -> Result<()> {
     });
     api.post(
         &format!("{path}/limitranges"),
-        &object("LimitRange", json!({"limits": [defaults]})),
+        &object("LimitRange", NAME, json!({"limits": [defaults]})),
     )?;
 
-    let hard = Map::from_iter(HARD.map(|(name, limit)| (name.to_owned(), json!(limit))));
-    let used = Map::from_iter(HARD.map(|(name, _)| (name.to_owned(), json!("0"))));
-    api.post(
-        &format!("{path}/resourcequotas"),
-        &object("ResourceQuota", json!({"hard": hard})),
-    )?;
+    create(api, namespace, NAME, &HARD)
+}
+
+/// Creates a ResourceQuota that admission can use at once. `limits` are pairs of a resource and a quantity.
+pub fn create(api: &Api, namespace: &str, name: &str, limits: &[(&str, &str)]) -> Result<()> {
+    let path = format!("/api/v1/namespaces/{namespace}/resourcequotas");
+    let hard = Map::from_iter(
+        limits
+            .iter()
+            .map(|&(resource, limit)| (resource.to_owned(), json!(limit))),
+    );
+    let used = Map::from_iter(hard.keys().map(|resource| (resource.clone(), json!("0"))));
+    api.post(&path, &object("ResourceQuota", name, json!({"hard": hard})))?;
     // Admission rejects a kind whose usage is unknown, and the quota controller takes up to 30 seconds to discover a CRD.
     // It retains a usage that it cannot compute yet, and corrects these zeros whenever it recomputes the quota.
     api.patch(
-        &format!("{path}/resourcequotas/{NAME}/status"),
+        &format!("{path}/{name}/status"),
         &json!({"status": {"hard": hard, "used": used}}),
     )
+}
+
+fn object(kind: &str, name: &str, spec: Value) -> Value {
+    json!({"apiVersion": "v1", "kind": kind, "metadata": {"name": name}, "spec": spec})
 }
 
 /// Whether an error says that quota admission rejected a request that can be repeated unchanged.

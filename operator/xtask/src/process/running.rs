@@ -31,8 +31,11 @@ impl Process {
         let mut fields = stat.rsplit_once(')')?.1.split_whitespace();
         let state = fields.next()?;
         let parent = fields.next()?.parse().ok()?;
-        let started = fields.nth(17)?.parse().ok()?;
-        (state != "Z" && state != "X").then_some((Self { id, started }, parent))
+        let threads: u32 = fields.nth(15)?.parse().ok()?;
+        let started = fields.nth(1)?.parse().ok()?;
+        // The state is that of the first thread. Files and ports stay open until the last thread has exited.
+        let has_exited = matches!(state, "Z" | "X") && threads <= 1;
+        (!has_exited).then_some((Self { id, started }, parent))
     }
 
     /// The running descendants of a process, with parents before their children.

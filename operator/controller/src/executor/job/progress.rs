@@ -10,7 +10,7 @@ use k8s_openapi::api::{
 use crate::model::{
     job::{entry, key},
     message::truncate_to,
-    request::{Precondition, RunInfo, RunKind},
+    request::{Cause, Precondition, RunInfo, RunKind},
     result::{Outcome, RunError},
     run_state::{RunState, StopCause},
 };
@@ -50,19 +50,32 @@ impl PodCreation {
     }
 }
 
+fn can_report(outcome: &Outcome, run: &RunInfo) -> bool {
+    match outcome {
+        Outcome::Planned { .. } | Outcome::Rechecked { .. } => matches!(run.kind, RunKind::Plan(..)),
+        Outcome::OperationFailed(_) => matches!(run.kind, RunKind::Plan(_, Cause::Operation)),
+        Outcome::Applied { digest, .. } => {
+            matches!(&run.precondition, Some(Precondition::Approved { digest: approved, .. }) if digest == approved)
+        }
+        // These runs start no provider, so they execute in the operator's process.
+        Outcome::Fetched { .. }
+        | Outcome::StateEdited { .. }
+        | Outcome::Reencrypted
+        | Outcome::HoldsStored
+        | Outcome::Settled
+        | Outcome::Finalized => false,
+    }
+}
+
 /// Replaces a result that this kind of run cannot have. A Job has the keys that sign `status.source`, and a false fetch result
 /// could make the operator read another tenant's package from its cache.
 pub(super) fn checked(state: RunState, run: &RunInfo) -> RunState {
     let RunState::Finished(result) = &state else {
         return state;
     };
-    let is_possible = match (&result.outcome, &run.precondition) {
-        (Ok(Outcome::Planned { .. }), _) => matches!(run.kind, RunKind::Plan(..)),
-        (Ok(Outcome::Applied { digest, .. }), Some(Precondition::Approved { digest: approved, .. })) => {
-            digest == approved
-        }
-        (Ok(_) | Err(RunError::FetchFailed(_)), _) => false,
-        (Err(_), _) => true,
+    let is_possible = match &result.outcome {
+        Ok(outcome) => can_report(outcome, run),
+        Err(error) => !matches!(error, RunError::FetchFailed(_)),
     };
     let error = || {
         RunError::failed(
