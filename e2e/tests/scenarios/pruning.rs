@@ -142,3 +142,18 @@ fn a_committed_plan_approval_approves_the_destroy_of_a_pruned_workspace() -> Res
     assert_eq!(fleet.objects()?, "");
     Ok(())
 }
+
+#[test]
+fn a_destroy_outlasts_its_key_in_a_shared_secret() -> Result<()> {
+    let fleet = Fleet::start("shared", &[])?;
+    fleet.put_secret("cloud", &json!({"TOKEN": "first", "OTHER": "second"}))?;
+    fleet.create("app", &module("app", false), json!({}))?;
+    let patch = json!([{"op": "add", "path": "/spec/env/-", "value": from_secret("TOKEN")}]);
+    fleet.kubectl(&format!("patch workspace app --type=json --patch={patch}"))?;
+    fleet.namespace.wait_reason("app", "NoChanges")?;
+    fleet.kubectl(r#"patch secret cloud --patch={"data":{"TOKEN":null}}"#)?;
+    fleet.namespace.wait_reason("app", "InputMissing")?;
+    fleet.remove("app")?;
+    assert_eq!(fleet.objects()?, "");
+    Ok(())
+}

@@ -1,5 +1,7 @@
 //! A state always has a successor: through a rename, a restore, and an adoption from another tool.
 
+use std::os::unix::process::CommandExt as _;
+
 use anyhow::Result;
 use ashlar_e2e::{eventually, message};
 use serde_json::{Value, json};
@@ -156,4 +158,105 @@ fn another_tools_state_is_only_read_in_plan_only_mode_and_its_deletions_are_held
     eventually("later deletions need no approval", || {
         Ok(fleet.objects()?.is_empty())
     })
+}
+
+#[test]
+fn a_successor_that_is_created_after_the_prune_takes_over() -> Result<()> {
+    let fleet = Fleet::start("late", &[])?;
+    let namespace = &fleet.namespace;
+    for name in ["manual", "synced"] {
+        fleet.create(name, &module(name, false), json!({"retryInterval": "1h"}))?;
+    }
+    fleet.edit("manual", json!({"approval": {"policy": "Manual"}}))?;
+    fleet.kubectl("annotate workspace synced argocd.argoproj.io/tracking-id=app")?;
+    for (name, reason) in [("manual", "AwaitingApproval"), ("synced", "Progressing")] {
+        fleet.kubectl(&format!("delete workspace {name} --wait=false"))?;
+        namespace.wait_reason(name, reason)?;
+        let (successor, spec) = (format!("{name}2"), json!({"state": {"secretSuffix": name}}));
+        fleet.write(&successor, &module(name, false), spec)?;
+        namespace.wait_reason(&successor, "NoChanges")?;
+    }
+    assert_eq!(fleet.calls("delete", "key")?, "");
+    Ok(())
+}
+
+#[test]
+fn a_successor_with_a_pending_plan_is_destroyed_after_its_inputs_are_gone() -> Result<()> {
+    let fleet = Fleet::start("pending", &[])?;
+    let namespace = &fleet.namespace;
+    fleet.put_secret("keys", &json!({"a": "k".repeat(32)}))?;
+    fleet.create("net", &module("net", false), json!({"deletionPolicy": "Retain"}))?;
+    let mut spec = uses("net");
+    spec["state"] =
+        json!({"secretSuffix": "old", "encryption": {"secretRef": {"name": "keys"}, "activeKey": "a"}});
+    fleet.create("old", &module("app", true), spec.clone())?;
+    spec["approval"] = json!({"policy": "Manual"});
+    fleet.write("new", &(module("app", true) + &pots("extra")), spec)?;
+    fleet.remove("old")?;
+    let first = namespace.pending("new", "")?;
+    fleet.remove("net")?;
+    fleet.kubectl("delete secret keys")?;
+    fleet.kubectl("delete workspace new --wait=false")?;
+    namespace.approve("new", &namespace.pending("new", &first)?)?;
+    namespace.wait_gone("new")?;
+    assert_eq!(fleet.objects()?, "pot-net-1");
+    Ok(())
+}
+
+#[test]
+fn a_successor_that_never_had_the_key_secret_destroys_the_state() -> Result<()> {
+    let fleet = Fleet::start("heir", &[])?;
+    fleet.put_secret("keys", &json!({"a": "k".repeat(32)}))?;
+    let spec = json!({"state": {"secretSuffix": "old", "encryption": {"secretRef": {"name": "keys"}, "activeKey": "a"}}});
+    fleet.create("old", &module("a", false), spec.clone())?;
+    fleet.kubectl("delete secret keys")?;
+    fleet.write("new", &module("a", false), spec)?;
+    fleet.namespace.wait_reason("new", "Unreadable")?;
+    fleet.remove("old")?;
+    assert_eq!(fleet.objects()?, "pot-a-1");
+    fleet.remove("new")?;
+    assert_eq!(fleet.objects()?, "");
+    Ok(())
+}
+
+#[test]
+fn deletions_are_held_after_a_state_is_pushed_over_a_rejection() -> Result<()> {
+    let fleet = Fleet::start("pushed", &[])?;
+    let namespace = &fleet.namespace;
+    fleet.create("old", &pots("a b"), json!({"deletionPolicy": "Retain"}))?;
+    fleet.remove("old")?;
+    fleet.write("new", &pots("a"), json!({"approval": {"policy": "Manual"}}))?;
+    let first = namespace.pending("new", "")?;
+    let run = |line: &str| {
+        let mut command = namespace.bench.cli();
+        ashlar_xtask::process::output(
+            command
+                .args(line.split(' '))
+                .args(["--namespace", &namespace.name]),
+        )
+    };
+    let mut plugin = namespace.bench.cli();
+    plugin.arg0("kubectl-ashlar").args([
+        "reject",
+        "new",
+        "--digest",
+        &first,
+        "--yes",
+        "-n",
+        &namespace.name,
+    ]);
+    ashlar_xtask::process::output(&mut plugin)?;
+    eventually("the rejection is stored", || {
+        Ok(namespace.get("secret", "tfstate-default-new")?.is_some())
+    })?;
+    let file = tempfile::NamedTempFile::new()?;
+    std::fs::write(&file, run("state pull --suffix old")?)?;
+    eventually("the state is pushed", || {
+        Ok(run(&format!("state push {} --suffix new", file.path().display())).is_ok())
+    })?;
+    fleet.edit("new", json!({"approval": {"policy": "Auto"}}))?;
+    namespace.pending("new", &first)?;
+    assert!(holds(&namespace.workspace("new")?).contains(&"StateAdopted: delete kiln_pot.b".to_owned()));
+    assert_eq!(fleet.objects()?, "pot-a-1 pot-b-1");
+    Ok(())
 }

@@ -38,8 +38,15 @@ pub(crate) struct Args {
 }
 
 /// Scenarios about what only the operator's own process has: sidecars, reused providers, its files and Role, and runs that
-/// end with it.
+/// end with it. Others need its source cache, a destroy without a ServiceAccount, or a namespace where no Pods are simulated.
 const IN_PROCESS_ONLY: &[&str] = &[
+    "adoption::a_state_in_a_terminating",
+    "adoption::an_encrypted_chunked",
+    "dependencies::another_namespace",
+    "freshness::a_failed_check",
+    "freshness::an_unreachable_source_holds",
+    "pruning::a_destroy_outlasts",
+    "restore::a_restored_workspace",
     "continuation::the_remaining",
     "crash::",
     "sidecars::",

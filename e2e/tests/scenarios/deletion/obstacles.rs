@@ -75,6 +75,19 @@ fn a_dependent_in_another_namespace_blocks_the_deletion() -> Result<()> {
 
     let need = format!("Workspace net needs its dependent {}/app", consumer.name);
     wait_verdict(&tenant, Some(need.as_str()))?;
+
+    // The dependent still has the former name.
+    let spec = json!({"deletionPolicy": "Destroy", "state": {"secretSuffix": "net"}, "suspend": true});
+    create(&tenant, &system, "net2", spec)?;
+    let sharing = json!({"shareWith": [consumer.name]});
+    let variables = json!([{"name": "name", "value": "net"}]);
+    tenant.patch(
+        "net2",
+        &json!({"spec": {"outputs": sharing, "variables": variables, "suspend": false}}),
+    )?;
+    run(&tenant, "delete workspace net")?;
+    tenant.wait_reason("net2", "NoChanges")?;
+    wait_verdict(&tenant, Some(&need.replace("Workspace net", "Workspace net2")))?;
     delete_namespace(&consumer)?;
     wait_verdict(&tenant, None)?;
     delete_namespace(&tenant)?;

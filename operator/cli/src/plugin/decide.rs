@@ -183,6 +183,13 @@ async fn create(client: &Client, object: &PlanApproval, dry_run: bool) -> anyhow
     let created = Api::default_namespaced(client.clone())
         .create(&params, object)
         .await;
+    if let Err(kube::Error::Api(status)) = &created
+        && status.message.contains("is being terminated")
+    {
+        anyhow::bail!(
+            "A PlanApproval cannot be created in a terminating namespace. To approve the plan, set spec.approval.approvedPlan to its digest."
+        );
+    }
     created
         .map_err(needs_role("approver"))
         .context("Failed to create the PlanApproval")
@@ -195,7 +202,10 @@ async fn await_effect(client: &Client, object: &PlanApproval, plan: &PlanStatus)
     for _ in 0..MAX_POLLS {
         tokio::time::sleep(POLL_INTERVAL).await;
         let Some(workspace) = api.get_opt(&object.spec.workspace).await.map_err(api_error)? else {
-            return Ok("The Workspace has been deleted.".to_owned());
+            return Ok(
+                "The Workspace has been deleted. Its events show whether its resources were destroyed."
+                    .to_owned(),
+            );
         };
         let Some(status) = &workspace.status else { continue };
         if let Some(operation) = &plan.operation

@@ -142,7 +142,9 @@ pub(super) async fn read_diff(
             .first()
             .map(|warning| format!(" Warning: {warning}"))
             .unwrap_or_default();
-        format!("This plan has no published diff; check spec.history.plans.{warning} {replan}")
+        format!(
+            "This plan has no published diff; check spec.history.plans. In a terminating namespace, only status.plan lists the changes.{warning} {replan}"
+        )
     })?;
     let api: Api<Plan> = Api::default_namespaced(client.clone());
     let mut parts = Vec::new();

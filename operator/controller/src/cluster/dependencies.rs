@@ -58,6 +58,11 @@ pub(crate) fn watch_key(key: &WorkspaceKey) -> ObjectKey {
     ObjectKey::new("Workspace", &key.namespace, &key.name)
 }
 
+/// Stands for any new Workspace in the namespace, which could be the successor of a deleted one.
+pub(crate) fn new_workspace_key(namespace: &str) -> ObjectKey {
+    ObjectKey::new("Workspace", namespace, "")
+}
+
 pub(crate) fn shares_with(workspace: &Workspace, namespace: &str) -> bool {
     let mut namespaces = workspace
         .spec

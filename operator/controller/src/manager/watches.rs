@@ -18,6 +18,7 @@ use crate::{
     cluster::{
         approvals::{self, StoredApproval},
         cache::ApiCache,
+        dependencies,
         flux::DISCOVERY_INTERVAL,
         identity::Identity,
         index::ObjectKey,
@@ -276,6 +277,15 @@ impl Watches {
         ) = &event
         {
             self.reconcile_readers(&object_key(object));
+            if !object
+                .finalizers()
+                .iter()
+                .any(|finalizer| finalizer == ashlar_api::FINALIZER)
+            {
+                self.reconcile_readers(&dependencies::new_workspace_key(
+                    &object.namespace().unwrap_or_default(),
+                ));
+            }
         }
         match &event {
             Ok(watcher::Event::InitDone) => self.readiness.listed(&scope),

@@ -399,6 +399,9 @@ pub(crate) struct History {
     pub(crate) expected_state: Option<StateStatus>,
     /// The digest of the last plan that was applied completely.
     pub(crate) last_applied: Option<String>,
+    /// Whether `last_applied` is `status.fallbackPlan`, which was not applied.
+    #[serde(default)]
+    pub(crate) has_only_fallback: bool,
     /// The digest of an interrupted plan whose approval can cover its remaining changes.
     #[serde(default)]
     pub(crate) interrupted: Option<String>,
@@ -437,6 +440,7 @@ impl History {
             consumed_approvals: status.spent_plans.clone(),
             expected_state: state_conflict::expected(status).cloned(),
             last_applied: last_applied(status),
+            has_only_fallback: status.last_applied_plan.is_none() && status.fallback_plan.is_some(),
             record: StateRecord::of(status),
             elsewhere: None,
             is_read_only: false,

@@ -100,7 +100,7 @@ pub(crate) struct PlanContents {
     pub(crate) is_exhaustive: bool,
     /// Whether the plan compared the whole configuration with the state, in `Manage` mode.
     pub(crate) is_managing: bool,
-    /// Whether the plan was stored although it has no changes; see `status.fallbackPlan`.
+    /// Whether the plan becomes `status.fallbackPlan`.
     #[serde(default)]
     pub(crate) is_fallback: bool,
 }

@@ -51,9 +51,9 @@ impl KeySet {
         rmp_serde::from_slice(bytes).ok()
     }
 
-    /// Whether a Workspace may use this copy: it made it, or it can read a Secret with the same name.
-    pub(crate) fn is_for(&self, reader: &str, current: Option<&Self>) -> bool {
-        self.reader == reader || current.is_some_and(|current| current.secret == self.secret)
+    /// Whether a Workspace may use this copy: it made it, or its `permitted` key Secret has the same name.
+    pub(crate) fn is_for(&self, reader: &str, permitted: Option<&str>) -> bool {
+        self.reader == reader || permitted == Some(&*self.secret)
     }
 
     /// Adds the keys that only `earlier` has. They only decrypt.
@@ -91,8 +91,8 @@ mod tests {
         current.entries.insert("a".to_owned(), b"w".to_vec().into());
         let merged = current.clone().with_retired(&earlier).with_retired(&earlier);
         assert_eq!(Vec::from_iter(merged.entries.values().map(|key| key[0])), b"wv");
-        assert!(earlier.is_for("u", None) && earlier.is_for("other", Some(&current)));
+        assert!(earlier.is_for("u", None) && earlier.is_for("other", Some(&current.secret)));
         current.secret = "own".to_owned();
-        assert!(!earlier.is_for("other", Some(&current)) && !earlier.is_for("other", None));
+        assert!(!earlier.is_for("other", Some(&current.secret)) && !earlier.is_for("other", None));
     }
 }

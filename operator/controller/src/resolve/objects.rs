@@ -162,6 +162,10 @@ impl ReadError {
 pub(crate) struct ReferencedObjects {
     pub(crate) namespace: String,
     pub(crate) data: BTreeMap<(InputKind, String), ObjectData>,
+    /// Copies of existing objects, from which a destroy takes the required keys that were removed.
+    pub(crate) earlier: BTreeMap<(InputKind, String), ObjectData>,
+    /// Whether a destroy continues without permission to read the objects, so that absent ones may still exist.
+    pub(crate) is_forbidden: bool,
     /// The artifact of `spec.source.sourceRef`, if that field is set.
     pub(crate) artifact: Option<Result<Artifact, InputError>>,
     /// Set if nothing was read, because the Workspace lacks a usable ServiceAccount.
@@ -253,6 +257,8 @@ impl ReferencedObjects {
             identity_error: None,
             missing_account: None,
             is_namespace_terminating: false,
+            earlier: Default::default(),
+            is_forbidden: false,
             outputs: DependencyOutputs::new(),
             withheld: Vec::new(),
         }
@@ -277,11 +283,16 @@ impl ReferencedObjects {
         key: Option<&str>,
         optional: bool,
     ) -> Result<Vec<(&String, &Vec<u8>)>, InputError> {
+        let earlier = || self.earlier.get(&(kind, name.to_owned())).filter(|_| !optional);
         let entries = self.get(kind, name).and_then(|data| match key {
             None => Ok(data.iter().collect()),
-            Some(key) => data.get_key_value(key).map(|entry| vec![entry]).ok_or_else(|| {
-                InputError::Missing(format!("{} has no key {key:?}.", self.describe(kind, name)))
-            }),
+            Some(key) => data
+                .get_key_value(key)
+                .or_else(|| earlier()?.get_key_value(key))
+                .map(|entry| vec![entry])
+                .ok_or_else(|| {
+                    InputError::Missing(format!("{} has no key {key:?}.", self.describe(kind, name)))
+                }),
         });
         if optional {
             Ok(entries.unwrap_or_default())

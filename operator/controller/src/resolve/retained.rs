@@ -55,12 +55,13 @@ impl Objects {
 
     fn fill(self, objects: &mut ReferencedObjects) {
         for (kind, name, data) in self.0 {
-            let data = || {
-                data.into_iter()
-                    .map(|(key, value)| (key, value.into_vec()))
-                    .collect()
+            let data = data.into_iter().map(|(key, value)| (key, value.into_vec()));
+            let key = (kind, name);
+            let target = match objects.data.contains_key(&key) {
+                true => &mut objects.earlier,
+                false => &mut objects.data,
             };
-            objects.data.entry((kind, name)).or_insert_with(data);
+            target.insert(key, data.collect());
         }
     }
 }
@@ -87,9 +88,9 @@ impl RetainedInputs {
 
     /// Adds what only an earlier copy has, because some inputs are missing now.
     pub(crate) fn or(mut self, earlier: Self) -> Self {
-        // What one account has read must not pass to another.
+        // What one account has read must not pass to another, and an incomplete copy must not replace a complete one.
         if self.account != earlier.account {
-            return self;
+            return earlier;
         }
         self.objects.add_missing(earlier.objects);
         for (name, (spec, objects)) in earlier.configs {
@@ -113,7 +114,7 @@ impl RetainedInputs {
         rmp_serde::from_slice(bytes).ok()
     }
 
-    /// Adds the objects that no longer exist.
+    /// Adds the objects and required keys that no longer exist.
     pub(crate) fn fill(
         mut self,
         spec: &WorkspaceSpec,
@@ -151,5 +152,22 @@ mod tests {
         objects.data.values_mut().for_each(BTreeMap::clear);
         retained().fill(&WorkspaceSpec::default(), &mut objects, &mut Vec::new());
         assert!(objects.get(InputKind::Secret, "db").unwrap().is_empty());
+        let select = |optional| {
+            objects
+                .select(InputKind::Secret, "db", Some("k"), optional)
+                .unwrap()
+                .len()
+        };
+        assert_eq!((select(false), select(true)), (1, 0));
+    }
+
+    #[test]
+    fn an_incomplete_copy_does_not_replace_one_without_an_account() {
+        let current = RetainedInputs {
+            account: Some("infra".to_owned()),
+            ..RetainedInputs::default()
+        };
+        let merged = current.or(RetainedInputs::decode(VERSION_1).unwrap());
+        assert_eq!(merged.encode().unwrap(), VERSION_1);
     }
 }

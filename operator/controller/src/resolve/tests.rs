@@ -40,6 +40,8 @@ fn resolution(workspace: &Workspace, source: Option<&SourceStatus>, secret: &str
         identity_error: None,
         missing_account: None,
         is_namespace_terminating: false,
+        earlier: Default::default(),
+        is_forbidden: false,
         withheld: Vec::new(),
         outputs: Default::default(),
     };

@@ -103,6 +103,11 @@ impl RunSession {
         written.map_err(|error| RunError::failed(on_error, error.to_string()))
     }
 
+    /// The name of the deleted Workspace that still owns the state, because it was removed without a handover.
+    pub(super) fn former_owner<'a>(&self, stored: &'a ashlar_store::Recovered) -> Option<&'a str> {
+        Some(&*stored.owner.as_ref()?.name).filter(|name| *name != self.workspace.name)
+    }
+
     /// Where new plans are stored: with the state.
     pub(super) fn plans(&self, client: &Client) -> PlanStore {
         match &self.workspace.relocation {

@@ -92,6 +92,8 @@ pub(super) enum Wait {
     Dependency(Blocker),
     /// These Workspaces must be destroyed first.
     Dependents(Vec<WorkspaceKey>),
+    /// The Workspace was pruned by a tool that may be about to create its successor.
+    Successor,
     /// The outputs could not be written.
     Outputs(String),
 }

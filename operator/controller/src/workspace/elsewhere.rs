@@ -69,8 +69,8 @@ pub(super) async fn find(context: &Context, observed: &Observed) -> Result<Optio
             let secret = format!("{}/{}", state.slot.namespace(), state.slot.secret());
             format!(
                 "the retained state in Secret {secret} has the same source and variables. To adopt it, run `kubectl ashlar state adopt {} \
-                 --from {secret}`",
-                reference.name
+                 --from {secret} -n {}`",
+                reference.name, reference.namespace
             )
         }
         None if origin::has_own_marker(workspace) => format!(

@@ -126,7 +126,7 @@ pub(super) fn wait_notice(
     let reason = match wait {
         // The failed run has published its own event.
         Wait::Backoff { .. } | Wait::Inputs(InputError::SourceFailed(_)) => return None,
-        Wait::Dependency(Blocker::NotReady(_)) | Wait::Dependents(_) => {
+        Wait::Dependency(Blocker::NotReady(_)) | Wait::Dependents(_) | Wait::Successor => {
             return Some(Notice::normal(reason, message));
         }
         Wait::Conflict(_) => Reason::StateConflict,

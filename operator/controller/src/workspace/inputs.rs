@@ -100,6 +100,7 @@ async fn without_access(
 ) -> Result<ReferencedObjects, ReadError> {
     let gone = |error: InputError| ReferencedObjects {
         artifact: Some(Err(error)),
+        is_forbidden: true,
         ..ReferencedObjects::of_manifests(namespace, &[], &[])
     };
     let objects = match read {

@@ -17,7 +17,7 @@ pub(super) async fn update(context: &Context, observed: &Observed) {
     let is_leaving = observation.is_namespace_terminating
         || observation.state.awaits_move
         || (observation.deleting && observation.state.lineage.is_empty());
-    if !observation.is_reliable() || !observation.has_finalizer || is_leaving {
+    if !observation.is_reliable() || !observation.has_finalizer || observation.is_read_only() || is_leaving {
         return;
     }
     let wanted = match copy {

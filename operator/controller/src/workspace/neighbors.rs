@@ -4,6 +4,7 @@ use std::collections::BTreeSet;
 
 use ashlar_api::{Mode, Workspace, WorkspaceKey};
 use ashlar_store::StateOwner;
+use jiff::{SignedDuration, Timestamp};
 use kube::ResourceExt;
 
 use super::context::Context;
@@ -14,6 +15,15 @@ use crate::{
     },
     model::{message::api_error, workspace_ref::WorkspaceRef},
 };
+
+/// How long a pruned Workspace waits for the rest of the sync.
+const SUCCESSOR_DELAY: SignedDuration = SignedDuration::from_secs(30);
+/// Argo CD tracks an object with one of these annotations or labels.
+const TRACKING_KEYS: [&str; 3] = [
+    "argocd.argoproj.io/tracking-id",
+    "argocd.argoproj.io/instance",
+    "app.kubernetes.io/instance",
+];
 
 #[derive(Default)]
 pub(super) struct Neighbors {
@@ -57,11 +67,20 @@ pub(super) async fn read(
         ..Neighbors::default()
     };
     if dependents::is_destroyed(workspace) {
+        context.index.add(
+            &own.namespace,
+            &own.name,
+            dependencies::new_workspace_key(&own.namespace),
+        );
         let local = custom::list::<Workspace>(&context.client, Some(&own.namespace)).await;
         let local =
             local.map_err(|error| format!("Failed to list the Workspaces: {}.", api_error(&error)))?;
         neighbors.successor = successor(workspace, &local);
-        neighbors.dependents = dependents::find(&context.client, workspace, &local).await?;
+        let options = &context.options;
+        let rescue_namespace = options
+            .protects_namespaces
+            .then_some(&*options.operator_namespace);
+        neighbors.dependents = dependents::find(&context.client, rescue_namespace, workspace, &local).await?;
         // The members of a cycle would wait for each other.
         neighbors.dependents.retain(|key| !cycle.contains(key));
     }
@@ -81,4 +100,13 @@ fn successor(workspace: &Workspace, others: &[Workspace]) -> Option<StateOwner> 
         name: other.name_any(),
         uid: other.uid().unwrap_or_default(),
     })
+}
+
+/// Argo CD prunes before it applies, so a renamed Workspace is deleted before its successor exists.
+pub(super) fn successor_deadline(workspace: &Workspace) -> Option<Timestamp> {
+    let deleted = workspace.metadata.deletion_timestamp.as_ref()?.0;
+    let is_tracked = TRACKING_KEYS
+        .iter()
+        .any(|key| workspace.annotations().contains_key(*key) || workspace.labels().contains_key(*key));
+    deleted.checked_add(SUCCESSOR_DELAY).ok().filter(|_| is_tracked)
 }

@@ -76,6 +76,8 @@ pub(super) struct Observation {
     pub(super) has_unreadable_outputs: bool,
     /// The Workspace that takes over the state of this deleted one.
     pub(super) successor: Option<StateOwner>,
+    /// Until when the destroy waits for a successor to be created.
+    pub(super) successor_deadline: Option<Timestamp>,
     /// Why the outputs Secret or ConfigMap is not up to date.
     pub(super) outputs_error: Option<String>,
 }

@@ -75,7 +75,7 @@ pub(super) fn requeue_after(observed: &Observation, decision: &Decision, schedul
         }
         // A dependency in another shard triggers no event.
         Decision::Wait(Wait::Dependency(_) | Wait::Outputs(_)) => schedule.retry.min(schedule.interval),
-        Decision::Wait(Wait::Dependents(_)) => FINALIZER_REQUEUE,
+        Decision::Wait(Wait::Dependents(_) | Wait::Successor) => FINALIZER_REQUEUE,
         Decision::AddFinalizer => FINALIZER_REQUEUE,
         // An event ends every other wait. The interval covers missed events.
         _ => schedule.interval,

@@ -36,6 +36,11 @@ pub(super) async fn read(
         return Ok(StateKeys::default());
     };
     let uid = workspace.uid().unwrap_or_default();
+    // The API server reports that a Secret is absent only to a client that may read it.
+    let is_permitted = objects
+        .as_ref()
+        .is_ok_and(|objects| objects.identity_error.is_none() && !objects.is_forbidden);
+    let permitted = is_permitted.then_some(&*encryption.secret_ref.name);
     let current = KeySet::of(encryption, &uid, objects);
     let is_deleted = workspace.metadata.deletion_timestamp.is_some();
     // A copy from another installation cannot be opened, and is replaced.
@@ -44,7 +49,7 @@ pub(super) async fn read(
         loaded => loaded.ok().flatten(),
     };
     let copy = copy.and_then(|bytes| KeySet::decode(&bytes));
-    let copy = copy.filter(|copy| copy.is_for(&uid, current.as_ref().ok()));
+    let copy = copy.filter(|copy| copy.is_for(&uid, permitted));
     let keys = match (current.clone(), &copy) {
         (Ok(current), Some(copy)) => current.with_retired(copy),
         (Ok(current), None) => current,

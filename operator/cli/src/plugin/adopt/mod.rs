@@ -117,8 +117,8 @@ async fn read_workspace(
     }
     ensure!(
         allow_missing,
-        "Workspace {name:?} was not found in namespace {namespace:?}. Select its namespace with --namespace. To adopt the \
-         state before you create the Workspace, pass --allow-missing."
+        "Workspace {name:?} was not found in namespace {namespace:?}. Select its namespace with --namespace. To adopt an \
+         unencrypted state before you create the Workspace, pass --allow-missing."
     );
     let spec = WorkspaceSpec {
         terraform_workspace: source
@@ -199,7 +199,7 @@ async fn keyring(client: &Client, workspace: &Workspace) -> anyhow::Result<Keyri
         .get(name)
         .await
         .map_err(api_error);
-    let secret = secret.context("Failed to read the Secret of spec.state.encryption")?;
+    let secret = secret.context("Failed to read the Secret of spec.state.encryption. If it is absent, create it; it may have a new key")?;
     let entries = secret.data.into_iter().flatten();
     let data = BTreeMap::from_iter(entries.map(|(key, value)| (key, value.0)));
     Keyring::new(name, &data, encryption.active_key.as_deref())

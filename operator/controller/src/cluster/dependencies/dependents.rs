@@ -71,13 +71,18 @@ pub(crate) fn is_destroyed(workspace: &Workspace) -> bool {
     }
 }
 
-/// `local` has the Workspaces of the same namespace.
+/// `local` has the Workspaces of the same namespace. States of terminating namespaces are in `rescue_namespace`.
 pub(crate) async fn find(
     client: &Client,
+    rescue_namespace: Option<&str>,
     workspace: &Workspace,
     local: &[Workspace],
 ) -> Result<Vec<WorkspaceKey>, String> {
-    let (key, local) = (key_of(workspace), nodes(client, local).await?);
+    let moved = match rescue_namespace {
+        Some(namespace) => list_states(client, namespace).await?,
+        None => Vec::new(),
+    };
+    let (key, local) = (key_of(workspace), nodes(client, local, &moved).await?);
     let own = local
         .iter()
         .find(|node| node.key == key)
@@ -99,23 +104,31 @@ pub(crate) async fn find(
                 )
             })?,
         };
-        namespaces.insert(unread, nodes(client, &workspaces).await?);
+        namespaces.insert(unread, nodes(client, &workspaces, &moved).await?);
     }
 }
 
+async fn list_states(client: &Client, namespace: &str) -> Result<Vec<StateEntry>, String> {
+    let states = StateEntry::list(client, Some(namespace), ListParams::default()).await;
+    states.map_err(|error| format!("Failed to list the states: {}.", api_error(&error)))
+}
+
 /// After a restore or a handover, only the state Secret shows what a Workspace uses.
-async fn nodes(client: &Client, workspaces: &[Workspace]) -> Result<Vec<Node>, String> {
+async fn nodes(client: &Client, workspaces: &[Workspace], moved: &[StateEntry]) -> Result<Vec<Node>, String> {
     let Some(namespace) = workspaces.first().and_then(ResourceExt::namespace) else {
         return Ok(Vec::new());
     };
-    let states = StateEntry::list(client, Some(&namespace), ListParams::default()).await;
-    let states = states.map_err(|error| format!("Failed to list the states: {}.", api_error(&error)))?;
-    let states = BTreeMap::from_iter(states.iter().map(|state| (state.slot.secret(), state)));
+    let states = list_states(client, &namespace).await?;
+    let mut states = BTreeMap::from_iter(states.iter().map(|state| (state.slot.secret(), state)));
     let uids = BTreeMap::from_iter(
         workspaces
             .iter()
             .map(|workspace| (workspace.name_any(), workspace.uid().unwrap_or_default())),
     );
+    states.extend(moved.iter().filter_map(|state| {
+        let ((origin, secret), owner) = (state.moved_from.as_ref()?, state.owner.as_ref()?);
+        (*origin == namespace && uids.get(&owner.name) == Some(&owner.uid)).then(|| (secret.clone(), state))
+    }));
     let secrets = BTreeMap::from_iter(workspaces.iter().filter_map(|workspace| {
         let slot = WorkspaceRef::of(workspace).slot().ok()?;
         Some((workspace.name_any(), slot.secret()))
@@ -163,7 +176,7 @@ fn search(own: &Node, namespaces: &BTreeMap<String, Vec<Node>>) -> Result<Vec<Wo
         for namespace in &used.namespaces {
             for node in namespaces.get(namespace).ok_or(namespace)? {
                 // If an edit has reversed a dependency, both would wait. The applied direction decides.
-                let goes_last = node.is_destroyed && own.applied.contains(&node.key.to_string());
+                let goes_last = node.is_destroyed && !own.applied.is_disjoint(&node.names);
                 if goes_last || !node.uses(used) || !seen.insert(&node.key) {
                     continue;
                 }

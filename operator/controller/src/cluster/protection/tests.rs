@@ -11,7 +11,7 @@ use super::{
     mirror::Changed,
     object::Lenient,
     view::{ProtectionSettings, RELEASE_TIME, View},
-    watches::{member, protected_resource},
+    watches::{member, state_facts},
 };
 
 const SECRET: &str = "tfstate-default-app";
@@ -47,7 +47,7 @@ impl Fixture {
         (view.policies.is_listed, view.token_configs.is_listed) = (true, true);
         let contents = view.scopes.entry(None).or_default();
         (contents.workspaces.is_listed, contents.token_configs.is_listed) = (true, true);
-        contents.protected.is_listed = true;
+        contents.states.is_listed = true;
         Self {
             view,
             now: Instant::now(),
@@ -170,8 +170,8 @@ fn prevent_destroy_counts_while_the_state_records_it() {
             "labels": {"tfstateWorkspace": "default", "tfstateSecretSuffix": "app"},
             "annotations": {"ashlar.dev/record": record},
         }});
-        let protected = &mut fixture.view.scopes.entry(None).or_default().protected;
-        protected.apply(Event::Apply(object(&secret)), protected_resource);
+        let states = &mut fixture.view.scopes.entry(None).or_default().states;
+        states.apply(Event::Apply(object(&secret)), state_facts);
         assert_eq!(fixture.changes().unwrap(), expected);
     }
 }

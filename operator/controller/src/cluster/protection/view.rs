@@ -49,8 +49,15 @@ pub(super) struct Contents {
     pub(super) workspaces: Mirror<Member>,
     /// The ProviderConfigs that have a token.
     pub(super) token_configs: Mirror<()>,
-    /// By state Secret, the address of a resource with `prevent_destroy`.
-    pub(super) protected: Mirror<String>,
+    /// By state Secret, unless its record has neither of these facts.
+    pub(super) states: Mirror<StateFacts>,
+}
+
+#[derive(PartialEq)]
+pub(super) struct StateFacts {
+    /// The address of a resource with `prevent_destroy`.
+    pub(super) protected: Option<String>,
+    pub(super) former_owners: Vec<String>,
 }
 
 #[derive(Default)]
@@ -171,7 +178,7 @@ impl View {
             && self.token_configs.is_listed
             && contents.workspaces.is_listed
             && contents.token_configs.is_listed
-            && contents.protected.is_listed;
+            && contents.states.is_listed;
         if !is_listed || namespace == settings.operator_namespace {
             return None;
         }
@@ -218,25 +225,35 @@ impl View {
             let name = destroy.workspace.name.as_str();
             let types = self.types.get(&(namespace.to_owned(), name.to_owned()));
             let secret = destroy.state.as_ref().map(|state| state.secret.as_str());
-            let protected = secret.and_then(|secret| contents.protected.get(namespace, secret));
+            let facts = secret.and_then(|secret| contents.states.get(namespace, secret));
             let circumstances = Circumstances {
                 jobs_by_default: settings.jobs_by_default,
                 rules: &rules,
                 types: types.map(|types| &types.names),
                 token_config: destroy.configs.iter().find(has_token),
-                protected: protected.map(String::as_str),
-                dependent: self.foreign_dependent(destroy),
+                protected: facts.and_then(|facts| facts.protected.as_deref()),
+                dependent: self.foreign_dependent(destroy, facts.map_or(&[], |facts| &facts.former_owners)),
             };
             Some((name, destroy.obstacle(&circumstances)?))
         }))
     }
 
     /// A Workspace that the destroy would wait for, and that is not deleted with the namespace.
-    fn foreign_dependent(&self, destroy: &Destroy) -> Option<String> {
-        let key = format!("{}/{}", destroy.workspace.namespace, destroy.workspace.name);
+    fn foreign_dependent(&self, destroy: &Destroy, former_names: &[String]) -> Option<String> {
+        let own = &destroy.workspace;
+        let workspaces = &self.contents(&own.namespace)?.workspaces;
+        // A name that is in use again stands for that Workspace.
+        let names = former_names
+            .iter()
+            .filter(|name| workspaces.get(&own.namespace, name).is_none());
+        let keys = BTreeSet::from_iter(
+            names
+                .chain([&own.name])
+                .map(|name| format!("{}/{name}", own.namespace)),
+        );
         destroy.shared_with.iter().find_map(|namespace| {
             let mut members = self.contents(namespace)?.workspaces.within(namespace);
-            let (name, _) = members.find(|(_, member)| member.uses.contains(&key))?;
+            let (name, _) = members.find(|(_, member)| !member.uses.is_disjoint(&keys))?;
             Some(format!("{namespace}/{name}"))
         })
     }

@@ -23,7 +23,7 @@ use super::{
     destroy::{Destroy, foreign_dependencies, has_token},
     mirror::{Changed, Mirror},
     object::Lenient,
-    view::{Member, ProtectionSettings, View, lock},
+    view::{Member, ProtectionSettings, StateFacts, View, lock},
 };
 use crate::{
     cluster::{identity::Identity, trigger::Scope},
@@ -88,8 +88,8 @@ pub(super) fn start(view: &Arc<Mutex<View>>, client: &Client, settings: &Protect
         };
         watches.follow(scoped_api(client, scope), scope, None, configs);
         let states = Feed::<Identity<Secret>, _> {
-            mirror: |view, scope| &mut view.scopes.entry(scope.clone()).or_default().protected,
-            summarize: protected_resource,
+            mirror: |view, scope| &mut view.scopes.entry(scope.clone()).or_default().states,
+            summarize: state_facts,
             is_optional: false,
         };
         watches.follow(scoped_api(client, scope), scope, Some(STATES.to_owned()), states);
@@ -109,9 +109,13 @@ pub(super) fn member(workspace: Lenient<Workspace>) -> Option<Member> {
     })
 }
 
-pub(super) fn protected_resource(secret: Lenient<Identity<Secret>>) -> Option<String> {
+pub(super) fn state_facts(secret: Lenient<Identity<Secret>>) -> Option<StateFacts> {
     let record = StateEntry::from_metadata(&secret.metadata)?.record;
-    StateRecord::parse(record.as_deref()).baseline.protected
+    let baseline = StateRecord::parse(record.as_deref()).baseline;
+    (baseline.protected.is_some() || !baseline.former_owners.is_empty()).then_some(StateFacts {
+        protected: baseline.protected,
+        former_owners: baseline.former_owners,
+    })
 }
 
 fn scoped_api<K>(client: &Client, scope: &Scope) -> Api<K>

@@ -119,6 +119,9 @@ pub(super) async fn explain(
         once_withheld: earlier.once_withheld.clone(),
         suspected: earlier.suspected.clone(),
     };
+    if let Some(owner) = session.former_owner(stored) {
+        baseline.add_former_owner(owner);
+    }
     let remembers_all = baseline.limit_drift();
     let lost_objects = lost_objects(plan, &created.provider_inputs, &earlier.providers);
 

@@ -31,15 +31,16 @@ pub(super) fn may_hide_protection(files: &Files, errors: &Diags, sources: &Sourc
 }
 
 fn sets_argument(line: &str) -> bool {
-    line.split_once("prevent_destroy").is_some_and(|(before, after)| {
+    let is_comment = ["#", "//"]
+        .iter()
+        .any(|start| line.trim_start().starts_with(start));
+    let mut values = line.split("prevent_destroy").skip(1).filter_map(|after| {
         let value = after
             .trim_start_matches(['"', ' ', '\t'])
-            .strip_prefix(['=', ':']);
-        let is_comment = ["#", "//"]
-            .iter()
-            .any(|start| before.trim_start().starts_with(start));
-        !is_comment && value.is_some_and(|value| !value.trim_start().starts_with("false"))
-    })
+            .strip_prefix(['=', ':'])?;
+        value.split([',', '}', '#', '/']).next()
+    });
+    !is_comment && values.any(|value| value.trim() != "false")
 }
 
 #[cfg(test)]
@@ -53,6 +54,9 @@ mod tests {
             (r#""prevent_destroy": true"#, true),
             ("prevent_destroy = var.keep", true),
             ("prevent_destroy = false", false),
+            ("lifecycle { prevent_destroy = false } # for now", false),
+            ("prevent_destroy = false || var.keep", true),
+            (r#"[{"prevent_destroy":false},{"prevent_destroy":true}]"#, true),
             ("  # prevent_destroy = true", false),
             (r#"description = "see prevent_destroy""#, false),
         ] {

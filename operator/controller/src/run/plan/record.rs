@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use ashlar_api::{ProviderVersion, Reason};
 use ashlar_diag::Diags;
-use ashlar_plan::Plan;
+use ashlar_plan::{Mode, Plan};
 use ashlar_port::{RunStore, Subject};
 use ashlar_state::settled_as;
 use ashlar_store::Recovered;
@@ -29,6 +29,7 @@ use crate::{
         request::{Configuration, PlanParams},
         result::{Outcome, PlanContents, RunError},
         state::{has_managed_resources, plan_basis},
+        state_record::StateRecord,
         workspace_ref::RETAINED_INPUTS,
     },
     run::{
@@ -139,10 +140,16 @@ pub(super) async fn record(
     } = created;
     let (review, applied_inputs) = pending.unzip();
     // After a handover, a restore or an adoption, no applied plan is stored.
-    let is_fallback = !has_changes
-        && session.history.last_applied.is_none()
-        && session.settings.mode.changes_infrastructure()
-        && has_managed_resources(stored);
+    let history = &session.history;
+    let is_better = match has_changes {
+        // A configuration that finds none of the objects would orphan them.
+        true => {
+            history.last_applied.is_none() && plan.options.mode == Mode::Normal && lost_objects.is_empty()
+        }
+        false => history.last_applied.is_none() || (history.has_only_fallback && !params.defer_lock),
+    };
+    let is_fallback =
+        is_better && session.settings.mode.changes_infrastructure() && has_managed_resources(stored);
     if has_changes || is_fallback {
         let notes = PlanNotes {
             preserved,
@@ -254,6 +261,10 @@ async fn update_state(
         locked
             .store
             .set_record(state_record(session, plan, &Baseline::default()));
+    } else if let Some(owner) = session.former_owner(&locked.stored) {
+        let mut record = StateRecord::read(&locked.stored);
+        record.baseline.add_former_owner(owner);
+        locked.store.set_record(record.encode());
     }
     // The first Workspace that plans to manage a state owns it until that Workspace is deleted.
     locked.store.claim().await?;

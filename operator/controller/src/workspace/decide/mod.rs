@@ -101,6 +101,10 @@ fn next_step(observed: &Observation) -> Decision {
     } else {
         plan_kind(observed.mode)
     };
+    // A handover can make a suspended Workspace the owner of a state.
+    if !observed.has_finalizer && !observed.state.foreign && observed.state.entry_count > 0 {
+        return Decision::AddFinalizer;
+    }
     // Suspending lets a user edit the state and the configuration without a plan in between.
     if observed.suspended && observed.operation.is_none() {
         return Decision::Idle(Idle::Suspended {
@@ -135,6 +139,9 @@ fn next_step(observed: &Observation) -> Decision {
     }
     match (next, &observed.outputs_error) {
         (Decision::Idle(_), Some(error)) => Decision::Wait(Wait::Outputs(error.clone())),
+        (Decision::Apply { .. }, _) if observed.successor_deadline > Some(observed.now) => {
+            Decision::Wait(Wait::Successor)
+        }
         (decision, _) => decision,
     }
 }

@@ -92,6 +92,7 @@ pub(in crate::workspace) fn pending() -> Observation {
         has_unplanned_dependencies: false,
         has_unreadable_outputs: false,
         successor: None,
+        successor_deadline: None,
         outputs_error: None,
     }
 }

@@ -329,6 +329,8 @@ pub(super) fn observe(snapshot: Snapshot<'_>) -> Observed {
         has_unplanned_dependencies: tracking.needs_plan,
         // Every other Workspace of a terminating namespace is about to be deleted.
         successor: others.successor.filter(|_| reference.relocation.is_none()),
+        successor_deadline: super::neighbors::successor_deadline(&workspace)
+            .filter(|_| reference.relocation.is_none()),
         has_unreadable_outputs,
         outputs_error: None,
         verdict,

@@ -99,6 +99,13 @@ pub(super) fn merge(
     }
     // The status keeps describing the expected state until a conflict is resolved.
     if found.error.is_none() && found.conflict.is_none() {
+        // A Secret that only had holds keeps its owner when a state is pushed to it.
+        let is_pushed = stored.begun.is_none()
+            && status.last_applied_plan.is_none()
+            && status
+                .state
+                .as_ref()
+                .is_none_or(|state| state.resource_count == 0);
         continuation::merge_state(status, &stored, keys);
         merge_state(status, spec, &read.slot, &stored, now);
         // In a read-only mode, another tool may be managing the state.
@@ -106,9 +113,12 @@ pub(super) fn merge(
             && !run.is_some_and(may_have_changed_objects)
             && (spec.mode.changes_infrastructure() || !found.state.foreign);
         found.is_adopted = spec.mode != Mode::PlanOnly
-            && found.state.foreign
             && found.state.has_managed_resources
-            && stored.owner.is_none();
+            && if found.state.foreign {
+                stored.owner.is_none()
+            } else {
+                is_pushed
+            };
         found.is_writable = spec.mode != Mode::PlanOnly && !found.state.foreign && !read.awaits_move;
     }
     let annotation = workspace.annotations().get(SETTLED).cloned();

@@ -65,6 +65,7 @@ pub(super) fn of_current(observed: &Observed, decision: &Decision) -> Option<Ste
         | Wait::Uncertain(_)
         | Wait::Dependency(_)
         | Wait::Dependents(_)
+        | Wait::Successor
         | Wait::Outputs(_) => (Pending, "See the Ready condition of the Workspace.".to_owned()),
     })
 }

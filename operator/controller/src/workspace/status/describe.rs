@@ -192,6 +192,7 @@ fn describe_wait(
         Wait::Dependency(Blocker::NotReady(message)) => report(Reason::DependencyNotReady, message),
         Wait::Dependency(Blocker::Cycle(path)) => conditions.stalled(Reason::DependencyCycle, &messages::dependency_cycle(path)),
         Wait::Dependents(keys) => report(Reason::DependentsExist, &messages::dependents(keys)),
+        Wait::Successor => conditions.progressing(Reason::Progressing, "The destroy starts shortly, unless the same sync creates a Workspace that takes over the state."),
         Wait::Lock(wait) => report(Reason::LockHeld, &wait.lock.message),
         Wait::Conflict(conflict) if conflict.divergence == Divergence::Missing => {
             report(Reason::Unreadable, &conflict.message)

@@ -109,3 +109,27 @@ fn a_removed_dependency_causes_a_plan_once_none_is_pending() {
     check(&[&removed], waiting(None));
     check(&[&removed, &approve], apply());
 }
+
+#[test]
+fn a_pruned_workspace_waits_for_a_successor_until_the_deadline() {
+    let mut observed = pending();
+    destroying(&mut observed);
+    auto(&mut observed);
+    observed.successor_deadline = Some(observed.now + jiff::SignedDuration::from_secs(1));
+    assert_eq!(decide(&observed), Decision::Wait(Wait::Successor));
+    observed.successor_deadline = Some(observed.now);
+    assert!(matches!(decide(&observed), Decision::Apply { .. }));
+}
+
+#[test]
+fn a_suspended_owner_of_a_state_gets_the_finalizer() {
+    let mut observed = pending();
+    (
+        observed.suspended,
+        observed.has_finalizer,
+        observed.state.entry_count,
+    ) = (true, false, 1);
+    assert_eq!(decide(&observed), Decision::AddFinalizer);
+    observed.state.foreign = true;
+    assert!(matches!(decide(&observed), Decision::Idle(_)));
+}
