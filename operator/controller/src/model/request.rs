@@ -435,6 +435,11 @@ pub(crate) fn last_applied(status: &WorkspaceStatus) -> Option<String> {
 }
 
 impl History {
+    /// The value of `status.lastAppliedPlan`.
+    pub(crate) fn applied_plan(&self) -> Option<&String> {
+        self.last_applied.as_ref().filter(|_| !self.has_only_fallback)
+    }
+
     pub(crate) fn of(status: &WorkspaceStatus) -> Self {
         Self {
             consumed_approvals: status.spent_plans.clone(),

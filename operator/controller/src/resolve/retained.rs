@@ -87,11 +87,17 @@ impl RetainedInputs {
     }
 
     /// Adds what only an earlier copy has, because some inputs are missing now.
-    pub(crate) fn or(mut self, earlier: Self) -> Self {
-        // What one account has read must not pass to another, and an incomplete copy must not replace a complete one.
-        if self.account != earlier.account {
-            return earlier;
+    pub(crate) fn or(self, earlier: Self) -> Self {
+        let merged = self.clone().merge(earlier.clone());
+        // What one account has read must not pass to another, so its copy stays whole while it has anything more.
+        if self.account == earlier.account || merged == self {
+            merged
+        } else {
+            earlier
         }
+    }
+
+    fn merge(mut self, earlier: Self) -> Self {
         self.objects.add_missing(earlier.objects);
         for (name, (spec, objects)) in earlier.configs {
             self.configs
@@ -169,5 +175,10 @@ mod tests {
         };
         let merged = current.or(RetainedInputs::decode(VERSION_1).unwrap());
         assert_eq!(merged.encode().unwrap(), VERSION_1);
+        let complete = RetainedInputs {
+            account: Some("infra".to_owned()),
+            ..merged.clone()
+        };
+        assert!(complete.clone().or(merged) == complete);
     }
 }

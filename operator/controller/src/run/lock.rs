@@ -118,7 +118,7 @@ impl LockedState {
         let Some(mut attempt) = change.map(Attempt::new) else {
             return self.store.archive(state, limit).await;
         };
-        if self.stored.begun.is_some() && self.stored.begun != session.history.last_applied {
+        if self.stored.begun.is_some() && self.stored.begun.as_ref() != session.history.applied_plan() {
             attempt = attempt.after_failure();
         }
         self.store.archive_before(&attempt, state, limit).await

@@ -136,20 +136,23 @@ pub(super) async fn record(
         sources,
         diags,
         redactor,
+        refreshes_all,
         ..
     } = created;
     let (review, applied_inputs) = pending.unzip();
     // After a handover, a restore or an adoption, no applied plan is stored.
     let history = &session.history;
-    let is_better = match has_changes {
-        // A configuration that finds none of the objects would orphan them.
-        true => {
-            history.last_applied.is_none() && plan.options.mode == Mode::Normal && lost_objects.is_empty()
-        }
-        false => history.last_applied.is_none() || (history.has_only_fallback && !params.defer_lock),
-    };
-    let is_fallback =
-        is_better && session.settings.mode.changes_infrastructure() && has_managed_resources(stored);
+    let is_wanted = history.last_applied.is_none() || (history.has_only_fallback && !params.defer_lock);
+    // A configuration that does not find the objects would orphan them.
+    let finds_objects = !has_changes
+        || (refreshes_all
+            && plan.is_complete()
+            && plan.options.mode == Mode::Normal
+            && lost_objects.is_empty());
+    let is_fallback = is_wanted
+        && finds_objects
+        && session.settings.mode.changes_infrastructure()
+        && has_managed_resources(stored);
     if has_changes || is_fallback {
         let notes = PlanNotes {
             preserved,

@@ -14,11 +14,7 @@ pub(super) async fn of_operation(session: &RunSession, digest: &str) -> PlanRevi
 
 /// Returns `None` if the last applied plan cannot be read, or recorded no inputs.
 async fn last_applied(session: &RunSession) -> Option<AppliedInputs> {
-    let history = &session.history;
-    let digest = history
-        .last_applied
-        .as_ref()
-        .filter(|_| !history.has_only_fallback)?;
+    let digest = session.history.applied_plan()?;
     stored_plan::load_notes(session, digest).await.ok()??.inputs
 }
 

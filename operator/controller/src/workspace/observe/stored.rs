@@ -101,6 +101,7 @@ pub(super) fn merge(
     if found.error.is_none() && found.conflict.is_none() {
         // A Secret that only had holds keeps its owner when a state is pushed to it.
         let is_pushed = stored.begun.is_none()
+            && found.record.baseline.former_owners.is_empty()
             && status.last_applied_plan.is_none()
             && status
                 .state
