@@ -167,7 +167,7 @@ impl<'a> Trial<'a> {
         }
         // An interrupted run can leave chunks, and a lock that nothing needs yet. The next apply must remove them.
         let was_interrupted = point.is_some_and(|point| point.fault.interrupts());
-        let is_locked = workload == Workload::Rotation && was_interrupted && self.namespace.lock()?.is_some();
+        let is_locked = was_interrupted && self.namespace.lock()?.is_some();
         if is_locked || !check::storage::leftovers(&self.namespace.secrets()?).is_empty() {
             user.edit(Spec::add_pot)?;
             self.converge(&mut user, None)?;

@@ -90,8 +90,12 @@ impl Trial<'_> {
         let is_holder = point.workload != Workload::Job || point.request.client == Client::Job;
         if is_holder && let Some((_, fence)) = lock {
             self.wait("a takeover of the stuck lock", |trial| {
-                // Once the key is rotated or the state is edited, the successor has no need for the lock.
-                let is_unneeded = !point.workload.is_apply() && !matches!(user.task()?, Task::Wait(_));
+                // Once the key is rotated, the state is edited or the apply is reported, the successor has no need for the lock.
+                let is_unneeded = match user.task()? {
+                    Task::Done => true,
+                    Task::Wait(_) => false,
+                    Task::Approve { .. } | Task::Settle(_) => !point.workload.is_apply(),
+                };
                 Ok(is_unneeded || trial.is_claimed_after(fence))
             })?;
         }

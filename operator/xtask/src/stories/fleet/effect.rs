@@ -76,7 +76,7 @@ impl Situation {
                 )?;
             }
 
-            Event::Rename { stack } => {
+            Event::Rename { stack, .. } => {
                 require(self.can_remove(stack) && now.is_managed(stack))?;
                 next.stacks.get_mut(stack)?.rename();
             }

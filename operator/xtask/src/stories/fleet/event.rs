@@ -47,6 +47,9 @@ pub(super) enum Event {
     /// Create a Workspace with another name for the same state, update its dependents, and delete the old one.
     Rename {
         stack: String,
+        /// Delete the old Workspace a few seconds earlier, as Argo CD does.
+        #[arg(long)]
+        prune_first: bool,
     },
     /// Remove the modules from Git, and delete their Workspaces in this order.
     Delete {

@@ -74,7 +74,7 @@ fn options(now: &Situation, last: &Event) -> Vec<(Topic, usize, &'static str)> {
         (Work, 3 + when(is_pruned, 30) + when(is_rotated, 10), "delete SOME"),
         (Order, 3, "delete USED"),
         (Work, 1, "retain STACK"),
-        (Rename, 10 + when(is_rotated, 10), "rename STACK"),
+        (Rename, 10 + when(is_rotated, 10), "rename STACK --prune-first||"),
         (Rename, 4, "delete RETAINED"),
         (Rename, 14, "recreate STACK --new-name|--new-name|"),
         (Work, 40, "adopt STACK"),

@@ -170,6 +170,12 @@ impl<'a> Stage<'a> {
             }
         }
         let mut deleted = Vec::from_iter(old.keys().filter(|name| !new.contains_key(*name)));
+        if let Event::Rename {
+            prune_first: true, ..
+        } = event
+        {
+            deleted.clear();
+        }
         if let Event::Delete { stacks } = event {
             deleted.sort_by_key(|name| stacks.iter().position(|stack| stack == stack_of(name)));
         }

@@ -17,6 +17,8 @@ use crate::stories::team::User;
 const NAMESPACE_TIMEOUT: Duration = Duration::from_secs(180);
 /// The namespace controller retries at growing intervals of up to a minute, but also five seconds after each update.
 const NAMESPACE_UPDATE_INTERVAL: Duration = Duration::from_secs(6);
+/// Long enough for a destroy to start if nothing delays it.
+const PRUNE_LEAD: Duration = Duration::from_secs(4);
 const NAMESPACE_POLL: Duration = Duration::from_secs(1);
 
 /// Has an error that the judge must see. The outer error is one of the testbed.
@@ -37,6 +39,16 @@ impl Stage<'_> {
                 if stack.life != Life::Declared {
                     self.patch_workspace(&stack.workspace, &json!({"spec": {"deletionPolicy": "Retain"}}))?;
                 }
+            }
+            Event::Rename {
+                stack,
+                prune_first: true,
+            } => {
+                let name = &self.now.setup.stacks[stack].workspace;
+                let tracking = json!({"argocd.argoproj.io/tracking-id": name});
+                self.patch_workspace(name, &json!({"metadata": {"annotations": tracking}}))?;
+                self.api.delete(&self.workspace(name))?;
+                sleep(PRUNE_LEAD);
             }
             Event::Adopt { stack } => return self.adopt(stack),
             Event::Backup => self.back_up()?,
