@@ -27,7 +27,15 @@ use crate::step::{self, Count};
 const ADDRESS: &str = "10.244.0.1";
 /// Directory of the mock provider registry and git server, in the private mount namespace.
 const REGISTRY: &str = "/var/lib/registry";
-const PROVIDERS: [&str; 6] = ["archive", "aws", "external", "kubernetes", "random", "tls"];
+const PROVIDERS: [&str; 7] = [
+    "archive",
+    "aws",
+    "external",
+    "kubernetes",
+    "random",
+    "time",
+    "tls",
+];
 const GROUPS: [Group; 6] = [
     Group::Kube,
     Group::Node,
