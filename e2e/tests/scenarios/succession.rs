@@ -63,6 +63,26 @@ fn a_renamed_dependency_keeps_its_dependents() -> Result<()> {
 }
 
 #[test]
+fn a_successor_keeps_the_dependents_of_an_owner_that_retained_its_state() -> Result<()> {
+    let fleet = Fleet::start("unhanded", &[])?;
+    let namespace = &fleet.namespace;
+    // The state's record is written differently if the first plan is pending.
+    for (old, extra, reason) in [("net", "", "NoChanges"), ("dns", "extra", "AwaitingApproval")] {
+        let (new, app) = (format!("{old}2"), format!("{old}app"));
+        fleet.create(old, &module(old, false), json!({"deletionPolicy": "Retain"}))?;
+        fleet.create(&app, &module(&app, true), uses(old))?;
+        fleet.remove(old)?;
+        let spec = json!({"state": {"secretSuffix": old}, "approval": {"policy": "Manual"}});
+        fleet.write(&new, &(module(old, false) + &pots(extra)), spec)?;
+        namespace.wait_reason(&new, reason)?;
+        fleet.kubectl(&format!("delete workspace {new} --wait=false"))?;
+        let waiting = namespace.wait_reason(&new, "DependentsExist")?;
+        assert!(message(&waiting, "Ready").contains(&app), "{waiting:#}");
+    }
+    Ok(())
+}
+
+#[test]
 fn a_renamed_workspace_is_destroyed_after_its_producer_is_gone() -> Result<()> {
     let fleet = Fleet::start("unapplied", &[])?;
     let namespace = &fleet.namespace;

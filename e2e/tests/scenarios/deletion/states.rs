@@ -49,6 +49,35 @@ fn a_destroy_finishes_after_its_remote_states_were_moved_or_destroyed() -> Resul
     Ok(())
 }
 
+#[test]
+fn a_moved_state_keeps_the_dependents_of_its_former_owner() -> Result<()> {
+    let (tenant, system) = protected(&Bench::open()?, "former")?;
+    let _operator = Operator::start(&system, &[])?;
+    create(&tenant, &system, "old", json!({"deletionPolicy": "Destroy"}))?;
+    let dependent = json!({"deletionPolicy": "Destroy", "dependsOn": [{"name": "old"}]});
+    create(&tenant, &system, "app", dependent)?;
+    tenant.wait_reason("app", "Applied")?;
+    tenant.patch("app", &json!({"spec": {"suspend": true}}))?;
+    let mut spec = tenant.workspace("old")?["spec"].take();
+    spec["state"] = json!({"secretSuffix": "old"});
+    spec["outputs"] = Value::Null;
+    tenant.apply_workspace("new", &spec)?;
+    run(&tenant, "delete workspace old --wait=false")?;
+    tenant.wait_reason("new", "NoChanges")?;
+
+    delete_namespace(&tenant)?;
+    eventually("the state is moved", || {
+        Ok(tenant.get("secret", "tfstate-default-old")?.is_none())
+    })?;
+    tenant.patch("new", &json!({"spec": {"interval": "1h"}}))?;
+    tenant.wait_reason("new", "DependentsExist")?;
+    assert_eq!(system.world.pots()?, ["pot-app-1", "pot-old-1"]);
+    tenant.patch("app", &json!({"spec": {"suspend": false}}))?;
+    wait_namespace_gone(&tenant)?;
+    assert!(system.world.pots()?.is_empty());
+    Ok(())
+}
+
 /// Has a Secret for each part of the policy's selection, so the namespace remains if the operator selects less.
 #[test]
 fn every_secret_that_the_policy_holds_is_moved_or_deleted() -> Result<()> {

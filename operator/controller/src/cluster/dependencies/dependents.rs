@@ -239,6 +239,7 @@ mod tests {
                 "b/facts",
             ),
             ("a/net applied:a/app, a/app spec:a/net destroyed", ""),
+            ("a/net applied:a/old, a/app was:a/old spec:a/net destroyed", ""),
             ("a/net applied:a/app, a/app spec:a/net", "a/app"),
             ("a/app spec:a/net, a/net applied:a/app destroyed", "a/net"),
         ] {
