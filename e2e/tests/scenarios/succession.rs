@@ -63,15 +63,18 @@ fn a_renamed_dependency_keeps_its_dependents() -> Result<()> {
 }
 
 #[test]
-fn a_successor_keeps_the_dependents_of_an_owner_that_retained_its_state() -> Result<()> {
+fn a_successor_keeps_the_dependents_of_an_owner_that_was_removed_without_a_handover() -> Result<()> {
     let fleet = Fleet::start("unhanded", &[])?;
     let namespace = &fleet.namespace;
     // The state's record is written differently if the first plan is pending.
     for (old, extra, reason) in [("net", "", "NoChanges"), ("dns", "extra", "AwaitingApproval")] {
         let (new, app) = (format!("{old}2"), format!("{old}app"));
-        fleet.create(old, &module(old, false), json!({"deletionPolicy": "Retain"}))?;
+        fleet.create(old, &module(old, false), json!({}))?;
         fleet.create(&app, &module(&app, true), uses(old))?;
-        fleet.remove(old)?;
+        // The operator would restore the finalizer of a Workspace that is not being deleted.
+        fleet.kubectl(&format!("delete workspace {old} --wait=false"))?;
+        namespace.wait_reason(old, "DependentsExist")?;
+        namespace.patch(old, &json!({"metadata": {"finalizers": null}}))?;
         let spec = json!({"state": {"secretSuffix": old}, "approval": {"policy": "Manual"}});
         fleet.write(&new, &(module(old, false) + &pots(extra)), spec)?;
         namespace.wait_reason(&new, reason)?;
@@ -220,6 +223,30 @@ fn a_successor_with_a_pending_plan_is_destroyed_after_its_inputs_are_gone() -> R
     namespace.approve("new", &namespace.pending("new", &first)?)?;
     namespace.wait_gone("new")?;
     assert_eq!(fleet.objects()?, "pot-net-1");
+    Ok(())
+}
+
+#[test]
+fn a_pending_plan_replaces_the_fallback_only_if_it_finds_every_object() -> Result<()> {
+    let fleet = Fleet::start("fallback", &[])?;
+    let namespace = &fleet.namespace;
+    let fallback = || anyhow::Ok(namespace.workspace("new")?["status"]["fallbackPlan"].take());
+    fleet.create("old", &pots("a b"), json!({}))?;
+    let spec = json!({"state": {"secretSuffix": "old"}, "approval": {"policy": "Manual"}});
+    fleet.write("new", &pots("a b"), spec.clone())?;
+    fleet.remove("old")?;
+    namespace.wait_reason("new", "NoChanges")?;
+
+    fleet.write("new", &pots("a c"), spec.clone())?;
+    let complete = namespace.pending("new", "")?;
+    assert_eq!(fallback()?, complete);
+    // A state that was handed over is not another tool's, so its deletions are not held.
+    assert!(holds(&namespace.workspace("new")?).is_empty());
+
+    namespace.world.break_pot("pot-b-1")?;
+    fleet.write("new", &pots("a b c"), spec)?;
+    namespace.pending("new", &complete)?;
+    assert_eq!(fallback()?, complete);
     Ok(())
 }
 

@@ -143,12 +143,13 @@ pub(super) async fn record(
     // After a handover, a restore or an adoption, no applied plan is stored.
     let history = &session.history;
     let is_wanted = history.last_applied.is_none() || (history.has_only_fallback && !params.defer_lock);
-    // A configuration that does not find the objects would orphan them.
+    // A configuration that does not find the objects would orphan them. To replace a fallback, it must find all.
     let finds_objects = !has_changes
         || (refreshes_all
             && plan.is_complete()
             && plan.options.mode == Mode::Normal
-            && lost_objects.is_empty());
+            && lost_objects.is_empty()
+            && (history.last_applied.is_none() || plan.vanished().is_empty()));
     let is_fallback = is_wanted
         && finds_objects
         && session.settings.mode.changes_infrastructure()
