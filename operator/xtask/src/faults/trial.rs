@@ -59,6 +59,8 @@ pub(super) struct Trial<'a> {
     /// Runs the Pods of Jobs. They use the operator's address of the API server, which is the proxy.
     node: Option<JobRunner>,
     proxy: Proxy,
+    /// The holder and the fence of the lock that existed when a process was killed or paused.
+    interrupted_lock: Option<(String, u64)>,
 }
 
 impl<'a> Trial<'a> {
@@ -74,6 +76,7 @@ impl<'a> Trial<'a> {
             replica: None,
             node: None,
             proxy: Proxy::start(&environment.launcher.upstream)?,
+            interrupted_lock: None,
         })
     }
 
@@ -166,8 +169,7 @@ impl<'a> Trial<'a> {
             self.converge(&mut user, None)?;
         }
         // An interrupted run can leave chunks, and a lock that nothing needs yet. The next apply must remove them.
-        let was_interrupted = point.is_some_and(|point| point.fault.interrupts());
-        let is_locked = was_interrupted && self.namespace.lock()?.is_some();
+        let is_locked = self.interrupted_lock.is_some() && self.namespace.lock()? == self.interrupted_lock;
         if is_locked || !check::storage::leftovers(&self.namespace.secrets()?).is_empty() {
             user.edit(Spec::add_pot)?;
             self.converge(&mut user, None)?;

@@ -28,6 +28,7 @@ impl Trial<'_> {
             (Fault::Kill, Client::Operator) => {
                 self.replica = None;
                 drop(hit);
+                self.interrupted_lock = self.namespace.lock()?;
                 self.start_successor(point, user)?;
             }
             (Fault::Kill, Client::Job) => {
@@ -36,6 +37,7 @@ impl Trial<'_> {
                     .context("no Job is running")?
                     .signal(Signal::KILL);
                 drop(hit);
+                self.interrupted_lock = self.namespace.lock()?;
                 edit_spec(point, user)?;
             }
             (Fault::Pause | Fault::PauseAfterWrite, Client::Operator) => {
@@ -83,12 +85,13 @@ impl Trial<'_> {
 
     /// Returns when the paused process is to resume.
     fn take_over(&mut self, point: &Point, user: &mut User<'_>) -> Result<()> {
-        let (start, lock) = (Instant::now(), self.namespace.lock()?);
+        let start = Instant::now();
+        self.interrupted_lock = self.namespace.lock()?;
         self.start_successor(point, user)?;
         sleep(MIN_PAUSE.saturating_sub(start.elapsed()));
         // A Job keeps its lock while the operator is paused.
         let is_holder = point.workload != Workload::Job || point.request.client == Client::Job;
-        if is_holder && let Some((_, fence)) = lock {
+        if is_holder && let Some((_, fence)) = self.interrupted_lock {
             self.wait("a takeover of the stuck lock", |trial| {
                 // Once the key is rotated, the state is edited or the apply is reported, the successor has no need for the lock.
                 let is_unneeded = match user.task()? {
