@@ -161,16 +161,7 @@ impl Namespace {
 
     /// Changes a Workspace by a merge patch.
     pub fn patch(&self, name: &str, patch: &Value) -> Result<()> {
-        self.kubectl(&[
-            "patch",
-            "workspaces.ashlar.dev",
-            name,
-            "--type",
-            "merge",
-            "-p",
-            &patch.to_string(),
-        ])
-        .map(drop)
+        self.api().patch_workspace(&self.name, name, patch)
     }
 
     /// Approves the plan with this digest.

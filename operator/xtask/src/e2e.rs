@@ -4,6 +4,7 @@
 
 use std::fs;
 use std::path::{Path, PathBuf};
+use std::process::Command;
 
 use anyhow::{Result, ensure};
 use ashlar_xtask::cluster::Cluster;
@@ -65,8 +66,12 @@ pub(crate) const JOB_SAMPLE: &[&str] = &[
     "provider_configs::",
 ];
 
-/// Scenarios mostly wait for leases and polling intervals, so more of them run than a small machine has cores.
-const TEST_THREADS: &str = "6";
+/// Tests on a cluster mostly wait for leases and polling intervals, so more of them run than a small machine has cores.
+fn set_threads(command: &mut Command) {
+    if std::env::var_os("RUST_TEST_THREADS").is_none() {
+        command.args(["--test-threads", "6"]);
+    }
+}
 
 pub(crate) fn run(args: &Args) -> Result<()> {
     let name = args.name.as_deref();
@@ -110,6 +115,7 @@ pub(crate) fn stores() -> Result<Count> {
         |folder| Cluster::up(folder, &tools),
         |cluster| {
             let mut command = Suite::Stores.command()?;
+            set_threads(&mut command);
             command.env("KUBECONFIG", cluster.kubeconfig());
             step::counted(command)
         },
@@ -156,9 +162,7 @@ impl Bench {
 
     fn tests(&self, names: &[&str], jobs: bool, cluster: &Cluster) -> Result<Count> {
         let mut command = Suite::EndToEnd.command()?;
-        if std::env::var_os("RUST_TEST_THREADS").is_none() {
-            command.args(["--test-threads", TEST_THREADS]);
-        }
+        set_threads(&mut command);
         if names == ["long"] {
             command.arg("--ignored");
         }

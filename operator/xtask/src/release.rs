@@ -34,6 +34,8 @@ impl Release {
         let mut helm = Command::new(&self.helm);
         helm.args(["install", NAME, chart, "--namespace", &self.namespace])
             .args(["--create-namespace", "--set", "replicaCount=0"])
+            // Garbage collection takes a large part of the CPU time of a short command.
+            .env("GOGC", "off")
             .current_dir(layout::root())
             .env("KUBECONFIG", &self.kubeconfig);
         for value in values {

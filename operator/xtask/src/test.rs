@@ -42,11 +42,8 @@ pub(crate) fn run(Args {}: &Args) -> Result<()> {
         let arguments = format!("{kind} {cases} --pending tests/oracle/pending.txt");
         Step::new(&format!("conformance {kind}"), move || conformance(&arguments))
     });
-    steps.extend(Step::during(
-        &[("stores on a cluster", e2e::stores)],
-        oracles.into(),
-    ));
-    steps.extend([
+    let mut engine = Vec::from(oracles);
+    engine.extend([
         Step::new("conformance differences", || conformance("differences")),
         Step::new("conformance random", || {
             conformance("random --seed 1 --count 4 --no-shrink")
@@ -63,6 +60,13 @@ pub(crate) fn run(Args {}: &Args) -> Result<()> {
             conformance("real tests/real --filter kubernetes")
         }),
     ]);
+    steps.extend(Step::during(
+        &[
+            ("stores on a cluster", e2e::stores),
+            ("upgrades", || e2e::fresh(&[e2e::UPGRADE], false, None)),
+        ],
+        engine,
+    ));
     let scenarios = Step::new("end to end", || {
         e2e::fresh(&["--skip", e2e::UPGRADE], false, None).map(Some)
     });
@@ -74,7 +78,6 @@ pub(crate) fn run(Args {}: &Args) -> Result<()> {
     steps.extend(Step::during(
         &[
             ("end to end with Jobs", || e2e::fresh(e2e::JOB_SAMPLE, true, None)),
-            ("upgrades", || e2e::fresh(&[e2e::UPGRADE], false, None)),
             ("stories", stories::sample),
         ],
         vec![on_node],
