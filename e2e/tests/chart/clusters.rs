@@ -1,4 +1,4 @@
-//! Settings for autoscalers, resources, IPv6 and uninstalling.
+//! Settings for autoscalers, resources, IPv6, admission and uninstalling.
 
 use std::{env, fs, process::Command};
 
@@ -213,5 +213,22 @@ fn argo_cd_deletes_the_operators_permissions_after_its_deployment() -> Result<()
             assert_eq!([wave(binding), wave(role)], ["-1", "-1"], "{reference}");
         }
     }
+    Ok(())
+}
+
+/// A starting API server may be unable to resolve a custom `paramKind` for half a minute, although it reports ready.
+#[test]
+fn admission_policies_have_no_parameters_and_fail_closed() -> Result<()> {
+    let objects = render("{}", OFFLINE, false)?;
+    let policies = objects
+        .iter()
+        .filter(|object| object["kind"] == "ValidatingAdmissionPolicy");
+    let mut names = String::new();
+    for policy in policies {
+        assert!(policy["spec"]["paramKind"].is_null(), "{policy:#}");
+        assert_eq!(policy["spec"]["failurePolicy"], "Fail", "{policy:#}");
+        names += &policy["metadata"]["name"].to_string();
+    }
+    assert!(names.contains("keep-inputs"), "{names}");
     Ok(())
 }
