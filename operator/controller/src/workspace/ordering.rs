@@ -15,7 +15,7 @@ use crate::{
 
 /// A request that a Workspace and some of its dependencies check their common source.
 pub(super) struct SourceCheck {
-    /// Identifies the revisions that differ.
+    /// Identifies the dependencies to ask, and the revisions that differ.
     pub(super) token: String,
     pub(super) dependencies: Vec<WorkspaceKey>,
 }
@@ -97,9 +97,13 @@ pub(super) fn await_peers(
             .filter(differs)
             .filter(|peer| peer.revision.is_some()),
     );
-    let revisions = json!([own, Vec::from_iter(others.iter().map(|peer| &peer.revision))]);
-    (!others.is_empty() && spec.source.source_ref.is_none()).then(|| SourceCheck {
-        token: short_hash(&revisions),
+    let asked = others.iter().map(|peer| (peer.key.to_string(), &peer.revision));
+    // After a rollback, the same revisions can differ again.
+    let last_plan = status.plan.as_ref().map(|plan| &plan.created_at);
+    // The members of a cycle would overwrite each other's requests endlessly.
+    let is_cycle = matches!(neighbors.blocker, Some(Blocker::Cycle(_)));
+    (!others.is_empty() && !is_cycle && spec.source.source_ref.is_none()).then(|| SourceCheck {
+        token: short_hash(&json!([own, Vec::from_iter(asked), last_plan])),
         dependencies: others.iter().map(|peer| peer.key.clone()).collect(),
     })
 }

@@ -170,8 +170,39 @@ fn each_pair_of_revisions_causes_one_check_unless_flux_reports_them() {
     assert_eq!(check("a").dependencies, [peer(None).key]);
     assert_eq!(check("a").token, check("a").token);
     assert_ne!(check("a").token, check("c").token);
+    let other = Peer {
+        key: WorkspaceKey::new("dns", None, "team"),
+        ..peer(Some("a"))
+    };
+    assert_ne!(check("a").token, wait_for(other, &git()).1.unwrap().token);
 
     let flux = json!({"sourceRef": {"kind": "GitRepository", "name": "all"}});
     let (message, check) = wait_for(peer(Some("a")), &flux);
     assert!(message.contains("is not at revision b") && check.is_none());
+}
+
+#[test]
+fn a_check_is_repeated_after_a_later_plan_and_never_requested_in_a_cycle() {
+    let spec: WorkspaceSpec = serde_json::from_value(json!({"source": git()})).unwrap();
+    let token = |planned_at: &str, blocker| {
+        let mut plan = plan("sha256:aa", Standing::Pending);
+        plan.created_at = serde_json::from_value(json!(planned_at)).unwrap();
+        let status = WorkspaceStatus {
+            source: Some(SourceStatus {
+                revision: Some("b".to_owned()),
+                ..SourceStatus::default()
+            }),
+            plan: Some(plan),
+            ..WorkspaceStatus::default()
+        };
+        let mut neighbors = Neighbors {
+            peers: vec![peer(Some("a"))],
+            blocker,
+            ..Neighbors::default()
+        };
+        await_peers(&mut neighbors, &spec, &status).map(|check| check.token)
+    };
+    let (earlier, later) = ("2026-01-01T00:00:00Z", "2026-01-02T00:00:00Z");
+    assert_ne!(token(earlier, None), token(later, None));
+    assert_eq!(token(earlier, Some(Blocker::Cycle(Vec::new()))), None);
 }
