@@ -136,7 +136,7 @@ impl Stage<'_> {
     }
 
     fn create_namespace(&self) -> Reply {
-        let (start, mut updated) = (Instant::now(), None::<Instant>);
+        let (start, mut next_update) = (Instant::now(), Duration::ZERO);
         loop {
             let namespace = match self.api.get(&self.namespace()) {
                 Err(error) if has_status(&error, 404) => break,
@@ -145,7 +145,7 @@ impl Stage<'_> {
             if start.elapsed() > NAMESPACE_TIMEOUT {
                 return Ok(Some(namespace["status"]["conditions"].to_string()));
             }
-            if updated.is_none_or(|time| time.elapsed() > NAMESPACE_UPDATE_INTERVAL) {
+            if start.elapsed() >= next_update {
                 let annotations = json!({"example.test/waited": start.elapsed().as_secs().to_string()});
                 match self.api.patch(
                     &self.namespace(),
@@ -154,7 +154,8 @@ impl Stage<'_> {
                     Err(error) if has_status(&error, 404) => break,
                     result => result?,
                 }
-                updated = Some(Instant::now());
+                // An update during the controller's attempt makes its write of the conditions fail, so slow attempts need longer gaps.
+                next_update = start.elapsed() * 2 + NAMESPACE_UPDATE_INTERVAL;
             }
             sleep(NAMESPACE_POLL);
         }
