@@ -1869,8 +1869,8 @@ spec:
                 type: integer
               fallbackPlan:
                 description: >-
-                  Digest of a stored plan that was not applied. Until the first apply on an
-                  existing state, a destroy uses it if its inputs are gone.
+                  Digest of a stored plan that was not completely applied. Until an apply
+                  succeeds, a destroy uses it if its inputs are gone.
                 type: string
               holds:
                 description: >-

@@ -108,6 +108,41 @@ fn a_renamed_workspace_is_destroyed_after_its_producer_is_gone() -> Result<()> {
 }
 
 #[test]
+fn a_renamed_workspace_with_only_outputs_is_deleted_after_its_producer_is_gone() -> Result<()> {
+    let fleet = Fleet::start("outputs", &[])?;
+    let text = "variable \"id\" {}\noutput \"id\" { value = var.id }\n";
+    fleet.create("net", &module("net", false), json!({"deletionPolicy": "Retain"}))?;
+    fleet.create("old", text, uses("net"))?;
+    let mut spec = uses("net");
+    spec["state"] = json!({"secretSuffix": "old"});
+    fleet.write("new", text, spec)?;
+    fleet.remove("old")?;
+    fleet.namespace.wait_reason("new", "NoChanges")?;
+    fleet.remove("net")?;
+    fleet.remove("new")?;
+    assert!(state(&fleet)?.is_null());
+    Ok(())
+}
+
+#[test]
+fn a_failed_first_apply_is_destroyed_after_its_producer_is_gone() -> Result<()> {
+    let fleet = Fleet::start("partial", &[])?;
+    let namespace = &fleet.namespace;
+    fleet.create("net", &module("net", false), json!({"deletionPolicy": "Retain"}))?;
+    let fault = json!({"op": "create", "key": "brittle", "summary": "The kiln is cold"});
+    namespace.world.faults(&json!([fault]))?;
+    let mut spec = uses("net");
+    spec["retryInterval"] = "1h".into();
+    fleet.write("app", &(module("app", true) + &pots("brittle")), spec)?;
+    namespace.wait_reason("app", "ApplyFailed")?;
+    assert_eq!(fleet.objects()?, "pot-app-1 pot-net-1");
+    fleet.remove("net")?;
+    fleet.remove("app")?;
+    assert_eq!(fleet.objects()?, "pot-net-1");
+    Ok(())
+}
+
+#[test]
 fn a_renamed_workspace_stops_but_a_new_environment_does_not() -> Result<()> {
     let fleet = Fleet::start("abandoned", &[])?;
     let text = module("a", true);

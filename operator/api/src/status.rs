@@ -111,7 +111,7 @@ pub struct WorkspaceStatus {
     /// Digest of the last plan that was applied successfully.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub last_applied_plan: Option<String>,
-    /// Digest of a stored plan that was not applied. Until the first apply on an existing state, a destroy uses it if its inputs are gone.
+    /// Digest of a stored plan that was not completely applied. Until an apply succeeds, a destroy uses it if its inputs are gone.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub fallback_plan: Option<String>,
     /// Hash of the dependencies with which the latest plan was created. For internal use.

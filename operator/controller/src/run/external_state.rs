@@ -33,7 +33,7 @@ pub(super) async fn check(
     }
     let search =
         |bundle: &Bundle| bounded(|| in_source(bundle, engine_dialect(session.settings.dialect), slot));
-    let evidence = match &session.history.last_applied {
+    let evidence = match session.history.applied_plan() {
         None => in_cluster(session, plan).or_else(|| search(bundle)),
         // A Workspace that has destroyed its resources can create them again. Only evidence added since then counts.
         Some(digest) => {

@@ -20,7 +20,7 @@ use crate::{
 pub(super) async fn find(context: &Context, observed: &Observed) -> Result<Option<Elsewhere>, String> {
     let (workspace, reference, observation) =
         (&observed.workspace, &observed.reference, &observed.observation);
-    let is_new = observation.last_applied.is_none()
+    let is_new = observed.status.last_applied_plan.is_none()
         && !observation.state.has_managed_resources
         && !observation.deleting;
     let Some(slot) = reference

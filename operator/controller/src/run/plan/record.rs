@@ -28,7 +28,7 @@ use crate::{
         message::format_errors,
         request::{Configuration, PlanParams},
         result::{Outcome, PlanContents, RunError},
-        state::{has_managed_resources, plan_basis},
+        state::{entry_count, has_managed_resources, plan_basis},
         state_record::StateRecord,
         workspace_ref::RETAINED_INPUTS,
     },
@@ -145,6 +145,7 @@ pub(super) async fn record(
     let is_wanted = history.last_applied.is_none() || (history.has_only_fallback && !params.defer_lock);
     // A configuration that does not find the objects would orphan them. To replace a fallback, it must find all.
     let finds_objects = !has_changes
+        || !has_managed_resources(stored)
         || (refreshes_all
             && plan.is_complete()
             && plan.options.mode == Mode::Normal
@@ -153,7 +154,7 @@ pub(super) async fn record(
     let is_fallback = is_wanted
         && finds_objects
         && session.settings.mode.changes_infrastructure()
-        && has_managed_resources(stored);
+        && entry_count(stored) > 0;
     if has_changes || is_fallback {
         let notes = PlanNotes {
             preserved,

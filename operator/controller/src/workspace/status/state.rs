@@ -1,7 +1,7 @@
 //! Merges the stored state into the status.
 
 use ashlar_api::{
-    Reason, RunPhase, RunStatus, StateVersion, UncertainChange, WorkspaceSpec, WorkspaceStatus,
+    PlanKind, Reason, RunPhase, RunStatus, StateVersion, UncertainChange, WorkspaceSpec, WorkspaceStatus,
 };
 use ashlar_store::{Recovered, kube::Slot};
 use jiff::Timestamp;
@@ -78,6 +78,10 @@ pub(crate) fn record_started_apply(status: &mut WorkspaceStatus, digest: &String
         status.replaced.clone_from(&plan.replaced);
         if !plan.invokes.is_empty() {
             status.invoked.clone_from(&plan.invokes);
+        }
+        // A first apply that fails or is cancelled can still create objects that a destroy must find.
+        if plan.kind == PlanKind::Apply && status.last_applied_plan.is_none() {
+            status.fallback_plan = Some(digest.clone());
         }
     }
     consume_approval(status, digest);
