@@ -158,7 +158,10 @@ fn a_job_whose_pod_is_terminated_is_reported_as_stopping() -> Result<()> {
 #[test]
 fn a_job_reports_a_full_quota_and_fits_a_limit_range() -> Result<()> {
     let namespace = Namespace::with_values(&Bench::open()?, "quota", &["jobs.mode=required".to_owned()])?;
-    let limits = json!([{"type": "Container", "max": {"ephemeral-storage": "500Mi"}}]);
+    // With two LimitRanges, it is undefined which default applies.
+    namespace.kubectl(&["delete", "limitranges", "--all"])?;
+    let defaults = json!({"memory": "8Gi", "cpu": "4"});
+    let limits = json!([{"type": "Container", "default": defaults, "max": {"ephemeral-storage": "500Mi"}}]);
     let range = json!({"apiVersion": "v1", "kind": "LimitRange", "metadata": {"name": "small"}, "spec": {"limits": limits}});
     namespace.apply(&range.to_string())?;
     namespace.kubectl(&["create", "quota", "no-pods", "--hard=pods=0"])?;
