@@ -115,11 +115,20 @@ fn a_renamed_workspace_with_only_outputs_is_deleted_after_its_producer_is_gone()
     fleet.create("old", text, uses("net"))?;
     let mut spec = uses("net");
     spec["state"] = json!({"secretSuffix": "old"});
+    spec["approval"] = json!({"policy": "Manual"});
     fleet.write("new", text, spec)?;
     fleet.remove("old")?;
-    fleet.namespace.wait_reason("new", "NoChanges")?;
+    let namespace = &fleet.namespace;
+    let planned = namespace.wait_reason("new", "NoChanges")?;
     fleet.remove("net")?;
-    fleet.remove("new")?;
+    fleet.kubectl("delete workspace new --wait=false")?;
+    let destroy = namespace.pending("new", "")?;
+    assert_eq!(
+        namespace.workspace("new")?["status"]["fallbackPlan"],
+        planned["status"]["plan"]["digest"]
+    );
+    namespace.approve("new", &destroy)?;
+    namespace.wait_gone("new")?;
     assert!(state(&fleet)?.is_null());
     Ok(())
 }

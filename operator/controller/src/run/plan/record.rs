@@ -151,7 +151,9 @@ pub(super) async fn record(
             && plan.options.mode == Mode::Normal
             && lost_objects.is_empty()
             && (history.last_applied.is_none() || plan.vanished().is_empty()));
+    // A plan from the fallback would invalidate itself by replacing it.
     let is_fallback = is_wanted
+        && matches!(params.configuration, Configuration::Current(_))
         && finds_objects
         && session.settings.mode.changes_infrastructure()
         && entry_count(stored) > 0;
