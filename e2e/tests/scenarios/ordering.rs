@@ -34,6 +34,40 @@ fn a_dependency_remains_until_its_dependent_has_applied_without_it() -> Result<(
 }
 
 #[test]
+fn reported_drift_keeps_a_former_dependency_and_ignored_drift_does_not() -> Result<()> {
+    let fleet = Fleet::start("drifted", &[])?;
+    let namespace = &fleet.namespace;
+    fleet.create("net", &module("net", false), json!({}))?;
+    let ignore = json!([{"address": "kiln_pot.*", "attributes": ["glaze"]}]);
+    let dependents = [
+        ("ignored", json!({"ignore": ignore})),
+        ("reported", json!({"mode": "Report"})),
+    ];
+    for (name, detection) in &dependents {
+        let spec = json!({"dependsOn": [{"name": "net"}], "driftDetection": detection});
+        fleet.create(name, &pot(name, r#"glaze = "blue""#), spec)?;
+        let id = format!("pot-{name}-1");
+        let mut object = namespace.world.pot(&id)?;
+        object["attributes"]["glaze"] = "red".into();
+        namespace.world.put_pot(&id, &object)?;
+        fleet.edit(name, json!({"dependsOn": null}))?;
+    }
+    fleet.kubectl("delete workspace net --wait=false")?;
+    let drifted = namespace.wait_reason("reported", "DriftDetected")?;
+    namespace.wait("net", "only one dependent remains", |workspace| {
+        let message = message(workspace, "Ready");
+        (message.contains("/reported") && !message.contains("/ignored")).then_some(())
+    })?;
+    namespace.approve(
+        "reported",
+        drifted["status"]["plan"]["digest"].as_str().unwrap_or_default(),
+    )?;
+    namespace.wait_gone("net")?;
+    assert_eq!(fleet.calls("update", "key")?, "reported");
+    Ok(())
+}
+
+#[test]
 fn an_indirect_dependent_counts_after_the_workspace_between_is_gone() -> Result<()> {
     let fleet = Fleet::start("indirect", &[])?;
     fleet.create("net", &module("net", false), json!({}))?;

@@ -40,6 +40,7 @@ pub(crate) struct Dependencies {
 /// A direct or indirect dependency with the same source.
 pub(crate) struct Peer {
     pub(crate) key: WorkspaceKey,
+    pub(crate) generation: Option<i64>,
     pub(crate) revision: Option<String>,
     pub(crate) is_suspended: bool,
     /// Completes "Workspace KEY, which".
@@ -120,6 +121,7 @@ pub(crate) async fn read(client: &Client, workspace: &Workspace) -> Result<Depen
         if has_same_source(workspace, other) {
             let peer = Peer {
                 key: key.clone(),
+                generation: other.metadata.generation,
                 revision: other
                     .status
                     .as_ref()

@@ -6,7 +6,7 @@ use serde_json::json;
 
 use super::{
     context::Context,
-    decision::{Decision, Idle, Wait},
+    decision::{Decision, Idle},
     error::ReconcileError,
     observe::Observed,
 };
@@ -33,7 +33,8 @@ pub(super) async fn update(
         }
     }
     // Either side may have the older revision. The Workspace's own annotation comes last, and records that it has asked.
-    if let (Decision::Wait(Wait::Dependency(_)), Some(check)) = (decision, &observed.source_check)
+    if let Some(check) = &observed.source_check
+        && check.is_awaited(decision)
         && workspace.annotations().get(CHECK_SOURCE) != Some(&check.token)
     {
         for key in check.dependencies.iter().chain([&own]) {

@@ -6,7 +6,10 @@ use ashlar_api::{Mode, PlanKind, WorkspaceKey, WorkspaceSpec, WorkspaceStatus};
 use serde_json::{Value, json};
 use sha2::{Digest, Sha256};
 
-use super::neighbors::Neighbors;
+use super::{
+    decision::{Decision, Idle, Wait},
+    neighbors::Neighbors,
+};
 use crate::{
     cluster::dependencies::{Blocker, Peer},
     model::state_record::MAX_DEPENDENCIES,
@@ -18,6 +21,20 @@ pub(super) struct SourceCheck {
     /// Identifies the dependencies to ask, and the revisions that differ.
     pub(super) token: String,
     pub(super) dependencies: Vec<WorkspaceKey>,
+    /// Whether `status.dependencies` has an entry that cannot be removed while the revisions differ.
+    delays_removal: bool,
+}
+
+impl SourceCheck {
+    /// Whether any Workspace waits for the check. Otherwise the next poll is soon enough.
+    pub(super) fn is_awaited(&self, decision: &Decision) -> bool {
+        match decision {
+            Decision::Wait(Wait::Dependency(_)) => true,
+            // This Workspace has nothing to do, but the destroy of a former dependency waits for it.
+            Decision::Idle(Idle::InSync) => self.delays_removal,
+            _ => false,
+        }
+    }
 }
 
 /// What a plan that starts now establishes about the dependencies.
@@ -58,13 +75,16 @@ pub(super) fn track(
         status.dependencies = all.into_iter().take(MAX_DEPENDENCIES).collect();
     }
     // A dependency that is missing or not ready may not show what it uses.
-    let removes = status.dependencies.iter().any(|name| !used.contains(name))
-        && neighbors.blocker.is_none()
-        && is_source_current;
+    let removes = has_unused(status, neighbors) && neighbors.blocker.is_none() && is_source_current;
     Tracking {
         planned_for: removes.then_some(hash),
         needs_plan: removes && !is_planned,
     }
+}
+
+fn has_unused(status: &WorkspaceStatus, neighbors: &Neighbors) -> bool {
+    let used = neighbors.used.as_ref();
+    used.is_some_and(|used| status.dependencies.iter().any(|name| !used.contains(name)))
 }
 
 fn short_hash(value: &Value) -> String {
@@ -97,7 +117,9 @@ pub(super) fn await_peers(
             .filter(differs)
             .filter(|peer| peer.revision.is_some()),
     );
-    let asked = others.iter().map(|peer| (peer.key.to_string(), &peer.revision));
+    let asked = others
+        .iter()
+        .map(|peer| (peer.key.to_string(), peer.generation, &peer.revision));
     // After a rollback, the same revisions can differ again.
     let last_plan = status.plan.as_ref().map(|plan| &plan.created_at);
     // The members of a cycle would overwrite each other's requests endlessly.
@@ -105,6 +127,7 @@ pub(super) fn await_peers(
     (!others.is_empty() && !is_cycle && spec.source.source_ref.is_none()).then(|| SourceCheck {
         token: short_hash(&json!([own, Vec::from_iter(asked), last_plan])),
         dependencies: others.iter().map(|peer| peer.key.clone()).collect(),
+        delays_removal: has_unused(status, neighbors),
     })
 }
 

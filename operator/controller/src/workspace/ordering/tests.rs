@@ -101,6 +101,7 @@ fn a_plan_for_other_dependencies_removes_none() {
 fn peer(revision: Option<&str>) -> Peer {
     Peer {
         key: WorkspaceKey::new("net", None, "team"),
+        generation: Some(1),
         revision: revision.map(str::to_owned),
         is_suspended: false,
         unreadiness: None,
@@ -174,7 +175,13 @@ fn each_pair_of_revisions_causes_one_check_unless_flux_reports_them() {
         key: WorkspaceKey::new("dns", None, "team"),
         ..peer(Some("a"))
     };
-    assert_ne!(check("a").token, wait_for(other, &git()).1.unwrap().token);
+    let edited = Peer {
+        generation: Some(2),
+        ..peer(Some("a"))
+    };
+    for peer in [other, edited] {
+        assert_ne!(check("a").token, wait_for(peer, &git()).1.unwrap().token);
+    }
 
     let flux = json!({"sourceRef": {"kind": "GitRepository", "name": "all"}});
     let (message, check) = wait_for(peer(Some("a")), &flux);
@@ -205,4 +212,29 @@ fn a_check_is_repeated_after_a_later_plan_and_never_requested_in_a_cycle() {
     let (earlier, later) = ("2026-01-01T00:00:00Z", "2026-01-02T00:00:00Z");
     assert_ne!(token(earlier, None), token(later, None));
     assert_eq!(token(earlier, Some(Blocker::Cycle(Vec::new()))), None);
+}
+
+#[test]
+fn an_idle_workspace_requests_a_check_only_to_remove_a_dependency() {
+    let spec: WorkspaceSpec = serde_json::from_value(json!({"source": git()})).unwrap();
+    let mut status = planned(Standing::Applied);
+    status.source = Some(SourceStatus {
+        revision: Some("b".to_owned()),
+        ..SourceStatus::default()
+    });
+    let waiting = Decision::Wait(Wait::Dependency(Blocker::NotReady(String::new())));
+    for (used, decision, expected) in [
+        ("old", waiting, true),
+        ("old", Decision::Idle(Idle::InSync), false),
+        ("new", Decision::Idle(Idle::InSync), true),
+        ("new", Decision::Idle(Idle::Drifted), false),
+        ("new", Decision::Idle(Idle::Suspended { up_to_date: true }), false),
+    ] {
+        let mut neighbors = Neighbors {
+            peers: vec![peer(Some("a"))],
+            ..using(used)
+        };
+        let check = await_peers(&mut neighbors, &spec, &status).unwrap();
+        assert_eq!(check.is_awaited(&decision), expected, "{used} {decision:?}");
+    }
 }
