@@ -90,7 +90,12 @@ fn product_crates(tree: &Path) -> Result<Vec<String>> {
     let metadata: Value = serde_json::from_str(&text).context("cannot parse the output of cargo metadata")?;
     let packages = metadata["packages"].as_array().into_iter().flatten();
     Ok(packages
-        .filter(|package| package["metadata"]["ring"] != "tools")
+        // Earlier releases name the layer with the key `ring`.
+        .filter(|package| {
+            ["layer", "ring"]
+                .iter()
+                .all(|key| package["metadata"][key] != "tools")
+        })
         .flat_map(|package| package["targets"].as_array().into_iter().flatten())
         .filter(|target| target["kind"][0] == "lib")
         .filter_map(|target| Some(target["name"].as_str()?.to_owned()))

@@ -1,10 +1,11 @@
 //! `cargo xtask tidy`: structure rules that the compiler and clippy do not check.
 //!
-//! The rules cover crate layering, controller imports, unused dependencies, uncompiled Rust files, file sizes and
+//! The rules cover crate layering, imports, unused dependencies, uncompiled Rust files, file sizes and
 //! headers, Markdown links and machine-specific paths. Each is a pure function of the files. `tidy.allow` lists
 //! exceptions with their reasons.
 
 mod controller;
+mod cycles;
 mod dependencies;
 mod imports;
 mod links;
@@ -20,18 +21,19 @@ use serde::Deserialize;
 
 use crate::cargo::cargo;
 
-/// Check crate layering, controller imports, unused dependencies and files, file sizes and Markdown links.
+/// Check crate layering, imports, unused dependencies and files, file sizes and Markdown links.
 #[derive(clap::Args)]
 pub(crate) struct Args {}
 
-/// From the inside out: a crate may depend only on its own ring and those before it.
-const RINGS: [&str; 5] = ["words", "language", "engine", "shell", "tools"];
-/// The rings that do no IO of their own.
-const PURE: [&str; 3] = ["words", "language", "engine"];
+/// Lowest first. A crate may depend only on its own layer and those before it.
+const LAYERS: [&str; 5] = ["foundation", "language", "engine", "application", "tools"];
+/// The layers that do no IO of their own.
+const PURE: [&str; 3] = ["foundation", "language", "engine"];
 /// Crates, by name or by the part before a hyphen, that bring IO or a runtime.
 const BARRED: [&str; 5] = ["tokio", "tonic", "kube", "k8s", "reqwest"];
+const PRODUCT: &str = "operator/";
 const MOST_LINES: usize = 700;
-const ALLOW: &str = "operator/xtask/tidy.allow";
+const ALLOW: &str = "tools/xtask/tidy.allow";
 /// Recorded behaviour of another program: what it printed, it printed.
 const RECORDED: &str = "tests/oracle/";
 
@@ -44,11 +46,17 @@ pub(crate) fn check() -> Result<()> {
     let members = members("Cargo.toml")?;
     let paths = paths()?;
     let mut files = files(&paths);
-    let mut complaints = rings(&members);
+    let mut complaints = layers(&members);
     complaints.extend(links::check(&files, &paths));
     complaints.extend(uncompiled::check(&files, &paths, crate_roots(&members, &paths)?)?);
     files.retain(|path, _| !path.starts_with(RECORDED));
     complaints.extend(controller::check(&files)?);
+    for member in members
+        .iter()
+        .filter(|member| member.directory.starts_with(PRODUCT))
+    {
+        complaints.extend(cycles::check(&files, &format!("{}/src/", member.directory))?);
+    }
     complaints.extend(
         members
             .iter()
@@ -71,7 +79,7 @@ struct Member {
     name: String,
     /// Relative to the repository root.
     directory: String,
-    ring: Option<String>,
+    layer: Option<String>,
     /// Text of its Cargo.toml.
     manifest: String,
     dependencies: Vec<Dependency>,
@@ -110,10 +118,10 @@ fn members(manifest: &str) -> Result<Vec<Member>> {
     let metadata: Metadata = serde_json::from_str(&text).context("cargo metadata")?;
     let root = format!("{}/", layout::root().display());
     let read = |package: Package| -> Result<Member> {
-        let ring = package
+        let layer = package
             .metadata
             .as_ref()
-            .and_then(|data| data.get("ring")?.as_str().map(str::to_string));
+            .and_then(|data| data.get("layer")?.as_str().map(str::to_string));
         let manifest = fs::read_to_string(&package.manifest_path)?;
         Ok(Member {
             name: package.name,
@@ -122,7 +130,7 @@ fn members(manifest: &str) -> Result<Vec<Member>> {
                 .trim_start_matches(&root)
                 .trim_end_matches("/Cargo.toml")
                 .to_owned(),
-            ring,
+            layer,
             manifest,
             dependencies: package.dependencies,
             roots: package
@@ -148,36 +156,36 @@ fn crate_roots(workspace: &[Member], paths: &[String]) -> Result<Vec<String>> {
     Ok(roots)
 }
 
-fn rings(members: &[Member]) -> Vec<String> {
-    let rank = |ring: &str| RINGS.iter().position(|known| *known == ring);
+fn layers(members: &[Member]) -> Vec<String> {
+    let rank = |layer: &str| LAYERS.iter().position(|known| *known == layer);
     let ranks: BTreeMap<&str, usize> = members
         .iter()
-        .filter_map(|member| Some((member.name.as_str(), rank(member.ring.as_deref()?)?)))
+        .filter_map(|member| Some((member.name.as_str(), rank(member.layer.as_deref()?)?)))
         .collect();
     let mut complaints = Vec::new();
     for member in members {
         let Some(own) = ranks.get(member.name.as_str()) else {
             complaints.push(format!(
-                "{}: package.metadata.ring must be one of {}",
+                "{}: package.metadata.layer must be one of {}",
                 member.name,
-                RINGS.join(", ")
+                LAYERS.join(", ")
             ));
             continue;
         };
         for dependency in &member.dependencies {
             let name = &dependency.name;
-            let outer = ranks.get(name.as_str()).is_some_and(|ring| ring > own);
+            let outer = ranks.get(name.as_str()).is_some_and(|layer| layer > own);
             if outer && dependency.kind.is_none() {
                 complaints.push(format!(
-                    "{} ({}) depends on {name}, which is further out",
-                    member.name, RINGS[*own]
+                    "{} ({}) depends on {name}, which is in a higher layer",
+                    member.name, LAYERS[*own]
                 ));
             }
             let family = name.split('-').next().unwrap_or(name);
-            if PURE.contains(&RINGS[*own]) && BARRED.contains(&family) {
+            if PURE.contains(&LAYERS[*own]) && BARRED.contains(&family) {
                 complaints.push(format!(
-                    "{} ({}) is pure, yet names {name}",
-                    member.name, RINGS[*own]
+                    "{} ({}) must not perform I/O, but depends on {name}",
+                    member.name, LAYERS[*own]
                 ));
             }
         }
@@ -349,9 +357,9 @@ mod tests {
 
     #[test]
     fn no_crate_depends_outward_and_pure_ones_name_no_runtime() {
-        let member = |name: &str, ring: &str, dependencies: &[(&str, Option<&str>)]| Member {
+        let member = |name: &str, layer: &str, dependencies: &[(&str, Option<&str>)]| Member {
             name: name.into(),
-            ring: Some(ring.into()),
+            layer: Some(layer.into()),
             manifest: String::new(),
             directory: String::new(),
             roots: Vec::new(),
@@ -365,22 +373,22 @@ mod tests {
                 .collect(),
         };
         let members = [
-            member("value", "words", &[("plan", None), ("indexmap", None)]),
+            member("value", "foundation", &[("plan", None), ("indexmap", None)]),
             member(
                 "plan",
                 "engine",
                 &[("value", None), ("testkit", Some("dev")), ("tokio-util", None)],
             ),
-            member("store", "shell", &[("plan", None), ("kube", None)]),
+            member("store", "application", &[("plan", None), ("kube", None)]),
             member("testkit", "tools", &[]),
             member("lost", "middle", &[]),
         ];
         assert_eq!(
-            rings(&members),
+            layers(&members),
             [
-                "value (words) depends on plan, which is further out",
-                "plan (engine) is pure, yet names tokio-util",
-                "lost: package.metadata.ring must be one of words, language, engine, shell, tools",
+                "value (foundation) depends on plan, which is in a higher layer",
+                "plan (engine) must not perform I/O, but depends on tokio-util",
+                "lost: package.metadata.layer must be one of foundation, language, engine, application, tools",
             ]
         );
     }

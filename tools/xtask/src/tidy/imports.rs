@@ -1,7 +1,8 @@
 //! Builds the graph of imports between the files of a library crate, excluding test code.
 //!
 //! Paths count in `use` declarations, expressions, types, macros and attributes. A path imports the file of the longest
-//! module prefix that it names. `mod` declarations and visibility restrictions are not imports.
+//! module prefix that it names, after following a re-export in the crate root.
+//! `mod` declarations and visibility restrictions are not imports.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -50,12 +51,23 @@ pub(super) fn scan(
         queue.append(&mut scanner.children);
         scanners.push((file, scanner));
     }
+    let root_names = scanners
+        .first()
+        .map(|(_, root)| root.aliases.clone())
+        .unwrap_or_default();
+    let follow_reexport = |path: Segments| {
+        let is_module = path.get(..1).is_some_and(|first| modules.contains_key(first));
+        let origin = path
+            .first()
+            .and_then(|name| root_names.get(&(Segments::new(), name.clone())));
+        origin.filter(|_| !is_module).cloned().unwrap_or(path)
+    };
     let finish = |(file, scanner): (String, Scanner)| {
         let mut imports = BTreeMap::new();
         for path in scanner
             .paths
             .iter()
-            .map(|(module, path)| scanner.resolve(module, path))
+            .map(|(module, path)| follow_reexport(scanner.resolve(module, path)))
         {
             let target = (0..=path.len())
                 .rev()
@@ -72,6 +84,11 @@ pub(super) fn scan(
         )
     };
     Ok(scanners.into_iter().map(finish).collect())
+}
+
+/// The top-level module that contains a file, or `lib` for the crate root.
+pub(super) fn top_level(file: &str) -> &str {
+    file.split(['/', '.']).next().unwrap_or(file)
 }
 
 #[derive(Default)]

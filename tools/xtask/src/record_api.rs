@@ -23,7 +23,7 @@ use ashlar_xtask::{layout, process};
 use api::Api;
 use checks::Detail;
 
-const RELEASED: &str = "operator/consumer/tests/consumer/released";
+const RELEASED: &str = "tools/consumer/tests/consumer/released";
 
 /// Record the Rust API of a release in the consumer test.
 #[derive(clap::Args)]

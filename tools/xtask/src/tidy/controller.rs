@@ -1,10 +1,11 @@
 //! The controller's structure: imports point one way, and run code cannot name the operator's master key.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 
 use anyhow::Result;
 
-use super::imports::{self, SourceFile};
+use super::cycles;
+use super::imports::{self, top_level};
 
 const DIRECTORY: &str = "operator/controller/src/";
 
@@ -45,10 +46,16 @@ const WITHOUT_MASTER_KEY: [&str; 3] = ["run", "executor", "model"];
 pub(super) fn check(files: &BTreeMap<String, String>) -> Result<Vec<String>> {
     let graph = imports::scan(files, DIRECTORY)?;
     let mut errors = Vec::new();
-    let mut visited = BTreeSet::new();
+    let targets = |file: &str| graph[file].imports.keys().map(String::as_str).collect();
+    for cycle in cycles::find(graph.keys().map(String::as_str), &targets) {
+        errors.push(format!(
+            "{}: import cycle {}; move the shared items to their own file",
+            cycle[0],
+            cycle.join(" -> ")
+        ));
+    }
     for (file, source) in graph.iter().filter(|(file, _)| *file != "lib.rs") {
-        find_cycles(&graph, file, &mut Vec::new(), &mut visited, &mut errors);
-        let own = layer(file);
+        let own = top_level(file);
         let Some((_, allowed)) = LAYERS.iter().find(|(name, _)| *name == own) else {
             errors.push(format!(
                 "{file}: unknown top-level module `{own}`; move it, or add it to {}",
@@ -57,7 +64,7 @@ pub(super) fn check(files: &BTreeMap<String, String>) -> Result<Vec<String>> {
             continue;
         };
         for (target, path) in &source.imports {
-            if layer(target) != own && !allowed.contains(&layer(target)) {
+            if top_level(target) != own && !allowed.contains(&top_level(target)) {
                 errors.push(format!(
                     "{file}: `{own}` must not import `{path}`; it may import {allowed:?}"
                 ));
@@ -70,32 +77,6 @@ pub(super) fn check(files: &BTreeMap<String, String>) -> Result<Vec<String>> {
         }
     }
     Ok(errors.iter().map(|error| format!("{DIRECTORY}{error}")).collect())
-}
-
-fn layer(file: &str) -> &str {
-    file.split(['/', '.']).next().unwrap_or(file)
-}
-
-/// Searches depth first, and reports each import of a file that is on the current `trail`.
-fn find_cycles<'a>(
-    graph: &'a BTreeMap<String, SourceFile>,
-    file: &'a str,
-    trail: &mut Vec<&'a str>,
-    visited: &mut BTreeSet<&'a str>,
-    errors: &mut Vec<String>,
-) {
-    if let Some(start) = trail.iter().position(|earlier| *earlier == file) {
-        let cycle = trail[start..].join(" -> ");
-        errors.push(format!(
-            "{file}: import cycle {cycle} -> {file}; move the shared items to their own file"
-        ));
-    } else if visited.insert(file) {
-        trail.push(file);
-        for target in graph[file].imports.keys() {
-            find_cycles(graph, target, trail, visited, errors);
-        }
-        trail.pop();
-    }
 }
 
 #[cfg(test)]
@@ -156,7 +137,7 @@ mod tests {
         expect(&[("workspace/a.rs", "use crate::run::X;")], &["must not import"]);
         expect(
             &[("lib.rs", "pub use manager::X;"), ("model/a.rs", "use crate::X;")],
-            &["must not import `crate::X`"],
+            &["must not import `crate::manager::X`"],
         );
     }
 

@@ -1,6 +1,6 @@
 //! `cargo xtask fuzz`: hands the readers of foreign bytes, and the evaluator, inputs that a fuzzer makes.
 //!
-//! The checks stand in `operator/fuzz`, whose test replays all inputs that are kept. An input that shows a fault is put
+//! The checks stand in `tools/fuzz`, whose test replays all inputs that are kept. An input that shows a fault is put
 //! beside those found before, so that the test fails until the fault is mended.
 
 use std::collections::BTreeSet;
@@ -29,7 +29,7 @@ pub(crate) struct Args {
     keep: bool,
 }
 
-const RUNNER: &str = "operator/fuzz/runner";
+const RUNNER: &str = "tools/fuzz/runner";
 /// For each input: seconds, bytes, and megabytes of memory of the whole process.
 const LIMITS: &str = "-timeout=10 -max_len=4096 -rss_limit_mb=1024 -print_final_stats=1";
 /// The most bytes of a kept corpus.
@@ -62,7 +62,7 @@ pub(crate) fn run(args: &Args) -> Result<()> {
         }
     }
     if faults > 0 {
-        bail!("inputs that show faults were found: {faults}. They are in operator/fuzz/found");
+        bail!("inputs that show faults were found: {faults}. They are in tools/fuzz/found");
     }
     Ok(())
 }
@@ -131,7 +131,7 @@ impl Fuzz {
 
     /// Tries one target. The number of inputs found that show a fault.
     fn target(&self, name: &str, minutes: u64) -> Result<usize> {
-        let found = layout::root().join("operator/fuzz/found").join(name);
+        let found = layout::root().join("tools/fuzz/found").join(name);
         fs::create_dir_all(&found)?;
         let before = files(&found)?;
         let gathered = self.gathered.join(name);
@@ -183,7 +183,7 @@ impl Fuzz {
 
 /// The kept corpus of a target: an input a line, in base64.
 fn corpus(name: &str) -> PathBuf {
-    layout::root().join(format!("operator/fuzz/corpus/{name}.txt"))
+    layout::root().join(format!("tools/fuzz/corpus/{name}.txt"))
 }
 
 /// Puts the inputs of a corpus into a folder, a file each, as libFuzzer takes them.
