@@ -6,13 +6,21 @@
 # `cargo xtask e2e node` builds both from this file, with local files in place of the stages `build` and `system`.
 
 FROM rust:1.95-slim-bookworm AS build
+ARG TARGETARCH
 WORKDIR /src
 COPY . .
 # The binary is static, so that it can be copied into any image. --target keeps the flag away from procedural macros.
-RUN target="$(rustc --print host-tuple)" \
+# The cache mounts retain downloaded and compiled dependencies. Cargo detects changes by modification time, which an
+# older checkout can defeat, so Ashlar's own crates are always rebuilt.
+RUN --mount=type=cache,id=ashlar-registry,target=/usr/local/cargo/registry,sharing=locked \
+    --mount=type=cache,id=ashlar-target-$TARGETARCH,target=/src/target,sharing=locked \
+    find operator proto tools/xtask -type f -exec touch {} + \
+    && target="$(rustc --print host-tuple)" \
     && RUSTFLAGS='-C target-feature=+crt-static' \
        cargo build --release --locked --package ashlar-cli --target "$target" \
-    && cp "target/$target/release/ashlar" /ashlar
+    && cp "target/$target/release/ashlar" /ashlar \
+    && cp LICENSE /LICENSE \
+    && cargo xtask notices > /THIRD-PARTY-NOTICES
 
 FROM debian:bookworm-slim AS system
 RUN apt-get update && apt-get install --yes --no-install-recommends busybox-static ca-certificates
@@ -32,13 +40,21 @@ COPY --from=system \
     /usr/lib/*-linux-gnu/libutil.so.1 \
     /lib/
 COPY --from=system /etc/ssl/certs/ca-certificates.crt /etc/ssl/certs/
+COPY --from=system /usr/share/common-licenses /usr/share/common-licenses
+COPY --from=system /usr/share/doc/ca-certificates/copyright /licenses/debian/ca-certificates
+COPY --from=system /usr/share/doc/libc6/copyright /licenses/debian/libc6
+COPY --from=system /usr/share/doc/libgcc-s1/copyright /licenses/debian/libgcc-s1
+COPY --from=build /LICENSE /THIRD-PARTY-NOTICES /licenses/
 COPY --from=build /ashlar /ashlar
 ENTRYPOINT ["/ashlar"]
 
 FROM runtime AS shell
 COPY --from=system /usr/lib/*-linux-gnu/libtinfo.so.6 /lib/
 COPY --from=system /usr/bin/bash /usr/bin/busybox /bin/
-RUN ["/bin/busybox", "sh", "-c", "/bin/busybox --install -s /bin && mkdir -p /usr && ln -s ../bin /usr/bin"]
+COPY --from=system /usr/share/doc/bash/copyright /licenses/debian/bash
+COPY --from=system /usr/share/doc/busybox-static/copyright /licenses/debian/busybox-static
+COPY --from=system /usr/share/doc/libtinfo6/copyright /licenses/debian/libtinfo6
+RUN ["/bin/busybox", "sh", "-c", "/bin/busybox --install -s /bin && ln -s ../bin /usr/bin"]
 USER 65532:65532
 
 FROM runtime AS operator

@@ -26,7 +26,11 @@ fn default_image_runs_with_an_arbitrary_uid() -> Result<()> {
 
 #[test]
 fn shell_image_runs_local_exec_and_external_scripts() -> Result<()> {
-    let _installation = Installation::new(&["image.tag=shell", "allowLocalExec=true"])?;
+    let installation = Installation::new(&["image.tag=shell", "allowLocalExec=true"])?;
+    let licences = installation.exec("find /licenses -type f -size +1")?;
+    for name in ["LICENSE", "THIRD-PARTY-NOTICES", "debian/libc6", "debian/bash"] {
+        assert!(licences.contains(name), "{name} is not in {licences}");
+    }
     let workspace = Workspace::create(
         "scripts",
         &json!({"source": {"git": {"url": publish("scripts")?}}}),

@@ -1,10 +1,9 @@
-//! `cargo xtask check`: what must hold before a change is handed in. Of outside components it takes only providers and
-//! Terraform, which the tests install on first use.
+//! `cargo xtask check`: the checks to run before a commit. They need no cluster, and install their tools on first use.
 
 use std::process::Command;
 
 use anyhow::{Result, bail};
-use ashlar_xtask::{layout, process};
+use ashlar_xtask::{layout, tools};
 
 use crate::cargo::{WORKSPACE, cargo};
 use crate::step::{self, Count, Skipped, Step};
@@ -71,12 +70,12 @@ fn has_doctests() -> bool {
 }
 
 fn deny(checks: &str) -> Result<Command> {
-    if process::find("cargo-deny").is_none() {
-        bail!(Skipped("cargo-deny is not on PATH (cargo install cargo-deny)"));
-    }
-    Ok(cargo(&format!(
-        "deny --log-level warn check --hide-inclusion-graph {checks}"
-    )))
+    let mut command = Command::new(tools::cargo_deny()?);
+    command
+        .current_dir(layout::root())
+        .args(["--log-level=error", "check", "--hide-inclusion-graph"])
+        .args(checks.split(' '));
+    Ok(command)
 }
 
 /// Checks dependencies for known vulnerabilities. Skipped if the database is unreachable.
@@ -88,7 +87,7 @@ fn advisories() -> Result<Option<Count>> {
     }
     eprint!("{text}");
     if !output.status.success() {
-        bail!("a dependency has a known fault");
+        bail!("a dependency has a known vulnerability");
     }
     Ok(None)
 }

@@ -12,8 +12,9 @@ use ashlar_xtask::tools::{self, Group};
 use ashlar_xtask::{layout, process};
 
 use crate::cargo::{Profile, ashlar_or_build};
+use crate::notices;
 
-/// Build the release archive: binary, packaged chart, CRDs, quickstart example, licence and checksums.
+/// Build the release archive: binary, packaged chart, CRDs, quickstart example, licences and checksums.
 #[derive(clap::Args)]
 pub(crate) struct Args {
     /// Cargo profile of the binary.
@@ -102,7 +103,8 @@ fn stage(ashlar: &Path, directory: &Path) -> Result<()> {
             .arg(directory)
             .current_dir(layout::root()),
     )?;
-    files.extend(["ashlar", CHART]);
+    fs::write(directory.join(notices::FILE), notices::generate()?)?;
+    files.extend(["ashlar", CHART, notices::FILE]);
     checksums::write(directory, CHECKSUMS, &files)
 }
 

@@ -20,6 +20,7 @@ mod fuzz;
 mod generate;
 mod lint;
 mod node;
+mod notices;
 mod oracle;
 mod quickstart;
 mod record_api;
@@ -58,6 +59,7 @@ enum Task {
     Gen(generate::Args),
     Lint(lint::Args),
     Node(node::Args),
+    Notices(notices::Args),
     Oracle(oracle::Args),
     Quickstart(quickstart::Args),
     RecordApi(record_api::Args),
@@ -83,6 +85,7 @@ fn main() -> ExitCode {
         Task::Gen(args) => generate::run(&args),
         Task::Lint(args) => lint::run(&args),
         Task::Node(args) => node::run(&args),
+        Task::Notices(args) => notices::run(&args),
         Task::Oracle(args) => oracle::run(&args),
         Task::Quickstart(args) => quickstart::run(&args),
         Task::RecordApi(args) => record_api::run(&args),

@@ -1,5 +1,4 @@
-//! Steps of a longer run: each is run whatever became of the one before, its tests are counted from its output, and
-//! a table at the end tells all results.
+//! Runs a list of steps, even after a failure, and reports the test counts and duration of each.
 //!
 //! A step that fails makes the run fail, also when its output counts no failed test.
 
@@ -48,7 +47,12 @@ type Tests = fn() -> Result<Count>;
 /// Work with a name. It answers with its tests, or `None` when it is itself the test.
 pub(crate) struct Step {
     name: String,
-    work: Box<dyn FnOnce() -> Result<Option<Count>>>,
+    work: Box<dyn FnOnce() -> (Result<Option<Count>>, Duration)>,
+}
+
+fn timed<T>(work: impl FnOnce() -> T) -> (T, Duration) {
+    let start = Instant::now();
+    (work(), start.elapsed())
 }
 
 impl Step {
@@ -56,7 +60,7 @@ impl Step {
     pub(crate) fn new(name: &str, work: impl FnOnce() -> Result<Option<Count>> + 'static) -> Self {
         Self {
             name: name.to_string(),
-            work: Box::new(work),
+            work: Box::new(|| timed(work)),
         }
     }
 
@@ -67,14 +71,28 @@ impl Step {
         let mut queue = Vec::new();
         for &(name, work) in background {
             let (sender, receiver) = mpsc::channel();
-            queue.push(move || drop(sender.send(work())));
-            others.push(Self::new(name, move || receiver.recv()?.map(Some)));
+            queue.push(move || drop(sender.send(timed(|| work().map(Some)))));
+            let wait = move || {
+                receiver
+                    .recv()
+                    .unwrap_or_else(|error| (Err(error.into()), Duration::ZERO))
+            };
+            others.push(Self {
+                name: format!("{name} (concurrent)"),
+                work: Box::new(wait),
+            });
         }
         let start = move || {
             thread::spawn(move || queue.into_iter().for_each(|run| run()));
             (first.work)()
         };
-        others.insert(0, Self::new(&first.name, start));
+        others.insert(
+            0,
+            Self {
+                name: first.name,
+                work: Box::new(start),
+            },
+        );
         others
     }
 
@@ -187,9 +205,9 @@ struct Outcome {
 
 /// Runs all steps, prints the table, and fails when one of them did.
 pub(crate) fn run_all(steps: Vec<Step>) -> Result<()> {
-    let outcomes: Vec<Outcome> = steps.into_iter().map(run_one).collect();
+    let (outcomes, time) = timed(|| steps.into_iter().map(run_one).collect::<Vec<_>>());
     let (table, sum) = report(&outcomes);
-    print!("{table}");
+    println!("{table}\ntotal time: {} s", time.as_secs());
     let failed = outcomes.iter().filter(|outcome| outcome.fault.is_some()).count();
     if failed > 0 {
         eprintln!("{failed} of {} steps failed", outcomes.len());
@@ -206,14 +224,14 @@ pub(crate) fn run_all(steps: Vec<Step>) -> Result<()> {
 
 fn run_one(step: Step) -> Outcome {
     eprintln!("== {}", step.name);
-    let start = Instant::now();
-    let result = (step.work)();
+    let (result, time) = (step.work)();
+    eprintln!("== {} took {:.1} s", step.name, time.as_secs_f64());
     let mut outcome = Outcome {
         name: step.name,
         tests: None,
         fault: None,
         skipped: None,
-        time: start.elapsed(),
+        time,
     };
     match result.map_err(anyhow::Error::downcast::<Skipped>) {
         Ok(tests) => outcome.tests = tests,

@@ -1,7 +1,4 @@
-//! The manual of the language, `docs/language.md`: every block and argument, who reads, checks and runs it.
-//!
-//! What is read is told by the forms that the decoders themselves use, what there is in either dialect by records of the
-//! sources of Terraform and OpenTofu, what is refused by asking `limits` about a block of each kind. The rest is `table`.
+//! Generates `docs/language.md` from the decoder schemas, the recorded schemas of Terraform and OpenTofu, and `table`.
 
 mod table;
 
@@ -29,7 +26,7 @@ This page lists every configuration block and argument, and how Ashlar supports 
 [Functions](functions.md) and [Terraform compatibility](compatibility.md).
 
 A block marked **Ignored** has no effect on the plan. A block marked **Rejected** passes `ashlar validate` but cannot
-be planned. The last three columns of each table name the implementing source files, relative to `operator/`.
+be planned.
 
 ";
 
@@ -123,40 +120,16 @@ fn write_chapter(out: &mut String, chapter: &Chapter, records: &Records) -> Resu
     if let Some(refusal) = &refusal {
         let _ = writeln!(out, "\n**{}: {}**", refusal.word(), refusal.why);
     }
-    let _ = writeln!(
-        out,
-        "\n| Name | Notes | Decoded in | Validated in | Executed in |\n|---|---|---|---|---|"
-    );
+    let _ = writeln!(out, "\n| Name | Notes |\n|---|---|");
     for row in chapter.rows {
-        let read = match (form, chapter.read) {
-            (Some(form), _) if row.name == "*" || has(form, row.name) => file(form.file),
-            (None, read) if !read.is_empty() => file(read),
-            _ => "not supported".to_owned(),
-        };
-        let is_read = !read.starts_with("not");
-        let checked = match (row.checked, is_read) {
-            (_, false) => "–".to_owned(),
-            ("", true) => "the decoder".to_owned(),
-            (checked, true) => file(checked),
-        };
-        let run = match (&refusal, row.run) {
-            _ if !is_read => "–".to_owned(),
-            (Some(refusal), _) => refusal.word().to_lowercase(),
-            (None, "") => "–".to_owned(),
-            (None, run) => file(run),
-        };
+        let is_decoded = form.map_or(chapter.has_custom_decoder, |form| {
+            row.name == "*" || has(form, row.name)
+        });
+        let support = if is_decoded { "" } else { "Not supported. " };
         let notes = notes(row, records.of(chapter));
-        let _ = writeln!(
-            out,
-            "| {} | {notes} | {read} | {checked} | {run} |",
-            shown(row, chapter, records)
-        );
+        let _ = writeln!(out, "| {} | {support}{notes} |", shown(row, chapter, records));
     }
     Ok(())
-}
-
-fn file(path: &str) -> String {
-    format!("`{path}`")
 }
 
 fn form_of(chapter: &Chapter) -> Option<&'static Form> {
@@ -210,7 +183,7 @@ fn shown(row: &Row, chapter: &Chapter, records: &Records) -> String {
 
 /// Which dialect the whole block belongs to, if not to both.
 fn whose(schemas: [Option<&Schema>; 2], chapter: &Chapter) -> String {
-    let unread = if form_of(chapter).is_none() && chapter.read.is_empty() {
+    let unread = if form_of(chapter).is_none() && !chapter.has_custom_decoder {
         " Ashlar reports it as unsupported."
     } else {
         ""

@@ -11,6 +11,7 @@ use anyhow::Result;
 use ashlar_xtask::{layout, process};
 
 use super::isolation::TEMPORARY;
+use crate::notices;
 
 /// The image of the Pod sandbox.
 pub(super) const PAUSE: &str = "localhost/pause:local";
@@ -32,6 +33,8 @@ pub(super) fn load(ashlar: &Path) -> Result<()> {
         process::need("catatonit", "build the pause image")?,
         context.join("pause"),
     )?;
+    fs::copy(layout::root().join("LICENSE"), context.join("LICENSE"))?;
+    fs::write(context.join(notices::FILE), notices::generate()?)?;
     fs::write(context.join("Dockerfile"), PAUSE_DOCKERFILE)?;
 
     let dockerfile = layout::root().join("Dockerfile");

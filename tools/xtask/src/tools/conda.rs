@@ -65,6 +65,7 @@ pub(super) const COMPARISON_PROVIDERS: Packages = Packages::new(
     ],
 );
 pub(super) const PROMETHEUS: Packages = Packages::new("prometheus", &["prometheus==2.34.0"]);
+pub(super) const CARGO_DENY: Packages = Packages::new("cargo-deny", &["cargo-deny==0.19.0"]);
 pub(super) const LINTERS: Packages = Packages::new(
     "linters",
     &["ruff==0.16.9", "selene==0.29.0", "shellcheck==0.11.0"],

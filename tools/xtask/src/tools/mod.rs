@@ -183,6 +183,11 @@ pub fn kubectl() -> Result<PathBuf> {
     conda::KUBECTL.program("kubectl")
 }
 
+/// Returns the path of the pinned `cargo-deny`, installing it if necessary.
+pub fn cargo_deny() -> Result<PathBuf> {
+    conda::CARGO_DENY.program("cargo-deny")
+}
+
 /// Paths of built tools by the environment variable that names them.
 #[derive(Clone, Debug, Default)]
 pub struct Tools(BTreeMap<&'static str, PathBuf>);

@@ -1,4 +1,4 @@
-//! What the manual of the language says of each block beside its form: where its parts are checked and run.
+//! The descriptions of blocks and arguments in the language reference.
 
 mod module;
 mod object;
@@ -12,8 +12,8 @@ pub(super) struct Chapter {
     pub(super) schema: &'static str,
     /// What it is.
     pub(super) about: &'static str,
-    /// Files that read it. Empty: nothing does.
-    pub(super) read: &'static str,
+    /// Whether Ashlar decodes the block although it has no entry in `FORMS`.
+    pub(super) has_custom_decoder: bool,
     /// A configuration that has it, and nothing else that may be refused.
     pub(super) example: &'static str,
     /// Its arguments and nested blocks. `*` stands for any.
@@ -23,50 +23,21 @@ pub(super) struct Chapter {
 /// An argument or nested block.
 pub(super) struct Row {
     pub(super) name: &'static str,
-    /// Files that check it beyond its form. Empty: whoever reads it does.
-    pub(super) checked: &'static str,
-    /// Files that act by it. Empty: nothing does, and the note says why.
-    pub(super) run: &'static str,
     pub(super) note: &'static str,
 }
 
-const fn row(name: &'static str, checked: &'static str, run: &'static str, note: &'static str) -> Row {
-    Row {
-        name,
-        checked,
-        run,
-        note,
-    }
+const fn row(name: &'static str, note: &'static str) -> Row {
+    Row { name, note }
 }
 
 /// Kept by the language for later: always an error.
 const fn reserved(name: &'static str) -> Row {
-    row(name, "", "", "Reserved. Using it is an error.")
+    row(name, "Reserved. Using it is an error.")
 }
 
-const CONDITION: &str = "plan/src/instance/conditions.rs";
-const NODE: &str = "plan/src/node.rs";
-const EXPAND: &str = "plan/src/expand.rs";
-const ACTION: &str = "config/src/check/action.rs";
-const ACTIONS: &str = "plan/src/actions/mod.rs";
-const TRIGGER: &str = "plan/src/actions/trigger.rs";
-const REPEAT: &str = "config/src/check/repeat.rs";
-const SCOPE: &str = "config/src/check/scope.rs";
-const RESOURCE: &str = "config/src/check/resource.rs";
-const PASSING: &str = "config/src/passing.rs";
-const ENGINE: &str = "plan/src/engine.rs";
-const TREE: &str = "config/src/tree.rs";
-const PROVISIONER: &str = "config/src/check/provisioner.rs";
-const PROVISION: &str = "apply/src/provision.rs";
-
 const RULES: &[Row] = &[
-    row(
-        "condition",
-        "eval/src/check_rule.rs",
-        CONDITION,
-        "Must refer to another object in the configuration.",
-    ),
-    row("error_message", "eval/src/check_rule.rs", CONDITION, ""),
+    row("condition", "Must refer to another object in the configuration."),
+    row("error_message", ""),
 ];
 
 const FOR_PEOPLE: &str = "Documentation only.";

@@ -16,7 +16,7 @@ fn the_table_and_the_decoders_name_the_same() {
     for chapter in chapters() {
         let form = form_of(chapter);
         assert!(
-            form.is_none() || chapter.read.is_empty(),
+            form.is_none() || !chapter.has_custom_decoder,
             "{:?} has a form, which says who reads it",
             chapter.block
         );
@@ -127,31 +127,9 @@ fn every_form_that_a_decoder_uses_is_listed() {
 }
 
 #[test]
-fn every_file_is_there_and_every_block_that_runs_says_where() {
-    let there = |file: &str| assert!(crates().join(file).is_file(), "there is no {file}");
+fn every_form_names_an_existing_file() {
     for form in FORMS {
-        there(form.file);
-    }
-    for chapter in chapters() {
-        let refused = refusal(chapter).unwrap().is_some();
-        let is_read = |row: &Row| match form_of(chapter) {
-            Some(form) => row.name == "*" || has(form, row.name),
-            None => !chapter.read.is_empty(),
-        };
-        for file in [chapter.read].into_iter().filter(|file| !file.is_empty()) {
-            there(file);
-        }
-        for row in chapter.rows {
-            for file in [row.checked, row.run].into_iter().filter(|file| !file.is_empty()) {
-                there(file);
-            }
-            assert!(
-                refused || !is_read(row) || !row.run.is_empty() || !row.note.is_empty(),
-                "{}.{} is not refused any more: say in the table which file runs it",
-                chapter.block,
-                row.name
-            );
-        }
+        assert!(crates().join(form.file).is_file(), "there is no {}", form.file);
     }
 }
 
