@@ -7,32 +7,37 @@
 //! | [`Providers`], [`Provider`] | Start providers and call them, independent of the plugin protocol version |
 //! | [`Provisioners`] | Run provisioners |
 //! | [`RunStore`] | Append journal records and save the state |
-//! | [`States`] | Read other states for `terraform_remote_state` |
-//! | [`Outside`] | Supply time and randomness |
+//! | [`RemoteStateReader`] | Read other states for `terraform_remote_state` |
+//! | [`HostServices`] | Supply time and randomness |
 //! | [`Progress`] | Receive progress events |
+//!
+//! Modules in import order: `provisioner`, `provider`, `messages`, `store`, `progress`, `remote_state`, `backends`, `host`, `stop`.
 //!
 //! # Invariants
 //!
 //! - The crate performs no I/O and does not depend on an async runtime, gRPC or Kubernetes.
 //! - Values cross the provider interface without sensitive or ephemeral marks.
-//! - A failed call is a [`ProviderDiag`] whose [`CallFault`] states whether the provider may have acted.
+//! - A failed call is a [`ProviderDiag`] whose [`CallFailure`] states whether the provider may have acted.
 
 mod backends;
-mod outside;
+mod compat;
+mod host;
+mod messages;
 mod progress;
 mod provider;
 mod provisioner;
-mod run;
-mod states;
+mod remote_state;
+mod stop;
+mod store;
 
 pub use backends::{AccessKey, AssumeRole, HttpBackend, S3Backend, SecretString, WebIdentityToken};
-pub use outside::Outside;
-pub use progress::{Activity, Event, Invoked, KnownBy, Progress, Task, Unwatched};
-pub use provider::{
-    Answer, Applied, ApplyRequest, CallFault, Deferred, FunctionFault, ImportRequest, Imported,
-    ImportedObject, ListRequest, Listed, MoveRequest, MovedObject, Opened, PlanRequest, Planned, Provider,
-    ProviderDiag, Providers, Read, ReadDataRequest, ReadRequest, Renewed, Told, UpgradeRequest, was_heard,
-};
-pub use provisioner::{Hearer, ProvisionRequest, Provisioners};
-pub use run::{Intent, Moved, Outcome, Record, RunStore, StopFlag, Subject};
-pub use states::{ClusterAccess, StatePlace, States};
+#[doc(hidden)]
+pub use compat::*;
+pub use host::HostServices;
+pub use messages::*;
+pub use progress::{ActionInvocation, Activity, DisplayId, Event, NoProgress, Progress, Task};
+pub use provider::{OutputSink, Provider, Providers};
+pub use provisioner::{ProvisionRequest, Provisioners};
+pub use remote_state::{ClusterAccess, RemoteStateLocation, RemoteStateReader};
+pub use stop::StopFlag;
+pub use store::{Intent, Moved, Outcome, Record, RunStore, Subject};

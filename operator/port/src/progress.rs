@@ -1,42 +1,42 @@
-//! What a person watching a run sees.
+//! The progress events of a plan or apply.
 
 use std::{fmt, sync::Arc};
 
 use ashlar_addr::{ActionInstance, DeposedKey, ResourceInstance};
 
-/// What is being done to an object.
+/// The kind of operation on an object.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Activity {
-    /// Reading its present state.
+    /// Refreshing a managed resource.
     Refresh,
     /// Reading a data source.
     Read,
-    /// Creating it.
+    /// Creating an object.
     Create,
-    /// Changing it.
+    /// Updating an object in place.
     Update,
-    /// Destroying it.
+    /// Destroying an object.
     Delete,
     /// Opening an ephemeral resource.
     Open,
-    /// Renewing an open one.
+    /// Renewing an ephemeral resource.
     Renew,
-    /// Closing it.
+    /// Closing an ephemeral resource.
     Close,
-    /// Finding one that is to be taken in.
+    /// Looking up an object to import, during planning.
     Find,
-    /// Taking in one that was found.
+    /// Adding an imported object to the state, during apply.
     Import,
 }
 
-/// What is done to which object.
+/// An operation on one object.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Task {
-    /// The instance.
+    /// The resource instance.
     pub address: ResourceInstance,
-    /// Which of its objects that were replaced, if it is one of these.
+    /// The key of the deposed object, or `None` for the current object.
     pub deposed: Option<DeposedKey>,
-    /// What.
+    /// The kind of operation.
     pub activity: Activity,
 }
 
@@ -50,16 +50,16 @@ impl fmt::Display for Task {
     }
 }
 
-/// What people know an object by: its id or its name. Never one that is sensitive.
+/// The attribute that identifies an object in progress output, such as `id` or `name`. It is never sensitive.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub struct KnownBy {
-    /// The attribute.
+pub struct DisplayId {
+    /// The attribute's name.
     pub key: &'static str,
-    /// Its value.
+    /// The attribute's value.
     pub value: Arc<str>,
 }
 
-impl fmt::Display for KnownBy {
+impl fmt::Display for DisplayId {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "{}={}", self.key, self.value)
     }
@@ -67,14 +67,14 @@ impl fmt::Display for KnownBy {
 
 /// The invocation of an action.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub struct Invoked {
+pub struct ActionInvocation {
     /// The action.
     pub action: ActionInstance,
-    /// Whose change triggers it; `None` where a person asked for it.
+    /// The resource instance whose change triggers the action, or `None` if a user invoked it directly.
     pub by: Option<ResourceInstance>,
 }
 
-impl fmt::Display for Invoked {
+impl fmt::Display for ActionInvocation {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match &self.by {
             Some(by) => write!(f, "{} (triggered by {by})", self.action),
@@ -83,81 +83,66 @@ impl fmt::Display for Invoked {
     }
 }
 
-/// One thing that happened. Holds no values, but what an object is known by, and what a provider or a provisioner says.
+/// A progress event. It contains no attribute values, except in display IDs and the output of actions and provisioners.
 #[derive(Clone, Debug, PartialEq, Eq)]
+#[expect(missing_docs, reason = "most field names are self-explanatory")]
 pub enum Event {
-    /// Begun.
+    /// An operation started.
     Started {
-        /// What.
         task: Task,
-        /// What the object is known by so far.
-        known_by: Option<KnownBy>,
+        /// The object's ID before the operation.
+        known_by: Option<DisplayId>,
     },
-    /// Ended well.
+    /// An operation succeeded.
     Completed {
-        /// What.
         task: Task,
-        /// What the object is known by now.
-        known_by: Option<KnownBy>,
-        /// How long it took, in milliseconds.
+        /// The object's ID after the operation.
+        known_by: Option<DisplayId>,
         elapsed_ms: u64,
     },
-    /// Ended with an error.
-    Failed {
-        /// What.
-        task: Task,
-        /// How long it took, in milliseconds.
-        elapsed_ms: u64,
-    },
-    /// An action is invoked.
-    ActionStarted(Invoked),
-    /// What the provider says of it on the way, without what is sensitive.
-    ActionSays(Invoked, String),
-    /// It ended.
+    /// An operation failed.
+    Failed { task: Task, elapsed_ms: u64 },
+    /// An action started.
+    ActionStarted(ActionInvocation),
+    /// A running action reported a message, from which sensitive values are redacted.
+    ActionSays(ActionInvocation, String),
+    /// An action finished.
     ActionEnded {
-        /// Which.
-        invoked: Invoked,
-        /// With an error?
+        invoked: ActionInvocation,
+        /// Whether the provider reported an error.
         failed: bool,
-        /// How long it took, in milliseconds.
         elapsed_ms: u64,
     },
-    /// A provisioner begins to run.
+    /// A provisioner started.
     Provisioning {
-        /// The instance.
         address: ResourceInstance,
-        /// Its kind.
+        /// The provisioner type, such as `local-exec`.
         provisioner: Arc<str>,
     },
-    /// A provisioner says something; what must not be shown was taken out.
+    /// A provisioner wrote a line of output.
     ProvisionerSays {
-        /// The instance.
         address: ResourceInstance,
-        /// Its kind.
         provisioner: Arc<str>,
-        /// One line.
+        /// The line, or a placeholder if it could contain a secret.
         line: String,
     },
-    /// A provisioner ended, well or with an error.
+    /// A provisioner finished.
     Provisioned {
-        /// The instance.
         address: ResourceInstance,
-        /// Its kind.
         provisioner: Arc<str>,
-        /// Did it fail?
         failed: bool,
     },
 }
 
-/// Told of each event at once; must not block.
+/// Receives progress events as they occur.
 pub trait Progress: Send + Sync {
-    /// Takes one event.
+    /// Reports an event. Must not block.
     fn tell(&self, event: Event);
 }
 
-/// Nobody watches.
-pub struct Unwatched;
+/// Discards all progress events.
+pub struct NoProgress;
 
-impl Progress for Unwatched {
+impl Progress for NoProgress {
     fn tell(&self, _event: Event) {}
 }

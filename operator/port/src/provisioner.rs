@@ -1,34 +1,31 @@
-//! What runs provisioners: programs here, and commands and files on the machines that a connection reaches.
+//! The interface for running provisioners.
 
 use ashlar_value::Value;
 use async_trait::async_trait;
 
-use crate::ProviderDiag;
+use crate::{OutputSink, ProviderDiag};
 
-/// Takes what a provisioner says, line by line, without what must not be shown. Must not block.
-pub type Hearer<'a> = &'a (dyn Fn(&str) + Send + Sync);
-
-/// Asks to run one provisioner. Values come wholly known and without marks.
+/// A request to run one provisioner. Its values are wholly known and unmarked.
 #[derive(Clone, Copy)]
 pub struct ProvisionRequest<'a> {
-    /// `local-exec`, `remote-exec`, `file`.
+    /// The provisioner type: `local-exec`, `remote-exec` or `file`.
     pub kind: &'a str,
-    /// Its arguments.
+    /// The provisioner's arguments.
     pub config: &'a Value,
-    /// How the object is reached; null if nothing says.
+    /// The value of the `connection` block, or null if there is none.
     pub connection: &'a Value,
-    /// Are its arguments sensitive? Then no remark shows them or what came of them.
+    /// Whether an argument is sensitive or ephemeral. If so, diagnostics must not quote the arguments or the output.
     pub is_secret: bool,
-    /// Who hears what it says.
-    pub hearer: Hearer<'a>,
+    /// Receives the provisioner's output line by line, with secrets redacted.
+    pub hearer: OutputSink<'a>,
 }
 
-/// Where provisioners are run.
+/// Runs provisioners.
 #[async_trait]
 pub trait Provisioners: Send + Sync {
-    /// Runs one; an error among the remarks means that it failed.
+    /// Runs one provisioner. It failed if any returned diagnostic is an error.
     async fn provision(&self, request: ProvisionRequest<'_>) -> Vec<ProviderDiag>;
 
-    /// Ends what runs, and starts nothing more.
+    /// Kills the running provisioners and prevents new ones from starting.
     async fn stop(&self);
 }

@@ -1,7 +1,7 @@
-//! Changes of a state that a person asks for, no provider being told of them.
+//! State edits that a user requests, such as `taint` and `state rm`.
 //!
-//! Each works on the model alone and says what it did. Whoever calls holds the lock, and stores what came of it.
-//! Source: Terraform `internal/command/taint.go`, `untaint.go`, `state_rm.go`, `state_replace_provider.go`.
+//! They modify only the in-memory state and call no provider. The caller holds the lock and saves the result.
+//! Behavior reference: Terraform `internal/command/taint.go`, `untaint.go`, `state_rm.go`, `state_replace_provider.go`.
 
 #[cfg(test)]
 pub(crate) mod fixture;
@@ -19,65 +19,53 @@ pub use self::{
 };
 use crate::{Object, State, Status, select::matching};
 
-/// Marks an instance's object as one to be replaced.
+/// Marks the current object of an instance for replacement.
 pub fn taint(state: &mut State, address: &ResourceInstance) -> Result<(), Diags> {
     if address.resource.resource.mode != Mode::Managed {
         let detail = format!("{address} is not a managed resource, so it cannot be marked for replacement.");
         return Err(Diag::error("Resource instance cannot be tainted", detail).into());
     }
-    let object = current(state, address, "tainted")?;
-    set_status(state, address, &object, Status::Tainted);
+    Arc::make_mut(current_mut(state, address, "tainted")?).status = Status::Tainted;
     Ok(())
 }
 
-/// Takes such a mark back.
+/// Clears the tainted status of an instance's current object.
 pub fn untaint(state: &mut State, address: &ResourceInstance) -> Result<(), Diags> {
-    let object = current(state, address, "untainted")?;
+    let object = current_mut(state, address, "untainted")?;
     if object.status != Status::Tainted {
         let detail = format!("{address} is not tainted. The state was not changed.");
         return Err(Diag::error("Resource instance is not tainted", detail).into());
     }
-    set_status(state, address, &object, Status::Ready);
+    Arc::make_mut(object).status = Status::Ready;
     Ok(())
 }
 
-fn set_status(state: &mut State, address: &ResourceInstance, object: &Object, status: Status) {
-    let object = Object {
-        status,
-        ..object.clone()
-    };
-    let held = state
-        .resources
-        .get_mut(&address.resource)
-        .and_then(|resource| resource.instances.get_mut(&address.key));
-    if let Some(held) = held {
-        held.current = Some(object.into());
-    }
-}
-
-fn current(state: &State, address: &ResourceInstance, what: &str) -> Result<Arc<Object>, Diags> {
-    let none = |detail: String| Diags::from(Diag::error("No such resource instance", detail));
+fn current_mut<'a>(
+    state: &'a mut State,
+    address: &ResourceInstance,
+    operation: &str,
+) -> Result<&'a mut Arc<Object>, Diags> {
+    let not_found = |detail: String| Diags::from(Diag::error("No such resource instance", detail));
     if state.resources.is_empty() {
-        return Err(none(
+        return Err(not_found(
             "The state contains no resource instances. Check that this is the right workspace, or apply the configuration first."
                 .to_owned(),
         ));
     }
-    let Some(instance) = state.instance(address) else {
-        return Err(none(format!(
-            "{address} is not in the state. A resource must be created before it can be {what}."
+    let Some(instance) = state.instance_mut(address) else {
+        return Err(not_found(format!(
+            "{address} is not in the state. A resource must be created before it can be {operation}."
         )));
     };
-    let object = instance.current.clone();
-    object.ok_or_else(|| {
-        none(format!(
-            "{address} cannot be {what} because its replacement is incomplete. Apply the configuration to \
+    instance.current.as_mut().ok_or_else(|| {
+        not_found(format!(
+            "{address} cannot be {operation} because its replacement is incomplete. Apply the configuration to \
              finish the replacement."
         ))
     })
 }
 
-/// Forgets all that the addresses name, deposed objects as well; tells what.
+/// Removes the matching instances, including their deposed objects, and returns their addresses.
 pub fn remove(state: &mut State, targets: &[Target]) -> Vec<ResourceInstance> {
     let mut removed = Vec::new();
     for target in targets {
@@ -94,7 +82,7 @@ pub fn remove(state: &mut State, targets: &[Target]) -> Vec<ResourceInstance> {
     removed
 }
 
-/// Has resources of one provider managed by another; tells which.
+/// Assigns all resources of one provider to another, and returns their addresses.
 pub fn replace_provider(state: &mut State, from: &Provider, to: &Provider) -> Vec<AbsResource> {
     let mut changed = Vec::new();
     for (address, resource) in &mut state.resources {
@@ -109,7 +97,7 @@ pub fn replace_provider(state: &mut State, from: &Provider, to: &Provider) -> Ve
 #[cfg(test)]
 mod tests {
     use super::{
-        fixture::{shown, state, target},
+        fixture::{list_addresses, state, target},
         *,
     };
 
@@ -118,7 +106,7 @@ mod tests {
     }
 
     #[test]
-    fn a_taint_is_set_and_taken_back() {
+    fn taint_and_untaint() {
         let mut state = state(&["a.b", "data.a.b"]);
         let summary =
             |result: Result<(), Diags>| result.unwrap_err().iter().next().unwrap().summary.to_string();
@@ -152,18 +140,18 @@ mod tests {
     }
 
     #[test]
-    fn what_is_removed_is_told_and_leaves_nothing_behind() {
+    fn remove_returns_addresses_and_prunes_empty_resources() {
         let mut state = state(&["a.b", "a.c[0]", "a.c[1]", "module.m.a.b"]);
         let removed = remove(&mut state, &[target("a.c[0]"), target("module.m"), target("a.x")]);
         let removed: Vec<String> = removed.iter().map(ToString::to_string).collect();
         assert_eq!(removed, ["a.c[0]", "module.m.a.b"]);
-        assert_eq!(shown(&state), "a.b a.c[1]");
+        assert_eq!(list_addresses(&state), "a.b a.c[1]");
         remove(&mut state, &[target("a.b")]);
         assert_eq!(state.resources.len(), 1);
     }
 
     #[test]
-    fn only_resources_of_the_provider_change_it() {
+    fn replace_provider_changes_only_matching_resources() {
         let mut state = state(&["a.b", "c.b"]);
         let (from, to): (Provider, Provider) = ("x/a".parse().unwrap(), "y/a".parse().unwrap());
         assert!(replace_provider(&mut state, &from, &to).is_empty());
@@ -173,7 +161,7 @@ mod tests {
         let providers: Vec<String> = state
             .resources
             .values()
-            .map(|held| held.provider.to_string())
+            .map(|stored| stored.provider.to_string())
             .collect();
         assert_eq!(
             providers,

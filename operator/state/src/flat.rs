@@ -19,14 +19,14 @@ pub(crate) fn members<'a>(attributes: &'a Attributes, prefix: &str) -> Vec<&'a s
 }
 
 /// Returns the object as nested JSON. Numbers and bools remain strings, which the JSON decoder converts.
-pub(crate) fn nested(flat: &[u8], ty: &Type) -> Vec<u8> {
+pub(crate) fn unflatten(flat: &[u8], ty: &Type) -> Vec<u8> {
     let attributes = serde_json::from_slice(flat).unwrap_or_default();
-    value(&attributes, "", ty).to_string().into_bytes()
+    decode_value(&attributes, "", ty).to_string().into_bytes()
 }
 
 /// `prefix` is the key of the value followed by a dot, or empty for the whole object.
-fn value(attributes: &Attributes, prefix: &str, ty: &Type) -> Json {
-    let member = |name: &str, ty: &Type| value(attributes, &format!("{prefix}{name}."), ty);
+fn decode_value(attributes: &Attributes, prefix: &str, ty: &Type) -> Json {
+    let member = |name: &str, ty: &Type| decode_value(attributes, &format!("{prefix}{name}."), ty);
     let has = |length: char| attributes.contains_key(&format!("{prefix}{length}"));
     let names = |whole: bool| -> BTreeSet<&str> {
         let name = |rest| {
@@ -76,7 +76,7 @@ mod tests {
             ("tags", Type::map(Type::String)),
         ]);
         let flat = json!({"rules.#": "2", "rules.2.port": "1", "rules.10.port": "2", "tags.%": "1", "tags.a.b": "c"});
-        let got: Json = serde_json::from_slice(&nested(flat.to_string().as_bytes(), &ty)).unwrap();
+        let got: Json = serde_json::from_slice(&unflatten(flat.to_string().as_bytes(), &ty)).unwrap();
         assert_eq!(
             got,
             json!({"absent": null, "rules": [{"port": "1"}, {"port": "2"}], "tags": {"a.b": "c"}})

@@ -1,10 +1,8 @@
-//! The journal: what happened to objects since the state was last saved.
+//! The journal of changes since the state was last saved, and recovery from it. `ashlar-store` stores the bytes.
 //!
-//! A journal is lines of JSON, each with its number and a checksum. The last line may be torn by a crash and is then
-//! dropped; damage before it is an error, for what follows would be guesswork. It goes on from one state, which its first
-//! line names by digest: over any other state nothing is replayed. Saving the state covers records: they may go, except
-//! intents that nothing settled, which are carried on. Whoever later finds out what came of one writes an outcome, as the
-//! run itself would have. The stores keep the bytes; here they get meaning.
+//! A journal consists of JSON lines, each with a sequence number and a checksum. A *basis* line gives the digest of a
+//! state and the last record that this state *covers*, or already contains. An intent is *pending* until an outcome
+//! with the same subject follows it. A later run resolves a pending intent by appending that outcome.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -15,14 +13,12 @@ use ashlar_port::{Intent, Outcome, Record, Subject};
 use self::line::Entry;
 use crate::{
     State,
-    resource::{outcome_object, read_outcome_object},
+    file::{decode::decode_journal_object, encode::encode_journal_object},
 };
 
 mod line;
 
-const DAMAGED: &str = "Damaged journal";
-
-/// The state after these records, and the intents of which nobody knows what came, in order.
+/// Applies records to a state. Returns the new state and the pending intents, in order.
 pub fn replay(mut state: State, records: &[Record]) -> Result<(State, Vec<Intent>), Diags> {
     for record in records {
         match record {
@@ -32,49 +28,49 @@ pub fn replay(mut state: State, records: &[Record]) -> Result<(State, Vec<Intent
                     continue;
                 };
                 if let Some(json) = object {
-                    put(&mut state, address, *deposed, json)?;
-                } else if let Some(held) = state.resources.get(&address.resource) {
-                    let provider = held.provider.clone();
+                    restore_object(&mut state, address, *deposed, json)?;
+                } else if let Some(stored) = state.resources.get(&address.resource) {
+                    let provider = stored.provider.clone();
                     state.set(address, *deposed, &provider, None);
                 }
             }
             Record::Moved(moved) => {
-                // As it was at that time: what a refresh found may not be in the saved state.
-                put(&mut state, &moved.address, moved.from, &moved.object)?;
+                // Use the recorded object, because the saved state may lack the result of a refresh.
+                restore_object(&mut state, &moved.address, moved.from, &moved.object)?;
                 state.relocate(&moved.address, moved.from, moved.to);
             }
         }
     }
-    Ok((state, pending(records)))
+    Ok((state, pending_intents(records)))
 }
 
-/// Sets the object that a record holds.
-fn put(
+/// Stores a record's object in the state.
+fn restore_object(
     state: &mut State,
     address: &ResourceInstance,
     deposed: Option<DeposedKey>,
     json: &[u8],
 ) -> Result<(), Diags> {
-    let (found, key, provider, object) = read_outcome_object(json)?;
-    if (&found, key) != (address, deposed) {
-        return Err(damaged("the address of a record does not match its object").into());
+    let (object_address, key, provider, object) = decode_journal_object(json)?;
+    if (&object_address, key) != (address, deposed) {
+        return Err(damaged_error("the address of a record does not match its object").into());
     }
     state.set(address, deposed, &provider, Some(object.into()));
     Ok(())
 }
 
-/// The outcome that settles a change as this state has it: the object is as it stands there, or is gone. Of an action no
-/// state tells, so it is only settled.
-pub fn settled_as(state: &State, subject: &Subject) -> Result<Outcome, Diags> {
+/// Builds the outcome that resolves an uncertain change by accepting the object, or its absence, in `state`. The
+/// outcome of an action has no object.
+pub fn outcome_from_state(state: &State, subject: &Subject) -> Result<Outcome, Diags> {
     let object = match subject {
         Subject::Action(_) => None,
         Subject::Object(address, deposed) => {
             let resource = state.resources.get(&address.resource);
-            let found = resource.zip(state.object(address, *deposed));
-            let written = found.map(|(resource, object)| {
-                outcome_object(address, *deposed, &resource.provider_of(&address.key), object)
+            let stored = resource.zip(state.object(address, *deposed));
+            let encoded = stored.map(|(resource, object)| {
+                encode_journal_object(address, *deposed, &resource.provider_of(&address.key), object)
             });
-            written.transpose()?
+            encoded.transpose()?
         }
     };
     Ok(Outcome {
@@ -83,95 +79,99 @@ pub fn settled_as(state: &State, subject: &Subject) -> Result<Outcome, Diags> {
     })
 }
 
-/// The changes among these records that a state does not show, where nobody knows how it came about: each of them may
-/// have been made, undone or made again since.
-pub fn doubts(state: &State, records: &[Record]) -> Result<Vec<Intent>, Diags> {
-    let (replayed, open) = replay(state.clone(), records)?;
-    let mut met = BTreeSet::new();
-    let mut doubts: Vec<Intent> = Vec::new();
+/// Returns the intents that are pending, or whose result differs from `state`.
+///
+/// This replaces [`replay`] if `state` is not a basis of the journal. Each such change may since have been undone or
+/// repeated, so it is reported instead of applied.
+pub fn uncertain_changes(state: &State, records: &[Record]) -> Result<Vec<Intent>, Diags> {
+    let (replayed, pending) = replay(state.clone(), records)?;
+    let mut seen = BTreeSet::new();
+    let mut uncertain: Vec<Intent> = Vec::new();
     for record in records.iter().rev() {
         let Record::Intent(intent) = record else { continue };
-        let shows = match &intent.subject {
+        let matches_state = match &intent.subject {
             Subject::Object(address, deposed) => {
                 state.object(address, *deposed) == replayed.object(address, *deposed)
             }
-            // No state tells of one.
+            // A state does not record actions, so only a pending one is uncertain.
             Subject::Action(_) => true,
         };
-        if met.insert(&intent.subject) && (!shows || open.contains(intent)) {
-            doubts.push(intent.clone());
+        if seen.insert(&intent.subject) && (!matches_state || pending.contains(intent)) {
+            uncertain.push(intent.clone());
         }
     }
-    doubts.reverse();
-    Ok(doubts)
+    uncertain.reverse();
+    Ok(uncertain)
 }
 
-/// Intents that no later outcome settles.
-fn pending(records: &[Record]) -> Vec<Intent> {
-    let mut open: BTreeMap<&Subject, Vec<usize>> = BTreeMap::new();
-    for (at, record) in records.iter().enumerate() {
+/// The intents without a later outcome, in order.
+fn pending_intents(records: &[Record]) -> Vec<Intent> {
+    let mut pending: BTreeMap<&Subject, Vec<(usize, &Intent)>> = BTreeMap::new();
+    for (index, record) in records.iter().enumerate() {
         match record {
-            Record::Intent(intent) => open.entry(&intent.subject).or_default().push(at),
+            Record::Intent(intent) => pending.entry(&intent.subject).or_default().push((index, intent)),
             Record::Outcome(outcome) => {
-                open.remove(&outcome.subject);
+                pending.remove(&outcome.subject);
             }
             Record::Moved(_) => {}
         }
     }
-    let mut left: Vec<usize> = open.into_values().flatten().collect();
-    left.sort_unstable();
-    let intents = left.into_iter().filter_map(|at| match &records[at] {
-        Record::Intent(intent) => Some(intent.clone()),
-        Record::Outcome(_) | Record::Moved(_) => None,
-    });
-    intents.collect()
+    let mut intents: Vec<_> = pending.into_values().flatten().collect();
+    intents.sort_unstable_by_key(|(index, _)| *index);
+    intents.into_iter().map(|(_, intent)| intent.clone()).collect()
 }
 
-/// The records since the last saved state, numbered. Intents that were carried over stand first.
+/// The numbered records since the last save, preceded by the intents that were pending at that save.
 #[derive(Default)]
 pub struct Journal {
-    /// How many records came before these.
-    before: u64,
+    /// The sequence number before that of the first record.
+    offset: u64,
     records: Vec<Record>,
-    /// The state it goes on from, then those that were about to be saved: their digest, and the number of the last
-    /// record they contain.
+    /// The digest and last covered record of the initial state, and then of each state whose save was started.
     bases: Vec<(String, u64)>,
 }
 
 impl Journal {
-    /// Reads a journal. Beside it: how many bytes were good, where a torn last line is to be cut off.
+    /// Parses a journal. Also returns the length of its valid part, to which the caller must truncate it before
+    /// appending.
+    ///
+    /// Crash safety: a crash can tear only the last line, which is dropped. Damage to an earlier line is an error.
     pub fn read(bytes: &[u8]) -> Result<(Self, usize), Diags> {
         let mut journal = Journal::default();
-        let mut good = 0;
-        while good < bytes.len() {
-            let rest = &bytes[good..];
+        let mut valid_length = 0;
+        while valid_length < bytes.len() {
+            let rest = &bytes[valid_length..];
             let end = rest.iter().position(|byte| *byte == b'\n');
             let line = &rest[..end.unwrap_or(rest.len())];
             let last = end.is_none_or(|end| end + 1 == rest.len());
-            match journal.read_line(line, good == 0) {
-                // A line is written with its end in one go: without one it is torn, even if it can be read.
-                Ok(()) if end.is_some() => good += line.len() + 1,
+            match journal.read_line(line, valid_length == 0) {
+                // A line and its newline are written together, so a line without one is torn even if it parses.
+                Ok(()) if end.is_some() => valid_length += line.len() + 1,
                 Ok(()) => {
                     journal.undo_line(line);
                     break;
                 }
                 Err(_) if last => break,
-                Err(what) => {
-                    let number = bytes[..good].iter().filter(|byte| **byte == b'\n').count() + 1;
-                    return Err(damaged(&format!("line {number} {what}")).into());
+                Err(problem) => {
+                    let number = bytes[..valid_length]
+                        .iter()
+                        .filter(|byte| **byte == b'\n')
+                        .count()
+                        + 1;
+                    return Err(damaged_error(&format!("line {number} {problem}")).into());
                 }
             }
         }
-        Ok((journal, good))
+        Ok((journal, valid_length))
     }
 
     fn read_line(&mut self, bytes: &[u8], first: bool) -> Result<(), &'static str> {
         let (number, entry) = line::read(bytes)?;
-        let counts = matches!(entry, Entry::Record(_));
+        let is_record = matches!(entry, Entry::Record(_));
         if first {
-            self.before = number.saturating_sub(u64::from(counts));
+            self.offset = number.saturating_sub(u64::from(is_record));
         }
-        if number != self.last() + u64::from(counts) {
+        if number != self.last() + u64::from(is_record) {
             return Err("is out of sequence");
         }
         match entry {
@@ -191,15 +191,15 @@ impl Journal {
 
     /// The number of the last record; 0 if there never was one.
     pub fn last(&self) -> u64 {
-        self.before + self.records.len() as u64
+        self.offset + self.records.len() as u64
     }
 
-    /// Is there nothing in it?
+    /// Whether the journal has no records.
     pub fn is_empty(&self) -> bool {
         self.records.is_empty()
     }
 
-    /// The bytes to append to what is kept, for records that are about to be added.
+    /// Encodes new records as the bytes to append to the stored journal.
     pub fn lines(&self, records: &[Record]) -> Result<Vec<u8>, Diags> {
         let mut bytes = Vec::new();
         for (number, record) in (self.last() + 1..).zip(records) {
@@ -208,73 +208,77 @@ impl Journal {
         Ok(bytes)
     }
 
-    /// Adds records, once their lines are kept.
+    /// Adds records after their [`Journal::lines`] have been stored.
     pub fn push(&mut self, records: Vec<Record>) {
         self.records.extend(records);
     }
 
-    /// Notes that a state with this digest is about to be saved, which contains the records up to number `covered`;
-    /// gives the bytes to append.
-    pub fn saving(&mut self, state: &str, covered: u64) -> Result<Vec<u8>, Diags> {
-        self.bases.push((state.to_owned(), covered));
-        line::basis(self.last(), state, covered)
+    /// Adds a basis for a state that is about to be saved, and returns the bytes to append.
+    ///
+    /// Crash safety: append them before saving, so that recovery recognizes both the old and the new state.
+    pub fn saving(&mut self, digest: &str, covered: u64) -> Result<Vec<u8>, Diags> {
+        self.bases.push((digest.to_owned(), covered));
+        line::basis(self.last(), digest, covered)
     }
 
-    /// The number of the last record that the state with this digest contains; `None` if no such state was saved.
-    pub fn covered_by(&self, state: &str) -> Option<u64> {
+    /// The last record that the state with this digest covers. If this is `None`, the state is not a basis of the
+    /// journal, and the records must not be replayed over it.
+    pub fn covered_by(&self, digest: &str) -> Option<u64> {
         self.bases
             .iter()
             .rev()
-            .find(|(digest, _)| digest == state)
+            .find(|(basis, _)| basis == digest)
             .map(|(_, covered)| *covered)
     }
 
-    /// The number of the last record that the state it goes on from contains.
+    /// The last record that the journal's initial state covers.
     pub fn covered(&self) -> u64 {
-        self.bases.first().map_or(self.before, |(_, covered)| *covered)
+        self.bases.first().map_or(self.offset, |(_, covered)| *covered)
     }
 
-    /// What to replay over a state that contains the records up to number `covered`: later records, and before them
-    /// the unsettled intents among those covered.
+    /// The records to replay over a state that covers those up to `covered`: the intents pending at that point,
+    /// followed by all later records.
     pub fn since(&self, covered: u64) -> Vec<Record> {
-        let at = usize::try_from(covered.saturating_sub(self.before))
+        let index = usize::try_from(covered.saturating_sub(self.offset))
             .unwrap_or(usize::MAX)
             .min(self.records.len());
-        let (old, new) = self.records.split_at(at);
-        pending(old)
+        let (old, new) = self.records.split_at(index);
+        pending_intents(old)
             .into_iter()
             .map(Record::Intent)
             .chain(new.iter().cloned())
             .collect()
     }
 
-    /// Goes on from a saved state: what it contains is dropped, except unsettled intents. Numbers go on. The bytes of the
-    /// whole journal are then [`Journal::bytes`].
-    pub fn drop_covered(&mut self, state: &str, covered: u64) {
+    /// Drops the records that a saved state covers. The caller then replaces the stored journal with
+    /// [`Journal::bytes`].
+    ///
+    /// Crash safety: pending intents are retained, and sequence numbers never restart.
+    pub fn drop_covered(&mut self, digest: &str, covered: u64) {
         let last = self.last();
         self.records = self.since(covered);
-        self.before = last.saturating_sub(self.records.len() as u64);
-        self.bases = vec![(state.to_owned(), covered)];
+        self.offset = last.saturating_sub(self.records.len() as u64);
+        self.bases = vec![(digest.to_owned(), covered)];
     }
 
-    /// Goes on from a state that contains all there is to know, but for these intents. Numbers go on, from `number` at
-    /// least.
-    pub fn rebase(&mut self, state: &str, open: &[Intent], number: u64) {
-        let last = self.last().max(number).max(open.len() as u64);
-        self.records = open.iter().cloned().map(Record::Intent).collect();
-        self.before = last - self.records.len() as u64;
-        self.bases = vec![(state.to_owned(), last)];
+    /// Restarts the journal from a state that covers all records, with only the given pending intents. Numbering
+    /// continues from at least `number`.
+    pub fn rebase(&mut self, digest: &str, pending: &[Intent], number: u64) {
+        let last = self.last().max(number).max(pending.len() as u64);
+        self.records = pending.iter().cloned().map(Record::Intent).collect();
+        self.offset = last - self.records.len() as u64;
+        self.bases = vec![(digest.to_owned(), last)];
     }
 
-    /// All of it as bytes: the state it goes on from first, so that the numbers are known even of an empty journal.
+    /// Encodes the whole journal. The initial basis comes first, so that even an empty journal retains its numbering.
     pub fn bytes(&self) -> Result<Vec<u8>, Diags> {
         let mut bytes = Vec::new();
         let mut bases = self.bases.iter();
         if let Some((state, covered)) = bases.next() {
-            bytes.extend(line::basis(self.before, state, *covered)?);
+            bytes.extend(line::basis(self.offset, state, *covered)?);
         }
-        for (at, record) in self.records.iter().enumerate() {
-            bytes.extend(line::record(self.before + 1 + at as u64, record)?);
+        for (index, record) in self.records.iter().enumerate() {
+            bytes.extend(line::record(self.offset + 1 + index as u64, record)?);
         }
         for (state, covered) in bases {
             bytes.extend(line::basis(self.last(), state, *covered)?);
@@ -283,11 +287,11 @@ impl Journal {
     }
 }
 
-fn damaged(what: &str) -> Diag {
+fn damaged_error(problem: &str) -> Diag {
     Diag::error(
-        DAMAGED,
+        "Damaged journal",
         format!(
-            "The journal of an earlier run is damaged: {what}. The journal records changes made after the \
+            "The journal of an earlier run is damaged: {problem}. The journal records changes made after the \
              state was last saved. Compare it with the state before you remove it."
         ),
     )

@@ -1,16 +1,17 @@
-//! The look of JSON in state files: compact in memory, indented on disk.
+//! Formats JSON: compact in memory, and indented in state files.
 //!
-//! Both forms are Go's (`encoding/json` with HTML escaping), so that what Terraform would write is what is written here.
-//! Works on text that is known to be JSON, byte by byte and without recursion; it never judges what the JSON says.
+//! Both forms match Go's `encoding/json` with HTML escaping, which Terraform uses. The input must be valid JSON. It is
+//! processed byte by byte, without recursion or validation.
 
 use std::io;
 
 use ashlar_value::{Value, json};
 
-/// How deep JSON may nest. Indentation makes depth cost quadratic, and no type comes near this.
+/// The nesting limit. The size of indented output is quadratic in the depth, and real types stay far below this.
 const MAX_DEPTH: usize = 128;
 
-/// Without white space between tokens, `<`, `>`, `&` and the two line separators escaped; `None` if it nests too deep.
+/// Removes whitespace between tokens, and escapes `<`, `>`, `&`, U+2028 and U+2029. Returns `None` above the nesting
+/// limit.
 pub(crate) fn compact(text: &str) -> Option<Vec<u8>> {
     let mut writer = Writer {
         out: Vec::with_capacity(text.len()),
@@ -45,7 +46,7 @@ impl Writer {
     fn push(&mut self, mut json: &[u8]) -> Option<()> {
         while let Some((&byte, rest)) = json.split_first() {
             if self.in_string {
-                json = self.string(json);
+                json = self.copy_string(json);
                 continue;
             }
             json = rest;
@@ -88,7 +89,7 @@ impl Writer {
     }
 
     /// Copies part of a string, through its next special character. Returns the rest.
-    fn string<'j>(&mut self, json: &'j [u8]) -> &'j [u8] {
+    fn copy_string<'j>(&mut self, json: &'j [u8]) -> &'j [u8] {
         let is_escaped = std::mem::take(&mut self.after_backslash);
         let (plain, rest) = json.split_at(if is_escaped { 0 } else { plain_length(json) });
         self.out.extend_from_slice(plain);
@@ -122,7 +123,7 @@ impl io::Write for Writer {
     }
 }
 
-/// The number of leading bytes of a string's content that need no attention.
+/// The number of bytes before the first quote, backslash or character that may need escaping.
 fn plain_length(text: &[u8]) -> usize {
     let is_special = |byte: &u8| {
         [b'"', b'\\', b'<', b'>', b'&', 0xe2]
@@ -139,13 +140,17 @@ fn plain_length(text: &[u8]) -> usize {
             .count()
 }
 
-/// Can an output with this value be held by a state file, or does it nest too deep?
-pub fn can_hold(value: &Value) -> bool {
-    // The file has levels of its own around it.
-    const AROUND: usize = 8;
+/// Whether an output with this value stays within the nesting limit of a state file.
+pub fn is_within_nesting_limit(value: &Value) -> bool {
+    const ENCLOSING_LEVELS: usize = 8;
     let ty = json::type_to_json(&value.ty()).to_string();
-    let within = [&*"[".repeat(AROUND), &*ty, &*"]".repeat(AROUND)].concat();
-    compact(&within).is_some()
+    let wrapped = [
+        &*"[".repeat(ENCLOSING_LEVELS),
+        &*ty,
+        &*"]".repeat(ENCLOSING_LEVELS),
+    ]
+    .concat();
+    compact(&wrapped).is_some()
 }
 
 #[cfg(test)]
@@ -165,7 +170,7 @@ mod tests {
     }
 
     #[test]
-    fn both_forms_are_those_of_go() {
+    fn both_forms_match_go() {
         check(" { } ", "{}", "{}");
         for length in 0..40 {
             let text = "x".repeat(length);
@@ -186,13 +191,13 @@ mod tests {
     }
 
     #[test]
-    fn a_lot_of_nesting_is_refused() {
+    fn deep_nesting_is_rejected() {
         assert!(compact(&"[".repeat(MAX_DEPTH)).is_some());
         assert!(compact(&"[".repeat(MAX_DEPTH + 1)).is_none());
     }
 
     #[test]
-    fn text_cut_short_does_no_harm() {
+    fn truncated_input_does_not_panic() {
         for text in ["\"", "\"\\", "\"a\\", "[", "{\"a"] {
             assert!(compact(text).is_some());
         }

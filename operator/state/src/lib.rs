@@ -6,8 +6,11 @@
 //! - [`read`] and [`write()`] convert between a state and its file. Older formats are upgraded when read.
 //! - [`decode_object`] and [`encode_object`] convert between stored attributes and typed values.
 //! - A [`Journal`] records changes between two saves. After a crash, [`replay`] recovers the completed changes and
-//!   [`doubts`] lists the operations whose outcome is unknown.
+//!   lists the operations whose outcome is unknown.
 //! - [`edit`] implements commands such as `state mv` and `taint`.
+//!
+//! Modules import only those later in this list: `edit`, `select`, `journal`, `file`, `object`, `sensitive`, `flat`,
+//! `layout`, `model`.
 //!
 //! # Invariants
 //!
@@ -16,27 +19,23 @@
 //! - Attributes stay encoded until a caller supplies a schema, so untouched objects are written back unchanged.
 //! - Input is untrusted. A damaged file produces diagnostics that locate the error without quoting attribute values.
 
+mod compat;
 pub mod edit;
 mod file;
 mod flat;
 mod journal;
 mod layout;
-mod legacy;
 mod model;
 mod object;
-mod read_error;
-mod resource;
-mod resource_list;
 mod select;
 mod sensitive;
-mod shared;
-mod wire;
 
-pub use file::{read, same_content, write};
-pub use journal::{Journal, doubts, replay, settled_as};
-pub use layout::can_hold;
+#[doc(hidden)]
+pub use compat::*;
+pub use file::{decode::decode_journal_object, encode::encode_journal_object, read, same_content, write};
+pub use journal::{Journal, outcome_from_state, replay, uncertain_changes};
+pub use layout::is_within_nesting_limit;
 pub use model::{Identity, InstanceState, Object, OutputState, ResourceState, State, Status};
-pub use object::{ObjectParts, decode_identity, decode_object, encode_object, sorted_dependencies};
-pub use resource::{outcome_object, read_outcome_object};
+pub use object::{ObjectMetadata, decode_identity, decode_object, encode_object, sorted_dependencies};
 pub use select::{instances, object_id, select};
 pub use sensitive::{attributes_and_sensitivity, sensitive_texts};

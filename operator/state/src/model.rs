@@ -10,27 +10,27 @@ use ashlar_addr::{
 };
 use ashlar_value::{Marks, Path, Value};
 
-/// All that is known of a workspace's objects.
+/// The objects and outputs of a workspace, as last recorded.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct State {
     /// Identifies the history this state belongs to; empty until it is first written.
     pub lineage: String,
-    /// Rises with each change that is written.
+    /// Increases with each save.
     pub serial: u64,
-    /// By address, in Terraform's order.
+    /// The resources by address, in Terraform's order.
     pub resources: BTreeMap<AbsResource, ResourceState>,
     /// Root outputs.
     pub outputs: BTreeMap<Arc<str>, OutputState>,
-    /// Results of checks, as they stand in the file.
+    /// The `check_results` field of the state file.
     pub check_results: Option<serde_json::Value>,
 }
 
-/// One resource.
+/// The stored instances of a resource.
 #[derive(Clone, Debug, PartialEq)]
 pub struct ResourceState {
-    /// The provider configuration it was last managed with. Which of several, each instance tells.
+    /// The provider configuration that last managed the resource, without its [`InstanceState::provider_key`].
     pub provider: ProviderConfig,
-    /// By instance key.
+    /// The instances by key.
     pub instances: BTreeMap<InstanceKey, InstanceState>,
 }
 
@@ -41,16 +41,24 @@ pub struct InstanceState {
     pub current: Option<Arc<Object>>,
     /// Objects waiting to be destroyed.
     pub deposed: BTreeMap<DeposedKey, Arc<Object>>,
-    /// Which of a repeated provider configuration it was last managed with. (OpenTofu)
+    /// The `for_each` key of the provider configuration that last managed the instance. OpenTofu only.
     pub provider_key: InstanceKey,
+}
+
+impl InstanceState {
+    /// The current object, followed by the deposed objects with their keys.
+    pub(crate) fn objects(&self) -> impl Iterator<Item = (Option<DeposedKey>, &Arc<Object>)> {
+        let deposed = self.deposed.iter().map(|(key, object)| (Some(*key), object));
+        self.current.iter().map(|object| (None, object)).chain(deposed)
+    }
 }
 
 impl ResourceState {
     /// The provider configuration that an instance was last managed with.
     pub fn provider_of(&self, key: &InstanceKey) -> ProviderConfig {
         let instance = self.instances.get(key);
-        let which = instance.map_or(InstanceKey::None, |instance| instance.provider_key.clone());
-        self.provider.with_key(which)
+        let provider_key = instance.map_or(InstanceKey::None, |instance| instance.provider_key.clone());
+        self.provider.with_key(provider_key)
     }
 }
 
@@ -59,23 +67,23 @@ impl ResourceState {
 pub struct Object {
     /// Version of the schema the attributes follow.
     pub schema_version: i64,
-    /// The attributes as JSON by that schema (compact or not).
+    /// The attributes as JSON, which need not be compact.
     pub attributes: Arc<[u8]>,
     /// Whether `attributes` is a flat map of strings from Terraform 0.11 or earlier, which the provider must upgrade.
     pub is_flat: bool,
-    /// Where the attributes are sensitive.
+    /// The paths of the sensitive attributes.
     pub sensitive: Vec<Path>,
-    /// What the provider stored with it.
+    /// The provider's private data.
     pub private: Arc<[u8]>,
     /// Ready or tainted.
     pub status: Status,
-    /// What it depended on when it was last applied, transitively; sorted.
+    /// The transitive dependencies at the last apply, sorted.
     pub dependencies: Arc<[ConfigResource]>,
-    /// Must its replacement come before its destruction?
+    /// Whether a replacement must be created before this object is destroyed.
     pub create_before_destroy: bool,
-    /// Is it only forgotten where it would be destroyed? (OpenTofu)
+    /// Whether the object is removed from the state instead of being destroyed. OpenTofu only.
     pub skip_destroy: bool,
-    /// Its identity.
+    /// The resource identity.
     pub identity: Option<Identity>,
 }
 
@@ -84,25 +92,25 @@ pub struct Object {
 pub struct Identity {
     /// Version of the identity schema.
     pub version: i64,
-    /// The identity as JSON by that schema; empty where the type has an identity but this object has none.
+    /// The identity as JSON. Empty if the resource type has an identity schema but this object has no identity.
     pub json: Arc<[u8]>,
 }
 
-/// Whether an object is as its configuration wanted.
+/// Whether an object is usable or must be replaced.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Status {
-    /// Complete.
+    /// The object was created successfully.
     Ready,
-    /// Creation did not complete; to be replaced.
+    /// The next plan replaces the object, because its creation failed or a user tainted it.
     Tainted,
 }
 
 /// A root output.
 #[derive(Clone, Debug, PartialEq)]
 pub struct OutputState {
-    /// The value, unmarked; of type dynamic constraint, so its own type counts.
+    /// The value, without marks. Its type is stored with it.
     pub value: Value,
-    /// Was it declared sensitive?
+    /// Whether the output is declared sensitive.
     pub sensitive: bool,
 }
 
@@ -126,7 +134,7 @@ impl std::fmt::Debug for Identity {
 }
 
 impl State {
-    /// The root outputs' values, those that are sensitive marked so.
+    /// The values of the root outputs, with sensitive ones marked.
     pub fn marked_outputs(&self) -> BTreeMap<Arc<str>, Value> {
         let outputs = self.outputs.iter();
         let marked = outputs.map(|(name, output)| {
@@ -146,6 +154,11 @@ impl State {
         self.resources.get(&address.resource)?.instances.get(&address.key)
     }
 
+    pub(crate) fn instance_mut(&mut self, address: &ResourceInstance) -> Option<&mut InstanceState> {
+        let resource = self.resources.get_mut(&address.resource)?;
+        resource.instances.get_mut(&address.key)
+    }
+
     /// The current object of an instance.
     pub fn current(&self, address: &ResourceInstance) -> Option<&Arc<Object>> {
         self.instance(address)?.current.as_ref()
@@ -160,8 +173,8 @@ impl State {
         }
     }
 
-    /// Sets, replaces or (with `None`) removes an object: the current one, or a deposed one. Instances without objects and
-    /// resources without instances go.
+    /// Sets the current or a deposed object, or removes it if `object` is `None`. An instance or resource that becomes
+    /// empty is removed too.
     pub fn set(
         &mut self,
         address: &ResourceInstance,
@@ -201,17 +214,15 @@ impl State {
         }
     }
 
-    /// Turns the current object of an instance into a deposed one, or (`to` is `None`) the other way round. Nothing
-    /// happens where there is no such object, or where its new place is taken.
+    /// Deposes the current object, or restores a deposed one if `to` is `None`. Never overwrites an object: does
+    /// nothing if the destination is occupied or the source is missing.
     pub fn relocate(&mut self, address: &ResourceInstance, from: Option<DeposedKey>, to: Option<DeposedKey>) {
         if self.object(address, to).is_some() {
             return;
         }
-        let instance = self
-            .resources
-            .get_mut(&address.resource)
-            .and_then(|resource| resource.instances.get_mut(&address.key));
-        let Some(instance) = instance else { return };
+        let Some(instance) = self.instance_mut(address) else {
+            return;
+        };
         let object = match from {
             None => instance.current.take(),
             Some(key) => instance.deposed.remove(&key),
@@ -225,7 +236,7 @@ impl State {
         }
     }
 
-    /// The module instances that hold something, in their order.
+    /// The module instances that directly contain resources.
     pub fn modules(&self) -> BTreeSet<ModuleInstance> {
         self.resources
             .keys()
@@ -233,14 +244,14 @@ impl State {
             .collect()
     }
 
-    /// Moves a whole resource. What is at its new address is lost.
+    /// Moves a whole resource, overwriting any resource at the destination.
     pub fn move_resource(&mut self, from: &AbsResource, to: AbsResource) {
         if let Some(resource) = self.resources.remove(from) {
             self.resources.insert(to, resource);
         }
     }
 
-    /// Moves an instance with all its objects. What is at its new address is lost.
+    /// Moves an instance with all its objects, overwriting any instance at the destination.
     pub fn move_instance(&mut self, from: &ResourceInstance, to: &ResourceInstance) {
         let Some(resource) = self.resources.get_mut(&from.resource) else {
             return;
@@ -266,16 +277,13 @@ impl State {
     pub fn objects(&self) -> impl Iterator<Item = (ResourceInstance, Option<DeposedKey>, &Arc<Object>)> {
         self.resources.iter().flat_map(|(resource, state)| {
             state.instances.iter().flat_map(move |(key, instance)| {
-                let current = instance.current.iter().map(|object| (None, object));
-                let deposed = instance.deposed.iter().map(|(key, object)| (Some(*key), object));
-                current
-                    .chain(deposed)
-                    .map(move |(deposed, object)| (resource.instance(key.clone()), deposed, object))
+                let objects = instance.objects();
+                objects.map(move |(deposed, object)| (resource.instance(key.clone()), deposed, object))
             })
         })
     }
 
-    /// Neither objects nor outputs?
+    /// Whether the state has no resources and no outputs.
     pub fn is_empty(&self) -> bool {
         self.resources.is_empty() && self.outputs.is_empty()
     }

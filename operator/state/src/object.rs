@@ -1,8 +1,7 @@
-//! One object between its two lives: JSON in the state, a value in the engine.
+//! Converts an object between its stored JSON and a typed value.
 //!
-//! The state keeps no marks, only the paths that are sensitive; they come off here and go back on here. Unknown parts
-//! become null, since a state cannot hold them; whoever calls has complained of them already.
-//! Source: Terraform `internal/states/instance_object.go`.
+//! The state stores sensitive marks as a list of paths. It cannot store unknown values, so they become null, and the
+//! caller must report them. Behavior reference: Terraform `internal/states/instance_object.go`.
 
 use std::sync::Arc;
 
@@ -16,32 +15,29 @@ use ashlar_value::{
 
 use crate::{Identity, Object, Status, flat, layout};
 
-/// What an object has beside its attributes.
+/// The fields of an object other than its attributes.
 #[derive(Clone, Debug)]
-pub struct ObjectParts<'a> {
-    /// Its identity, if it has one that is wholly known.
+pub struct ObjectMetadata<'a> {
+    /// The resource identity. It is stored only if it is wholly known.
     pub identity: Option<&'a Value>,
-    /// What the provider wants kept.
+    /// The provider's private data.
     pub private: Arc<[u8]>,
     /// Ready or tainted.
     pub status: Status,
-    /// What it depends on, in any order.
+    /// The object's dependencies, in any order.
     pub dependencies: Vec<ConfigResource>,
-    /// Must its replacement come before its destruction?
+    /// Whether a replacement must be created before this object is destroyed.
     pub create_before_destroy: bool,
-    /// Is it only forgotten where it would be destroyed? (OpenTofu)
+    /// Whether the object is removed from the state instead of being destroyed. OpenTofu only.
     pub skip_destroy: bool,
 }
 
-/// The object to keep for a value of the schema's type. Sensitive marks become paths; ephemeral ones are a fault.
-pub fn encode_object(value: &Value, schema: &Schema, parts: ObjectParts<'_>) -> Result<Object, Diags> {
+/// Encodes a value of the schema's type. Fails if any part is ephemeral, because such values must never be stored.
+pub fn encode_object(value: &Value, schema: &Schema, parts: ObjectMetadata<'_>) -> Result<Object, Diags> {
     let (value, marks) = value.clone().unmark_deep_with_paths();
     if let Some((path, _)) = marks.iter().find(|(_, marks)| marks.contains(Mark::Ephemeral)) {
-        return Err(Diag::error(
-            "Failed to encode object for state",
-            format!("The value at {path} is ephemeral and cannot be stored in the state."),
-        )
-        .into());
+        let detail = format!("The value at {path} is ephemeral and cannot be stored in the state.");
+        return Err(encoding_error(detail));
     }
     let mut sensitive: Vec<(String, Path)> = marks
         .into_iter()
@@ -90,12 +86,11 @@ pub fn sorted_dependencies(dependencies: Arc<[ConfigResource]>) -> Arc<[ConfigRe
 }
 
 fn encode(value: &Value, ty: &ashlar_value::Type) -> Result<Arc<[u8]>, Diags> {
-    let fault = |detail: String| Diags::from(Diag::error("Failed to encode object for state", detail));
-    let json =
-        json::encode(value, ty).map_err(|error| fault(format!("At {}: {}.", error.path, error.message)))?;
+    let json = json::encode(value, ty)
+        .map_err(|error| encoding_error(format!("At {}: {}.", error.path, error.message)))?;
     let json = std::str::from_utf8(&json).ok().and_then(layout::compact);
     json.map(Arc::from)
-        .ok_or_else(|| fault("The value is nested too deeply to be stored in the state.".to_owned()))
+        .ok_or_else(|| encoding_error("The value is nested too deeply to be stored in the state."))
 }
 
 fn without_unknown(value: Value) -> Result<Value, Diags> {
@@ -110,19 +105,17 @@ fn without_unknown(value: Value) -> Result<Value, Diags> {
                 Value::null(part.ty())
             })
         })
-        .map_err(|_| {
-            Diag::error(
-                "Failed to encode object for state",
-                "The unknown values in the object could not be replaced with null.",
-            )
-            .into()
-        })
+        .map_err(|_| encoding_error("The unknown values in the object could not be replaced with null."))
 }
 
-/// The value an object has by the present schema, sensitive where it was. The schema version is the caller's business.
+fn encoding_error(detail: impl Into<String>) -> Diags {
+    Diag::error("Failed to encode object for state", detail).into()
+}
+
+/// Decodes an object and restores its sensitive marks. The caller must ensure that the schema version matches.
 pub fn decode_object(object: &Object, schema: &Schema) -> Result<Value, Diags> {
     let ty = schema.block.ty();
-    let nested = object.is_flat.then(|| flat::nested(&object.attributes, &ty));
+    let nested = object.is_flat.then(|| flat::unflatten(&object.attributes, &ty));
     let value = decode(nested.as_deref().unwrap_or(&object.attributes), &ty)?;
     let marks: Vec<(Path, Marks)> = object
         .sensitive
@@ -132,7 +125,7 @@ pub fn decode_object(object: &Object, schema: &Schema) -> Result<Value, Diags> {
     Ok(value.mark_paths(&marks))
 }
 
-/// The identity an object has by the present identity schema.
+/// Decodes an object's identity, if it has one.
 pub fn decode_identity(object: &Object, schema: &IdentitySchema) -> Result<Option<Value>, Diags> {
     match &object.identity {
         Some(identity) if !identity.json.is_empty() => decode(&identity.json, &schema.ty()).map(Some),
@@ -142,7 +135,7 @@ pub fn decode_identity(object: &Object, schema: &IdentitySchema) -> Result<Optio
 
 fn decode(json: &[u8], ty: &ashlar_value::Type) -> Result<Value, Diags> {
     json::decode(json, ty).map_err(|error| {
-        let place = if error.path.is_root() {
+        let location = if error.path.is_root() {
             String::new()
         } else {
             format!(" at {}", error.path)
@@ -150,7 +143,7 @@ fn decode(json: &[u8], ty: &ashlar_value::Type) -> Result<Value, Diags> {
         Diag::error(
             "Failed to decode resource from state",
             format!(
-                "The stored object does not match the provider's schema{place}: {}.",
+                "The stored object does not match the provider's schema{location}: {}.",
                 error.message
             ),
         )
@@ -205,8 +198,8 @@ mod tests {
         }
     }
 
-    fn parts(identity: Option<&Value>) -> ObjectParts<'_> {
-        ObjectParts {
+    fn parts(identity: Option<&Value>) -> ObjectMetadata<'_> {
+        ObjectMetadata {
             identity,
             private: Arc::from(*b"p"),
             status: Status::Tainted,
@@ -230,16 +223,16 @@ mod tests {
         ])
     }
 
-    /// Encodes, compares the JSON, and decodes to `back`.
-    fn check(value: &Value, json: &str, back: &Value) -> Object {
+    /// Asserts that `value` encodes to `json`, which decodes to `decoded`.
+    fn check(value: &Value, json: &str, decoded: &Value) -> Object {
         let object = encode_object(value, &schema(), parts(None)).unwrap();
         assert_eq!(String::from_utf8_lossy(&object.attributes), json);
-        assert_eq!(decode_object(&object, &schema()).unwrap(), *back);
+        assert_eq!(decode_object(&object, &schema()).unwrap(), *decoded);
         object
     }
 
     #[test]
-    fn marks_become_paths_and_come_back() {
+    fn sensitive_marks_round_trip_as_paths() {
         let secret = value(
             Value::string("a<b"),
             Value::string("x").with_marks(Marks::SENSITIVE),
@@ -270,7 +263,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_ephemeral_is_not_kept() {
+    fn ephemeral_value_is_rejected() {
         let value = value(
             Value::string("a").with_marks(Marks::EPHEMERAL),
             Value::string("x"),
@@ -280,7 +273,7 @@ mod tests {
     }
 
     #[test]
-    fn an_identity_is_kept_if_it_is_known() {
+    fn only_a_known_identity_is_stored() {
         let name = Value::object([("name", Value::string("n"))]);
         let value = value(Value::string("a"), Value::string("x"));
         let decode = |identity: Option<&Value>| {
@@ -297,7 +290,7 @@ mod tests {
     }
 
     #[test]
-    fn an_object_that_does_not_fit_is_an_error() {
+    fn schema_mismatch_is_an_error() {
         let value = value(Value::string("a"), Value::string("x"));
         let mut object = encode_object(&value, &schema(), parts(None)).unwrap();
         object.attributes = Arc::from(*b"{\"list\":{}}");

@@ -1,6 +1,6 @@
-//! Which objects of a state a person means by an address.
+//! Finds the instances that match the address arguments of a `state` command.
 //!
-//! Source: Terraform `internal/command/state_meta.go`.
+//! Behavior reference: Terraform `internal/command/state_meta.go`.
 
 use std::sync::Arc;
 
@@ -9,49 +9,52 @@ use ashlar_diag::{Diag, Diags};
 
 use crate::{Object, State};
 
-/// All instances that the addresses name, each address's in their order; an address without any is an error.
+/// Returns the instances that match each target, in the order of the targets. A target without a match is an error.
 pub fn select(state: &State, targets: &[Target]) -> Result<Vec<ResourceInstance>, Diags> {
-    let mut found = Vec::new();
+    let mut selected = Vec::new();
     let mut diags = Diags::new();
     for target in targets {
-        let those = matching(state, target);
-        if those.is_empty() {
-            diags.push(unknown(target));
+        let matches = matching(state, target);
+        if matches.is_empty() {
+            diags.push(no_match_error(target));
         }
-        found.extend(those);
+        selected.extend(matches);
     }
-    if diags.has_errors() { Err(diags) } else { Ok(found) }
+    if diags.has_errors() {
+        Err(diags)
+    } else {
+        Ok(selected)
+    }
 }
 
-/// All instances that an address names.
 pub(crate) fn matching(state: &State, target: &Target) -> Vec<ResourceInstance> {
     instances(state)
         .filter(|instance| target.contains(instance))
         .collect()
 }
 
-/// Every instance that holds an object.
+/// The addresses of all instances.
 pub fn instances(state: &State) -> impl Iterator<Item = ResourceInstance> {
-    state.resources.iter().flat_map(|(resource, held)| {
-        let keys = held.instances.keys();
+    state.resources.iter().flat_map(|(resource, stored)| {
+        let keys = stored.instances.keys();
         keys.map(|key| resource.instance(key.clone()))
     })
 }
 
-fn unknown(target: &Target) -> Diag {
-    let (summary, what) = match target {
+fn no_match_error(target: &Target) -> Diag {
+    let (summary, kind) = match target {
         Target::Module(_) => ("Unknown module", "module"),
         Target::Resource(_) => ("Unknown resource", "resource"),
         Target::Instance(_) => ("Unknown resource instance", "resource instance"),
     };
     let detail = format!(
-        "The state contains no {what} {target}. Run `ashlar state list` to see the available addresses."
+        "The state contains no {kind} {target}. Run `ashlar state list` to see the available addresses."
     );
     Diag::error(summary, detail)
 }
 
-/// The id of an object, if it has one that is a text.
-/// Source: Terraform `internal/states/instance_object.go` (`LegacyInstanceObjectID`).
+/// The `id` attribute of an object, if it is a string.
+/// Behavior reference: Terraform `internal/states/instance_object.go` (`LegacyInstanceObjectID`).
 pub fn object_id(object: &Arc<Object>) -> Option<String> {
     #[derive(serde::Deserialize)]
     struct WithId {
@@ -66,7 +69,7 @@ mod tests {
     use crate::edit::fixture::{state, target};
 
     #[test]
-    fn an_address_names_what_is_in_it_and_one_without_anything_is_an_error() {
+    fn targets_select_their_instances_and_must_match() {
         let state = state(&[
             "a.b",
             "a.c[0]",
@@ -77,7 +80,7 @@ mod tests {
         let check = |targets: &[&str], want: &str| {
             let targets: Vec<Target> = targets.iter().map(|text| target(text)).collect();
             let got = match select(&state, &targets) {
-                Ok(found) => found
+                Ok(selected) => selected
                     .iter()
                     .map(ToString::to_string)
                     .collect::<Vec<_>>()

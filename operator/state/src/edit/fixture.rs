@@ -1,10 +1,10 @@
-//! Small states for tests of changes to them.
+//! Builds small states for tests.
 
 use ashlar_addr::{Module, Provider, ProviderConfig, ResourceInstance, Target};
 
 use crate::{Object, State, Status};
 
-/// A state with an object at each of the addresses, of the provider that its type implies.
+/// Creates a state with one object at each address. The resource type determines the provider.
 pub(crate) fn state(addresses: &[&str]) -> State {
     let mut state = State::default();
     for text in addresses {
@@ -38,8 +38,8 @@ pub(crate) fn target(text: &str) -> Target {
     text.parse().unwrap()
 }
 
-/// All addresses of a state.
-pub(crate) fn shown(state: &State) -> String {
+/// The addresses of all objects, separated by spaces.
+pub(crate) fn list_addresses(state: &State) -> String {
     let addresses: Vec<String> = state.objects().map(|(address, ..)| address.to_string()).collect();
     addresses.join(" ")
 }

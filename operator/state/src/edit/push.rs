@@ -1,38 +1,37 @@
-//! May one state take the place of another?
-//!
-//! Source: Terraform `internal/states/statemgr/migrate.go` (`CheckValidImport`).
+//! The lineage and serial check of `state push`.
 
 use ashlar_diag::{Diag, Diags};
 
 use crate::{State, same_content};
 
-/// Fails where the new state is none that follows the present one.
-pub fn may_replace(present: &State, new: &State) -> Result<(), Diags> {
-    if present.is_empty() {
+/// Fails if `new` is unrelated to `current`, is older, or has the same serial with different content.
+pub fn may_replace(current: &State, new: &State) -> Result<(), Diags> {
+    if current.is_empty() {
         return Ok(());
     }
-    let refused = |why: String| {
-        let detail = format!("{why} Compare the two states, and use --force to overwrite the current one.");
+    let reject = |reason: String| {
+        let detail =
+            format!("{reason} Compare the two states, and use --force to overwrite the current one.");
         Err(Diag::error("Failed to write state", detail).into())
     };
-    // One without a lineage is older than lineages are.
-    if new.lineage.is_empty() || present.lineage.is_empty() {
+    // Very old states have no lineage to compare.
+    if new.lineage.is_empty() || current.lineage.is_empty() {
         return Ok(());
     }
-    if new.lineage != present.lineage {
-        return refused(format!(
+    if new.lineage != current.lineage {
+        return reject(format!(
             "The new state has lineage {:?}, but the current state has the unrelated lineage {:?}.",
-            new.lineage, present.lineage
+            new.lineage, current.lineage
         ));
     }
-    if new.serial < present.serial {
-        return refused(format!(
+    if new.serial < current.serial {
+        return reject(format!(
             "The new state has serial {}, but the current state has the newer serial {}.",
-            new.serial, present.serial
+            new.serial, current.serial
         ));
     }
-    if new.serial == present.serial && !same_content(new, present) {
-        return refused(format!(
+    if new.serial == current.serial && !same_content(new, current) {
+        return reject(format!(
             "Both states have serial {}, but their contents differ.",
             new.serial
         ));
@@ -46,22 +45,22 @@ mod tests {
     use crate::edit::fixture::state;
 
     #[test]
-    fn only_what_follows_a_state_may_replace_it() {
-        let of = |lineage: &str, serial: u64, addresses: &[&str]| State {
+    fn only_a_successor_may_replace_a_state() {
+        let snapshot = |lineage: &str, serial: u64, addresses: &[&str]| State {
             lineage: lineage.to_owned(),
             serial,
             ..state(addresses)
         };
-        let present = of("l", 3, &["a.b"]);
-        let check = |present: &State, new: &State, want: bool| {
-            assert_eq!(may_replace(present, new).is_ok(), want, "{present:?} {new:?}");
+        let current = snapshot("l", 3, &["a.b"]);
+        let check = |current: &State, new: &State, want: bool| {
+            assert_eq!(may_replace(current, new).is_ok(), want, "{current:?} {new:?}");
         };
-        check(&present, &of("l", 4, &["a.c"]), true);
-        check(&present, &of("l", 3, &["a.b"]), true);
-        check(&present, &of("l", 3, &["a.c"]), false);
-        check(&present, &of("l", 2, &["a.b"]), false);
-        check(&present, &of("m", 9, &["a.b"]), false);
-        check(&present, &of("", 0, &["a.c"]), true);
-        check(&of("l", 3, &[]), &of("m", 0, &["a.c"]), true);
+        check(&current, &snapshot("l", 4, &["a.c"]), true);
+        check(&current, &snapshot("l", 3, &["a.b"]), true);
+        check(&current, &snapshot("l", 3, &["a.c"]), false);
+        check(&current, &snapshot("l", 2, &["a.b"]), false);
+        check(&current, &snapshot("m", 9, &["a.b"]), false);
+        check(&current, &snapshot("", 0, &["a.c"]), true);
+        check(&snapshot("l", 3, &[]), &snapshot("m", 0, &["a.c"]), true);
     }
 }

@@ -1,4 +1,4 @@
-//! Objects get other addresses: instances, whole resources, whole modules.
+//! Implements `state mv` for instances, resources and modules.
 //!
 //! A request is resolved to pairs of addresses of the same kind. All pairs pass the same checks before the state
 //! is modified.
@@ -8,24 +8,24 @@ use std::sync::Arc;
 use ashlar_addr::{AbsResource, InstanceKey, Mode, ModuleInstance, ResourceInstance, Target};
 use ashlar_diag::{Diag, Diags};
 
-use crate::{Object, State};
+use crate::State;
 
-const SOURCE: &str = "Invalid source address";
-const TARGET: &str = "Invalid target address";
-const REQUEST: &str = "Invalid state move request";
+const INVALID_SOURCE: &str = "Invalid source address";
+const INVALID_TARGET: &str = "Invalid target address";
+const INVALID_REQUEST: &str = "Invalid state move request";
 
-/// One thing that moved.
+/// The move of one instance, resource or module.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Relocated {
-    /// Where it was.
+    /// The old address.
     pub from: Target,
-    /// Where it is now.
+    /// The new address.
     pub to: Target,
 }
 
-/// Moves what is at one address to another, and tells what that was. Nothing is changed where it fails.
+/// Moves everything at `from` to `to`, and returns the individual moves. On an error, the state is unchanged.
 pub fn relocate(state: &mut State, from: &Target, to: &Target) -> Result<Vec<Relocated>, Diags> {
-    let moves = pairs(state, from, to)?;
+    let moves = resolve_moves(state, from, to)?;
     moves.iter().try_for_each(|pair| pair.check(state))?;
     for Relocated { from, to } in &moves {
         match (from, to) {
@@ -34,25 +34,27 @@ pub fn relocate(state: &mut State, from: &Target, to: &Target) -> Result<Vec<Rel
             (Target::Instance(from), Target::Instance(to)) => state.move_instance(from, to),
             _ => {}
         }
-        forget_dependencies(state, from);
+        clear_dependencies(state, from);
     }
     Ok(moves)
 }
 
 /// Resolves the request. A module yields one pair for each module at or below it that has resources.
-fn pairs(state: &State, from: &Target, to: &Target) -> Result<Vec<Relocated>, Diags> {
+fn resolve_moves(state: &State, from: &Target, to: &Target) -> Result<Vec<Relocated>, Diags> {
     let unkeyed = |resource: &AbsResource| Target::Instance(resource.instance(InstanceKey::None));
     let mismatch = |subject: &str, expected: &str| {
-        refuse(
-            TARGET,
+        reject(
+            INVALID_TARGET,
             format!("Cannot move {subject}{from} to {to}: the destination must {expected}."),
         )
     };
     match (from, to) {
         (Target::Resource(_), _) if !exists(state, from) => missing(from),
         // Without count or for_each, a resource address also denotes the only instance.
-        (Target::Resource(one), _) if exists(state, &unkeyed(one)) => pairs(state, &unkeyed(one), to),
-        (Target::Instance(_), Target::Resource(one)) => pairs(state, from, &unkeyed(one)),
+        (Target::Resource(resource), _) if exists(state, &unkeyed(resource)) => {
+            resolve_moves(state, &unkeyed(resource), to)
+        }
+        (Target::Instance(_), Target::Resource(resource)) => resolve_moves(state, from, &unkeyed(resource)),
         (Target::Instance(_), Target::Instance(_)) | (Target::Resource(_), Target::Resource(_)) => {
             Ok(vec![Relocated {
                 from: from.clone(),
@@ -96,22 +98,22 @@ impl Relocated {
                     Mode::Managed => "managed",
                     other => other.as_str(),
                 };
-                refuse(
-                    REQUEST,
+                reject(
+                    INVALID_REQUEST,
                     format!("Cannot move {from} to {to}: the destination must also be a {mode} resource."),
                 )
             }
-            Some((from, to)) if from.resource.kind != to.resource.kind => refuse(
-                REQUEST,
+            Some((from, to)) if from.resource.kind != to.resource.kind => reject(
+                INVALID_REQUEST,
                 format!("Cannot move {from} to {to}: the resource types differ."),
             ),
             _ if !exists(state, to) => Ok(()),
-            Some(_) => refuse(
-                TARGET,
+            Some(_) => reject(
+                INVALID_TARGET,
                 format!("The destination {to} already exists in the state."),
             ),
-            None => refuse(
-                TARGET,
+            None => reject(
+                INVALID_TARGET,
                 format!("Cannot move {from} to {to}: the destination already contains resources."),
             ),
         }
@@ -134,13 +136,13 @@ fn resource_of(address: &Target) -> Option<&AbsResource> {
 }
 
 fn missing<T>(address: &Target) -> Result<T, Diags> {
-    refuse(
-        SOURCE,
+    reject(
+        INVALID_SOURCE,
         format!("{address} is not in the state. Run `ashlar state list` to see the available addresses."),
     )
 }
 
-fn refuse<T>(summary: &'static str, detail: String) -> Result<T, Diags> {
+fn reject<T>(summary: &'static str, detail: String) -> Result<T, Diags> {
     Err(Diag::error(summary, detail).into())
 }
 
@@ -156,20 +158,15 @@ fn move_module(state: &mut State, from: &ModuleInstance, to: &ModuleInstance) {
     }
 }
 
-/// Objects that depended on what moved forget all their dependencies: the next apply records them anew.
-fn forget_dependencies(state: &mut State, moved: &Target) {
+/// Clears all dependencies of the objects that depended on `moved`. The next apply records them again.
+fn clear_dependencies(state: &mut State, moved: &Target) {
     let instances = state
         .resources
         .values_mut()
         .flat_map(|resource| resource.instances.values_mut());
-    for instance in instances {
-        let Some(object) = &instance.current else { continue };
-        if object.dependencies.iter().any(|on| moved.meets(on)) {
-            let object = Object {
-                dependencies: Arc::default(),
-                ..(**object).clone()
-            };
-            instance.current = Some(object.into());
+    for object in instances.filter_map(|instance| instance.current.as_mut()) {
+        if object.dependencies.iter().any(|address| moved.meets(address)) {
+            Arc::make_mut(object).dependencies = Arc::default();
         }
     }
 }
@@ -177,14 +174,15 @@ fn forget_dependencies(state: &mut State, moved: &Target) {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::edit::fixture::{shown, state, target};
+    use crate::Object;
+    use crate::edit::fixture::{list_addresses, state, target};
 
     fn check(before: &[&str], from: &str, to: &str, want: &str) {
         let mut state = state(before);
         let got = match relocate(&mut state, &target(from), &target(to)) {
-            Ok(_) => shown(&state),
+            Ok(_) => list_addresses(&state),
             Err(diags) => {
-                assert_eq!(shown(&state), before.join(" "));
+                assert_eq!(list_addresses(&state), before.join(" "));
                 diags.iter().next().unwrap().summary.to_string()
             }
         };
@@ -208,28 +206,33 @@ mod tests {
     }
 
     #[test]
-    fn what_cannot_move_stays() {
-        check(&["a.b"], "a.x", "a.c", SOURCE);
-        check(&["a.b"], "a.b[0]", "a.c", SOURCE);
-        check(&["a.b"], "module.m", "module.n", SOURCE);
-        check(&["a.b", "a.c"], "a.b", "a.c", TARGET);
-        check(&["a.b[0]", "a.b[1]"], "a.b", "a.c[0]", TARGET);
-        check(&["a.b[0]", "a.b[1]", "a.c[0]"], "a.b", "a.c", TARGET);
-        check(&["a.b"], "a.b", "module.m", TARGET);
-        check(&["module.m.a.b"], "module.m", "a.b", TARGET);
-        check(&["module.m.a.b", "module.n.a.b"], "module.m", "module.n", TARGET);
-        check(&["a.b"], "a.b", "c.b", REQUEST);
-        check(&["a.b"], "a.b", "data.a.b", REQUEST);
+    fn invalid_move_leaves_the_state_unchanged() {
+        check(&["a.b"], "a.x", "a.c", INVALID_SOURCE);
+        check(&["a.b"], "a.b[0]", "a.c", INVALID_SOURCE);
+        check(&["a.b"], "module.m", "module.n", INVALID_SOURCE);
+        check(&["a.b", "a.c"], "a.b", "a.c", INVALID_TARGET);
+        check(&["a.b[0]", "a.b[1]"], "a.b", "a.c[0]", INVALID_TARGET);
+        check(&["a.b[0]", "a.b[1]", "a.c[0]"], "a.b", "a.c", INVALID_TARGET);
+        check(&["a.b"], "a.b", "module.m", INVALID_TARGET);
+        check(&["module.m.a.b"], "module.m", "a.b", INVALID_TARGET);
+        check(
+            &["module.m.a.b", "module.n.a.b"],
+            "module.m",
+            "module.n",
+            INVALID_TARGET,
+        );
+        check(&["a.b"], "a.b", "c.b", INVALID_REQUEST);
+        check(&["a.b"], "a.b", "data.a.b", INVALID_REQUEST);
     }
 
     #[test]
-    fn dependents_forget_what_they_depended_on() {
+    fn move_clears_the_dependencies_of_dependents() {
         let mut state = state(&["a.b", "a.c", "a.d"]);
-        let depends = |state: &mut State, address: &str, on: &str| {
+        let depends = |state: &mut State, address: &str, dependency: &str| {
             let address: ResourceInstance = address.parse().unwrap();
             let provider = state.resources[&address.resource].provider.clone();
             let object = Object {
-                dependencies: vec![on.parse().unwrap(), "a.x".parse().unwrap()].into(),
+                dependencies: vec![dependency.parse().unwrap(), "a.x".parse().unwrap()].into(),
                 ..(**state.current(&address).unwrap()).clone()
             };
             state.set(&address, None, &provider, Some(object.into()));

@@ -1,7 +1,7 @@
 use super::*;
 
-/// Reads and writes again; must give the same bytes.
-fn check(file: &str) -> State {
+/// Asserts that reading and writing a file reproduces it exactly.
+fn assert_round_trip(file: &str) -> State {
     let state = read(file.as_bytes()).unwrap();
     let version = file
         .split("terraform_version\": \"")
@@ -14,7 +14,7 @@ fn check(file: &str) -> State {
     state
 }
 
-fn refuse(file: &str, summary: &str, word: &str) {
+fn assert_rejected(file: &str, summary: &str, word: &str) {
     let diags = read(file.as_bytes()).unwrap_err();
     let found = diags
         .iter()
@@ -31,12 +31,12 @@ fn with_instances(instances: &str) -> String {
 }
 
 #[test]
-fn what_terraform_wrote_comes_back_byte_for_byte() {
-    check(include_str!("sample-backend.json"));
-    let state = check(include_str!("sample-every-field.json"));
+fn terraform_states_round_trip_exactly() {
+    assert_round_trip(include_str!("sample-backend.json"));
+    let state = assert_round_trip(include_str!("sample-every-field.json"));
     assert_eq!(state.resources.len(), 6);
     assert_eq!(state.objects().count(), 8);
-    let shown: Vec<String> = state
+    let addresses: Vec<String> = state
         .objects()
         .map(|(address, deposed, _)| {
             format!(
@@ -46,14 +46,14 @@ fn what_terraform_wrote_comes_back_byte_for_byte() {
         })
         .collect();
     assert!(
-        shown.contains(&"t.each[\"0\"]".to_owned()) && shown.contains(&"t.each[0]".to_owned()),
-        "{shown:?}"
+        addresses.contains(&"t.each[\"0\"]".to_owned()) && addresses.contains(&"t.each[0]".to_owned()),
+        "{addresses:?}"
     );
 }
 
 #[test]
-fn which_of_a_repeated_provider_configuration_an_instance_has_is_kept_with_it() {
-    let of = |provider: &str| {
+fn provider_key_is_stored_per_instance() {
+    let file_with = |provider: &str| {
         format!(
             "{{\"version\":4,\"serial\":1,\"lineage\":\"l\",\"outputs\":{{}},\"resources\":[{{\"mode\":\"managed\",\"type\":\"t\",\
              \"name\":\"n\",\"instances\":[{{\"index_key\":0,\"provider\":\"provider[\\\"h.example/n/t\\\"].by[\\\"eu\\\"]\",\
@@ -61,26 +61,26 @@ fn which_of_a_repeated_provider_configuration_an_instance_has_is_kept_with_it() 
              \"attributes\":{{}}}}]}}]}}"
         )
     };
-    let state = read(of("provider[\\\"h.example/n/t\\\"].by[\\\"us\\\"]").as_bytes()).unwrap();
+    let state = read(file_with("provider[\\\"h.example/n/t\\\"].by[\\\"us\\\"]").as_bytes()).unwrap();
     let again = read(&write(&state, "1.12.6").unwrap()).unwrap();
     assert_eq!(again, state);
-    let held = state.resources.values().next().unwrap();
-    assert_eq!(held.provider.to_string(), "provider[\"h.example/n/t\"].by");
-    let providers: Vec<String> = held
+    let stored = state.resources.values().next().unwrap();
+    assert_eq!(stored.provider.to_string(), "provider[\"h.example/n/t\"].by");
+    let providers: Vec<String> = stored
         .instances
         .keys()
-        .map(|key| held.provider_of(key).to_string())
+        .map(|key| stored.provider_of(key).to_string())
         .collect();
     let wanted = ["eu", "us"].map(|key| format!("provider[\"h.example/n/t\"].by[{key:?}]"));
     assert_eq!(providers, wanted);
     let text = String::from_utf8(write(&state, "1.12.6").unwrap()).unwrap();
     assert_eq!(text.matches("\"provider\"").count(), 2, "{text}");
 
-    // One without a key is a configuration like any other; another block's is none of theirs.
-    let mixed = read(of("provider[\\\"h.example/n/t\\\"].by").as_bytes()).unwrap();
+    // Instances may mix keyed and unkeyed addresses of one provider block, but not different blocks.
+    let mixed = read(file_with("provider[\\\"h.example/n/t\\\"].by").as_bytes()).unwrap();
     assert_eq!(read(&write(&mixed, "1.12.6").unwrap()).unwrap(), mixed);
-    let other = of("provider[\\\"h.example/n/t\\\"].other[\\\"us\\\"]");
-    refuse(
+    let other = file_with("provider[\\\"h.example/n/t\\\"].other[\\\"us\\\"]");
+    assert_rejected(
         &other,
         "Provider instance field conflict in state",
         "instance key may differ",
@@ -100,62 +100,62 @@ fn an_unsupported_format_is_rejected() {
         "{\"version\":0}",
         "{\"version\":-4}",
     ] {
-        refuse(text, UNSUPPORTED, "");
+        assert_rejected(text, UNSUPPORTED_FORMAT, "");
     }
-    refuse(
+    assert_rejected(
         "{\"version\":5,\"terraform_version\":\"9.0.0\"}",
-        UNSUPPORTED,
+        UNSUPPORTED_FORMAT,
         "9.0.0",
     );
 }
 
 #[test]
-fn what_is_damaged_inside_is_refused() {
-    refuse(
+fn invalid_fields_are_rejected() {
+    assert_rejected(
         "{\"version\":4,\"serial\":-1,\"lineage\":\"l\"}",
-        INVALID,
+        INVALID_FORMAT,
         ".serial",
     );
-    let twice = "Duplicate resource instance in state";
-    refuse(
+    let duplicate = "Duplicate resource instance in state";
+    assert_rejected(
         &with_instances("{\"attributes\":{}},{\"attributes\":{}}"),
-        twice,
+        duplicate,
         "t.n",
     );
-    refuse(
+    assert_rejected(
         &with_instances(
             "{\"deposed\":\"00000001\",\"attributes\":{}},{\"deposed\":\"00000001\",\"attributes\":{}}",
         ),
-        twice,
+        duplicate,
         "00000001",
     );
-    refuse(
+    assert_rejected(
         &with_instances("{\"index_key\":1.5}"),
         "Invalid resource instance metadata in state",
         "key",
     );
-    refuse(
+    assert_rejected(
         &with_instances("{\"status\":\"odd\"}"),
         "Invalid resource instance metadata in state",
         "odd",
     );
-    refuse(
+    assert_rejected(
         &with_instances("{\"private\":\"*\"}"),
         "Invalid resource instance metadata in state",
         "base64",
     );
-    refuse(
+    assert_rejected(
         &with_instances("{\"dependencies\":[\"x\"]}"),
         "Invalid resource instance metadata in state",
         "dependencies",
     );
-    refuse(
+    assert_rejected(
         &with_instances("{\"sensitive_attributes\":[[{\"type\":\"x\",\"value\":1}]]}"),
         "Unsupported path step",
         "",
     );
     let deep = format!("{{\"attributes\":{}{}}}", "[".repeat(5000), "]".repeat(5000));
-    refuse(
+    assert_rejected(
         &with_instances(&deep),
         "Invalid resource instance metadata in state",
         "deep",
@@ -163,7 +163,7 @@ fn what_is_damaged_inside_is_refused() {
 }
 
 #[test]
-fn a_state_that_was_never_saved_comes_back() {
+fn empty_state_round_trips() {
     let bytes = write(&State::default(), "1.15.5").unwrap();
     assert_eq!(read(&bytes).unwrap(), State::default());
 }
@@ -225,7 +225,7 @@ fn old_states_are_upgraded_as_in_terraform() {
     }
     for (old, upgraded) in recorded!("v1", "v2", "v3", "v4") {
         let state = read(old.as_bytes()).unwrap();
-        let mut expected = check(upgraded);
+        let mut expected = assert_round_trip(upgraded);
         expected.lineage.clone_from(&state.lineage);
         expected.serial = state.serial;
         let text = |state| String::from_utf8(write(state, "").unwrap()).unwrap();

@@ -2,7 +2,7 @@
 
 use ashlar_addr::{DeposedKey, ResourceInstance};
 use ashlar_diag::{Diag, Diags};
-use ashlar_port::{Intent, Invoked, Moved, Outcome, Record, Subject};
+use ashlar_port::{ActionInvocation, Intent, Moved, Outcome, Record, Subject};
 use serde::{Deserialize, Serialize};
 use serde_json::value::RawValue;
 use sha2::{Digest, Sha256};
@@ -49,7 +49,7 @@ enum Line<'a> {
         #[serde(default, skip_serializing_if = "Option::is_none")]
         by: Option<String>,
     },
-    /// It ended.
+    /// An action has finished.
     Invoked {
         action: String,
         #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -57,7 +57,7 @@ enum Line<'a> {
     },
 }
 
-/// What intents of actions are about to do.
+/// The value of [`Intent::action`] for an action invocation.
 pub(super) const INVOKE: &str = "invoke";
 
 pub(super) fn basis(number: u64, state: &str, covered: u64) -> Result<Vec<u8>, Diags> {
@@ -73,7 +73,7 @@ pub(super) fn record(number: u64, record: &Record) -> Result<Vec<u8>, Diags> {
                 deposed: deposed.map(|key| key.to_string()),
                 action: action.clone(),
             },
-            Subject::Action(Invoked { action, by }) => Line::Invoking {
+            Subject::Action(ActionInvocation { action, by }) => Line::Invoking {
                 action: action.to_string(),
                 by: by.as_ref().map(ToString::to_string),
             },
@@ -86,9 +86,9 @@ pub(super) fn record(number: u64, record: &Record) -> Result<Vec<u8>, Diags> {
                     .as_deref()
                     .map(serde_json::from_slice)
                     .transpose()
-                    .map_err(|_| unwritable())?,
+                    .map_err(|_| encoding_error())?,
             },
-            Subject::Action(Invoked { action, by }) => Line::Invoked {
+            Subject::Action(ActionInvocation { action, by }) => Line::Invoked {
                 action: action.to_string(),
                 by: by.as_ref().map(ToString::to_string),
             },
@@ -97,36 +97,36 @@ pub(super) fn record(number: u64, record: &Record) -> Result<Vec<u8>, Diags> {
             address: moved.address.to_string(),
             from: moved.from.map(|key| key.to_string()),
             to: moved.to.map(|key| key.to_string()),
-            object: serde_json::from_slice(&moved.object).map_err(|_| unwritable())?,
+            object: serde_json::from_slice(&moved.object).map_err(|_| encoding_error())?,
         },
     };
     write(number, &line)
 }
 
 fn write(number: u64, line: &Line<'_>) -> Result<Vec<u8>, Diags> {
-    let line = serde_json::value::to_raw_value(line).map_err(|_| unwritable())?;
-    // An object may come indented; a line must not.
+    let line = serde_json::value::to_raw_value(line).map_err(|_| encoding_error())?;
+    // An indented object would split the record across lines.
     if line.get().contains('\n') {
-        return Err(unwritable());
+        return Err(encoding_error());
     }
     let envelope = Envelope {
         number,
         sum: checksum(number, line.get()),
         line: &line,
     };
-    let mut bytes = serde_json::to_vec(&envelope).map_err(|_| unwritable())?;
+    let mut bytes = serde_json::to_vec(&envelope).map_err(|_| encoding_error())?;
     bytes.push(b'\n');
     Ok(bytes)
 }
 
-/// What a line says.
+/// A decoded line.
 pub(super) enum Entry {
     Record(Record),
     /// The state with this digest contains the records up to this number.
     Basis(String, u64),
 }
 
-/// Reads a line, with its number.
+/// Verifies and decodes a line. Returns its sequence number and content.
 pub(super) fn read(bytes: &[u8]) -> Result<(u64, Entry), &'static str> {
     let Envelope { number, sum, line } =
         serde_json::from_slice(bytes).map_err(|_| "is not a journal record")?;
@@ -134,72 +134,59 @@ pub(super) fn read(bytes: &[u8]) -> Result<(u64, Entry), &'static str> {
         return Err("has an incorrect checksum");
     }
     let line: Line<'_> = serde_json::from_str(line.get()).map_err(|_| "contains an unrecognized record")?;
-    let entry = match line {
-        Line::Basis { state, covered } => Entry::Basis(state, covered),
+    let record = match line {
+        Line::Basis { state, covered } => return Ok((number, Entry::Basis(state, covered))),
         Line::Intent {
             address,
             deposed,
             action,
         } => {
-            let (address, deposed) = read_key(&address, deposed.as_deref())?;
-            let subject = Subject::Object(address, deposed);
-            Entry::Record(Record::Intent(Intent { subject, action }))
+            let subject = Subject::Object(read_address(&address)?, read_deposed(deposed.as_deref())?);
+            Record::Intent(Intent { subject, action })
         }
         Line::Outcome {
             address,
             deposed,
             object,
         } => {
-            let (address, deposed) = read_key(&address, deposed.as_deref())?;
             let object = object.map(|object| object.get().as_bytes().to_vec());
-            let subject = Subject::Object(address, deposed);
-            Entry::Record(Record::Outcome(Outcome { subject, object }))
+            let subject = Subject::Object(read_address(&address)?, read_deposed(deposed.as_deref())?);
+            Record::Outcome(Outcome { subject, object })
         }
         Line::Invoking { action, by } => {
-            let subject = read_invoked(&action, by.as_deref())?;
+            let subject = read_invocation(&action, by.as_deref())?;
             let action = INVOKE.to_owned();
-            Entry::Record(Record::Intent(Intent { subject, action }))
+            Record::Intent(Intent { subject, action })
         }
         Line::Invoked { action, by } => {
-            let subject = read_invoked(&action, by.as_deref())?;
+            let subject = read_invocation(&action, by.as_deref())?;
             let object = None;
-            Entry::Record(Record::Outcome(Outcome { subject, object }))
+            Record::Outcome(Outcome { subject, object })
         }
         Line::Moved {
             address,
             from,
             to,
             object,
-        } => {
-            let (address, from) = read_key(&address, from.as_deref())?;
-            let to = read_deposed(to.as_deref())?;
-            let object = object.get().as_bytes().to_vec();
-            Entry::Record(Record::Moved(Moved {
-                address,
-                from,
-                to,
-                object,
-            }))
-        }
+        } => Record::Moved(Moved {
+            address: read_address(&address)?,
+            from: read_deposed(from.as_deref())?,
+            to: read_deposed(to.as_deref())?,
+            object: object.get().as_bytes().to_vec(),
+        }),
     };
-    Ok((number, entry))
+    Ok((number, Entry::Record(record)))
 }
 
-fn read_invoked(action: &str, by: Option<&str>) -> Result<Subject, &'static str> {
+fn read_invocation(action: &str, by: Option<&str>) -> Result<Subject, &'static str> {
     let action = action.parse().map_err(|_| "has an invalid action address")?;
-    let by = by.map(str::parse).transpose();
-    let by = by.map_err(|_| "has an invalid resource instance address")?;
-    Ok(Subject::Action(Invoked { action, by }))
+    let by = by.map(read_address).transpose()?;
+    Ok(Subject::Action(ActionInvocation { action, by }))
 }
 
-fn read_key(
-    address: &str,
-    deposed: Option<&str>,
-) -> Result<(ResourceInstance, Option<DeposedKey>), &'static str> {
-    let address = address
-        .parse()
-        .map_err(|_| "has an invalid resource instance address")?;
-    Ok((address, read_deposed(deposed)?))
+fn read_address(text: &str) -> Result<ResourceInstance, &'static str> {
+    text.parse()
+        .map_err(|_| "has an invalid resource instance address")
 }
 
 fn read_deposed(key: Option<&str>) -> Result<Option<DeposedKey>, &'static str> {
@@ -216,7 +203,7 @@ fn checksum(number: u64, line: &str) -> String {
     digest[..8].iter().map(|byte| format!("{byte:02x}")).collect()
 }
 
-fn unwritable() -> Diags {
+fn encoding_error() -> Diags {
     Diag::error(
         "Failed to write the journal",
         "A journal record could not be encoded as one line of JSON. This is a bug in Ashlar.",

@@ -1,8 +1,8 @@
-//! Journals as they come back, whole and torn.
+//! Tests of recovery from complete and torn journals.
 
 use std::sync::Arc;
 
-use ashlar_port::{Invoked, Moved};
+use ashlar_port::{ActionInvocation, Moved};
 
 use super::*;
 use crate::{Object, Status};
@@ -15,7 +15,7 @@ fn intent(address: &str) -> Record {
 }
 
 fn invoked(by: Option<&str>) -> Subject {
-    Subject::Action(Invoked {
+    Subject::Action(ActionInvocation {
         action: "action.t.f[0]".parse().unwrap(),
         by: by.map(|by| by.parse().unwrap()),
     })
@@ -39,15 +39,15 @@ fn object(id: &str) -> Object {
 fn outcome(address: &str, id: Option<&str>) -> Record {
     let address: ResourceInstance = address.parse().unwrap();
     let provider = "provider[\"h.example/n/t\"]".parse().unwrap();
-    let object = id.map(|id| outcome_object(&address, None, &provider, &object(id)).unwrap());
+    let object = id.map(|id| encode_journal_object(&address, None, &provider, &object(id)).unwrap());
     Record::Outcome(Outcome {
         subject: Subject::Object(address, None),
         object,
     })
 }
 
-/// What a journal says, as text.
-fn tell(records: &[Record]) -> Vec<String> {
+/// Replays records and lists the objects, followed by the pending intents with a `?`.
+fn summarize(records: &[Record]) -> Vec<String> {
     let (state, uncertain) = replay(State::default(), records).unwrap();
     let objects = state
         .objects()
@@ -58,14 +58,17 @@ fn tell(records: &[Record]) -> Vec<String> {
 }
 
 fn check(records: &[Record], want: &[&str]) {
-    assert_eq!(tell(records), want);
+    assert_eq!(summarize(records), want);
     let bytes = Journal::default().lines(records).unwrap();
-    let (read, good) = Journal::read(&bytes).unwrap();
-    assert_eq!((tell(&read.since(0)), good), (tell(records), bytes.len()));
+    let (read, valid_length) = Journal::read(&bytes).unwrap();
+    assert_eq!(
+        (summarize(&read.since(0)), valid_length),
+        (summarize(records), bytes.len())
+    );
 }
 
 #[test]
-fn outcomes_change_the_state_and_settle_intents() {
+fn outcomes_change_the_state_and_resolve_intents() {
     check(&[], &[]);
     check(
         &[intent("t.a"), outcome("t.a", Some("1"))],
@@ -87,7 +90,7 @@ fn outcomes_change_the_state_and_settle_intents() {
 }
 
 #[test]
-fn an_action_that_did_not_end_stays_open_and_one_that_did_does_not() {
+fn only_an_unfinished_action_is_pending() {
     let intend = |by| {
         Record::Intent(Intent {
             subject: invoked(by),
@@ -109,8 +112,8 @@ fn an_action_that_did_not_end_stays_open_and_one_that_did_does_not() {
         &[intend(Some("t.a")), end(Some("t.a")), intend(Some("t.a"))],
         &["action.t.f[0] (triggered by t.a)?"],
     );
-    let doubted = doubts(&State::default(), &[intend(None), end(None), intend(None)]).unwrap();
-    assert_eq!(doubted.len(), 1);
+    let uncertain = uncertain_changes(&State::default(), &[intend(None), end(None), intend(None)]).unwrap();
+    assert_eq!(uncertain.len(), 1);
 }
 
 #[test]
@@ -120,18 +123,18 @@ fn a_torn_end_is_dropped_and_other_damage_is_an_error() {
         .unwrap();
     let ends: Vec<usize> = (0..bytes.len()).filter(|at| bytes[*at] == b'\n').collect();
     for cut in 0..bytes.len() {
-        let (journal, good) = Journal::read(&bytes[..cut]).unwrap();
+        let (journal, valid_length) = Journal::read(&bytes[..cut]).unwrap();
         let whole = ends.iter().filter(|end| **end < cut).count();
         assert_eq!(journal.last(), whole as u64);
-        assert_eq!(good, if whole == 0 { 0 } else { ends[whole - 1] + 1 });
+        assert_eq!(valid_length, if whole == 0 { 0 } else { ends[whole - 1] + 1 });
     }
     let mut zeros = bytes.clone();
     zeros.extend([0; 50]);
     assert_eq!(Journal::read(&zeros).unwrap().1, bytes.len());
-    let mut hurt = bytes.clone();
+    let mut corrupted = bytes.clone();
     let at = ends[0] + 30;
-    hurt[at] ^= 1;
-    assert!(Journal::read(&hurt).is_err());
+    corrupted[at] ^= 1;
+    assert!(Journal::read(&corrupted).is_err());
     let mut missing = bytes[..=ends[0]].to_vec();
     missing.extend(&bytes[ends[1] + 1..]);
     missing.extend(&bytes[ends[1] + 1..]);
@@ -152,24 +155,24 @@ fn a_saved_state_covers_records_but_not_open_intents() {
     assert_eq!(journal.covered_by("digest"), Some(3));
     assert_eq!(journal.covered_by("base"), Some(0));
     assert_eq!(journal.covered_by("other"), None);
-    assert_eq!(tell(&journal.since(3)), ["t.b?", "t.c?"]);
+    assert_eq!(summarize(&journal.since(3)), ["t.b?", "t.c?"]);
     journal.drop_covered("digest", 3);
     assert_eq!(journal.last(), 4);
     let (mut journal, _) = Journal::read(&journal.bytes().unwrap()).unwrap();
     assert_eq!(
-        (tell(&journal.since(3)), journal.last()),
+        (summarize(&journal.since(3)), journal.last()),
         (vec!["t.b?".to_owned(), "t.c?".to_owned()], 4)
     );
     journal.push(vec![outcome("t.b", None)]);
     journal.drop_covered("next", 5);
-    assert_eq!(tell(&journal.since(5)), ["t.c?"]);
+    assert_eq!(summarize(&journal.since(5)), ["t.c?"]);
     journal.push(vec![outcome("t.c", Some("2"))]);
     journal.drop_covered("last", 6);
     assert!(journal.is_empty());
 }
 
 #[test]
-fn numbers_go_on_in_a_journal_that_was_emptied() {
+fn numbering_continues_in_an_emptied_journal() {
     let mut journal = Journal::default();
     journal.rebase("base", &[], 0);
     journal.push(vec![intent("t.a"), outcome("t.a", Some("1"))]);
@@ -180,19 +183,19 @@ fn numbers_go_on_in_a_journal_that_was_emptied() {
     let more = [intent("t.b"), outcome("t.b", Some("2"))];
     bytes.extend(journal.lines(&more).unwrap());
     journal = Journal::read(&bytes).unwrap().0;
-    // A reader that knows only that the saved state contains two records must not take these for them.
-    assert_eq!(tell(&journal.since(2)), ["t.b {\"id\":\"2\"}"]);
+    // The new records have numbers 3 and 4, so a state that covers two records does not hide them.
+    assert_eq!(summarize(&journal.since(2)), ["t.b {\"id\":\"2\"}"]);
     journal.rebase("other", &[], 9);
     assert_eq!(Journal::read(&journal.bytes().unwrap()).unwrap().0.last(), 9);
 }
 
 #[test]
-fn an_object_is_in_one_place_wherever_a_replacement_breaks_off() {
+fn interrupted_replacement_neither_loses_nor_duplicates_an_object() {
     let address: ResourceInstance = "t.a".parse().unwrap();
     let provider = "provider[\"h.example/n/t\"]".parse().unwrap();
     let key = DeposedKey(7);
     let moved = |from: Option<DeposedKey>, to: Option<DeposedKey>, id: &str| {
-        let object = outcome_object(&address, from, &provider, &object(id)).unwrap();
+        let object = encode_journal_object(&address, from, &provider, &object(id)).unwrap();
         Record::Moved(Moved {
             address: address.clone(),
             from,
@@ -202,15 +205,15 @@ fn an_object_is_in_one_place_wherever_a_replacement_breaks_off() {
     };
     let mut saved = State::default();
     saved.set(&address, None, &provider, Some(object("before").into()));
-    let places = |records: &[Record]| {
+    let recover = |records: &[Record]| {
         let bytes = Journal::default().lines(records).unwrap();
         let (journal, _) = Journal::read(&bytes).unwrap();
         let (state, _) = replay(saved.clone(), &journal.since(0)).unwrap();
-        let told = state.objects().map(|(_, deposed, object)| {
-            let place = deposed.map_or("current".to_owned(), |key| key.to_string());
-            format!("{place} {}", String::from_utf8_lossy(&object.attributes))
+        let objects = state.objects().map(|(_, deposed, object)| {
+            let slot = deposed.map_or("current".to_owned(), |key| key.to_string());
+            format!("{slot} {}", String::from_utf8_lossy(&object.attributes))
         });
-        told.collect::<Vec<_>>().join(" ")
+        objects.collect::<Vec<_>>().join(" ")
     };
     let records = [
         moved(None, Some(key), "old"),
@@ -218,20 +221,20 @@ fn an_object_is_in_one_place_wherever_a_replacement_breaks_off() {
         outcome("t.a", Some("new")),
     ];
     let deposed = r#"00000007 {"id":"old"}"#;
-    assert_eq!(places(&records[..1]), deposed);
-    assert_eq!(places(&records[..2]), deposed);
-    assert_eq!(places(&records), format!(r#"current {{"id":"new"}} {deposed}"#));
+    assert_eq!(recover(&records[..1]), deposed);
+    assert_eq!(recover(&records[..2]), deposed);
+    assert_eq!(recover(&records), format!(r#"current {{"id":"new"}} {deposed}"#));
     let back = moved(Some(key), None, "old");
     let failed = [records[0].clone(), records[1].clone(), outcome("t.a", None), back];
-    assert_eq!(places(&failed), r#"current {"id":"old"}"#);
+    assert_eq!(recover(&failed), r#"current {"id":"old"}"#);
 }
 
 #[test]
-fn what_another_state_does_not_show_is_in_doubt() {
-    let check = |records: &[Record], held: &[(&str, &str)], want: &[&str]| {
+fn changes_missing_from_an_unrelated_state_are_uncertain() {
+    let check = |records: &[Record], stored: &[(&str, &str)], want: &[&str]| {
         let provider = "provider[\"h.example/n/t\"]".parse().unwrap();
         let mut state = State::default();
-        for (address, id) in held {
+        for (address, id) in stored {
             state.set(
                 &address.parse().unwrap(),
                 None,
@@ -239,16 +242,19 @@ fn what_another_state_does_not_show_is_in_doubt() {
                 Some(object(id).into()),
             );
         }
-        let found = doubts(&state, records).unwrap();
-        let found: Vec<String> = found.iter().map(|intent| intent.subject.to_string()).collect();
-        assert_eq!(found, want);
+        let uncertain = uncertain_changes(&state, records).unwrap();
+        let uncertain: Vec<String> = uncertain
+            .iter()
+            .map(|intent| intent.subject.to_string())
+            .collect();
+        assert_eq!(uncertain, want);
     };
-    let made = [intent("t.a"), outcome("t.a", Some("1")), intent("t.b")];
-    check(&made, &[], &["t.a", "t.b"]);
-    check(&made, &[("t.a", "1")], &["t.b"]);
-    check(&made, &[("t.a", "2"), ("t.b", "1")], &["t.a", "t.b"]);
-    let gone = [intent("t.a"), outcome("t.a", None), intent("t.a")];
-    check(&gone[..2], &[], &[]);
-    check(&gone[..2], &[("t.a", "1")], &["t.a"]);
-    check(&gone, &[], &["t.a"]);
+    let created = [intent("t.a"), outcome("t.a", Some("1")), intent("t.b")];
+    check(&created, &[], &["t.a", "t.b"]);
+    check(&created, &[("t.a", "1")], &["t.b"]);
+    check(&created, &[("t.a", "2"), ("t.b", "1")], &["t.a", "t.b"]);
+    let deleted = [intent("t.a"), outcome("t.a", None), intent("t.a")];
+    check(&deleted[..2], &[], &[]);
+    check(&deleted[..2], &[("t.a", "1")], &["t.a"]);
+    check(&deleted, &[], &["t.a"]);
 }

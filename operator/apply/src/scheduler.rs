@@ -1,0 +1,207 @@
+//! Starts steps as they become ready, saves the state concurrently, and handles stop requests.
+
+use std::sync::atomic::Ordering;
+
+use ashlar_diag::{Diag, Diags};
+use ashlar_graph::{Graph, ReadyNode};
+use ashlar_plan::{FinalValues, Hooks, NoHooks, Op, Plan, StepId};
+use ashlar_port::Activity;
+use futures::future::{Fuse, FusedFuture, join};
+use futures::{FutureExt, StreamExt, select_biased, stream::FuturesUnordered};
+
+use crate::steps::{ApplyContext, StepResult};
+use crate::{ApplyResult, Counts, GracePeriods, Inputs, Persistence, check_results::check_results};
+
+/// The interval at which the scheduler checks for a stop request.
+const POLL_INTERVAL_MS: u64 = 500;
+
+/// Applies a plan. Saves the state before it returns, even if steps failed.
+pub async fn apply(inputs: Inputs<'_>) -> ApplyResult {
+    apply_with_hooks(inputs, &NoHooks).await
+}
+
+/// Like [`apply`], for a plan that was created with these hooks.
+pub async fn apply_with_hooks(inputs: Inputs<'_>, hooks: &dyn Hooks) -> ApplyResult {
+    let plan = inputs.plan;
+    if plan.errored {
+        let detail = "The plan is incomplete because planning failed. Fix the errors and create a new plan.";
+        return ApplyResult {
+            state: plan.prior_state.clone(),
+            kept: Persistence::State,
+            diags: Diag::error("Cannot apply incomplete plan", detail).into(),
+            interrupted: false,
+            counts: Counts::default(),
+        };
+    }
+    let instances = FinalValues::default();
+    let context = ApplyContext::new(&inputs, &instances, hooks);
+    let mut diags = Diags::new();
+    let steps = run_steps(&context, inputs.patience, &mut diags);
+    let interrupted = context.engine.with_renewals(steps).await;
+    context.engine.close().await;
+    let checks = check_results(&context.checks.lock());
+    if context.state_writer.read(|state| state.check_results != checks) {
+        context.state_writer.update(|state| state.check_results = checks);
+    }
+    let counts = *context.counts.lock();
+    let (state, kept, errors) = context.state_writer.finish().await;
+    diags.extend(errors);
+    diags.extend(plan.options.selection.remark_applied());
+    ApplyResult {
+        state,
+        kept,
+        diags,
+        interrupted,
+        counts,
+    }
+}
+
+/// Returns a step's diagnostics. Adds an error if the step failed without one, so that the apply cannot appear
+/// successful.
+pub(crate) fn step_diagnostics(result: StepResult) -> Diags {
+    let failed = result.is_err();
+    let (Ok(mut diags) | Err(mut diags)) = result;
+    if failed && !diags.has_errors() {
+        let detail = "A step failed without reporting an error, and the steps that depend on it were \
+            skipped. This is a bug in Ashlar. Create a new plan to see the remaining changes.";
+        diags.push(Diag::error("Step failed without an error", detail));
+    }
+    diags
+}
+
+fn cycle_error() -> Diag {
+    let detail = "Some steps were skipped because their dependencies form a cycle. This is a bug in \
+        Ashlar. Create a new plan to see the remaining changes.";
+    Diag::error("Apply did not complete", detail)
+}
+
+/// Runs all steps. Returns `true` if the apply was interrupted.
+async fn run_steps(context: &ApplyContext<'_>, grace: GracePeriods, diags: &mut Diags) -> bool {
+    let (engine, stop) = (&context.engine, context.stop);
+    report_imports(context);
+    if context.needs_initial_save {
+        // Crash safety: the journal is replayed over the stored state, so save the planner's changes first.
+        // Otherwise the outcome of a moved object would duplicate it at its new address. If this save fails, no
+        // change starts.
+        context.state_writer.save().await;
+    }
+    let mut walk = step_graph(context.plan).walk();
+    let mut running = FuturesUnordered::new();
+    let mut saving = Fuse::terminated();
+    // Canceling or killing providers runs concurrently with the steps, so that late results are still recorded.
+    let mut shutdown = Fuse::terminated();
+    let mut stopping = false;
+    let mut cancel_at = None;
+    let mut kill_at = None;
+    let mut has_killed = false;
+    let mut interrupted = false;
+    loop {
+        if stop.is_set() && !stopping {
+            stopping = true;
+            let now = engine.outside.monotonic_ms();
+            let grace = stop.grace().map_or(grace, |[ask_after_ms, end]| GracePeriods {
+                ask_after_ms,
+                end_after_ms: Some(end),
+            });
+            cancel_at = Some(now.saturating_add(grace.ask_after_ms));
+            kill_at = grace.end_after_ms.map(|after| now.saturating_add(after));
+        }
+        while running.len() < engine.max_started()
+            && let Some(ready) = walk.next_ready()
+        {
+            let halted = context.is_halted();
+            let (ReadyNode::Run(id) | ReadyNode::Skip(id)) = ready;
+            // Ephemeral resources are closed even after a failure or a stop request.
+            if is_release(context.plan, id) || (matches!(ready, ReadyNode::Run(_)) && !halted) {
+                running.push(async move { (id, context.run_step(id).await) });
+                continue;
+            }
+            interrupted |= matches!(ready, ReadyNode::Run(_));
+            walk.done(&id, false);
+        }
+        if saving.is_terminated() && context.state_writer.due_in() == Some(0) {
+            saving = context.state_writer.save().boxed().fuse();
+        }
+        let is_saving = !saving.is_terminated();
+        if running.is_empty() && !is_saving {
+            if !walk.is_finished() {
+                diags.push(cycle_error());
+            }
+            return interrupted;
+        }
+        let wait = if is_saving {
+            POLL_INTERVAL_MS
+        } else {
+            let due_in = context.state_writer.due_in();
+            due_in.map_or(POLL_INTERVAL_MS, |ms| ms.min(POLL_INTERVAL_MS))
+        };
+        let mut timer = engine.outside.pause(wait.max(1)).fuse();
+        let mut next = running.select_next_some();
+        select_biased! {
+            (id, result) = next => {
+                let succeeded = result.is_ok();
+                match result {
+                    Err(warnings) if !warnings.has_errors() && context.has_abandoned_change.load(Ordering::Relaxed) => {
+                        diags.extend(warnings);
+                        interrupted = true;
+                    }
+                    result => diags.extend(step_diagnostics(result)),
+                }
+                walk.done(&id, succeeded);
+            }
+            () = saving => {}
+            _ = shutdown => {}
+            () = timer => {}
+        }
+        if cancel_at.is_some_and(|deadline| deadline <= engine.outside.monotonic_ms()) {
+            cancel_at = None;
+            // Provisioners cannot be canceled gracefully, so they are killed already.
+            shutdown = join(engine.stop_providers(), context.provisioners.stop())
+                .boxed()
+                .fuse();
+        }
+        // A second stop request skips the grace period.
+        if stop.is_ended() && !has_killed {
+            kill_at = Some(0);
+        }
+        let now = engine.outside.monotonic_ms();
+        if kill_at.is_some_and(|deadline| deadline <= now) && (!has_killed || shutdown.is_terminated()) {
+            // Repeat after an interval, to kill providers that were still starting.
+            (cancel_at, kill_at, has_killed) = (None, Some(now.saturating_add(POLL_INTERVAL_MS)), true);
+            shutdown = join(engine.end_providers(), context.provisioners.stop())
+                .boxed()
+                .fuse();
+        }
+    }
+}
+
+/// Reports and counts imports. They have no steps, because the planner already added their objects to the state.
+fn report_imports(context: &ApplyContext<'_>) {
+    for change in &context.plan.changes {
+        let Some(importing) = &change.importing else {
+            continue;
+        };
+        let display_id = importing.known_by();
+        let progress = context
+            .engine
+            .watch(&change.address, None, Activity::Import, display_id.clone());
+        progress.completed(display_id);
+        context.counts.lock().imported += 1;
+    }
+}
+
+fn is_release(plan: &Plan, id: StepId) -> bool {
+    let step = plan.steps.get(id.0 as usize);
+    step.is_some_and(|step| matches!(step.op, Op::Release(_)))
+}
+
+fn step_graph(plan: &Plan) -> Graph<StepId> {
+    let mut graph = Graph::new();
+    for (step, id) in plan.steps.iter().zip(0..) {
+        graph.add(StepId(id));
+        for after in &step.after {
+            graph.depend(StepId(id), *after);
+        }
+    }
+    graph
+}

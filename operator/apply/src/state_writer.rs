@@ -1,0 +1,379 @@
+//! Holds the state during an apply and schedules its saves.
+//!
+//! One save runs at a time, and changes made during it go into the next. Large states are slow to save, so each save is
+//! followed by a pause of four times its duration, up to five seconds. The journal covers unsaved changes. A failed
+//! save is retried so that completed changes are not lost, but no new change starts afterwards.
+
+use std::sync::Arc;
+
+use ashlar_addr::{DeposedKey, ProviderConfig, ResourceInstance};
+use ashlar_diag::{Diag, Diags};
+use ashlar_port::{HostServices, Moved, Outcome, Record, RunStore, Subject};
+use ashlar_state::{Object, State};
+use parking_lot::Mutex;
+
+use crate::{Persistence, journal_writer::JournalWriter};
+
+/// The longest pause between two saves, and the delay before a retry.
+const MAX_SAVE_DELAY_MS: u64 = 5_000;
+
+/// Applies each change to the in-memory state and the journal, in an order that is safe against crashes.
+pub(crate) struct StateWriter<'a> {
+    store: &'a dyn RunStore,
+    host: &'a dyn HostServices,
+    pub(crate) journal: JournalWriter<'a>,
+    version: &'a str,
+    inner: Mutex<Inner>,
+}
+
+#[derive(Default)]
+struct Inner {
+    state: State,
+    dirty: bool,
+    /// The earliest start of the next save, in monotonic milliseconds.
+    not_before: u64,
+    /// Whether any save has failed. A later success does not reset it.
+    failed: bool,
+    /// The error of the most recent save.
+    last_error: Option<Diags>,
+}
+
+impl<'a> StateWriter<'a> {
+    /// `dirty` means that `state` must be saved even if no step changes it.
+    pub(crate) fn new(
+        store: &'a dyn RunStore,
+        host: &'a dyn HostServices,
+        version: &'a str,
+        state: State,
+        dirty: bool,
+    ) -> Self {
+        let inner = Inner {
+            state,
+            dirty,
+            ..Inner::default()
+        };
+        Self {
+            store,
+            host,
+            journal: JournalWriter::new(store),
+            version,
+            inner: Mutex::new(inner),
+        }
+    }
+
+    pub(crate) fn read<T>(&self, inspect: impl FnOnce(&State) -> T) -> T {
+        inspect(&self.inner.lock().state)
+    }
+
+    /// The current object of an instance, or the deposed object with the given key.
+    pub(crate) fn object(
+        &self,
+        address: &ResourceInstance,
+        deposed: Option<DeposedKey>,
+    ) -> Option<Arc<Object>> {
+        self.read(|state| state.object(address, deposed).cloned())
+    }
+
+    /// Modifies the state without a journal record. A crash before the next save loses the modification.
+    pub(crate) fn update(&self, update: impl FnOnce(&mut State)) {
+        let mut inner = self.inner.lock();
+        update(&mut inner.state);
+        inner.dirty = true;
+    }
+
+    /// Records the result of a provider call in the state and the journal. An `object` of `None` removes the object.
+    pub(crate) async fn record_outcome(
+        &self,
+        address: &ResourceInstance,
+        deposed: Option<DeposedKey>,
+        provider: &ProviderConfig,
+        object: Option<Arc<Object>>,
+        has_effects: bool,
+    ) -> Result<(), Diags> {
+        let bytes = object
+            .as_ref()
+            .map(|object| ashlar_state::encode_journal_object(address, deposed, provider, object))
+            .transpose()?;
+        let record = Record::Outcome(Outcome {
+            subject: Subject::Object(address.clone(), deposed),
+            object: bytes,
+        });
+        // Crash safety: update the state first. A save lets the store drop every durable record, so the state must
+        // contain a change before its record can become durable.
+        self.update(|state| state.set(address, deposed, provider, object));
+        self.record(record, has_effects).await;
+        Ok(())
+    }
+
+    /// Waits for the journal write only if the change had external effects. Other records are written with the next
+    /// batch.
+    async fn record(&self, record: Record, has_effects: bool) {
+        if has_effects {
+            self.journal.write_record(record).await;
+        } else {
+            self.journal.enqueue(record);
+        }
+    }
+
+    /// Deposes an object or restores it. A single record covers the move, so a crash neither duplicates nor loses the
+    /// object.
+    pub(crate) async fn relocate(
+        &self,
+        address: &ResourceInstance,
+        from: Option<DeposedKey>,
+        to: Option<DeposedKey>,
+        provider: &ProviderConfig,
+        has_effects: bool,
+    ) -> Result<(), Diags> {
+        let Some(object) = self.object(address, from) else {
+            return Ok(());
+        };
+        let object = ashlar_state::encode_journal_object(address, from, provider, &object)?;
+        self.update(|state| state.relocate(address, from, to));
+        let moved = Moved {
+            address: address.clone(),
+            from,
+            to,
+            object,
+        };
+        self.record(Record::Moved(moved), has_effects).await;
+        Ok(())
+    }
+
+    /// Whether any journal write or save has failed, in which case no new change may start.
+    pub(crate) fn has_failed(&self) -> bool {
+        self.journal.failure().is_some() || self.inner.lock().failed
+    }
+
+    /// Milliseconds until a save is due; `None` if nothing changed since the last one.
+    pub(crate) fn due_in(&self) -> Option<u64> {
+        let inner = self.inner.lock();
+        inner
+            .dirty
+            .then(|| inner.not_before.saturating_sub(self.host.monotonic_ms()))
+    }
+
+    /// Flushes the journal and saves the current state.
+    pub(crate) async fn save(&self) {
+        self.journal.flush().await;
+        let started = self.host.monotonic_ms();
+        // Crash safety: count the durable records before encoding the state, so that it contains all that it covers.
+        let covered = self.journal.durable_count();
+        let bytes = {
+            let mut inner = self.inner.lock();
+            inner.dirty = false;
+            inner.state.serial += 1;
+            ashlar_state::write(&inner.state, self.version)
+        };
+        let result = match bytes {
+            Ok(bytes) => self.store.save(bytes, covered).await,
+            Err(diags) => Err(diags),
+        };
+        let ended = self.host.monotonic_ms();
+        {
+            let mut inner = self.inner.lock();
+            let pause = match &result {
+                Ok(()) => ended.saturating_sub(started) * 4,
+                Err(_) => MAX_SAVE_DELAY_MS,
+            };
+            inner.not_before = ended + pause.min(MAX_SAVE_DELAY_MS);
+            inner.dirty |= result.is_err();
+            inner.failed |= result.is_err();
+            inner.last_error = result.err();
+            if inner.last_error.is_some() {
+                return;
+            }
+        }
+        // The store works, so retry any unwritten outcomes. Without them, their intents would be reported as uncertain
+        // even though the state contains the results.
+        self.journal.flush().await;
+    }
+
+    /// Saves the remaining changes. Returns the state, where it was stored, and any storage diagnostics.
+    pub(crate) async fn finish(self) -> (State, Persistence, Diags) {
+        if self.due_in().is_some() {
+            self.save().await;
+        } else {
+            self.journal.flush().await;
+        }
+        let (journal_error, is_journal_incomplete) =
+            (self.journal.failure(), self.journal.has_queued_records());
+        let inner = self.inner.into_inner();
+        let persistence = match (&inner.last_error, is_journal_incomplete) {
+            (None, _) => Persistence::State,
+            (Some(_), false) => Persistence::Journal,
+            (Some(_), true) => Persistence::Nowhere,
+        };
+        let diags = match (inner.last_error, journal_error) {
+            (Some(last_error), _) => last_error,
+            (None, Some(cause)) => delayed_save_warning(&cause),
+            (None, None) if inner.failed => delayed_save_warning(&Diags::new()),
+            (None, None) => Diags::new(),
+        };
+        (inner.state, persistence, diags)
+    }
+}
+
+/// The warning for an apply that halted because a write failed, although the final save succeeded.
+fn delayed_save_warning(cause: &Diags) -> Diags {
+    let reason = cause.iter().next().map(|diag| format!(" {}", diag.detail));
+    let reason = reason.unwrap_or_default();
+    let detail = format!(
+        "Ashlar stopped starting new changes because state storage was temporarily unavailable. All \
+         completed changes have now been saved.{reason}"
+    );
+    Diag::warning("Saving the state was delayed", detail).into()
+}
+
+#[cfg(test)]
+mod tests {
+    use ashlar_state::Status;
+    use futures::executor::block_on;
+
+    use super::*;
+    use crate::tests::fake::FakeStore;
+
+    fn object(id: &str) -> Arc<Object> {
+        Arc::new(Object {
+            schema_version: 0,
+            attributes: format!("{{\"id\":\"{id}\"}}").into_bytes().into(),
+            sensitive: Vec::new(),
+            private: Arc::default(),
+            status: Status::Ready,
+            dependencies: Arc::default(),
+            create_before_destroy: false,
+            skip_destroy: false,
+            is_flat: false,
+            identity: None,
+        })
+    }
+
+    fn state_writer(store: &FakeStore) -> StateWriter<'_> {
+        let state = State {
+            lineage: "l".to_owned(),
+            ..State::default()
+        };
+        StateWriter::new(store, store, "1.15.5", state, false)
+    }
+
+    async fn record_create(state_writer: &StateWriter<'_>, address: &str) {
+        let provider = "provider[\"h.example/n/t\"]".parse().unwrap();
+        state_writer
+            .record_outcome(
+                &address.parse().unwrap(),
+                None,
+                &provider,
+                Some(object(address)),
+                true,
+            )
+            .await
+            .unwrap();
+    }
+
+    #[test]
+    fn queued_record_is_written_before_later_ones() {
+        let store = FakeStore::default();
+        let state_writer = state_writer(&store);
+        let provider = "provider[\"terraform.io/builtin/terraform\"]".parse().unwrap();
+        block_on(async {
+            state_writer
+                .record_outcome(&"t.a".parse().unwrap(), None, &provider, Some(object("a")), false)
+                .await
+                .unwrap();
+            assert_eq!(store.journal_summary(), "", "the record is only queued");
+            record_create(&state_writer, "t.b").await;
+            assert_eq!(store.journal_summary(), "t.a t.b");
+        });
+    }
+
+    #[test]
+    fn failed_save_is_retried_after_a_delay() {
+        let store = FakeStore::default();
+        let state_writer = state_writer(&store);
+        block_on(async {
+            record_create(&state_writer, "t.a").await;
+            assert_eq!(state_writer.due_in(), Some(0));
+            store.fail(1);
+            state_writer.save().await;
+            assert!(state_writer.has_failed());
+            assert_eq!(state_writer.due_in(), Some(MAX_SAVE_DELAY_MS));
+            store.sleep(MAX_SAVE_DELAY_MS);
+            assert_eq!(state_writer.due_in(), Some(0));
+            state_writer.save().await;
+            assert_eq!((state_writer.due_in(), store.saved()), (None, "2 t.a".to_owned()));
+            // The apply stays halted even though the retry succeeded.
+            assert!(state_writer.has_failed());
+            let (_, persistence, diags) = state_writer.finish().await;
+            assert_eq!(persistence, Persistence::State);
+            assert!(!diags.has_errors() && diags.len() == 1, "{diags}");
+        });
+    }
+
+    #[test]
+    fn final_save_includes_results_after_a_failure() {
+        let store = FakeStore::default();
+        let state_writer = state_writer(&store);
+        block_on(async {
+            store.fail(4);
+            record_create(&state_writer, "t.a").await;
+            state_writer.save().await;
+            record_create(&state_writer, "t.b").await;
+            let (state, persistence, diags) = state_writer.finish().await;
+            assert_eq!(persistence, Persistence::State);
+            assert_eq!(state.objects().count(), 2);
+            assert!(!diags.has_errors(), "{diags}");
+        });
+        assert_eq!(
+            (store.saved(), store.journal_summary()),
+            ("2 t.a t.b".to_owned(), "t.a t.b".to_owned())
+        );
+    }
+
+    #[test]
+    fn failed_final_save_is_an_error() {
+        for (journal_works, expected) in [(true, Persistence::Journal), (false, Persistence::Nowhere)] {
+            let store = FakeStore::default();
+            let state_writer = state_writer(&store);
+            block_on(async {
+                if !journal_works {
+                    store.fail(usize::MAX);
+                }
+                record_create(&state_writer, "t.a").await;
+                store.fail(usize::MAX);
+                let (_, persistence, diags) = state_writer.finish().await;
+                assert!(diags.has_errors());
+                assert_eq!(persistence, expected);
+            });
+        }
+    }
+
+    #[test]
+    fn deposing_an_object_writes_one_record() {
+        let store = FakeStore::default();
+        let state_writer = state_writer(&store);
+        let (address, provider) = (
+            "t.a".parse().unwrap(),
+            "provider[\"h.example/n/t\"]".parse().unwrap(),
+        );
+        let key = Some(DeposedKey(7));
+        block_on(async {
+            record_create(&state_writer, "t.a").await;
+            state_writer
+                .relocate(&address, None, key, &provider, true)
+                .await
+                .unwrap();
+            assert!(state_writer.read(
+                |state| state.object(&address, key).is_some() && state.object(&address, None).is_none()
+            ));
+            state_writer
+                .relocate(&address, key, None, &provider, true)
+                .await
+                .unwrap();
+            assert!(state_writer.read(|state| state.object(&address, None).is_some()));
+        });
+        assert_eq!(
+            store.journal_summary(),
+            "t.a t.a:current->00000007 t.a:00000007->current"
+        );
+    }
+}

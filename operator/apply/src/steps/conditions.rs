@@ -1,0 +1,76 @@
+//! Evaluates `check` blocks, and the conditions of instances that did not change or failed to change.
+
+use std::sync::Arc;
+
+use ashlar_addr::Module;
+use ashlar_diag::Diags;
+use ashlar_plan::instance::conditions::{
+    check_postconditions, check_postconditions_of_absent, check_preconditions, is_absent,
+};
+use ashlar_plan::{Change, Check, CheckStatus, asserts, instance::Instance, objchange::mark_sensitive};
+use ashlar_value::Value;
+
+use super::context::{ApplyContext, StepResult, step_result};
+
+impl ApplyContext<'_> {
+    pub(super) fn evaluate_check_block(&self, module: &Module, name: &Arc<str>) -> Diags {
+        let mut diags = Diags::new();
+        for instance in &*self.engine.values.instances(module) {
+            let address = asserts::address(instance, name);
+            let data = self.checks.lock().get(&address).cloned();
+            let failed = data.filter(|check| check.status == CheckStatus::Fail);
+            let (check, check_diags) = asserts::decide(instance, name, failed.as_ref());
+            self.checks.lock().insert(address, check);
+            diags.extend(check_diags);
+        }
+        diags
+    }
+
+    /// Evaluates all conditions of an unchanged instance again, because the values that they refer to may have changed.
+    pub(super) fn recheck_conditions(&self, change: &Change) -> StepResult {
+        let instance = self.instance(&change.address)?;
+        let (mut check, mut diags) = check_preconditions(&instance);
+        if !diags.has_errors() {
+            let (after, condition_diags) = check_postconditions(&instance, &change.after);
+            check = check.and(after);
+            diags.extend(condition_diags);
+        }
+        self.record_check(&change.address, check);
+        step_result(diags)
+    }
+
+    /// Evaluates the postconditions of an instance whose change failed, against the object that the state now has.
+    ///
+    /// If there is none, `self` is absent for a `for_each` key or an index beyond the last stored one, and otherwise
+    /// unknown. Behavior reference: Terraform `evaluate.go`.
+    pub(super) fn check_failed_instance(
+        &self,
+        instance: &Instance<'_, '_>,
+        change: &Change,
+        preconditions: Check,
+    ) -> Result<Diags, Diags> {
+        if !instance.config.has_conditions() {
+            return Ok(Diags::new());
+        }
+        let address = &instance.address;
+        let (object, last) = self.state_writer.read(|state| {
+            let resource = state.resources.get(&address.resource);
+            let last = resource.and_then(|resource| resource.instances.last_key_value());
+            // The deposed object is about to be restored.
+            let restored = change.depose_as.and_then(|key| state.object(address, Some(key)));
+            let object = state.current(address).or(restored);
+            (object.cloned(), last.map(|(key, _)| key.clone()))
+        });
+        let is_absent = is_absent(&address.key, last.as_ref());
+        let (postconditions, diags) = match object {
+            Some(object) => {
+                let value = ashlar_state::decode_object(&object, instance.schema)?;
+                check_postconditions(instance, &mark_sensitive(&instance.schema.block, value))
+            }
+            None if is_absent => check_postconditions_of_absent(instance),
+            None => check_postconditions(instance, &Value::dynamic()),
+        };
+        self.record_check(address, preconditions.and(postconditions));
+        Ok(diags)
+    }
+}

@@ -1,0 +1,208 @@
+//! The context that all steps share, and its construction from a plan.
+
+use std::collections::{BTreeMap, HashMap, HashSet};
+use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
+
+use ashlar_addr::{AbsResource, ConfigResource, InstanceKey, ResourceInstance};
+use ashlar_config::Tree;
+use ashlar_diag::{Diag, Diags};
+use ashlar_funcs::Budget;
+use ashlar_plan::{
+    Action, Check, CheckStatus, Engine, Expansion, FinalValues, Hooks, Mode, Order, Plan, Values, known_part,
+    node::{Sight, build, build_whole},
+    show::declaration,
+};
+use ashlar_port::{Provisioners, StopFlag};
+use ashlar_state::{OutputState, State};
+use parking_lot::Mutex;
+
+use crate::{Counts, Inputs, state_writer::StateWriter};
+
+/// The warnings of a successful step, or the diagnostics of a failed one. The dependents of a failed step are skipped.
+pub(crate) type StepResult = Result<Diags, Diags>;
+
+pub(super) fn step_result(diags: Diags) -> StepResult {
+    if diags.has_errors() { Err(diags) } else { Ok(diags) }
+}
+
+/// The error for a step that refers to something that the plan does not contain.
+pub(super) fn corrupt_plan_error() -> Diags {
+    let detail = "The stored plan refers to a change or step that it does not contain. Create a new plan.";
+    Diag::error("Stored plan cannot be read", detail).into()
+}
+
+/// The data that all steps of an apply share.
+pub(crate) struct ApplyContext<'a> {
+    pub(crate) engine: Engine<'a>,
+    pub(crate) plan: &'a Plan,
+    pub(crate) state_writer: StateWriter<'a>,
+    pub(crate) provisioners: &'a dyn Provisioners,
+    pub(crate) stop: &'a StopFlag,
+    /// Whether a running step abandoned its change because the apply was halted.
+    pub(crate) has_abandoned_change: AtomicBool,
+    pub(crate) order: Order,
+    pub(crate) counts: Mutex<Counts>,
+    pub(crate) checks: Mutex<BTreeMap<String, Check>>,
+    /// The values of finished instances, until they are combined into the value of their resource.
+    pub(crate) instances: &'a FinalValues,
+    /// The indexes into `plan.changes` for each resource.
+    pub(crate) changes: HashMap<AbsResource, Vec<usize>>,
+    pub(super) expansions: Mutex<HashMap<AbsResource, Arc<Expansion>>>,
+    /// Whether the initial state differs from the stored one, for example after a refresh, move or import.
+    pub(crate) needs_initial_save: bool,
+    budget: Option<Arc<Budget>>,
+}
+
+impl<'a> ApplyContext<'a> {
+    pub(crate) fn new(inputs: &Inputs<'a>, instances: &'a FinalValues, hooks: &'a dyn Hooks) -> Self {
+        let Inputs {
+            plan, tree, schemas, ..
+        } = *inputs;
+        let values = Values::new(
+            tree,
+            inputs.variables,
+            schemas,
+            &plan.options.workspace,
+            Some(instances),
+            inputs.caps,
+        );
+        let engine = Engine::new(
+            tree,
+            values,
+            schemas,
+            inputs.providers,
+            inputs.outside,
+            inputs.progress,
+            &plan.options,
+        )
+        .with_hooks(hooks);
+        let selection = &plan.options.selection;
+        let graph_inputs = Sight {
+            tree,
+            state: &plan.prior_state,
+            schemas,
+            invoke: &plan.options.invoke,
+            refused: &BTreeMap::new(),
+            selection,
+            applying: true,
+        };
+        // The graph is rebuilt for the dependencies and `create_before_destroy` flags that the state records. It does
+        // not affect the order of the steps.
+        let graph = build(&graph_inputs, None);
+        let full_graph = (!selection.is_whole()).then(|| build_whole(&graph_inputs));
+        let state = initial_state(plan, tree);
+        let needs_initial_save = !ashlar_state::same_content(&state, &plan.previous_state);
+        let dirty = needs_initial_save || plan.has_changes() || state.serial == 0;
+        let mut changes: HashMap<AbsResource, Vec<usize>> = HashMap::new();
+        let mut visited = HashSet::new();
+        for (index, change) in plan.changes.iter().enumerate() {
+            let resource = &change.address.resource;
+            changes.entry(resource.clone()).or_default().push(index);
+            if change.is_visited(tree) {
+                visited.insert((resource.config(), change.address.key.clone()));
+            }
+            // An unchanged instance has its planned value.
+            if change.action == Action::NoOp && change.deposed.is_none() {
+                instances.set(&change.address, change.after.clone());
+            }
+        }
+        let visited =
+            |resource: &ConfigResource, key: &InstanceKey| visited.contains(&(resource.clone(), key.clone()));
+        Self {
+            engine,
+            plan,
+            state_writer: StateWriter::new(
+                inputs.store,
+                inputs.outside,
+                inputs.terraform_version,
+                state,
+                dirty,
+            ),
+            provisioners: inputs.provisioners,
+            stop: inputs.stop,
+            has_abandoned_change: false.into(),
+            order: Order::of(full_graph.as_ref(), &graph, &graph_inputs, &visited),
+            counts: Mutex::default(),
+            checks: Mutex::new(initial_checks(plan)),
+            instances,
+            changes,
+            expansions: Mutex::default(),
+            needs_initial_save,
+            budget: inputs.caps.budget(),
+        }
+    }
+
+    /// Whether a stop request, a storage failure or an exceeded limit forbids new changes.
+    pub(crate) fn is_halted(&self) -> bool {
+        // No expression can be evaluated after a limit is exceeded, so a replacement would delete without creating.
+        let is_exceeded = |budget: &Budget| budget.check().is_err();
+        self.stop.is_set()
+            || self.state_writer.has_failed()
+            || self.budget.as_deref().is_some_and(is_exceeded)
+    }
+
+    /// Fails with empty diagnostics if the apply is halted.
+    ///
+    /// Many steps can be waiting for a permit, so each must call this after it acquires one and before it writes its
+    /// intent.
+    pub(super) fn check_may_start(&self) -> Result<(), Diags> {
+        if !self.is_halted() {
+            return Ok(());
+        }
+        self.has_abandoned_change.store(true, Ordering::Relaxed);
+        Err(Diags::new())
+    }
+
+    pub(super) fn record_check(&self, address: &ResourceInstance, check: Check) {
+        self.checks.lock().insert(address.to_string(), check);
+    }
+}
+
+fn has_preconditions(tree: &Tree, name: &str) -> bool {
+    let output = tree.root().outputs.get(name);
+    output.is_some_and(|output| !output.preconditions.is_empty())
+}
+
+/// Resets each check result to unknown until a step evaluates it. A refresh-only apply resets only `check` blocks, and
+/// retains the planned results of other conditions.
+fn initial_checks(plan: &Plan) -> BTreeMap<String, Check> {
+    let mut checks = plan.checks.clone();
+    let is_refresh_only = plan.options.mode == Mode::RefreshOnly;
+    for (address, check) in checks.iter_mut().filter(|(_, check)| !check.vacant) {
+        let is_check_block = matches!(declaration(address), Some((_, "check", _)));
+        if is_check_block || !is_refresh_only {
+            *check = Check::of(CheckStatus::Unknown);
+        }
+    }
+    checks
+}
+
+/// The prior state, with the output changes that have no step.
+fn initial_state(plan: &Plan, tree: &Tree) -> State {
+    let mut state = plan.prior_state.clone();
+    for (name, output) in &plan.outputs {
+        match output.action {
+            Action::Delete => {
+                state.outputs.remove(name);
+            }
+            // A refresh-only plan has steps only for outputs with preconditions, so the others are set here.
+            // Unknown values, which refer to missing objects, are stored as null.
+            Action::Create | Action::Update
+                if plan.options.mode == Mode::RefreshOnly && !has_preconditions(tree, name) =>
+            {
+                if output.after.is_null() {
+                    state.outputs.remove(name);
+                    continue;
+                }
+                let stored = OutputState {
+                    value: known_part(output.after.clone()),
+                    sensitive: output.sensitive.1,
+                };
+                state.outputs.insert(name.clone(), stored);
+            }
+            _ => {}
+        }
+    }
+    state
+}

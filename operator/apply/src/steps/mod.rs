@@ -1,0 +1,61 @@
+//! Executes each kind of plan step.
+
+mod conditions;
+mod context;
+mod delete;
+mod instance;
+mod invoke;
+mod output;
+mod provision;
+mod resource_value;
+mod response;
+mod write;
+
+use std::collections::BTreeMap;
+
+use ashlar_addr::ResourceInstance;
+use ashlar_diag::Diags;
+use ashlar_plan::{Op, StepId, actions, parts};
+
+use self::context::corrupt_plan_error;
+pub(crate) use self::context::{ApplyContext, StepResult};
+
+impl ApplyContext<'_> {
+    /// Executes one step of the plan.
+    pub(crate) async fn run_step(&self, id: StepId) -> StepResult {
+        let step = self
+            .plan
+            .steps
+            .get(id.0 as usize)
+            .ok_or_else(corrupt_plan_error)?;
+        let (tree, values) = (self.engine.tree, &self.engine.values);
+        let change = |index: &usize| self.plan.changes.get(*index).ok_or_else(corrupt_plan_error);
+        match &step.op {
+            Op::Configure(provider) => self.engine.configure(provider, false).await,
+            Op::Call(module) => parts::call(tree, values, module, false),
+            Op::Variable(module, name) => parts::variable(tree, values, module, name),
+            Op::Validate(module, name) => {
+                parts::validation(tree, values, module, name, &BTreeMap::new(), |address, check| {
+                    self.checks.lock().insert(address, check);
+                })
+            }
+            Op::Local(module, name) => parts::local(values, module, name),
+            Op::Write(index) => self.create_or_update(change(index)?).await,
+            Op::Read(index) => self.read_data_source(change(index)?).await,
+            Op::Delete(index) => self.delete(change(index)?).await,
+            Op::Drop(index) | Op::Forget(index) => self.remove_from_state(change(index)?),
+            Op::Assert(index) => self.recheck_conditions(change(index)?),
+            Op::Settle(resource) => self.set_resource_values(resource),
+            Op::Join(_) | Op::Close(_) => Ok(Diags::new()),
+            Op::Check(module, name) => Ok(self.evaluate_check_block(module, name)),
+            Op::Open(resource) => {
+                let record = |address: &ResourceInstance, check| self.record_check(address, check);
+                self.engine.open(resource, &record).await
+            }
+            Op::Release(resource) => self.engine.release(resource).await,
+            Op::Output(module, name) => self.evaluate_output(module, name),
+            Op::Action(action) => actions::evaluate(&self.engine, action),
+            Op::Invoke(index) => self.invoke(*index).await,
+        }
+    }
+}

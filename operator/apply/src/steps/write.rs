@@ -1,0 +1,199 @@
+//! Creates or updates an object. This includes the create half of a replacement.
+//!
+//! Behavior reference: Terraform `node_resource_apply_instance.go`, `node_resource_abstract_instance.go`.
+
+use std::sync::Arc;
+
+use ashlar_diag::{Diag, Diags};
+use ashlar_plan::{
+    Action, Change,
+    instance::{
+        Instance,
+        change::{PlannedInstance, Settled},
+        conditions::{check_postconditions, check_preconditions},
+        stored::to_object,
+    },
+    known_by,
+    objchange::{Problem, assert_object_compatible},
+    unmarked,
+};
+use ashlar_port::{Activity, ApplyRequest, Provider};
+use ashlar_state::Status;
+use ashlar_value::{Value, ops};
+
+use super::context::{ApplyContext, StepResult, step_result};
+use super::instance::with_stored_metadata;
+use super::response::{new_object, runs_provisioners};
+
+impl ApplyContext<'_> {
+    /// With `create_before_destroy`, the old object is deposed first, so that the new one cannot overwrite it in the
+    /// state.
+    pub(super) async fn create_or_update(&self, change: &Change) -> StepResult {
+        let instance = self.instance(&change.address)?;
+        let provider = self.engine.provider(&change.provider)?;
+        let (writer, address) = (&self.state_writer, &change.address);
+        let has_current = || writer.object(address, None).is_some();
+        let relocate =
+            |from, to| writer.relocate(address, from, to, &change.provider, provider.has_effects());
+        let deposed = change.depose_as.filter(|_| has_current());
+        if deposed.is_some() {
+            relocate(None, deposed).await?;
+        }
+        let result = self.replan_and_apply(&instance, &*provider, change).await;
+        if result.is_err() && deposed.is_some() && !has_current() {
+            // No replacement was created. Restore the old object, or the next plan would treat the instance as missing.
+            relocate(deposed, None).await?;
+        }
+        result
+    }
+
+    async fn replan_and_apply(
+        &self,
+        instance: &Instance<'_, '_>,
+        provider: &dyn Provider,
+        change: &Change,
+    ) -> StepResult {
+        let creates = change.action != Action::Update;
+        let stored = (!creates).then(|| self.state_writer.object(&change.address, None));
+        let prior = stored.flatten().map(|object| {
+            with_stored_metadata(&object, change.before.clone(), change.before_identity.clone())
+        });
+        let overrides = Settled {
+            force_replace: None,
+            planned: Some(change.action),
+        };
+        let (preconditions, mut diags) = check_preconditions(instance);
+        if diags.has_errors() {
+            self.record_check(&change.address, preconditions);
+            return Err(diags);
+        }
+        let planned = instance.plan_change(provider, prior.as_ref(), overrides).await?;
+        verify_final_plan(instance, change, &planned)?;
+        let (actual, config) = (planned.change, planned.config);
+        diags.extend(planned.diags);
+        if !config.is_wholly_known() {
+            let detail = format!(
+                "The configuration of {} still contains unknown values after its dependencies were \
+                 applied. This is a bug in Ashlar or in a provider.",
+                change.address
+            );
+            return Err(Diag::error("Configuration contains unknown value", detail).into());
+        }
+        let before = if creates {
+            Value::null(self.engine.object_type(instance.schema))
+        } else {
+            unmarked(&change.before)
+        };
+        let after = unmarked(&actual.after);
+        let is_unchanged = !creates && ops::equal(&before, &after).as_bool() == Some(true);
+        let is_no_op = actual.action == Action::NoOp;
+        let mut progress = None;
+        let decoded = if is_no_op || is_unchanged {
+            // Only metadata such as sensitivity changes, so the provider is not called.
+            let private = prior.map_or_else(Arc::default, |prior| prior.private);
+            let (value, identity) = (actual.after, actual.after_identity);
+            let decoded = new_object(instance, value, private, Status::Ready, identity);
+            if !is_no_op {
+                let object = to_object(&decoded, instance.schema)?;
+                self.state_writer
+                    .update(|state| state.set(&change.address, None, &change.provider, Some(object)));
+            }
+            decoded
+        } else {
+            let activity = if creates {
+                Activity::Create
+            } else {
+                Activity::Update
+            };
+            let meta = self.engine.meta(&change.address.resource)?;
+            let request = ApplyRequest {
+                kind: &change.address.resource.resource.kind,
+                prior: &before,
+                planned: &after,
+                config: &config,
+                private: &actual.private,
+                identity: actual.after_identity.as_ref(),
+                meta: meta.as_ref(),
+            };
+            let display_id = (!creates)
+                .then(|| known_by(&instance.schema.block, &change.before))
+                .flatten();
+            let (response, reporter) = self
+                .call_apply(provider, change, activity, display_id, request)
+                .await?;
+            progress = Some(reporter);
+            let recorded = self.record_response(
+                instance,
+                provider,
+                change,
+                prior.as_ref(),
+                &actual,
+                response,
+                &mut diags,
+            );
+            match recorded.await {
+                Ok(decoded) => decoded,
+                Err(errors) => {
+                    diags.extend(errors);
+                    diags.extend(self.check_failed_instance(instance, change, preconditions)?);
+                    return Err(diags);
+                }
+            }
+        };
+        if runs_provisioners(instance, change) {
+            diags.extend(self.run_create_provisioners(instance, &decoded).await?);
+        }
+        if !diags.has_errors() && !is_no_op {
+            if let Some(progress) = progress.take() {
+                progress.completed(known_by(&instance.schema.block, &decoded.value));
+            }
+            let mut counts = self.counts.lock();
+            counts.created += usize::from(creates);
+            counts.updated += usize::from(!creates);
+        }
+        drop(progress);
+        self.instances.set(&change.address, decoded.value.clone());
+        if instance.config.has_conditions() {
+            let (postconditions, condition_diags) = check_postconditions(instance, &decoded.value);
+            self.record_check(&change.address, preconditions.and(postconditions));
+            diags.extend(condition_diags);
+        }
+        step_result(diags)
+    }
+}
+
+/// Fails if the change, as planned again with final values, contradicts the approved change.
+fn verify_final_plan(
+    instance: &Instance<'_, '_>,
+    approved: &Change,
+    actual: &PlannedInstance,
+) -> Result<(), Diags> {
+    let inconsistent = |description: String| {
+        let detail = format!(
+            "When {} was planned again with the values known during apply, provider {} returned a \
+                 change that differs from the approved one: {description}. If Ashlar was upgraded after this \
+                 plan was created, create a new plan. Otherwise, report this bug to the provider's \
+                 developers.",
+            approved.address,
+            approved.provider.provider.for_display()
+        );
+        Diag::error("Provider produced inconsistent final plan", detail)
+    };
+    let action = actual.change.action;
+    let became_no_op = approved.action == Action::Update && action == Action::NoOp;
+    if action != approved.action && !became_no_op {
+        let words = |action: Action| action.words().join(" then ");
+        return Err(inconsistent(format!(
+            "the action was {}, now it is {}",
+            words(approved.action),
+            words(action)
+        ))
+        .into());
+    }
+    let problems = assert_object_compatible(&instance.schema.block, &approved.after, &actual.change.after);
+    let errors: Diags = problems
+        .iter()
+        .map(|Problem { path, message }| inconsistent(format!("{}{path}: {message}", approved.address)))
+        .collect();
+    if errors.is_empty() { Ok(()) } else { Err(errors) }
+}

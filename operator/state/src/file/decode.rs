@@ -1,0 +1,323 @@
+//! Validates and decodes a resource from the state file or from a journal record.
+
+use std::sync::Arc;
+
+use ashlar_addr::{
+    AbsResource, DeposedKey, InstanceKey, Mode, ModuleInstance, Provider, ProviderConfig, Resource,
+    ResourceInstance,
+};
+use ashlar_diag::{Diag, Diags};
+use ashlar_value::{Path, PathStep, Type, json};
+use base64::{Engine as _, engine::general_purpose::STANDARD};
+
+use super::address_cache::{AddressCache, DependencyError};
+use super::error::{INVALID_FORMAT, truncate};
+use super::wire::{self, Instance, Raw, Step};
+use crate::{Identity, Object, ResourceState, State, Status, layout};
+
+const INVALID_INSTANCE: &str = "Invalid resource instance metadata in state";
+
+/// Decodes a resource and adds it to the state.
+pub(crate) fn read_into<'a>(
+    state: &mut State,
+    entry: &wire::Resource<'a>,
+    cache: &mut AddressCache<'a>,
+    diags: &mut Diags,
+) {
+    let Some((address, provider)) = diags.take(read_address(entry, cache)) else {
+        return;
+    };
+    // A resource without instances is retained, because Terraform writes such resources after a failed run.
+    let stored = state.resources.entry(address.clone());
+    let stored = stored.or_insert_with(|| ResourceState {
+        provider,
+        instances: Default::default(),
+    });
+    for instance in &entry.instances {
+        let Some((key, deposed, object)) = diags.take(read_instance(&address, instance, cache)) else {
+            continue;
+        };
+        let Some(provider_key) = diags.take(read_provider_key(&address, &stored.provider, instance)) else {
+            continue;
+        };
+        let stored = stored.instances.entry(key.clone()).or_default();
+        stored.provider_key = provider_key;
+        let is_duplicate = match deposed {
+            None => stored.current.replace(Arc::new(object)).is_some(),
+            Some(deposed) => stored.deposed.insert(deposed, Arc::new(object)).is_some(),
+        };
+        if is_duplicate {
+            let suffix = deposed
+                .map(|key| format!(" (deposed object {key})"))
+                .unwrap_or_default();
+            let detail = format!(
+                "The state file contains {address}{key}{suffix} more than once. Remove the duplicate entry."
+            );
+            let diag = Diag::error("Duplicate resource instance in state", detail);
+            diags.push(diag.about(address.instance(key)));
+        }
+    }
+}
+
+fn read_address(
+    entry: &wire::Resource<'_>,
+    cache: &mut AddressCache<'_>,
+) -> Result<(AbsResource, ProviderConfig), Diags> {
+    let mode = match &*entry.mode {
+        "managed" => Mode::Managed,
+        "data" => Mode::Data,
+        other => {
+            return Err(Diag::error(
+                "Invalid resource mode in state",
+                format!(
+                    "Resource {:?} in the state file has the invalid mode {:?}. The mode must be \
+                     \"managed\" or \"data\".",
+                    truncate(&format!("{}.{}", entry.kind, entry.name)),
+                    truncate(other)
+                ),
+            )
+            .into());
+        }
+    };
+    let invalid_address = |kind: &str, text: &str| {
+        let text = truncate(text);
+        let detail = format!("The state file contains an invalid {kind} address: {text:?}.");
+        Diag::error(INVALID_FORMAT, detail)
+    };
+    let module = entry.module.parse::<ModuleInstance>();
+    let module = module.map_err(|_| invalid_address("module", &entry.module))?;
+    let address = Resource::new(mode, cache.kind(&entry.kind), &*entry.name).within(module);
+    // Reject invalid names, whose addresses could not be parsed from a journal or a command line.
+    if address.to_string().parse::<ResourceInstance>().ok() != Some(address.instance(InstanceKey::None)) {
+        return Err(invalid_address("resource", &address.to_string()).into());
+    }
+    // If the provider configuration uses `for_each`, its address is stored in the instances.
+    let instance_provider = entry
+        .instances
+        .iter()
+        .find_map(|instance| instance.provider.as_ref());
+    let text = instance_provider.unwrap_or(&entry.provider);
+    if let Some(provider) = cache.providers.get(&**text) {
+        return Ok((address, provider.clone()));
+    }
+    let provider = read_provider(&address, text)?.whole();
+    cache.providers.insert(text.to_string(), provider.clone());
+    Ok((address, provider))
+}
+
+fn read_provider(address: &AbsResource, text: &str) -> Result<ProviderConfig, Diags> {
+    let parsed = text.parse().ok().or_else(|| read_legacy_provider(text));
+    parsed.ok_or_else(|| {
+        Diag::error(
+            INVALID_FORMAT,
+            format!(
+                "{address} has the invalid provider address {:?} in the state file. Use the form \
+                 provider[\"HOST/NAMESPACE/TYPE\"].",
+                truncate(text)
+            ),
+        )
+        .about(address)
+        .into()
+    })
+}
+
+/// Reads `[MODULE.]provider.TYPE[.ALIAS]`, the form of Terraform 0.12 and earlier.
+fn read_legacy_provider(text: &str) -> Option<ProviderConfig> {
+    let mut rest = text;
+    while let Some(call) = rest.strip_prefix("module.") {
+        rest = call.split_once('.')?.1;
+    }
+    let module = text.strip_suffix(rest)?;
+    let local = rest.strip_prefix("provider.")?;
+    let (name, alias) = local.split_at(local.find('.').unwrap_or(local.len()));
+    let source = match name {
+        "terraform" => Provider::builtin().to_string(),
+        name => format!("{}/{name}", Provider::LEGACY_NAMESPACE),
+    };
+    format!("{module}provider[\"{source}\"]{alias}").parse().ok()
+}
+
+/// Reads the `for_each` key of an instance's provider configuration.
+fn read_provider_key(
+    address: &AbsResource,
+    resource_provider: &ProviderConfig,
+    entry: &Instance<'_>,
+) -> Result<InstanceKey, Diags> {
+    let Some(text) = entry.provider.as_deref().filter(|text| !text.is_empty()) else {
+        return Ok(InstanceKey::None);
+    };
+    let provider = read_provider(address, text)?;
+    if provider.whole() == *resource_provider {
+        return Ok(provider.key);
+    }
+    let detail = format!(
+        "Instances of {address} use different provider configurations in the state file: {resource_provider} \
+         and {provider}. Only the provider instance key may differ within a resource."
+    );
+    Err(Diag::error("Provider instance field conflict in state", detail)
+        .about(address)
+        .into())
+}
+
+fn read_instance<'a>(
+    address: &AbsResource,
+    entry: &Instance<'a>,
+    cache: &mut AddressCache<'a>,
+) -> Result<(InstanceKey, Option<DeposedKey>, Object), Diags> {
+    let invalid = |detail: String| Diag::error(INVALID_INSTANCE, detail).about(address);
+    let key = match &entry.index_key {
+        None => InstanceKey::None,
+        Some(raw) => read_key(raw.text()).ok_or_else(|| {
+            invalid(format!(
+                "{address} has an instance key that is neither a whole number nor a string."
+            ))
+        })?,
+    };
+    let name = address.instance(key.clone());
+    let invalid = |detail: String| Diag::error(INVALID_INSTANCE, detail).about(&name);
+    let flat = entry
+        .attributes_flat
+        .as_ref()
+        .filter(|_| entry.attributes.is_none());
+    let flat = flat.and_then(|flat| Raw::owned(serde_json::to_vec(flat).ok()?).ok());
+    let status = match entry.status.as_deref() {
+        None | Some("") => Status::Ready,
+        Some("tainted") => Status::Tainted,
+        Some(other) => {
+            return Err(invalid(format!("{name} has the unknown status {:?}.", truncate(other))).into());
+        }
+    };
+    let deposed = match entry.deposed.as_deref() {
+        None | Some("") => None,
+        Some(text) => Some(text.parse().map_err(|_| {
+            invalid(format!(
+                "{name} has a deposed object with the invalid key {:?}.",
+                truncate(text)
+            ))
+        })?),
+    };
+    let json = |raw: Option<&Raw<'_>>| -> Result<Arc<[u8]>, Diags> {
+        let text = raw.map_or("{}", |raw| raw.text());
+        layout::compact(text)
+            .map(Arc::from)
+            .ok_or_else(|| invalid(format!("The attributes of {name} are nested too deeply.")).into())
+    };
+    let version = |version: u64| -> Result<i64, Diags> {
+        i64::try_from(version)
+            .map_err(|_| invalid(format!("{name} has a schema version that is out of range.")).into())
+    };
+    let private = STANDARD
+        .decode(entry.private.as_deref().unwrap_or_default())
+        .map_err(|_| invalid(format!("The \"private\" field of {name} is not valid base64.")))?;
+    let sensitive = entry
+        .sensitive_attributes
+        .iter()
+        .flatten()
+        .map(|steps| read_path(steps));
+    let sensitive = sensitive.collect::<Option<Vec<Path>>>().ok_or_else(|| {
+        Diag::error(
+            "Unsupported path step",
+            format!("The \"sensitive_attributes\" field of {name} contains an invalid path."),
+        )
+        .about(&name)
+    })?;
+    let dependencies = match entry.dependencies.as_ref().map(|list| cache.dependencies(list)) {
+        None => Arc::default(),
+        Some(Ok(dependencies)) => dependencies,
+        Some(Err(DependencyError::NotStrings)) => {
+            let detail = format!(
+                "The \"dependencies\" field of {name} must be a list of strings. Correct the file or restore it from a backup."
+            );
+            return Err(Diag::error(INVALID_FORMAT, detail).about(&name).into());
+        }
+        Some(Err(DependencyError::InvalidAddress)) => {
+            let detail =
+                format!("The \"dependencies\" field of {name} contains an invalid resource address.");
+            return Err(invalid(detail).into());
+        }
+    };
+    let identity_version = version(entry.identity_schema_version)?;
+    let identity = match &entry.identity {
+        Some(raw) => Some(Identity {
+            version: identity_version,
+            json: json(Some(raw))?,
+        }),
+        None if identity_version != 0 => Some(Identity {
+            version: identity_version,
+            json: Arc::default(),
+        }),
+        None => None,
+    };
+    let object = Object {
+        schema_version: version(entry.schema_version)?,
+        attributes: json(entry.attributes.as_ref().or(flat.as_ref()))?,
+        is_flat: flat.is_some(),
+        sensitive,
+        private: if private.is_empty() {
+            Arc::default()
+        } else {
+            private.into()
+        },
+        status,
+        dependencies,
+        create_before_destroy: entry.create_before_destroy,
+        skip_destroy: entry.skip_destroy,
+        identity,
+    };
+    Ok((key, deposed, object))
+}
+
+/// A number, which may be written as a float (`1.0`), or a string.
+fn read_key(json: &str) -> Option<InstanceKey> {
+    if json.starts_with('"') {
+        return serde_json::from_str::<String>(json)
+            .ok()
+            .map(|key| InstanceKey::String(key.into()));
+    }
+    let whole = |number: f64| {
+        let exact = number.fract() == 0.0 && number.abs() < 9_007_199_254_740_992.0;
+        #[expect(clippy::cast_possible_truncation, reason = "checked to be whole and in range")]
+        exact.then_some(number as i64)
+    };
+    json.parse()
+        .ok()
+        .or_else(|| json.parse().ok().and_then(whole))
+        .map(InstanceKey::Int)
+}
+
+fn read_path(steps: &[Step<'_>]) -> Option<Path> {
+    steps
+        .iter()
+        .map(|step| match &*step.kind {
+            "get_attr" => serde_json::from_str::<String>(step.value.text())
+                .ok()
+                .map(|name| PathStep::Attr(name.into())),
+            "index" => json::decode(step.value.text().as_bytes(), &Type::Dynamic)
+                .ok()
+                .map(PathStep::Index),
+            _ => None,
+        })
+        .collect()
+}
+
+/// Decodes the output of [`encode_journal_object`].
+pub fn decode_journal_object(
+    json: &[u8],
+) -> Result<(ResourceInstance, Option<DeposedKey>, ProviderConfig, Object), Diags> {
+    let undecodable = || {
+        Diags::from(Diag::error(
+            INVALID_FORMAT,
+            "The journal of an earlier run contains an object that cannot be decoded. Compare the journal \
+             with the state before you remove it.",
+        ))
+    };
+    let resource: wire::Resource<'_> = serde_json::from_slice(json).map_err(|_| undecodable())?;
+    let [instance] = resource.instances.as_slice() else {
+        return Err(undecodable());
+    };
+    let cache = &mut AddressCache::default();
+    let (address, provider) = read_address(&resource, cache)?;
+    let (key, deposed, object) = read_instance(&address, instance, cache)?;
+    let provider = provider.with_key(read_provider_key(&address, &provider, instance)?);
+    Ok((address.instance(key), deposed, provider, object))
+}

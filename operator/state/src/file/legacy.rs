@@ -1,0 +1,206 @@
+//! Converts state formats 1 to 3, which Terraform 0.11 and earlier wrote, to a document in format 4.
+//!
+//! The old formats list each resource instance under its module, with flat attributes. Their dependencies are dropped,
+//! as in Terraform; the next apply records them again.
+
+use std::collections::BTreeMap;
+
+use ashlar_diag::{Diag, Diags};
+use base64::{Engine as _, engine::general_purpose::STANDARD};
+use serde::Deserialize;
+use serde_json::{Map, Value as Json, json};
+
+use super::error::{INVALID_FORMAT, describe, truncate};
+use super::wire::nullable;
+
+#[derive(Deserialize)]
+struct File {
+    #[serde(default, deserialize_with = "nullable")]
+    serial: u64,
+    lineage: Option<String>,
+    #[serde(default, deserialize_with = "nullable")]
+    modules: Vec<Module>,
+}
+
+#[derive(Deserialize)]
+struct Module {
+    /// "root", followed by the names of module calls.
+    #[serde(default, deserialize_with = "nullable")]
+    path: Vec<String>,
+    #[serde(default, deserialize_with = "nullable")]
+    outputs: Map<String, Json>,
+    /// By `[data.]TYPE.NAME[.INDEX]`.
+    #[serde(default, deserialize_with = "nullable")]
+    resources: BTreeMap<String, Instance>,
+}
+
+#[derive(Deserialize)]
+struct Instance {
+    #[serde(default, deserialize_with = "nullable")]
+    provider: String,
+    primary: Option<Object>,
+    #[serde(default, deserialize_with = "nullable")]
+    deposed: Vec<Object>,
+}
+
+#[derive(Deserialize)]
+struct Object {
+    #[serde(default, deserialize_with = "nullable")]
+    id: String,
+    #[serde(default, deserialize_with = "nullable")]
+    attributes: BTreeMap<String, String>,
+    #[serde(default, deserialize_with = "nullable")]
+    meta: Map<String, Json>,
+    #[serde(default, deserialize_with = "nullable")]
+    tainted: bool,
+}
+
+/// Returns the same state in format 4. A resource appears once for each instance, which the reader merges.
+pub(crate) fn upgrade(bytes: &[u8], version: u64) -> Result<Vec<u8>, Diags> {
+    let file: File = serde_json::from_slice(bytes)
+        .map_err(|error| Diag::error(INVALID_FORMAT, describe(bytes, &error)))?;
+    let (mut resources, mut outputs) = (Vec::new(), Map::new());
+    for module in file.modules {
+        let calls = match module.path.split_first() {
+            Some((root, calls)) if root == "root" => calls,
+            None if version == 1 => &[],
+            _ => return Err(invalid("module path", &module.path.join("."))),
+        };
+        let prefix: String = calls.iter().map(|name| format!("module.{name}.")).collect();
+        for (key, instance) in module.resources {
+            resources.push(upgrade_resource(&prefix, &key, instance, version)?);
+        }
+        if calls.is_empty() {
+            let converted = module
+                .outputs
+                .into_iter()
+                .map(|(name, old)| (name, upgrade_output(old, version)));
+            outputs.extend(converted);
+        }
+    }
+    let upgraded = json!({
+        "version": 4, "serial": file.serial, "lineage": file.lineage.filter(|lineage| !lineage.is_empty()),
+        "outputs": outputs, "resources": resources,
+    });
+    Ok(upgraded.to_string().into_bytes())
+}
+
+fn invalid(field: &str, text: &str) -> Diags {
+    let detail = format!(
+        "The state file contains the invalid {field} {:?}. Correct the file or restore it from a backup.",
+        truncate(text)
+    );
+    Diag::error(INVALID_FORMAT, detail).into()
+}
+
+fn upgrade_resource(prefix: &str, key: &str, instance: Instance, version: u64) -> Result<Json, Diags> {
+    let (mode, address) = match key.strip_prefix("data.") {
+        Some(rest) if rest.contains('.') => ("data", rest),
+        _ => ("managed", key),
+    };
+    let mut parts = address.splitn(3, '.');
+    let index = parts.clone().nth(2).map(str::parse::<i64>).transpose();
+    let (Some(kind), Some(name), Ok(index)) = (parts.next(), parts.next(), index) else {
+        return Err(invalid("resource address", key));
+    };
+    let provider = match &*instance.provider {
+        "" => format!("{prefix}provider.{}", kind.split('_').next().unwrap_or(kind)),
+        absolute if absolute.contains("provider.") => absolute.to_owned(),
+        local => format!("{prefix}provider.{local}"),
+    };
+    let current = instance.primary.into_iter().map(|object| (String::new(), object));
+    let deposed = (1_u32..)
+        .map(|number| format!("{number:08x}"))
+        .zip(instance.deposed);
+    let objects = current
+        .chain(deposed)
+        .map(|(deposed, old)| upgrade_object(old, index, &deposed, version));
+    Ok(json!({
+        "module": prefix.trim_end_matches('.'), "mode": mode, "type": kind, "name": name,
+        "provider": provider, "instances": objects.collect::<Json>(),
+    }))
+}
+
+fn upgrade_object(mut old: Object, index: Option<i64>, deposed: &str, version: u64) -> Json {
+    if version < 3 {
+        mark_maps(&mut old.attributes);
+    }
+    if !old.id.is_empty() && old.attributes.get("id").is_none_or(String::is_empty) {
+        old.attributes.insert("id".to_owned(), old.id);
+    }
+    let schema_version = old.meta.get("schema_version");
+    let schema_version =
+        schema_version.and_then(|version| version.as_u64().or_else(|| version.as_str()?.parse().ok()));
+    if schema_version.is_some() {
+        old.meta.remove("schema_version");
+    }
+    let private = (!old.meta.is_empty()).then(|| STANDARD.encode(Json::Object(old.meta).to_string()));
+    json!({
+        "index_key": index, "deposed": deposed, "status": old.tainted.then_some("tainted"),
+        "schema_version": schema_version, "attributes_flat": old.attributes, "private": private,
+    })
+}
+
+/// Before format 3, the length of a map had the key `#` like that of a list, instead of `%`. An empty collection could
+/// be either, so its length is removed.
+fn mark_maps(attributes: &mut BTreeMap<String, String>) {
+    let lengths: Vec<String> = attributes
+        .keys()
+        .filter(|key| key.ends_with(".#"))
+        .cloned()
+        .collect();
+    for key in lengths {
+        let Some(length) = attributes.remove(&key) else {
+            continue;
+        };
+        let prefix = key.trim_end_matches('#');
+        let members = crate::flat::members(attributes, prefix);
+        let is_list = members.iter().all(|member| {
+            member
+                .split('.')
+                .next()
+                .is_some_and(|step| step.parse::<i64>().is_ok())
+        });
+        if !members.is_empty() {
+            attributes.insert(format!("{prefix}{}", if is_list { '#' } else { '%' }), length);
+        }
+    }
+}
+
+/// Format 1 stores only the value of an output. No old format stores its exact type.
+fn upgrade_output(old: Json, version: u64) -> Json {
+    let (value, sensitive) = match version {
+        1 => (&old, false),
+        _ => (&old["value"], old["sensitive"] == true),
+    };
+    json!({ "value": value, "type": inferred_type(value, true), "sensitive": sensitive })
+}
+
+/// With `collections`, an array or object whose members have the same type is a list or a map.
+fn inferred_type(value: &Json, collections: bool) -> Json {
+    let (collection, structure, types, members): (_, _, Json, Vec<&Json>) = match value {
+        Json::Null => return "dynamic".into(),
+        Json::Bool(_) => return "bool".into(),
+        Json::Number(_) => return "number".into(),
+        Json::String(_) => return "string".into(),
+        Json::Array(items) => {
+            let types = items.iter().map(|item| inferred_type(item, false));
+            ("list", "tuple", types.collect(), items.iter().collect())
+        }
+        Json::Object(fields) => {
+            let types = fields
+                .iter()
+                .map(|(name, field)| (name.clone(), inferred_type(field, false)));
+            ("map", "object", types.collect(), fields.values().collect())
+        }
+    };
+    let is_uniform = || {
+        members
+            .windows(2)
+            .all(|pair| inferred_type(pair[0], false) == inferred_type(pair[1], false))
+    };
+    match members.first() {
+        Some(first) if collections && is_uniform() => json!([collection, inferred_type(first, true)]),
+        _ => json!([structure, types]),
+    }
+}

@@ -1,0 +1,201 @@
+//! Reads and writes the state file, version 4.
+//!
+//! The output matches Terraform 1.15 byte for byte, including order, indentation and escapes. Input is untrusted, and
+//! reading reports as many errors as it can. Behavior reference: Terraform `internal/states/statefile`.
+
+mod address_cache;
+pub(crate) mod decode;
+pub(crate) mod encode;
+mod error;
+mod legacy;
+mod resource_list;
+mod wire;
+
+use std::{borrow::Cow, collections::BTreeMap, sync::Arc};
+
+use ashlar_diag::{Diag, Diags};
+use ashlar_value::json;
+use sha2::{Digest, Sha256};
+
+use self::{
+    error::{INVALID_FORMAT, describe, encoding_error, truncate},
+    resource_list::{DecodedResources, ResourceEncoder},
+    wire::{CheckResult, File, Output, Raw, VersionFields},
+};
+use crate::{OutputState, State, layout};
+
+const UNSUPPORTED_FORMAT: &str = "Unsupported state file format";
+/// The format version that is written.
+const VERSION: u64 = 4;
+
+/// Reads a state file. Empty input is an error, so that a truncated file is never mistaken for an empty state.
+pub fn read(bytes: &[u8]) -> Result<State, Diags> {
+    // A valid file in the current format needs only one pass.
+    if let Ok(file @ File { version: VERSION, .. }) = serde_json::from_slice(bytes) {
+        return decode(file, bytes);
+    }
+    let upgraded = match format_version(bytes)? {
+        VERSION => None,
+        older => Some(legacy::upgrade(bytes, older)?),
+    };
+    let bytes = upgraded.as_deref().unwrap_or(bytes);
+    let file = serde_json::from_slice(bytes)
+        .map_err(|error| Diag::error(INVALID_FORMAT, describe(bytes, &error)))?;
+    decode(file, bytes)
+}
+
+fn decode(file: File<'_, DecodedResources>, bytes: &[u8]) -> Result<State, Diags> {
+    let DecodedResources { mut state, mut diags } = file.resources.unwrap_or_default();
+    state.lineage = file
+        .lineage
+        .map_or_else(|| derived_lineage(bytes), Cow::into_owned);
+    state.serial = file.serial;
+    for (name, output) in file.outputs.into_iter().flatten() {
+        if let Some(output) = diags.take(read_output(&name, &output)) {
+            state.outputs.insert(Arc::from(&*name), output);
+        }
+    }
+    state.check_results = match file.check_results {
+        Some(results) if !results.is_empty() => serde_json::to_value(results).ok(),
+        _ => None,
+    };
+    if diags.has_errors() { Err(diags) } else { Ok(state) }
+}
+
+/// Identifies a file that has no lineage by its content. An empty lineage would mean that no state was ever saved.
+fn derived_lineage(bytes: &[u8]) -> String {
+    let mut lineage = String::new();
+    for (index, byte) in Sha256::digest(bytes).iter().take(16).enumerate() {
+        let dash = if matches!(index, 4 | 6 | 8 | 10) { "-" } else { "" };
+        lineage.push_str(&format!("{dash}{byte:02x}"));
+    }
+    lineage
+}
+
+fn format_version(bytes: &[u8]) -> Result<u64, Diags> {
+    let unsupported = |detail: String| Err(Diag::error(UNSUPPORTED_FORMAT, detail).into());
+    let fields: VersionFields<'_> = match serde_json::from_slice(bytes) {
+        Ok(fields) => fields,
+        Err(error) => return unsupported(describe(bytes, &error)),
+    };
+    let Some(version) = fields.version else {
+        return unsupported(
+            "The state file has no \"version\" field. Check that the file is a Terraform state.".to_owned(),
+        );
+    };
+    let writer = fields
+        .terraform_version
+        .and_then(|raw| serde_json::from_str::<String>(raw.text()).ok())
+        .filter(|text| text.len() < 40 && text.starts_with(|c: char| c.is_ascii_digit()))
+        .map(|version| format!(" It was written by Terraform {version}."))
+        .unwrap_or_default();
+    match version.text().parse::<u64>() {
+        Ok(version @ 1..=VERSION) => Ok(version),
+        Ok(0) => unsupported(
+            "The state file has format version 0, which is not valid for a JSON state.".to_owned(),
+        ),
+        Ok(version) => unsupported(format!(
+            "The state file has format version {version}, but Ashlar only reads versions up to 4.{writer} \
+             Upgrade Ashlar, or restore a backup in version 4."
+        )),
+        Err(_) => unsupported(
+            "The \"version\" field of the state file must be a non-negative whole number.".to_owned(),
+        ),
+    }
+}
+
+fn read_output(name: &str, output: &Output<'_>) -> Result<OutputState, Diags> {
+    let name = truncate(name);
+    let ty = serde_json::from_str(output.ty.text())
+        .ok()
+        .and_then(|ty| json::type_from_json(&ty).ok())
+        .ok_or_else(|| {
+            Diag::error(
+                "Invalid output value type in state",
+                format!("Output {name:?} in the state file has an invalid \"type\" field."),
+            )
+        })?;
+    let value = json::decode(output.value.text().as_bytes(), &ty).map_err(|error| {
+        Diag::error(
+            "Invalid output value saved in state",
+            format!(
+                "The value of output {name:?} in the state file does not match its type: {}.",
+                error.message
+            ),
+        )
+    })?;
+    Ok(OutputState {
+        value,
+        sensitive: output.sensitive,
+    })
+}
+
+/// Encodes a state file. Fails if the state cannot be represented, as with an unknown output value or attributes that
+/// are not valid JSON.
+pub fn write(state: &State, terraform_version: &str) -> Result<Vec<u8>, Diags> {
+    let mut outputs = BTreeMap::new();
+    for (name, output) in &state.outputs {
+        outputs.insert(Cow::Borrowed(&**name), write_output(name, output)?);
+    }
+    let resources = ResourceEncoder::new(state);
+    let check_results: Option<Vec<CheckResult>> = match &state.check_results {
+        None => None,
+        Some(results) => {
+            serde::Deserialize::deserialize(results).map_err(|_| encoding_error("the check results"))?
+        }
+    };
+    let file = File {
+        version: VERSION,
+        terraform_version: terraform_version.into(),
+        serial: state.serial,
+        lineage: Some(Cow::Borrowed(&state.lineage)),
+        outputs: Some(outputs),
+        resources: Some(&resources),
+        check_results: check_results.filter(|results| !results.is_empty()),
+    };
+    let mut writer = layout::Writer::indented();
+    serde_json::to_writer(&mut writer, &file).map_err(|error| match resources.error.take() {
+        Some(diags) => diags,
+        None if error.is_io() => encoding_error("a value that exceeds the nesting limit").into(),
+        None => encoding_error("the state").into(),
+    })?;
+    writer.out.push(b'\n');
+    Ok(writer.out)
+}
+
+fn write_output<'a>(name: &str, output: &'a OutputState) -> Result<Output<'a>, Diags> {
+    let error = || encoding_error(&format!("the value of output {name:?}"));
+    let ty = output.value.ty();
+    let value = json::encode(&output.value, &ty).map_err(|cause| {
+        let detail = format!(
+            "Output {name:?} cannot be stored in the state: {}. Change its value expression.",
+            cause.message
+        );
+        Diag::error("Failed to serialize state", detail)
+    })?;
+    let ty = json::type_to_json(&ty).to_string();
+    Ok(Output {
+        value: Raw::owned(value).map_err(|_| error())?,
+        ty: Raw::owned(ty.into_bytes()).map_err(|_| error())?,
+        sensitive: output.sensitive,
+    })
+}
+
+/// Whether two states have the same encoding, apart from their lineage and serial.
+pub fn same_content(a: &State, b: &State) -> bool {
+    if a.resources == b.resources && a.outputs == b.outputs && a.check_results == b.check_results {
+        return true;
+    }
+    let body = |state: &State| {
+        let shallow = State {
+            lineage: String::new(),
+            serial: 0,
+            ..state.clone()
+        };
+        write(&shallow, "").ok()
+    };
+    matches!((body(a), body(b)), (Some(a), Some(b)) if a == b)
+}
+
+#[cfg(test)]
+mod tests;
