@@ -16,74 +16,43 @@
 //! - Planning does not modify managed infrastructure or save the state. Provider calls go through `ashlar-port`.
 //! - The plan fixes every action and its dependencies. A deferred change has no step.
 //! - Ephemeral values are never stored in a plan. They must be supplied again for apply.
-//! - The printed form of a step ([`Line`]) is part of the digest. Changing it invalidates existing approvals.
+//! - The printed form of a step ([`StepLine`]) is part of the digest. Changing it invalidates existing approvals.
 
-pub mod actions;
-mod argument;
-pub mod asserts;
-mod concurrent;
-mod deferral;
-pub mod digest;
-mod engine;
-mod ephemeral;
-mod expand;
-mod found_out;
-mod function_results;
-mod generate;
-mod hooks;
-mod imports;
-pub mod instance;
-mod limits;
-mod look;
-mod make;
+mod analysis;
+mod compat;
+mod format;
+mod graph;
 mod model;
-mod moves;
-mod needs;
-pub mod node;
 pub mod objchange;
-mod order;
-pub mod outputs;
-mod outside;
-pub mod parts;
-mod pending;
-mod prevent;
-pub mod provider_diags;
-mod provider_key;
-mod remainder;
-mod removal_run;
-mod removed;
-mod selection;
-pub mod show;
-mod static_traversal;
-mod steps;
-mod stored_value;
-pub mod text;
-mod triggers;
-mod values;
-mod vanished;
-mod walk;
-mod watch;
-mod way;
-pub mod wire;
+mod planner;
+mod render;
+mod runtime;
 
-pub use engine::{Engine, Schemas, lock, unmarked};
-pub use expand::expand_resource;
-pub use function_results::{CallSite, FunctionResults, LocalFiles};
-pub use generate::{generated_file, locate::locate_generated};
-pub use hooks::{Hooks, NoHooks};
-pub use look::look;
-pub use make::{Inputs, Planned, fetch_schemas, fetch_schemas_of, in_source_order, plan, plan_with_hooks};
+pub use analysis::drift::{Drifted, is_within, values_at};
+#[doc(hidden)]
+pub use compat::*;
+pub use format::{digest, wire};
+pub use graph::{node, order::Order};
 pub use model::{
-    Action, Change, Check, CheckStatus, DeferredChange, DeferredReason, Importing, Invocation, Mode, Options,
-    OutputChange, PackagePin, Plan, ProviderPin, Reason, Summary, Trigger,
+    Action, CallSite, Change, Check, CheckStatus, DeferredChange, DeferredReason, FunctionResults, Importing,
+    Invocation, LocalFiles, Mode, Op, Options, OutputChange, PackagePin, Plan, ProviderPin, Reason, Schemas,
+    Selection, Step, StepId, StepLine, Summary, Trigger, unmarked,
 };
-pub use order::Order;
-pub use outside::{Drifted, is_within, values_at};
-pub use selection::Selection;
-pub use steps::{Line, Op, Step, StepId};
-pub use stored_value::{known_part, stored_value, value_beside};
-pub use values::{
-    Expansion, FinalValues, InstanceScope, Instances, ModuleValues, Repetition, Values, combine,
+pub use planner::{
+    evaluate_state::look,
+    generate::{generated_file, locate::locate_generated},
+    pipeline::{Inputs, Planned, fetch_schemas, fetch_schemas_of, in_source_order, plan, plan_with_hooks},
+    walk::Listing,
 };
-pub use walk::Listing;
-pub use watch::{Watch, identity_text, known_by};
+pub use render::{show, text};
+pub use runtime::{
+    actions, check_blocks,
+    engine::{Engine, lock},
+    expand::expand_resource,
+    hooks::{Hooks, NoHooks},
+    instance, module_nodes, outputs,
+    progress::{Watch, identity_text, known_by},
+    provider_diags,
+    stored_value::{known_part, stored_value, value_beside},
+    values::{Expansion, FinalValues, InstanceScope, Instances, ModuleValues, Repetition, Values, combine},
+};

@@ -173,3 +173,8 @@ pub struct OutputChange {
     /// Is either side sensitive?
     pub sensitive: (bool, bool),
 }
+
+/// The value without what must not be kept: ephemeral marks are refused before, sensitive ones stay.
+pub fn unmarked(value: &Value) -> Value {
+    value.clone().unmark_deep().0
+}

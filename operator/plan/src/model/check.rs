@@ -58,3 +58,15 @@ impl Check {
         }
     }
 }
+
+/// What is no resource, by its address: `[MODULE.]output.NAME`, `[MODULE.]check.NAME`, `[MODULE.]var.NAME` as the module, the
+/// word and the name.
+pub fn parse_check_address(text: &str) -> Option<(ashlar_addr::ModuleInstance, &str, &str)> {
+    let (rest, name) = text.rsplit_once('.')?;
+    let (module, word) = match rest.rsplit_once('.') {
+        Some((module, word)) => (module.parse().ok()?, word),
+        None => (ashlar_addr::ModuleInstance::root(), rest),
+    };
+    (matches!(word, "output" | "check" | "var") && ashlar_syntax::is_identifier(name))
+        .then_some((module, word, name))
+}

@@ -1,0 +1,261 @@
+//! Finds the drift that matters: changes made outside that a plan would revert or, if it only refreshes, record.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use ashlar_addr::{Mode as ResourceMode, ResourceInstance};
+use ashlar_state::State;
+use ashlar_value::{Data, Value};
+
+use crate::{
+    Action, Change, Mode, Plan, Schemas, model::schema_of, render::text::changed_attributes, unmarked,
+};
+
+/// A resource instance that changed outside.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Drifted {
+    /// The instance.
+    pub address: ResourceInstance,
+    /// The attributes that changed, without keys or indexes. It is empty if the object no longer exists.
+    pub attributes: BTreeSet<String>,
+}
+
+impl Plan {
+    /// The drift that this plan acts on. A provider that turns null into an empty value, or the reverse, causes none.
+    pub fn relevant_drift(&self, schemas: &Schemas) -> Vec<Drifted> {
+        let current = self.changes.iter().filter(|change| change.deposed.is_none());
+        let planned = BTreeMap::from_iter(current.map(|change| (&change.address, change)));
+        let managed = self
+            .drift
+            .iter()
+            .filter(|drift| drift.address.resource.resource.mode == ResourceMode::Managed);
+        let drifted = managed.filter_map(|drift| {
+            let address = drift.address.clone();
+            if drift.action == Action::Delete {
+                return Some(Drifted {
+                    address,
+                    attributes: BTreeSet::new(),
+                });
+            }
+            let mut attributes = drift.changed_paths(schemas);
+            attributes.retain(|path| values_at(&drift.before, path) != values_at(&drift.after, path));
+            if self.options.mode != Mode::RefreshOnly {
+                let change = planned
+                    .get(&address)
+                    .filter(|change| change.action == Action::Update || change.action.is_replace());
+                let reverted = change
+                    .map(|change| change.changed_paths(schemas))
+                    .unwrap_or_default();
+                attributes.retain(|path| {
+                    reverted
+                        .iter()
+                        .any(|other| is_within(path, other) || is_within(other, path))
+                });
+            }
+            (!attributes.is_empty()).then_some(Drifted { address, attributes })
+        });
+        drifted.collect()
+    }
+
+    /// Whether the plan only reverts this drift, and updates the values that are unknown until it has.
+    pub fn is_explained_by(&self, drift: &[Drifted], schemas: &Schemas) -> bool {
+        let instances = BTreeMap::from_iter(
+            drift
+                .iter()
+                .map(|drifted| (&drifted.address, &drifted.attributes)),
+        );
+        let resources = BTreeSet::from_iter(instances.keys().map(|address| address.resource.config()));
+        let is_explained = |change: &Change| {
+            let drifted = instances.get(&change.address);
+            if change.action == Action::Create || change.action == Action::Delete {
+                return drifted.is_some();
+            }
+            let is_reverted = |path: &str| {
+                drifted
+                    .into_iter()
+                    .copied()
+                    .flatten()
+                    .any(|other| is_within(path, other) || is_within(other, path))
+            };
+            let is_affected = drifted.is_some()
+                || change
+                    .dependencies
+                    .iter()
+                    .any(|resource| resources.contains(resource));
+            let paths = schema_of(change, schemas).map(|schema| changed_attributes(change, schema));
+            is_affected
+                && paths.is_some_and(|paths| {
+                    paths
+                        .iter()
+                        .all(|path| is_reverted(path) || is_unknown_at(&change.after, path))
+                })
+        };
+        let mut changes = self
+            .changes
+            .iter()
+            .filter(|change| change.is_effective() && change.action != Action::Read);
+        let mut outputs = self
+            .outputs
+            .values()
+            .filter(|output| output.action != Action::NoOp);
+        self.options.mode == Mode::RefreshOnly
+            || (changes.all(is_explained) && outputs.all(|output| !output.after.is_wholly_known()))
+    }
+
+    /// Whether both plans found the same objects of this mode.
+    pub fn found_same_objects(&self, other: &Self, mode: ResourceMode) -> bool {
+        let objects = |state: &State| {
+            let objects = state
+                .objects()
+                .filter(|(address, ..)| address.resource.resource.mode == mode);
+            let attributes = |bytes: &[u8]| serde_json::from_slice::<serde_json::Value>(bytes).ok();
+            Vec::from_iter(
+                objects.map(|(address, deposed, object)| (address, deposed, attributes(&object.attributes))),
+            )
+        };
+        objects(&self.prior_state) == objects(&other.prior_state)
+    }
+}
+
+impl Change {
+    /// The dotted paths of the attributes that differ between `before` and `after`, without keys or indexes.
+    pub fn changed_paths(&self, schemas: &Schemas) -> BTreeSet<String> {
+        let schema = schema_of(self, schemas);
+        schema.map_or_else(BTreeSet::new, |schema| changed_attributes(self, schema))
+    }
+}
+
+/// The unmarked primitive and unknown values below a dotted path, with their positions. The empty path selects the whole
+/// object. Null, empty and zero attributes are left out, because providers use them interchangeably.
+pub fn values_at(object: &Value, path: &str) -> Vec<(String, Value)> {
+    let names = Vec::from_iter(path.split('.').filter(|name| !name.is_empty()));
+    let mut found = Vec::new();
+    collect_leaves(&unmarked(object), &names, String::new(), &mut found);
+    found
+}
+
+/// Whether a dotted attribute path is `parent` or lies below it.
+pub fn is_within(path: &str, parent: &str) -> bool {
+    path.strip_prefix(parent)
+        .is_some_and(|rest| rest.is_empty() || rest.starts_with('.'))
+}
+
+fn is_unknown_at(value: &Value, path: &str) -> bool {
+    values_at(value, path).iter().any(|(_, leaf)| !leaf.is_known())
+}
+
+/// Collects the primitive values below `path` with their keys. Null, empty and zero attributes all contribute nothing.
+fn collect_leaves(value: &Value, path: &[&str], key: String, found: &mut Vec<(String, Value)>) {
+    match value.data() {
+        Data::Object(members) => {
+            let selected = members
+                .iter()
+                .filter(|(name, _)| path.first().is_none_or(|first| *first == &***name));
+            for (name, member) in selected.filter(|(_, member)| !is_zero(member)) {
+                collect_leaves(
+                    member,
+                    path.get(1..).unwrap_or_default(),
+                    format!("{key}.{name}"),
+                    found,
+                );
+            }
+        }
+        _ => match (value.as_entries(), value.as_items()) {
+            (Some(entries), _) => entries
+                .iter()
+                .for_each(|(name, entry)| collect_leaves(entry, path, format!("{key}[{name:?}]"), found)),
+            (_, Some(items)) => items
+                .iter()
+                .zip(0..)
+                .for_each(|(item, index)| collect_leaves(item, path, format!("{key}[{index}]"), found)),
+            _ => found.push((key, value.clone())),
+        },
+    }
+}
+
+fn is_zero(value: &Value) -> bool {
+    match value.data() {
+        Data::Null(_) => true,
+        Data::String(text) => text.is_empty(),
+        Data::Bool(flag) => !flag,
+        Data::Number(number) => number.to_i64() == Some(0),
+        _ => false,
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::render::text::sample::{change, plan, schemas};
+
+    /// The drifted attributes, if the state had `stored`, the provider returns `found`, and the plan wants `wanted`.
+    fn drift(mode: Mode, stored: &str, found: &str, wanted: &str) -> Option<String> {
+        let action = if found == wanted {
+            Action::NoOp
+        } else {
+            Action::Update
+        };
+        let mut plan = plan(vec![change("kiln_pot.a", action, found, wanted)]);
+        plan.options.mode = mode;
+        plan.drift = vec![change("kiln_pot.a", Action::Update, stored, found)];
+        let drifted = plan.relevant_drift(&schemas()).pop()?;
+        Some(Vec::from_iter(drifted.attributes).join(" "))
+    }
+
+    #[test]
+    fn normalization_is_not_drift() {
+        let normalized =
+            r#"{"labels": {}, "parts": [], "note": "", "fired": false, "size": 0, "origin": {"quarry": ""}}"#;
+        assert_eq!(drift(Mode::RefreshOnly, "{}", normalized, normalized), None);
+        assert_eq!(drift(Mode::Normal, normalized, "{}", r#"{"size": 2}"#), None);
+        for (stored, found, attribute) in [
+            (r#"{"fired": true}"#, r#"{"fired": false}"#, "fired"),
+            ("{}", r#"{"labels": {"team": ""}}"#, "labels"),
+            (
+                r#"{"origin": {"depth": 1}}"#,
+                r#"{"origin": {"depth": 2, "quarry": ""}}"#,
+                "origin.depth",
+            ),
+        ] {
+            assert_eq!(
+                drift(Mode::RefreshOnly, stored, found, found).as_deref(),
+                Some(attribute)
+            );
+        }
+    }
+
+    #[test]
+    fn drift_does_not_explain_another_change_to_the_same_resource() {
+        let (stored, found) = (
+            r#"{"id": "1", "size": 1, "name": "a"}"#,
+            r#"{"id": "1", "size": 2, "name": "a"}"#,
+        );
+        for (name, expected) in [("a", true), ("b", false)] {
+            let wanted = format!(r#"{{"id": "?", "size": 1, "name": "{name}"}}"#);
+            let mut plan = plan(vec![change("kiln_pot.a", Action::Update, found, &wanted)]);
+            plan.drift = vec![change("kiln_pot.a", Action::Update, stored, found)];
+            assert_eq!(
+                plan.is_explained_by(&plan.relevant_drift(&schemas()), &schemas()),
+                expected
+            );
+        }
+    }
+
+    #[test]
+    fn only_reverted_attributes_are_drift() {
+        let (stored, found) = (
+            r#"{"size": 1, "note": "a", "name": "a"}"#,
+            r#"{"size": 2, "note": "b", "name": "a"}"#,
+        );
+        assert_eq!(drift(Mode::Normal, stored, found, found), None);
+        assert_eq!(
+            drift(
+                Mode::Normal,
+                stored,
+                found,
+                r#"{"size": 1, "note": "b", "name": "new"}"#
+            )
+            .as_deref(),
+            Some("size")
+        );
+    }
+}

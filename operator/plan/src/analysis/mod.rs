@@ -1,0 +1,5 @@
+//! Inspects finished plans for the approval gate.
+
+pub(crate) mod drift;
+pub(crate) mod remainder;
+pub(crate) mod vanished;

@@ -1,0 +1,116 @@
+//! Decides whether a plan only completes an approved plan whose apply was interrupted.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use ashlar_addr::{DeposedKey, ResourceInstance};
+use ashlar_value::Value;
+
+use crate::{
+    Action, Change, Mode, Options, Plan, Schemas, model::schema_of, objchange::assert_object_compatible,
+    unmarked,
+};
+
+type ObjectKey<'a> = (&'a ResourceInstance, Option<DeposedKey>);
+
+impl Plan {
+    /// Whether applying this plan does nothing that applying `approved` would not have done.
+    ///
+    /// Each change must start from the object that was reviewed, and agree with every value that was known then. An action is
+    /// never covered, because no state shows whether it has already run.
+    pub fn is_remainder_of(&self, approved: &Self, schemas: &Schemas) -> bool {
+        let mut by_object: BTreeMap<ObjectKey<'_>, &Change> = BTreeMap::new();
+        for change in approved.changes.iter().filter(|change| change.is_effective()) {
+            by_object.insert((&change.address, change.deposed), change);
+            by_object.extend(change.depose_as.map(|key| ((&change.address, Some(key)), change)));
+        }
+        let mut changes = self.changes.iter().filter(|change| change.is_effective());
+        let is_covered = |change: &Change| {
+            let reviewed = by_object.get(&(&change.address, change.deposed));
+            reviewed.is_some_and(|reviewed| covers(reviewed, change, schemas))
+                && !self.recreates(change, approved)
+        };
+        let missing = BTreeSet::from_iter(approved.vanished());
+        // An interrupted deletion may have succeeded.
+        let may_be_missing = |object: &(ResourceInstance, Option<DeposedKey>)| {
+            let change = by_object.get(&(&object.0, object.1));
+            missing.contains(object) || change.is_some_and(|change| deletes(change.action))
+        };
+        self.has_same_inputs(approved)
+            && !self.functions.contradicts(&approved.functions)
+            && self.invocations.is_empty()
+            && self.has_only_outputs_of(approved)
+            && changes.all(is_covered)
+            && self.vanished().iter().all(may_be_missing)
+    }
+
+    fn has_same_inputs(&self, approved: &Self) -> bool {
+        // The interrupted apply consumed its requests for replacement.
+        let comparable = |options: &Options| Options {
+            replace: Vec::new(),
+            parallelism: 1,
+            ..options.clone()
+        };
+        self.options.mode != Mode::RefreshOnly
+            && comparable(&self.options) == comparable(&approved.options)
+            && (&self.config, &self.packages, &self.variables, &self.providers)
+                == (
+                    &approved.config,
+                    &approved.packages,
+                    &approved.variables,
+                    &approved.providers,
+                )
+    }
+
+    fn has_only_outputs_of(&self, approved: &Self) -> bool {
+        let mut changed = self
+            .outputs
+            .iter()
+            .filter(|(_, output)| output.action != Action::NoOp);
+        changed.all(|(name, output)| {
+            approved.outputs.get(name).is_some_and(|reviewed| {
+                reviewed.sensitive.1 == output.sensitive.1
+                    && (reviewed.after == output.after || !reviewed.after.is_wholly_known())
+            })
+        })
+    }
+
+    /// Whether the interrupted apply already created an object for this change.
+    fn recreates(&self, change: &Change, approved: &Self) -> bool {
+        let attributes = |plan: &Self| {
+            let object = plan.previous_state.current(&change.address)?;
+            serde_json::from_slice::<serde_json::Value>(&object.attributes).ok()
+        };
+        change.action == Action::Create
+            && attributes(self).is_some_and(|now| Some(now) != attributes(approved))
+    }
+}
+
+fn deletes(action: Action) -> bool {
+    matches!(
+        action,
+        Action::Delete | Action::DeleteThenCreate | Action::CreateThenDelete
+    )
+}
+
+fn covers(reviewed: &Change, change: &Change, schemas: &Schemas) -> bool {
+    let is_same_object = unmarked(&reviewed.before) == unmarked(&change.before);
+    let has_same_result = || {
+        let [planned, current]: [Value; 2] = [&reviewed.after, &change.after].map(unmarked);
+        planned == current
+            || schema_of(change, schemas)
+                .is_some_and(|schema| assert_object_compatible(&schema.block, &planned, &current).is_empty())
+    };
+    let is_covered = match change.action {
+        // These are the two halves of a replacement.
+        Action::Delete if change.deposed != reviewed.deposed => is_same_object,
+        Action::Create if reviewed.action.is_replace() => has_same_result(),
+        action => action == reviewed.action && is_same_object && has_same_result(),
+    };
+    is_covered
+        && change.provider == reviewed.provider
+        && (change.previous_address.is_none() || change.previous_address == reviewed.previous_address)
+        && (change.importing.is_none() || change.importing == reviewed.importing)
+}
+
+#[cfg(test)]
+mod tests;

@@ -1,0 +1,150 @@
+//! Objects of the stored state that planning did not find.
+//!
+//! Whoever applies the plan drops them from the state. Terraform does so without a word where nothing else is to be done, for there a
+//! person asked for the run; where runs begin by themselves it has to pass the gate, because credentials for another account find
+//! nothing either. Changes nothing.
+
+use std::collections::HashMap;
+
+use ashlar_addr::{DeposedKey, Mode as ResourceMode, ResourceInstance};
+use ashlar_state::State;
+
+use crate::model::Plan;
+
+impl Plan {
+    /// Managed objects that the stored state has and the one that the plan goes on from has not, in the order of addresses. In a plan
+    /// that destroys those that moved may be among them; without any that is gone there is none.
+    pub fn vanished(&self) -> Vec<(ResourceInstance, Option<DeposedKey>)> {
+        let imported = self
+            .changes
+            .iter()
+            .filter(|change| change.importing.is_some())
+            .count();
+        if managed(&self.previous_state).count() + imported <= managed(&self.prior_state).count() {
+            return Vec::new();
+        }
+        let changes = self.changes.iter().chain(&self.drift);
+        let moved: HashMap<&ResourceInstance, &ResourceInstance> = changes
+            .filter_map(|change| Some((change.previous_address.as_ref()?, &change.address)))
+            .collect();
+        managed(&self.previous_state)
+            .filter(|(address, deposed)| {
+                let now = moved.get(address).copied().unwrap_or(address);
+                self.prior_state.object(now, *deposed).is_none()
+            })
+            .collect()
+    }
+
+    /// Has somebody to be asked before it is applied by a program that begins runs by itself?
+    pub fn wants_approval(&self) -> bool {
+        self.wants_apply() || !self.vanished().is_empty()
+    }
+}
+
+fn managed(state: &State) -> impl Iterator<Item = (ResourceInstance, Option<DeposedKey>)> {
+    let objects = state.objects().map(|(address, deposed, _)| (address, deposed));
+    objects.filter(|(address, _)| address.resource.resource.mode == ResourceMode::Managed)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::{
+        Action,
+        format::digest::{Seed, digest},
+        render::text::sample::{change, plan},
+    };
+
+    /// A state with these objects; a name after a slash is a deposed key.
+    fn state(objects: &[&str]) -> State {
+        let instance = |object: &&str| {
+            let (address, deposed) = object.split_once('/').unwrap_or((object, ""));
+            let mode = if address.starts_with("data.") {
+                "data"
+            } else {
+                "managed"
+            };
+            let name = address.rsplit('.').next().unwrap();
+            let deposed = match deposed {
+                "" => String::new(),
+                key => format!(r#""deposed":"{key}","#),
+            };
+            format!(
+                r#"{{"mode":"{mode}","type":"kiln_pot","name":"{name}","provider":"provider[\"h.example/n/kiln\"]",
+                "instances":[{{{deposed}"schema_version":0,"attributes":{{}},"sensitive_attributes":[]}}]}}"#
+            )
+        };
+        let resources: Vec<String> = objects.iter().map(instance).collect();
+        let text = format!(
+            r#"{{"version":4,"terraform_version":"1.15.5","serial":1,"lineage":"l","outputs":{{}},"resources":[{}]}}"#,
+            resources.join(",")
+        );
+        ashlar_state::read(text.as_bytes()).unwrap()
+    }
+
+    fn check(before: &[&str], after: &[&str], moved: &[(&str, &str)], expected: &[&str]) {
+        let moves = moved.iter().map(|(from, to)| {
+            let mut change = change(to, Action::NoOp, "{}", "{}");
+            change.previous_address = Some(from.parse().unwrap());
+            change
+        });
+        let mut plan = plan(moves.collect());
+        let seed = Seed {
+            workspace_uid: "u",
+            last_begun: None,
+            key: b"k",
+        };
+        plan.previous_state = state(before);
+        plan.prior_state = plan.previous_state.clone();
+        let unchanged = digest(&plan, seed);
+        plan.prior_state = state(after);
+        let told = plan
+            .vanished()
+            .into_iter()
+            .map(|(address, deposed)| match deposed {
+                None => address.to_string(),
+                Some(key) => format!("{address}/{key}"),
+            });
+        assert_eq!(told.collect::<Vec<_>>(), expected, "{before:?} {after:?}");
+        // An approval says which objects go.
+        assert_eq!(digest(&plan, seed) != unchanged, !expected.is_empty());
+        assert_eq!(plan.wants_approval(), !expected.is_empty() || !moved.is_empty());
+    }
+
+    #[test]
+    fn what_is_imported_does_not_make_up_for_what_is_gone() {
+        let mut import = change("kiln_pot.b", Action::NoOp, "{}", "{}");
+        import.importing = Some(crate::Importing::Id(ashlar_value::Value::string("b")));
+        let mut plan = plan(vec![import]);
+        plan.previous_state = state(&["kiln_pot.a"]);
+        plan.prior_state = state(&["kiln_pot.b"]);
+        assert_eq!(plan.vanished(), [("kiln_pot.a".parse().unwrap(), None)]);
+    }
+
+    #[test]
+    fn what_is_not_found_is_told_and_asked_about() {
+        check(
+            &["kiln_pot.a", "kiln_pot.b"],
+            &["kiln_pot.a"],
+            &[],
+            &["kiln_pot.b"],
+        );
+        check(
+            &["kiln_pot.a", "kiln_pot.a/0000000f"],
+            &["kiln_pot.a"],
+            &[],
+            &["kiln_pot.a/0000000f"],
+        );
+        check(&["kiln_pot.a"], &["kiln_pot.a", "data.kiln_pot.d"], &[], &[]);
+        check(&["data.kiln_pot.d"], &[], &[], &[]);
+        let moved = [("kiln_pot.a", "kiln_pot.c")];
+        check(&["kiln_pot.a"], &["kiln_pot.c"], &moved, &[]);
+        check(&["kiln_pot.a"], &[], &moved, &["kiln_pot.a"]);
+        check(
+            &["kiln_pot.a", "kiln_pot.b"],
+            &["kiln_pot.c"],
+            &moved,
+            &["kiln_pot.b"],
+        );
+    }
+}

@@ -1,0 +1,155 @@
+//! The results of provider and filesystem functions, so that a call has the same result throughout a plan and its apply.
+//!
+//! Results are kept as hashes, because they may be large or secret. Source: Terraform `lang/function_results.go`.
+
+use std::collections::BTreeMap;
+
+use ashlar_addr::Provider;
+use ashlar_value::Value;
+use sha2::{Digest, Sha256};
+
+use crate::model::encoding::fingerprint_bytes;
+
+const HASH: usize = 32;
+
+type Hash = [u8; HASH];
+
+/// Results by calls.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct FunctionResults {
+    hashes: BTreeMap<Hash, Hash>,
+    /// Present if the files can be edited between plan and apply. It is not part of the digest.
+    pub local_files: Option<LocalFiles>,
+}
+
+/// What is needed to detect edits in the directory of a local plan.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct LocalFiles {
+    /// The end of planning, in nanoseconds since the Unix epoch.
+    pub planned_at: i64,
+    /// Distinguishes the root module's directory from its copies.
+    pub directory_id: String,
+    /// The calls of filesystem functions, by name and arguments.
+    pub calls: BTreeMap<(String, Vec<String>), CallSite>,
+}
+
+/// Where a filesystem function was called.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct CallSite {
+    /// The configuration file and line.
+    pub location: Option<(String, usize)>,
+    /// Whether messages must omit the arguments.
+    pub is_sensitive: bool,
+}
+
+impl FunctionResults {
+    /// Is the result the one that the same call gave before, if it was made before? One that is not known yet may become
+    /// anything, so it is not kept.
+    pub fn agrees(&mut self, provider: &Provider, name: &str, args: &[Value], result: &Value) -> bool {
+        if !result.is_known() {
+            return true;
+        }
+        let mut call = Sha256::new();
+        for part in [provider.to_string().as_bytes(), name.as_bytes()] {
+            call.update((part.len() as u64).to_be_bytes());
+            call.update(part);
+        }
+        for arg in args {
+            let bytes = fingerprint_bytes(arg);
+            call.update((bytes.len() as u64).to_be_bytes());
+            call.update(bytes);
+        }
+        let result = Sha256::digest(fingerprint_bytes(result)).into();
+        *self.hashes.entry(call.finalize().into()).or_insert(result) == result
+    }
+
+    /// Records the result of a filesystem function. `call` identifies the call, and `None` means that it failed.
+    pub fn record_file(&mut self, call: &[&str], result: Option<&Value>) {
+        self.hashes.insert(hash_file_call(call), hash_file_result(result));
+    }
+
+    /// Whether this is the recorded result, or `None` if the call is not recorded.
+    pub fn matches_file(&self, call: &[&str], result: Option<&Value>) -> Option<bool> {
+        let recorded = self.hashes.get(&hash_file_call(call))?;
+        Some(*recorded == hash_file_result(result))
+    }
+
+    /// Adds the calls of another table.
+    pub fn merge(&mut self, other: Self) {
+        self.hashes.extend(other.hashes);
+        self.local_files = other.local_files.or(self.local_files.take());
+    }
+
+    /// Whether a call in both tables has different results.
+    pub fn contradicts(&self, other: &Self) -> bool {
+        self.hashes
+            .iter()
+            .any(|(call, result)| other.hashes.get(call).is_some_and(|theirs| theirs != result))
+    }
+
+    /// The hashes as bytes, to be stored.
+    pub fn to_bytes(&self) -> Vec<u8> {
+        let pairs = self.hashes.iter().flat_map(|(call, result)| [*call, *result]);
+        pairs.flatten().collect()
+    }
+
+    /// From bytes; `None` if they are not whole.
+    pub fn from_bytes(bytes: &[u8]) -> Option<Self> {
+        let (hashes, rest) = bytes.as_chunks::<HASH>();
+        let (pairs, odd) = hashes.as_chunks::<2>();
+        let whole = rest.is_empty() && odd.is_empty();
+        whole.then(|| Self {
+            hashes: pairs.iter().map(|[call, result]| (*call, *result)).collect(),
+            local_files: None,
+        })
+    }
+}
+
+/// The empty first part takes the place of the provider's address.
+fn hash_file_call(call: &[&str]) -> Hash {
+    let mut hash = Sha256::new();
+    for part in [""].iter().chain(call) {
+        hash.update((part.len() as u64).to_be_bytes());
+        hash.update(part);
+    }
+    hash.finalize().into()
+}
+
+fn hash_file_result(result: Option<&Value>) -> Hash {
+    Sha256::digest(result.map(fingerprint_bytes).unwrap_or_default()).into()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_a_shared_call_can_contradict() {
+        let table = |path, text| {
+            let mut results = FunctionResults::default();
+            results.record_file(&["file", path], Some(&Value::string(text)));
+            results
+        };
+        assert!(table("f", "reviewed").contradicts(&table("f", "edited")));
+        assert!(!table("f", "reviewed").contradicts(&table("f", "reviewed")));
+        assert!(!table("f", "reviewed").contradicts(&table("g", "edited")));
+    }
+
+    #[test]
+    fn another_result_of_the_same_call_is_noticed_also_once_stored() {
+        let provider: Provider = "x.test/b/c".parse().unwrap();
+        let (x, y) = ([Value::string("x")], [Value::string("y")]);
+        let mut results = FunctionResults::default();
+        assert!(results.agrees(&provider, "f", &x, &Value::bool(true)));
+        assert!(results.agrees(&provider, "f", &x, &Value::bool(true)));
+        assert!(results.agrees(&provider, "f", &y, &Value::bool(false)));
+        assert!(results.agrees(&provider, "g", &x, &Value::dynamic()));
+        assert!(results.agrees(&provider, "g", &x, &Value::bool(false)));
+        let mut stored = FunctionResults::from_bytes(&results.to_bytes()).unwrap();
+        assert_eq!(stored, results);
+        assert!(!stored.agrees(&provider, "f", &x, &Value::bool(false)));
+        assert!(!stored.agrees(&provider, "g", &x, &Value::bool(true)));
+        assert_eq!(FunctionResults::from_bytes(&[0; 33]), None);
+        assert_eq!(FunctionResults::from_bytes(&[0; 32]), None);
+    }
+}

@@ -1,0 +1,59 @@
+//! Finds the pending move that an import would prevent by occupying its destination.
+
+use std::{borrow::Cow, collections::BTreeMap};
+
+use ashlar_addr::{InstanceKey, ResourceInstance, Target};
+use ashlar_diag::{Diag, Diags};
+use ashlar_state::{ResourceState, State};
+
+use super::{Moves, apply};
+use crate::planner::pipeline::Inputs;
+
+impl Moves {
+    /// Fails if one of these moves would not happen once the targets of the plan are in the state.
+    ///
+    /// A move needs an empty instance, resource or module, depending on its block, so this repeats the moves and compares them.
+    pub(crate) async fn check_imports(&self, inputs: &Inputs<'_>) -> Result<(), Diags> {
+        for target in &inputs.options.selection.targets {
+            let address = match target {
+                Target::Instance(instance) => instance.clone(),
+                Target::Resource(resource) => resource.instance(InstanceKey::None),
+                Target::Module(_) => continue,
+            };
+            let mut state = Cow::Owned(addresses_with(inputs, &address));
+            let repeated = apply(inputs.tree, &mut state, inputs.schemas, inputs.providers).await?;
+            let mut moves = self.from.iter();
+            if let Some((to, from)) = moves.find(|(to, from)| repeated.from.get(*to) != Some(*from)) {
+                let detail = format!(
+                    "Importing into {address} would prevent the move of {from} to {to}. Apply the move first."
+                );
+                return Err(Diags::from(Diag {
+                    context: self.span_of(&to.resource),
+                    ..Diag::error("Import conflicts with a pending move", detail)
+                }));
+            }
+        }
+        Ok(())
+    }
+}
+
+/// The state with one more instance, if its resource is declared. It has no current objects, so no provider has to convert one.
+fn addresses_with(inputs: &Inputs<'_>, address: &ResourceInstance) -> State {
+    let mut state = inputs.state.clone();
+    for resource in state.resources.values_mut() {
+        for instance in resource.instances.values_mut() {
+            instance.current = None;
+        }
+    }
+    if let Some(config) = inputs.tree.resource(&address.resource.config()) {
+        let resource = state
+            .resources
+            .entry(address.resource.clone())
+            .or_insert_with(|| ResourceState {
+                provider: config.provider_config.clone(),
+                instances: BTreeMap::new(),
+            });
+        resource.instances.entry(address.key.clone()).or_default();
+    }
+    state
+}

@@ -1,0 +1,118 @@
+//! Are the moves sound? Decided after planning, when it is known which instances there are.
+//!
+//! Must reject the same moves as Terraform's `internal/refactoring/move_validate.go`.
+
+use std::collections::{BTreeMap, HashMap};
+
+use ashlar_addr::AbsResource;
+use ashlar_diag::{Diag, Diags};
+
+use super::{Moves, Statement, graph, place::Moveable};
+use crate::runtime::values::{Expansion, Values};
+
+/// Which instances the plan found.
+pub(crate) struct Declared<'d, 'a> {
+    pub(crate) values: &'d Values<'a>,
+    pub(crate) resources: &'d HashMap<AbsResource, Expansion>,
+}
+
+impl Declared<'_, '_> {
+    fn has(&self, what: &Moveable) -> bool {
+        match what {
+            Moveable::Module(module) => self.values.instance(module).is_some(),
+            Moveable::Call(module, name) => self
+                .values
+                .instance(module)
+                .is_some_and(|caller| caller.has_expanded(name)),
+            Moveable::Resource(resource) => self.resources.contains_key(resource),
+            Moveable::Instance(instance) => self
+                .resources
+                .get(&instance.resource)
+                .is_some_and(|expansion| expansion.contains(&instance.key)),
+        }
+    }
+}
+
+impl Moves {
+    /// The faults of moves that contradict the configuration or each other. They come before all other faults, which they may
+    /// be the cause of.
+    pub(crate) fn judge(&self, declared: &Declared<'_, '_>) -> Diags {
+        let mut moves = Vec::new();
+        for Statement { from, to, span, .. } in &self.statements {
+            let modules = declared.values.instances(&from.declared);
+            moves.extend(
+                modules
+                    .iter()
+                    .map(|module| ([from, to].map(|end| end.within(&module.address)), *span)),
+            );
+        }
+        // Moves must be one-to-one. The first move that uses a source (side 0) or a destination (side 1) owns it.
+        let effective = moves.iter().rev().filter(|([from, to], _)| from != to);
+        let owners: BTreeMap<_, _> = effective
+            .flat_map(|(ends, _)| [0, 1].map(|side| ((side, &ends[side]), ends)))
+            .collect();
+        let errors: Diags = moves
+            .iter()
+            .flat_map(|(ends, span)| {
+                let rivals = [0, 1]
+                    .into_iter()
+                    .filter_map(|side| owners.get(&(side, &ends[side])).copied())
+                    .filter(|owner| *owner != ends);
+                errors_of(ends, rivals, declared)
+                    .into_iter()
+                    .map(|error| error.at(*span))
+            })
+            .collect();
+        if errors.is_empty() { self.circles() } else { errors }
+    }
+
+    fn circles(&self) -> Diags {
+        let fault = |group: Vec<usize>| {
+            let named = group.iter().filter_map(|at| self.statements.get(*at));
+            let outside = ashlar_addr::ModuleInstance::root();
+            let lines: Vec<String> = named
+                .map(|statement| {
+                    let (from, to) = (statement.from.within(&outside), statement.to.within(&outside));
+                    format!("\n  - {from} to {to}")
+                })
+                .collect();
+            let detail = format!(
+                "These moved blocks form a cycle:{}\n\nRemove one of them so that the chain has a final address.",
+                lines.concat()
+            );
+            let first = group.iter().min().and_then(|at| self.statements.get(*at));
+            Diag {
+                context: first.map(|statement| statement.span),
+                ..Diag::error("Cyclic dependency in move statements", detail)
+            }
+        };
+        graph(&self.statements).cycles().into_iter().map(fault).collect()
+    }
+}
+
+fn errors_of<'m>(
+    [from, to]: &[Moveable; 2],
+    rivals: impl Iterator<Item = &'m [Moveable; 2]>,
+    declared: &Declared<'_, '_>,
+) -> Vec<Diag> {
+    if from == to {
+        let detail = format!("The source and destination are both {from}. Remove the moved block.");
+        return vec![Diag::error("Redundant move statement", detail)];
+    }
+    let still_declared = declared.has(from).then(|| {
+        let detail = format!(
+            "Cannot move {from}: the configuration still declares that {}. Rename it to {to}, or \
+    remove the moved block.",
+            from.noun()
+        );
+        Diag::error("Moved object still exists", detail)
+    });
+    let conflicts = rivals.map(|[other_from, other_to]| {
+        let detail = format!(
+            "The move from {from} to {to} conflicts with the move from {other_from} to \
+    {other_to}. Remove one of the moved blocks."
+        );
+        Diag::error("Ambiguous move statements", detail)
+    });
+    still_declared.into_iter().chain(conflicts).collect()
+}

@@ -1,0 +1,302 @@
+//! Moves: what `moved` blocks say, and what follows from adding or removing `count`, done to the state before planning.
+//!
+//! Whether they are sound is known only after planning, from which instances there are (`judge`); then nothing of the plan
+//! is shown. Source: Terraform `internal/refactoring`.
+//!
+//! A diagnostic to which Terraform gives no range has its block as the context, which JSON output omits.
+
+mod across;
+mod imports;
+pub(crate) mod judge;
+mod place;
+
+use std::{
+    borrow::Cow,
+    cmp::Ordering,
+    collections::{BTreeMap, BTreeSet},
+    sync::Arc,
+};
+
+use ashlar_addr::{AbsResource, InstanceKey, Mode, ProviderConfig, Resource, ResourceInstance};
+use ashlar_config::Tree;
+use ashlar_diag::{Diag, Diags, Span};
+use ashlar_graph::Graph;
+use ashlar_port::Providers;
+use ashlar_state::{Object, State};
+
+use self::{
+    across::{Across, Conversion},
+    place::{Moveable, Place},
+};
+use crate::model::Schemas;
+
+/// One move.
+#[derive(Clone, Debug)]
+pub(crate) struct Statement {
+    from: Place,
+    to: Place,
+    /// The provider configuration of the resource at its end, if one is configured there.
+    provider: Option<ProviderConfig>,
+    /// The block, or what the move follows from.
+    span: Span,
+}
+
+/// All moves, and what came of them.
+#[derive(Debug, Default)]
+pub(crate) struct Moves {
+    statements: Vec<Statement>,
+    /// For each new address the one it had before.
+    pub(crate) from: BTreeMap<ResourceInstance, ResourceInstance>,
+    /// See [`Self::span_of`].
+    spans: BTreeMap<AbsResource, Span>,
+    /// The source, the occupied destination and the block of each move that was not possible.
+    blocked: Vec<(String, String, Span)>,
+}
+
+/// Moves objects in the state.
+pub(crate) async fn apply(
+    tree: &Tree,
+    state: &mut Cow<'_, State>,
+    schemas: &Schemas,
+    providers: &dyn Providers,
+) -> Result<Moves, Diags> {
+    let mut statements = explicit(tree);
+    let implied = implied(tree, state, &statements);
+    statements.extend(implied);
+    let mut moves = Moves {
+        statements,
+        ..Moves::default()
+    };
+    if moves.statements.is_empty() {
+        return Ok(moves);
+    }
+    // Where they lead in a circle nothing is moved; that is told when they are judged.
+    let Some(order) = graph(&moves.statements).order() else {
+        return Ok(moves);
+    };
+    let mut across = Across::new(schemas, providers);
+    let mut diags = Diags::new();
+    for at in order {
+        let Some(statement) = moves.statements.get(at).cloned() else {
+            continue;
+        };
+        diags.extend(moves.execute(&statement, state.to_mut(), &mut across).await);
+    }
+    across.close().await;
+    if diags.has_errors() { Err(diags) } else { Ok(moves) }
+}
+
+impl Moves {
+    fn record(&mut self, from: ResourceInstance, to: ResourceInstance, span: Span) {
+        self.spans
+            .extend([&from, &to].map(|end| (end.resource.clone(), span)));
+        // A chain of moves is told as one.
+        let first = self.from.remove(&from).unwrap_or(from);
+        self.from.insert(to, first);
+    }
+
+    /// Moves every address that the statement matches, unless its destination is occupied.
+    async fn execute(&mut self, statement: &Statement, state: &mut State, across: &mut Across<'_>) -> Diags {
+        let mut diags = Diags::new();
+        let mut occupied = occupied(statement, state);
+        for source in occupied.clone() {
+            let Some(target) = statement.from.rewrite(&statement.to, &source) else {
+                continue;
+            };
+            if !occupied.insert(target.clone()) {
+                self.blocked
+                    .push((source.to_string(), target.to_string(), statement.span));
+                continue;
+            }
+            occupied.remove(&source);
+            let resources = resource_pairs(state, &source, &target);
+            let single = match (source, target) {
+                (Moveable::Instance(from), Moveable::Instance(to)) => Some((from, to)),
+                _ => None,
+            };
+            let mut instances = Vec::from_iter(single.clone());
+            for (from, to) in &resources {
+                instances.extend(
+                    keys(state, from)
+                        .into_iter()
+                        .map(|key| (from.instance(key.clone()), to.instance(key))),
+                );
+            }
+            // Conversion reads the source's provider from the state, so it precedes the address changes.
+            let mut converted = Vec::new();
+            for (from, to) in instances {
+                if let Some(conversion) = Conversion::required(statement, &from, &to, state) {
+                    let locate = |errors: Diags| errors.map(|error| error.within(statement.span));
+                    let object = diags.take(across.convert(conversion).await.map_err(locate));
+                    converted.extend(object.map(|object| (to.clone(), object)));
+                }
+                self.record(from, to, statement.span);
+            }
+            if let Some((from, to)) = single {
+                state.move_instance(&from, &to);
+            }
+            for (from, to) in resources {
+                state.move_resource(&from, to);
+            }
+            for (to, object) in converted {
+                take_over(statement, &to, object, state);
+            }
+        }
+        diags
+    }
+
+    /// The last block that moved an object from or to a resource.
+    pub(crate) fn span_of(&self, resource: &AbsResource) -> Option<Span> {
+        self.spans.get(resource).copied()
+    }
+
+    /// A warning about what could not move.
+    pub(crate) fn blocked(&self) -> Option<Diag> {
+        let lines: Vec<String> = self
+            .blocked
+            .iter()
+            .map(|(from, to, _)| format!("\n  - {from} could not move to {to}"))
+            .collect();
+        self.blocked.first().map(|(.., span)| {
+            let detail = format!(
+                "Some objects could not be moved because their destination addresses are in \
+                 use:{}\n\nThis plan destroys the objects that were not moved. To keep them, resolve the \
+                 conflict with `ashlar state mv` before applying.",
+                lines.concat()
+            );
+            Diag::warning("Unresolved resource instance address changes", detail).within(*span)
+        })
+    }
+}
+
+/// Returns the addresses in the state that could be a source or destination of the statement.
+fn occupied(Statement { from, to, .. }: &Statement, state: &State) -> BTreeSet<Moveable> {
+    let resources = state
+        .resources
+        .keys()
+        .filter(|address| from.selects(address) || to.selects(address));
+    if from.is_module() {
+        state.modules().into_iter().map(Moveable::Module).collect()
+    } else if from.is_instance() {
+        resources
+            .flat_map(|address| keys(state, address).into_iter().map(|key| address.instance(key)))
+            .map(Moveable::Instance)
+            .collect()
+    } else {
+        resources.cloned().map(Moveable::Resource).collect()
+    }
+}
+
+/// Returns the old and new address of each whole resource that moves from `source` to `target`.
+fn resource_pairs(state: &State, source: &Moveable, target: &Moveable) -> Vec<(AbsResource, AbsResource)> {
+    match (source, target) {
+        (Moveable::Resource(from), Moveable::Resource(to)) => vec![(from.clone(), to.clone())],
+        (Moveable::Module(from), Moveable::Module(to)) => {
+            // The resources of a module are adjacent in the state.
+            let first = Resource::new(Mode::Data, "", "").within(from.clone());
+            let inside = state
+                .resources
+                .range(first..)
+                .take_while(|(address, _)| address.module == *from);
+            inside
+                .map(|(address, _)| (address.clone(), address.resource.within(to.clone())))
+                .collect()
+        }
+        _ => Vec::new(),
+    }
+}
+
+/// Puts what an object has become in its place, under its new provider.
+fn take_over(statement: &Statement, to: &ResourceInstance, object: Arc<Object>, state: &mut State) {
+    if let Some(provider) = &statement.provider {
+        state.set(to, None, provider, Some(object));
+    }
+}
+
+fn keys(state: &State, resource: &AbsResource) -> Vec<InstanceKey> {
+    let found = state.resources.get(resource);
+    found
+        .map(|found| found.instances.keys().cloned().collect())
+        .unwrap_or_default()
+}
+
+/// What `moved` blocks say, in all modules.
+fn explicit(tree: &Tree) -> Vec<Statement> {
+    let mut statements = Vec::new();
+    for (path, member) in &tree.members {
+        for moved in &member.module.moved {
+            let (from, to) = Place::pair(path, &moved.from, &moved.to);
+            let target = moved.to.resource.as_ref().and_then(|(resource, _)| {
+                let steps = moved.to.module.iter().map(|(name, _)| name.clone());
+                let module = ashlar_addr::Module(path.0.iter().cloned().chain(steps).collect());
+                tree.resource(&resource.within_config(module))
+            });
+            statements.push(Statement {
+                from,
+                to,
+                provider: target.map(|config| config.provider_config.clone()),
+                span: moved.header,
+            });
+        }
+    }
+    statements
+}
+
+/// An instance without a key becomes the first of a count, and the other way round, unless a block says something about that
+/// resource. Never for for_each.
+fn implied(tree: &Tree, state: &State, explicit: &[Statement]) -> Vec<Statement> {
+    let mut statements = Vec::new();
+    for (address, resource) in &state.resources {
+        let Some(config) = tree.resource(&address.config()) else {
+            continue;
+        };
+        let (from, to) = match (&config.count, &config.for_each) {
+            (Some(_), _) => (InstanceKey::None, InstanceKey::Int(0)),
+            (None, None) => (InstanceKey::Int(0), InstanceKey::None),
+            (None, Some(_)) => continue,
+        };
+        let is_named =
+            |statement: &Statement| statement.from.selects(address) || statement.to.selects(address);
+        if !resource.instances.contains_key(&from) || explicit.iter().any(is_named) {
+            continue;
+        }
+        statements.push(Statement {
+            from: Place::of(&address.instance(from)),
+            to: Place::of(&address.instance(to)),
+            provider: Some(config.provider_config.clone()),
+            span: config.count.as_ref().map_or(config.header, |count| count.span),
+        });
+    }
+    statements
+}
+
+/// The order: a chain from its beginning to its end, what is inside of something moved before or after that.
+fn graph(statements: &[Statement]) -> Graph<usize> {
+    let mut graph = Graph::new();
+    for (one, waiting) in statements.iter().enumerate() {
+        graph.add(one);
+        for (other, awaited) in statements.iter().enumerate() {
+            if one != other && comes_after(waiting, awaited) {
+                graph.depend(one, other);
+            }
+        }
+    }
+    graph
+}
+
+/// Returns whether `one` must run after `other`. The order must match that of Terraform's `move_execute.go`.
+fn comes_after(one: &Statement, other: &Statement) -> bool {
+    // A move that only changes a module's key contains that module's own moves at both ends. Waiting for them
+    // would form a cycle.
+    let rekeys_parent = || {
+        one.from.is_instance()
+            && one.from.same_call(&one.to)
+            && one.to.declared.0.len() < other.to.declared.0.len()
+    };
+    let inside = |inner: &Place, outer: &Place| inner.containment(outer) == Some(Ordering::Less);
+    match one.from.containment(&other.to) {
+        Some(Ordering::Equal) => true,
+        Some(_) => one.from.same_call(&other.to) || !rekeys_parent(),
+        None => (inside(&one.to, &other.to) || inside(&other.from, &one.from)) && !rekeys_parent(),
+    }
+}

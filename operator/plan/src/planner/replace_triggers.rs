@@ -1,0 +1,167 @@
+//! `replace_triggered_by`: does a change elsewhere force this instance's replacement?
+//!
+//! Each entry is looked up in the changes planned so far, which yields an [`Observation`].
+
+use ashlar_addr::{AbsResource, InstanceKey, ResourceInstance};
+use ashlar_diag::{Diag, Diags};
+use ashlar_eval::{Reference, Subject, references, undeclared};
+use ashlar_syntax::{Expr, Literal, Step};
+use ashlar_value::{Number, Type, Value, ops};
+
+use crate::{
+    model::{Action, Mode},
+    planner::{static_traversal::static_traversal, walk::PlanWalk},
+    runtime::{engine::lock, instance::Instance, values::Expansion},
+};
+
+const INVALID: &str = "Invalid replace_triggered_by expression";
+
+/// Does any of the instance's triggers fire? A change in place or a replacement does, a creation does not.
+pub(crate) fn is_triggered(walk: &PlanWalk<'_, '_>, instance: &Instance<'_, '_>) -> Result<bool, Diags> {
+    if walk.options.mode == Mode::RefreshOnly {
+        return Ok(false);
+    }
+    let mut diags = Diags::new();
+    let mut triggers = instance.config.lifecycle.replace_triggered_by.iter();
+    let fired = triggers.any(|expr| diags.take(fires(walk, instance, expr)) == Some(true));
+    if diags.has_errors() { Err(diags) } else { Ok(fired) }
+}
+
+/// The same of a placeholder, whose keys are not known: is anything altered of a resource that it watches?
+pub(crate) fn may_be_triggered(walk: &PlanWalk<'_, '_>, instance: &Instance<'_, '_>) -> bool {
+    let mut found = lock(&walk.found);
+    let found = found.indexed();
+    let triggers = instance.config.lifecycle.replace_triggered_by.iter();
+    triggers.flat_map(|expr| references(expr).0).any(|reference| {
+        let Subject::Resource(named) = &reference.subject else {
+            return false;
+        };
+        let planned = found
+            .by_resource
+            .get(&named.within(instance.module.address.clone()));
+        planned.is_some_and(|planned| planned.is_altered)
+    })
+}
+
+/// The warning that a replacement may be missed: a trigger fires only in the plan that holds the change it watches.
+pub(crate) fn deferred(address: &ResourceInstance) -> Diag {
+    let detail = format!(
+        "{address} is deferred, but an object in its replace_triggered_by list changes in this plan. \
+         Later plans will not detect that change. Request the replacement with --replace or \
+         spec.plan.replace."
+    );
+    Diag::warning("Triggered replacement is deferred", detail)
+}
+
+/// The planned outcome for the subject of a trigger.
+enum Observation {
+    Unaltered,
+    Altered,
+    /// The instance is altered, but the trigger watches a part of it. `differs` includes differences in marks.
+    Part {
+        differs: bool,
+    },
+}
+
+/// Returns `None` if the plan has no entry for the subject.
+fn observe(
+    walk: &PlanWalk<'_, '_>,
+    resource: &AbsResource,
+    key: &InstanceKey,
+    steps: &[Step],
+) -> Option<Observation> {
+    let mut found = lock(&walk.found);
+    let found = found.indexed();
+    if let Some(Expansion::Unknown) = found.expanded.get(resource) {
+        // The watching instance is deferred too, and a later plan checks again.
+        return Some(Observation::Unaltered);
+    }
+    let planned = found.by_resource.get(resource)?;
+    let index = match (key, steps) {
+        (InstanceKey::None, []) if planned.is_altered => return Some(Observation::Altered),
+        (InstanceKey::None, []) => return Some(Observation::Unaltered),
+        (InstanceKey::None, _) => planned.current.values().next(),
+        _ => planned.current.get(key),
+    };
+    let change = found.changes.get(*index?)?;
+    let after = found.watched.get(&change.address).unwrap_or(&change.after);
+    let altered = change.action == Action::Update || change.action.is_replace();
+    Some(match (altered, steps) {
+        (false, _) => Observation::Unaltered,
+        (true, []) => Observation::Altered,
+        (true, _) => Observation::Part {
+            differs: follow(&change.before, steps) != follow(after, steps),
+        },
+    })
+}
+
+fn fires(walk: &PlanWalk<'_, '_>, instance: &Instance<'_, '_>, expr: &Expr) -> Result<bool, Diags> {
+    let traversal = static_traversal(expr, &instance.repetition, unexpected)?;
+    let reference = Reference::parse(&traversal)?.ok_or_else(|| unexpected(expr))?;
+    let Subject::Resource(named) = &reference.subject else {
+        return Err(unexpected(expr));
+    };
+    let resource = named.within(instance.module.address.clone());
+    let observation = observe(walk, &resource, &reference.key, reference.remaining);
+    match (instance.module.module().resources.get(named), observation) {
+        (Some(_), Some(Observation::Unaltered)) => Ok(false),
+        (Some(_), Some(Observation::Altered)) => Ok(true),
+        (Some(config), Some(Observation::Part { differs })) => {
+            let schema = walk
+                .engine
+                .resource_schema(&config.provider_config.provider, named)?;
+            let diags = undeclared::steps(reference.remaining, &schema.block);
+            if diags.has_errors() {
+                Err(diags)
+            } else {
+                Ok(differs)
+            }
+        }
+        (Some(_), None) => Err(no_change(&reference)),
+        (None, _) => {
+            let detail =
+                format!("replace_triggered_by refers to {named}, which is not declared in this module.");
+            Err(Diag::error("Reference to undeclared resource", detail)
+                .at(expr.span)
+                .into())
+        }
+    }
+}
+
+/// The value that the steps lead to; `None` if they lead nowhere. A name leads to an attribute only, never to an element of
+/// a map, and nothing leads into a value whose type is not known.
+fn follow(value: &Value, steps: &[Step]) -> Option<Value> {
+    steps
+        .iter()
+        .try_fold(value.clone(), |value, step| match (step, value.ty()) {
+            (Step::Attr { name, .. }, Type::Object(_)) => ops::get_attr(&value, name).ok(),
+            (Step::Index { key, .. }, ty) => match (key, ty) {
+                (Literal::Number(text), Type::List(_) | Type::Tuple(_)) => {
+                    ops::index(&value, &Value::number(Number::parse(text)?)).ok()
+                }
+                (Literal::String(name), Type::Map(_)) => ops::index(&value, &Value::string(name)).ok(),
+                _ => None,
+            },
+            _ => None,
+        })
+}
+
+fn unexpected(expr: &Expr) -> Diags {
+    let detail = "Expected a reference to a resource, an instance or an attribute. An instance key must \
+        be a constant, count.index or each.key.";
+    Diag::error(INVALID, detail).at(expr.span).into()
+}
+
+fn no_change(reference: &Reference<'_>) -> Diags {
+    let subject = match &reference.subject {
+        Subject::Resource(resource) => resource.to_string(),
+        _ => String::new(),
+    };
+    let detail = "replace_triggered_by must refer to a managed resource instance in this plan. Check that \
+        the resource has instances and that the instance key exists.";
+    let summary = format!(
+        "no change found for {subject}{} in the root module",
+        reference.key
+    );
+    Diag::error(summary, detail).into()
+}

@@ -1,0 +1,254 @@
+//! List blocks of a query: asks providers which objects there are. Changes nothing, and nothing of it is kept in a plan.
+//!
+//! Source: Terraform `internal/terraform/node_resource_plan_instance_query.go`, `eval_query.go`, `transform_query.go`.
+
+use std::{collections::BTreeMap, sync::Arc};
+
+use ashlar_addr::{AbsResource, ConfigResource, Mode, ResourceInstance};
+use ashlar_config::{ListArguments, ResourceConfig};
+use ashlar_diag::{Diag, Diags};
+use ashlar_eval::{Scope, decode_block};
+use ashlar_graph::Graph;
+use ashlar_port::{ListRequest, Listed, ProviderDiag};
+use ashlar_syntax::Expr;
+use ashlar_value::{Type, Value, schema::Schema};
+use futures::future::join_all;
+
+use super::{PlanWalk, gather};
+use crate::{
+    graph::node::Node,
+    model::unmarked,
+    objchange::mark_sensitive,
+    runtime::{
+        argument::{Argument, Defect, Rule},
+        engine::lock,
+        expand::expand_resource,
+        provider_diags::place_all,
+        values::{ModuleValues, Repetition, combine},
+    },
+};
+
+/// So many objects are asked for where nothing is said.
+const USUAL_LIMIT: u64 = 100;
+
+/// What one instance of a list block found.
+#[derive(Clone)]
+pub struct Listing {
+    /// The instance.
+    pub address: ResourceInstance,
+    /// What its `config` block says, marked; `None` if there is no such block.
+    pub config: Option<Value>,
+    /// The version of the identities' schema.
+    pub identity_version: i64,
+    /// In the provider's order; `None` if it could not be listed.
+    pub objects: Option<Vec<Listed>>,
+}
+
+/// Is it one that is listed?
+pub(crate) fn is_list(resource: &ConfigResource) -> bool {
+    resource.resource.mode == Mode::List
+}
+
+/// All list blocks, and what they need.
+pub(crate) fn needed(graph: &Graph<Node>) -> Graph<Node> {
+    let lists = graph
+        .nodes()
+        .filter(|node| matches!(node, Node::Resource(resource) if is_list(resource)));
+    let kept = graph.needed_by(lists);
+    graph.part(|node| kept.contains(node))
+}
+
+impl<'a> PlanWalk<'_, 'a> {
+    /// Lists what a block asks for.
+    pub(super) async fn list(&self, resource: &ConfigResource) -> Result<Diags, Diags> {
+        let Some(config) = self.engine.tree.resource(resource) else {
+            return Ok(Diags::new());
+        };
+        let places = self.engine.values.places(resource);
+        let visits = places
+            .iter()
+            .map(|(module, address)| self.list_in_module(module, address, config));
+        gather(join_all(visits).await)
+    }
+
+    async fn list_in_module(
+        &self,
+        module: &Arc<ModuleValues<'a>>,
+        address: &AbsResource,
+        config: &ResourceConfig,
+    ) -> Result<Diags, Diags> {
+        let expansion = expand_resource(config, module, false)?;
+        let keys = expansion.keys();
+        let visits = keys.iter().map(|key| {
+            self.list_instance(
+                module,
+                address.instance(key.clone()),
+                config,
+                expansion.repetition(key),
+            )
+        });
+        let found = join_all(visits).await;
+        let mut values = BTreeMap::new();
+        let told = keys.into_iter().zip(found).map(|(key, result)| {
+            result.map(|(value, told)| {
+                values.insert(key, value);
+                told
+            })
+        });
+        let told = gather(told.collect::<Vec<_>>())?;
+        module.set_resource(&address.resource, combine(&expansion, values));
+        Ok(told)
+    }
+
+    async fn list_instance(
+        &self,
+        module: &Arc<ModuleValues<'a>>,
+        address: ResourceInstance,
+        config: &ResourceConfig,
+        repetition: Repetition,
+    ) -> Result<(Value, Diags), Diags> {
+        let engine = self.engine;
+        let provider_config = engine.provider_of(config, module, &address, &repetition)?;
+        let provider = engine.provider(&provider_config)?;
+        let resource = &address.resource.resource;
+        let schema = engine
+            .resource_schema(&provider_config.provider, resource)
+            .map_err(|diags| diags.map(|diag| diag.or_at(config.header)))?;
+        let scope = module.instance_scope(repetition, None);
+        let (given, mut diags) = decode_block(&config.body, &schema.block, &scope);
+        if diags.has_errors() {
+            return Err(diags);
+        }
+        let given = mark_sensitive(&schema.block, given);
+        let plain = unmarked(&given);
+        if !plain.is_wholly_known() {
+            let detail = format!(
+                "Cannot list {address} because its config block is unknown until apply. Use a value that \
+                 is known during planning, or apply its dependencies first."
+            );
+            diags.push(Diag::error("config is not known", detail).at(config.header));
+            return Err(diags);
+        }
+        let arguments = config.list.as_ref();
+        let optional = |expr: Option<&Expr>, name, ty| {
+            expr.map(|expr| argument(expr, name, &ty, &module.scope()))
+                .transpose()
+        };
+        let limit = arguments.and_then(|list| list.limit.as_ref());
+        let limit = optional(limit, "limit", Type::Number)?.and_then(|limit| limit.integer());
+        let limit = limit.map_or(USUAL_LIMIT, i64::unsigned_abs);
+        let include = arguments.and_then(|list| list.include_resource.as_ref());
+        let with_objects = optional(include, "include_resource", Type::Bool)?.is_some_and(|it| it.is_true());
+        let kind = &*resource.kind;
+        let objects = engine.schemas.get(&provider_config.provider);
+        let objects = objects.and_then(|schemas| schemas.resources.get(kind));
+        let identity = objects.and_then(|schema| schema.identity.as_ref());
+        let mut listing = Listing {
+            address: address.clone(),
+            config: arguments
+                .is_some_and(|list| list.has_config)
+                .then(|| given.clone()),
+            identity_version: identity.map_or(0, |identity| identity.version),
+            objects: None,
+        };
+        lock(&self.found)
+            .listings
+            .insert(address.clone(), listing.clone());
+        let placed = |remarks| placed(remarks, config, arguments, &address);
+        let answer = {
+            let _permit = engine.permit().await;
+            diags.extend(placed(provider.validate_list(kind, &plain).await));
+            if diags.has_errors() {
+                return Err(diags);
+            }
+            let request = ListRequest {
+                kind,
+                config: &plain,
+                with_objects,
+                limit,
+            };
+            provider.list(request).await
+        };
+        diags.extend(placed(answer.diags));
+        if diags.has_errors() {
+            return Err(diags);
+        }
+        let data = answer.value.iter().map(|one| seen(one, objects)).collect();
+        let value = Value::object([("config", given), ("data", Value::tuple(data))]);
+        listing.objects = Some(answer.value);
+        lock(&self.found).listings.insert(address, listing);
+        Ok((value, diags))
+    }
+}
+
+/// What references see of an object.
+fn seen(one: &Listed, schema: Option<&Schema>) -> Value {
+    let object = match (&one.object, schema) {
+        (Some(object), Some(schema)) => mark_sensitive(&schema.block, object.clone()),
+        (None, Some(schema)) => Value::null(schema.block.ty()),
+        (_, None) => Value::null(Type::Dynamic),
+    };
+    Value::object([
+        ("display_name", Value::string(&one.display_name)),
+        ("identity", one.identity.clone()),
+        ("state", object),
+    ])
+}
+
+/// What a provider remarks on the whole is blamed on the list block, as in Terraform.
+fn placed(
+    remarks: Vec<ProviderDiag>,
+    config: &ResourceConfig,
+    arguments: Option<&ListArguments>,
+    address: &ResourceInstance,
+) -> Diags {
+    let mut diags = Diags::new();
+    for remark in remarks {
+        let whole = remark.fault.is_none() && remark.path.as_ref().is_none_or(|path| path.is_root());
+        let told = place_all(vec![remark], &config.body, address);
+        diags.extend(told.map(|mut diag| {
+            if let Some(list) = arguments.filter(|_| whole || diag.subject.is_none()) {
+                diag.subject = Some(list.open);
+            }
+            diag
+        }));
+    }
+    diags
+}
+
+/// Rules for `limit` and `include_resource`. `{name}` and `{type}` are replaced with the argument's name and type.
+const RULES: &[Rule] = &[
+    (
+        Defect::Inconvertible,
+        "The {name} argument has the wrong type: {}.",
+    ),
+    (
+        Defect::Null,
+        "The {name} argument is null. Set it to a {type}, or remove it.",
+    ),
+    (
+        Defect::Unknown,
+        "The {name} argument is unknown until apply. Use a value that is known during planning, or apply its \
+         dependencies first.",
+    ),
+    (
+        Defect::NotInteger,
+        "The {name} argument must be a whole number that fits in 64 bits.",
+    ),
+    (Defect::Negative, "The {name} argument must not be negative."),
+];
+
+/// Evaluates a meta-argument of a list block and checks it against [`RULES`].
+fn argument(expr: &Expr, name: &str, ty: &Type, scope: &dyn Scope) -> Result<Argument, Diags> {
+    let argument = Argument::evaluate(expr, scope, Some(ty))?;
+    let (summary, detail) = match argument.violation(RULES) {
+        None => return Ok(argument),
+        Some((Defect::Inconvertible, detail)) => ("Incorrect value type".to_owned(), detail),
+        Some((Defect::Negative, detail)) => (format!("Invalid {name} argument"), detail),
+        Some((_, detail)) => (format!("Invalid {name:?} argument"), detail),
+    };
+    let detail = detail
+        .replace("{name}", name)
+        .replace("{type}", &ty.friendly_name());
+    Err(Diag::error(summary, detail).at(expr.span).into())
+}

@@ -1,0 +1,147 @@
+//! Resources and modules of which it is not known yet which instances they have. Objects that state holds of them are read and
+//! nothing more: each may turn out to be wanted.
+//!
+//! Source: Terraform `node_resource_partial_plan.go`, `node_resource_plan_partialexp.go`.
+
+use std::sync::Arc;
+
+use ashlar_addr::{AbsResource, InstanceKey, Mode as ResourceMode, Module};
+use ashlar_config::ResourceConfig;
+use ashlar_diag::Diags;
+use ashlar_value::Value;
+
+use super::{PlanWalk, Wanted};
+use crate::{
+    graph::node::Node,
+    model::{Action, Change, DeferredReason, Mode, Reason},
+    planner::replace_triggers,
+    runtime::{
+        engine::lock,
+        instance::{Instance, change::Settled},
+        module_nodes,
+        stored_value::stored_value,
+        values::{Expansion, ModuleValues},
+    },
+};
+
+impl<'a> PlanWalk<'_, 'a> {
+    /// Finds out which instances a called module has.
+    pub(super) fn visit_call(&self, module: &Module) -> Result<Diags, Diags> {
+        let engine = self.engine;
+        let told = module_nodes::call(engine.tree, &engine.values, module, engine.defers)?;
+        if !engine
+            .values
+            .instances(module)
+            .iter()
+            .any(|one| one.address.is_placeholder())
+        {
+            return Ok(told);
+        }
+        let mut deferrals = lock(&engine.deferrals);
+        if self.options.mode == Mode::RefreshOnly {
+            // An apply that makes nothing would not know, either.
+            deferrals.defer_node(&Node::Call(module.clone()));
+        } else if self.has_objects(module) {
+            // Another round follows in any case, and knows the outputs: who uses them is not replaced for their being unknown now.
+            let outputs = engine
+                .tree
+                .members
+                .get(module)
+                .into_iter()
+                .flat_map(|member| member.module.outputs.keys());
+            for name in outputs {
+                deferrals.defer_node(&Node::Output(module.clone(), name.clone()));
+            }
+        }
+        Ok(told)
+    }
+
+    /// Does a module, or one that it calls, declare anything that a plan tells of?
+    fn has_objects(&self, module: &Module) -> bool {
+        let members = self.engine.tree.members.iter();
+        let within = members.filter(|(path, _)| path.0.starts_with(&module.0));
+        let mut resources = within.flat_map(|(_, member)| member.module.resources.keys());
+        resources.any(|resource| resource.mode != ResourceMode::Ephemeral)
+    }
+
+    /// Visits a resource whose instances are not known, in one instance of its module or in a placeholder.
+    pub(super) async fn visit_placeholder(
+        &self,
+        module: &Arc<ModuleValues<'a>>,
+        resource: &AbsResource,
+        config: &ResourceConfig,
+    ) -> Result<Diags, Diags> {
+        let engine = self.engine;
+        let told = self.remove_others(resource, Wanted::Undecided(config)).await?;
+        let mut value = Value::dynamic();
+        if self.options.mode != Mode::RefreshOnly {
+            self.plan_placeholder(module, resource, config).await?;
+        } else if !module.address.is_placeholder() {
+            value = stored_value(
+                engine.schemas,
+                engine.mode,
+                &lock(&self.found).refreshed,
+                resource,
+                config,
+            )?;
+        }
+        module.set_resource(&resource.resource, value);
+        Ok(told)
+    }
+
+    /// Objects that are there would be replaced if it were known that they stay.
+    fn warn_of_trigger(&self, instance: &Instance<'_, '_>) {
+        let resource = &instance.address.resource;
+        let has_objects =
+            self.state.resources.contains_key(resource) || self.in_state.contains_key(&resource.config());
+        if has_objects && replace_triggers::may_be_triggered(self, instance) {
+            lock(&self.found)
+                .diags
+                .push(replace_triggers::deferred(&instance.address));
+        }
+    }
+
+    async fn plan_placeholder(
+        &self,
+        module: &Arc<ModuleValues<'a>>,
+        resource: &AbsResource,
+        config: &ResourceConfig,
+    ) -> Result<(), Diags> {
+        let address = resource.instance(InstanceKey::Wildcard);
+        lock(&self.engine.deferrals).defer(&address, DeferredReason::InstanceCountUnknown);
+        let provider = &config.provider_config;
+        let ty = self
+            .engine
+            .resource_schema(&provider.provider, &resource.resource)?
+            .block
+            .ty();
+        // There may be no instance at all, so what is wrong with one is told by the plan that has it.
+        let after = match self.instance(module, address.clone(), config, &Expansion::Unknown) {
+            Ok(instance) => {
+                self.warn_of_trigger(&instance);
+                preview(&instance).await.ok()
+            }
+            Err(_) => None,
+        };
+        let after = after.unwrap_or_else(|| Value::unknown(ty.clone()));
+        let (action, reason) = match resource.resource.mode {
+            ResourceMode::Data => (Action::Read, Some(Reason::ReadBecauseConfigUnknown)),
+            _ => (Action::Create, None),
+        };
+        lock(&self.found).changes.push(Change {
+            reason,
+            ..Change::bare(address, provider.clone(), action, Value::null(ty), after)
+        });
+        Ok(())
+    }
+}
+
+/// What all instances would have in common.
+async fn preview(instance: &Instance<'_, '_>) -> Result<Value, Diags> {
+    if instance.address.resource.resource.mode == ResourceMode::Data {
+        return Ok(instance.read_data(true).await?.value);
+    }
+    let provider = instance.engine.provider(&instance.provider)?;
+    let planned = instance.plan_change(&*provider, None, Settled::default()).await?;
+    Ok(planned.change.after)
+}

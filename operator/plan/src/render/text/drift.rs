@@ -1,0 +1,187 @@
+//! Selects and writes the drift that a plan shows.
+//!
+//! A refresh-only plan shows all drift. Other plans show drift in the attributes that planned changes refer to, and
+//! deleted objects that would otherwise leave the state without being mentioned.
+
+use std::{
+    collections::{HashMap, HashSet},
+    fmt::Write as _,
+};
+
+use ashlar_config::Tree;
+use serde_json::Value as Json;
+
+use super::{
+    diff::{Body, Diff},
+    difference,
+    heading::Tense,
+    ink::{Ink, Sign},
+    object,
+};
+use crate::{
+    Action, Change, Mode, Plan, Schemas,
+    model::schema_of,
+    render::show::{is_of_interest, relevant},
+};
+
+/// Writes the drift section and returns whether there is one.
+pub(super) fn write(
+    plan: &Plan,
+    config: Option<&Tree>,
+    schemas: &Schemas,
+    plan_is_empty: bool,
+    ink: Ink,
+    out: &mut String,
+) -> bool {
+    let refresh_only = plan.options.mode == Mode::RefreshOnly;
+    let drift = select(plan, config, schemas, plan_is_empty);
+    if drift.is_empty() {
+        return false;
+    }
+    let _ = writeln!(
+        out,
+        "\n{} {}",
+        ink.bold_cyan("Note:"),
+        ink.bold("Objects have changed outside of Ashlar")
+    );
+    out.push_str("\nThe following objects have drifted since the last apply, which may affect this plan:\n");
+    for (change, diff) in drift {
+        out.push('\n');
+        object(change, Tense::Found, diff, ink, out);
+    }
+    out.push_str(if refresh_only {
+        "\nThis refresh-only plan does not modify infrastructure. Apply it to record these changes in the state.\n"
+    } else if plan_is_empty {
+"\nApplying this plan removes these objects from the state.\n"
+} else {
+        "\nThe plan below may revert these changes. To keep them, update the configuration or add the \
+         attributes to ignore_changes.\n"
+    });
+    if !plan_is_empty {
+        let _ = writeln!(out, "\n{}", "─".repeat(77));
+    }
+    true
+}
+
+fn select<'p>(
+    plan: &'p Plan,
+    config: Option<&Tree>,
+    schemas: &Schemas,
+    plan_is_empty: bool,
+) -> Vec<(&'p Change, Option<Diff>)> {
+    if plan.drift.is_empty() {
+        return Vec::new();
+    }
+    let mut paths: HashMap<String, Vec<Json>> = HashMap::new();
+    for (address, path) in config
+        .into_iter()
+        .flat_map(|tree| relevant::attributes(plan, tree, schemas))
+    {
+        paths.entry(address).or_default().push(path);
+    }
+    let planned: HashSet<_> = plan
+        .changes
+        .iter()
+        .filter(|change| is_of_interest(change))
+        .map(|change| (&change.address, change.deposed))
+        .collect();
+    let shown = |change: &'p Change| {
+        let mut diff = schema_of(change, schemas).map(|schema| difference(change, schema));
+        let is_shown = match change.action {
+            action if plan.options.mode == Mode::RefreshOnly => {
+                action != Action::NoOp || change.previous_address.is_some()
+            }
+            Action::NoOp => false,
+            Action::Delete if !plan.errored && !planned.contains(&(&change.address, change.deposed)) => true,
+            _ if plan_is_empty => false,
+            _ if config.is_none() => true,
+            _ => {
+                let paths: Vec<_> = paths
+                    .get(&change.address.to_string())?
+                    .iter()
+                    .filter_map(Json::as_array)
+                    .map(Vec::as_slice)
+                    .collect();
+                diff.as_mut()
+                    .is_none_or(|diff| prune(diff, &paths) && diff.sign != Sign::Same)
+            }
+        };
+        is_shown.then_some((change, diff))
+    };
+    plan.drift.iter().filter_map(shown).collect()
+}
+
+/// Removes the changes outside `paths`. Returns false if `diff` has changes and all of them are outside.
+/// Indexes in lists and repeated blocks select every element, because drift can shift positions.
+fn prune(diff: &mut Diff, paths: &[&[Json]]) -> bool {
+    if diff.sign == Sign::Same || paths.iter().any(|path| path.is_empty()) {
+        return true;
+    }
+    if paths.is_empty() {
+        return false;
+    }
+    let mut changed = false;
+    let mut retain = |part: &mut Diff, paths: &[&[Json]]| {
+        let retained = prune(part, paths);
+        changed |= retained && part.sign != Sign::Same;
+        retained
+    };
+    match &mut diff.body {
+        Body::Mapping { entries, .. } => {
+            entries.retain_mut(|(name, part)| retain(part, &descend(paths, name)))
+        }
+        Body::Block { attributes, blocks } => {
+            attributes.retain_mut(|(name, part)| retain(part, &descend(paths, name)));
+            blocks.retain_mut(|block| {
+                let mut paths = descend(paths, &block.kind);
+                if let Some(label) = &block.label {
+                    paths = descend(&paths, label);
+                }
+                retain(&mut block.diff, &paths)
+            });
+        }
+        _ => return true,
+    }
+    changed
+}
+
+/// Returns the rest of each path that covers `name`, without a leading index.
+fn descend<'p>(paths: &[&'p [Json]], name: &str) -> Vec<&'p [Json]> {
+    let rest = |path: &&'p [Json]| match *path {
+        [] => Some(*path),
+        [first, Json::Number(_), rest @ ..] | [first, rest @ ..] => (first == name).then_some(rest),
+    };
+    paths.iter().filter_map(rest).collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use std::collections::BTreeSet;
+
+    use super::*;
+    use crate::render::text::{changed, sample};
+
+    #[test]
+    fn paths_select_nested_changes() {
+        let before = r#"{"id": "a", "size": 1, "origin": {"depth": 1, "quarry": "1"}, "parts": ["1"],
+            "rule": [{"port": 1, "via": "1"}], "zone": {"y": {"via": "1"}, "z": {"port": 1}}}"#;
+        let change = sample::change("kiln_pot.a", Action::Update, before, &before.replace('1', "2"));
+        let schemas = sample::schemas();
+        for (path, expected) in [
+            (r#"["id"]"#, ""),
+            (r#"["origin", "depth"]"#, "origin.depth"),
+            (r#"["parts", 0]"#, "parts"),
+            (r#"["rule", 0, "via"]"#, "rule.via"),
+            (r#"["zone"]"#, "zone.port zone.via"),
+            (r#"["zone", "z"]"#, "zone.port"),
+            (r#"["zone", "z", "via"]"#, ""),
+        ] {
+            let path: Vec<Json> = serde_json::from_str(path).unwrap();
+            let mut diff = difference(&change, schema_of(&change, &schemas).unwrap());
+            assert_eq!(prune(&mut diff, &[&path]), !expected.is_empty(), "{path:?}");
+            let mut names = BTreeSet::new();
+            changed::collect(&diff, "", &mut names);
+            assert_eq!(Vec::from_iter(names).join(" "), expected);
+        }
+    }
+}

@@ -1,0 +1,258 @@
+//! count, for_each and enabled to instances.
+//!
+//! If the instances depend on an unknown value, the block is either rejected or deferred.
+
+use std::{collections::BTreeMap, fmt::Display, sync::Arc};
+
+use ashlar_config::{ModuleCall, ResourceConfig};
+use ashlar_diag::{Diag, Diags};
+use ashlar_eval::{Blame, named};
+use ashlar_syntax::Expr;
+use ashlar_value::{Type, Value};
+
+use crate::runtime::{
+    argument::{Argument, Defect, Rule},
+    limits::BlockRef,
+    values::{Expansion, ModuleValues},
+};
+
+/// A meta-argument that determines the instances of a block.
+struct Repeater {
+    name: &'static str,
+    ty: Option<Type>,
+    rules: &'static [Rule],
+    /// Only called with an argument that satisfies the rules.
+    instances: fn(&Argument) -> Expansion,
+}
+
+const ENABLED: Repeater = Repeater {
+    name: "enabled",
+    ty: Some(Type::Bool),
+    rules: &[
+        (
+            Defect::Sensitive,
+            "The enabled value is sensitive, and the plan would reveal it. Use a non-sensitive value.",
+        ),
+        (
+            Defect::Ephemeral,
+            "The enabled value is ephemeral and could change between plan and apply. Use a non-ephemeral value.",
+        ),
+        (
+            Defect::Null,
+            "The enabled value is null; it must be true or false.",
+        ),
+        (
+            Defect::Unknown,
+            "The enabled value is unknown until apply, so Ashlar cannot determine whether the instance \
+             exists. Use a value that is known during planning, or apply its dependencies first.",
+        ),
+        (
+            Defect::Inconvertible,
+            "The enabled value must be true or false: {}.",
+        ),
+    ],
+    instances: |argument| Expansion::Switched(argument.is_true()),
+};
+
+const COUNT: Repeater = Repeater {
+    name: "count",
+    ty: Some(Type::Number),
+    rules: &[
+        (
+            Defect::Ephemeral,
+            "The count value is ephemeral and could change between plan and apply. Use a non-ephemeral value.",
+        ),
+        (
+            Defect::Null,
+            "The count value must be a whole number, but it is null.",
+        ),
+        (
+            Defect::Unknown,
+            "The count value is unknown until apply, so Ashlar cannot determine the number of instances. \
+             Use a value that is known during planning, or apply its dependencies first.",
+        ),
+        (
+            Defect::Inconvertible,
+            "The count value must be a whole number: {}.",
+        ),
+        (Defect::Negative, "The count value must not be negative."),
+        (
+            Defect::OutOfRange,
+            "The count value must be a whole number within the supported range.",
+        ),
+    ],
+    instances: |argument| argument.integer().map_or(Expansion::Unknown, Expansion::Count),
+};
+
+const FOR_EACH: Repeater = Repeater {
+    name: "for_each",
+    ty: None,
+    rules: &[
+        (
+            Defect::Ephemeral,
+            "The for_each value is ephemeral and could change between plan and apply. Use a non-ephemeral value.",
+        ),
+        (
+            Defect::Sensitive,
+            "The for_each value is sensitive, and instance addresses would reveal its keys. Use a map \
+             with non-sensitive keys; its values can be sensitive.",
+        ),
+        (
+            Defect::Null,
+            "The for_each value must be a map or a set of strings, but it is null.",
+        ),
+        (
+            Defect::Unkeyed,
+            "The for_each value must be a map or a set of strings, but its type is {}.",
+        ),
+        (
+            Defect::UnknownKeys,
+            "The for_each value is unknown until apply, so Ashlar cannot determine the instance keys. Use \
+             a map whose keys are known during planning; its values can be unknown.",
+        ),
+        (
+            Defect::NonStringKeys,
+            "A for_each set must contain strings, but its element type is {}. Convert the elements to \
+             strings, or use a map.",
+        ),
+        (
+            Defect::NullKey,
+            "A for_each set must not contain null, because its elements become instance keys.",
+        ),
+    ],
+    instances: |argument| Expansion::ForEach(by_key(&argument.value)),
+};
+
+/// The instances of a block with these arguments in a module instance. Where the walk `defers` they may be
+/// [`Expansion::Unknown`], and in a placeholder they are.
+pub(crate) fn expand(
+    block: BlockRef<'_>,
+    count: Option<&Expr>,
+    for_each: Option<&Expr>,
+    module: &ModuleValues<'_>,
+    defers: bool,
+) -> Result<Expansion, Diags> {
+    expand_any(block, count, for_each, None, module, defers)
+}
+
+/// The instances of a resource: by count or for_each, or one that may be switched off (OpenTofu). That they are not known is an
+/// error unless the walk `defers`.
+pub fn expand_resource(
+    config: &ResourceConfig,
+    module: &ModuleValues<'_>,
+    defers: bool,
+) -> Result<Expansion, Diags> {
+    let enabled = config.lifecycle.enabled.as_ref().map(|enabled| &enabled.expr);
+    let name = name_of(&module.module().resources, config);
+    let block = BlockRef {
+        name: &name,
+        span: config.header,
+    };
+    expand_any(
+        block,
+        config.count.as_ref(),
+        config.for_each.as_ref(),
+        enabled,
+        module,
+        defers,
+    )
+}
+
+/// The instances of a called module, likewise.
+pub(crate) fn expand_call(
+    call: &ModuleCall,
+    module: &ModuleValues<'_>,
+    defers: bool,
+) -> Result<Expansion, Diags> {
+    let enabled = call.enabled.as_ref().map(|enabled| &enabled.expr);
+    let name = name_of(&module.module().calls, call);
+    let block = BlockRef {
+        name: &format_args!("module.{name}"),
+        span: call.header,
+    };
+    expand_any(
+        block,
+        call.count.as_ref(),
+        call.for_each.as_ref(),
+        enabled,
+        module,
+        defers,
+    )
+}
+
+/// The name that a block is declared with. The search runs only when an error is formatted.
+fn name_of<'a, K: Display, B>(blocks: &'a BTreeMap<K, B>, block: &'a B) -> impl Display {
+    std::fmt::from_fn(
+        move |f| match blocks.iter().find(|(_, other)| std::ptr::eq(*other, block)) {
+            Some((name, _)) => name.fmt(f),
+            None => f.write_str("The block"),
+        },
+    )
+}
+
+/// Evaluates the instances and charges them to the run's budget.
+fn expand_any(
+    block: BlockRef<'_>,
+    count: Option<&Expr>,
+    for_each: Option<&Expr>,
+    enabled: Option<&Expr>,
+    module: &ModuleValues<'_>,
+    defers: bool,
+) -> Result<Expansion, Diags> {
+    let expansion = evaluate_expansion(count, for_each, enabled, module, defers)?;
+    let span = count.or(for_each).map_or(block.span, |expr| expr.span);
+    module.charge_instances(BlockRef { span, ..block }, &expansion)?;
+    Ok(expansion)
+}
+
+fn evaluate_expansion(
+    count: Option<&Expr>,
+    for_each: Option<&Expr>,
+    enabled: Option<&Expr>,
+    module: &ModuleValues<'_>,
+    defers: bool,
+) -> Result<Expansion, Diags> {
+    if module.address.is_placeholder() {
+        return Ok(Expansion::Unknown);
+    }
+    let mut candidates = [(ENABLED, enabled), (COUNT, count), (FOR_EACH, for_each)].into_iter();
+    let Some((repeater, expr)) = candidates.find_map(|(repeater, expr)| Some((repeater, expr?))) else {
+        return Ok(Expansion::Single);
+    };
+    let scope = &module.scope();
+    let argument = Argument::evaluate(expr, scope, repeater.ty.as_ref())?;
+    let Some((defect, mut detail)) = argument.violation(repeater.rules) else {
+        return Ok((repeater.instances)(&argument));
+    };
+    let blame = match defect {
+        Defect::Unknown | Defect::UnknownKeys if defers => return Ok(Expansion::Unknown),
+        Defect::Unknown | Defect::UnknownKeys => {
+            detail.push_str(
+                " To defer this block to a later plan, use --allow-deferral (spec.plan.allowDeferral in a \
+                 Workspace).",
+            );
+            Blame::Unknown
+        }
+        Defect::Sensitive => Blame::Sensitive,
+        Defect::Ephemeral => Blame::Ephemeral,
+        _ => Blame::Content,
+    };
+    let subject = match defect {
+        Defect::NonStringKeys | Defect::NullKey => "for_each set",
+        _ => repeater.name,
+    };
+    let diag = Diag::error(format!("Invalid {subject} argument"), detail);
+    Err(diag.at(expr.span).naming(named(expr, scope, blame)).into())
+}
+
+/// The entries of a map or an object, or the elements of a set keyed by themselves.
+fn by_key(collection: &Value) -> BTreeMap<Arc<str>, Value> {
+    let entries = collection
+        .as_entries()
+        .into_iter()
+        .flat_map(|entries| entries.iter());
+    let entries = entries.map(|(key, value)| (key.clone(), value.clone()));
+    let members = collection.as_items().unwrap_or_default().iter();
+    let members = members.filter_map(|member| Some((member.as_str()?.clone(), member.clone())));
+    entries.chain(members).collect()
+}

@@ -1,0 +1,248 @@
+//! A stored object to a live one: brought up to the present schema, decoded, marked.
+//!
+//! The provider is asked on every read, also at equal schema versions (Terraform `upgrade_resource_state.go`): it may
+//! repair what an older release of itself wrote.
+
+use std::{borrow::Cow, cmp::Ordering, collections::BTreeMap, sync::Arc};
+
+use ashlar_addr::ResourceInstance;
+use ashlar_diag::{Diag, Diags};
+use ashlar_port::{Provider, UpgradeRequest};
+use ashlar_state::{Object, ObjectParts, decode_identity, encode_object, sorted_dependencies};
+use ashlar_syntax::Body;
+use ashlar_value::{
+    Marks, Type, Value,
+    schema::{IdentitySchema, Schema},
+};
+use serde_json::{Value as Json, value::RawValue};
+
+use super::{
+    Live,
+    response::{Flaw, accept_identity, accept_object},
+};
+use crate::{
+    objchange::mark_sensitive,
+    runtime::{engine::Engine, provider_diags::place_in},
+};
+
+const FLAWS: &[Flaw] = &[Flaw::Null, Flaw::Unknown, Flaw::WriteOnly("a non-null value")];
+
+/// A JSON document of a stored object. Each has its own schema version.
+#[derive(Clone, Copy)]
+enum Document<'s> {
+    Attributes,
+    Identity(&'s IdentitySchema),
+}
+
+/// Lists the documents of `object`, each with its stored version and its JSON.
+fn documents<'s>(object: &'s Object, schema: &'s Schema) -> Vec<(Document<'s>, i64, &'s [u8])> {
+    let mut documents = vec![(Document::Attributes, object.schema_version, &*object.attributes)];
+    if let (Some(stored), Some(schema)) = (&object.identity, &schema.identity)
+        && !stored.json.is_empty()
+    {
+        documents.push((Document::Identity(schema), stored.version, &*stored.json));
+    }
+    documents
+}
+
+/// The object as of now; its warnings come back beside it.
+pub async fn read_stored(
+    engine: &Engine<'_>,
+    provider: &dyn Provider,
+    address: &ResourceInstance,
+    schema: &Schema,
+    object: &Object,
+    body: Option<&Body>,
+) -> Result<(Live, Diags), Diags> {
+    let mut live = Live {
+        value: Value::null(Type::Dynamic),
+        private: object.private.clone(),
+        status: object.status,
+        dependencies: object.dependencies.clone(),
+        create_before_destroy: object.create_before_destroy,
+        skip_destroy: object.skip_destroy,
+        identity: None,
+    };
+    let mut warnings = Diags::new();
+    for (document, version, json) in documents(object, schema) {
+        let (name, current) = match document {
+            Document::Attributes => ("schema", schema.version),
+            Document::Identity(schema) => ("identity", schema.version),
+        };
+        let is_flat = object.is_flat && matches!(document, Document::Attributes);
+        let json = match (version.cmp(&current), document) {
+            (Ordering::Less, _) => Cow::Borrowed(json),
+            (Ordering::Equal, _) if is_flat => Cow::Borrowed(json),
+            (Ordering::Equal, Document::Attributes) => declared_only(json, &engine.object_type(schema)),
+            // Providers reject a request to upgrade an identity that is already current.
+            (Ordering::Equal, Document::Identity(schema)) => {
+                live.identity = decode_identity(object, schema)?;
+                continue;
+            }
+            (Ordering::Greater, _) => return Err(too_new(address, name, version, current)),
+        };
+        let request = UpgradeRequest {
+            kind: &address.resource.resource.kind,
+            version,
+            json: &json,
+            is_flat,
+        };
+        let answer = {
+            let _permit = engine.permit().await;
+            match document {
+                Document::Attributes => provider.upgrade_state(request).await,
+                Document::Identity(_) => provider.upgrade_identity(request).await,
+            }
+        };
+        let diags = place_in(answer.diags, body, address);
+        if diags.has_errors() {
+            return Err(diags);
+        }
+        warnings.extend(diags);
+        match document {
+            Document::Attributes => {
+                live.value = accept_object(answer.value, &schema.block, FLAWS, |what| {
+                    invalid_object(address, what)
+                })?;
+            }
+            Document::Identity(_) => {
+                live.identity = accept_identity(answer.value, || invalid_identity(address))?
+            }
+        }
+    }
+    let marks = object
+        .sensitive
+        .iter()
+        .map(|path| (path.clone(), Marks::SENSITIVE));
+    live.value = mark_sensitive(&schema.block, live.value.mark_paths(&Vec::from_iter(marks)));
+    Ok((live, warnings))
+}
+
+fn too_new(address: &ResourceInstance, what: &str, stored: i64, present: i64) -> Diags {
+    let detail = format!(
+        "{address} was stored with {what} version {stored}, but the installed provider only supports \
+         versions up to {present}. Upgrade the provider."
+    );
+    Diag::error("Resource instance managed by newer provider version", detail).into()
+}
+
+fn invalid_object(address: &ResourceInstance, what: &str) -> Diag {
+    let detail = format!(
+        "The provider returned {what} when upgrading {address} to its current schema. Report this bug to the \
+         provider's developers."
+    );
+    Diag::error("Invalid resource state upgrade", detail)
+}
+
+fn invalid_identity(address: &ResourceInstance) -> Diag {
+    let detail = format!(
+        "The provider returned unknown values when upgrading the identity of {address}. Report this bug to \
+         the provider's developers."
+    );
+    Diag::error("Invalid resource identity upgrade", detail)
+}
+
+/// A live object as it is stored.
+pub fn to_object(live: &Live, schema: &Schema) -> Result<Arc<Object>, Diags> {
+    let parts = ObjectParts {
+        identity: live.identity.as_ref(),
+        private: live.private.clone(),
+        status: live.status,
+        dependencies: Vec::new(),
+        create_before_destroy: live.create_before_destroy,
+        skip_destroy: live.skip_destroy,
+    };
+    Ok(Arc::new(Object {
+        dependencies: sorted_dependencies(live.dependencies.clone()),
+        ..encode_object(&live.value, schema, parts)?
+    }))
+}
+
+/// Returns the JSON without the attributes that `ty` does not declare. If there are none, the bytes are unchanged.
+fn declared_only<'a>(bytes: &'a [u8], ty: &Type) -> Cow<'a, [u8]> {
+    if is_declared(bytes, ty) {
+        return Cow::Borrowed(bytes);
+    }
+    let rewritten = serde_json::from_slice::<Json>(bytes).ok().and_then(|stored| {
+        let projected = project(&stored, ty);
+        (projected != stored).then(|| projected.to_string().into_bytes())
+    });
+    rewritten.map_or(Cow::Borrowed(bytes), Cow::Owned)
+}
+
+/// Whether `ty` certainly declares all attributes in `json`. Values that cannot contain attributes are only skipped.
+fn is_declared(json: &[u8], ty: &Type) -> bool {
+    let members = || serde_json::from_slice::<BTreeMap<&str, &RawValue>>(json);
+    let check = |json: &RawValue, ty: &Type| is_declared(json.get().as_bytes(), ty);
+    match ty {
+        _ if json == b"null" => true,
+        Type::Object(object) => members().is_ok_and(|members| {
+            let mut members = members.into_iter();
+            members.all(|(name, member)| {
+                object
+                    .get(name)
+                    .is_some_and(|attribute| check(member, &attribute.ty))
+            })
+        }),
+        Type::List(element) | Type::Set(element) | Type::Map(element) if element.is_primitive() => true,
+        Type::Map(element) => {
+            members().is_ok_and(|members| members.values().all(|member| check(member, element)))
+        }
+        Type::List(element) | Type::Set(element) => serde_json::from_slice::<Vec<&RawValue>>(json)
+            .is_ok_and(|items| items.iter().all(|item| check(item, element))),
+        Type::Tuple(_) => false,
+        Type::Dynamic | Type::Bool | Type::Number | Type::String => true,
+    }
+}
+
+/// Copies the parts of `json` that `ty` declares. A part whose shape does not match its type is copied whole.
+fn project(json: &Json, ty: &Type) -> Json {
+    let member_type = |name: &str| match ty {
+        Type::Object(object) => object.get(name).map(|attribute| &attribute.ty),
+        Type::Map(element) => Some(&**element),
+        _ => Some(&Type::Dynamic),
+    };
+    let item_type = |index: usize| match ty {
+        Type::Tuple(types) => types.get(index).unwrap_or(&Type::Dynamic),
+        Type::List(element) | Type::Set(element) => &**element,
+        _ => &Type::Dynamic,
+    };
+    match json {
+        Json::Object(members) => members
+            .iter()
+            .filter_map(|(name, member)| Some((name.clone(), project(member, member_type(name)?))))
+            .collect(),
+        Json::Array(items) => (0..)
+            .zip(items)
+            .map(|(index, item)| project(item, item_type(index)))
+            .collect(),
+        scalar => scalar.clone(),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_undeclared_attributes_are_removed() {
+        let inner = || Type::object([("a", Type::Number)]);
+        let ty = Type::object([
+            ("any", Type::Dynamic),
+            ("list", Type::list(inner())),
+            ("map", Type::map(inner())),
+        ]);
+        let check = |json: &str, want: &str| {
+            assert_eq!(
+                String::from_utf8_lossy(&declared_only(json.as_bytes(), &ty)),
+                want
+            );
+        };
+        check(r#"{"old": 1, "any": {"b": 1.50}}"#, r#"{"any":{"b":1.50}}"#);
+        check(r#"{"list": [{"a": 1, "b": 2}]}"#, r#"{"list":[{"a":1}]}"#);
+        check(r#"{"map": {"k": {"b": 2}}}"#, r#"{"map":{"k":{}}}"#);
+        for unchanged in [r#"{"map": null, "list": {"b": 2}}"#, "not JSON"] {
+            check(unchanged, unchanged);
+        }
+    }
+}

@@ -1,0 +1,139 @@
+//! Charges instances and planned values to the run's [`Budget`], before they are allocated or encoded.
+
+use std::{fmt::Display, sync::Arc};
+
+use ashlar_addr::InstanceKey;
+use ashlar_diag::{Diags, Span};
+use ashlar_eval::Scope;
+use ashlar_funcs::{Budget, Exhausted};
+use ashlar_value::{
+    Value,
+    schema::{AttributeType, Block},
+};
+
+use crate::runtime::{
+    instance::Instance,
+    values::{Expansion, ModuleValues},
+};
+
+/// The approximate memory that a module instance needs for each of its declarations.
+const DECLARATION_BYTES: usize = 160;
+
+/// A block that has instances, for error messages.
+#[derive(Clone, Copy)]
+pub(crate) struct BlockRef<'a> {
+    /// The address within the module.
+    pub(crate) name: &'a dyn Display,
+    pub(crate) span: Span,
+}
+
+impl ModuleValues<'_> {
+    fn enforce(&self, span: Span, check: impl FnOnce(&Budget) -> Result<(), Exhausted>) -> Result<(), Diags> {
+        match self.scope().caps().budget() {
+            Some(budget) if check(&budget).is_err() => Err(budget.error_at(span).into_iter().collect()),
+            _ => Ok(()),
+        }
+    }
+
+    fn qualified(&self, name: &dyn Display) -> impl Display {
+        std::fmt::from_fn(move |f| match self.address.is_root() {
+            true => write!(f, "{name}"),
+            false => write!(f, "{}.{name}", self.address),
+        })
+    }
+
+    /// Charges for the instances of a block, and for their keys, which every stored address repeats.
+    pub(crate) fn charge_instances(&self, block: BlockRef<'_>, expansion: &Expansion) -> Result<(), Diags> {
+        let count = instance_count(expansion);
+        let own_keys = match expansion {
+            Expansion::ForEach(each) => each.keys().map(|key| key.len() as u64).sum(),
+            _ => 0,
+        };
+        let module_keys = self.address.0.iter().map(|(_, key)| match key {
+            InstanceKey::String(key) => key.len() as u64,
+            _ => 0,
+        });
+        let key_bytes = count.saturating_mul(module_keys.sum()).saturating_add(own_keys);
+        let name = self.qualified(block.name);
+        self.enforce(block.span, |budget| {
+            budget.add_instances(count, &name)?;
+            budget.add_planned(key_bytes, &name)
+        })
+    }
+
+    /// Charges for a value that the plan or the state will contain.
+    pub(crate) fn charge_planned(&self, block: BlockRef<'_>, bytes: u64) -> Result<(), Diags> {
+        self.enforce(block.span, |budget| {
+            budget.add_planned(bytes, &self.qualified(block.name))
+        })
+    }
+
+    /// Charges for memory that is allocated outside expressions.
+    pub(crate) fn charge_memory(&self, bytes: u64, span: Span) -> Result<(), Diags> {
+        self.scope()
+            .caps()
+            .grant(usize::try_from(bytes).unwrap_or(usize::MAX));
+        self.enforce(span, Budget::check)
+    }
+
+    /// Charges for the tables that hold the values of each instance of a called module.
+    pub(crate) fn charge_modules(
+        &self,
+        called: &ashlar_config::Module,
+        expansion: &Expansion,
+        span: Span,
+    ) -> Result<(), Diags> {
+        let declarations = called.variables.len()
+            + called.locals.len()
+            + called.resources.len()
+            + called.actions.len()
+            + called.outputs.len()
+            + called.calls.len();
+        let bytes = instance_count(expansion).saturating_mul((declarations * DECLARATION_BYTES) as u64);
+        self.charge_memory(bytes, span)
+    }
+}
+
+impl Instance<'_, '_> {
+    /// Charges for the arguments or the result of this instance.
+    pub(crate) fn charge_planned(&self, value: &Value) -> Result<(), Diags> {
+        let block = BlockRef {
+            name: &self.address.resource.resource,
+            span: self.config.header,
+        };
+        self.module
+            .charge_planned(block, arguments_size(value, &self.schema.block))
+    }
+}
+
+fn instance_count(expansion: &Expansion) -> u64 {
+    match expansion {
+        Expansion::Switched(false) => 0,
+        Expansion::Single | Expansion::Switched(true) | Expansion::Unknown => 1,
+        Expansion::Count(count) => count.unsigned_abs(),
+        Expansion::ForEach(each) => each.len() as u64,
+    }
+}
+
+/// Unset arguments do not count. Their number depends on the schema, and the instance limit covers them.
+fn arguments_size(object: &Value, schema: &Block) -> u64 {
+    let has_dynamic_type = |name: &str| {
+        let ty = schema.attributes.get(name).map(|attribute| &attribute.ty);
+        matches!(ty, Some(AttributeType::Plain(ty)) if ty.has_dynamic())
+    };
+    let size = |(name, value): (&Arc<str>, &Value)| {
+        if has_dynamic_type(name) {
+            value.expanded_size_with_type()
+        } else if value.is_null() {
+            0
+        } else {
+            value.expanded_size()
+        }
+    };
+    object
+        .as_entries()
+        .into_iter()
+        .flatten()
+        .map(size)
+        .fold(0, u64::saturating_add)
+}

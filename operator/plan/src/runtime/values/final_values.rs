@@ -1,0 +1,99 @@
+//! What is final of resources while applying, instance by instance.
+
+use std::{
+    collections::{BTreeMap, BTreeSet, HashMap},
+    sync::Mutex,
+};
+
+use ashlar_addr::{AbsResource, InstanceKey, ResourceInstance};
+use ashlar_value::Value;
+
+use super::expansion::{Expansion, combine};
+use crate::runtime::engine::lock;
+
+/// Values of instances as they become final while applying, for what refers to them by their keys and so waits for no other
+/// instance of their resource.
+#[derive(Default)]
+pub struct FinalValues(Mutex<HashMap<AbsResource, FinalInstances>>);
+
+#[derive(Default)]
+struct FinalInstances {
+    values: BTreeMap<InstanceKey, Value>,
+    /// What references see. Made when it is asked for.
+    seen: Option<Value>,
+    /// The instances that were set after `seen` was built.
+    newer: BTreeSet<InstanceKey>,
+}
+
+impl FinalValues {
+    /// Keeps the value of an instance.
+    pub fn set(&self, address: &ResourceInstance, value: Value) {
+        let mut all = lock(&self.0);
+        let instances = all.entry(address.resource.clone()).or_default();
+        instances.values.insert(address.key.clone(), value);
+        if instances.seen.is_some() {
+            instances.newer.insert(address.key.clone());
+        }
+    }
+
+    /// The values of a resource's instances, as far as they are final.
+    pub fn of(&self, resource: &AbsResource) -> BTreeMap<InstanceKey, Value> {
+        let all = lock(&self.0);
+        all.get(resource)
+            .map_or_else(BTreeMap::new, |instances| instances.values.clone())
+    }
+
+    /// Forgets a resource.
+    pub fn remove(&self, resource: &AbsResource) {
+        lock(&self.0).remove(resource);
+    }
+
+    /// What references by key see of a resource: what is not final is not known, and what comes after all that is, not there.
+    /// Instances other than `key` can be out of date, so that the value is not rebuilt after every change.
+    pub(super) fn seen(&self, resource: &AbsResource, key: &InstanceKey) -> Option<Value> {
+        let mut all = lock(&self.0);
+        let instances = all.get_mut(resource)?;
+        let has_current_key = instances.values.contains_key(key) && !instances.newer.contains(key);
+        if instances.seen.is_none() || !(has_current_key || instances.newer.is_empty()) {
+            instances.newer.clear();
+            let (last, _) = instances.values.last_key_value()?;
+            let values = &instances.values;
+            instances.seen = Some(match last {
+                InstanceKey::None | InstanceKey::Wildcard => values.get(last)?.clone(),
+                InstanceKey::Int(last) => combine(&Expansion::Count(last.saturating_add(1)), values.clone()),
+                InstanceKey::String(_) => {
+                    Value::shared_object(values.iter().filter_map(|(key, value)| match key {
+                        InstanceKey::String(key) => Some((key, value.clone())),
+                        _ => None,
+                    }))
+                }
+            });
+        }
+        instances.seen.clone()
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use ashlar_addr::{Mode, ModuleInstance, Resource};
+
+    use super::*;
+
+    #[test]
+    fn a_partial_value_is_rebuilt_only_for_a_newer_instance() {
+        let resource = Resource::new(Mode::Managed, "x", "a").within(ModuleInstance::root());
+        let values = FinalValues::default();
+        let set = |index, text| values.set(&resource.instance(InstanceKey::Int(index)), Value::string(text));
+        let seen = |key| values.seen(&resource, &key).unwrap();
+        let tuple = |texts: &[&str]| Value::tuple(texts.iter().map(Value::string).collect());
+        set(0, "a");
+        let first = seen(InstanceKey::Int(0));
+        set(1, "b");
+        assert!(seen(InstanceKey::Int(0)).is_identical(&first));
+        assert_eq!(seen(InstanceKey::Int(1)), tuple(&["a", "b"]));
+        set(0, "c");
+        assert_eq!(seen(InstanceKey::Int(0)), tuple(&["c", "b"]));
+        set(2, "d");
+        assert_eq!(seen(InstanceKey::None), tuple(&["c", "b", "d"]));
+    }
+}

@@ -1,0 +1,224 @@
+//! The values of one module instance, each filled in once.
+
+use std::{
+    collections::{BTreeMap, HashMap},
+    sync::{
+        Arc, Mutex, OnceLock,
+        atomic::{AtomicUsize, Ordering},
+    },
+};
+
+use ashlar_addr::{InstanceKey, ModuleInstance, Resource};
+use ashlar_config::Member;
+use ashlar_value::{Data, Dialect, Type, Value};
+
+use super::{
+    Common,
+    expansion::{Expansion, Repetition, combine},
+    scope::InstanceScope,
+};
+use crate::runtime::engine::lock;
+
+/// The values of one module instance.
+pub struct ModuleValues<'a> {
+    /// Which instance.
+    pub address: ModuleInstance,
+    /// The call's instance that it is; nothing for the root module.
+    pub repetition: Repetition,
+    pub(super) member: &'a Member,
+    pub(super) common: Arc<Common<'a>>,
+    pub(super) variables: HashMap<Arc<str>, OnceLock<Value>>,
+    pub(super) locals: HashMap<Arc<str>, OnceLock<Value>>,
+    resources: HashMap<Resource, OnceLock<Value>>,
+    actions: HashMap<ActionKey, OnceLock<BTreeMap<InstanceKey, Value>>>,
+    outputs: BTreeMap<Arc<str>, OnceLock<Value>>,
+    /// [`Called::filled`] of the call that this is an instance of.
+    filled: Arc<AtomicUsize>,
+    pub(super) calls: HashMap<Arc<str>, OnceLock<Called<'a>>>,
+}
+
+/// Type and name of an action.
+type ActionKey = (Arc<str>, Arc<str>);
+
+/// A call that has been expanded.
+pub(super) struct Called<'a> {
+    pub(super) expansion: Expansion,
+    pub(super) instances: BTreeMap<InstanceKey, Arc<ModuleValues<'a>>>,
+    /// The number of outputs that are set, in all instances together.
+    pub(super) filled: Arc<AtomicUsize>,
+    /// What references see, with the number of outputs that were there when it was made up.
+    pub(super) seen: Mutex<Option<(usize, Value)>>,
+}
+
+impl<'a> ModuleValues<'a> {
+    pub(super) fn new(
+        member: &'a Member,
+        address: ModuleInstance,
+        repetition: Repetition,
+        common: Arc<Common<'a>>,
+        filled: Arc<AtomicUsize>,
+    ) -> Self {
+        fn cells<'k, K: Clone + 'k, V, C: FromIterator<(K, OnceLock<V>)>>(
+            keys: impl Iterator<Item = &'k K>,
+        ) -> C {
+            keys.map(|key| (key.clone(), OnceLock::new())).collect()
+        }
+        let module = &member.module;
+        Self {
+            address,
+            repetition,
+            member,
+            common,
+            variables: cells(module.variables.keys()),
+            locals: cells(module.locals.keys()),
+            resources: cells(module.resources.keys()),
+            actions: cells(module.actions.keys()),
+            outputs: cells(module.outputs.keys()),
+            filled,
+            calls: cells(module.calls.keys()),
+        }
+    }
+
+    /// What the module's files declare.
+    pub fn module(&self) -> &'a ashlar_config::Module {
+        &self.member.module
+    }
+
+    /// Fills in a variable; the first filling counts.
+    pub fn set_variable(&self, name: &str, value: Value) {
+        if let Some(cell) = self.variables.get(name) {
+            let _ = cell.set(value);
+        }
+    }
+
+    /// Fills in a local value; the first filling counts.
+    pub fn set_local(&self, name: &str, value: Value) {
+        if let Some(cell) = self.locals.get(name) {
+            let _ = cell.set(value);
+        }
+    }
+
+    /// Fills in a whole resource; the first filling counts.
+    pub fn set_resource(&self, resource: &Resource, value: Value) {
+        if let Some(cell) = self.resources.get(resource) {
+            let _ = cell.set(value);
+        }
+    }
+
+    /// Fills in the configurations of an action's instances; the first filling counts.
+    pub(crate) fn set_action(&self, kind: &Arc<str>, name: &Arc<str>, configs: BTreeMap<InstanceKey, Value>) {
+        if let Some(cell) = self.actions.get(&(kind.clone(), name.clone())) {
+            let _ = cell.set(configs);
+        }
+    }
+
+    /// The configurations of an action's instances, if they are filled in. No expression refers to them.
+    pub fn action(&self, kind: &Arc<str>, name: &Arc<str>) -> Option<&BTreeMap<InstanceKey, Value>> {
+        self.actions.get(&(kind.clone(), name.clone()))?.get()
+    }
+
+    /// Fills in what the calling module sees of an output; the first filling counts.
+    pub fn set_output(&self, name: &str, value: Value) {
+        if let Some(cell) = self.outputs.get(name)
+            && cell.set(value).is_ok()
+        {
+            self.filled.fetch_add(1, Ordering::Release);
+        }
+    }
+
+    /// A resource's value, if it is filled in.
+    pub fn resource(&self, resource: &Resource) -> Option<&Value> {
+        self.resources.get(resource)?.get()
+    }
+
+    /// What is final of a resource that is not filled in yet. Where nothing is, as in an instance of the module that has none of the
+    /// instances that were waited for, what is not final is not there.
+    pub(super) fn final_part(&self, resource: &Resource, key: &InstanceKey) -> Option<Value> {
+        let address = resource.within(self.address.clone());
+        self.common.final_ones?.seen(&address, key).or_else(|| {
+            let config = self.module().resources.get(resource)?;
+            if config.for_each.is_some() {
+                return Some(Value::object(Vec::<(Arc<str>, Value)>::new()));
+            }
+            config.count.as_ref().map(|_| Value::tuple(Vec::new()))
+        })
+    }
+
+    /// The scope of expressions outside any instance.
+    pub fn scope(&self) -> InstanceScope<'_, 'a> {
+        self.instance_scope(Repetition::default(), None)
+    }
+
+    /// The scope of one instance's expressions; `this` is what `self` means.
+    pub fn instance_scope(&self, repetition: Repetition, this: Option<Value>) -> InstanceScope<'_, 'a> {
+        InstanceScope::new(self, repetition, this)
+    }
+
+    /// The scope of the conditions of an instance that could not be made, so that `self` means nothing.
+    pub(crate) fn scope_of_absent(&self, repetition: Repetition) -> InstanceScope<'_, 'a> {
+        self.instance_scope(repetition, None).of_absent()
+    }
+
+    /// Has a call of the module been expanded?
+    pub fn has_expanded(&self, call: &str) -> bool {
+        self.calls.get(call).is_some_and(|cell| cell.get().is_some())
+    }
+
+    /// What references to a call see: its outputs, by instance.
+    pub(super) fn called(&self, name: &str) -> Option<Value> {
+        let called = self.calls.get(name)?.get()?;
+        let count = called.filled.load(Ordering::Acquire);
+        let mut seen = lock(&called.seen);
+        if let Some((before, value)) = &*seen
+            && *before == count
+        {
+            return Some(value.clone());
+        }
+        let instance_type = self.instance_type(name);
+        let of = |module: &Arc<ModuleValues<'a>>| {
+            // One that is not filled in yet is none that is asked for.
+            Value::shared_object(module.outputs.iter().map(|(name, cell)| {
+                let unknown = || {
+                    let declared = module.module().outputs.get(name);
+                    Value::unknown(declared.map_or(Type::Dynamic, |output| output.ty.without_optional()))
+                };
+                (name, cell.get().cloned().unwrap_or_else(unknown))
+            }))
+        };
+        let instances = called
+            .instances
+            .iter()
+            .map(|(key, module)| (key.clone(), of(module)))
+            .collect();
+        let mut value = combine(&called.expansion, instances);
+        if let (Expansion::Count(_) | Expansion::ForEach(_), Some(ty)) = (&called.expansion, instance_type) {
+            value = as_collection(value, ty);
+        }
+        *seen = Some((count, value.clone()));
+        Some(value)
+    }
+
+    /// The type of each instance of a call, if every output of the called module declares a type without `any`.
+    fn instance_type(&self, call: &str) -> Option<Type> {
+        let module = &self
+            .common
+            .tree
+            .members
+            .get(&self.address.config().child(call))?
+            .module;
+        let outputs = module.outputs.iter();
+        let ty = Type::object(outputs.map(|(name, output)| (name.clone(), output.ty.without_optional())));
+        (module.dialect == Dialect::Terraform && !ty.has_dynamic()).then_some(ty)
+    }
+}
+
+/// Converts a tuple of instances to a list, or an object of instances to a map, if they all have the type `ty`.
+fn as_collection(instances: Value, ty: Type) -> Value {
+    match instances.data() {
+        Data::Tuple(items) if items.iter().all(|item| item.ty() == ty) => Value::list(ty, items.to_vec()),
+        Data::Object(attrs) if attrs.values().all(|item| item.ty() == ty) => {
+            Value::map_of(ty, BTreeMap::clone(attrs))
+        }
+        _ => instances,
+    }
+}
