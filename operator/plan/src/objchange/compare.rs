@@ -5,7 +5,7 @@ use ashlar_value::{Path, Type, Value};
 use super::{
     Problem,
     node::Node,
-    part::{element_at, elements},
+    values::{element_at, elements},
 };
 
 /// The values at one node. Each carries the marks of its ancestors.

@@ -1,7 +1,7 @@
 //! Checks that a final plan or an apply result agrees with the approved plan.
 //!
 //! Known values must not change. An unknown value may become any value that its type and refinements allow.
-//! Must accept the same results as Terraform's `objchange/compatible.go`.
+//! Behavior reference: Terraform `objchange/compatible.go`.
 
 use ashlar_value::{Data, Type, Value, ops, schema::Block};
 
@@ -9,11 +9,11 @@ use super::{
     Problem,
     compare::{Pair, Verdict},
     node::Node,
-    part::count,
+    values::count,
 };
 
 /// Maximum number of characters of a string or number in a message.
-const MAX_SHOWN: usize = 200;
+const MAX_VALUE_CHARS: usize = 200;
 
 /// Returns the places where `actual` contradicts `planned`. Both must conform to the schema. Marks only affect
 /// which values the messages show.
@@ -137,7 +137,7 @@ fn describe(value: &Value) -> String {
         }
         Data::Bool(_) | Data::Number(_) | Data::String(_) => {
             let mut text = format!("{value:?}");
-            if let Some((end, _)) = text.char_indices().nth(MAX_SHOWN) {
+            if let Some((end, _)) = text.char_indices().nth(MAX_VALUE_CHARS) {
                 text.replace_range(end.., "…");
             }
             text

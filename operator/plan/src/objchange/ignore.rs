@@ -1,8 +1,7 @@
-//! `lifecycle.ignore_changes`: the prior object's values in place of the configured ones.
+//! Implements `lifecycle.ignore_changes` by replacing configured values with those of the prior object.
 //!
-//! Applied to the configuration before the provider sees it, and once more to the plan of a provider on the old SDK,
-//! which may alter what it was told to leave alone. Never on create.
-//! Must produce the same values as Terraform's `processIgnoreChanges`.
+//! This applies to the configuration before the provider sees it, and again to the plan of a legacy SDK provider, which
+//! may alter ignored attributes. It never applies to a create. Behavior reference: Terraform `processIgnoreChanges`.
 
 use std::{borrow::Cow, sync::Arc};
 
@@ -13,19 +12,19 @@ use ashlar_value::{
 
 use super::{
     node::Node,
-    part::{element_at, entries_like, items_like},
+    values::{element_at, entries_like, items_like},
 };
 
-/// What to leave as it is.
+/// The attributes whose changes are ignored.
 #[derive(Clone, Copy, Debug)]
 pub enum Ignore<'a> {
-    /// Everything that can be configured.
+    /// All configurable attributes.
     All,
-    /// What stands at these paths; a last step with a text key names one key of a map.
+    /// The values at these paths. A final string index selects one entry of a map.
     Paths(&'a [Path]),
 }
 
-/// The configuration to plan with.
+/// Returns the configuration with prior values in the ignored attributes.
 pub fn ignore_in_config<'v>(
     schema: &Block,
     prior: &Value,
@@ -35,12 +34,12 @@ pub fn ignore_in_config<'v>(
     match ignore {
         _ if prior.is_null() => Cow::Borrowed(config),
         Ignore::Paths(paths) => restore(prior, config, paths),
-        // What only the provider can set must not look as if it were configured.
+        // Computed-only attributes must not appear to be configured.
         Ignore::All => Cow::Owned(arguments_only(Node::Block(schema), prior)),
     }
 }
 
-/// The plan of a provider on the old SDK with its changes to ignored parts undone.
+/// Reverts the changes that a legacy SDK provider planned for ignored attributes.
 pub fn ignore_in_planned<'v>(prior: &Value, planned: &'v Value, ignore: Ignore<'_>) -> Cow<'v, Value> {
     match ignore {
         _ if prior.is_null() => Cow::Borrowed(planned),
@@ -65,19 +64,19 @@ fn restore<'v>(prior: &Value, value: &'v Value, paths: &[Path]) -> Cow<'v, Value
         .iter()
         .filter(|path| !path.is_root() && !value.is_null())
         .fold(Cow::Borrowed(value), |result, path| {
-            graft(prior, value, &result, &path.0).map_or(result, Cow::Owned)
+            restore_path(prior, value, &result, &path.0).map_or(result, Cow::Owned)
         })
 }
 
 /// Descends the values along `steps` and copies the prior subtree into `value`. Returns `None` if nothing changes.
 /// `original` is `value` before any path was restored.
-fn graft(prior: &Value, original: &Value, value: &Value, steps: &[PathStep]) -> Option<Value> {
+fn restore_path(prior: &Value, original: &Value, value: &Value, steps: &[PathStep]) -> Option<Value> {
     let key = match steps {
         [] => None,
         [PathStep::Index(key)] if key.as_str().is_some() => key.as_str(),
         [step, rest @ ..] => {
             let path = Path(vec![step.clone()]);
-            let child = graft(
+            let child = restore_path(
                 &path.apply(prior).ok()?,
                 &path.apply(original).ok()?,
                 &element_at(value, step)?,
@@ -89,13 +88,13 @@ fn graft(prior: &Value, original: &Value, value: &Value, steps: &[PathStep]) -> 
     match (value.ty(), key) {
         _ if prior == original => None,
         (Type::Map(_), _) if !value.is_known() => None,
-        (Type::Map(_), Some(key)) => graft_entry(prior, value, key),
+        (Type::Map(_), Some(key)) => restore_entry(prior, value, key),
         _ => Some(prior.clone()),
     }
 }
 
 /// Takes the entry for `key` from `prior`, and all other entries from `map`. Either may lack the key or be null.
-fn graft_entry(prior: &Value, map: &Value, key: &Arc<str>) -> Option<Value> {
+fn restore_entry(prior: &Value, map: &Value, key: &Arc<str>) -> Option<Value> {
     let others = map
         .as_entries()
         .into_iter()

@@ -3,18 +3,18 @@
 //! `node` presents blocks, nested attributes and plain values as one kind of tree. Each rule decides about a single
 //! node and leaves the traversal to `Node::map` or `compare`. Messages omit sensitive values.
 //!
-//! The results must match those of Terraform's `internal/plans/objchange`; `tests/oracle/scenarios` records them.
+//! Behavior reference: Terraform `internal/plans/objchange`, as recorded in `tests/oracle/scenarios`.
 
 mod compare;
 mod compatible;
 mod ignore;
 mod node;
 mod normalize;
-mod part;
 mod proposed;
 mod replace;
 mod schema_paths;
 mod valid;
+mod values;
 
 use std::fmt;
 
@@ -30,12 +30,12 @@ pub use schema_paths::{
 };
 pub use valid::assert_plan_valid;
 
-/// A rule that a provider broke, and where in the object.
+/// A violation of the provider contract.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Problem {
-    /// Where.
+    /// The path of the invalid value.
     pub path: Path,
-    /// What, in words for the provider's developers; a phrase without a full stop.
+    /// A description for the provider's developers, without a final period.
     pub message: String,
 }
 
@@ -48,7 +48,7 @@ impl Problem {
     }
 }
 
-/// As it follows the address of a resource instance: `.tags["a"]: planned null, got "x"`.
+/// Formats the text that follows a resource address, such as `.tags["a"]: planned null, got "x"`.
 impl fmt::Display for Problem {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "{}: {}", self.path, self.message)

@@ -7,7 +7,7 @@ use ashlar_value::{
     schema::{Attribute, AttributeType, Block, NestedBlock, Nesting},
 };
 
-use super::part::{element_at, elements, entries_like, items_like, part};
+use super::values::{attribute_of, element_at, elements, entries_like, items_like};
 
 /// The part of a schema that describes one value.
 #[derive(Clone, Copy)]
@@ -103,7 +103,7 @@ impl<'s> Node<'s> {
     pub(super) fn expand(self, unknown: &Value) -> Value {
         Value::object_of(
             self.fields()
-                .map(|(name, field)| (name.clone(), part(unknown, name, || field.ty())))
+                .map(|(name, field)| (name.clone(), attribute_of(unknown, name, || field.ty())))
                 .collect(),
         )
     }
@@ -130,7 +130,7 @@ impl<'s> Node<'s> {
                     (
                         PathStep::Attr(name.clone()),
                         field,
-                        part(&value, name, || field.ty()),
+                        attribute_of(&value, name, || field.ty()),
                     )
                 })
                 .collect()
@@ -145,7 +145,7 @@ impl<'s> Node<'s> {
     /// Finds the counterpart of a child in another value of this node. Only collection elements can be missing.
     pub(super) fn lookup(self, value: &Value, step: &PathStep, child: Self) -> Option<Value> {
         match step {
-            PathStep::Attr(name) if self.is_object() => Some(part(value, name, || child.ty())),
+            PathStep::Attr(name) if self.is_object() => Some(attribute_of(value, name, || child.ty())),
             _ => element_at(value, step).map(|item| item.with_marks(value.marks())),
         }
     }

@@ -1,14 +1,14 @@
 //! Repairs the null and unknown nested blocks that legacy SDK providers return.
 //!
 //! Applied to every ReadResource response, because that response does not identify the SDK.
-//! The stored result must equal that of Terraform's `objchange/normalize_obj.go`.
+//! Behavior reference: Terraform `objchange/normalize_obj.go`.
 
 use ashlar_value::{
     Value,
     schema::{Block, Nesting},
 };
 
-use super::{node::Node, part::items_like};
+use super::{node::Node, values::items_like};
 
 /// Replaces null nested blocks with empty ones, and unknown nested blocks with one block of unknown attributes.
 #[must_use]

@@ -1,13 +1,13 @@
 //! Builds the proposed object for a plan request: the configuration, with prior values in unset computed attributes.
 //!
-//! All values are unmarked. Providers must receive the same proposal as from Terraform's `objchange/objchange.go`.
+//! All values are unmarked. Behavior reference: Terraform `objchange/objchange.go`.
 
 use ashlar_value::{
     Path, Type, Value,
     schema::{Block, Nesting},
 };
 
-use super::{node::Node, part::same};
+use super::{node::Node, values::equivalent};
 
 /// Returns the object to propose for `config`. Both values conform to the schema; `prior` may be null.
 pub fn proposed_new(schema: &Block, prior: &Value, config: &Value) -> Value {
@@ -26,7 +26,7 @@ pub fn empty_value(schema: &Block) -> Value {
 
 fn fill(node: Node<'_>, config: &Value, prior: &Value) -> Value {
     if config.is_null() || !config.is_known() {
-        return fill_gap(node, config, prior);
+        return fill_unset(node, config, prior);
     }
     if node.nesting() == Nesting::Set {
         // Set elements are paired by content, and each prior element is used at most once.
@@ -49,7 +49,7 @@ fn fill(node: Node<'_>, config: &Value, prior: &Value) -> Value {
 }
 
 /// Chooses the proposed value where the configuration is null or unknown.
-fn fill_gap(node: Node<'_>, config: &Value, prior: &Value) -> Value {
+fn fill_unset(node: Node<'_>, config: &Value, prior: &Value) -> Value {
     let inherits = match (node, config.is_null()) {
         // A prior value with configured parts means that the user has since removed the attribute.
         (Node::Attribute(attribute), true) => {
@@ -83,7 +83,7 @@ fn has_argument(node: Node<'_>, value: &Value) -> bool {
 /// Returns whether `prior` could be `config` with computed attributes filled in. Sets must match exactly.
 fn extends(node: Node<'_>, prior: &Value, config: &Value) -> bool {
     match node {
-        _ if same(prior, config) => true,
+        _ if equivalent(prior, config) => true,
         Node::Attribute(attribute) if node.is_leaf() => {
             attribute.computed && config.is_null() && !matches!(config.ty(), Type::Set(_))
         }

@@ -1,13 +1,12 @@
-//! Which of the paths that a provider calls "requires replacement" truly changed.
+//! Decides between an update and a replacement, from the provider's `requires_replace` paths.
 //!
-//! Decides between update and replace. Values come without marks.
-//! Must select the same paths as Terraform's `getRequiredReplaces`.
+//! All values are unmarked. Behavior reference: Terraform `getRequiredReplaces`.
 
 use ashlar_value::{Path, Value, ops};
 
 use super::Problem;
 
-/// The paths that changed, or may have: a write-only attribute has nothing to compare. None on create.
+/// Returns the `required` paths whose value may have changed, which includes all write-only ones. Empty for a create.
 ///
 /// # Errors
 /// The paths that exist in neither object.

@@ -9,12 +9,12 @@ use ashlar_value::{
 
 use super::node::Node;
 
-/// Where the value is sensitive by its schema.
+/// The paths in `value` that the schema declares sensitive.
 pub fn sensitive_paths(schema: &Block, value: &Value) -> Vec<Path> {
     find(schema, value, |attribute| attribute.sensitive)
 }
 
-/// The value, marked where it is sensitive by its schema.
+/// Marks the attributes that the schema declares sensitive.
 #[must_use]
 pub fn mark_sensitive(schema: &Block, value: Value) -> Value {
     if !schema.has_sensitive() {
@@ -27,22 +27,23 @@ pub fn mark_sensitive(schema: &Block, value: Value) -> Value {
     value.mark_paths(&paths)
 }
 
-/// Where the value has write-only attributes, null or not.
+/// The paths of all write-only attributes in `value`, including null ones.
 pub fn write_only_paths(schema: &Block, value: &Value) -> Vec<Path> {
     find(schema, value, |attribute| attribute.write_only)
 }
 
-/// Write-only attributes that hold something, which no answer of a provider may.
+/// The paths of write-only attributes that are not null. A provider's response must have none.
 pub fn non_null_write_only(schema: &Block, value: &Value) -> Vec<Path> {
-    // A path into a set whose members carry marks may not apply; protocol 6 forbids write-only there.
-    let holds = |path: &Path| path.apply(value).map_or(true, |found| !found.is_null());
+    // A path into a set with marked elements may fail to resolve. It is reported, since protocol 6 forbids write-only
+    // attributes in sets.
+    let is_set = |path: &Path| path.apply(value).map_or(true, |attribute| !attribute.is_null());
     write_only_paths(schema, value)
         .into_iter()
-        .filter(holds)
+        .filter(is_set)
         .collect()
 }
 
-/// The value with write-only attributes made null: what may be kept.
+/// Sets all write-only attributes to null, so that the value may be stored.
 #[must_use]
 pub fn null_write_only(schema: &Block, value: Value) -> Value {
     clear_write_only(Node::Block(schema), &value)
@@ -64,10 +65,10 @@ fn clear_write_only(node: Node<'_>, value: &Value) -> Value {
 fn find(schema: &Block, value: &Value, test: fn(&Attribute) -> bool) -> Vec<Path> {
     let root = Node::Block(schema);
     let mut pending = Vec::from_iter(root.contains(test).then(|| (Path::root(), root, value.clone())));
-    let mut found = Vec::new();
+    let mut paths = Vec::new();
     while let Some((path, node, value)) = pending.pop() {
         if matches!(node, Node::Attribute(attribute) if test(attribute)) {
-            found.push(path);
+            paths.push(path);
         } else if value.is_known() && !value.is_null() {
             let children = node
                 .children(&value)
@@ -77,5 +78,5 @@ fn find(schema: &Block, value: &Value, test: fn(&Attribute) -> bool) -> Vec<Path
             pending.extend(children.map(|(step, child, item)| (path.step(step), child, item)));
         }
     }
-    found
+    paths
 }

@@ -1,4 +1,4 @@
-//! The rules on small schemas, one table per rule.
+//! Tests of each rule on small schemas.
 
 use std::collections::BTreeMap;
 
@@ -118,8 +118,8 @@ fn computed_attributes_keep_their_prior_value_where_config_is_null() {
     let config = object([("arg", null()), ("both", null()), ("id", null())]);
     check_proposed(&schema, Value::null(schema.ty()), config.clone(), config.clone());
     let prior = object([("arg", s("a")), ("both", s("b")), ("id", s("i"))]);
-    let kept = object([("arg", null()), ("both", s("b")), ("id", s("i"))]);
-    check_proposed(&schema, prior.clone(), config, kept);
+    let expected = object([("arg", null()), ("both", s("b")), ("id", s("i"))]);
+    check_proposed(&schema, prior.clone(), config, expected);
     let set_now = object([("arg", s("x")), ("both", unknown()), ("id", null())]);
     check_proposed(
         &schema,
@@ -136,12 +136,12 @@ fn computed_attributes_keep_their_prior_value_where_config_is_null() {
 }
 
 #[test]
-fn a_nested_attribute_that_config_made_is_not_kept() {
+fn removed_nested_attribute_is_not_retained() {
     let inner = [("set", plain("o")), ("made", plain("c"))];
     let schema = block(&[("n", nested(Nesting::Single, "oc", &inner))]);
     let none = object([("n", Value::null(schema.attributes["n"].ty()))]);
-    let made = object([("n", object([("set", null()), ("made", s("m"))]))]);
-    check_proposed(&schema, made.clone(), none.clone(), made);
+    let computed = object([("n", object([("set", null()), ("made", s("m"))]))]);
+    check_proposed(&schema, computed.clone(), none.clone(), computed);
     let configured = object([("n", object([("set", s("x")), ("made", s("m"))]))]);
     check_proposed(&schema, configured, none.clone(), none);
 }
@@ -149,16 +149,16 @@ fn a_nested_attribute_that_config_made_is_not_kept() {
 #[test]
 fn blocks_pair_by_position_key_and_content() {
     let inner = block(&[("name", plain("o")), ("id", plain("c"))]);
-    let one = |name: &str, id: Value| object([("name", s(name)), ("id", id)]);
+    let element = |name: &str, id: Value| object([("name", s(name)), ("id", id)]);
     for nesting in [Nesting::List, Nesting::Set] {
         let schema = with_blocks(&[], &[("b", nesting, inner.clone())]);
         let make = if nesting == Nesting::List { list } else { set };
-        let prior = object([("b", make(vec![one("x", s("1")), one("y", s("2"))]))]);
-        let config = object([("b", make(vec![one("y", null()), one("z", null())]))]);
-        // By position the second prior block's id goes to z; by content y keeps its own.
+        let prior = object([("b", make(vec![element("x", s("1")), element("y", s("2"))]))]);
+        let config = object([("b", make(vec![element("y", null()), element("z", null())]))]);
+        // Lists pair by position, so `z` gets the second ID. Sets pair by content, so `y` retains its ID.
         let want = match nesting {
-            Nesting::List => vec![one("y", s("1")), one("z", s("2"))],
-            _ => vec![one("y", s("2")), one("z", null())],
+            Nesting::List => vec![element("y", s("1")), element("z", s("2"))],
+            _ => vec![element("y", s("2")), element("z", null())],
         };
         check_proposed(&schema, prior.clone(), config, object([("b", make(want))]));
         let empty = object([("b", Value::empty(&schema.blocks["b"].ty()))]);
@@ -166,18 +166,18 @@ fn blocks_pair_by_position_key_and_content() {
     }
     let schema = with_blocks(&[], &[("b", Nesting::Map, inner.clone())]);
     let map = |entries: Vec<(&str, Value)>| object([("b", Value::map(inner.ty(), entries))]);
-    let prior = map(vec![("k", one("x", s("1")))]);
-    let config = map(vec![("k", one("y", null())), ("l", one("z", null()))]);
+    let prior = map(vec![("k", element("x", s("1")))]);
+    let config = map(vec![("k", element("y", null())), ("l", element("z", null()))]);
     check_proposed(
         &schema,
         prior,
         config,
-        map(vec![("k", one("y", s("1"))), ("l", one("z", null()))]),
+        map(vec![("k", element("y", s("1"))), ("l", element("z", null()))]),
     );
 }
 
 #[test]
-fn group_blocks_are_always_there_and_single_ones_as_configured() {
+fn group_blocks_always_exist_and_single_blocks_follow_the_config() {
     let inner = block(&[("id", plain("c"))]);
     let schema = with_blocks(
         &[],
@@ -199,15 +199,15 @@ fn group_blocks_are_always_there_and_single_ones_as_configured() {
 }
 
 #[test]
-fn data_resources_are_unknown_where_config_is_silent() {
+fn unset_computed_attributes_of_data_sources_are_unknown() {
     let inner = block(&[("a", plain("o")), ("id", plain("c"))]);
     let schema = with_blocks(
         &[("arg", plain("o")), ("id", plain("c"))],
         &[("b", Nesting::List, inner)],
     );
-    let one = |id: Value| list(vec![object([("a", s("x")), ("id", id)])]);
-    let config = object([("arg", null()), ("id", null()), ("b", one(null()))]);
-    let want = object([("arg", null()), ("id", unknown()), ("b", one(unknown()))]);
+    let element = |id: Value| list(vec![object([("a", s("x")), ("id", id)])]);
+    let config = object([("arg", null()), ("id", null()), ("b", element(null()))]);
+    let want = object([("arg", null()), ("id", unknown()), ("b", element(unknown()))]);
     assert_eq!(planned_data_resource(&schema, &config), want);
 }
 
@@ -219,24 +219,24 @@ fn a_plan_may_fill_in_computed_values_and_keep_equivalent_ones() {
         ("id", plain("c")),
         ("w", plain("ow")),
     ]);
-    let of = |arg: Value, both: Value, id: Value, w: Value| {
+    let build = |arg: Value, both: Value, id: Value, w: Value| {
         object([("arg", arg), ("both", both), ("id", id), ("w", w)])
     };
     let no_prior = || Value::null(schema.ty());
-    let config = of(s("a"), null(), null(), s("secret"));
+    let config = build(s("a"), null(), null(), s("secret"));
     check_valid(
         &schema,
         no_prior(),
         config.clone(),
-        of(s("a"), unknown(), unknown(), null()),
+        build(s("a"), unknown(), unknown(), null()),
         &[],
     );
-    let prior = of(s("A"), s("b"), s("i"), null());
+    let prior = build(s("A"), s("b"), s("i"), null());
     check_valid(
         &schema,
         prior.clone(),
         config.clone(),
-        of(s("A"), s("b"), s("i"), null()),
+        build(s("A"), s("b"), s("i"), null()),
         &[],
     );
     let mismatch = ".arg: the value differs from the configuration";
@@ -244,27 +244,27 @@ fn a_plan_may_fill_in_computed_values_and_keep_equivalent_ones() {
         &schema,
         prior.clone(),
         config.clone(),
-        of(s("x"), s("b"), s("i"), null()),
+        build(s("x"), s("b"), s("i"), null()),
         &[mismatch],
     );
-    let kept = ".w: a write-only attribute must be null";
+    let expected = ".w: a write-only attribute must be null";
     check_valid(
         &schema,
         prior.clone(),
         config,
-        of(s("a"), s("b"), s("i"), s("other")),
-        &[kept],
+        build(s("a"), s("b"), s("i"), s("other")),
+        &[expected],
     );
-    // A prior value may not stay where config took it away, unless it is computed.
-    let made_up = ".arg: the attribute is not computed, so it must stay null";
-    let silent = of(null(), null(), null(), null());
-    check_valid(&schema, prior.clone(), silent, prior, &[made_up]);
+    // An attribute that was removed from the configuration may retain its prior value only if it is computed.
+    let not_computed = ".arg: the attribute is not computed, so it must stay null";
+    let unset = build(null(), null(), null(), null());
+    check_valid(&schema, prior.clone(), unset, prior, &[not_computed]);
     let exists = ": configured null, got an object";
     check_valid(
         &schema,
         no_prior(),
         no_prior(),
-        of(s("a"), null(), null(), null()),
+        build(s("a"), null(), null(), null()),
         &[exists],
     );
 }
@@ -284,15 +284,15 @@ fn planned_values_are_compared_without_refinements() {
 }
 
 #[test]
-fn blocks_in_a_plan_are_those_of_config() {
+fn planned_blocks_must_match_the_config() {
     let inner = block(&[("a", plain("o"))]);
-    let one = |a: Value| object([("a", a)]);
+    let element = |a: Value| object([("a", a)]);
     let schema = with_blocks(&[], &[("b", Nesting::List, inner.clone())]);
     let blocks = |value: Value| object([("b", value)]);
     let ty = Type::list(inner.ty());
     let prior = || Value::null(schema.ty());
-    let config = blocks(list(vec![one(s("x"))]));
-    let two = blocks(list(vec![one(s("x")), one(s("y"))]));
+    let config = blocks(list(vec![element(s("x"))]));
+    let two = blocks(list(vec![element(s("x")), element(s("y"))]));
     let count = ".b: configured a collection of length 1, got a collection of length 2";
     check_valid(&schema, prior(), config.clone(), two, &[count]);
     let other = ".b[0].a: the value differs from the configuration";
@@ -300,7 +300,7 @@ fn blocks_in_a_plan_are_those_of_config() {
         &schema,
         prior(),
         config.clone(),
-        blocks(list(vec![one(s("y"))])),
+        blocks(list(vec![element(s("y"))])),
         &[other],
     );
     let null_list = ".b: configured a collection of length 1, got null";
@@ -323,8 +323,8 @@ fn blocks_in_a_plan_are_those_of_config() {
     check_valid(&schema, prior(), unknown_blocks.clone(), unknown_blocks, &[]);
     let set_schema = with_blocks(&[], &[("b", Nesting::Set, inner)]);
     let any = (
-        blocks(set(vec![one(s("x"))])),
-        blocks(set(vec![one(s("y")), one(s("z"))])),
+        blocks(set(vec![element(s("x"))])),
+        blocks(set(vec![element(s("y")), element(s("z"))])),
     );
     check_valid(&set_schema, Value::null(set_schema.ty()), any.0, any.1, &[]);
 }
@@ -332,16 +332,16 @@ fn blocks_in_a_plan_are_those_of_config() {
 #[test]
 fn nested_attributes_are_checked_inside() {
     let inner = [("set", plain("o")), ("made", plain("c"))];
-    let one = |set: Value, made: Value| object([("set", set), ("made", made)]);
+    let element = |set: Value, computed: Value| object([("set", set), ("made", computed)]);
     let schema = block(&[("n", nested(Nesting::List, "o", &inner))]);
-    let of = |items: Vec<Value>| object([("n", list(items))]);
+    let build = |items: Vec<Value>| object([("n", list(items))]);
     let prior = || Value::null(schema.ty());
-    let config = of(vec![one(s("x"), null())]);
+    let config = build(vec![element(s("x"), null())]);
     check_valid(
         &schema,
         prior(),
         config.clone(),
-        of(vec![one(s("x"), unknown())]),
+        build(vec![element(s("x"), unknown())]),
         &[],
     );
     let wrong = ".n[0].set: the value differs from the configuration";
@@ -349,11 +349,11 @@ fn nested_attributes_are_checked_inside() {
         &schema,
         prior(),
         config.clone(),
-        of(vec![one(s("y"), unknown())]),
+        build(vec![element(s("y"), unknown())]),
         &[wrong],
     );
     let count = ".n: configured a collection of length 1, got a collection of length 2";
-    let two = of(vec![one(s("x"), null()), one(s("y"), null())]);
+    let two = build(vec![element(s("x"), null()), element(s("y"), null())]);
     check_valid(&schema, prior(), config.clone(), two, &[count]);
     let all = object([("n", Value::unknown(schema.attributes["n"].ty()))]);
     check_valid(
@@ -366,7 +366,7 @@ fn nested_attributes_are_checked_inside() {
 }
 
 #[test]
-fn what_was_planned_must_come_true() {
+fn result_must_match_the_plan() {
     let schema = block(&[
         ("a", plain("o")),
         ("l", typed(Type::list(Type::String), "oc")),
@@ -374,10 +374,10 @@ fn what_was_planned_must_come_true() {
         ("secret", plain("os")),
         ("any", typed(Type::Dynamic, "oc")),
     ]);
-    let of = |a: Value, l: Value, m: Value, secret: Value, any: Value| {
+    let build = |a: Value, l: Value, m: Value, secret: Value, any: Value| {
         object([("a", a), ("l", l), ("m", m), ("secret", secret), ("any", any)])
     };
-    let planned = of(
+    let planned = build(
         unknown_refined(
             Type::String,
             Refinement {
@@ -391,7 +391,7 @@ fn what_was_planned_must_come_true() {
         s("hidden"),
         Value::dynamic(),
     );
-    let good = of(
+    let good = build(
         s("abc"),
         list(vec![s("x"), s("y")]),
         Value::map(Type::String, [("k", s("v"))]),
@@ -399,7 +399,7 @@ fn what_was_planned_must_come_true() {
         s("1"),
     );
     check_compatible(&schema, planned.clone(), good, &[]);
-    let bad = of(
+    let bad = build(
         null(),
         list(vec![s("y")]),
         Value::map(Type::String, [("q", s("v"))]),
@@ -435,7 +435,7 @@ fn marks_hide_values_and_change_nothing_else() {
 #[test]
 fn marks_on_a_block_list_hide_its_attributes() {
     let schema = with_blocks(&[], &[("b", Nesting::List, block(&[("a", plain("o"))]))]);
-    let of = |text| {
+    let build = |text| {
         object([(
             "b",
             list(vec![object([("a", s(text))])]).with_marks(Marks::SENSITIVE),
@@ -443,38 +443,47 @@ fn marks_on_a_block_list_hide_its_attributes() {
     };
     check_compatible(
         &schema,
-        of("x"),
-        of("y"),
+        build("x"),
+        build("y"),
         &[".b: the sensitive value differs from the plan"],
     );
 }
 
 #[test]
-fn set_members_find_a_counterpart_or_are_blamed() {
+fn every_set_element_needs_a_counterpart() {
     let inner = block(&[("a", plain("o")), ("id", plain("c"))]);
-    let one = |a: &str, id: Value| object([("a", s(a)), ("id", id)]);
+    let element = |a: &str, id: Value| object([("a", s(a)), ("id", id)]);
     let schema = with_blocks(&[], &[("b", Nesting::Set, inner)]);
     let blocks = |items: Vec<Value>| object([("b", set(items))]);
-    let planned = blocks(vec![one("x", unknown()), one("y", unknown())]);
+    let planned = blocks(vec![element("x", unknown()), element("y", unknown())]);
     check_compatible(
         &schema,
         planned.clone(),
-        blocks(vec![one("x", s("1")), one("y", s("2"))]),
+        blocks(vec![element("x", s("1")), element("y", s("2"))]),
         &[],
     );
     let want = [".b: planned set element 2 of 2 is missing or changed"];
-    check_compatible(&schema, planned.clone(), blocks(vec![one("x", s("1"))]), &want);
-    let grown = blocks(vec![one("x", s("1")), one("y", s("2")), one("y", s("3"))]);
+    check_compatible(
+        &schema,
+        planned.clone(),
+        blocks(vec![element("x", s("1"))]),
+        &want,
+    );
+    let grown = blocks(vec![
+        element("x", s("1")),
+        element("y", s("2")),
+        element("y", s("3")),
+    ]);
     check_compatible(
         &schema,
         planned,
         grown,
         &[".b: the set grew from 2 to 3 elements"],
     );
-    // The value of a sensitive member is not told: marks of members are on the set.
-    let secret = object([("b", set(vec![one("x", s("1"))]).with_marks(Marks::SENSITIVE))]);
+    // The marks of elements move to the set, which is then redacted as a whole.
+    let secret = object([("b", set(vec![element("x", s("1"))]).with_marks(Marks::SENSITIVE))]);
     let want = [".b: the sensitive value differs from the plan"];
-    check_compatible(&schema, secret, blocks(vec![one("z", s("1"))]), &want);
+    check_compatible(&schema, secret, blocks(vec![element("z", s("1"))]), &want);
 }
 
 #[test]
@@ -487,14 +496,14 @@ fn block_counts_are_fixed_unless_unknown() {
             ("s", Nesting::Single, inner.clone()),
         ],
     );
-    let one = || object([("a", s("x"))]);
+    let element = || object([("a", s("x"))]);
     let absent = || Value::null(inner.ty());
-    let of = |b: Value, s: Value| object([("b", b), ("s", s)]);
-    let two = list(vec![one(), one()]);
+    let build = |b: Value, s: Value| object([("b", b), ("s", s)]);
+    let two = list(vec![element(), element()]);
     check_compatible(
         &schema,
-        of(Value::unknown(two.ty()), absent()),
-        of(two.clone(), absent()),
+        build(Value::unknown(two.ty()), absent()),
+        build(two.clone(), absent()),
         &[],
     );
     let want = [
@@ -503,20 +512,20 @@ fn block_counts_are_fixed_unless_unknown() {
     ];
     check_compatible(
         &schema,
-        of(list(vec![one()]), absent()),
-        of(two.clone(), one()),
+        build(list(vec![element()]), absent()),
+        build(two.clone(), element()),
         &want,
     );
     check_compatible(
         &schema,
-        of(two.clone(), Value::unknown(inner.ty())),
-        of(two, absent()),
+        build(two.clone(), Value::unknown(inner.ty())),
+        build(two, absent()),
         &[],
     );
 }
 
 #[test]
-fn null_blocks_become_empty_and_unknown_ones_one_of_unknowns() {
+fn null_and_unknown_blocks_are_normalized() {
     let inner = block(&[("a", plain("o"))]);
     let schema = with_blocks(
         &[("x", plain("o"))],
@@ -525,12 +534,12 @@ fn null_blocks_become_empty_and_unknown_ones_one_of_unknowns() {
             ("t", Nesting::Set, inner.clone()),
         ],
     );
-    let of = |x: Value, l: Value, t: Value| object([("x", x), ("l", l), ("t", t)]);
+    let build = |x: Value, l: Value, t: Value| object([("x", x), ("l", l), ("t", t)]);
     let (l, t) = (Type::list(inner.ty()), Type::set(inner.ty()));
     let secret = s("x").with_marks(Marks::SENSITIVE);
-    let given = of(secret.clone(), Value::null(l.clone()), Value::unknown(t));
-    let want = of(secret, Value::empty(&l), set(vec![object([("a", unknown())])]));
-    assert_eq!(normalize_null_blocks(&schema, &given), want);
+    let input = build(secret.clone(), Value::null(l.clone()), Value::unknown(t));
+    let want = build(secret, Value::empty(&l), set(vec![object([("a", unknown())])]));
+    assert_eq!(normalize_null_blocks(&schema, &input), want);
     assert_eq!(
         normalize_null_blocks(&schema, &Value::null(schema.ty())),
         Value::null(schema.ty())
@@ -559,14 +568,14 @@ fn schema_marks_reach_every_nested_value() {
         ("t", set(vec![object([("z", s("4"))])])),
     ]);
     let marked = mark_sensitive(&schema, value);
-    let found: Vec<String> = marked
+    let paths: Vec<String> = marked
         .clone()
         .unmark_deep_with_paths()
         .1
         .iter()
         .map(|(path, _)| path.to_string())
         .collect();
-    assert_eq!(found, [".b[0].z", ".n[0].q", ".p", ".t"]);
+    assert_eq!(paths, [".b[0].z", ".n[0].q", ".p", ".t"]);
     assert_eq!(
         mark_sensitive(&schema, Value::null(schema.ty())),
         Value::null(schema.ty())
@@ -583,16 +592,16 @@ fn write_only_values_are_found_and_removed() {
             block(&[("v", plain("ow")), ("a", plain("o"))]),
         )],
     );
-    let of = |w: Value, v: Value| object([("w", w), ("b", list(vec![object([("v", v), ("a", s("x"))])]))]);
-    let value = of(s("1"), s("2"));
-    let found: Vec<String> = non_null_write_only(&schema, &value)
+    let build = |w: Value, v: Value| object([("w", w), ("b", list(vec![object([("v", v), ("a", s("x"))])]))]);
+    let value = build(s("1"), s("2"));
+    let paths: Vec<String> = non_null_write_only(&schema, &value)
         .iter()
         .map(Path::to_string)
         .collect();
-    assert_eq!(found, [".w", ".b[0].v"]);
-    assert_eq!(null_write_only(&schema, value), of(null(), null()));
-    assert!(non_null_write_only(&schema, &of(null(), null())).is_empty());
-    assert_eq!(write_only_paths(&schema, &of(null(), null())).len(), 2);
+    assert_eq!(paths, [".w", ".b[0].v"]);
+    assert_eq!(null_write_only(&schema, value), build(null(), null()));
+    assert!(non_null_write_only(&schema, &build(null(), null())).is_empty());
+    assert_eq!(write_only_paths(&schema, &build(null(), null())).len(), 2);
 }
 
 #[test]
@@ -601,8 +610,8 @@ fn write_only_values_are_removed_from_dynamic_block_maps() {
         &[],
         &[("b", Nesting::Map, block(&[("w", typed(Type::Dynamic, "ow"))]))],
     );
-    let of = |w| object([("b", object([("key", object([("w", w)]))]))]);
-    assert_eq!(null_write_only(&schema, of(s("secret"))), of(null()));
+    let build = |w| object([("b", object([("key", object([("w", w)]))]))]);
+    assert_eq!(null_write_only(&schema, build(s("secret"))), build(null()));
 }
 
 #[test]
@@ -611,7 +620,7 @@ fn ignored_changes_are_undone() {
         Value::map(Type::String, entries.iter().map(|(key, text)| (*key, s(text))))
     };
     let no_map = || Value::null(Type::map(Type::String));
-    let of = |a: Value, tags: Value| object([("a", a), ("tags", tags)]);
+    let build = |a: Value, tags: Value| object([("a", a), ("tags", tags)]);
     let a = Path::root().attr("a");
     let tags = Path::root().attr("tags");
     let key = |name: &str| tags.index(s(name));
@@ -622,64 +631,64 @@ fn ignored_changes_are_undone() {
             "{paths:?}"
         );
     };
-    let prior = of(s("old"), map(&[("k", "1"), ("gone", "2")]));
-    let config = of(s("new"), map(&[("k", "9"), ("more", "3")]));
+    let prior = build(s("old"), map(&[("k", "1"), ("gone", "2")]));
+    let config = build(s("new"), map(&[("k", "9"), ("more", "3")]));
     check(
         std::slice::from_ref(&a),
         prior.clone(),
         config.clone(),
-        of(s("old"), map(&[("k", "9"), ("more", "3")])),
+        build(s("old"), map(&[("k", "9"), ("more", "3")])),
     );
     check(
         std::slice::from_ref(&tags),
         prior.clone(),
         config.clone(),
-        of(s("new"), map(&[("k", "1"), ("gone", "2")])),
+        build(s("new"), map(&[("k", "1"), ("gone", "2")])),
     );
-    // One key: restored, brought back, or removed, and the others stay as configured.
+    // Ignoring one key reverts its change, removal or addition, and leaves the other keys as configured.
     check(
         &[key("k")],
         prior.clone(),
         config.clone(),
-        of(s("new"), map(&[("k", "1"), ("more", "3")])),
+        build(s("new"), map(&[("k", "1"), ("more", "3")])),
     );
     check(
         &[key("gone")],
         prior.clone(),
         config.clone(),
-        of(s("new"), map(&[("k", "9"), ("more", "3"), ("gone", "2")])),
+        build(s("new"), map(&[("k", "9"), ("more", "3"), ("gone", "2")])),
     );
     check(
         &[key("more")],
         prior.clone(),
         config.clone(),
-        of(s("new"), map(&[("k", "9")])),
+        build(s("new"), map(&[("k", "9")])),
     );
-    // A null map stays null where nothing is put into it.
+    // A null map stays null if no entry is restored.
     check(
         &[key("k")],
-        of(s("o"), map(&[])),
-        of(s("n"), no_map()),
-        of(s("n"), no_map()),
-    );
-    check(
-        &[key("k")],
-        of(s("o"), map(&[("k", "1")])),
-        of(s("n"), no_map()),
-        of(s("n"), map(&[("k", "1")])),
+        build(s("o"), map(&[])),
+        build(s("n"), no_map()),
+        build(s("n"), no_map()),
     );
     check(
         &[key("k")],
-        of(s("o"), no_map()),
-        of(s("n"), map(&[("k", "1")])),
-        of(s("n"), map(&[])),
+        build(s("o"), map(&[("k", "1")])),
+        build(s("n"), no_map()),
+        build(s("n"), map(&[("k", "1")])),
+    );
+    check(
+        &[key("k")],
+        build(s("o"), no_map()),
+        build(s("n"), map(&[("k", "1")])),
+        build(s("n"), map(&[])),
     );
     let not_known = Value::unknown(Type::map(Type::String));
     check(
         &[key("k")],
         prior.clone(),
-        of(s("n"), not_known.clone()),
-        of(s("n"), not_known),
+        build(s("n"), not_known.clone()),
+        build(s("n"), not_known),
     );
     check(&[Path::root().attr("none")], prior, config.clone(), config);
 }
@@ -687,12 +696,12 @@ fn ignored_changes_are_undone() {
 #[test]
 fn ignoring_all_takes_the_prior_object_without_computed_values() {
     let schema = block(&[("a", plain("o")), ("both", plain("oc")), ("id", plain("c"))]);
-    let of = |a: Value, both: Value, id: Value| object([("a", a), ("both", both), ("id", id)]);
-    let prior = of(s("a"), s("b"), s("i"));
-    let config = of(s("x"), null(), null());
+    let build = |a: Value, both: Value, id: Value| object([("a", a), ("both", both), ("id", id)]);
+    let prior = build(s("a"), s("b"), s("i"));
+    let config = build(s("x"), null(), null());
     assert_eq!(
         *ignore_in_config(&schema, &prior, &config, Ignore::All),
-        of(s("a"), s("b"), null())
+        build(s("a"), s("b"), null())
     );
     assert_eq!(*ignore_in_planned(&prior, &config, Ignore::All), prior);
     assert_eq!(
@@ -703,24 +712,24 @@ fn ignoring_all_takes_the_prior_object_without_computed_values() {
 
 #[test]
 fn ignored_paths_reach_into_lists_of_blocks() {
-    let of = |x: &str| object([("b", list(vec![object([("x", s("0")), ("y", s(x))])]))]);
+    let build = |x: &str| object([("b", list(vec![object([("x", s("0")), ("y", s(x))])]))]);
     let path = Path::root().attr("b").index(Value::number(0)).attr("y");
     assert_eq!(
-        *ignore_in_planned(&of("old"), &of("new"), Ignore::Paths(&[path])),
-        of("old")
+        *ignore_in_planned(&build("old"), &build("new"), Ignore::Paths(&[path])),
+        build("old")
     );
 }
 
 #[test]
 fn only_changed_paths_require_replacement() {
-    let of = |a: Value, b: Value| object([("a", a), ("b", b)]);
+    let build = |a: Value, b: Value| object([("a", a), ("b", b)]);
     let (a, b, c) = (
         Path::root().attr("a"),
         Path::root().attr("b"),
         Path::root().attr("c"),
     );
-    let prior = of(s("1"), s("2"));
-    let planned = of(s("1"), unknown());
+    let prior = build(s("1"), s("2"));
+    let planned = build(s("1"), unknown());
     let both = [a.clone(), b.clone()];
     assert_eq!(
         required_replaces(&prior, &planned, &[], &both),
@@ -744,7 +753,7 @@ fn only_changed_paths_require_replacement() {
 #[test]
 fn parts_of_null_and_unknown_objects() {
     let ty = Type::object([("a", Type::Bool)]);
-    let get = |object: &Value| part::part(object, "a", || Type::Bool);
+    let get = |object: &Value| values::attribute_of(object, "a", || Type::Bool);
     assert!(matches!(
         get(&Value::null(ty.clone())).data(),
         Data::Null(Type::Bool)

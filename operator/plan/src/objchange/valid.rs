@@ -2,7 +2,7 @@
 //!
 //! The configuration fixes the structure and all configured values. A provider may fill in computed attributes and
 //! may keep a prior value that it considers equivalent. Values arrive unmarked, so messages never include them.
-//! Must accept the same plans as Terraform's `objchange/plan_valid.go`.
+//! Behavior reference: Terraform `objchange/plan_valid.go`.
 
 use ashlar_value::{
     Data, Value,
@@ -13,7 +13,7 @@ use super::{
     Problem,
     compare::{Pair, Verdict},
     node::Node,
-    part::{count, same},
+    values::{count, equivalent},
 };
 
 /// Returns the contract violations in `planned`. `config` is the value sent to the provider, after `ignore_changes`.
@@ -56,8 +56,8 @@ fn is_permitted(attribute: &Attribute, pair: &Pair<'_>) -> bool {
     } else {
         attribute.computed && !(attribute.optional && configured)
     };
-    let retained = || configured && !pair.prior.is_null() && same(&pair.returned, &pair.prior);
-    provider_decides || same(&pair.returned, &pair.expected) || retained()
+    let retained = || configured && !pair.prior.is_null() && equivalent(&pair.returned, &pair.prior);
+    provider_decides || equivalent(&pair.returned, &pair.expected) || retained()
 }
 
 /// The outer form of an object or collection.

@@ -1,10 +1,9 @@
-//! The digest that names a plan, and that an approval names.
+//! The digest that identifies a plan for approval. Two plans with the same digest make the same changes.
 //!
-//! It covers what would be done and nothing else: configuration, variables, providers, options, the changes with keyed
-//! hashes of their values and of what providers hand on, the objects that they are evaluated from, and the steps in their
-//! order. Not in it: source revisions, times, serials, objects that nothing planned depends on. It also covers the workspace's
-//! identity and the last plan whose apply began, so an approval is spent once. Two plans with one digest do the same; whoever
-//! has no key learns nothing of the values.
+//! It covers the configuration, variables, providers, options, changes, steps, and the objects that apply evaluates.
+//! Values and private data enter as keyed hashes, so the digest reveals nothing about them without the key. It also
+//! covers the workspace's UID and the last plan whose apply began, so an approval can be used only once. It excludes
+//! the root source's revision, timestamps, serials, and objects that no planned change depends on.
 
 mod stream;
 
@@ -19,13 +18,13 @@ use sha2::{Digest, Sha256};
 
 use crate::model::{Action, Change, Invocation, Mode, Op, Plan, Step, StepId, encoding::fingerprint_bytes};
 
-/// Raised only when the same inputs would be evaluated or applied differently.
-const SEMANTICS: u32 = 1;
+/// Increment this only when the same inputs would be evaluated or applied differently.
+const SEMANTICS_VERSION: u32 = 1;
 
-/// What the digest depends on beside the plan.
+/// The inputs of the digest other than the plan.
 #[derive(Clone, Copy)]
 pub struct Seed<'a> {
-    /// Identity of the workspace object.
+    /// The UID of the Workspace.
     pub workspace_uid: &'a str,
     /// The digest of the last plan whose apply began.
     pub last_begun: Option<&'a str>,
@@ -33,9 +32,9 @@ pub struct Seed<'a> {
     pub key: &'a [u8],
 }
 
-/// `sha256:` and 64 hex digits.
+/// Computes the digest: `sha256:` followed by 64 hex digits.
 pub fn digest(plan: &Plan, seed: Seed<'_>) -> String {
-    let hash = stream::hash(plan, seed.key, canonical(plan, seed));
+    let hash = stream::hash(plan, seed.key, canonical_document(plan, seed));
     format!("sha256:{}", hex::encode(hash))
 }
 
@@ -63,14 +62,14 @@ pub fn keyed_bytes(key: &[u8], bytes: &[u8]) -> String {
             mac.update(bytes);
             hex::encode(mac.finalize().into_bytes())
         }
-        // HMAC takes keys of any length; this arm exists for the type alone and never lets two values look alike.
+        // Unreachable, because HMAC accepts keys of any length. The fallback still distinguishes values.
         Err(_) => hex::encode(Sha256::digest([key, bytes].concat())),
     }
 }
 
 /// The document that is hashed, without the `changes` and `steps` that [`stream`] adds. Object keys are sorted by
 /// `serde_json::Map`, which is a B-tree here, so the text is canonical.
-fn canonical(plan: &Plan, seed: Seed<'_>) -> Json {
+fn canonical_document(plan: &Plan, seed: Seed<'_>) -> Json {
     let hash = |value: &Value| keyed_hash(seed.key, value);
     let outputs: Vec<Json> = plan
         .outputs
@@ -90,13 +89,13 @@ fn canonical(plan: &Plan, seed: Seed<'_>) -> Json {
         .variables
         .iter()
         .map(|(name, value)| json!([&**name, hash(value)]))
-        // Of those that are given again only the names are settled.
+        // Ephemeral variables are supplied again for apply, so only their names are covered.
         .chain(plan.given_again.iter().map(|name| json!([&**name])))
         .collect();
     let modules: Vec<Json> = plan
         .modules
         .iter()
-        .map(|(path, folder)| json!([path.to_string(), &**folder]))
+        .map(|(path, directory)| json!([path.to_string(), &**directory]))
         .collect();
     let packages: Vec<Json> = plan
         .packages
@@ -121,13 +120,13 @@ fn canonical(plan: &Plan, seed: Seed<'_>) -> Json {
         .iter()
         .map(|invocation| invocation_json(invocation, seed.key))
         .collect();
-    // A refresh-only run takes over what objects are now; otherwise the changes tell all.
+    // A refresh-only apply saves the refreshed objects, so the digest must cover them.
     let drift = if plan.options.mode == Mode::RefreshOnly {
         let managed = plan
             .prior_state
             .objects()
             .filter(|(address, ..)| address.resource.resource.mode == ResourceMode::Managed);
-        let kept = managed.map(|(address, deposed, object)| {
+        let objects = managed.map(|(address, deposed, object)| {
             let identity = object.identity.as_ref().map(|identity| &identity.json);
             json!([
                 object_json(&address, deposed, object, seed.key),
@@ -139,7 +138,7 @@ fn canonical(plan: &Plan, seed: Seed<'_>) -> Json {
         let mut encoder = stream::ChangeEncoder::new(seed.key);
         let changes = plan.drift.iter().filter(|change| change.is_effective());
         let changes = changes.map(|change: &Change| json!(encoder.encode(change)));
-        changes.chain(kept).collect()
+        changes.chain(objects).collect()
     } else {
         Vec::new()
     };
@@ -148,14 +147,14 @@ fn canonical(plan: &Plan, seed: Seed<'_>) -> Json {
         .iter()
         .map(|(address, deposed)| json!([stable_text(address), deposed.map(|key| key.to_string())]))
         .collect();
-    let mut all = json!({
-        "semantics": SEMANTICS,
+    let mut document = json!({
+        "semantics": SEMANTICS_VERSION,
         "workspace": seed.workspace_uid,
         "lastBegun": seed.last_begun,
         "config": config_digest(plan.config.iter().map(|(name, text)| (&**name, &**text))),
         "modules": modules,
         "packages": packages,
-        "lookedAt": looked_at(plan, seed.key),
+        "lookedAt": referenced_objects(plan, seed.key),
         "functions": hex::encode(Sha256::digest(plan.functions.to_bytes())),
         "variables": variables,
         "providers": providers,
@@ -179,13 +178,13 @@ fn canonical(plan: &Plan, seed: Seed<'_>) -> Json {
         "invocations": invocations,
     });
     if plan.options.allow_deferral {
-        // What is left out, not its preview: nothing of that is done.
-        let left = plan.deferred.iter();
-        all["deferred"] = left
-            .map(|left| json!([stable_text(&left.change.address), left.reason.as_str()]))
+        // Deferred changes are not applied, so their values are not covered.
+        let deferred = plan.deferred.iter();
+        document["deferred"] = deferred
+            .map(|deferred| json!([stable_text(&deferred.change.address), deferred.reason.as_str()]))
             .collect();
     }
-    all
+    document
 }
 
 /// Formats text that contains addresses, and undoes the Unicode escapes of all but control characters.
@@ -217,18 +216,19 @@ fn stable_text(addresses: &impl fmt::Display) -> String {
     stable + rest
 }
 
-fn addresses(named: &[Target]) -> Vec<String> {
-    named.iter().map(stable_text).collect()
+fn addresses(targets: &[Target]) -> Vec<String> {
+    targets.iter().map(stable_text).collect()
 }
 
-/// What apply evaluates anew, of which the changes do not tell all: the objects, read or kept, that stand behind the
-/// configuration of providers, what is made, read, opened or invoked, and outputs. That includes what only the order of such
-/// steps shows; an object that nothing planned depends on is left out.
-fn looked_at(plan: &Plan, key: &[u8]) -> Vec<Json> {
+/// The stored objects that can affect expressions that apply evaluates again.
+///
+/// These are the transitive dependencies of provider configurations, resource changes, reads, ephemeral resources,
+/// actions and changed outputs, including dependencies that only order such steps.
+fn referenced_objects(plan: &Plan, key: &[u8]) -> Vec<Json> {
     if plan.prior_state.resources.is_empty() {
         return Vec::new();
     }
-    let acts = |op: &Op| match op {
+    let has_effect = |op: &Op| match op {
         Op::Configure(_)
         | Op::Write(_)
         | Op::Read(_)
@@ -242,46 +242,48 @@ fn looked_at(plan: &Plan, key: &[u8]) -> Vec<Json> {
         }
         _ => false,
     };
-    // These are waited for, and tell nothing.
-    let is_silent = |op: &Op| {
+    // These steps produce no value, so the search stops at them.
+    let is_ordering_only = |op: &Op| {
         matches!(
             op,
             Op::Delete(_) | Op::Drop(_) | Op::Forget(_) | Op::Join(_) | Op::Close(_) | Op::Release(_)
         )
     };
     let numbered = (0..).map(StepId).zip(&plan.steps);
-    let mut open: Vec<(StepId, &Step)> = numbered.filter(|(_, step)| acts(&step.op)).collect();
-    let mut seen: HashSet<StepId> = open.iter().map(|(id, _)| *id).collect();
+    let mut stack: Vec<(StepId, &Step)> = numbered.filter(|(_, step)| has_effect(&step.op)).collect();
+    let mut seen: HashSet<StepId> = stack.iter().map(|(id, _)| *id).collect();
     let mut resources: HashSet<ConfigResource> = HashSet::new();
-    while let Some((_, step)) = open.pop() {
+    while let Some((_, step)) = stack.pop() {
         if let Op::Settle(resource) = &step.op {
             resources.insert(resource.clone());
         }
         for id in &step.after {
-            let needed = plan.steps.get(id.0 as usize).filter(|step| !is_silent(&step.op));
-            // What waits for an instance alone refers to it by its key, perhaps in several instances of the module.
-            if let Some(Op::Write(at) | Op::Read(at) | Op::Assert(at)) = needed.map(|step| &step.op) {
+            let dependency = plan
+                .steps
+                .get(id.0 as usize)
+                .filter(|step| !is_ordering_only(&step.op));
+            // A dependency on one instance is a reference by key, which can match in several module instances.
+            if let Some(Op::Write(at) | Op::Read(at) | Op::Assert(at)) = dependency.map(|step| &step.op) {
                 let change = plan.changes.get(*at);
                 resources.extend(change.map(|change| change.address.resource.config()));
             }
-            if let Some(needed) = needed.filter(|_| seen.insert(*id)) {
-                open.push((*id, needed));
+            if let Some(dependency) = dependency.filter(|_| seen.insert(*id)) {
+                stack.push((*id, dependency));
             }
         }
     }
     let objects = plan.prior_state.objects();
-    let looked_at = objects.filter(|(address, ..)| resources.contains(&address.resource.config()));
-    looked_at
+    let referenced_objects = objects.filter(|(address, ..)| resources.contains(&address.resource.config()));
+    referenced_objects
         .map(|(address, deposed, object)| object_json(&address, deposed, object, key))
         .collect()
 }
 
-/// An object of the state.
 fn object_json(address: &ResourceInstance, deposed: Option<DeposedKey>, object: &Object, key: &[u8]) -> Json {
     let deposed = deposed.map(|key| key.to_string());
-    // However it is laid out, which depends on who wrote the state.
+    // Normalize the JSON, whose formatting depends on the program that wrote the state.
     let attributes = match serde_json::from_slice::<Json>(&object.attributes) {
-        Ok(read) => keyed_bytes(key, read.to_string().as_bytes()),
+        Ok(parsed) => keyed_bytes(key, parsed.to_string().as_bytes()),
         Err(_) => keyed_bytes(key, &object.attributes),
     };
     json!([stable_text(address), deposed, attributes])
@@ -305,168 +307,4 @@ fn invocation_json(invocation: &Invocation, key: &[u8]) -> Json {
 }
 
 #[cfg(test)]
-mod tests {
-    use std::sync::Arc;
-
-    use ashlar_config::TriggerEvent;
-    use ashlar_value::{Marks, Value};
-
-    use super::{Seed, digest, stable_text};
-    use crate::{
-        Action, Invocation, Op, Plan, Step, StepId, Trigger,
-        render::text::sample::{change, plan},
-    };
-
-    fn of(plan: &Plan) -> String {
-        let seed = Seed {
-            workspace_uid: "u",
-            last_begun: None,
-            key: b"k",
-        };
-        digest(plan, seed)
-    }
-
-    fn sample() -> Plan {
-        plan(vec![
-            change("kiln_pot.a", Action::Create, "", r#"{"name": "a"}"#),
-            change("kiln_pot.b", Action::Delete, r#"{"name": "b"}"#, ""),
-        ])
-    }
-
-    #[test]
-    fn digests_escape_only_control_characters_in_keys() {
-        let key = ashlar_addr::InstanceKey::String("\u{a0}\u{e0001}\u{7f}\n\\u00a0".into());
-        assert_eq!(stable_text(&key), "[\"\u{a0}\u{e0001}\\u007f\\n\\\\u00a0\"]");
-    }
-
-    #[test]
-    fn whatever_changes_what_apply_does_changes_the_digest() {
-        let edits: [fn(&mut Plan); 13] = [
-            |plan| plan.options.selection.targets.push("kiln_pot.a".parse().unwrap()),
-            |plan| {
-                plan.options
-                    .selection
-                    .excludes
-                    .push("kiln_pot.a".parse().unwrap())
-            },
-            |plan| plan.options.dialect = ashlar_value::Dialect::OpenTofu,
-            |plan| plan.changes[0].private = Arc::from(*b"p"),
-            |plan| plan.changes[0].dependencies = [plan.changes[1].address.resource.config()].into(),
-            |plan| plan.changes[0].create_before_destroy = true,
-            |plan| plan.steps.push(step(&[])),
-            |plan| plan.steps.extend([step(&[]), step(&[0])]),
-            |plan| plan.options.invoke.push("action.kiln_fire.f".parse().unwrap()),
-            |plan| plan.invocations.push(invocation()),
-            |plan| plan.invocations.extend([invocation(), invocation()]),
-            |plan| {
-                let config = Value::bool(true);
-                plan.invocations.push(Invocation {
-                    config,
-                    ..invocation()
-                });
-            },
-            |plan| {
-                let trigger = None;
-                plan.invocations.push(Invocation {
-                    trigger,
-                    ..invocation()
-                });
-            },
-        ];
-        let mut seen = vec![of(&sample())];
-        for edit in edits {
-            let mut plan = sample();
-            edit(&mut plan);
-            seen.push(of(&plan));
-        }
-        let distinct: std::collections::BTreeSet<_> = seen.iter().collect();
-        assert_eq!(distinct.len(), seen.len());
-    }
-
-    fn invocation() -> Invocation {
-        Invocation {
-            action: "action.kiln_fire.f".parse().unwrap(),
-            trigger: Some(Trigger {
-                resource: "kiln_pot.a".parse().unwrap(),
-                block: 0,
-                at: 1,
-                event: TriggerEvent::AfterCreate,
-            }),
-            provider: "provider[\"h.example/n/t\"]".parse().unwrap(),
-            config: Value::bool(false).with_marks(Marks::SENSITIVE),
-        }
-    }
-
-    #[test]
-    fn a_stored_plan_keeps_what_is_to_be_invoked() {
-        let mut plan = sample();
-        plan.options
-            .invoke
-            .push("module.m.action.a.b[0]".parse().unwrap());
-        plan.invocations.push(invocation());
-        plan.steps.push(Step {
-            op: Op::Action(plan.invocations[0].action.config()),
-            after: Vec::new(),
-        });
-        plan.steps.push(Step {
-            op: Op::Invoke(0),
-            after: vec![StepId(0)],
-        });
-        let bytes = crate::format::wire::encode(&plan, "1.15.5").unwrap();
-        let kept = crate::format::wire::decode(&bytes).unwrap();
-        assert_eq!(kept.options, plan.options);
-        assert_eq!(kept.invocations, plan.invocations);
-        assert_eq!(kept.steps, plan.steps);
-    }
-
-    #[test]
-    fn what_planned_things_are_evaluated_from_is_in_it_and_nothing_else() {
-        let told = |name: &str, content: &str| {
-            let state = format!(
-                r#"{{"version":4,"terraform_version":"1.15.5","serial":1,"lineage":"l","outputs":{{}},"resources":[
-                {{"mode":"data","type":"kiln_glaze","name":"{name}","provider":"provider[\"h.example/n/kiln\"]",
-                "instances":[{{"schema_version":0,"attributes":{{ "id": "{content}" }},"sensitive_attributes":[]}}]}}]}}"#
-            );
-            let mut plan = sample();
-            plan.prior_state = ashlar_state::read(state.as_bytes()).unwrap();
-            let settle = |name: &str| Op::Settle(format!("data.kiln_glaze.{name}").parse().unwrap());
-            let op = |op, after: &[u32]| Step {
-                op,
-                after: after.iter().copied().map(StepId).collect(),
-            };
-            let local = Op::Local(ashlar_addr::Module::default(), "l".into());
-            // A provider's configuration comes from one; the other only goes before something.
-            plan.steps = vec![
-                op(settle("near"), &[]),
-                op(local, &[0]),
-                op(
-                    Op::Configure("provider[\"h.example/n/kiln\"]".parse().unwrap()),
-                    &[1],
-                ),
-                op(settle("far"), &[]),
-                op(Op::Join(0), &[3]),
-                op(Op::Delete(1), &[2, 4]),
-            ];
-            let stored = crate::format::wire::encode(&plan, "1.15.5").unwrap();
-            assert_eq!(of(&crate::format::wire::decode(&stored).unwrap()), of(&plan));
-            of(&plan)
-        };
-        assert_ne!(told("near", "1"), told("near", "2"));
-        assert_eq!(told("far", "1"), told("far", "2"));
-        assert_eq!(told("far", "1"), told("elsewhere", "1"));
-    }
-
-    fn step(after: &[u32]) -> Step {
-        Step {
-            op: Op::Write(0),
-            after: after.iter().copied().map(StepId).collect(),
-        }
-    }
-
-    #[test]
-    fn what_chance_chose_is_not_in_it() {
-        let mut other = sample();
-        other.changes[0].depose_as = Some(ashlar_addr::DeposedKey(7));
-        assert_eq!(of(&other), of(&sample()));
-    }
-}
+mod tests;

@@ -119,10 +119,10 @@ impl<'a> ChangeEncoder<'a> {
             create_before_destroy: change.create_before_destroy,
             deposed: change.deposed.map(|key| key.to_string()),
             importing: change.importing.as_ref().map(|importing| match importing {
-                Importing::Id(of) | Importing::Identity(of) => self.hash(of),
+                Importing::Id(value) | Importing::Identity(value) => self.hash(value),
             }),
             previous: change.previous_address.as_ref().map(stable_text),
-            private: reuse(&mut self.last_private, &change.private, |bytes| {
+            private: hash_cached(&mut self.last_private, &change.private, |bytes| {
                 keyed_bytes(key, bytes)
             }),
             provider: stable_text(&change.provider),
@@ -133,14 +133,14 @@ impl<'a> ChangeEncoder<'a> {
     fn hash(&mut self, value: &'a Value) -> String {
         let hash = |value: &Value| keyed_hash(self.key, value);
         match value.is_null() {
-            true => reuse(&mut self.last_null, value, hash),
+            true => hash_cached(&mut self.last_null, value, hash),
             false => hash(value),
         }
     }
 }
 
 /// Hashes `input`, unless it equals the input that was hashed last.
-fn reuse<'a, T: PartialEq + ?Sized>(
+fn hash_cached<'a, T: PartialEq + ?Sized>(
     last: &mut Option<(&'a T, String)>,
     input: &'a T,
     hash: impl FnOnce(&T) -> String,

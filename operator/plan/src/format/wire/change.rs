@@ -1,4 +1,4 @@
-//! The stored form of what changes: objects, outputs, and what is invoked.
+//! The stored form of resource changes, output changes and action invocations.
 
 use ashlar_addr::ResourceInstance;
 use ashlar_config::TriggerEvent;
@@ -6,60 +6,59 @@ use ashlar_diag::Diags;
 use serde::{Deserialize, Serialize};
 
 use super::{
-    code, damaged, decode_code,
-    dependencies::{DependenciesWire, ParsedLists},
-    parse,
+    convert::{decode_variant, encode_variant, parse},
+    dependencies::{DependenciesWire, DependencyCache},
 };
 use crate::model::{
     Action, Change, DeferredChange, DeferredReason, Importing, Invocation, OutputChange, Reason, Trigger,
-    encoding::{PathWire, ValueWire, path_in, path_out, value_in, value_out},
+    encoding::{PathWire, ValueWire, damaged, path_in, path_out, value_in, value_out},
 };
 
 #[derive(Serialize, Deserialize)]
 pub(super) struct ChangeWire {
-    pub(super) address: String,
-    pub(super) deposed: Option<u32>,
-    pub(super) previous_address: Option<String>,
-    pub(super) importing: Option<ImportingWire>,
-    pub(super) provider: String,
-    pub(super) action: u8,
-    pub(super) reason: Option<u8>,
-    pub(super) before: ValueWire,
-    pub(super) after: ValueWire,
-    pub(super) replace_paths: Vec<PathWire>,
+    address: String,
+    deposed: Option<u32>,
+    previous_address: Option<String>,
+    importing: Option<ImportingWire>,
+    provider: String,
+    action: u8,
+    reason: Option<u8>,
+    before: ValueWire,
+    after: ValueWire,
+    replace_paths: Vec<PathWire>,
     #[serde(with = "serde_bytes")]
-    pub(super) private: Vec<u8>,
-    pub(super) before_identity: Option<ValueWire>,
-    pub(super) after_identity: Option<ValueWire>,
-    pub(super) depose_as: Option<u32>,
-    pub(super) dependencies: DependenciesWire,
-    pub(super) create_before_destroy: bool,
+    private: Vec<u8>,
+    before_identity: Option<ValueWire>,
+    after_identity: Option<ValueWire>,
+    depose_as: Option<u32>,
+    dependencies: DependenciesWire,
+    create_before_destroy: bool,
 }
 
 #[derive(Serialize, Deserialize)]
-pub(super) enum ImportingWire {
+enum ImportingWire {
     Id(Box<ValueWire>),
     Identity(Box<ValueWire>),
 }
 
 #[derive(Serialize, Deserialize)]
 pub(super) struct OutputWire {
-    pub(super) action: u8,
-    pub(super) before: ValueWire,
-    pub(super) after: ValueWire,
-    pub(super) sensitive: (bool, bool),
+    action: u8,
+    before: ValueWire,
+    after: ValueWire,
+    sensitive: (bool, bool),
 }
 
 #[derive(Serialize, Deserialize)]
 pub(super) struct InvocationWire {
-    pub(super) action: String,
-    /// Whose change triggers it, the block, the entry, the event.
-    pub(super) trigger: Option<(String, usize, usize, u8)>,
-    pub(super) provider: String,
-    pub(super) config: ValueWire,
+    action: String,
+    /// The triggering instance, the index of its `action_trigger` block, the index in `actions`, and the event code.
+    trigger: Option<(String, usize, usize, u8)>,
+    provider: String,
+    config: ValueWire,
 }
 
-pub(super) const ACTIONS: [Action; 9] = [
+const ACTIONS: [Action; 9] = [
     Action::NoOp,
     Action::Create,
     Action::Read,
@@ -71,7 +70,7 @@ pub(super) const ACTIONS: [Action; 9] = [
     Action::ForgetThenCreate,
 ];
 
-pub(super) const REASONS: [Reason; 16] = [
+const REASONS: [Reason; 16] = [
     Reason::ReplaceBecauseTainted,
     Reason::ReplaceBecauseCannotUpdate,
     Reason::ReplaceByRequest,
@@ -90,7 +89,7 @@ pub(super) const REASONS: [Reason; 16] = [
     Reason::ForgotBecauseLifecycleDestroyInState,
 ];
 
-pub(super) fn change_out(change: &Change) -> Result<ChangeWire, Diags> {
+pub(super) fn encode_change(change: &Change) -> Result<ChangeWire, Diags> {
     let Change {
         address,
         deposed,
@@ -121,8 +120,8 @@ pub(super) fn change_out(change: &Change) -> Result<ChangeWire, Diags> {
             }
         },
         provider: provider.to_string(),
-        action: code(&ACTIONS, action),
-        reason: reason.map(|reason| code(&REASONS, &reason)),
+        action: encode_variant(&ACTIONS, action),
+        reason: reason.map(|reason| encode_variant(&REASONS, &reason)),
         before: value_out(before)?,
         after: value_out(after)?,
         replace_paths: replace_paths.iter().map(path_out).collect::<Result<_, _>>()?,
@@ -135,32 +134,36 @@ pub(super) fn change_out(change: &Change) -> Result<ChangeWire, Diags> {
     })
 }
 
-pub(super) fn changes_in(wires: Vec<ChangeWire>) -> Result<Vec<Change>, Diags> {
-    let mut lists = ParsedLists::default();
-    let change = |wire: ChangeWire| change_at(parse(&wire.address)?, &wire, &mut lists);
+pub(super) fn decode_changes(wires: Vec<ChangeWire>) -> Result<Vec<Change>, Diags> {
+    let mut lists = DependencyCache::default();
+    let change = |wire: ChangeWire| decode_change(parse(&wire.address)?, &wire, &mut lists);
     wires.into_iter().map(change).collect()
 }
 
-pub(super) fn deferred_out(deferred: &DeferredChange) -> Result<(u8, ChangeWire), Diags> {
+pub(super) fn encode_deferred(deferred: &DeferredChange) -> Result<(u8, ChangeWire), Diags> {
     Ok((
-        code(&DeferredReason::ALL, &deferred.reason),
-        change_out(&deferred.change)?,
+        encode_variant(&DeferredReason::ALL, &deferred.reason),
+        encode_change(&deferred.change)?,
     ))
 }
 
-pub(super) fn deferred_in((reason, wire): &(u8, ChangeWire)) -> Result<DeferredChange, Diags> {
+pub(super) fn decode_deferred((reason, wire): &(u8, ChangeWire)) -> Result<DeferredChange, Diags> {
     let address = ResourceInstance::parse_with_wildcards(&wire.address);
     Ok(DeferredChange {
-        reason: decode_code(&DeferredReason::ALL, *reason)?,
-        change: change_at(
-            address.map_err(|fault| damaged(&fault.to_string()))?,
+        reason: decode_variant(&DeferredReason::ALL, *reason)?,
+        change: decode_change(
+            address.map_err(|error| damaged(&error.to_string()))?,
             wire,
-            &mut ParsedLists::default(),
+            &mut DependencyCache::default(),
         )?,
     })
 }
 
-fn change_at(address: ResourceInstance, wire: &ChangeWire, lists: &mut ParsedLists) -> Result<Change, Diags> {
+fn decode_change(
+    address: ResourceInstance,
+    wire: &ChangeWire,
+    lists: &mut DependencyCache,
+) -> Result<Change, Diags> {
     Ok(Change {
         address,
         deposed: wire.deposed.map(ashlar_addr::DeposedKey),
@@ -171,10 +174,10 @@ fn change_at(address: ResourceInstance, wire: &ChangeWire, lists: &mut ParsedLis
             Some(ImportingWire::Identity(identity)) => Some(Importing::Identity(value_in(identity)?)),
         },
         provider: parse(&wire.provider)?,
-        action: decode_code(&ACTIONS, wire.action)?,
+        action: decode_variant(&ACTIONS, wire.action)?,
         reason: wire
             .reason
-            .map(|reason| decode_code(&REASONS, reason))
+            .map(|reason| decode_variant(&REASONS, reason))
             .transpose()?,
         before: value_in(&wire.before)?,
         after: value_in(&wire.after)?,
@@ -188,7 +191,7 @@ fn change_at(address: ResourceInstance, wire: &ChangeWire, lists: &mut ParsedLis
     })
 }
 
-pub(super) fn invocation_out(invocation: &Invocation) -> Result<InvocationWire, Diags> {
+pub(super) fn encode_invocation(invocation: &Invocation) -> Result<InvocationWire, Diags> {
     let Invocation {
         action,
         trigger,
@@ -198,7 +201,7 @@ pub(super) fn invocation_out(invocation: &Invocation) -> Result<InvocationWire, 
     Ok(InvocationWire {
         action: action.to_string(),
         trigger: trigger.as_ref().map(|trigger| {
-            let event = code(&TriggerEvent::ALL, &trigger.event);
+            let event = encode_variant(&TriggerEvent::ALL, &trigger.event);
             (trigger.resource.to_string(), trigger.block, trigger.at, event)
         }),
         provider: provider.to_string(),
@@ -206,13 +209,13 @@ pub(super) fn invocation_out(invocation: &Invocation) -> Result<InvocationWire, 
     })
 }
 
-pub(super) fn invocation_in(wire: &InvocationWire) -> Result<Invocation, Diags> {
+pub(super) fn decode_invocation(wire: &InvocationWire) -> Result<Invocation, Diags> {
     let trigger = wire.trigger.as_ref().map(|(resource, block, at, event)| {
         Ok::<_, Diags>(Trigger {
             resource: parse(resource)?,
             block: *block,
             at: *at,
-            event: decode_code(&TriggerEvent::ALL, *event)?,
+            event: decode_variant(&TriggerEvent::ALL, *event)?,
         })
     });
     Ok(Invocation {
@@ -223,18 +226,18 @@ pub(super) fn invocation_in(wire: &InvocationWire) -> Result<Invocation, Diags> 
     })
 }
 
-pub(super) fn output_out(output: &OutputChange) -> Result<OutputWire, Diags> {
+pub(super) fn encode_output(output: &OutputChange) -> Result<OutputWire, Diags> {
     Ok(OutputWire {
-        action: code(&ACTIONS, &output.action),
+        action: encode_variant(&ACTIONS, &output.action),
         before: value_out(&output.before)?,
         after: value_out(&output.after)?,
         sensitive: output.sensitive,
     })
 }
 
-pub(super) fn output_in(wire: &OutputWire) -> Result<OutputChange, Diags> {
+pub(super) fn decode_output(wire: &OutputWire) -> Result<OutputChange, Diags> {
     Ok(OutputChange {
-        action: decode_code(&ACTIONS, wire.action)?,
+        action: decode_variant(&ACTIONS, wire.action)?,
         before: value_in(&wire.before)?,
         after: value_in(&wire.after)?,
         sensitive: wire.sensitive,

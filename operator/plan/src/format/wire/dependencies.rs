@@ -11,7 +11,7 @@ use serde::{
     ser::SerializeSeq as _,
 };
 
-use super::parse;
+use super::convert::parse;
 
 pub(crate) enum DependenciesWire {
     Parsed(Arc<[ConfigResource]>),
@@ -62,12 +62,12 @@ impl<'de> Visitor<'de> for Lines {
 
 /// The lists and addresses that have been parsed, by their text.
 #[derive(Default)]
-pub(super) struct ParsedLists {
+pub(super) struct DependencyCache {
     lists: HashMap<String, Arc<[ConfigResource]>, RandomState>,
     addresses: HashMap<String, ConfigResource, RandomState>,
 }
 
-impl ParsedLists {
+impl DependencyCache {
     pub(super) fn parse(&mut self, wire: &DependenciesWire) -> Result<Arc<[ConfigResource]>, Diags> {
         let lines = match wire {
             DependenciesWire::Parsed(list) => return Ok(list.clone()),

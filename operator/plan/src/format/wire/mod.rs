@@ -1,11 +1,10 @@
 //! The stored form of a plan: MessagePack, versioned.
 //!
-//! Wire structs live here and nowhere else; domain types derive no serde. The bytes hold secrets: whoever stores them
-//! seals them first. A plan of another format version is refused, so that it is made anew, never misread.
+//! The model's types do not implement serde traits, so changing them does not change the format. The bytes contain
+//! secrets in plain text, which the caller must protect. A plan with another format version is rejected.
 
 use std::{collections::BTreeMap, sync::Arc};
 
-use ashlar_addr::{Module, Target};
 use ashlar_diag::{Diag, Diags};
 use ashlar_state::State;
 use ashlar_value::Dialect;
@@ -18,20 +17,25 @@ use crate::model::{
 };
 
 mod change;
+mod convert;
 mod dependencies;
 mod op;
 
 use change::{
-    ChangeWire, InvocationWire, OutputWire, change_out, changes_in, deferred_in, deferred_out, invocation_in,
-    invocation_out, output_in, output_out,
+    ChangeWire, InvocationWire, OutputWire, decode_changes, decode_deferred, decode_invocation,
+    decode_output, encode_change, encode_deferred, encode_invocation, encode_output,
+};
+use convert::{
+    decode_map, decode_module, decode_variant, encode_map, encode_module, encode_variant, parse, parse_all,
+    to_strings,
 };
 pub(crate) use dependencies::DependenciesWire;
-use op::{OpWire, op_in, op_out};
+use op::{OpWire, decode_op, encode_op};
 
-/// Raised with each change of the form but new members at the end that have a default.
-const FORMAT: u32 = 8;
-/// How deep the parts of a plan stand in each other, with room to spare; values are bytes here, and have a limit of their
-/// own. Without it a damaged plan could overflow the stack.
+/// Increment this for every format change, except for appending a field that has a default.
+const FORMAT_VERSION: u32 = 8;
+/// The nesting limit, which prevents a corrupt plan from overflowing the stack. Values are embedded as bytes, and have
+/// their own limit.
 const MAX_DEPTH: usize = 64;
 
 #[derive(Serialize, Deserialize)]
@@ -57,7 +61,7 @@ struct PlanWire {
     checks: Vec<(String, u8, Vec<String>, bool)>,
     steps: Vec<(OpWire, Vec<u32>)>,
     providers: Vec<(String, String, String)>,
-    /// Hashes of calls and results, one after the other.
+    /// The concatenated hashes of function calls and their results.
     #[serde(with = "serde_bytes")]
     functions: Vec<u8>,
     timestamp: String,
@@ -112,34 +116,21 @@ const STATUSES: [CheckStatus; 4] = [
     CheckStatus::Unknown,
 ];
 
-fn code<T: PartialEq>(table: &[T], item: &T) -> u8 {
-    table
-        .iter()
-        .position(|known| known == item)
-        .and_then(|at| u8::try_from(at).ok())
-        .unwrap_or(u8::MAX)
-}
-
-fn decode_code<T: Copy>(table: &[T], code: u8) -> Result<T, Diags> {
-    let found = table.get(usize::from(code)).copied();
-    found.ok_or_else(|| damaged("it contains an unknown code"))
-}
-
 /// Writes a plan.
 pub fn encode(plan: &Plan, terraform_version: &str) -> Result<Vec<u8>, Diags> {
-    write(plan, terraform_version).map_err(unwritable)
+    write(plan, terraform_version).map_err(write_error)
 }
 
 /// Reports outputs that a state cannot contain, and changes, outputs and variables that nest too deeply, as [`encode`]
 /// does. It encodes the whole plan only if a value is deep.
 pub fn check(plan: &Plan, terraform_version: &str) -> Result<(), Diags> {
     /// Well within the nesting limits of all formats.
-    const SHALLOW: u32 = 16;
+    const SAFE_DEPTH: u32 = 16;
     let changes = plan.changes.iter().chain(&plan.drift);
     let objects = changes.flat_map(|change| [&change.before, &change.after]);
     let outputs = plan.outputs.values().map(|output| &output.after);
     let mut values = objects.chain(outputs).chain(plan.variables.values());
-    if values.any(|value| value.depth() > SHALLOW) {
+    if values.any(|value| value.depth() > SAFE_DEPTH) {
         return encode(plan, terraform_version).map(drop);
     }
     let outputs = State {
@@ -148,10 +139,10 @@ pub fn check(plan: &Plan, terraform_version: &str) -> Result<(), Diags> {
     };
     ashlar_state::write(&outputs, terraform_version)
         .map(drop)
-        .map_err(unwritable)
+        .map_err(write_error)
 }
 
-fn unwritable(errors: Diags) -> Diags {
+fn write_error(errors: Diags) -> Diags {
     errors.map(|error| {
         let detail = format!("The plan cannot be saved or applied: {}", error.detail);
         Diag::error("Failed to write plan file", detail)
@@ -165,14 +156,14 @@ fn write(plan: &Plan, terraform_version: &str) -> Result<Vec<u8>, Diags> {
         false => ashlar_state::write(&plan.prior_state, terraform_version)?,
     };
     let wire = PlanWire {
-        format: FORMAT,
-        mode: code(&MODES, &plan.options.mode),
+        format: FORMAT_VERSION,
+        mode: encode_variant(&MODES, &plan.options.mode),
         refresh: plan.options.refresh,
         allow_deferral: plan.options.allow_deferral,
-        replace: plan.options.replace.iter().map(ToString::to_string).collect(),
+        replace: to_strings(&plan.options.replace),
         parallelism: plan.options.parallelism,
         workspace: plan.options.workspace.clone(),
-        dialect: code(&Dialect::ALL, &plan.options.dialect),
+        dialect: encode_variant(&Dialect::ALL, &plan.options.dialect),
         config: plan
             .config
             .iter()
@@ -181,35 +172,31 @@ fn write(plan: &Plan, terraform_version: &str) -> Result<Vec<u8>, Diags> {
         modules: plan
             .modules
             .iter()
-            .map(|(path, folder)| (module_out(path), folder.to_string()))
+            .map(|(path, directory)| (encode_module(path), directory.to_string()))
             .collect(),
         packages: plan
             .packages
             .iter()
-            .map(|(path, pin)| (module_out(path), package_out(pin.clone())))
+            .map(|(path, pin)| (encode_module(path), encode_package(pin.clone())))
             .collect(),
-        variables: plan
-            .variables
-            .iter()
-            .map(|(name, value)| Ok((name.to_string(), value_out(value)?)))
-            .collect::<Result<_, Diags>>()?,
+        variables: encode_map(&plan.variables, value_out)?,
         previous_state,
         prior_state,
-        changes: plan.changes.iter().map(change_out).collect::<Result<_, _>>()?,
-        deferred: plan.deferred.iter().map(deferred_out).collect::<Result<_, _>>()?,
-        drift: plan.drift.iter().map(change_out).collect::<Result<_, _>>()?,
-        outputs: plan
-            .outputs
+        changes: plan.changes.iter().map(encode_change).collect::<Result<_, _>>()?,
+        deferred: plan
+            .deferred
             .iter()
-            .map(|(name, output)| Ok((name.to_string(), output_out(output)?)))
-            .collect::<Result<_, Diags>>()?,
+            .map(encode_deferred)
+            .collect::<Result<_, _>>()?,
+        drift: plan.drift.iter().map(encode_change).collect::<Result<_, _>>()?,
+        outputs: encode_map(&plan.outputs, encode_output)?,
         checks: plan
             .checks
             .iter()
             .map(|(address, check)| {
                 (
                     address.clone(),
-                    code(&STATUSES, &check.status),
+                    encode_variant(&STATUSES, &check.status),
                     check.problems.clone(),
                     check.vacant,
                 )
@@ -218,7 +205,7 @@ fn write(plan: &Plan, terraform_version: &str) -> Result<Vec<u8>, Diags> {
         steps: plan
             .steps
             .iter()
-            .map(|step| (op_out(&step.op), step.after.iter().map(|id| id.0).collect()))
+            .map(|step| (encode_op(&step.op), step.after.iter().map(|id| id.0).collect()))
             .collect(),
         providers: plan
             .providers
@@ -226,79 +213,53 @@ fn write(plan: &Plan, terraform_version: &str) -> Result<Vec<u8>, Diags> {
             .map(|pin| (pin.provider.to_string(), pin.version.clone(), pin.digest.clone()))
             .collect(),
         functions: plan.functions.to_bytes(),
-        local_files: plan.functions.local_files.clone().map(local_files_out),
+        local_files: plan.functions.local_files.clone().map(encode_local_files),
         timestamp: plan.timestamp.clone(),
         errored: plan.errored,
-        invoke: plan.options.invoke.iter().map(ToString::to_string).collect(),
+        invoke: to_strings(&plan.options.invoke),
         invocations: plan
             .invocations
             .iter()
-            .map(invocation_out)
+            .map(encode_invocation)
             .collect::<Result<_, _>>()?,
-        targets: texts(&plan.options.selection.targets),
-        excludes: texts(&plan.options.selection.excludes),
+        targets: to_strings(&plan.options.selection.targets),
+        excludes: to_strings(&plan.options.selection.excludes),
         generated: plan
             .generated
             .iter()
             .map(|(address, block)| (address.to_string(), block.to_string()))
             .collect(),
-        given_again: plan.given_again.iter().map(ToString::to_string).collect(),
-        given: plan
-            .given
-            .iter()
-            .map(|(name, value)| Ok((name.to_string(), value_out(value)?)))
-            .collect::<Result<_, Diags>>()?,
+        given_again: to_strings(&plan.given_again),
+        given: encode_map(&plan.given, value_out)?,
         module_outputs: plan
             .module_outputs
             .iter()
-            .map(|(module, names)| {
-                (
-                    module.to_string(),
-                    names.iter().map(ToString::to_string).collect(),
-                )
-            })
+            .map(|(module, names)| (module.to_string(), to_strings(names)))
             .collect(),
     };
-    rmp_serde::to_vec(&wire).map_err(|fault| damaged(&fault.to_string()))
-}
-
-fn texts(named: &[Target]) -> Vec<String> {
-    named.iter().map(ToString::to_string).collect()
-}
-
-fn targets_in(texts: &[String]) -> Result<Vec<Target>, Diags> {
-    texts.iter().map(|text| parse(text)).collect()
+    rmp_serde::to_vec(&wire).map_err(|error| damaged(&error.to_string()))
 }
 
 /// Reads a plan.
 pub fn decode(bytes: &[u8]) -> Result<Plan, Diags> {
     let mut reader = rmp_serde::Deserializer::from_read_ref(bytes);
     reader.set_max_depth(MAX_DEPTH);
-    let wire = PlanWire::deserialize(&mut reader).map_err(|fault| damaged(&fault.to_string()))?;
-    if wire.format != FORMAT {
+    let wire = PlanWire::deserialize(&mut reader).map_err(|error| damaged(&error.to_string()))?;
+    if wire.format != FORMAT_VERSION {
         return Err(damaged(&format!(
-            "its format version is {}, but version {FORMAT} is required",
+            "its format version is {}, but version {FORMAT_VERSION} is required",
             wire.format
         )));
     }
-    let mut variables = BTreeMap::new();
-    for (name, value) in wire.variables {
-        variables.insert(Arc::from(name), value_in(&value)?);
-    }
-    let mut given = BTreeMap::new();
-    for (name, value) in wire.given {
-        given.insert(Arc::from(name), value_in(&value)?);
-    }
-    let mut outputs = BTreeMap::new();
-    for (name, output) in wire.outputs {
-        outputs.insert(Arc::from(name), output_in(&output)?);
-    }
+    let variables = decode_map(wire.variables, value_in)?;
+    let given = decode_map(wire.given, value_in)?;
+    let outputs = decode_map(wire.outputs, decode_output)?;
     let mut checks = BTreeMap::new();
     for (address, status, problems, vacant) in wire.checks {
         checks.insert(
             address,
             Check {
-                status: decode_code(&STATUSES, status)?,
+                status: decode_variant(&STATUSES, status)?,
                 problems,
                 vacant,
             },
@@ -313,13 +274,13 @@ pub fn decode(bytes: &[u8]) -> Result<Plan, Diags> {
     });
     let steps = wire.steps.into_iter().map(|(op, after)| {
         Ok(Step {
-            op: op_in(op)?,
+            op: decode_op(op)?,
             after: after.into_iter().map(StepId).collect(),
         })
     });
     let mut functions = FunctionResults::from_bytes(&wire.functions)
         .ok_or_else(|| damaged("the recorded function results are truncated"))?;
-    functions.local_files = wire.local_files.map(local_files_in);
+    functions.local_files = wire.local_files.map(decode_local_files);
     let previous_state = ashlar_state::read(&wire.previous_state)?;
     let prior_state = match wire.prior_state == wire.previous_state {
         true => previous_state.clone(),
@@ -328,25 +289,17 @@ pub fn decode(bytes: &[u8]) -> Result<Plan, Diags> {
     drop((wire.previous_state, wire.prior_state));
     Ok(Plan {
         options: Options {
-            mode: decode_code(&MODES, wire.mode)?,
+            mode: decode_variant(&MODES, wire.mode)?,
             refresh: wire.refresh,
             allow_deferral: wire.allow_deferral,
-            replace: wire
-                .replace
-                .iter()
-                .map(|text| parse(text))
-                .collect::<Result<_, _>>()?,
+            replace: parse_all(&wire.replace)?,
             parallelism: wire.parallelism,
             workspace: wire.workspace,
-            dialect: decode_code(&Dialect::ALL, wire.dialect)?,
-            invoke: wire
-                .invoke
-                .iter()
-                .map(|text| parse(text))
-                .collect::<Result<_, _>>()?,
+            dialect: decode_variant(&Dialect::ALL, wire.dialect)?,
+            invoke: parse_all(&wire.invoke)?,
             selection: Selection {
-                targets: targets_in(&wire.targets)?,
-                excludes: targets_in(&wire.excludes)?,
+                targets: parse_all(&wire.targets)?,
+                excludes: parse_all(&wire.excludes)?,
             },
         },
         config: wire
@@ -357,19 +310,23 @@ pub fn decode(bytes: &[u8]) -> Result<Plan, Diags> {
         modules: wire
             .modules
             .into_iter()
-            .map(|(path, folder)| (module_in(path), folder.into()))
+            .map(|(path, directory)| (decode_module(path), directory.into()))
             .collect(),
         packages: wire
             .packages
             .into_iter()
-            .map(|(path, pin)| (module_in(path), package_in(pin)))
+            .map(|(path, pin)| (decode_module(path), decode_package(pin)))
             .collect(),
         variables,
         previous_state,
         prior_state,
-        changes: changes_in(wire.changes)?,
-        deferred: wire.deferred.iter().map(deferred_in).collect::<Result<_, _>>()?,
-        drift: changes_in(wire.drift)?,
+        changes: decode_changes(wire.changes)?,
+        deferred: wire
+            .deferred
+            .iter()
+            .map(decode_deferred)
+            .collect::<Result<_, _>>()?,
+        drift: decode_changes(wire.drift)?,
         outputs,
         checks,
         steps: steps.collect::<Result<_, Diags>>()?,
@@ -380,7 +337,7 @@ pub fn decode(bytes: &[u8]) -> Result<Plan, Diags> {
         invocations: wire
             .invocations
             .iter()
-            .map(invocation_in)
+            .map(decode_invocation)
             .collect::<Result<_, _>>()?,
         generated: wire
             .generated
@@ -397,7 +354,7 @@ pub fn decode(bytes: &[u8]) -> Result<Plan, Diags> {
     })
 }
 
-fn local_files_out(files: LocalFiles) -> LocalFilesWire {
+fn encode_local_files(files: LocalFiles) -> LocalFilesWire {
     let calls = files
         .calls
         .into_iter()
@@ -414,7 +371,7 @@ fn local_files_out(files: LocalFiles) -> LocalFilesWire {
     }
 }
 
-fn local_files_in(wire: LocalFilesWire) -> LocalFiles {
+fn decode_local_files(wire: LocalFilesWire) -> LocalFiles {
     let calls = wire.calls.into_iter().map(|call| {
         let site = CallSite {
             location: call.location,
@@ -429,45 +386,20 @@ fn local_files_in(wire: LocalFilesWire) -> LocalFiles {
     }
 }
 
-fn package_out(pin: PackagePin) -> PackageWire {
-    let PackagePin {
-        source,
-        version,
-        revision,
-        digest,
-    } = pin;
+fn encode_package(pin: PackagePin) -> PackageWire {
     PackageWire {
-        source,
-        version,
-        revision,
-        digest,
+        source: pin.source,
+        version: pin.version,
+        revision: pin.revision,
+        digest: pin.digest,
     }
 }
 
-fn package_in(wire: PackageWire) -> PackagePin {
-    let PackageWire {
-        source,
-        version,
-        revision,
-        digest,
-    } = wire;
+fn decode_package(wire: PackageWire) -> PackagePin {
     PackagePin {
-        source,
-        version,
-        revision,
-        digest,
+        source: wire.source,
+        version: wire.version,
+        revision: wire.revision,
+        digest: wire.digest,
     }
-}
-
-fn module_out(module: &Module) -> Vec<String> {
-    module.0.iter().map(ToString::to_string).collect()
-}
-
-fn module_in(names: Vec<String>) -> Module {
-    Module(names.into_iter().map(Arc::from).collect())
-}
-
-fn parse<T: std::str::FromStr<Err = ashlar_addr::ParseError>>(text: &str) -> Result<T, Diags> {
-    text.parse()
-        .map_err(|fault: ashlar_addr::ParseError| damaged(&fault.to_string()))
 }

@@ -3,7 +3,7 @@
 use ashlar_diag::Diags;
 use serde::{Deserialize, Serialize};
 
-use super::{module_in, module_out, parse};
+use super::convert::{decode_module, encode_module, parse};
 use crate::model::Op;
 
 #[derive(Serialize, Deserialize)]
@@ -30,51 +30,51 @@ pub(super) enum OpWire {
     Assert(usize),
 }
 
-pub(super) fn op_out(op: &Op) -> OpWire {
+pub(super) fn encode_op(op: &Op) -> OpWire {
     match op {
         Op::Configure(provider) => OpWire::Configure(provider.to_string()),
-        Op::Call(module) => OpWire::Call(module_out(module)),
-        Op::Variable(module, name) => OpWire::Variable(module_out(module), name.to_string()),
-        Op::Validate(module, name) => OpWire::Validate(module_out(module), name.to_string()),
-        Op::Local(module, name) => OpWire::Local(module_out(module), name.to_string()),
-        Op::Write(at) => OpWire::Write(*at),
-        Op::Read(at) => OpWire::Read(*at),
-        Op::Delete(at) => OpWire::Delete(*at),
-        Op::Drop(at) => OpWire::Drop(*at),
-        Op::Forget(at) => OpWire::Forget(*at),
-        Op::Assert(at) => OpWire::Assert(*at),
+        Op::Call(module) => OpWire::Call(encode_module(module)),
+        Op::Variable(module, name) => OpWire::Variable(encode_module(module), name.to_string()),
+        Op::Validate(module, name) => OpWire::Validate(encode_module(module), name.to_string()),
+        Op::Local(module, name) => OpWire::Local(encode_module(module), name.to_string()),
+        Op::Write(index) => OpWire::Write(*index),
+        Op::Read(index) => OpWire::Read(*index),
+        Op::Delete(index) => OpWire::Delete(*index),
+        Op::Drop(index) => OpWire::Drop(*index),
+        Op::Forget(index) => OpWire::Forget(*index),
+        Op::Assert(index) => OpWire::Assert(*index),
         Op::Settle(resource) => OpWire::Settle(resource.to_string()),
         Op::Join(join) => OpWire::Join(*join),
-        Op::Output(module, name) => OpWire::Output(module_out(module), name.to_string()),
-        Op::Close(module) => OpWire::Close(module_out(module)),
-        Op::Check(module, name) => OpWire::Check(module_out(module), name.to_string()),
+        Op::Output(module, name) => OpWire::Output(encode_module(module), name.to_string()),
+        Op::Close(module) => OpWire::Close(encode_module(module)),
+        Op::Check(module, name) => OpWire::Check(encode_module(module), name.to_string()),
         Op::Action(action) => OpWire::Action(action.to_string()),
-        Op::Invoke(at) => OpWire::Invoke(*at),
+        Op::Invoke(index) => OpWire::Invoke(*index),
         Op::Open(resource) => OpWire::Open(resource.to_string()),
         Op::Release(resource) => OpWire::Release(resource.to_string()),
     }
 }
 
-pub(super) fn op_in(wire: OpWire) -> Result<Op, Diags> {
+pub(super) fn decode_op(wire: OpWire) -> Result<Op, Diags> {
     Ok(match wire {
         OpWire::Configure(provider) => Op::Configure(parse(&provider)?),
-        OpWire::Call(module) => Op::Call(module_in(module)),
-        OpWire::Variable(module, name) => Op::Variable(module_in(module), name.into()),
-        OpWire::Validate(module, name) => Op::Validate(module_in(module), name.into()),
-        OpWire::Local(module, name) => Op::Local(module_in(module), name.into()),
-        OpWire::Write(at) => Op::Write(at),
-        OpWire::Read(at) => Op::Read(at),
-        OpWire::Delete(at) => Op::Delete(at),
-        OpWire::Drop(at) => Op::Drop(at),
-        OpWire::Forget(at) => Op::Forget(at),
-        OpWire::Assert(at) => Op::Assert(at),
+        OpWire::Call(module) => Op::Call(decode_module(module)),
+        OpWire::Variable(module, name) => Op::Variable(decode_module(module), name.into()),
+        OpWire::Validate(module, name) => Op::Validate(decode_module(module), name.into()),
+        OpWire::Local(module, name) => Op::Local(decode_module(module), name.into()),
+        OpWire::Write(index) => Op::Write(index),
+        OpWire::Read(index) => Op::Read(index),
+        OpWire::Delete(index) => Op::Delete(index),
+        OpWire::Drop(index) => Op::Drop(index),
+        OpWire::Forget(index) => Op::Forget(index),
+        OpWire::Assert(index) => Op::Assert(index),
         OpWire::Settle(resource) => Op::Settle(parse(&resource)?),
         OpWire::Join(join) => Op::Join(join),
-        OpWire::Output(module, name) => Op::Output(module_in(module), name.into()),
-        OpWire::Close(module) => Op::Close(module_in(module)),
-        OpWire::Check(module, name) => Op::Check(module_in(module), name.into()),
+        OpWire::Output(module, name) => Op::Output(decode_module(module), name.into()),
+        OpWire::Close(module) => Op::Close(decode_module(module)),
+        OpWire::Check(module, name) => Op::Check(decode_module(module), name.into()),
         OpWire::Action(action) => Op::Action(parse(&action)?),
-        OpWire::Invoke(at) => Op::Invoke(at),
+        OpWire::Invoke(index) => Op::Invoke(index),
         OpWire::Open(resource) => Op::Open(parse(&resource)?),
         OpWire::Release(resource) => Op::Release(parse(&resource)?),
     })

@@ -1,55 +1,38 @@
-//! One change of an object or an output in Terraform's JSON form; holds secrets in clear.
+//! The JSON form of a resource or output change. It contains sensitive values in plain text.
 
-use ashlar_addr::{InstanceKey, Resource, ResourceInstance};
+use ashlar_addr::{InstanceKey, Provider, Resource, ResourceInstance};
 use ashlar_value::{Value, schema::Schema};
-use serde_json::{Map, Value as Json, json};
+use serde_json::{Value as Json, json};
 
 use super::{schema_of, tree};
-use crate::{Change, Importing, OutputChange, Reason, Schemas, objchange::mark_sensitive};
+use crate::{Action, Change, Importing, OutputChange, Reason, Schemas, objchange::mark_sensitive};
 
-/// A member of `resource_changes` or `resource_drift`. Without its schema all of the object counts as sensitive.
+/// An element of `resource_changes` or `resource_drift`.
 pub(super) fn resource_change(change: &Change, schemas: &Schemas) -> Json {
     let schema = schema_of(change, schemas);
-    let mut out = Map::new();
-    place(&change.address, &mut out);
+    let mut out = instance_fields(&change.address, &change.provider.provider);
     if change.address.key == InstanceKey::Wildcard {
-        out.insert("index_unknown".to_owned(), true.into());
+        out["index_unknown"] = true.into();
     }
     if let Some(previous) = &change.previous_address {
-        out.insert("previous_address".to_owned(), previous.to_string().into());
+        out["previous_address"] = previous.to_string().into();
     }
     let module = &change.address.resource.module;
     if !module.is_root() {
-        out.insert("module_address".to_owned(), module.to_string().into());
+        out["module_address"] = module.to_string().into();
     }
-    out.insert(
-        "provider_name".to_owned(),
-        change.provider.provider.to_string().into(),
-    );
     if let Some(key) = change.deposed {
-        out.insert("deposed".to_owned(), key.to_string().into());
+        out["deposed"] = key.to_string().into();
     }
     if let Some(reason) = change.reason {
-        out.insert("action_reason".to_owned(), reason.as_str().into());
+        out["action_reason"] = reason.as_str().into();
     }
-    let mut inner = Map::new();
-    inner.insert("actions".to_owned(), json!(change.action.words()));
-    inner.insert(
-        "before".to_owned(),
-        tree::known(&change.before).unwrap_or(Json::Null),
-    );
-    after(&change.after, &mut inner);
-    let after_unknown = if change.after.is_wholly_known() {
-        json!({})
-    } else {
-        tree::unknown(&change.after)
-    };
-    inner.insert("after_unknown".to_owned(), after_unknown);
-    inner.insert("before_sensitive".to_owned(), sensitive(schema, &change.before));
-    inner.insert("after_sensitive".to_owned(), sensitive(schema, &change.after));
+    let mut inner = change_fields(change.action, &change.before, &change.after, json!({}));
+    inner["before_sensitive"] = sensitive(schema, &change.before);
+    inner["after_sensitive"] = sensitive(schema, &change.after);
     if !change.replace_paths.is_empty() {
         let paths = change.replace_paths.iter().map(tree::path).collect();
-        inner.insert("replace_paths".to_owned(), paths);
+        inner["replace_paths"] = paths;
     }
     let importing = change.importing.as_ref().map(|importing| match importing {
         _ if !importing.is_known() => json!({ "unknown": true }),
@@ -57,9 +40,9 @@ pub(super) fn resource_change(change: &Change, schemas: &Schemas) -> Json {
         Importing::Identity(identity) => json!({ "identity": tree::known(identity) }),
     });
     if let Some(importing) = importing {
-        inner.insert("importing".to_owned(), importing);
+        inner["importing"] = importing;
     }
-    // Terraform plans what is tainted as if nothing had been there.
+    // Terraform plans a tainted object as if it did not exist, so it has no prior identity.
     let tainted = change.reason == Some(Reason::ReplaceBecauseTainted);
     let before = if tainted { &None } else { &change.before_identity };
     let identities = [
@@ -67,37 +50,37 @@ pub(super) fn resource_change(change: &Change, schemas: &Schemas) -> Json {
         ("after_identity", &change.after_identity),
     ];
     for (name, identity) in identities {
-        // One that is not known yet, or that there is none of, is left out.
+        // An unknown or null identity is omitted.
         let identity = identity.as_ref().and_then(tree::known);
         if let Some(identity) = identity.filter(|identity| !identity.is_null()) {
-            inner.insert(name.to_owned(), identity);
+            inner[name] = identity;
         }
     }
-    out.insert("change".to_owned(), Json::Object(inner));
-    Json::Object(out)
+    out["change"] = inner;
+    out
 }
 
-/// What tells an instance: address, mode, type, name, index.
-pub(super) fn place(address: &ResourceInstance, out: &mut Map<String, Json>) {
+/// An object with the fields that identify an instance and its provider.
+pub(super) fn instance_fields(address: &ResourceInstance, provider: &Provider) -> Json {
     let Resource { mode, kind, name } = &address.resource.resource;
-    out.insert("address".to_owned(), address.to_string().into());
-    out.insert("mode".to_owned(), mode.as_str().into());
-    out.insert("type".to_owned(), (**kind).into());
-    out.insert("name".to_owned(), (**name).into());
+    let mut out = json!({ "mode": mode.as_str(), "type": **kind, "name": **name });
+    out["address"] = address.to_string().into();
+    out["provider_name"] = provider.to_string().into();
     if let Some(key) = index(&address.key) {
-        out.insert("index".to_owned(), key);
+        out["index"] = key;
     }
+    out
 }
 
 pub(super) fn index(key: &InstanceKey) -> Option<Json> {
     match key {
         InstanceKey::None | InstanceKey::Wildcard => None,
-        InstanceKey::Int(at) => Some((*at).into()),
+        InstanceKey::Int(index) => Some((*index).into()),
         InstanceKey::String(key) => Some((**key).into()),
     }
 }
 
-/// The sensitive tree of an object: by its marks and its schema.
+/// The sensitivity tree of an object, from its marks and its schema. Without a schema, the whole object is sensitive.
 pub(super) fn sensitive(schema: Option<&Schema>, value: &Value) -> Json {
     match schema {
         Some(schema) => tree::sensitive(&mark_sensitive(&schema.block, value.clone())),
@@ -105,30 +88,26 @@ pub(super) fn sensitive(schema: Option<&Schema>, value: &Value) -> Json {
     }
 }
 
-/// Left out where nothing is known.
-fn after(value: &Value, out: &mut Map<String, Json>) {
-    if let Some(after) = tree::known(value) {
-        out.insert("after".to_owned(), after);
+/// The fields that resource and output changes share. `if_known` is `after_unknown` for a wholly known value.
+fn change_fields(action: Action, before: &Value, after: &Value, if_known: Json) -> Json {
+    let mut out = json!({ "actions": action.words() });
+    out["before"] = tree::known(before).unwrap_or(Json::Null);
+    if let Some(after) = tree::known(after) {
+        out["after"] = after;
     }
+    out["after_unknown"] = if after.is_wholly_known() {
+        if_known
+    } else {
+        tree::unknown(after)
+    };
+    out
 }
 
-/// A member of `output_changes`. Terraform keeps one flag for both sides.
+/// A member of `output_changes`. Terraform reports both sides as sensitive if either is.
 pub(super) fn output_change(change: &OutputChange) -> Json {
     let sensitive = change.sensitive.0 || change.sensitive.1;
-    let mut out = Map::new();
-    out.insert("actions".to_owned(), json!(change.action.words()));
-    out.insert(
-        "before".to_owned(),
-        tree::known(&change.before).unwrap_or(Json::Null),
-    );
-    after(&change.after, &mut out);
-    let after_unknown = if change.after.is_wholly_known() {
-        Json::Bool(false)
-    } else {
-        tree::unknown(&change.after)
-    };
-    out.insert("after_unknown".to_owned(), after_unknown);
-    out.insert("before_sensitive".to_owned(), sensitive.into());
-    out.insert("after_sensitive".to_owned(), sensitive.into());
-    Json::Object(out)
+    let mut out = change_fields(change.action, &change.before, &change.after, false.into());
+    out["before_sensitive"] = sensitive.into();
+    out["after_sensitive"] = sensitive.into();
+    out
 }

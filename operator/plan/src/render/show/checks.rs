@@ -1,32 +1,28 @@
-//! Results of checks by what declares them, as in Terraform's JSON forms.
+//! The JSON form of check results, grouped by the block that declares them.
 
 use std::collections::BTreeMap;
 
 use ashlar_addr::{ModuleInstance, ResourceInstance};
-use serde_json::{Map, Value as Json, json};
+use serde_json::{Value as Json, json};
 
 use super::change::index;
 use crate::{Check, CheckStatus, model::parse_check_address};
 
-/// One object that was checked: its declaration and itself as JSON addresses.
-struct Checked {
-    declared: Map<String, Json>,
-    object: Map<String, Json>,
+/// The JSON addresses of a checked object and of its declaration.
+struct CheckAddresses {
+    declared: Json,
+    object: Json,
 }
 
-/// A declaration's address, the worst status and the form of each of its objects.
-type Declaration = (Map<String, Json>, CheckStatus, Vec<Json>);
+/// A declaration's address, its worst status, and the result of each of its objects.
+type Declaration = (Json, CheckStatus, Vec<Json>);
 
 /// The `checks` of a plan.
 pub(super) fn of_plan(checks: &BTreeMap<String, Check>) -> Json {
     let mut by_declaration: BTreeMap<String, Declaration> = BTreeMap::new();
     for (address, check) in checks {
-        let Checked { declared, object } = addresses(address);
-        let display = declared
-            .get("to_display")
-            .and_then(Json::as_str)
-            .unwrap_or_default()
-            .to_owned();
+        let CheckAddresses { declared, object } = addresses(address);
+        let display = declared["to_display"].as_str().unwrap_or_default().to_owned();
         let Check {
             status,
             problems,
@@ -49,17 +45,17 @@ pub(super) fn of_plan(checks: &BTreeMap<String, Check>) -> Json {
             instances.push(instance);
         }
     }
-    let each = by_declaration.into_values().map(|(declared, status, instances)| {
-        let mut told = json!({ "address": declared, "status": status.as_str() });
+    let results = by_declaration.into_values().map(|(declared, status, instances)| {
+        let mut result = json!({ "address": declared, "status": status.as_str() });
         if !instances.is_empty() {
-            told["instances"] = instances.into();
+            result["instances"] = instances.into();
         }
-        told
+        result
     });
-    each.collect()
+    results.collect()
 }
 
-/// The `checks` of a state, from how they stand in its file.
+/// The `checks` of a state, from the `check_results` of its file.
 pub(super) fn of_state(results: &Json) -> Json {
     let status = |text: &Json| match text.as_str() {
         Some("pass") => CheckStatus::Pass,
@@ -90,42 +86,46 @@ pub(super) fn of_state(results: &Json) -> Json {
     of_plan(&checks)
 }
 
-/// The addresses as JSON, from an instance's address in text.
-fn addresses(text: &str) -> Checked {
-    let mut declared = Map::new();
-    let mut object = Map::new();
-    object.insert("to_display".to_owned(), text.into());
-    let mut module_of = |module: &ModuleInstance| {
+/// Converts the printed address of a checked object to JSON.
+fn addresses(text: &str) -> CheckAddresses {
+    let mut declared = json!({});
+    let mut object = json!({});
+    object["to_display"] = text.into();
+    let mut set_module = |module: &ModuleInstance| {
         if !module.is_root() {
-            declared.insert("module".to_owned(), module.config().to_string().into());
-            object.insert("module".to_owned(), module.to_string().into());
+            declared["module"] = module.config().to_string().into();
+            object["module"] = module.to_string().into();
         }
     };
-    if let Some((module, word, name)) = parse_check_address(text) {
-        module_of(&module);
-        let kind = if word == "output" { "output_value" } else { word };
+    if let Some((module, keyword, name)) = parse_check_address(text) {
+        set_module(&module);
+        let kind = if keyword == "output" {
+            "output_value"
+        } else {
+            keyword
+        };
         let config = module.config();
         let prefix = if config.is_root() {
             String::new()
         } else {
             format!("{config}.")
         };
-        declared.insert("to_display".to_owned(), format!("{prefix}{word}.{name}").into());
-        declared.insert("kind".to_owned(), kind.into());
-        declared.insert("name".to_owned(), name.into());
+        declared["to_display"] = format!("{prefix}{keyword}.{name}").into();
+        declared["kind"] = kind.into();
+        declared["name"] = name.into();
     } else if let Ok(instance) = text.parse::<ResourceInstance>() {
-        module_of(&instance.resource.module);
+        set_module(&instance.resource.module);
         let config = instance.resource.config();
-        declared.insert("to_display".to_owned(), config.to_string().into());
-        declared.insert("kind".to_owned(), "resource".into());
-        declared.insert("mode".to_owned(), config.resource.mode.as_str().into());
-        declared.insert("type".to_owned(), (*config.resource.kind).into());
-        declared.insert("name".to_owned(), (*config.resource.name).into());
+        declared["to_display"] = config.to_string().into();
+        declared["kind"] = "resource".into();
+        declared["mode"] = config.resource.mode.as_str().into();
+        declared["type"] = (*config.resource.kind).into();
+        declared["name"] = (*config.resource.name).into();
         if let Some(key) = index(&instance.key) {
-            object.insert("instance_key".to_owned(), key);
+            object["instance_key"] = key;
         }
     } else {
-        declared.insert("to_display".to_owned(), text.into());
+        declared["to_display"] = text.into();
     }
-    Checked { declared, object }
+    CheckAddresses { declared, object }
 }

@@ -62,22 +62,22 @@ pub fn compare_plans(terraform: &Json, ashlar: &Json) -> Vec<Difference> {
 /// Compares two values that contain nothing sensitive.
 pub fn compare_values(subject: &str, terraform: &Json, ashlar: &Json) -> Vec<Difference> {
     let mut differences = Vec::new();
-    let parts = [terraform, ashlar].map(|value| Part::new(Some(value), &Json::Null, [&Json::Null; 2]));
+    let nodes = [terraform, ashlar].map(|value| ValueNode::new(Some(value), &Json::Null, [&Json::Null; 2]));
     Comparison {
         subject,
         secrets: &BTreeSet::new(),
         differences: &mut differences,
     }
-    .values("", parts);
+    .values("", nodes);
     differences
 }
 
 /// What a plan does to one subject.
 struct Change<'a> {
-    /// The actions, and what else happens to the object. None of it is sensitive.
+    /// The actions, and any move or import. It contains nothing sensitive.
     summary: String,
-    replaced_by: BTreeSet<&'a str>,
-    values: Vec<(&'static str, Part<'a>)>,
+    replace_attributes: BTreeSet<&'a str>,
+    values: Vec<(&'static str, ValueNode<'a>)>,
 }
 
 fn elements(list: &Json) -> impl Iterator<Item = &Json> {
@@ -86,34 +86,38 @@ fn elements(list: &Json) -> impl Iterator<Item = &Json> {
 
 /// The strings that are marked in any resource. Providers copy such strings to attributes that are not marked.
 fn sensitive_strings(plan: &Json) -> Vec<&str> {
-    let mut parts = Vec::new();
+    let mut nodes = Vec::new();
     for change in elements(&plan["resource_changes"]).map(|resource| &resource["change"]) {
         for (value, marks) in [("before", "before_sensitive"), ("after", "after_sensitive")] {
-            parts.push(Part::new(change.get(value), &Json::Null, [&change[marks]; 2]));
+            nodes.push(ValueNode::new(
+                change.get(value),
+                &Json::Null,
+                [&change[marks]; 2],
+            ));
         }
     }
-    let mut found = Vec::new();
-    while let Some(part) = parts.pop() {
-        let text = part.value.and_then(Json::as_str);
-        found.extend(text.filter(|text| part.sensitive[0] == true && text.len() >= MIN_SECRET_BYTES));
-        parts.extend(part.steps().into_iter().map(|step| part.child(step)));
+    let mut results = Vec::new();
+    while let Some(node) = nodes.pop() {
+        let text = node.value.and_then(Json::as_str);
+        results.extend(text.filter(|text| node.sensitive[0] == true && text.len() >= MIN_SECRET_BYTES));
+        nodes.extend(node.steps().into_iter().map(|step| node.child(step)));
     }
-    found
+    results
 }
 
 fn changes(plan: &Json) -> BTreeMap<String, Change<'_>> {
     let text = |value: &Json| value.as_str().unwrap_or_default().to_owned();
-    let mut found = BTreeMap::new();
+    let mut results = BTreeMap::new();
     for resource in elements(&plan["resource_changes"]) {
         let mut subject = text(&resource["address"]);
         if let Some(key) = resource["deposed"].as_str() {
             subject += &format!(" (deposed {key})");
         }
         let change = change(&resource["change"], resource["previous_address"].as_str());
-        found.extend(change.map(|change| (subject, change)));
+        results.extend(change.map(|change| (subject, change)));
     }
     for (name, output) in plan["output_changes"].as_object().into_iter().flatten() {
-        found.extend(change(output, None).map(|change| (format!("output.{name}"), change)));
+        results.extend(change(output, None).map(|change| (format!("output.{name}"), change)));
     }
     for invocation in elements(&plan["action_invocations"]) {
         let mut subject = text(&invocation["address"]);
@@ -130,19 +134,19 @@ fn changes(plan: &Json) -> BTreeMap<String, Change<'_>> {
             subject += &format!(" ({event} of {resource}, trigger {block}, action {index})");
         }
         let sensitive = &invocation["config_sensitive"];
-        let config = Part::new(
+        let config = ValueNode::new(
             invocation.get("config_values"),
             &invocation["config_unknown"],
             [sensitive; 2],
         );
         let change = Change {
             summary: "invoke".to_owned(),
-            replaced_by: BTreeSet::new(),
+            replace_attributes: BTreeSet::new(),
             values: vec![("config", config)],
         };
-        found.insert(subject, change);
+        results.insert(subject, change);
     }
-    found
+    results
 }
 
 fn change<'a>(change: &'a Json, moved_from: Option<&str>) -> Option<Change<'a>> {
@@ -157,21 +161,21 @@ fn change<'a>(change: &'a Json, moved_from: Option<&str>) -> Option<Change<'a>> 
     (summary != "no-op").then(|| Change {
         summary,
         // The later steps of a path can contain values.
-        replaced_by: elements(&change["replace_paths"])
+        replace_attributes: elements(&change["replace_paths"])
             .filter_map(|path| path[0].as_str())
             .collect(),
         values: vec![
             (
                 "before",
-                Part::new(change.get("before"), &Json::Null, [before, after]),
+                ValueNode::new(change.get("before"), &Json::Null, [before, after]),
             ),
             (
                 "after",
-                Part::new(change.get("after"), &change["after_unknown"], [after, before]),
+                ValueNode::new(change.get("after"), &change["after_unknown"], [after, before]),
             ),
             (
                 "importing",
-                Part::new(change.get("importing"), &Json::Null, [&Json::Null; 2]),
+                ValueNode::new(change.get("importing"), &Json::Null, [&Json::Null; 2]),
             ),
         ],
     })
@@ -179,7 +183,7 @@ fn change<'a>(change: &'a Json, moved_from: Option<&str>) -> Option<Change<'a>> 
 
 /// A part of a value, with the corresponding parts of the trees that describe it.
 #[derive(Clone, Copy)]
-struct Part<'a> {
+struct ValueNode<'a> {
     value: Option<&'a Json>,
     unknown: &'a Json,
     /// The marks of this value, and those of the value on the other side of the change.
@@ -201,7 +205,7 @@ impl Step<'_> {
     }
 }
 
-impl<'a> Part<'a> {
+impl<'a> ValueNode<'a> {
     fn new(value: Option<&'a Json>, unknown: &'a Json, sensitive: [&'a Json; 2]) -> Self {
         Self {
             value,
@@ -270,9 +274,9 @@ impl Comparison<'_> {
                 return self.report("actions", summaries, false);
             }
         };
-        if terraform.replaced_by != ashlar.replaced_by {
+        if terraform.replace_attributes != ashlar.replace_attributes {
             let names =
-                [terraform, ashlar].map(|change| format!("{:?}", Vec::from_iter(&change.replaced_by)));
+                [terraform, ashlar].map(|change| format!("{:?}", Vec::from_iter(&change.replace_attributes)));
             self.report("attributes that force replacement", names, false);
         }
         for ((name, terraform), (_, ashlar)) in terraform.values.iter().zip(&ashlar.values) {
@@ -280,14 +284,14 @@ impl Comparison<'_> {
         }
     }
 
-    fn values(&mut self, path: &str, parts: [Part<'_>; 2]) {
-        let is_masked = parts
+    fn values(&mut self, path: &str, nodes: [ValueNode<'_>; 2]) {
+        let is_masked = nodes
             .iter()
-            .flat_map(|part| part.sensitive)
+            .flat_map(|node| node.sensitive)
             .any(|marks| marks == true);
-        let descriptions = parts.map(Part::describe);
+        let descriptions = nodes.map(ValueNode::describe);
         if descriptions[0] != descriptions[1] {
-            let mut texts = parts.iter().filter_map(|part| part.value?.as_str());
+            let mut texts = nodes.iter().filter_map(|node| node.value?.as_str());
             let is_masked =
                 is_masked || texts.any(|text| self.secrets.iter().any(|secret| text.contains(secret)));
             let masked = [SENSITIVE, "a different value"].map(str::to_owned);
@@ -297,9 +301,9 @@ impl Comparison<'_> {
                 false,
             );
         }
-        let steps = BTreeSet::from_iter(parts.into_iter().flat_map(Part::steps));
-        let marks = parts.map(|part| part.sensitive[0] == true);
-        let has_content = parts[0].unknown == true || parts[0].value.is_some_and(|value| !value.is_null());
+        let steps = BTreeSet::from_iter(nodes.into_iter().flat_map(ValueNode::steps));
+        let marks = nodes.map(|node| node.sensitive[0] == true);
+        let has_content = nodes[0].unknown == true || nodes[0].value.is_some_and(|value| !value.is_null());
         if steps.is_empty() && has_content && marks[0] != marks[1] {
             let descriptions = marks.map(|is_marked| {
                 if is_marked {
@@ -318,7 +322,7 @@ impl Comparison<'_> {
                 Step::Key(key) => format!("{path}.{key}"),
                 Step::Index(index) => format!("{path}[{index}]"),
             };
-            self.values(&path, parts.map(|part| part.child(step)));
+            self.values(&path, nodes.map(|node| node.child(step)));
         }
     }
 
@@ -370,8 +374,8 @@ mod tests {
             }
             json!({"resource_changes": [{"address": "a.b", "change": change}]})
         });
-        let found = Vec::from_iter(compare_plans(&terraform, &ashlar).iter().map(ToString::to_string));
-        assert_eq!(found, expected);
+        let results = Vec::from_iter(compare_plans(&terraform, &ashlar).iter().map(ToString::to_string));
+        assert_eq!(results, expected);
     }
 
     #[test]

@@ -1,13 +1,13 @@
-//! The counts of a plan in words.
+//! Counts a plan's changes for its summary line.
 
 use std::fmt;
 
-use super::is_of_interest;
+use super::is_visible;
 use crate::{Action, Plan};
 
 /// How many objects are added, changed and destroyed; a replacement is an addition and a destruction.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-#[expect(missing_docs, reason = "each is the count of what it names")]
+#[expect(missing_docs, reason = "the field names are self-explanatory")]
 pub struct Counts {
     pub import: usize,
     pub add: usize,
@@ -18,13 +18,13 @@ pub struct Counts {
 }
 
 impl Counts {
-    /// The counts of a plan.
+    /// Counts the changes that are shown to users.
     pub fn of(plan: &Plan) -> Self {
         let mut counts = Self {
             invoke: plan.invocations.len(),
             ..Self::default()
         };
-        for change in plan.changes.iter().filter(|change| is_of_interest(change)) {
+        for change in plan.changes.iter().filter(|change| is_visible(change)) {
             counts.import += usize::from(change.importing.is_some());
             match change.action {
                 Action::NoOp | Action::Read => {}
@@ -46,8 +46,7 @@ impl Counts {
     }
 }
 
-/// `2 to add, 1 to change, 0 to destroy.`; what is imported, forgotten and invoked is told where there
-/// is any.
+/// Formats `2 to add, 1 to change, 0 to destroy.` The other counts appear only if they are not zero.
 impl fmt::Display for Counts {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let Self {
@@ -73,20 +72,20 @@ impl fmt::Display for Counts {
     }
 }
 
-/// The plan in one line, for a status or an event: counts, never values.
+/// Summarizes a plan in one line for a status or an event. It contains counts but no values.
 pub fn summary(plan: &Plan) -> String {
-    let mut more = Vec::new();
+    let mut notes = Vec::new();
     let counts = plan.summary();
-    for (count, what) in [(counts.moves, "moved"), (counts.drift, "changed outside Ashlar")] {
+    for (count, description) in [(counts.moves, "moved"), (counts.drift, "changed outside Ashlar")] {
         if count > 0 {
-            more.push(format!(" Objects {what}: {count}."));
+            notes.push(format!(" Objects {description}: {count}."));
         }
     }
     if counts.outputs > 0 {
-        more.push(format!(" Outputs changed: {}.", counts.outputs));
+        notes.push(format!(" Outputs changed: {}.", counts.outputs));
     }
     if plan.errored {
-        more.push(" Planning did not complete.".to_owned());
+        notes.push(" Planning did not complete.".to_owned());
     }
-    format!("Plan: {}{}", Counts::of(plan), more.concat())
+    format!("Plan: {}{}", Counts::of(plan), notes.concat())
 }

@@ -1,4 +1,4 @@
-//! `action_invocations` of a plan in JSON form; holds secrets in clear.
+//! The `action_invocations` of a JSON plan. They contain sensitive values in plain text.
 
 use ashlar_config::TriggerEvent;
 use ashlar_value::schema::Block;
@@ -7,11 +7,11 @@ use serde_json::{Value as Json, json};
 use super::tree;
 use crate::{Invocation, Plan, Schemas, objchange::mark_sensitive};
 
-/// The actions that are to be invoked. Source: Terraform `jsonplan/action_invocations.go`.
+/// Behavior reference: Terraform `jsonplan/action_invocations.go`.
 pub(super) fn of_plan(plan: &Plan, schemas: &Schemas) -> Json {
     plan.invocations
         .iter()
-        .map(|invocation| one(invocation, schemas))
+        .map(|invocation| invocation_json(invocation, schemas))
         .collect()
 }
 
@@ -21,8 +21,8 @@ pub(crate) fn action_schema_of<'s>(invocation: &Invocation, schemas: &'s Schemas
     schemas.actions.get(&invocation.action.kind)
 }
 
-/// Without its schema all of the configuration counts as sensitive.
-fn one(invocation: &Invocation, schemas: &Schemas) -> Json {
+/// Without a schema, the whole configuration is sensitive.
+fn invocation_json(invocation: &Invocation, schemas: &Schemas) -> Json {
     let Invocation {
         action,
         trigger,

@@ -1,37 +1,37 @@
-//! The changes without any value: for statuses, events and logs.
+//! Changes without their values, for statuses, events and logs.
 //!
-//! An allow-list: what is not named here cannot get out. Keys of maps are values too, so paths stop at attributes.
+//! The fields of [`RedactedChange`] are an allowlist. Map keys can be sensitive, so paths contain only attribute names.
 
 use std::collections::BTreeSet;
 
-use super::{is_of_interest, schema_of};
+use super::{is_visible, schema_of};
 use crate::{Action, Change, Mode, Plan, Reason, Schemas, render::text::changed_attributes};
 
-/// One change, fit for all eyes.
+/// A change without values, which is safe to publish.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct RedactedChange {
-    /// The instance, with the deposed key if a deposed object is meant.
+    /// The instance's address, with the key of a deposed object.
     pub address: String,
-    /// What happens to it.
+    /// The planned action.
     pub action: Action,
-    /// Why.
+    /// The reason for the action.
     pub reason: Option<Reason>,
-    /// Where it was before it moved.
+    /// The previous address of a moved instance.
     pub moved_from: Option<String>,
-    /// Is an object taken in that was not managed before?
+    /// Whether the object is imported.
     pub imports: bool,
-    /// Of an update or a replacement the attributes that change: names from the schema joined by dots, without indexes
-    /// and keys; sorted. Empty for other actions and where the schema is missing.
+    /// The changed attributes of an update or replacement, as sorted, dotted names without indexes or keys. Empty for
+    /// other actions, or if the schema is missing.
     pub paths: Vec<String>,
 }
 
-/// All changes that people are shown, in the plan's order. Of a refresh-only plan those that were made outside.
+/// Redacts the changes that are shown to users, in the plan's order. For a refresh-only plan, these are its drift.
 pub fn redacted_changes(plan: &Plan, schemas: &Schemas) -> Vec<RedactedChange> {
     let changes = match plan.options.mode {
         Mode::RefreshOnly => &plan.drift,
         Mode::Normal | Mode::Destroy => &plan.changes,
     };
-    let changes = changes.iter().filter(|change| is_of_interest(change));
+    let changes = changes.iter().filter(|change| is_visible(change));
     changes.map(|change| redact(change, schemas)).collect()
 }
 

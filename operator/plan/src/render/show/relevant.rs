@@ -1,8 +1,8 @@
-//! `relevant_attributes`: attributes of resources that changes of a plan follow from, directly or through values between.
+//! Finds the `relevant_attributes`: the resource attributes that planned changes refer to, directly or indirectly.
 //!
-//! Whoever reads a plan tells by them which drift has brought a change about. Found by references alone: nothing is
-//! evaluated. Source: Terraform `internal/lang/globalref`, whose answers are given even where it looks at more than it
-//! need, or at less.
+//! They show which drift may have caused a change. The search follows references and evaluates nothing. It matches
+//! Terraform's results even where those are too broad or too narrow. Behavior reference: Terraform
+//! `internal/lang/globalref`.
 
 mod trim;
 
@@ -18,10 +18,10 @@ use ashlar_syntax::{Body, Expr, Step};
 use ashlar_value::schema::{Block, Nesting};
 use serde_json::{Value as Json, json};
 
-use super::{configuration::arguments_of_call, find_schema};
+use super::{configuration::call_schema, find_schema};
 use crate::{Action, Plan, Schemas};
 
-/// The attributes, by address and path. Terraform has them in no order.
+/// Lists the attributes, sorted by address and path. Terraform's order is unspecified.
 pub(super) fn of_plan(plan: &Plan, tree: &Tree, schemas: &Schemas) -> Json {
     attributes(plan, tree, schemas)
         .map(|(address, path)| json!({ "resource": address, "attribute": path }))
@@ -41,23 +41,23 @@ pub(crate) fn attributes(
         definitions: &definitions,
         pending: Vec::new(),
         seen: BTreeSet::new(),
-        found: BTreeMap::new(),
+        results: BTreeMap::new(),
     };
     for change in plan.changes.iter().filter(|change| change.action != Action::NoOp) {
         let ResourceInstance { resource, .. } = &change.address;
-        search.resource(&resource.module, &resource.resource, &[]);
+        search.visit_resource(&resource.module, &resource.resource, &[]);
     }
     let outputs = plan.outputs.iter();
     for (name, _) in outputs.filter(|(_, output)| output.action != Action::NoOp) {
-        search.symbol(&ModuleInstance::root(), Symbol::Output(name.clone()));
+        search.visit_symbol(&ModuleInstance::root(), Symbol::Output(name.clone()));
     }
     for (module, names) in &plan.module_outputs {
         for name in names {
-            search.symbol(module, Symbol::Output(name.clone()));
+            search.visit_symbol(module, Symbol::Output(name.clone()));
         }
     }
     search.run();
-    search.found.into_values()
+    search.results.into_values()
 }
 
 /// A value of a module that is defined by expressions.
@@ -81,7 +81,7 @@ fn definitions(tree: &Tree) -> Definitions<'_> {
         let module = &member.module;
         let mut define = |symbol, expr| index.entry((path.clone(), symbol)).or_default().push(expr);
         if let Some((_, call)) = tree.call(path) {
-            for argument in written(&call.body, &arguments_of_call(module)).0 {
+            for argument in written(&call.body, &call_schema(module)).0 {
                 define(Symbol::Variable(argument.name.name.clone()), &argument.expr);
             }
         }
@@ -101,12 +101,12 @@ fn definitions(tree: &Tree) -> Definitions<'_> {
     index
 }
 
-/// A reference where it stands.
+/// A reference and the scope in which it appears.
 #[derive(Clone)]
-struct Place<'a> {
+struct ScopedReference<'a> {
     module: ModuleInstance,
-    /// The resource in whose body it stands, where that counts: for `each` and `count`.
-    holder: Option<Resource>,
+    /// The enclosing resource, if the reference is to `each` or `count`.
+    enclosing: Option<Resource>,
     reference: Reference<'a>,
 }
 
@@ -114,42 +114,42 @@ struct Search<'a> {
     tree: &'a Tree,
     schemas: &'a Schemas,
     definitions: &'a Definitions<'a>,
-    pending: Vec<Place<'a>>,
+    pending: Vec<ScopedReference<'a>>,
     seen: BTreeSet<String>,
-    /// By what tells them apart: an instance without key is not the resource.
-    found: BTreeMap<String, (String, Json)>,
+    /// The results, keyed by address and path. An address with an instance key differs from one without.
+    results: BTreeMap<String, (String, Json)>,
 }
 
 impl<'a> Search<'a> {
     fn run(&mut self) {
-        while let Some(place) = self.pending.pop() {
-            self.follow(place);
+        while let Some(scoped) = self.pending.pop() {
+            self.follow(scoped);
         }
     }
 
-    /// Takes in references that stand in a module, and maybe in a resource.
-    fn add(&mut self, module: &ModuleInstance, holder: Option<&Resource>, found: Vec<Reference<'a>>) {
-        for reference in found {
-            self.note(module, &reference);
+    /// Records references, and queues those that have not been seen before.
+    fn add(&mut self, module: &ModuleInstance, enclosing: Option<&Resource>, results: Vec<Reference<'a>>) {
+        for reference in results {
+            self.record_attribute(module, &reference);
             let repeats = matches!(reference.subject, Subject::Each(_) | Subject::Count(_));
-            let holder = holder.filter(|_| repeats);
-            let key = format!("{module}|{holder:?}|{}", text(&reference));
+            let enclosing = enclosing.filter(|_| repeats);
+            let key = format!("{module}|{enclosing:?}|{}", reference_key(&reference));
             if self.seen.insert(key) {
-                self.pending.push(Place {
+                self.pending.push(ScopedReference {
                     module: module.clone(),
-                    holder: holder.cloned(),
+                    enclosing: enclosing.cloned(),
                     reference,
                 });
             }
         }
     }
 
-    /// Is it an attribute of a resource? Only so much of the reference counts as the schema has.
-    fn note(&mut self, module: &ModuleInstance, reference: &Reference<'_>) {
+    /// Records a reference to a resource attribute, truncated to the steps that the schema defines.
+    fn record_attribute(&mut self, module: &ModuleInstance, reference: &Reference<'_>) {
         let Subject::Resource(resource) = &reference.subject else {
             return;
         };
-        let Some((_, schema)) = self.declared(module, resource) else {
+        let Some((_, schema)) = self.find_resource(module, resource) else {
             return;
         };
         let prefix = if module.is_root() {
@@ -158,11 +158,11 @@ impl<'a> Search<'a> {
             format!("{module}.")
         };
         let address = format!("{prefix}{resource}{}", reference.key);
-        let path = Json::Array(trim::block(schema, reference.remaining));
-        self.found.insert(format!("{address} {path}"), (address, path));
+        let path = Json::Array(trim::valid_prefix(schema, reference.remaining));
+        self.results.insert(format!("{address} {path}"), (address, path));
     }
 
-    fn declared(
+    fn find_resource(
         &self,
         module: &ModuleInstance,
         resource: &Resource,
@@ -174,26 +174,26 @@ impl<'a> Search<'a> {
     }
 
     /// Queues the references in the definition of the referenced value.
-    fn follow(&mut self, place: Place<'a>) {
-        let Place {
+    fn follow(&mut self, scoped: ScopedReference<'a>) {
+        let ScopedReference {
             module,
-            holder,
+            enclosing,
             reference,
-        } = place;
-        match (reference.subject, holder) {
-            (_, Some(resource)) => self.symbol(&module, Symbol::Repetition(resource)),
-            (Subject::Resource(resource), _) => self.resource(&module, &resource, reference.remaining),
+        } = scoped;
+        match (reference.subject, enclosing) {
+            (_, Some(resource)) => self.visit_symbol(&module, Symbol::Repetition(resource)),
+            (Subject::Resource(resource), _) => self.visit_resource(&module, &resource, reference.remaining),
             (Subject::Module { call, output }, _) => {
                 let symbol = output.map_or(Symbol::AllOutputs, Symbol::Output);
-                self.symbol(&module.child(call, reference.key), symbol);
+                self.visit_symbol(&module.child(call, reference.key), symbol);
             }
-            (Subject::Local(name), _) => self.symbol(&module, Symbol::Local(name)),
-            (Subject::Var(name), _) => self.symbol(&module, Symbol::Variable(name)),
+            (Subject::Local(name), _) => self.visit_symbol(&module, Symbol::Local(name)),
+            (Subject::Var(name), _) => self.visit_symbol(&module, Symbol::Variable(name)),
             _ => {}
         }
     }
 
-    fn symbol(&mut self, module: &ModuleInstance, symbol: Symbol) {
+    fn visit_symbol(&mut self, module: &ModuleInstance, symbol: Symbol) {
         let scope = match (&symbol, module.0.split_last()) {
             (Symbol::Variable(_), Some((_, parent))) => ModuleInstance(parent.into()),
             _ => module.clone(),
@@ -208,11 +208,11 @@ impl<'a> Search<'a> {
         }
     }
 
-    fn resource(&mut self, module: &ModuleInstance, resource: &Resource, steps: &[Step]) {
-        let found = self
-            .declared(module, resource)
+    fn visit_resource(&mut self, module: &ModuleInstance, resource: &Resource, steps: &[Step]) {
+        let results = self
+            .find_resource(module, resource)
             .and_then(|(config, schema)| references_at(&[&config.body], schema, steps));
-        self.add(module, Some(resource), found.unwrap_or_default());
+        self.add(module, Some(resource), results.unwrap_or_default());
     }
 }
 
@@ -247,18 +247,18 @@ fn references_at<'a>(bodies: &[&'a Body], schema: &'a Block, steps: &[Step]) -> 
     };
     let (inner, generators): (Vec<_>, Vec<_>) =
         bodies.iter().map(|body| made_blocks(body, schema, &name)).unzip();
-    let mut found = references_at(&inner.concat(), &nested.block, steps.get(consumed..)?)?;
-    found.extend(
+    let mut results = references_at(&inner.concat(), &nested.block, steps.get(consumed..)?)?;
+    results.extend(
         generators
             .into_iter()
             .flatten()
             .flat_map(|expr| references(expr).0),
     );
-    Some(found)
+    Some(results)
 }
 
-/// The reference, with all its steps.
-fn text(reference: &Reference<'_>) -> String {
+/// A string that identifies a reference, including all its steps.
+fn reference_key(reference: &Reference<'_>) -> String {
     let steps = reference.remaining.iter().map(|step| match step {
         Step::Attr { name, .. } => format!(".{name}"),
         Step::Index { key, .. } => format!("[{key:?}]"),

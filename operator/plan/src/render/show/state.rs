@@ -1,28 +1,31 @@
-//! The state as `terraform show -json` gives it; holds secrets in clear.
+//! A state in the format of `terraform show -json`.
 
 use ashlar_addr::{DeposedKey, ResourceInstance};
 use ashlar_diag::{Diag, Diags};
 use ashlar_state::{Object, State, Status, decode_identity, decode_object};
 use ashlar_value::json::type_to_json;
-use serde_json::{Map, Value as Json, json};
+use serde_json::{Value as Json, json};
 
-use super::{TERRAFORM_VERSION, change, checks, find_schema, modules::Modules, tree};
+use super::{
+    TERRAFORM_VERSION, change, checks, find_schema,
+    modules::ModuleTree,
+    tree::{self, set_nonempty},
+};
 use crate::Schemas;
 
-/// The state's values in format 1.0. **Sensitive values stand in it in clear**, beside trees
-/// that tell where they are: never put it into a status, an event or a log. Fails where an object does not fit its
-/// provider's schema.
+/// Converts a state to format 1.0. Fails if an object does not match its provider's schema. **The result contains
+/// sensitive values in plain text**, and must never reach a status, an event or a log.
 pub fn state_json(state: &State, schemas: &Schemas) -> Result<Json, Diags> {
     if state.is_empty() {
         return Ok(json!({ "format_version": "1.0" }));
     }
-    let mut modules = Modules::default();
+    let mut modules = ModuleTree::default();
     for (address, deposed, object) in state.objects() {
         let resource = resource(state, schemas, &address, deposed, object)?;
         modules.add(&address.resource.module, resource);
     }
-    let mut values = Map::new();
-    let outputs: Map<String, Json> = state
+    let mut values = json!({});
+    let outputs: Json = state
         .outputs
         .iter()
         .map(|(name, output)| {
@@ -34,17 +37,12 @@ pub fn state_json(state: &State, schemas: &Schemas) -> Result<Json, Diags> {
             )
         })
         .collect();
-    if !outputs.is_empty() {
-        values.insert("outputs".to_owned(), Json::Object(outputs));
-    }
-    values.insert("root_module".to_owned(), modules.into_json());
+    set_nonempty(&mut values, "outputs", outputs);
+    values["root_module"] = modules.into_json();
     let mut out =
         json!({ "format_version": "1.0", "terraform_version": TERRAFORM_VERSION, "values": values });
     if let Some(results) = &state.check_results {
-        let checks = checks::of_state(results);
-        if checks != json!([]) {
-            out["checks"] = checks;
-        }
+        set_nonempty(&mut out, "checks", checks::of_state(results));
     }
     Ok(out)
 }
@@ -56,14 +54,14 @@ fn resource(
     deposed: Option<DeposedKey>,
     object: &Object,
 ) -> Result<Json, Diags> {
-    let fault = |detail: String| Diags::from(Diag::error("Failed to read state", detail).about(address));
+    let error = |detail: String| Diags::from(Diag::error("Failed to read state", detail).about(address));
     let provider = state
         .resources
         .get(&address.resource)
         .map(|resource| &resource.provider.provider);
     let schema = provider.and_then(|provider| find_schema(provider, &address.resource.resource, schemas));
     let (Some(provider), Some(schema)) = (provider, schema) else {
-        return Err(fault(format!(
+        return Err(error(format!(
             "Cannot decode {address} because its schema is not available."
         )));
     };
@@ -73,43 +71,38 @@ fn resource(
              refresh-only plan to upgrade the state.",
             object.schema_version, schema.version
         );
-        return Err(fault(detail));
+        return Err(error(detail));
     }
     let value = decode_object(object, schema).map_err(|errors| errors.map(|error| error.about(address)))?;
-    let mut out = Map::new();
-    change::place(address, &mut out);
-    out.insert("provider_name".to_owned(), provider.to_string().into());
+    let mut out = change::instance_fields(address, provider);
     // Terraform writes no version for deposed objects, which reads as 0.
     let version = if deposed.is_none() {
         object.schema_version
     } else {
         0
     };
-    out.insert("schema_version".to_owned(), version.into());
+    out["schema_version"] = version.into();
     if let Some(values) = tree::attributes(&value) {
-        out.insert("values".to_owned(), values);
+        out["values"] = values;
     }
-    out.insert(
-        "sensitive_values".to_owned(),
-        change::sensitive(Some(schema), &value),
-    );
+    out["sensitive_values"] = change::sensitive(Some(schema), &value);
     if !object.dependencies.is_empty() {
         let dependencies = object.dependencies.iter().map(ToString::to_string);
-        out.insert("depends_on".to_owned(), dependencies.collect());
+        out["depends_on"] = dependencies.collect();
     }
     if object.status == Status::Tainted {
-        out.insert("tainted".to_owned(), true.into());
+        out["tainted"] = true.into();
     }
     if let Some(key) = deposed {
-        out.insert("deposed_key".to_owned(), key.to_string().into());
+        out["deposed_key"] = key.to_string().into();
     }
     if let (Some(schema), Some(identity)) = (&schema.identity, &object.identity) {
         if deposed.is_none() {
-            out.insert("identity_schema_version".to_owned(), identity.version.into());
+            out["identity_schema_version"] = identity.version.into();
         }
         if let Some(identity) = decode_identity(object, schema)?.as_ref().and_then(tree::known) {
-            out.insert("identity".to_owned(), identity);
+            out["identity"] = identity;
         }
     }
-    Ok(Json::Object(out))
+    Ok(out)
 }

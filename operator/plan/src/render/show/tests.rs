@@ -1,4 +1,4 @@
-//! The JSON forms of plans and states, and the redacted one.
+//! Tests of the JSON and redacted forms of plans and states.
 
 use ashlar_state::{OutputState, State};
 use ashlar_value::{Marks, Path, Type, Value, json};
@@ -11,32 +11,32 @@ use crate::{
     render::text::sample::{block, change, plan, schemas},
 };
 
-/// One member of the plan's JSON.
+/// Asserts the value at a JSON pointer into the plan.
 fn check(plan: &Plan, member: &str, expected: &Json) {
     let json = plan_json(plan, &schemas());
     assert_eq!(json.pointer(member), Some(expected), "{member} of {json:#}");
 }
 
-fn one() -> Plan {
+fn replacement_plan() -> Plan {
     let after = r#"{"id": "?", "name": "a", "parts": ["x", "?"], "labels": {"k": "?", "l": "v"}, "secret": "hush",
         "size": 123456789012345678901234567890.5, "rule": [{"port": 1, "via": "?"}]}"#;
-    let mut made = change(
+    let mut replaced = change(
         "module.m[\"k\"].kiln_pot.a[1]",
         Action::DeleteThenCreate,
         r#"{"id": "1"}"#,
         after,
     );
-    made.reason = Some(Reason::ReplaceBecauseCannotUpdate);
-    made.replace_paths = vec![Path::root().attr("rule").index(Value::number(0)).attr("via")];
-    made.previous_address = Some("kiln_pot.old".parse().unwrap());
-    made.deposed = Some(ashlar_addr::DeposedKey(1));
+    replaced.reason = Some(Reason::ReplaceBecauseCannotUpdate);
+    replaced.replace_paths = vec![Path::root().attr("rule").index(Value::number(0)).attr("via")];
+    replaced.previous_address = Some("kiln_pot.old".parse().unwrap());
+    replaced.deposed = Some(ashlar_addr::DeposedKey(1));
     let forgotten = change("data.kiln_pot.d", Action::Delete, r#"{"id": "d"}"#, "");
-    plan(vec![forgotten, made])
+    plan(vec![forgotten, replaced])
 }
 
 #[test]
-fn changes_have_their_places_and_reasons() {
-    let plan = one();
+fn changes_have_addresses_and_reasons() {
+    let plan = replacement_plan();
     let json = plan_json(&plan, &schemas());
     let mut change = json["resource_changes"][0].clone();
     assert_eq!(json["resource_changes"].as_array().unwrap().len(), 1);
@@ -60,13 +60,13 @@ fn changes_have_their_places_and_reasons() {
 }
 
 #[test]
-fn unknown_parts_stand_in_a_tree_of_their_own() {
-    let plan = one();
-    let at = |member: &str| format!("/resource_changes/0/change/{member}");
-    check(&plan, &at("after/parts"), &json!(["x", null]));
-    check(&plan, &at("after/labels"), &json!({"l": "v"}));
+fn unknown_and_sensitive_parts_have_separate_trees() {
+    let plan = replacement_plan();
+    let pointer = |member: &str| format!("/resource_changes/0/change/{member}");
+    check(&plan, &pointer("after/parts"), &json!(["x", null]));
+    check(&plan, &pointer("after/labels"), &json!({"l": "v"}));
     let size: Json = serde_json::from_str("123456789012345678901234567890.5").unwrap();
-    check(&plan, &at("after/size"), &size);
+    check(&plan, &pointer("after/size"), &size);
     assert!(
         plan_json(&plan, &schemas())["resource_changes"][0]["change"]["after"]
             .get("id")
@@ -74,23 +74,23 @@ fn unknown_parts_stand_in_a_tree_of_their_own() {
     );
     check(
         &plan,
-        &at("after_unknown"),
+        &pointer("after_unknown"),
         &json!({"id": true, "parts": [false, true], "labels": {"k": true}, "rule": [{"via": true}], "seal": []}),
     );
     check(
         &plan,
-        &at("after_sensitive"),
+        &pointer("after_sensitive"),
         &json!({"secret": true, "parts": [false, false], "labels": {}, "rule": [{}], "seal": []}),
     );
     check(
         &plan,
-        &at("before_sensitive"),
+        &pointer("before_sensitive"),
         &json!({"secret": true, "rule": [], "seal": []}),
     );
 }
 
 #[test]
-fn no_object_is_null_and_not_sensitive() {
+fn absent_object_is_null_and_not_sensitive() {
     let plan = plan(vec![change("kiln_pot.a", Action::Create, "", r#"{"name": "a"}"#)]);
     check(&plan, "/resource_changes/0/change/before", &Json::Null);
     check(
@@ -122,7 +122,7 @@ fn unknown_collections_have_the_shape_of_empty_ones() {
 
 #[test]
 fn an_object_without_schema_is_sensitive_as_a_whole() {
-    let json = plan_json(&one(), &Schemas::new());
+    let json = plan_json(&replacement_plan(), &Schemas::new());
     assert_eq!(
         json["resource_changes"][0]["change"]["after_sensitive"],
         json!(true)
@@ -149,7 +149,7 @@ fn outputs_have_one_flag_for_both_sides() {
 }
 
 #[test]
-fn checks_stand_by_what_declares_them() {
+fn checks_are_grouped_by_declaration() {
     let mut plan = plan(Vec::new());
     plan.checks = [
         ("check.c", CheckStatus::Unknown),
@@ -228,7 +228,7 @@ fn state(attributes: &str, version: i64) -> State {
 }
 
 #[test]
-fn the_state_has_its_values_and_what_is_sensitive() {
+fn state_has_values_and_sensitivity() {
     assert_eq!(
         state_json(&State::default(), &schemas()).unwrap(),
         json!({"format_version": "1.0"})
@@ -253,7 +253,7 @@ fn the_state_has_its_values_and_what_is_sensitive() {
 }
 
 #[test]
-fn a_state_of_another_schema_version_is_refused() {
+fn schema_version_mismatch_is_an_error() {
     assert!(state_json(&state("{}", 0), &schemas()).unwrap_err().has_errors());
     assert!(
         state_json(&state("{}", 1), &Schemas::new())
@@ -286,17 +286,17 @@ fn check_redacted(plan: &Plan, expected: Expect) {
 }
 
 #[test]
-fn redacted_changes_name_attributes_alone() {
+fn redacted_changes_contain_only_attribute_names() {
     let before = r#"{"id": "1", "labels": {"hush-key": "hush"}, "origin": {"depth": 1, "quarry": "q"}, "rule": [{"port": 1, "via": "v"}], "size": 1}"#;
     let after = r#"{"id": "1", "labels": {"hush-other": "hush"}, "origin": {"depth": 2, "quarry": "q"}, "rule": [{"port": 1, "via": "w"}, {"port": 3}], "size": 1}"#;
-    let mut plan = one();
+    let mut plan = replacement_plan();
     plan.changes
         .push(change("kiln_pot.u", Action::Update, before, after));
     plan.changes
         .push(change("kiln_pot.same", Action::NoOp, before, before));
-    let mut taken_in = change("kiln_pot.taken", Action::NoOp, before, before);
-    taken_in.importing = Some(crate::Importing::Id(Value::string("hush-id")));
-    plan.changes.push(taken_in);
+    let mut imported = change("kiln_pot.taken", Action::NoOp, before, before);
+    imported.importing = Some(crate::Importing::Id(Value::string("hush-id")));
+    plan.changes.push(imported);
     plan.changes
         .push(change("kiln_pot.left", Action::Forget, before, ""));
     check_redacted(

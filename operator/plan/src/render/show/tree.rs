@@ -1,13 +1,13 @@
-//! Values as JSON: what is known of them, where they are unknown, where they are sensitive.
+//! Converts a value to three parallel JSON trees: its known content, its unknown parts and its sensitive parts.
 //!
-//! The values come out in clear. Source: Terraform `omitUnknowns`, `unknownAsBool`, `SensitiveAsBool`.
+//! Nothing is redacted. Behavior reference: Terraform `omitUnknowns`, `unknownAsBool`, `SensitiveAsBool`.
 
 use std::collections::BTreeMap;
 
 use ashlar_value::{Data, Mark, Number, Path, PathStep, Type, Value};
 use serde_json::{Map, Value as Json};
 
-/// What is known: unknown attributes are left out, unknown elements of sequences are null. `None` if nothing is known.
+/// The known content, or `None` for an unknown value. Unknown attributes are omitted, and unknown elements are null.
 /// Numbers keep every digit; an infinite one, which JSON cannot hold, is null.
 pub(super) fn known(value: &Value) -> Option<Json> {
     Some(match value.data() {
@@ -29,7 +29,7 @@ pub(super) fn known(value: &Value) -> Option<Json> {
     })
 }
 
-/// The attributes of an object; none where there are no known ones.
+/// The known attributes of an object, or `None` if it has none.
 pub(super) fn attributes(value: &Value) -> Option<Json> {
     known(value).filter(|known| known.as_object().is_some_and(|members| !members.is_empty()))
 }
@@ -39,8 +39,7 @@ fn number(number: &Number) -> Json {
     digits.map_or(Json::Null, Json::Number)
 }
 
-/// `true` where unknown; in sequences `false` where known, of attributes only those with something unknown inside, or
-/// compound ones.
+/// A tree with `true` for each unknown value and `false` for each known primitive. Objects omit `false` members.
 pub(super) fn unknown(value: &Value) -> Json {
     match value.data() {
         Data::Unknown(..) => Json::Bool(true),
@@ -52,7 +51,7 @@ pub(super) fn unknown(value: &Value) -> Json {
     }
 }
 
-/// `true` where sensitive, in the shape of [`unknown`]. An unknown collection has the shape of an empty one.
+/// Like [`unknown`], with `true` for each sensitive value. An unknown collection has the shape of an empty one.
 pub(super) fn sensitive(value: &Value) -> Json {
     if value.marks().contains(Mark::Sensitive) {
         return Json::Bool(true);
@@ -82,4 +81,18 @@ pub(super) fn path(path: &Path) -> Json {
         PathStep::Index(key) => known(key).unwrap_or(Json::Null),
     };
     path.0.iter().map(step).collect()
+}
+
+/// Sets a member of an object, unless the value is null, false or empty.
+pub(super) fn set_nonempty(out: &mut Json, name: &str, value: Json) {
+    let is_empty = match &value {
+        Json::Null | Json::Bool(false) => true,
+        Json::String(text) => text.is_empty(),
+        Json::Array(items) => items.is_empty(),
+        Json::Object(members) => members.is_empty(),
+        Json::Bool(true) | Json::Number(_) => false,
+    };
+    if !is_empty {
+        out[name] = value;
+    }
 }

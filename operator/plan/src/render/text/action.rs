@@ -1,12 +1,18 @@
-//! Actions that are to be invoked, with what they are configured with.
+//! Renders action invocations with their configuration.
 
 use std::fmt::Write as _;
 
-use super::{draw::draw_whole, ink::Ink, place::Place};
+use super::{differ::Differ, draw::draw_value, painter::Painter};
 use crate::{Change, Invocation, Plan, Schemas, objchange::mark_sensitive, render::show::action_schema_of};
 
-/// What a change triggers, under a line that says when; each part begins with an empty line.
-pub(super) fn of_change(plan: &Plan, change: &Change, schemas: &Schemas, ink: Ink, out: &mut String) {
+/// Writes the actions that a change triggers, in one group before the change and one after it.
+pub(super) fn write_triggered(
+    plan: &Plan,
+    change: &Change,
+    schemas: &Schemas,
+    painter: Painter,
+    out: &mut String,
+) {
     if change.deposed.is_some() {
         return;
     }
@@ -18,17 +24,17 @@ pub(super) fn of_change(plan: &Plan, change: &Change, schemas: &Schemas, ink: In
         };
         let mut invocations = plan.invocations.iter().filter(triggered).peekable();
         if invocations.peek().is_some() {
-            let words = format!("# Actions to be invoked {when} this change, in this order:");
-            let _ = writeln!(out, "\n    {}", ink.bold(&words));
+            let title = format!("# Actions to be invoked {when} this change, in this order:");
+            let _ = writeln!(out, "\n    {}", painter.bold(&title));
         }
         for invocation in invocations {
-            block(invocation, schemas, ink, out);
+            write_block(invocation, schemas, painter, out);
         }
     }
 }
 
-/// What a person asked for; empty if nothing was.
-pub(super) fn asked(plan: &Plan, schemas: &Schemas, ink: Ink) -> String {
+/// Renders the actions that the user invokes directly.
+pub(super) fn render_direct(plan: &Plan, schemas: &Schemas, painter: Painter) -> String {
     let mut out = String::new();
     for invocation in plan
         .invocations
@@ -38,14 +44,14 @@ pub(super) fn asked(plan: &Plan, schemas: &Schemas, ink: Ink) -> String {
         let _ = writeln!(
             out,
             "\n  # {} will be invoked",
-            ink.bold(&invocation.action.to_string())
+            painter.bold(&invocation.action.to_string())
         );
-        block(invocation, schemas, ink, &mut out);
+        write_block(invocation, schemas, painter, &mut out);
     }
     out
 }
 
-fn block(invocation: &Invocation, schemas: &Schemas, ink: Ink, out: &mut String) {
+fn write_block(invocation: &Invocation, schemas: &Schemas, painter: Painter, out: &mut String) {
     let Invocation { action, config, .. } = invocation;
     let _ = writeln!(out, "    action \"{}\" \"{}\" {{", action.kind, action.name);
     match action_schema_of(invocation, schemas) {
@@ -55,8 +61,8 @@ fn block(invocation: &Invocation, schemas: &Schemas, ink: Ink, out: &mut String)
         Some(_) if config.is_null() => {}
         Some(schema) => {
             let config = mark_sensitive(schema, config.clone());
-            let diff = Place::object(schema, Vec::new()).block(schema, None, Some(&config));
-            let _ = writeln!(out, "        config {}", draw_whole(&diff, 2, ink));
+            let diff = Differ::for_object(schema, Vec::new()).diff_block(schema, None, Some(&config));
+            let _ = writeln!(out, "        config {}", draw_value(&diff, 2, painter));
         }
     }
     out.push_str("    }\n");

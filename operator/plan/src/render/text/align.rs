@@ -1,24 +1,25 @@
-//! Which elements of two sequences belong together: lines of a text, elements of a list.
+//! Pairs the elements of two sequences, such as lines of text or list elements.
 //!
-//! Bounded: where the longest common subsequence would cost too much, what differs is all taken as removed and added.
+//! If the longest common subsequence (LCS) is too expensive to compute, only the common prefix and suffix are matched.
 
-/// Largest table of the longest common subsequence, in cells of four bytes.
-const TABLE: usize = 1 << 20;
+/// The maximum size of the LCS table. Each cell takes four bytes.
+const MAX_TABLE_CELLS: usize = 1 << 20;
 
-/// Positions before and after; one of the two where an element appears or goes.
+/// An element's old and new index. One is `None` if the element is added or removed.
 pub(super) type Pair = (Option<usize>, Option<usize>);
 
-/// Pairs the elements: those of the same place where only elements changed, else along the longest common subsequence.
-/// `alike` tells whether two that differ may be shown as one that changed, where both stand in the same gap.
+/// Pairs elements by index if the lengths are equal and nothing was reordered, and otherwise by the LCS.
 pub(super) fn align<T: PartialEq>(before: &[T], after: &[T], alike: impl Fn(&T, &T) -> bool) -> Vec<Pair> {
     if before.len() == after.len() && !is_reordered(before, after) {
-        return (0..before.len()).map(|at| (Some(at), Some(at))).collect();
+        return (0..before.len())
+            .map(|index| (Some(index), Some(index)))
+            .collect();
     }
-    along_common(before, after, alike)
+    align_by_lcs(before, after, alike)
 }
 
-/// Pairs along the longest common subsequence, whatever the lengths.
-pub(super) fn along_common<T: PartialEq>(
+/// Pairs elements by the LCS. Between two matches, a removal and an addition become one change if they are `alike`.
+pub(super) fn align_by_lcs<T: PartialEq>(
     before: &[T],
     after: &[T],
     alike: impl Fn(&T, &T) -> bool,
@@ -34,17 +35,20 @@ pub(super) fn along_common<T: PartialEq>(
     let middle_before = &middle_before[..middle_before.len() - tail];
     let middle_after = &middle_after[..middle_after.len() - tail];
 
-    let mut pairs: Vec<Pair> = (0..head).map(|at| (Some(at), Some(at))).collect();
+    let mut pairs: Vec<Pair> = (0..head).map(|index| (Some(index), Some(index))).collect();
     let (mut old, mut new) = (0, 0);
     let ends = (middle_before.len(), middle_after.len());
-    for (next_old, next_new) in common(middle_before, middle_after).into_iter().chain([ends]) {
+    for (next_old, next_new) in longest_common_subsequence(middle_before, middle_after)
+        .into_iter()
+        .chain([ends])
+    {
         while old < next_old {
             let both = new < next_new && alike(&middle_before[old], &middle_after[new]);
             pairs.push((Some(head + old), both.then_some(head + new)));
             new += usize::from(both);
             old += 1;
         }
-        pairs.extend((new..next_new).map(|at| (None, Some(head + at))));
+        pairs.extend((new..next_new).map(|index| (None, Some(head + index))));
         if (next_old, next_new) != ends {
             pairs.push((Some(head + next_old), Some(head + next_new)));
         }
@@ -55,44 +59,44 @@ pub(super) fn along_common<T: PartialEq>(
     pairs
 }
 
-/// The longest common subsequence as rising pairs of positions; none where the table would be too large.
-fn common<T: PartialEq>(before: &[T], after: &[T]) -> Vec<(usize, usize)> {
+/// The index pairs of the LCS in ascending order. Empty if the table would be too large.
+fn longest_common_subsequence<T: PartialEq>(before: &[T], after: &[T]) -> Vec<(usize, usize)> {
     let width = after.len() + 1;
-    if before.is_empty() || after.is_empty() || (before.len() + 1).saturating_mul(width) > TABLE {
+    if before.is_empty() || after.is_empty() || (before.len() + 1).saturating_mul(width) > MAX_TABLE_CELLS {
         return Vec::new();
     }
-    // length[old * width + new]: of the longest one from there on.
+    // `length[old * width + new]` is the length of the LCS of `before[old..]` and `after[new..]`.
     let mut length = vec![0_u32; (before.len() + 1) * width];
     for old in (0..before.len()).rev() {
         for new in (0..after.len()).rev() {
-            let at = old * width + new;
-            length[at] = if before[old] == after[new] {
-                length[at + width + 1] + 1
+            let index = old * width + new;
+            length[index] = if before[old] == after[new] {
+                length[index + width + 1] + 1
             } else {
-                length[at + width].max(length[at + 1])
+                length[index + width].max(length[index + 1])
             };
         }
     }
     let (mut old, mut new) = (0, 0);
-    let mut found = Vec::new();
+    let mut pairs = Vec::new();
     while old < before.len() && new < after.len() {
-        let at = old * width + new;
+        let index = old * width + new;
         if before[old] == after[new] {
-            found.push((old, new));
+            pairs.push((old, new));
             (old, new) = (old + 1, new + 1);
-        } else if length[at + width] >= length[at + 1] {
+        } else if length[index + width] >= length[index + 1] {
             old += 1;
         } else {
             new += 1;
         }
     }
-    found
+    pairs
 }
 
-/// Does each element of `before` occur in `after`, though not all in the same place?
+/// Whether the sequences differ although every element of `before` occurs in `after`.
 fn is_reordered<T: PartialEq>(before: &[T], after: &[T]) -> bool {
     before != after
-        && before.len().saturating_mul(after.len()) <= TABLE
+        && before.len().saturating_mul(after.len()) <= MAX_TABLE_CELLS
         && before.iter().all(|item| after.contains(item))
 }
 
@@ -106,7 +110,7 @@ mod tests {
         let shown: Vec<String> = pairs
             .into_iter()
             .map(
-                |(old, new)| match (old.map(|at| before[at]), new.map(|at| after[at])) {
+                |(old, new)| match (old.map(|index| before[index]), new.map(|index| after[index])) {
                     (Some(old), Some(new)) if old == new => old.to_string(),
                     (Some(old), Some(new)) => format!("{old}>{new}"),
                     (Some(old), None) => format!("-{old}"),
@@ -119,13 +123,13 @@ mod tests {
     }
 
     #[test]
-    fn elements_of_the_same_place_belong_together_if_the_length_stays() {
+    fn equal_lengths_pair_by_index() {
         check("abc", "axc", "a b>x c");
         check("", "", "");
     }
 
     #[test]
-    fn what_is_common_stays() {
+    fn common_elements_are_unchanged() {
         check("abcd", "acdef", "a -b c d +e +f");
         check("abc", "cab", "+c a b -c");
         check("ab", "", "-a -b");
@@ -134,7 +138,7 @@ mod tests {
     }
 
     #[test]
-    fn what_costs_too_much_is_replaced() {
+    fn oversized_input_is_removed_and_added() {
         let (before, after) = ("ab".repeat(3000), "ba".repeat(3001));
         let (before, after): (Vec<char>, Vec<char>) = (before.chars().collect(), after.chars().collect());
         let pairs = align(&before, &after, |_, _| false);

@@ -1,47 +1,47 @@
-//! The names of attributes that change, and nothing of their values.
+//! Lists the names of changed attributes, without their values.
 
 use std::collections::BTreeSet;
 
 use super::{
-    diff::{Body, Diff, Keys},
-    ink::Sign,
+    diff::{Body, Diff, MappingKind},
+    painter::Sign,
 };
 
-/// Adds the names found in a difference, each after `prefix`.
-pub(super) fn collect(diff: &Diff, prefix: &str, found: &mut BTreeSet<String>) {
+/// Adds the dotted name of each changed attribute in `diff`, whose own name is `prefix`.
+pub(super) fn collect(diff: &Diff, prefix: &str, names: &mut BTreeSet<String>) {
     if diff.sign == Sign::Same {
         return;
     }
     match &diff.body {
         Body::Block { attributes, blocks } => {
             for (name, diff) in attributes {
-                collect(diff, &joined(prefix, name), found);
+                collect(diff, &joined(prefix, name), names);
             }
             for nested in blocks {
-                collect(&nested.diff, &joined(prefix, &nested.kind), found);
+                collect(&nested.diff, &joined(prefix, &nested.kind), names);
             }
         }
         Body::Mapping {
             entries,
-            keys: Keys::NestedAttributes,
+            keys: MappingKind::NestedAttributes,
         } => {
             for (name, diff) in entries {
-                collect(diff, &joined(prefix, name), found);
+                collect(diff, &joined(prefix, name), names);
             }
         }
-        // What stands here belongs to one attribute of the schema: its keys and items are content.
+        // These are the content of one attribute. Their keys are data, and must not be listed.
         Body::Mapping { .. }
         | Body::Sequence { .. }
         | Body::Scalar { .. }
         | Body::Lines { .. }
         | Body::Json(_)
         | Body::Unknown(_)
-        | Body::Hidden
-        | Body::HiddenBlock
+        | Body::Sensitive
+        | Body::SensitiveBlock
         | Body::WriteOnly { .. }
-        | Body::Retyped(..)
+        | Body::TypeChange(..)
         | Body::TooDeep => {
-            found.insert(prefix.to_owned());
+            names.insert(prefix.to_owned());
         }
     }
 }

@@ -1,123 +1,126 @@
-//! Values that tell their own type to their difference.
+//! Computes the diff of two values without a schema.
 //!
-//! Null and absent are the same for attributes of objects, not for elements of lists and maps.
-//! Source of the behaviour: Terraform `internal/command/jsonformat/differ`.
+//! Null and absent are equivalent for object attributes, but not for list and map elements.
+//! Behavior reference: Terraform `internal/command/jsonformat/differ`.
 
 use ashlar_value::{Data, Value};
 
 use super::{
     align::align,
-    diff::{Body, Diff, Items, Keys},
-    ink::Sign,
-    place::Place,
+    diff::{Body, Diff, MappingKind, SequenceKind},
+    differ::Differ,
+    painter::Sign,
     scalar,
-    side::{Side, entry, items, merge, names, present, whole, whole_or_change},
+    side::{Side, all_keys, changed_sign, entry, items, non_null, pair_set_members, presence_sign},
 };
 
-/// How deep values are shown.
+/// The deepest nesting level that is shown.
 const DEPTH_LIMIT: usize = 48;
 
-impl Place<'_> {
-    /// A value that tells its own type.
-    pub(super) fn plain(&self, before: Side<'_>, after: Side<'_>) -> Diff {
-        if let Some(hidden) = self.hidden(before, after) {
+impl Differ<'_> {
+    pub(super) fn diff_value(&self, before: Side<'_>, after: Side<'_>) -> Diff {
+        if let Some(hidden) = self.diff_sensitive(before, after) {
             return hidden;
         }
         if self.depth > DEPTH_LIMIT {
             let sign = if before == after {
                 Sign::Same
             } else {
-                whole_or_change(before, after)
+                changed_sign(before, after)
             };
-            return self.made(sign, Body::TooDeep);
+            return self.new_diff(sign, Body::TooDeep);
         }
-        if let Some(unknown) = self.unknown(before, after, |before| self.plain(before, None)) {
+        if let Some(unknown) = self.diff_unknown(before, after, |before| self.diff_value(before, None)) {
             return unknown;
         }
-        let family = match (before.map(Family::of), after.map(Family::of)) {
+        let shape = match (before.map(Shape::of), after.map(Shape::of)) {
             (Some(old), Some(new)) if old != new => {
-                let (old, new) = (self.plain(before, None), self.plain(None, after));
-                return self.made(Sign::Change, Body::Retyped(Box::new(old), Box::new(new)));
+                let (old, new) = (self.diff_value(before, None), self.diff_value(None, after));
+                return self.new_diff(Sign::Change, Body::TypeChange(Box::new(old), Box::new(new)));
             }
-            (Some(family), _) | (None, Some(family)) => family,
-            (None, None) => Family::Scalar,
+            (Some(shape), _) | (None, Some(shape)) => shape,
+            (None, None) => Shape::Scalar,
         };
-        let sign = whole(before, after);
-        match family {
-            Family::Scalar => {
+        let sign = presence_sign(before, after);
+        match shape {
+            Shape::Scalar => {
                 let (sign, body) = scalar::compare(before, after, self.depth);
-                self.made(sign, body)
+                self.new_diff(sign, body)
             }
-            Family::Sequence => {
+            Shape::Sequence => {
                 let (old, new) = (items(before), items(after));
                 let alike =
                     |a: &Value, b: &Value| matches!((a.data(), b.data()), (Data::Object(_), Data::Object(_)));
-                let pairs = align(old, new, alike).into_iter().map(|(old_at, new_at)| {
-                    let place = new_at.or(old_at).map_or_else(|| self.clone(), |at| self.at(at));
-                    place.plain(
-                        old_at.and_then(|at| old.get(at)),
-                        new_at.and_then(|at| new.get(at)),
+                let pairs = align(old, new, alike).into_iter().map(|(old_index, new_index)| {
+                    let differ = new_index
+                        .or(old_index)
+                        .map_or_else(|| self.clone(), |index| self.index(index));
+                    differ.diff_value(
+                        old_index.and_then(|index| old.get(index)),
+                        new_index.and_then(|index| new.get(index)),
                     )
                 });
-                self.sequence(sign, pairs.collect(), Items::Ordered)
+                self.sequence(sign, pairs.collect(), SequenceKind::List)
             }
-            Family::Set => {
-                let members = merge(before, after).into_iter().map(|(before, after)| {
-                    let place = before
-                        .or(after)
-                        .map_or_else(|| self.clone(), |member| self.member(member));
-                    place.plain(before, after)
-                });
-                self.sequence(sign, members.collect(), Items::Unordered)
+            Shape::Set => {
+                let members = pair_set_members(before, after)
+                    .into_iter()
+                    .map(|(before, after)| {
+                        let differ = before
+                            .or(after)
+                            .map_or_else(|| self.clone(), |member| self.member(member));
+                        differ.diff_value(before, after)
+                    });
+                self.sequence(sign, members.collect(), SequenceKind::Set)
             }
-            Family::Mapping => self.named(sign, before, after),
+            Shape::Mapping => self.diff_entries(sign, before, after),
         }
     }
 
-    /// Maps and objects.
-    fn named(&self, sign: Sign, before: Side<'_>, after: Side<'_>) -> Diff {
+    /// Compares maps or objects.
+    fn diff_entries(&self, sign: Sign, before: Side<'_>, after: Side<'_>) -> Diff {
         let is_map = before
             .or(after)
             .is_some_and(|value| matches!(value.data(), Data::Map(..)));
         let keys = if is_map && !self.nulls_shown {
-            Keys::Elements
+            MappingKind::Elements
         } else {
-            Keys::Attributes
+            MappingKind::Attributes
         };
         let skips_nulls = !is_map && !self.nulls_shown;
         let mut entries = Vec::new();
-        for name in names(before, after) {
+        for name in all_keys(before, after) {
             let (mut old, mut new) = (entry(before, &name), entry(after, &name));
             if skips_nulls {
-                (old, new) = (present(old), present(new));
+                (old, new) = (non_null(old), non_null(new));
             }
             if old.is_some() || new.is_some() {
-                let place = if is_map { self.key(&name) } else { self.attr(&name) };
-                entries.push((name, place.plain(old, new)));
+                let differ = if is_map { self.key(&name) } else { self.attr(&name) };
+                entries.push((name, differ.diff_value(old, new)));
             }
         }
         self.mapping(sign, entries, keys)
     }
 }
 
-/// What can be compared part by part.
+/// Only values of the same shape are compared element by element.
 #[derive(Clone, Copy, PartialEq, Eq)]
-enum Family {
+enum Shape {
     Scalar,
     Sequence,
     Set,
     Mapping,
 }
 
-impl Family {
+impl Shape {
     fn of(value: &Value) -> Self {
         match value.data() {
             Data::Null(_) | Data::Unknown(..) | Data::Bool(_) | Data::Number(_) | Data::String(_) => {
-                Family::Scalar
+                Shape::Scalar
             }
-            Data::List(..) | Data::Tuple(_) => Family::Sequence,
-            Data::Set(..) => Family::Set,
-            Data::Map(..) | Data::Object(_) => Family::Mapping,
+            Data::List(..) | Data::Tuple(_) => Shape::Sequence,
+            Data::Set(..) => Shape::Set,
+            Data::Map(..) | Data::Object(_) => Shape::Mapping,
         }
     }
 }

@@ -1,112 +1,96 @@
-//! What the comparison of two values finds: a tree that only needs to be drawn.
+//! The diff tree, which [`super::compare`] builds and [`super::draw`] prints.
 //!
-//! Stands between [`super::compare`] and [`super::draw`]. It holds no sensitive content: where a value is sensitive the
-//! tree says so and ends.
+//! It contains no sensitive content: a sensitive value is a leaf without data.
 
 use std::sync::Arc;
 
-use super::ink::Sign;
+use super::painter::Sign;
 
-/// The difference between two states of one part.
+/// The difference between the old and new value of an attribute, element or block.
 pub(super) struct Diff {
     pub(super) sign: Sign,
-    /// Does this part force the object to be replaced?
-    pub(super) forces: bool,
-    pub(super) turn: Option<Turn>,
+    pub(super) forces_replacement: bool,
+    pub(super) sensitivity_change: Option<SensitivityChange>,
     pub(super) body: Body,
 }
 
-/// A change of sensitivity, to be pointed out.
-pub(super) struct Turn {
-    /// Is it sensitive afterwards? Else it was before.
-    pub(super) hides: bool,
-    /// Is the value itself the same?
+/// A change of sensitivity, for which a warning is printed.
+pub(super) struct SensitivityChange {
+    pub(super) becomes_sensitive: bool,
+    /// Whether only the sensitivity changes.
     pub(super) unchanged: bool,
 }
 
-/// What to draw.
+/// The content of a diff.
 pub(super) enum Body {
-    /// Both sides in the language's syntax, on one line.
+    /// Primitive values in HCL syntax, on one line.
     Scalar {
         before: Option<String>,
         after: Option<String>,
     },
-    /// Text of several lines on at least one side.
+    /// Strings, at least one of which has several lines.
     Lines {
         before: Option<Arc<str>>,
         after: Option<Arc<str>>,
     },
-    /// Text that holds JSON on each side that is there.
+    /// Strings that contain JSON, with the diff of the decoded values.
     Json(Box<Diff>),
-    /// Not known before apply; what it was.
+    /// A value that is unknown until apply, with the previous value if there is one.
     Unknown(Option<Box<Diff>>),
     /// A sensitive value.
-    Hidden,
+    Sensitive,
     /// A nested block that is sensitive as a whole.
-    HiddenBlock,
-    /// Not kept, so never shown.
+    SensitiveBlock,
+    /// A write-only attribute, whose value is never stored.
     WriteOnly { sensitive: bool },
-    /// A value of another kind afterwards.
-    Retyped(Box<Diff>, Box<Diff>),
+    /// The old and new values, if they have different shapes.
+    TypeChange(Box<Diff>, Box<Diff>),
     /// Attributes or elements by name.
     Mapping {
         entries: Vec<(Arc<str>, Diff)>,
-        keys: Keys,
+        keys: MappingKind,
     },
     /// Elements in order.
-    Sequence { items: Vec<Diff>, items_are: Items },
+    Sequence { items: Vec<Diff>, kind: SequenceKind },
     /// The content of a block.
     Block {
         attributes: Vec<(Arc<str>, Diff)>,
-        blocks: Vec<Nested>,
+        blocks: Vec<NestedBlockDiff>,
     },
-    /// Nested deeper than is shown.
+    /// A value beyond the nesting limit.
     TooDeep,
 }
 
-/// What the names of a mapping are.
+/// The kind of a mapping, which determines its layout.
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub(super) enum Keys {
+pub(super) enum MappingKind {
     /// Attributes of an object.
     Attributes,
-    /// Nested attributes: each of them is shown going to null.
+    /// An object with a nested attribute type. Each removed attribute shows `-> null`.
     NestedAttributes,
     /// Elements of a map.
     Elements,
-    /// Nested attributes by key: not aligned, and a replacement is forced by each of them.
+    /// A map with a nested attribute type. Keys are not aligned, and each element shows `# forces_replacement replacement`.
     NestedElements,
 }
 
-/// What the elements of a sequence are.
+/// The kind of a sequence, which determines its layout.
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub(super) enum Items {
-    /// Of a list: neighbours of what changed are shown.
-    Ordered,
-    /// Of a set.
-    Unordered,
-    /// Nested attributes in a list.
-    Nested,
-    /// Nested attributes in a set: a replacement is forced by each of them.
-    NestedUnordered,
+pub(super) enum SequenceKind {
+    /// A list or tuple. The neighbors of changed elements are shown as context.
+    List,
+    Set,
+    /// A list with a nested attribute type.
+    NestedList,
+    /// A set with a nested attribute type. Each element shows `# forces_replacement replacement`.
+    NestedSet,
 }
 
-/// A block inside a block.
-pub(super) struct Nested {
+pub(super) struct NestedBlockDiff {
     pub(super) kind: Arc<str>,
-    /// The key of blocks that have one.
+    /// The block's key, if the blocks of its type form a map.
     pub(super) label: Option<Arc<str>>,
-    /// Do all blocks of this type force a replacement?
-    pub(super) all_force: bool,
+    /// Whether the collection of blocks as a whole forces a replacement.
+    pub(super) collection_forces_replacement: bool,
     pub(super) diff: Diff,
-}
-
-impl Diff {
-    pub(super) fn new(sign: Sign, body: Body) -> Self {
-        Self {
-            sign,
-            forces: false,
-            turn: None,
-            body,
-        }
-    }
 }

@@ -13,15 +13,15 @@ use serde_json::Value as Json;
 
 use super::{
     diff::{Body, Diff},
-    difference,
-    heading::Tense,
-    ink::{Ink, Sign},
-    object,
+    diff_change,
+    heading::Origin,
+    painter::{Painter, Sign},
+    write_object,
 };
 use crate::{
     Action, Change, Mode, Plan, Schemas,
     model::schema_of,
-    render::show::{is_of_interest, relevant},
+    render::show::{is_visible, relevant},
 };
 
 /// Writes the drift section and returns whether there is one.
@@ -30,7 +30,7 @@ pub(super) fn write(
     config: Option<&Tree>,
     schemas: &Schemas,
     plan_is_empty: bool,
-    ink: Ink,
+    painter: Painter,
     out: &mut String,
 ) -> bool {
     let refresh_only = plan.options.mode == Mode::RefreshOnly;
@@ -41,13 +41,13 @@ pub(super) fn write(
     let _ = writeln!(
         out,
         "\n{} {}",
-        ink.bold_cyan("Note:"),
-        ink.bold("Objects have changed outside of Ashlar")
+        painter.bold_cyan("Note:"),
+        painter.bold("Objects have changed outside of Ashlar")
     );
     out.push_str("\nThe following objects have drifted since the last apply, which may affect this plan:\n");
     for (change, diff) in drift {
         out.push('\n');
-        object(change, Tense::Found, diff, ink, out);
+        write_object(change, Origin::Drift, diff, painter, out);
     }
     out.push_str(if refresh_only {
         "\nThis refresh-only plan does not modify infrastructure. Apply it to record these changes in the state.\n"
@@ -82,11 +82,11 @@ fn select<'p>(
     let planned: HashSet<_> = plan
         .changes
         .iter()
-        .filter(|change| is_of_interest(change))
+        .filter(|change| is_visible(change))
         .map(|change| (&change.address, change.deposed))
         .collect();
     let shown = |change: &'p Change| {
-        let mut diff = schema_of(change, schemas).map(|schema| difference(change, schema));
+        let mut diff = schema_of(change, schemas).map(|schema| diff_change(change, schema));
         let is_shown = match change.action {
             action if plan.options.mode == Mode::RefreshOnly => {
                 action != Action::NoOp || change.previous_address.is_some()
@@ -177,7 +177,7 @@ mod tests {
             (r#"["zone", "z", "via"]"#, ""),
         ] {
             let path: Vec<Json> = serde_json::from_str(path).unwrap();
-            let mut diff = difference(&change, schema_of(&change, &schemas).unwrap());
+            let mut diff = diff_change(&change, schema_of(&change, &schemas).unwrap());
             assert_eq!(prune(&mut diff, &[&path]), !expected.is_empty(), "{path:?}");
             let mut names = BTreeSet::new();
             changed::collect(&diff, "", &mut names);

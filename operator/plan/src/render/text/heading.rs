@@ -1,63 +1,61 @@
-//! The lines above an object's difference: what happens to it, and why.
+//! The comments above an object's diff, which give the action and its reason.
 
 use std::fmt::Write as _;
 
 use ashlar_addr::{InstanceKey, Mode as ResourceMode, ResourceInstance};
 
-use super::ink::Ink;
+use super::painter::Painter;
 use ashlar_value::Mark;
 
 use crate::{Action, Change, Importing, Reason};
 
-/// Whether a change is to come or has happened outside.
+/// Whether a change is planned, or was detected as drift.
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub(super) enum Tense {
-    /// It is planned.
+pub(super) enum Origin {
     Planned,
-    /// It was found.
-    Found,
+    Drift,
 }
 
-/// Comment lines, each with its line feed.
-pub(super) fn heading(change: &Change, tense: Tense, ink: Ink) -> String {
+/// Returns the comment lines, each ending with a newline.
+pub(super) fn heading(change: &Change, origin: Origin, painter: Painter) -> String {
     let address = match change.deposed {
         Some(key) => format!("{} (deposed object {key})", change.address),
         None => change.address.to_string(),
     };
-    let address = ink.bold(&address);
+    let address = painter.bold(&address);
     let moved = change.previous_address.as_ref();
-    let replaced = ink.bold_red("replaced");
-    let mut out = match (change.action, tense, change.reason, moved) {
+    let replaced = painter.bold_red("replaced");
+    let mut out = match (change.action, origin, change.reason, moved) {
         (Action::NoOp, _, _, Some(from)) => {
-            return format!("  # {} has moved to {address}\n", ink.bold(&from.to_string()));
+            return format!("  # {} has moved to {address}\n", painter.bold(&from.to_string()));
         }
         (Action::NoOp, ..) if change.importing.is_some() => {
-            format!("  # {address} will be {}\n", ink.bold("imported"))
+            format!("  # {address} will be {}\n", painter.bold("imported"))
         }
         (Action::NoOp, ..) => format!("  # {address} is unchanged\n"),
         (Action::Create, ..) => format!("  # {address} will be created\n"),
         (Action::Read, ..) => format!("  # {address} will be read during apply\n"),
-        (Action::Update, Tense::Planned, ..) => format!("  # {address} will be updated in-place\n"),
-        (Action::Update, Tense::Found, ..) => format!("  # {address} has changed\n"),
-        (Action::Delete, Tense::Planned, ..) => {
-            format!("  # {address} will be {}\n", ink.bold_red("destroyed"))
+        (Action::Update, Origin::Planned, ..) => format!("  # {address} will be updated in-place\n"),
+        (Action::Update, Origin::Drift, ..) => format!("  # {address} has changed\n"),
+        (Action::Delete, Origin::Planned, ..) => {
+            format!("  # {address} will be {}\n", painter.bold_red("destroyed"))
         }
         (Action::Forget, ..) => {
-            let not = ink.bold("not");
+            let not = painter.bold("not");
             return format!(
                 "  # {address} will no longer be managed, but will {not} be destroyed\n  # {}\n",
-                where_kept(change)
+                forget_reason(change)
             );
         }
         (Action::ForgetThenCreate, ..) => {
-            let not = ink.bold("not");
+            let not = painter.bold("not");
             format!(
                 "  # {address} must be {replaced}; the existing object will no longer be managed, but \
                  will {not} be destroyed\n  # {}\n",
-                where_kept(change)
+                forget_reason(change)
             )
         }
-        (Action::Delete, Tense::Found, ..) => format!("  # {address} has been deleted\n"),
+        (Action::Delete, Origin::Drift, ..) => format!("  # {address} has been deleted\n"),
         (Action::DeleteThenCreate | Action::CreateThenDelete, _, reason, _) => match reason {
             Some(Reason::ReplaceBecauseTainted) => {
                 format!("  # {address} is tainted, so must be {replaced}\n")
@@ -69,8 +67,8 @@ pub(super) fn heading(change: &Change, tense: Tense, ink: Ink) -> String {
             _ => format!("  # {address} must be {replaced}\n"),
         },
     };
-    if let Some(why) = change.reason.and_then(|reason| why(change, reason)) {
-        let _ = writeln!(out, "  # ({why})");
+    if let Some(explanation) = change.reason.and_then(|reason| explanation(change, reason)) {
+        let _ = writeln!(out, "  # ({explanation})");
     }
     if change.deposed.is_some() && change.action == Action::Delete {
         out.push_str("  # (left over from a replacement of this instance that did not complete)\n");
@@ -87,7 +85,7 @@ pub(super) fn heading(change: &Change, tense: Tense, ink: Ink) -> String {
         let _ = writeln!(
             out,
             "  # {}",
-            ink.bold_red("Warning: the imported object will be destroyed")
+            painter.bold_red("Warning: the imported object will be destroyed")
         );
     }
     if let Some(from) = moved {
@@ -96,8 +94,8 @@ pub(super) fn heading(change: &Change, tense: Tense, ink: Ink) -> String {
     out
 }
 
-/// The reason in words, where the first line does not tell it.
-fn why(change: &Change, reason: Reason) -> Option<String> {
+/// Explains the reason for a change, unless the heading already does.
+fn explanation(change: &Change, reason: Reason) -> Option<String> {
     let key = &change.address.key;
     let key_text = key.to_string();
     Some(match reason {
@@ -140,25 +138,20 @@ fn why(change: &Change, reason: Reason) -> Option<String> {
     })
 }
 
-/// The head of the block, without its brace: `resource "type" "name"`.
-pub(super) fn block_head(change: &Change) -> String {
-    head(&change.address)
-}
-
-/// The head of an instance's block.
-pub(super) fn head(address: &ResourceInstance) -> String {
+/// The header of an instance's block, such as `resource "type" "name"`.
+pub(super) fn block_header(address: &ResourceInstance) -> String {
     let resource = &address.resource.resource;
-    let word = match resource.mode {
+    let keyword = match resource.mode {
         ResourceMode::Managed => "resource",
         ResourceMode::Data => "data",
         ResourceMode::Ephemeral => "ephemeral",
         ResourceMode::List => "list",
     };
-    format!("{word} \"{}\" \"{}\"", resource.kind, resource.name)
+    format!("{keyword} \"{}\" \"{}\"", resource.kind, resource.name)
 }
 
-/// What keeps an object from being destroyed.
-fn where_kept(change: &Change) -> &'static str {
+/// Explains why an object is forgotten instead of destroyed.
+fn forget_reason(change: &Change) -> &'static str {
     match change.reason {
         Some(Reason::ForgotBecauseLifecycleDestroyInState) => {
             "(destroy = false was set in the last applied configuration)"

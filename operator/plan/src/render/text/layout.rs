@@ -1,4 +1,4 @@
-//! Mappings, sequences and blocks to text: which parts are shown, how they are aligned, how many are left out.
+//! Prints the children of mappings, sequences and blocks, and hides the unchanged ones.
 
 use std::{fmt::Write as _, sync::Arc};
 
@@ -6,126 +6,153 @@ use ashlar_eval::quote;
 use ashlar_syntax::is_identifier;
 
 use super::{
-    diff::{Diff, Items, Keys, Nested},
-    draw::{Force, Manner, Pen},
-    ink::Sign,
+    diff::{Diff, MappingKind, NestedBlockDiff, SequenceKind},
+    draw::{PrintOptions, Printer, ReplaceComment},
+    painter::Sign,
 };
 
-/// What is always shown, since it tells which object is meant.
-const TELLING: [&str; 3] = ["id", "name", "tags"];
+/// Attributes that are shown even if unchanged, because they identify the object.
+const IDENTIFYING_ATTRIBUTES: [&str; 3] = ["id", "name", "tags"];
 
-impl Pen {
-    pub(super) fn mapping(
+/// Quotes a key, unless it is an attribute name and a valid identifier.
+pub(super) fn format_key(name: &str, is_attribute: bool) -> String {
+    if is_attribute && is_identifier(name) {
+        name.to_owned()
+    } else {
+        quote(name)
+    }
+}
+
+/// The width of the longest formatted key, limited to the maximum that format strings support.
+pub(super) fn key_width<'a>(keys: impl Iterator<Item = &'a Arc<str>>, is_attribute: bool) -> usize {
+    let widths = keys.map(|name| format_key(name, is_attribute).chars().count());
+    widths.max().unwrap_or(0).min(usize::from(u16::MAX))
+}
+
+impl Printer {
+    pub(super) fn print_mapping(
         &mut self,
         diff: &Diff,
         entries: &[(Arc<str>, Diff)],
-        keys: Keys,
+        keys: MappingKind,
         indent: usize,
-        manner: Manner,
+        options: PrintOptions,
     ) {
-        let inside = Manner {
-            no_null: match keys {
-                Keys::Attributes | Keys::NestedElements => true,
-                Keys::NestedAttributes => false,
-                Keys::Elements => diff.sign == Sign::Remove,
+        let child_options = PrintOptions {
+            omit_null: match keys {
+                MappingKind::Attributes | MappingKind::NestedElements => true,
+                MappingKind::NestedAttributes => false,
+                MappingKind::Elements => diff.sign == Sign::Remove,
             },
-            ..manner
+            ..options
         };
-        let is_object = matches!(keys, Keys::Attributes | Keys::NestedAttributes);
-        self.entries(entries, is_object, keys != Keys::NestedElements, indent, inside);
+        let is_object = matches!(keys, MappingKind::Attributes | MappingKind::NestedAttributes);
+        self.print_entries(
+            entries,
+            is_object,
+            keys != MappingKind::NestedElements,
+            indent,
+            child_options,
+        );
     }
 
-    /// Lines of the form `name = value`, and how many were left out.
-    fn entries(
+    /// Prints `name = value` lines, followed by the number of hidden entries.
+    fn print_entries(
         &mut self,
         entries: &[(Arc<str>, Diff)],
         is_object: bool,
         aligned: bool,
         indent: usize,
-        manner: Manner,
+        options: PrintOptions,
     ) {
-        let shown = |name: &str| {
-            if is_object && is_identifier(name) {
-                name.to_owned()
-            } else {
-                quote(name)
-            }
-        };
-        let width = entries
-            .iter()
-            .map(|(name, _)| shown(name).chars().count())
-            .max()
-            .unwrap_or(0);
-        // More is no width for a format string.
-        let width = if aligned {
-            width.min(usize::from(u16::MAX))
-        } else {
-            0
-        };
+        let keys = entries.iter().map(|(name, _)| name);
+        let width = if aligned { key_width(keys, is_object) } else { 0 };
         let mut hidden = 0;
         for (name, diff) in entries {
-            let telling = is_object && TELLING.contains(&&**name);
-            if diff.sign == Sign::Same && !telling && !manner.everything {
+            let is_identifying = is_object && IDENTIFYING_ATTRIBUTES.contains(&&**name);
+            if diff.sign == Sign::Same && !is_identifying && !options.show_unchanged {
                 hidden += 1;
                 continue;
             }
-            self.turn(diff.turn.as_ref(), indent + 1);
-            self.line(indent + 1, diff.sign);
-            let name = shown(name);
+            self.print_sensitivity_warning(diff.sensitivity_change.as_ref(), indent + 1);
+            self.start_line(indent + 1, diff.sign);
+            let name = format_key(name, is_object);
             let _ = write!(self.out, "{name:width$} = ");
-            let everything = manner.everything || telling;
-            self.part(diff, indent + 1, Manner { everything, ..manner });
+            let show_unchanged = options.show_unchanged || is_identifying;
+            self.print_diff(
+                diff,
+                indent + 1,
+                PrintOptions {
+                    show_unchanged,
+                    ..options
+                },
+            );
             self.out.push('\n');
         }
-        self.unchanged(
+        self.print_hidden_count(
             indent + 1,
             if is_object { "attribute" } else { "element" },
             hidden,
         );
     }
 
-    /// Elements that change; in lists with their neighbours, as the place matters there.
-    pub(super) fn items(&mut self, items: &[Diff], items_are: Items, indent: usize, manner: Manner) {
-        let changes = |at: Option<usize>| {
-            at.and_then(|at| items.get(at))
+    /// Prints the changed elements. In a list, their neighbors are printed too, to show the position.
+    pub(super) fn print_items(
+        &mut self,
+        items: &[Diff],
+        kind: SequenceKind,
+        indent: usize,
+        options: PrintOptions,
+    ) {
+        let changes = |index: Option<usize>| {
+            index
+                .and_then(|index| items.get(index))
                 .is_some_and(|item| item.sign != Sign::Same)
         };
         let mut hidden = 0;
-        for (at, item) in items.iter().enumerate() {
-            let near = items_are == Items::Ordered && (changes(at.checked_sub(1)) || changes(Some(at + 1)));
+        for (index, item) in items.iter().enumerate() {
+            let is_context =
+                kind == SequenceKind::List && (changes(index.checked_sub(1)) || changes(Some(index + 1)));
             let same = item.sign == Sign::Same;
-            if same && !near && !manner.everything {
+            if same && !is_context && !options.show_unchanged {
                 hidden += 1;
                 continue;
             }
-            if items_are == Items::Ordered {
-                self.unchanged(indent + 1, "element", std::mem::take(&mut hidden));
+            if kind == SequenceKind::List {
+                self.print_hidden_count(indent + 1, "element", std::mem::take(&mut hidden));
             }
-            self.turn(item.turn.as_ref(), indent + 1);
-            self.line(indent + 1, item.sign);
-            let everything = manner.everything || same;
-            self.part(item, indent + 1, Manner { everything, ..manner });
-            self.put(",\n");
+            self.print_sensitivity_warning(item.sensitivity_change.as_ref(), indent + 1);
+            self.start_line(indent + 1, item.sign);
+            let show_unchanged = options.show_unchanged || same;
+            self.print_diff(
+                item,
+                indent + 1,
+                PrintOptions {
+                    show_unchanged,
+                    ..options
+                },
+            );
+            self.push(",\n");
         }
-        self.unchanged(indent + 1, "element", hidden);
+        self.print_hidden_count(indent + 1, "element", hidden);
     }
 
-    pub(super) fn block(
+    pub(super) fn print_block(
         &mut self,
         attributes: &[(Arc<str>, Diff)],
-        blocks: &[Nested],
+        blocks: &[NestedBlockDiff],
         indent: usize,
-        manner: Manner,
+        options: PrintOptions,
     ) {
-        let inside = Manner {
-            force: Force::Own,
-            ..manner
+        let child_options = PrintOptions {
+            replace_comment: ReplaceComment::IfForcing,
+            ..options
         };
-        self.entries(attributes, true, true, indent, inside);
+        self.print_entries(attributes, true, true, indent, child_options);
         let mut last_kind = None;
         let mut hidden = 0;
         for nested in blocks {
-            if nested.diff.sign == Sign::Same && !manner.everything {
+            if nested.diff.sign == Sign::Same && !options.show_unchanged {
                 hidden += 1;
                 continue;
             }
@@ -135,21 +162,32 @@ impl Pen {
                 self.out.push('\n');
             }
             last_kind = Some(&nested.kind);
-            self.turn(nested.diff.turn.as_ref(), indent + 1);
-            self.line(indent + 1, nested.diff.sign);
-            self.put(&nested.kind);
+            self.print_sensitivity_warning(nested.diff.sensitivity_change.as_ref(), indent + 1);
+            self.start_line(indent + 1, nested.diff.sign);
+            self.push(&nested.kind);
             self.out.push(' ');
             if let Some(label) = &nested.label {
                 let label = quote(label);
                 let _ = write!(self.out, "{label} ");
             }
-            let force = if nested.all_force { Force::All } else { Force::Own };
-            self.part(&nested.diff, indent + 1, Manner { force, ..manner });
+            let replace_comment = if nested.collection_forces_replacement {
+                ReplaceComment::All
+            } else {
+                ReplaceComment::IfForcing
+            };
+            self.print_diff(
+                &nested.diff,
+                indent + 1,
+                PrintOptions {
+                    replace_comment,
+                    ..options
+                },
+            );
             self.out.push('\n');
         }
         if hidden > 0 {
             self.out.push('\n');
-            self.unchanged(indent + 1, "block", hidden);
+            self.print_hidden_count(indent + 1, "block", hidden);
         }
     }
 }

@@ -1,8 +1,7 @@
-//! The plan as people read it: a coloured difference per object, then the counts, then the outputs.
+//! Renders a plan as text for the CLI and the Plan object: a diff for each object, the counts, and the outputs.
 //!
-//! Stands at the end of planning; the CLI prints it and the Plan object shows it. Sensitive values never appear, and what
-//! providers say cannot steer the terminal. It decides nothing: the plan has all the facts.
-//! Layout as Terraform's `internal/command/jsonformat`; the prose is our own.
+//! `block`, `compare` and `scalar` build a `diff` tree, which `draw` and `layout` print. Sensitive values never appear,
+//! and control characters are escaped. Behavior reference, for the layout: Terraform `internal/command/jsonformat`.
 
 mod action;
 mod align;
@@ -10,12 +9,12 @@ mod block;
 mod changed;
 mod compare;
 mod diff;
+mod differ;
 mod draw;
 mod drift;
 mod heading;
-mod ink;
 mod layout;
-mod place;
+mod painter;
 mod scalar;
 mod side;
 mod stored;
@@ -29,26 +28,25 @@ use std::{
 pub use self::stored::{stored_object, stored_state};
 use ashlar_config::Tree;
 pub use ashlar_diag::Style;
-use ashlar_eval::{quote, show};
+use ashlar_eval::show;
 use ashlar_state::State;
-use ashlar_syntax::is_identifier;
 use ashlar_value::{Marks, Value, schema::Schema};
 
 use self::{
     diff::Diff,
-    draw::{draw, draw_with_unchanged},
-    heading::{Tense, block_head, heading},
-    ink::{Ink, Sign},
-    place::Place,
+    differ::Differ,
+    draw::draw,
+    heading::{Origin, block_header, heading},
+    painter::{Painter, Sign},
 };
 use crate::{
     Action, Change, Mode, OutputChange, Plan, Schemas,
     model::schema_of,
     objchange::mark_sensitive,
-    render::show::{Counts, is_of_interest},
+    render::show::{Counts, is_visible},
 };
 
-/// The legend, in the order in which Terraform has it.
+/// The legend, in Terraform's order.
 const LEGEND: [(Action, &str); 8] = [
     (Action::Create, "create"),
     (Action::Update, "update in-place"),
@@ -60,38 +58,34 @@ const LEGEND: [(Action, &str); 8] = [
     (Action::ForgetThenCreate, "forget and then create replacement"),
 ];
 
-/// The whole plan; begins and ends with a line feed. `schemas` must be those the plan was made with; of an object whose
-/// schema is missing only the heading is shown, since it cannot be told what is sensitive.
+/// Renders a plan, with a leading and a trailing newline. `schemas` must be those used for planning. An object without
+/// a schema shows only its heading, because any attribute could be sensitive.
 pub fn render(plan: &Plan, schemas: &Schemas, style: Style) -> String {
     render_with_config(plan, None, schemas, style)
 }
 
 /// Like [`render`], but uses the plan's configuration, if given, to omit drift that no planned change refers to.
 pub fn render_with_config(plan: &Plan, config: Option<&Tree>, schemas: &Schemas, style: Style) -> String {
-    let ink = Ink(style);
+    let painter = Painter(style);
     let mut out = String::new();
-    let changes: Vec<&Change> = plan
-        .changes
-        .iter()
-        .filter(|change| is_of_interest(change))
-        .collect();
-    let outputs = output_changes(&plan.outputs, ink);
+    let changes: Vec<&Change> = plan.changes.iter().filter(|change| is_visible(change)).collect();
+    let outputs = output_changes(&plan.outputs, painter);
     let is_empty = changes.is_empty() && outputs.is_empty() && plan.invocations.is_empty();
-    let drift_shown = drift::write(plan, config, schemas, is_empty, ink, &mut out);
+    let drift_shown = drift::write(plan, config, schemas, is_empty, painter, &mut out);
     if is_empty {
-        nothing_to_do(plan, drift_shown, ink, &mut out);
-        deferred(plan, ink, &mut out);
+        write_empty_plan(plan, drift_shown, painter, &mut out);
+        write_deferred(plan, painter, &mut out);
         return out;
     }
-    let acting: Vec<Action> = changes
+    let actions: Vec<Action> = changes
         .iter()
         .map(|change| change.action)
         .filter(|action| *action != Action::NoOp)
         .collect();
-    if !acting.is_empty() {
+    if !actions.is_empty() {
         out.push_str("\nThis plan uses the following symbols:\n");
-        for (action, words) in LEGEND.iter().filter(|(action, _)| acting.contains(action)) {
-            let _ = writeln!(out, "{} {words}", ink.action(*action));
+        for (action, words) in LEGEND.iter().filter(|(action, _)| actions.contains(action)) {
+            let _ = writeln!(out, "{} {words}", painter.action(*action));
         }
     }
     if !changes.is_empty() || !plan.invocations.is_empty() {
@@ -102,47 +96,47 @@ pub fn render_with_config(plan: &Plan, config: Option<&Tree>, schemas: &Schemas,
         });
         for change in changes {
             out.push('\n');
-            let diff = schema_of(change, schemas).map(|schema| difference(change, schema));
-            object(change, Tense::Planned, diff, ink, &mut out);
-            action::of_change(plan, change, schemas, ink, &mut out);
+            let diff = schema_of(change, schemas).map(|schema| diff_change(change, schema));
+            write_object(change, Origin::Planned, diff, painter, &mut out);
+            action::write_triggered(plan, change, schemas, painter, &mut out);
         }
-        out.push_str(&action::asked(plan, schemas, ink));
-        let _ = writeln!(out, "\n{} {}", ink.bold("Plan:"), Counts::of(plan));
+        out.push_str(&action::render_direct(plan, schemas, painter));
+        let _ = writeln!(out, "\n{} {}", painter.bold("Plan:"), Counts::of(plan));
     }
     if !outputs.is_empty() {
         let _ = write!(out, "\nChanges to Outputs:\n{outputs}");
-        if acting.is_empty() && !plan.errored {
+        if actions.is_empty() && !plan.errored {
             out.push_str(
                 "\nApplying this plan saves the new output values in the state and does not modify infrastructure.\n",
             );
         }
     }
-    deferred(plan, ink, &mut out);
+    write_deferred(plan, painter, &mut out);
     out
 }
 
-/// What is left to a later plan, a line each: a difference would look like something that is approved with this one.
-fn deferred(plan: &Plan, ink: Ink, out: &mut String) {
+/// Lists deferred changes, one per line. A diff would suggest that approving this plan approves them too.
+fn write_deferred(plan: &Plan, painter: Painter, out: &mut String) {
     if plan.deferred.is_empty() {
         return;
     }
     let _ = writeln!(
         out,
         "\n{} {}\n",
-        ink.bold_cyan("Note:"),
-        ink.bold("This is a partial plan. The following changes are deferred:")
+        painter.bold_cyan("Note:"),
+        painter.bold("This is a partial plan. The following changes are deferred:")
     );
     for deferred in &plan.deferred {
         let _ = writeln!(out, "  # {deferred}");
     }
 }
 
-/// Final outputs as `name = value`, under a heading; sensitive ones are hidden. Empty if there are none.
+/// Renders the root outputs as `name = value`, and hides sensitive values. Empty if there are none.
 pub fn outputs(state: &State, style: Style) -> String {
     if state.outputs.is_empty() {
         return String::new();
     }
-    let mut out = format!("{}\n\n", Ink(style).bold("Outputs:"));
+    let mut out = format!("{}\n\n", Painter(style).bold("Outputs:"));
     for (name, output) in &state.outputs {
         let value = if output.sensitive {
             "<sensitive>".to_owned()
@@ -155,52 +149,56 @@ pub fn outputs(state: &State, style: Style) -> String {
 }
 
 /// Writes one object with its heading. `diff` is `None` if the schema is unavailable.
-fn object(change: &Change, tense: Tense, diff: Option<Diff>, ink: Ink, out: &mut String) {
-    out.push_str(&heading(change, tense, ink));
-    let _ = write!(out, "{} {} ", ink.action(change.action), block_head(change));
+fn write_object(change: &Change, origin: Origin, diff: Option<Diff>, painter: Painter, out: &mut String) {
+    out.push_str(&heading(change, origin, painter));
+    let _ = write!(
+        out,
+        "{} {} ",
+        painter.action(change.action),
+        block_header(&change.address)
+    );
     let Some(diff) = diff else {
         out.push_str("{\n    # (the provider's schema is unavailable, so the content is not shown)\n    }\n");
         return;
     };
-    // Of what is taken in all is shown: it is seen here for the first time.
-    let drawn = if change.importing.is_some() {
-        draw_with_unchanged(&diff, ink)
-    } else {
-        draw(&diff, 0, ink)
-    };
-    out.push_str(&drawn);
+    // An imported object is shown in full, because the user has not seen it before.
+    out.push_str(&draw(&diff, change.importing.is_some(), painter));
     out.push('\n');
 }
 
-fn difference(change: &Change, schema: &Schema) -> Diff {
+fn diff_change(change: &Change, schema: &Schema) -> Diff {
     let before = mark_sensitive(&schema.block, change.before.clone());
-    // What is forgotten stays as it is.
-    let stays = change.action == Action::Forget;
-    let after = if stays { &change.before } else { &change.after };
+    // A forgotten object is not modified.
+    let is_forgotten = change.action == Action::Forget;
+    let after = if is_forgotten {
+        &change.before
+    } else {
+        &change.after
+    };
     let after = mark_sensitive(&schema.block, after.clone());
-    let forcing = change
+    let replace_paths = change
         .replace_paths
         .iter()
         .map(|path| path.0.as_slice())
         .collect();
-    Place::object(&schema.block, forcing).block(&schema.block, Some(&before), Some(&after))
+    Differ::for_object(&schema.block, replace_paths).diff_block(&schema.block, Some(&before), Some(&after))
 }
 
-/// The names of attributes that change, joined by dots from the outermost one; no values, indexes or keys.
+/// The dotted names of the changed attributes, without values, indexes or keys.
 pub(crate) fn changed_attributes(change: &Change, schema: &Schema) -> BTreeSet<String> {
-    let mut found = BTreeSet::new();
-    changed::collect(&difference(change, schema), "", &mut found);
-    found
+    let mut names = BTreeSet::new();
+    changed::collect(&diff_change(change, schema), "", &mut names);
+    names
 }
 
-fn nothing_to_do(plan: &Plan, drift_shown: bool, ink: Ink, out: &mut String) {
+fn write_empty_plan(plan: &Plan, drift_shown: bool, painter: Painter, out: &mut String) {
     let refresh_only = plan.options.mode == Mode::RefreshOnly;
     if plan.errored {
         let _ = writeln!(
             out,
             "\n{} {}",
-            ink.bold_red("Planning failed."),
-            ink.bold("Ashlar encountered an error while generating this plan.")
+            painter.bold_red("Planning failed."),
+            painter.bold("Ashlar encountered an error while generating this plan.")
         );
         return;
     }
@@ -208,10 +206,10 @@ fn nothing_to_do(plan: &Plan, drift_shown: bool, ink: Ink, out: &mut String) {
         return;
     }
     if !plan.deferred.is_empty() {
-        let _ = writeln!(out, "\n{}", ink.bold("No changes can be made yet."));
+        let _ = writeln!(out, "\n{}", painter.bold("No changes can be made yet."));
         return;
     }
-    let (what, more) = match plan.options.mode {
+    let (headline, detail) = match plan.options.mode {
         Mode::Normal => (
             "Your infrastructure matches the configuration.",
             "Ashlar found no differences between the configuration and the managed resources.",
@@ -227,27 +225,14 @@ fn nothing_to_do(plan: &Plan, drift_shown: bool, ink: Ink, out: &mut String) {
     };
     let _ = writeln!(
         out,
-        "\n{} {}\n\n{more}",
-        ink.bold_green("No changes."),
-        ink.bold(what)
+        "\n{} {}\n\n{detail}",
+        painter.bold_green("No changes."),
+        painter.bold(headline)
     );
 }
 
-fn output_changes(outputs: &BTreeMap<Arc<str>, OutputChange>, ink: Ink) -> String {
-    let shown = |name: &str| {
-        if is_identifier(name) {
-            name.to_owned()
-        } else {
-            quote(name)
-        }
-    };
-    let width = outputs
-        .keys()
-        .map(|name| shown(name).chars().count())
-        .max()
-        .unwrap_or(0)
-        // More is no width for a format string.
-        .min(usize::from(u16::MAX));
+fn output_changes(outputs: &BTreeMap<Arc<str>, OutputChange>, painter: Painter) -> String {
+    let width = layout::key_width(outputs.keys(), true);
     let mut out = String::new();
     for (name, change) in outputs.iter().filter(|(_, change)| change.action != Action::NoOp) {
         let hide = |value: &Value, hidden: bool| {
@@ -258,16 +243,16 @@ fn output_changes(outputs: &BTreeMap<Arc<str>, OutputChange>, ink: Ink) -> Strin
         let after = hide(&change.after, change.sensitive.1);
         let before = (change.action != Action::Create).then_some(&before);
         let after = (change.action != Action::Delete).then_some(&after);
-        let diff = Place::free(0).plain(before, after);
+        let diff = Differ::without_schema(0).diff_value(before, after);
         if diff.sign == Sign::Same {
             continue;
         }
         let _ = writeln!(
             out,
             "{} {:width$} = {}",
-            ink.sign(diff.sign),
-            shown(name),
-            draw(&diff, 0, ink)
+            painter.sign(diff.sign),
+            layout::format_key(name, true),
+            draw(&diff, false, painter)
         );
     }
     out

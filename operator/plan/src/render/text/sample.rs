@@ -104,7 +104,7 @@ pub(crate) fn schemas() -> Schemas {
     [(Provider::implied("kiln"), Arc::new(provider))].into()
 }
 
-/// A value of the schema from JSON: what is left out is null or no block, the text `?` stands for an unknown string.
+/// Decodes an object from JSON. Omitted attributes are null, omitted blocks are empty, and `"?"` is an unknown string.
 pub(crate) fn object(text: &str) -> Value {
     let value = json::decode(text.as_bytes(), &block().ty()).unwrap();
     let change = |_: &_, value: Value| -> Result<Value, OpError> {
@@ -116,7 +116,7 @@ pub(crate) fn object(text: &str) -> Value {
     normalize_null_blocks(&block(), &value.transform(&mut { change }).unwrap())
 }
 
-/// A change from JSON; the empty text is no object.
+/// Builds a change from JSON. An empty string means that the object does not exist.
 pub(crate) fn change(address: &str, action: Action, before: &str, after: &str) -> Change {
     let side = |text: &str| match text {
         "" => Value::null(block().ty()),

@@ -1,7 +1,7 @@
-//! Bools, numbers, text and null, side by side.
+//! Computes the diff of primitive values.
 //!
-//! Text that holds JSON is compared as what it holds, text of several lines by line. Control characters never come out
-//! as they are: what a provider says must not steer the terminal on which a plan is approved.
+//! Strings that contain JSON are compared structurally, and multiline strings by line. Control characters are escaped,
+//! so that a provider cannot manipulate the terminal on which a plan is approved.
 
 use std::sync::Arc;
 
@@ -10,12 +10,12 @@ use ashlar_value::{Data, Value, json};
 
 use super::{
     diff::{Body, Diff},
-    ink::Sign,
-    place::Place,
+    differ::Differ,
+    painter::Sign,
     side::Side,
 };
 
-/// The sign and the content. Neither side may be sensitive. `depth` is that of the value within what is compared.
+/// Compares two values at nesting level `depth`. Neither may be sensitive.
 pub(super) fn compare(before: Side<'_>, after: Side<'_>, depth: usize) -> (Sign, Body) {
     let sign = match (before, after) {
         (None, None) => Sign::Same,
@@ -26,23 +26,23 @@ pub(super) fn compare(before: Side<'_>, after: Side<'_>, depth: usize) -> (Sign,
     };
     let texts = (before.map(Value::as_str), after.map(Value::as_str));
     let body = match texts {
-        (None, None) | (Some(None), _) | (_, Some(None)) => in_line(before, after),
-        (old, new) => match held_json(old.flatten(), new.flatten(), depth + 1) {
+        (None, None) | (Some(None), _) | (_, Some(None)) => diff_inline(before, after),
+        (old, new) => match diff_json(old.flatten(), new.flatten(), depth + 1) {
             Some(diff) => Body::Json(Box::new(diff)),
-            None => text(before, after, old.flatten(), new.flatten()),
+            None => diff_text(before, after, old.flatten(), new.flatten()),
         },
     };
     (sign, body)
 }
 
-fn in_line(before: Side<'_>, after: Side<'_>) -> Body {
+fn diff_inline(before: Side<'_>, after: Side<'_>) -> Body {
     Body::Scalar {
-        before: before.map(inline),
-        after: after.map(inline),
+        before: before.map(format_inline),
+        after: after.map(format_inline),
     }
 }
 
-fn text(before: Side<'_>, after: Side<'_>, old: Option<&Arc<str>>, new: Option<&Arc<str>>) -> Body {
+fn diff_text(before: Side<'_>, after: Side<'_>, old: Option<&Arc<str>>, new: Option<&Arc<str>>) -> Body {
     let texts = || [old, new].into_iter().flatten();
     let contains = |part: &str| texts().any(|text| text.contains(part));
     // A heredoc shows a carriage return as `\r`, which must not be confused with those two characters.
@@ -53,11 +53,11 @@ fn text(before: Side<'_>, after: Side<'_>, old: Option<&Arc<str>>, new: Option<&
             after: new.cloned(),
         };
     }
-    in_line(before, after)
+    diff_inline(before, after)
 }
 
-/// The difference of what the texts hold, if each that is there holds a JSON object or array.
-fn held_json(old: Option<&Arc<str>>, new: Option<&Arc<str>>, depth: usize) -> Option<Diff> {
+/// Compares the decoded values, if every present string contains a JSON object or array.
+fn diff_json(old: Option<&Arc<str>>, new: Option<&Arc<str>>, depth: usize) -> Option<Diff> {
     let read = |text: &Arc<str>| {
         let is_compound = text.starts_with(['{', '[']);
         is_compound
@@ -70,30 +70,29 @@ fn held_json(old: Option<&Arc<str>>, new: Option<&Arc<str>>, depth: usize) -> Op
     };
     let old = read_side(old)?;
     let new = read_side(new)?;
-    Some(Place::free(depth).plain(old.as_ref(), new.as_ref()))
+    Some(Differ::without_schema(depth).diff_value(old.as_ref(), new.as_ref()))
 }
 
 /// Whether the only control characters are tabs and LF or CRLF line endings.
 fn is_printable(text: &str) -> bool {
     text.lines()
         .flat_map(str::chars)
-        .all(|c| c == '\t' || !is_steering(c))
+        .all(|c| c == '\t' || !affects_terminal(c))
 }
 
-/// Control characters, and those that turn the direction of writing.
-fn is_steering(c: char) -> bool {
+/// Whether `c` is a control character, a bidirectional formatting character or a Unicode line separator.
+fn affects_terminal(c: char) -> bool {
     c.is_control()
         || matches!(c, '\u{200e}' | '\u{200f}' | '\u{202a}'..='\u{202e}' | '\u{2066}'..='\u{2069}' | '\u{2028}' | '\u{2029}')
 }
 
-/// A single value on one line.
-fn inline(value: &Value) -> String {
+fn format_inline(value: &Value) -> String {
     match value.data() {
         Data::Bool(value) => value.to_string(),
         Data::Number(number) => number.to_string(),
         Data::String(text) => quote(text),
         Data::Null(_) => "null".to_owned(),
-        // Compounds never come here; were one to, nothing is better than a guess.
+        // Collections never reach this function, so the value is unknown.
         _ => "(known after apply)".to_owned(),
     }
 }

@@ -1,16 +1,16 @@
-//! The two states of a part, and the parts of a state.
+//! Accessors for the old and new sides of a comparison.
 
 use std::{collections::BTreeSet, sync::Arc};
 
 use ashlar_value::{Marks, Type, Value};
 
-use super::ink::Sign;
+use super::painter::Sign;
 
-/// One state of a part; `None` where there is nothing.
+/// The old or new value, or `None` if it is absent.
 pub(super) type Side<'v> = Option<&'v Value>;
 
-/// The sign before anything inside was looked at.
-pub(super) fn whole(before: Side<'_>, after: Side<'_>) -> Sign {
+/// The sign that follows from the presence of each side alone.
+pub(super) fn presence_sign(before: Side<'_>, after: Side<'_>) -> Sign {
     match (before, after) {
         (None, Some(_)) => Sign::Add,
         (Some(_), None) => Sign::Remove,
@@ -18,14 +18,14 @@ pub(super) fn whole(before: Side<'_>, after: Side<'_>) -> Sign {
     }
 }
 
-pub(super) fn whole_or_change(before: Side<'_>, after: Side<'_>) -> Sign {
-    match whole(before, after) {
+pub(super) fn changed_sign(before: Side<'_>, after: Side<'_>) -> Sign {
+    match presence_sign(before, after) {
         Sign::Same => Sign::Change,
         sign => sign,
     }
 }
 
-pub(super) fn present(side: Side<'_>) -> Side<'_> {
+pub(super) fn non_null(side: Side<'_>) -> Side<'_> {
     side.filter(|value| !value.is_null())
 }
 
@@ -33,16 +33,16 @@ pub(super) fn entry<'v>(side: Side<'v>, name: &str) -> Side<'v> {
     side?.as_entries()?.get(name)
 }
 
-pub(super) fn part<'v>(side: Side<'v>, name: &str) -> Side<'v> {
-    present(entry(side, name))
+pub(super) fn non_null_entry<'v>(side: Side<'v>, name: &str) -> Side<'v> {
+    non_null(entry(side, name))
 }
 
 pub(super) fn items(side: Side<'_>) -> &[Value] {
     side.and_then(Value::as_items).unwrap_or_default()
 }
 
-/// Of blocks of which there are none, nothing is there.
-pub(super) fn filled(side: Side<'_>) -> Side<'_> {
+/// Treats an empty collection of blocks as absent.
+pub(super) fn non_empty(side: Side<'_>) -> Side<'_> {
     side.filter(|value| {
         let items = value.as_items().is_some_and(<[Value]>::is_empty);
         let entries = value.as_entries().is_some_and(|entries| entries.is_empty());
@@ -50,7 +50,7 @@ pub(super) fn filled(side: Side<'_>) -> Side<'_> {
     })
 }
 
-pub(super) fn names(before: Side<'_>, after: Side<'_>) -> BTreeSet<Arc<str>> {
+pub(super) fn all_keys(before: Side<'_>, after: Side<'_>) -> BTreeSet<Arc<str>> {
     let both = [before, after]
         .into_iter()
         .flatten()
@@ -59,9 +59,9 @@ pub(super) fn names(before: Side<'_>, after: Side<'_>) -> BTreeSet<Arc<str>> {
 }
 
 /// Pairs the equal members of two sets. Added members follow those that are removed or unchanged.
-pub(super) fn merge<'v>(before: Side<'v>, after: Side<'v>) -> Vec<(Side<'v>, Side<'v>)> {
+pub(super) fn pair_set_members<'v>(before: Side<'v>, after: Side<'v>) -> Vec<(Side<'v>, Side<'v>)> {
     let (mut old, mut new) = (items(before).iter().peekable(), items(after).iter().peekable());
-    // The union is sorted as both are, so one pass through the three of them finds the equal ones.
+    // The union has the same order as both sets, so a single pass pairs the equal members.
     let union = Value::set(
         Type::Dynamic,
         items(before).iter().chain(items(after)).cloned().collect(),

@@ -1,4 +1,4 @@
-//! Objects of a state as people read them: as their blocks in the configuration would stand, all computed attributes included.
+//! Renders the objects of a state as HCL blocks, including their computed attributes.
 
 use std::fmt::Write as _;
 
@@ -7,10 +7,11 @@ use ashlar_diag::{Diag, Diags, Style};
 use ashlar_state::{Object, State, Status, decode_object};
 use ashlar_value::Marks;
 
-use super::{draw::draw_whole, heading::head, ink::Ink, place::Place};
+use super::{differ::Differ, draw::draw_value, heading::block_header, painter::Painter};
 use crate::{Schemas, model::find_schema, objchange::mark_sensitive};
 
-/// The current object of an instance; ends with a line feed. Fails where there is none, or none that fits its schema.
+/// Renders the current object of an instance, with a trailing newline. Fails if it is missing or does not match its
+/// schema.
 pub fn stored_object(
     state: &State,
     address: &ResourceInstance,
@@ -25,12 +26,12 @@ pub fn stored_object(
     Ok(format!(
         "{}\n{} {body}\n",
         heading(address, None, object),
-        head(address)
+        block_header(address)
     ))
 }
 
-/// All objects, those that are deposed too, and the root outputs; sensitive values are hidden. An object that cannot be read by
-/// its schema is told as one; the others stand.
+/// Renders all current and deposed objects and the root outputs, and hides sensitive values. An object that cannot be
+/// decoded shows the error in place of its attributes.
 pub fn stored_state(state: &State, schemas: &Schemas, style: Style) -> String {
     if state.is_empty() {
         return "The state file is empty. No resources are represented.\n".to_owned();
@@ -40,13 +41,13 @@ pub fn stored_state(state: &State, schemas: &Schemas, style: Style) -> String {
         if !out.is_empty() {
             out.push('\n');
         }
-        let head = head(&address);
+        let block_header = block_header(&address);
         let _ = writeln!(out, "{}", heading(&address, deposed, object));
         let _ = match body(state, &address, object, schemas, style) {
-            Ok(body) => writeln!(out, "{head} {body}"),
+            Ok(body) => writeln!(out, "{block_header} {body}"),
             Err(diags) => {
-                let why: Vec<&str> = diags.iter().map(|diag| &*diag.detail).collect();
-                writeln!(out, "{head} {{\n    # ({})\n}}", why.join(" "))
+                let details: Vec<&str> = diags.iter().map(|diag| &*diag.detail).collect();
+                writeln!(out, "{block_header} {{\n    # ({})\n}}", details.join(" "))
             }
         };
     }
@@ -60,13 +61,13 @@ pub fn stored_state(state: &State, schemas: &Schemas, style: Style) -> String {
             Marks::NONE
         };
         let value = output.value.clone().with_marks(marks);
-        let diff = Place::free(0).plain(Some(&value), Some(&value));
-        let _ = writeln!(out, "{name} = {}", draw_whole(&diff, 0, Ink(style)));
+        let diff = Differ::without_schema(0).diff_value(Some(&value), Some(&value));
+        let _ = writeln!(out, "{name} = {}", draw_value(&diff, 0, Painter(style)));
     }
     out
 }
 
-/// The line above an object. Source: Terraform `internal/command/jsonformat/state.go`.
+/// The line above an object. Behavior reference: Terraform `internal/command/jsonformat/state.go`.
 fn heading(address: &ResourceInstance, deposed: Option<DeposedKey>, object: &Object) -> String {
     match deposed {
         Some(key) => format!("# {address}: (deposed object {key})"),
@@ -98,6 +99,7 @@ fn body(
         &schema.block,
         decode_object(object, schema).map_err(|errors| errors.map(|error| error.about(address)))?,
     );
-    let diff = Place::object(&schema.block, Vec::new()).block(&schema.block, Some(&value), Some(&value));
-    Ok(draw_whole(&diff, 0, Ink(style)))
+    let diff =
+        Differ::for_object(&schema.block, Vec::new()).diff_block(&schema.block, Some(&value), Some(&value));
+    Ok(draw_value(&diff, 0, Painter(style)))
 }

@@ -1,4 +1,4 @@
-//! The text of plans, by what happens to an object.
+//! Tests of the rendered diff for each kind of change.
 
 mod sections;
 mod values;
@@ -10,21 +10,21 @@ use super::sample::{change, object, plan, schemas};
 use super::*;
 use crate::Reason;
 
-/// The text of a plan; whatever it is, no secret may be in it.
+/// Asserts the rendered plan, and that it contains no secret.
 fn check(plan: &Plan, expected: Expect) {
     let text = render(plan, &schemas(), Style::Plain);
     assert!(!text.contains("hush"), "a secret is shown:\n{text}");
     expected.assert_eq(&text);
 }
 
-/// The text of one update.
+/// Asserts the rendered diff of one update.
 fn check_update(before: &str, after: &str, expected: Expect) {
     let text = render(
         &plan(vec![change("kiln_pot.a", Action::Update, before, after)]),
         &schemas(),
         Style::Plain,
     );
-    // From the first letter on, so that the expectation keeps the indent of the other lines.
+    // Start at the keyword, so that `expect!` does not strip the indentation of the other lines.
     let start = text.find("resource \"").unwrap();
     let end = text.find("\nPlan:").unwrap();
     expected.assert_eq(&text[start..end]);
@@ -102,7 +102,7 @@ fn creation_shows_all_that_is_set() {
 }
 
 #[test]
-fn destruction_shows_what_goes_and_why() {
+fn destruction_shows_the_object_and_reason() {
     let mut gone = change("kiln_pot.a", Action::Delete, FULL, "");
     gone.reason = Some(Reason::DeleteBecauseNoResourceConfig);
     let mut left_over = change(
@@ -224,7 +224,7 @@ fn replacement_names_what_forces_it() {
 }
 
 #[test]
-fn a_move_alone_is_told() {
+fn move_without_changes_is_shown() {
     let mut moved = change("kiln_pot.b", Action::NoOp, FULL, FULL);
     moved.previous_address = Some("kiln_pot.a".parse().unwrap());
     check(
@@ -275,7 +275,7 @@ fn an_update_shows_what_changes_and_counts_the_rest() {
 }
 
 #[test]
-fn lists_show_the_neighbours_of_what_changes() {
+fn lists_show_the_neighbors_of_changed_elements() {
     check_update(
         r#"{"parts": ["a", "b", "c", "d", "e", "f"], "any": {"value": [1, {"a": 1, "b": null}], "type": ["tuple", ["number", ["object", {"a": "number", "b": "bool"}]]]}}"#,
         r#"{"parts": ["a", "b", "c", "x", "d", "e", "f"], "any": {"value": "now text", "type": "string"}}"#,
@@ -423,7 +423,7 @@ fn blocks_and_nested_attributes_are_compared_one_by_one() {
 }
 
 #[test]
-fn what_becomes_unknown_shows_what_it_was() {
+fn unknown_value_shows_the_previous_value() {
     let before = r#"{"id": "1", "origin": {"depth": 1}, "clays": [{"depth": 2}], "parts": ["a"], "rule": [{"port": 1}]}"#;
     let mut update = change("kiln_pot.a", Action::Update, before, before);
     let mut parts = update.after.as_entries().unwrap().clone();
@@ -471,7 +471,7 @@ fn what_becomes_unknown_shows_what_it_was() {
 }
 
 #[test]
-fn sensitive_values_are_hidden_and_turns_are_told() {
+fn sensitive_values_are_hidden_and_sensitivity_changes_warn() {
     let mut update = change(
         "kiln_pot.a",
         Action::Update,
@@ -487,7 +487,7 @@ fn sensitive_values_are_hidden_and_turns_are_told() {
     };
     update.before = sensitive(&update.before, &["labels", "rule", "note"]);
     update.after = sensitive(&update.after, &["labels", "rule", "size"]);
-    // What was sensitive before must not be shown as it goes out of it.
+    // A value that stops being sensitive is still hidden in this plan.
     check(
         &plan(vec![update]),
         expect![[r#"
@@ -519,7 +519,7 @@ fn sensitive_values_are_hidden_and_turns_are_told() {
 }
 
 #[test]
-fn what_providers_say_steers_no_terminal() {
+fn control_characters_are_escaped() {
     check_update(
         "{}",
         r#"{"note": "a\u001b[2Jb\nc", "labels": {"\u001b]0;x": "\u202e"}, "name": "${x}\""}"#,
@@ -537,7 +537,7 @@ fn what_providers_say_steers_no_terminal() {
 }
 
 #[test]
-fn deep_values_end() {
+fn deep_values_are_truncated() {
     let deep = format!(
         "{{\"note\": {:?}}}",
         format!("{}1{}", "[".repeat(400), "]".repeat(400))

@@ -1,6 +1,6 @@
-//! Expressions, without their text: the value of a constant one, and what others refer to.
+//! The JSON form of an expression: its constant value and its references, but not its source text.
 //!
-//! Source: Terraform `internal/command/jsonconfig/expression.go`.
+//! Behavior reference: Terraform `internal/command/jsonconfig/expression.go`.
 
 use ashlar_eval::{Reference, Subject, block_attributes, evaluate_constant, quote, references, written};
 use ashlar_syntax::{Body, Expr, Literal, Step};
@@ -8,34 +8,29 @@ use ashlar_value::{
     Value,
     schema::{Block, Nesting},
 };
-use serde_json::{Map, Value as Json};
+use serde_json::{Value as Json, json};
 
 use super::super::tree;
 
-/// One expression.
 pub(super) fn expression(expr: &Expr) -> Json {
-    // What is at fault is unknown; the part that decides may be known all the same.
+    // Errors are ignored. A failing subexpression is unknown, and the result can be known without it.
     let (value, _) = evaluate_constant(expr);
-    told(&value, &references(expr).0)
+    expression_json(&value, &references(expr).0)
 }
 
-/// An expression by its value, as far as that is constant, and what it refers to.
-fn told(value: &Value, references: &[Reference<'_>]) -> Json {
-    let mut out = Map::new();
+fn expression_json(value: &Value, references: &[Reference<'_>]) -> Json {
+    let mut out = json!({});
     if value.is_wholly_known() {
-        out.insert(
-            "constant_value".to_owned(),
-            tree::known(value).unwrap_or(Json::Null),
-        );
+        out["constant_value"] = tree::known(value).unwrap_or(Json::Null);
     }
-    let named: Vec<Json> = references.iter().flat_map(prefixes).map(Json::from).collect();
-    if !named.is_empty() {
-        out.insert("references".to_owned(), named.into());
+    let addresses: Vec<Json> = references.iter().flat_map(prefixes).map(Json::from).collect();
+    if !addresses.is_empty() {
+        out["references"] = addresses.into();
     }
-    Json::Object(out)
+    out
 }
 
-/// The expressions of a body, as its schema takes them. `dynamic` blocks are left out.
+/// Converts the arguments and nested blocks that the schema defines. `dynamic` blocks are omitted.
 pub(super) fn arguments(body: &Body, schema: &Block) -> Json {
     let (attributes, blocks) = written(body, schema);
     let plain = attributes
@@ -44,7 +39,7 @@ pub(super) fn arguments(body: &Body, schema: &Block) -> Json {
     let in_block_syntax = block_attributes(body, schema).into_iter().map(|attribute| {
         (
             attribute.name.to_string(),
-            told(&attribute.value, &attribute.references),
+            expression_json(&attribute.value, &attribute.references),
         )
     });
     let nested = schema.blocks.iter().filter_map(|(name, nested)| {

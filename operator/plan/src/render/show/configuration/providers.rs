@@ -1,15 +1,15 @@
 //! The `provider_config` object of a JSON plan, keyed by `[MODULE:]NAME[.ALIAS]`.
 //!
 //! Each module binds local names to providers. A binding either refers to a configuration of the parent module or
-//! has an entry of its own. The output must equal that of Terraform's `command/jsonconfig/config.go`.
+//! has an entry of its own. Behavior reference: Terraform `command/jsonconfig/config.go`.
 
 use std::collections::BTreeMap;
 
 use ashlar_addr::{Constraints, LocalProvider, Module as ModuleAddr, Provider};
 use ashlar_config::{Module, ModuleCall, ProviderBlock, Tree};
-use serde_json::{Map, Value as Json};
+use serde_json::{Value as Json, json};
 
-use super::{expression::arguments, put_all};
+use super::{expression::arguments, set_nonempty};
 use crate::Schemas;
 
 /// The provider configurations of all modules.
@@ -29,7 +29,7 @@ enum Binding<'t> {
     Block(&'t LocalProvider, &'t ProviderBlock),
 }
 
-/// The key of a provider where a module names it.
+/// The key for a provider's local name in a module.
 pub(super) fn key_of(name: &str, module: &ModuleAddr) -> String {
     if module.is_root() {
         name.to_owned()
@@ -72,7 +72,7 @@ fn bindings<'t>(
 
 impl Providers {
     pub(super) fn of(tree: &Tree, schemas: &Schemas) -> Self {
-        let mut all = Self::default();
+        let mut result = Self::default();
         let mut members: Vec<_> = tree.members.iter().collect();
         // Parents are resolved first, so one lookup finds the final entry.
         members.sort_by_key(|(path, _)| path.0.len());
@@ -82,19 +82,19 @@ impl Providers {
                 bindings(&member.module, tree.call(path).map(|(_, call)| call))
             {
                 let key = key_of(&local, path);
-                let target = all
+                let target = result
                     .inherited(path, &local, &provider, &binding)
                     .unwrap_or_else(|| {
-                        all.entries.insert(
+                        result.entries.insert(
                             key.clone(),
                             binding.entry(path, &local, &provider, versions.get(&provider), schemas),
                         );
                         key.clone()
                     });
-                all.resolved.insert(key, (provider, target));
+                result.resolved.insert(key, (provider, target));
             }
         }
-        all
+        result
     }
 
     fn inherited(
@@ -139,23 +139,23 @@ impl Binding<'_> {
             Self::Alias(name) => (*name, None, versions),
             Self::Block(local, _) => (&*local.name, local.alias.as_deref(), versions),
         };
-        let mut out = Map::new();
-        put_all(&mut out, "name", name.into());
-        put_all(&mut out, "full_name", provider.to_string().into());
-        put_all(&mut out, "alias", alias.into());
-        put_all(
+        let mut out = json!({});
+        set_nonempty(&mut out, "name", name.into());
+        set_nonempty(&mut out, "full_name", provider.to_string().into());
+        set_nonempty(&mut out, "alias", alias.into());
+        set_nonempty(
             &mut out,
             "version_constraint",
             versions.map(Constraints::canonical).into(),
         );
-        put_all(&mut out, "module_address", path.to_string().into());
+        set_nonempty(&mut out, "module_address", path.to_string().into());
         if let (Self::Block(_, block), Some(schema)) = (self, schemas.get(provider)) {
-            put_all(
+            set_nonempty(
                 &mut out,
                 "expressions",
                 arguments(&block.body, &schema.provider.block),
             );
         }
-        Json::Object(out)
+        out
     }
 }

@@ -1,6 +1,6 @@
-//! The steps of a reference into a resource, as far as its schema goes, as JSON.
+//! Truncates a reference to the steps that the resource's schema defines.
 //!
-//! The paths must equal those of Terraform's `internal/lang/globalref/validate.go`.
+//! Behavior reference: Terraform `internal/lang/globalref/validate.go`.
 
 use std::borrow::Cow;
 
@@ -11,8 +11,8 @@ use ashlar_value::{
 };
 use serde_json::Value as Json;
 
-/// The steps into a block.
-pub(super) fn block(schema: &Block, steps: &[Step]) -> Vec<Json> {
+/// Returns the longest valid prefix of `steps`, as JSON keys.
+pub(super) fn valid_prefix(schema: &Block, steps: &[Step]) -> Vec<Json> {
     let root = outline(schema, steps);
     let keys = steps.iter().scan(&root, |ty, step| {
         let (key, inner) = enter(ty, step)?;
@@ -22,7 +22,7 @@ pub(super) fn block(schema: &Block, steps: &[Step]) -> Vec<Json> {
     keys.collect()
 }
 
-/// A step as the name of an attribute.
+/// Interprets a step as an attribute name or map key.
 pub(super) fn name(step: &Step) -> Option<Cow<'_, str>> {
     match step {
         Step::Attr { name, .. } => Some(Cow::Borrowed(name)),
@@ -35,7 +35,7 @@ pub(super) fn name(step: &Step) -> Option<Cow<'_, str>> {
     }
 }
 
-/// A step as the position of an element.
+/// Interprets a step as a list index.
 fn position(step: &Step) -> Option<Number> {
     match step {
         Step::Attr { name, .. }
@@ -100,18 +100,21 @@ mod tests {
     use super::*;
     use crate::render::text::sample;
 
-    /// The steps after the first name.
+    /// Asserts the valid prefix of the steps that follow the first name in `text`.
     fn check(text: &str, expected: &str) {
         let mut sources = Sources::new();
         let file = sources.add("t", text);
-        let (found, diags) = parse_traversal(&sources, file);
+        let (traversal, diags) = parse_traversal(&sources, file);
         assert!(!diags.has_errors(), "{diags}");
-        let steps = found.map(|found| found.steps).unwrap_or_default();
-        assert_eq!(Json::Array(block(&sample::block(), &steps)).to_string(), expected);
+        let steps = traversal.map(|traversal| traversal.steps).unwrap_or_default();
+        assert_eq!(
+            Json::Array(valid_prefix(&sample::block(), &steps)).to_string(),
+            expected
+        );
     }
 
     #[test]
-    fn steps_go_as_far_as_the_schema() {
+    fn steps_are_truncated_to_the_schema() {
         check("r", "[]");
         check("r.name", r#"["name"]"#);
         check(r#"r["name"]"#, r#"["name"]"#);

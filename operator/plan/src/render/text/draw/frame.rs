@@ -1,6 +1,6 @@
 //! The delimiters of each kind of difference, which determine where its annotations go.
 
-use crate::render::text::diff::{Body, Items, Keys};
+use crate::render::text::diff::{Body, MappingKind, SequenceKind};
 
 /// The text around the content of a difference.
 pub(super) struct Frame {
@@ -33,7 +33,7 @@ impl Frame {
             ..new("{", "}", multiline)
         };
         match body {
-            Body::Hidden => label("(sensitive value)"),
+            Body::Sensitive => label("(sensitive value)"),
             Body::WriteOnly { sensitive: true } => label("(sensitive, write-only attribute)"),
             Body::WriteOnly { sensitive: false } => label("(write-only attribute)"),
             Body::TooDeep => label("(nested too deeply to display)"),
@@ -41,7 +41,7 @@ impl Frame {
                 nullable: false,
                 ..label("(known after apply)")
             },
-            Body::Retyped(..) => Self {
+            Body::TypeChange(..) => Self {
                 nullable: false,
                 ..label("")
             },
@@ -53,14 +53,14 @@ impl Frame {
                 comment_first: false,
                 ..new("jsonencode(", ")", spans_lines(&inner.body))
             },
-            Body::HiddenBlock => block(true),
+            Body::SensitiveBlock => block(true),
             Body::Block { attributes, blocks } => block(!attributes.is_empty() || !blocks.is_empty()),
             Body::Mapping { entries, keys } => Self {
-                delegates: *keys == Keys::NestedElements,
+                delegates: *keys == MappingKind::NestedElements,
                 ..new("{", "}", !entries.is_empty())
             },
-            Body::Sequence { items, items_are } => Self {
-                delegates: *items_are == Items::NestedUnordered,
+            Body::Sequence { items, kind } => Self {
+                delegates: *kind == SequenceKind::NestedSet,
                 ..new("[", "]", !items.is_empty())
             },
             Body::Lines { before, after } => {
@@ -87,7 +87,7 @@ impl Frame {
 
 fn spans_lines(body: &Body) -> bool {
     match body {
-        Body::Retyped(before, after) => spans_lines(&before.body) || spans_lines(&after.body),
+        Body::TypeChange(before, after) => spans_lines(&before.body) || spans_lines(&after.body),
         _ => Frame::of(body).multiline,
     }
 }

@@ -1,4 +1,4 @@
-//! The parts of the text around the objects: outputs, drift, nothing to do, colours.
+//! Tests of outputs, drift, empty plans, actions and colors.
 
 use ashlar_config::TriggerEvent;
 use ashlar_state::OutputState;
@@ -18,7 +18,7 @@ fn output(action: Action, before: &str, after: &str, sensitive: (bool, bool)) ->
 }
 
 #[test]
-fn outputs_stand_last() {
+fn output_changes_are_shown() {
     let mut only_outputs = plan(Vec::new());
     only_outputs.outputs = [
         (
@@ -88,7 +88,7 @@ fn outputs_stand_last() {
 }
 
 #[test]
-fn drift_is_told_where_it_matters() {
+fn drift_is_shown_only_if_relevant() {
     let drift = change(
         "kiln_pot.a",
         Action::Update,
@@ -134,20 +134,20 @@ fn drift_is_told_where_it_matters() {
             This refresh-only plan does not modify infrastructure. Apply it to record these changes in the state.
         "#]],
     );
-    let mut acting = plan(vec![change(
+    let mut with_changes = plan(vec![change(
         "kiln_pot.a",
         Action::Update,
         r#"{"id": "1", "size": 2}"#,
         r#"{"id": "1", "size": 1}"#,
     )]);
-    acting.drift = vec![drift];
-    let text = render(&acting, &schemas(), Style::Plain);
+    with_changes.drift = vec![drift];
+    let text = render(&with_changes, &schemas(), Style::Plain);
     let note = text.find("Objects have changed outside of Ashlar").unwrap();
     assert!(note < text.find("will be updated in-place").unwrap());
 }
 
 #[test]
-fn nothing_to_do_and_failure_are_told() {
+fn empty_and_failed_plans_have_a_message() {
     let mut destroy = plan(Vec::new());
     destroy.options.mode = Mode::Destroy;
     check(
@@ -171,12 +171,12 @@ fn nothing_to_do_and_failure_are_told() {
 }
 
 #[test]
-fn colour_only_where_asked() {
+fn color_depends_only_on_the_style() {
     let plan = plan(vec![change("kiln_pot.a", Action::Create, "", FULL)]);
-    let coloured = render(&plan, &schemas(), Style::Colour);
-    assert!(coloured.contains("\u{1b}[32m+\u{1b}[0m"), "{coloured}");
+    let colored = render(&plan, &schemas(), Style::Colour);
+    assert!(colored.contains("\u{1b}[32m+\u{1b}[0m"), "{colored}");
     let mut plain = String::new();
-    let mut rest = &*coloured;
+    let mut rest = &*colored;
     while let Some(at) = rest.find('\u{1b}') {
         plain.push_str(&rest[..at]);
         rest = rest[at..].split_once('m').unwrap().1;
@@ -186,7 +186,7 @@ fn colour_only_where_asked() {
 }
 
 #[test]
-fn final_outputs_hide_what_is_sensitive() {
+fn sensitive_outputs_are_hidden() {
     let output = |value: Value, sensitive| OutputState { value, sensitive };
     let mut state = State::default();
     assert_eq!(outputs(&state, Style::Plain), "");
@@ -216,7 +216,7 @@ fn final_outputs_hide_what_is_sensitive() {
 }
 
 #[test]
-fn actions_stand_with_the_change_that_triggers_them_and_asked_ones_by_themselves() {
+fn triggered_actions_follow_their_change_and_direct_ones_are_separate() {
     let invocation = |name: &str, event: Option<TriggerEvent>, config: &str| Invocation {
         action: format!("action.kiln_fire.{name}").parse().unwrap(),
         trigger: event.map(|event| crate::Trigger {
@@ -282,12 +282,12 @@ fn actions_stand_with_the_change_that_triggers_them_and_asked_ones_by_themselves
             Plan: 1 to add, 0 to change, 0 to destroy. Actions: 3 to invoke.
         "#]],
     );
-    let mut asked = plan(Vec::new());
-    asked.options.mode = Mode::RefreshOnly;
-    asked.invocations = vec![invocation("f", None, r#"{"size": 2}"#)];
-    assert!(asked.is_applyable());
+    let mut direct = plan(Vec::new());
+    direct.options.mode = Mode::RefreshOnly;
+    direct.invocations = vec![invocation("f", None, r#"{"size": 2}"#)];
+    assert!(direct.is_applyable());
     check(
-        &asked,
+        &direct,
         expect![[r#"
 
         Ashlar will perform the following actions:

@@ -5,7 +5,11 @@ use super::*;
 #[test]
 fn a_value_that_is_absent_on_both_sides_is_null() {
     assert_eq!(
-        draw(&Place::free(0).plain(None, None), 0, Ink(Style::Plain)),
+        draw(
+            &Differ::without_schema(0).diff_value(None, None),
+            false,
+            Painter(Style::Plain)
+        ),
         "null"
     );
 }
@@ -21,8 +25,9 @@ fn heredocs_show_line_endings_without_control_characters() {
         (None, "a\nb\r", r#""a\nb\r""#),
         (Some("a\\r\n"), "a\r\n", r#""a\\r\n" -> "a\r\n""#),
     ] {
-        let diff = Place::free(0).plain(before.map(Value::string).as_ref(), Some(&Value::string(after)));
-        let text = draw(&diff, 0, Ink(Style::Plain));
+        let diff = Differ::without_schema(0)
+            .diff_value(before.map(Value::string).as_ref(), Some(&Value::string(after)));
+        let text = draw(&diff, false, Painter(Style::Plain));
         assert!(!text.contains('\r'), "{text:?}");
         assert_eq!(
             text.lines().map(str::trim).collect::<Vec<_>>().join("|"),

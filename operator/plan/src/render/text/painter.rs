@@ -1,40 +1,37 @@
-//! Colours and signs of the plan's text.
+//! The colors and change signs of a rendered plan.
 //!
-//! The only place in the text form that knows escape sequences; with [`Style::Plain`] there are none.
+//! Only this module emits terminal escape sequences, and it emits none with [`Style::Plain`].
 
 use ashlar_diag::Style;
 
 use crate::Action;
 
-/// What happens to a part of an object.
+/// The kind of change to a value, printed as a blank, `+`, `~` or `-`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Sign {
-    /// Nothing.
     Same,
-    /// It appears.
     Add,
-    /// It differs, or something inside does.
+    /// The value or one of its children changes.
     Change,
-    /// It goes.
     Remove,
 }
 
 impl Sign {
-    /// The sign of a whole to which this part is added (Terraform `CompareActions`).
-    pub(super) fn with(self, part: Sign) -> Sign {
-        match part {
+    /// Returns a container's sign after including a child. Behavior reference: Terraform `CompareActions`.
+    pub(super) fn combine(self, child: Sign) -> Sign {
+        match child {
             Sign::Same => self,
-            part if part == self => self,
+            child if child == self => self,
             _ => Sign::Change,
         }
     }
 }
 
-/// Paints text, or leaves it.
+/// Colors text if the style allows it.
 #[derive(Clone, Copy)]
-pub(super) struct Ink(pub(super) Style);
+pub(super) struct Painter(pub(super) Style);
 
-impl Ink {
+impl Painter {
     fn paint(self, code: &str, text: &str) -> String {
         match self.0 {
             Style::Plain => text.to_owned(),
@@ -70,7 +67,7 @@ impl Ink {
         self.paint("90", text)
     }
 
-    /// Three columns wide.
+    /// The symbol for a sign, three columns wide.
     pub(super) fn sign(self, sign: Sign) -> String {
         match sign {
             Sign::Same => "   ".to_owned(),
@@ -80,7 +77,7 @@ impl Ink {
         }
     }
 
-    /// Three columns wide.
+    /// The symbol for an action, three columns wide.
     pub(super) fn action(self, action: Action) -> String {
         let (add, remove) = (self.paint("32", "+"), self.paint("31", "-"));
         match action {

@@ -1,13 +1,11 @@
-//! Reaching into objects that may be null or unknown as a whole.
-//!
-//! Part of the object-change rules: an attribute of a null object is null, of an unknown object unknown.
+//! Reads, rebuilds and compares values that may be null or unknown.
 
 use std::{collections::BTreeMap, sync::Arc};
 
 use ashlar_value::{Data, PathStep, Type, Value};
 
-/// The attribute of a known object, or null or unknown of its type as the object is.
-pub(super) fn part(object: &Value, name: &str, ty: impl FnOnce() -> Type) -> Value {
+/// Returns an attribute. That of a null object is null, and that of an unknown object is unknown.
+pub(super) fn attribute_of(object: &Value, name: &str, ty: impl FnOnce() -> Type) -> Value {
     let absent = |ty: Type| {
         if object.is_known() {
             Value::null(ty)
@@ -23,15 +21,15 @@ pub(super) fn part(object: &Value, name: &str, ty: impl FnOnce() -> Type) -> Val
     }
 }
 
-/// The elements with their steps; none of a value that is null, unknown or no collection.
+/// The elements of a collection with their path steps. Empty for a null, unknown or primitive value.
 pub(super) fn elements(collection: &Value) -> Vec<(PathStep, Value)> {
     match collection.data() {
         Data::List(_, items) | Data::Tuple(items) => {
-            let step = |at: usize| PathStep::Index(Value::number(at));
+            let step = |index: usize| PathStep::Index(Value::number(index));
             items
                 .iter()
                 .enumerate()
-                .map(|(at, item)| (step(at), item.clone()))
+                .map(|(index, item)| (step(index), item.clone()))
                 .collect()
         }
         Data::Set(_, items) => items
@@ -62,41 +60,41 @@ pub(super) fn count(collection: &Value) -> usize {
         .unwrap_or(0)
 }
 
-/// The element that the step of another collection leads to; `None` where there is none.
+/// Looks up an element by name, key or index. Set elements cannot be looked up.
 pub(super) fn element_at(collection: &Value, step: &PathStep) -> Option<Value> {
     match step {
         PathStep::Attr(name) => collection.as_entries()?.get(name).cloned(),
         PathStep::Index(key) => match (key.data(), collection.data()) {
             (Data::String(name), Data::Map(_, entries) | Data::Object(entries)) => entries.get(name).cloned(),
-            (Data::Number(at), Data::List(_, items) | Data::Tuple(items)) => {
-                items.get(usize::try_from(at.to_i64()?).ok()?).cloned()
+            (Data::Number(index), Data::List(_, items) | Data::Tuple(items)) => {
+                items.get(usize::try_from(index.to_i64()?).ok()?).cloned()
             }
             _ => None,
         },
     }
 }
 
-/// A list, set or tuple like `model` of these elements.
-pub(super) fn items_like(model: &Value, items: Vec<Value>) -> Value {
-    match model.data() {
+/// Builds a list, set or tuple with the kind and marks of `template`.
+pub(super) fn items_like(template: &Value, items: Vec<Value>) -> Value {
+    match template.data() {
         Data::List(element, _) => Value::list(element.clone(), items),
         Data::Set(element, _) => Value::set(element.clone(), items),
         _ => Value::tuple(items),
     }
-    .with_marks(model.marks())
+    .with_marks(template.marks())
 }
 
-/// A map or object like `model` of these elements.
-pub(super) fn entries_like(model: &Value, entries: BTreeMap<Arc<str>, Value>) -> Value {
-    match model.data() {
+/// Builds a map or object with the kind and marks of `template`.
+pub(super) fn entries_like(template: &Value, entries: BTreeMap<Arc<str>, Value>) -> Value {
+    match template.data() {
         Data::Map(element, _) => Value::map_of(element.clone(), entries),
         _ => Value::object_of(entries),
     }
-    .with_marks(model.marks())
+    .with_marks(template.marks())
 }
 
-/// Equal, whatever is known of unknown parts? Both without marks.
-pub(super) fn same(a: &Value, b: &Value) -> bool {
+/// Compares two unmarked values. Unknown values of the same type are equal, regardless of their refinements.
+pub(super) fn equivalent(a: &Value, b: &Value) -> bool {
     if a.is_wholly_known() != b.is_wholly_known() {
         return false;
     }
@@ -105,22 +103,22 @@ pub(super) fn same(a: &Value, b: &Value) -> bool {
     }
     match (a.data(), b.data()) {
         (Data::Unknown(a, _), Data::Unknown(b, _)) => a == b,
-        (Data::List(a_type, a), Data::List(b_type, b)) => a_type == b_type && same_items(a, b),
-        (Data::Set(a_type, a), Data::Set(b_type, b)) => a_type == b_type && same_items(a, b),
-        (Data::Tuple(a), Data::Tuple(b)) => same_items(a, b),
-        (Data::Map(a_type, a), Data::Map(b_type, b)) => a_type == b_type && same_entries(a, b),
-        (Data::Object(a), Data::Object(b)) => same_entries(a, b),
+        (Data::List(a_type, a), Data::List(b_type, b)) => a_type == b_type && equivalent_items(a, b),
+        (Data::Set(a_type, a), Data::Set(b_type, b)) => a_type == b_type && equivalent_items(a, b),
+        (Data::Tuple(a), Data::Tuple(b)) => equivalent_items(a, b),
+        (Data::Map(a_type, a), Data::Map(b_type, b)) => a_type == b_type && equivalent_entries(a, b),
+        (Data::Object(a), Data::Object(b)) => equivalent_entries(a, b),
         _ => false,
     }
 }
 
-fn same_items(a: &[Value], b: &[Value]) -> bool {
-    a.len() == b.len() && a.iter().zip(b).all(|(a, b)| same(a, b))
+fn equivalent_items(a: &[Value], b: &[Value]) -> bool {
+    a.len() == b.len() && a.iter().zip(b).all(|(a, b)| equivalent(a, b))
 }
 
-fn same_entries(a: &BTreeMap<Arc<str>, Value>, b: &BTreeMap<Arc<str>, Value>) -> bool {
+fn equivalent_entries(a: &BTreeMap<Arc<str>, Value>, b: &BTreeMap<Arc<str>, Value>) -> bool {
     a.len() == b.len()
         && a.iter()
             .zip(b)
-            .all(|((a_name, a), (b_name, b))| a_name == b_name && same(a, b))
+            .all(|((a_name, a), (b_name, b))| a_name == b_name && equivalent(a, b))
 }

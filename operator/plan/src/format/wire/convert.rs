@@ -1,0 +1,59 @@
+//! Conversions of addresses, enums and maps to and from their stored form.
+
+use std::{collections::BTreeMap, str::FromStr, sync::Arc};
+
+use ashlar_addr::{Module, ParseError};
+use ashlar_diag::Diags;
+
+use crate::model::encoding::damaged;
+
+/// An enum variant is stored as its index in a table, so tables may only be appended to.
+pub(super) fn encode_variant<T: PartialEq>(table: &[T], item: &T) -> u8 {
+    table
+        .iter()
+        .position(|variant| variant == item)
+        .and_then(|index| u8::try_from(index).ok())
+        .unwrap_or(u8::MAX)
+}
+
+pub(super) fn decode_variant<T: Copy>(table: &[T], code: u8) -> Result<T, Diags> {
+    let variant = table.get(usize::from(code)).copied();
+    variant.ok_or_else(|| damaged("it contains an unknown code"))
+}
+
+pub(super) fn parse<T: FromStr<Err = ParseError>>(text: &str) -> Result<T, Diags> {
+    T::from_str(text).map_err(|error| damaged(&error.to_string()))
+}
+
+pub(super) fn parse_all<T: FromStr<Err = ParseError>>(texts: &[String]) -> Result<Vec<T>, Diags> {
+    texts.iter().map(|text| parse(text)).collect()
+}
+
+pub(super) fn to_strings(items: impl IntoIterator<Item = impl ToString>) -> Vec<String> {
+    items.into_iter().map(|item| item.to_string()).collect()
+}
+
+pub(super) fn encode_map<T, W>(
+    map: &BTreeMap<Arc<str>, T>,
+    encode: fn(&T) -> Result<W, Diags>,
+) -> Result<Vec<(String, W)>, Diags> {
+    map.iter()
+        .map(|(name, item)| Ok((name.to_string(), encode(item)?)))
+        .collect()
+}
+
+pub(super) fn decode_map<T, W>(
+    entries: Vec<(String, W)>,
+    decode: fn(&W) -> Result<T, Diags>,
+) -> Result<BTreeMap<Arc<str>, T>, Diags> {
+    let entry = |(name, wire): (String, W)| Ok((name.into(), decode(&wire)?));
+    entries.into_iter().map(entry).collect()
+}
+
+pub(super) fn encode_module(module: &Module) -> Vec<String> {
+    to_strings(module.0.iter())
+}
+
+pub(super) fn decode_module(names: Vec<String>) -> Module {
+    Module(names.into_iter().map(Arc::from).collect())
+}
