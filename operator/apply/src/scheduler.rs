@@ -44,12 +44,12 @@ pub async fn apply_with_hooks(inputs: Inputs<'_>, hooks: &dyn Hooks) -> ApplyRes
         context.state_writer.update(|state| state.check_results = checks);
     }
     let counts = *context.counts.lock();
-    let (state, kept, errors) = context.state_writer.finish().await;
+    let (state, persistence, errors) = context.state_writer.finish().await;
     diags.extend(errors);
     diags.extend(plan.options.selection.remark_applied());
     ApplyResult {
         state,
-        kept,
+        kept: persistence,
         diags,
         interrupted,
         counts,
@@ -155,7 +155,7 @@ async fn run_steps(context: &ApplyContext<'_>, grace: GracePeriods, diags: &mut 
         }
         if cancel_at.is_some_and(|deadline| deadline <= engine.outside.monotonic_ms()) {
             cancel_at = None;
-            // Provisioners cannot be canceled gracefully, so they are killed already.
+            // Provisioners cannot be canceled gracefully, so they are killed now.
             shutdown = join(engine.stop_providers(), context.provisioners.stop())
                 .boxed()
                 .fuse();

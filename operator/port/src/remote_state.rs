@@ -52,7 +52,7 @@ pub trait RemoteStateReader: Send + Sync {
     /// sentence, which must not quote the state.
     async fn outputs(
         &self,
-        place: &RemoteStateLocation,
+        location: &RemoteStateLocation,
         workspace: &str,
     ) -> Result<Option<BTreeMap<Arc<str>, Value>>, String>;
 

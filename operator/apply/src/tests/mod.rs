@@ -138,7 +138,8 @@ fn run(tree: &Tree, plan: &Plan, store: &dyn RunStore, stop: &StopFlag) -> Apply
         patience: GracePeriods::default(),
         terraform_version: "1.15.5",
     };
-    futures::executor::block_on(apply(inputs))
+    // `boxed` compiles only if the future is `Send`, which callers rely on.
+    futures::executor::block_on(futures::FutureExt::boxed(apply(inputs)))
 }
 
 #[test]

@@ -137,12 +137,12 @@ fn computed_attributes_keep_their_prior_value_where_config_is_null() {
 
 #[test]
 fn removed_nested_attribute_is_not_retained() {
-    let inner = [("set", plain("o")), ("made", plain("c"))];
+    let inner = [("set", plain("o")), ("computed", plain("c"))];
     let schema = block(&[("n", nested(Nesting::Single, "oc", &inner))]);
     let none = object([("n", Value::null(schema.attributes["n"].ty()))]);
-    let computed = object([("n", object([("set", null()), ("made", s("m"))]))]);
+    let computed = object([("n", object([("set", null()), ("computed", s("m"))]))]);
     check_proposed(&schema, computed.clone(), none.clone(), computed);
-    let configured = object([("n", object([("set", s("x")), ("made", s("m"))]))]);
+    let configured = object([("n", object([("set", s("x")), ("computed", s("m"))]))]);
     check_proposed(&schema, configured, none.clone(), none);
 }
 
@@ -331,8 +331,8 @@ fn planned_blocks_must_match_the_config() {
 
 #[test]
 fn nested_attributes_are_checked_inside() {
-    let inner = [("set", plain("o")), ("made", plain("c"))];
-    let element = |set: Value, computed: Value| object([("set", set), ("made", computed)]);
+    let inner = [("set", plain("o")), ("computed", plain("c"))];
+    let element = |set: Value, computed: Value| object([("set", set), ("computed", computed)]);
     let schema = block(&[("n", nested(Nesting::List, "o", &inner))]);
     let build = |items: Vec<Value>| object([("n", list(items))]);
     let prior = || Value::null(schema.ty());
