@@ -1,9 +1,11 @@
-//! Where a called module is: the `source` argument, read by its form alone.
+//! Parses the `source` argument of a module call, without accessing the source.
 //!
-//! Rules: Terraform `getmodules/moduleaddrs`, terraform-registry-address `module.go`.
+//! Behavior reference: Terraform `getmodules/moduleaddrs`, terraform-registry-address `module.go`.
 
 use std::{fmt, sync::Arc};
 
+#[doc(hidden)]
+pub use self::SourceError as SourceFault;
 pub use ashlar_funcs::clean_path as clean;
 
 /// Hosts for which `HOST/OWNER/REPOSITORY[/DIRECTORY]` is a Git source.
@@ -12,15 +14,15 @@ const GIT_HOSTS: [&str; 3] = ["github.com", "bitbucket.org", "gitlab.com"];
 /// A module's source.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum ModuleSource {
-    /// A folder beside the calling module: `./…` or `../…`, in its shortest form.
+    /// A normalized path relative to the calling module: `./…` or `../…`.
     Local(Arc<str>),
-    /// A module of a registry.
+    /// A module in a registry.
     Registry(RegistryModule),
-    /// A package to be fetched.
+    /// A package that is downloaded directly.
     Remote(RemotePackage),
 }
 
-/// `[HOST/]NAMESPACE/NAME/SYSTEM[//FOLDER]`
+/// A registry address: `[HOST/]NAMESPACE/NAME/SYSTEM[//SUBDIRECTORY]`.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct RegistryModule {
     /// The registry's host.
@@ -29,44 +31,44 @@ pub struct RegistryModule {
     pub namespace: Arc<str>,
     /// The module's name.
     pub name: Arc<str>,
-    /// The system that it is for.
+    /// The target system, such as `aws`.
     pub system: Arc<str>,
-    /// The folder in its package; empty for the package's root.
+    /// The subdirectory in the package. It is empty for the root.
     pub folder: Arc<str>,
 }
 
-/// A package by its address.
+/// The location of a remote package.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct RemotePackage {
-    /// How it is fetched (`git`, `hg`, `s3`, `gcs`), where that does not follow from the address.
+    /// The download method (`git`, `hg`, `s3` or `gcs`), unless the URL scheme determines it.
     pub getter: Option<Arc<str>>,
     /// The address, with a scheme.
     pub address: Arc<str>,
-    /// The folder in it; empty for its root.
+    /// The subdirectory in the package. It is empty for the root.
     pub folder: Arc<str>,
 }
 
-/// Why a text is no source.
+/// The reason that a module source is invalid.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum SourceFault {
-    /// It may have been meant as a path.
+pub enum SourceError {
+    /// The text matches no kind of source. It may be a local path without `./`.
     NoKind,
-    /// What is wrong.
+    /// The source is malformed, for this reason.
     Malformed(String),
 }
 
 impl ModuleSource {
-    /// Reads a source. `versioned`: is a version asked for, so that it can be a registry's only?
-    pub fn parse(text: &str, versioned: bool) -> Result<Self, SourceFault> {
+    /// Parses a source. If the call has a version constraint (`versioned`), only a registry address is valid.
+    pub fn parse(text: &str, versioned: bool) -> Result<Self, SourceError> {
         let is_local = ["./", "../", ".\\", "..\\"]
             .iter()
             .any(|start| text.starts_with(start));
         if versioned {
-            let fault = SourceFault::Malformed;
+            let error = SourceError::Malformed;
             if is_local {
-                return Err(fault("the source is a local directory".to_owned()));
+                return Err(error("the source is a local directory".to_owned()));
             }
-            return registry(text).map(Self::Registry).map_err(fault);
+            return registry(text).map(Self::Registry).map_err(error);
         }
         if is_local {
             let path = clean(&text.replace('\\', "/"));
@@ -77,8 +79,8 @@ impl ModuleSource {
             };
             return Ok(Self::Local(path.into()));
         }
-        if let Ok(found) = registry(text) {
-            return Ok(Self::Registry(found));
+        if let Ok(module) = registry(text) {
+            return Ok(Self::Registry(module));
         }
         remote(text).map(Self::Remote)
     }
@@ -86,24 +88,18 @@ impl ModuleSource {
 
 impl fmt::Display for ModuleSource {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let folder = match self {
+        let subdirectory = match self {
             Self::Local(path) => return f.write_str(path),
             Self::Registry(module) => {
-                let RegistryModule {
-                    host,
-                    namespace,
-                    name,
-                    system,
-                    folder,
-                } = module;
-                write!(f, "{host}/{namespace}/{name}/{system}")?;
-                folder
+                let (host, namespace) = (&module.host, &module.namespace);
+                write!(f, "{host}/{namespace}/{}/{}", module.name, module.system)?;
+                &module.folder
             }
             Self::Remote(package) => {
                 if let Some(getter) = &package.getter {
                     write!(f, "{getter}::")?;
                 }
-                // The folder stands before the query, as it is written in a source.
+                // The subdirectory precedes the query string.
                 if let (Some((address, query)), false) =
                     (package.address.split_once('?'), package.folder.is_empty())
                 {
@@ -113,34 +109,34 @@ impl fmt::Display for ModuleSource {
                 &package.folder
             }
         };
-        if folder.is_empty() {
+        if subdirectory.is_empty() {
             Ok(())
         } else {
-            write!(f, "//{folder}")
+            write!(f, "//{subdirectory}")
         }
     }
 }
 
-/// Splits `PACKAGE//FOLDER`, leaving the `//` of a scheme alone; a query belongs to the package.
-fn split_folder(text: &str) -> (String, String) {
+/// Splits `PACKAGE//SUBDIRECTORY`, ignoring the `//` of a URL scheme. A query string belongs to the package.
+fn split_subdirectory(text: &str) -> (String, String) {
     let (path, query) = match text.split_once('?') {
         Some((path, query)) => (path, Some(query)),
         None => (text, None),
     };
-    let after_scheme = path.find("://").map_or(0, |at| at + 3);
-    let Some(at) = path[after_scheme..].find("//").map(|at| at + after_scheme) else {
+    let after_scheme = path.find("://").map_or(0, |index| index + 3);
+    let Some(index) = path[after_scheme..].find("//").map(|index| index + after_scheme) else {
         return (text.to_owned(), String::new());
     };
     let package = match query {
-        Some(query) => format!("{}?{query}", &path[..at]),
-        None => path[..at].to_owned(),
+        Some(query) => format!("{}?{query}", &path[..index]),
+        None => path[..index].to_owned(),
     };
-    (package, clean(&path[at + 2..]))
+    (package, clean(&path[index + 2..]))
 }
 
 fn registry(text: &str) -> Result<RegistryModule, String> {
-    let (package, folder) = split_folder(text);
-    if folder.starts_with("../") || folder == ".." {
+    let (package, subdirectory) = split_subdirectory(text);
+    if subdirectory.starts_with("../") || subdirectory == ".." {
         return Err("the subdirectory is outside the module package".to_owned());
     }
     let mut parts: Vec<&str> = package.split('/').collect();
@@ -180,7 +176,7 @@ fn registry(text: &str) -> Result<RegistryModule, String> {
         namespace: (*namespace).into(),
         name: (*name).into(),
         system: (*system).into(),
-        folder: folder.into(),
+        folder: subdirectory.into(),
     })
 }
 
@@ -197,37 +193,37 @@ fn is_host(text: &str) -> bool {
 }
 
 fn is_registry_name(text: &str) -> bool {
-    let ends = |c: Option<char>| c.is_some_and(|c| c.is_ascii_alphanumeric());
+    let is_alphanumeric = |c: Option<char>| c.is_some_and(|c| c.is_ascii_alphanumeric());
     (1..=64).contains(&text.len())
-        && ends(text.chars().next())
-        && ends(text.chars().last())
+        && is_alphanumeric(text.chars().next())
+        && is_alphanumeric(text.chars().last())
         && text
             .chars()
             .all(|c| c.is_ascii_alphanumeric() || c == '-' || c == '_')
 }
 
-fn remote(text: &str) -> Result<RemotePackage, SourceFault> {
-    let malformed = |why: &str| Err(SourceFault::Malformed(why.to_owned()));
-    let (package, mut folder) = split_folder(text);
+fn remote(text: &str) -> Result<RemotePackage, SourceError> {
+    let malformed = |reason: &str| Err(SourceError::Malformed(reason.to_owned()));
+    let (package, mut subdirectory) = split_subdirectory(text);
     let is_getter = |name: &str| !name.is_empty() && name.chars().all(|c| c.is_ascii_alphanumeric());
     let forced = package.split_once("::").filter(|(name, _)| is_getter(name));
     let location = forced.map_or(&*package, |(_, location)| location);
     let (path, query) = location.split_at(location.find('?').unwrap_or(location.len()));
     let segments: Vec<&str> = path.split('/').collect();
     let (implied, address) = match segments[..] {
-        _ if folder.split('/').next() == Some("..") => {
+        _ if subdirectory.split('/').next() == Some("..") => {
             return malformed("the subdirectory is outside the module package");
         }
         _ if location.is_empty() => return malformed("it is empty"),
         _ if let Some((scheme, rest)) = location.split_once("://") => {
             if rest.is_empty() || !scheme.starts_with(|c: char| c.is_ascii_alphabetic()) {
-                return Err(SourceFault::NoKind);
+                return Err(SourceError::NoKind);
             }
             (None, location.to_owned())
         }
         [host, owner, name, ref inside @ ..] if GIT_HOSTS.contains(&host) && !segments.contains(&"") => {
-            folder = match (inside, &*folder) {
-                ([], _) => folder,
+            subdirectory = match (inside, &*subdirectory) {
+                ([], _) => subdirectory,
                 (_, "") => inside.join("/"),
                 (_, explicit) => clean(&format!("{}/{explicit}", inside.join("/"))),
             };
@@ -241,12 +237,12 @@ fn remote(text: &str) -> Result<RemotePackage, SourceFault> {
         _ if location.contains(".amazonaws.com/") => (Some("s3"), format!("https://{location}")),
         ["www.googleapis.com", "storage", "v1", _, ..] => (Some("gcs"), format!("https://{location}")),
         ["", _, ..] => (None, format!("file://{location}")),
-        _ => return Err(SourceFault::NoKind),
+        _ => return Err(SourceError::NoKind),
     };
     Ok(RemotePackage {
         getter: forced.map(|(name, _)| name).or(implied).map(Into::into),
         address: address.into(),
-        folder: folder.into(),
+        folder: subdirectory.into(),
     })
 }
 
@@ -262,20 +258,20 @@ fn scp_url(location: &str) -> Option<String> {
 mod tests {
     use super::*;
 
-    fn check(text: &str, versioned: bool, want: Result<&str, Option<&str>>) {
-        let got = ModuleSource::parse(text, versioned).map(|source| source.to_string());
-        match (got, want) {
-            (Ok(got), Ok(want)) => assert_eq!(got, want, "{text}"),
-            (Err(SourceFault::NoKind), Err(None)) => {}
-            (Err(SourceFault::Malformed(why)), Err(Some(part))) => {
-                assert!(why.contains(part), "{text}: {why}");
+    fn check(text: &str, versioned: bool, expected: Result<&str, Option<&str>>) {
+        let actual = ModuleSource::parse(text, versioned).map(|source| source.to_string());
+        match (actual, expected) {
+            (Ok(actual), Ok(expected)) => assert_eq!(actual, expected, "{text}"),
+            (Err(SourceError::NoKind), Err(None)) => {}
+            (Err(SourceError::Malformed(reason)), Err(Some(part))) => {
+                assert!(reason.contains(part), "{text}: {reason}");
             }
-            (got, want) => panic!("{text}: {got:?}, not {want:?}"),
+            (actual, expected) => panic!("{text}: {actual:?}, not {expected:?}"),
         }
     }
 
     #[test]
-    fn sources_are_told_apart() {
+    fn parses_each_kind_of_source() {
         check("./m/../n//o/", false, Ok("./n/o"));
         check("..\\m", false, Ok("../m"));
         check("./m", true, Err(Some("local directory")));
@@ -312,7 +308,7 @@ mod tests {
 
     #[test]
     fn shorthand_sources_are_expanded() {
-        for (text, want) in [
+        for (text, expected) in [
             (
                 "gitlab.com/o/r.git/a/b?ref=x/y",
                 Ok("git::https://gitlab.com/o/r.git//a/b?ref=x/y"),
@@ -330,20 +326,20 @@ mod tests {
             ("git::", Err(Some("empty"))),
             ("1://x", Err(None)),
         ] {
-            check(text, false, want);
+            check(text, false, expected);
         }
     }
 
     #[test]
-    fn paths_are_shortened() {
-        for (path, want) in [
+    fn paths_are_normalized() {
+        for (path, expected) in [
             ("a/./b//c/..", "a/b"),
             ("../../a", "../../a"),
             ("/../a", "/a"),
             ("", "."),
             ("./", "."),
         ] {
-            assert_eq!(clean(path), want, "{path}");
+            assert_eq!(clean(path), expected, "{path}");
         }
     }
 }

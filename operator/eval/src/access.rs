@@ -20,12 +20,17 @@ pub(crate) fn literal(literal: &Literal, span: Span) -> Result<Value, Diag> {
     })
 }
 
-/// Takes one static step.
+/// Applies one attribute or constant index step.
 pub(crate) fn step(value: &Value, step: &Step) -> Result<Value, Diag> {
     match step {
         Step::Attr { name, span } => get_attr(value, name, *span),
         Step::Index { key, span } => index(value, &literal(key, *span)?, *span),
     }
+}
+
+/// Applies each step in turn.
+pub(crate) fn follow(value: Value, steps: &[Step]) -> Result<Value, Diag> {
+    steps.iter().try_fold(value, |value, next| step(&value, next))
 }
 
 /// Explains a key that looks present but starts with an invisible byte order mark, as in a decoded CSV header.
@@ -38,7 +43,7 @@ fn byte_order_mark_hint(collection: &Value, name: &str) -> &'static str {
     }
 }
 
-/// `collection[key]`. Marks of the collection stay; those of the key too, except for objects.
+/// Evaluates `collection[key]`. The result keeps the marks of the collection and, except for objects, of the key.
 pub fn index(collection: &Value, key: &Value, span: Span) -> Result<Value, Diag> {
     index_redacted(collection, key, span, Marks::NONE)
 }
@@ -52,7 +57,7 @@ pub(crate) fn index_redacted(
 ) -> Result<Value, Diag> {
     let selector = match key_type(collection) {
         _ if collection.is_null() || key.is_null() => None,
-        _ if is_untyped(collection) || is_untyped(key) => {
+        _ if is_dynamic_unknown(collection) || is_dynamic_unknown(key) => {
             return Ok(Value::dynamic().with_marks(collection.marks()));
         }
         ty => ty.and_then(|ty| convert(key, &ty).ok()),
@@ -86,7 +91,8 @@ impl<'a> Key<'a> {
     }
 }
 
-fn is_untyped(value: &Value) -> bool {
+/// Whether both the value and its type are unknown.
+pub(crate) fn is_dynamic_unknown(value: &Value) -> bool {
     matches!(value.data(), Data::Unknown(Type::Dynamic, _))
 }
 
@@ -132,8 +138,8 @@ fn index_error(container: &Value, key: &Value, inherited: Marks) -> Diag {
         let detail = "Cannot index a null value. Check for null first, or provide a fallback with try.";
         return Diag::error("Attempt to index null value", detail);
     }
-    let shown = describe::value(key, inherited);
-    let unusable = |reason: &str| format!("Cannot use {shown} as an index: {reason}.");
+    let described_key = describe::value(key, inherited);
+    let unusable = |reason: &str| format!("Cannot use {described_key} as an index: {reason}.");
     let hint = |key: Value| {
         key.as_str()
             .map_or("", |name| byte_order_mark_hint(container, name))
@@ -147,11 +153,16 @@ fn index_error(container: &Value, key: &Value, inherited: Marks) -> Diag {
         (None, _) => unusable("a string, number or bool has no elements"),
         (Some(Err(error)), _) => unusable(&error.message),
         (_, Type::Object(_)) if key.as_number().is_some() => format!(
-            "This object has no attribute {shown}. Object attributes are selected by name, not by position."
+            "This object has no attribute {described_key}. Object attributes are selected by name, not by position."
         ),
-        (Some(Ok(key)), Type::Object(_)) => format!("This object has no attribute {shown}.{}", hint(key)),
+        (Some(Ok(key)), Type::Object(_)) => {
+            format!("This object has no attribute {described_key}.{}", hint(key))
+        }
         (Some(Ok(key)), Type::Map(_)) => {
-            format!("This map has no element with the key {shown}.{}", hint(key))
+            format!(
+                "This map has no element with the key {described_key}.{}",
+                hint(key)
+            )
         }
         (Some(Ok(key)), _) => unusable(match key.as_number() {
             Some(number) if !number.is_integer() => "the index must be a whole number",

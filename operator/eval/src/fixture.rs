@@ -1,9 +1,9 @@
-//! What tests of this crate start from: parsed text. Never used outside tests.
+//! Test helpers for parsing source text and summarizing diagnostics.
 
 use ashlar_diag::{Diags, Sources};
 use ashlar_syntax::{Body, Expr, parse_expression, parse_file};
 
-/// One expression; its text must be right.
+/// Parses an expression, which must be valid.
 pub(crate) fn expr(text: &str) -> Expr {
     let mut sources = Sources::new();
     let file = sources.add("test.tf", text);
@@ -12,7 +12,7 @@ pub(crate) fn expr(text: &str) -> Expr {
     expr
 }
 
-/// A file's body; its text must be right.
+/// Parses a file, which must be valid.
 pub(crate) fn body(text: &str) -> Body {
     let mut sources = Sources::new();
     let file = sources.add("test.tf", text);
@@ -21,15 +21,15 @@ pub(crate) fn body(text: &str) -> Body {
     body
 }
 
-/// Summaries with the text they blame.
-pub(crate) fn blamed(diags: &Diags, text: &str) -> Vec<String> {
+/// Formats each diagnostic as `summary @ source text`.
+pub(crate) fn summarize(diags: &Diags, text: &str) -> Vec<String> {
     diags
         .iter()
         .map(|diag| {
-            let place = diag
+            let snippet = diag
                 .subject
                 .and_then(|span| text.get(span.start as usize..span.end as usize));
-            format!("{} @ {}", diag.summary, place.unwrap_or("-"))
+            format!("{} @ {}", diag.summary, snippet.unwrap_or("-"))
         })
         .collect()
 }

@@ -7,8 +7,19 @@
 //! - [`references`] and [`block_references`] list dependencies without evaluating them.
 //! - [`type_constraint`], [`Variable`] and [`CheckRule`] implement input variables and custom conditions.
 //!
-//! The semantics follow HCL's `hclsyntax`, `typeexpr`, `hcldec` and `dynblock`, and Terraform's `lang` and
-//! `configschema`.
+//! Behavior reference: HCL `hclsyntax`, `typeexpr`, `hcldec` and `dynblock`; Terraform `lang` and `configschema`.
+//!
+//! # Modules
+//!
+//! Imports point downward in this list.
+//!
+//! - `variable`, `condition`, `console`: input variables, custom conditions and console input
+//! - `decode`: evaluates a body to an object
+//! - `expr`: evaluates an expression to a value
+//! - `scope`: the values, cache and limits that callers supply
+//! - `reference`: parses, finds and checks references
+//! - `body`: matches a body against a schema or a shape
+//! - `types`, `display`, `access`, `suggest`: type constraints, formatting, indexing and spelling suggestions
 //!
 //! # Invariants
 //!
@@ -18,71 +29,42 @@
 //! - Diagnostics never show sensitive or ephemeral values, even in loops and templates that remove their marks.
 
 mod access;
-mod as_string;
-mod block;
-mod block_attributes;
 mod body;
-mod budget;
-mod cache;
-mod call;
-mod check_rule;
-mod conditional;
+mod compat;
+mod condition;
 mod console;
-mod constraint;
-mod construct;
-mod defaults;
-mod dynamic;
-#[cfg(test)]
-mod error_tests;
-mod evaluate;
-mod file_calls;
-mod finder;
+mod decode;
+mod display;
+mod expr;
 #[cfg(test)]
 mod fixture;
-mod for_expr;
-mod forms;
-mod json;
-mod limits;
-mod locate;
-mod named;
-mod operators;
-mod provider_call;
-mod redaction;
 mod reference;
-mod render;
 mod scope;
-mod shape;
-mod show;
-mod source_text;
-mod splat;
 mod suggest;
-mod template;
-mod type_difference;
-pub mod undeclared;
-mod validate;
+mod types;
 mod variable;
 
 pub use access::{get_attr, index};
-pub use block::decode_block;
-pub use block_attributes::{BlockAttribute, block_attributes};
-pub use body::{made_blocks, written};
-pub use budget::{Constants, with_budget, with_run_budget};
-pub use cache::ExprCache;
-pub use check_rule::{CONDITION, CheckRule};
+pub use body::content::{nested_bodies, static_items};
+pub use body::schemas::arguments_schema;
+pub use body::shape::{Shape, ShapeContent, only_arguments};
+#[doc(hidden)]
+pub use compat::*;
+pub use condition::{CONDITION_SHAPE, CheckRule};
 pub use console::evaluate_for_console;
-pub use constraint::type_constraint;
-pub use defaults::Defaults;
-pub use evaluate::{
-    check_references, evaluate, evaluate_as, evaluate_constant, evaluate_with, evaluate_with_only,
+pub use decode::block_attributes::{BlockAttribute, block_attributes};
+pub use decode::{decode_block, locate::locate, validate_block};
+pub use display::source_text::source_text;
+pub use display::value::{format_value, quote};
+pub use expr::describe::{ErrorCause, describe_references};
+pub use expr::{
+    check_references, decode_constant, evaluate, evaluate_as, evaluate_constant, evaluate_with,
+    evaluate_with_only, type_constraint,
 };
-pub use finder::{block_references, calls, references, traversals, traversals_in_block};
-pub use locate::locate;
-pub use named::{Blame, named};
-pub use reference::{Reference, Subject};
-pub use scope::{MapScope, Scope};
-pub use shape::{Shape, Split, only_arguments};
-pub use show::{quote, show};
-pub use source_text::source_text;
+pub use reference::find::{block_references, calls, references, traversals, traversals_in_block};
+pub use reference::{Reference, Subject, errors as reference_errors};
+pub use scope::constant::{ConstantContext, with_budget, with_run_budget};
+pub use scope::{MapScope, Scope, cache::ExprCache};
 pub use suggest::suggest;
-pub use validate::validate_block;
-pub use variable::{Given, ParseMode, VARIABLE, Variable, arguments_of_call, constant};
+pub use types::defaults::Defaults;
+pub use variable::{ParseMode, Variable, VariableInput, declaration::VARIABLE_SHAPE, module_call_arguments};

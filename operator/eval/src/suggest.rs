@@ -1,37 +1,19 @@
-//! "Did you mean …?": the nearest of the known names.
+//! Suggests a known name for a misspelled one.
 //!
-//! Rule of hcl's `didyoumean.go`: the first known name whose Levenshtein distance is less than 3.
+//! Behavior reference: HCL `didyoumean.go`.
 
-/// The known name that `given` was probably meant to be.
-pub fn suggest<'a>(given: &str, known: impl IntoIterator<Item = &'a str>) -> Option<&'a str> {
-    known.into_iter().find(|name| distance(given, name) < 3)
+/// Returns the first known name within a Levenshtein distance of 2 from `input`.
+pub fn suggest<'a>(input: &str, known: impl IntoIterator<Item = &'a str>) -> Option<&'a str> {
+    // Comparing the lengths first keeps a very long input cheap.
+    let length = input.chars().count();
+    let is_similar =
+        |name: &&str| name.chars().count().abs_diff(length) < 3 && strsim::levenshtein(input, name) < 3;
+    known.into_iter().find(is_similar)
 }
 
-/// The sentence that suggests a name, with a leading space; empty if nothing is near.
-pub(crate) fn hint<'a>(given: &str, known: impl IntoIterator<Item = &'a str>) -> String {
-    suggest(given, known).map_or_else(String::new, |name| format!(" Did you mean {name:?}?"))
-}
-
-fn distance(a: &str, b: &str) -> usize {
-    let (a, b): (Vec<char>, Vec<char>) = (a.chars().collect(), b.chars().collect());
-    if a.len().abs_diff(b.len()) >= 3 {
-        return 3;
-    }
-    let mut row: Vec<usize> = (0..=b.len()).collect();
-    for (at, x) in a.iter().enumerate() {
-        let mut diagonal = at;
-        let mut left = at + 1;
-        for (cell, y) in row.iter_mut().skip(1).zip(&b) {
-            let best = (diagonal + usize::from(x != y)).min(left + 1).min(*cell + 1);
-            diagonal = *cell;
-            *cell = best;
-            left = best;
-        }
-        if let Some(first) = row.first_mut() {
-            *first = at + 1;
-        }
-    }
-    row.last().copied().unwrap_or(0)
+/// Returns a "Did you mean" sentence with a leading space, or an empty string if no name is similar.
+pub(crate) fn did_you_mean<'a>(input: &str, known: impl IntoIterator<Item = &'a str>) -> String {
+    suggest(input, known).map_or_else(String::new, |name| format!(" Did you mean {name:?}?"))
 }
 
 #[cfg(test)]
@@ -39,7 +21,7 @@ mod tests {
     use super::suggest;
 
     #[test]
-    fn near_names_are_suggested_and_far_ones_are_not() {
+    fn suggests_only_similar_names() {
         assert_eq!(suggest("lenght", ["max", "length"]), Some("length"));
         assert_eq!(suggest("abc", ["xyz"]), None);
         assert_eq!(suggest("", ["ab"]), Some("ab"));

@@ -1,4 +1,4 @@
-//! Every example of every builtin function is true: the tables of `ashlar-funcs` say so, the evaluator shows it.
+//! Checks the built-in functions against their documented examples and against results recorded from Terraform.
 
 use ashlar_diag::Sources;
 use ashlar_eval::{MapScope, evaluate};
@@ -6,10 +6,10 @@ use ashlar_funcs::{Caps, CapsError, FileKind};
 use ashlar_syntax::parse_expression;
 use ashlar_value::{Dialect, Value};
 
-/// An outside without files, where it is always the same time and dice always fall the same.
-struct Fixed;
+/// A function context with no files, a fixed time and fixed random bytes.
+struct FixedContext;
 
-impl Caps for Fixed {
+impl Caps for FixedContext {
     fn read_file(&self, _path: &str) -> Result<Vec<u8>, CapsError> {
         Err(CapsError::Absent)
     }
@@ -45,25 +45,25 @@ impl Caps for Fixed {
 
 #[test]
 fn examples_are_true() {
-    let (mut wrong, mut tried) = (Vec::new(), 0);
+    let (mut failures, mut count) = (Vec::new(), 0);
     for dialect in Dialect::ALL {
         for builtin in ashlar_funcs::all().filter(|builtin| builtin.is_in(dialect)) {
             for example in builtin.examples {
-                tried += 1;
+                count += 1;
                 let mut sources = Sources::new();
                 let file = sources.add(builtin.name, *example);
                 let (expr, mut diags) = parse_expression(&sources, file);
-                let scope = MapScope::with_caps::<&str>([], Fixed).in_dialect(dialect);
-                let (value, more) = evaluate(&expr, &scope);
-                diags.extend(more);
+                let scope = MapScope::with_caps::<&str>([], FixedContext).in_dialect(dialect);
+                let (value, errors) = evaluate(&expr, &scope);
+                diags.extend(errors);
                 if value.unmark_deep().0 != Value::bool(true) {
-                    wrong.push(format!("{dialect}: {example}: {diags:?}"));
+                    failures.push(format!("{dialect}: {example}: {diags:?}"));
                 }
             }
         }
     }
-    assert!(wrong.is_empty(), "not true:\n{}", wrong.join("\n"));
-    assert!(tried > 300, "only {tried} examples");
+    assert!(failures.is_empty(), "not true:\n{}", failures.join("\n"));
+    assert!(count > 300, "only {count} examples");
 }
 
 /// `recorded/record.py` generates the sample and records Terraform's results.

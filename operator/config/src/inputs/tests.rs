@@ -1,4 +1,4 @@
-//! Values against declarations: results, and faults by their summaries.
+//! Tests for resolving input values against variable declarations.
 
 use super::*;
 use ashlar_value::Marks;
@@ -27,25 +27,26 @@ fn resolve(inputs: &[(&str, Input)]) -> (BTreeMap<Arc<str>, Value>, Vec<String>)
         .iter()
         .map(|(name, input)| (Arc::from(*name), input.clone()))
         .collect();
-    let (resolved, diags) = resolve_variables(tree.root(), &inputs, Absent::Refused, &mut sources);
-    let told = diags
+    let (resolved, diags) =
+        resolve_variables(tree.root(), &inputs, MissingValuePolicy::Refused, &mut sources);
+    let summaries = diags
         .iter()
         .chain(resolved.refused.values().flat_map(Diags::iter));
-    let told = told.map(|diag| diag.summary.to_string()).collect();
-    (resolved.values, told)
+    let summaries = summaries.map(|diag| diag.summary.to_string()).collect();
+    (resolved.values, summaries)
 }
 
 #[test]
-fn text_is_read_by_the_type() {
-    let (values, faults) = resolve(&[("text", text("5")), ("amount", text("5"))]);
-    assert_eq!(faults, Vec::<String>::new());
+fn text_is_parsed_according_to_the_type() {
+    let (values, errors) = resolve(&[("text", text("5")), ("amount", text("5"))]);
+    assert_eq!(errors, Vec::<String>::new());
     assert_eq!(values["text"], Value::string("5"));
     assert_eq!(values["amount"], Value::number(5));
     assert_eq!(values["secret"], Value::string("s").with_marks(Marks::SENSITIVE));
 }
 
 #[test]
-fn what_lacks_or_does_not_fit_is_told() {
+fn missing_and_mistyped_values_are_errors() {
     assert_eq!(
         resolve(&[("amount", text("1"))]).1,
         ["No value for required variable"]
@@ -57,16 +58,16 @@ fn what_lacks_or_does_not_fit_is_told() {
 }
 
 #[test]
-fn an_undeclared_name_counts_by_its_origin() {
+fn severity_of_an_undeclared_name_depends_on_its_origin() {
     let needed = [("text", text("")), ("amount", text("1"))];
-    let check = |origin: Origin, names: &[&'static str], want: &[&str]| {
+    let check = |origin: Origin, names: &[&'static str], expected: &[&str]| {
         let input = Input {
             value: InputValue::Text("x".into()),
             origin,
         };
         let mut inputs = needed.to_vec();
         inputs.extend(names.iter().map(|name| (*name, input.clone())));
-        assert_eq!(resolve(&inputs).1, want);
+        assert_eq!(resolve(&inputs).1, expected);
     };
     check(Origin::Shared, &["a"], &[]);
     check(Origin::Direct, &["a"], &["Value for undeclared variable"]);
@@ -79,7 +80,7 @@ fn an_undeclared_name_counts_by_its_origin() {
 }
 
 #[test]
-fn files_of_values_are_read() {
+fn parses_variable_files() {
     let mut sources = Sources::new();
     let (inputs, diags) = parse_values_file("x.tfvars", "a = [1]\nb = c\n", &mut sources);
     assert_eq!(
@@ -95,6 +96,6 @@ fn files_of_values_are_read() {
 }
 
 #[test]
-fn no_value_shows_when_inputs_are_printed() {
+fn debug_output_omits_values() {
     assert!(!format!("{:?}", text("hunter2")).contains("hunter2"));
 }

@@ -1,4 +1,4 @@
-//! An `action` block, and what triggers actions.
+//! `action` and `action_trigger` blocks.
 
 use ashlar_addr::{LocalProvider, ProviderConfig};
 use ashlar_diag::Span;
@@ -7,29 +7,29 @@ use ashlar_syntax::{Body, Expr};
 /// An `action` block.
 #[derive(Clone, Debug)]
 pub struct ActionConfig {
-    /// How many.
+    /// The `count` argument.
     pub count: Option<Expr>,
-    /// For each of what.
+    /// The `for_each` argument.
     pub for_each: Option<Expr>,
-    /// The provider configuration in use, as the module names it.
+    /// The local name and alias of the provider configuration.
     pub local_provider: LocalProvider,
-    /// Is it named, not implied by the type?
+    /// Whether the `provider` argument is set. Otherwise the type implies the provider.
     pub is_provider_named: bool,
-    /// The provider configuration in use, resolved.
+    /// The absolute address of the provider configuration, after inheritance is resolved.
     pub provider_config: ProviderConfig,
     /// The `config` block's content.
     pub body: Body,
-    /// Where a missing argument is blamed, if there is a `config` block.
+    /// The opening brace of the `config` block, where a missing argument is reported.
     pub open: Option<Span>,
-    /// The place of the type.
+    /// The source range of the type label.
     pub kind: Span,
     /// The block's header.
     pub header: Span,
 }
 
-/// What can trigger an action.
+/// A lifecycle event that can trigger an action.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-#[expect(missing_docs, reason = "each is what it names")]
+#[expect(missing_docs, reason = "the variant names are self-explanatory")]
 pub enum TriggerEvent {
     BeforeCreate,
     AfterCreate,
@@ -38,7 +38,7 @@ pub enum TriggerEvent {
 }
 
 impl TriggerEvent {
-    /// All of them.
+    /// Every event.
     pub const ALL: [Self; 4] = [
         Self::BeforeCreate,
         Self::AfterCreate,
@@ -46,8 +46,8 @@ impl TriggerEvent {
         Self::AfterUpdate,
     ];
 
-    /// As a configuration names it.
-    pub fn word(self) -> &'static str {
+    /// The keyword for the event in a configuration.
+    pub fn keyword(self) -> &'static str {
         match self {
             Self::BeforeCreate => "before_create",
             Self::AfterCreate => "after_create",
@@ -56,7 +56,7 @@ impl TriggerEvent {
         }
     }
 
-    /// Does the action come before the change?
+    /// Whether the action runs before the resource changes.
     pub fn is_before(self) -> bool {
         matches!(self, Self::BeforeCreate | Self::BeforeUpdate)
     }
@@ -65,9 +65,9 @@ impl TriggerEvent {
 /// An `action_trigger` block of a resource.
 #[derive(Clone, Debug)]
 pub struct ActionTrigger {
-    /// What triggers it.
+    /// The events that trigger the actions.
     pub events: Vec<TriggerEvent>,
-    /// Whether it is triggered.
+    /// The actions run only if this condition is true.
     pub condition: Option<Expr>,
     /// References to actions.
     pub actions: Vec<Expr>,

@@ -1,42 +1,42 @@
-//! A `module` block, and provider configurations as they are named.
+//! `module` blocks, and references to provider configurations.
 
 use ashlar_addr::LocalProvider;
 use ashlar_diag::{Diags, Span};
 use ashlar_syntax::{Attribute, Body, Expr};
 
-use super::resource::DependsOn;
+use super::DependsOn;
 
 /// A `module` block.
 #[derive(Clone, Debug)]
 pub struct ModuleCall {
-    /// Where the module is to be found. Without one the block was at fault.
+    /// The `source` argument. It is missing only in an invalid block.
     pub source: Option<Expr>,
-    /// Which versions of a registry's module will do.
+    /// The version constraint for a registry module.
     pub version: Option<Expr>,
-    /// How many.
+    /// The `count` argument.
     pub count: Option<Expr>,
-    /// For each of what.
+    /// The `for_each` argument.
     pub for_each: Option<Expr>,
-    /// Is it called at all? (OpenTofu)
+    /// The `enabled` lifecycle argument (OpenTofu).
     pub enabled: Option<Attribute>,
-    /// Provider configurations handed over.
+    /// The provider configurations that are passed to the module.
     pub providers: Vec<PassedProvider>,
-    /// What all of it waits for. `None` if nothing is said.
+    /// The explicit dependencies of the whole module, or `None` if the argument is not set.
     pub depends_on: Option<Vec<DependsOn>>,
-    /// Faults of entries of `depends_on` that name nothing: told when the others are looked at.
+    /// The errors for malformed `depends_on` entries. They are reported during validation.
     pub depends_on_faults: Diags,
-    /// Is nobody told of what is deprecated inside?
+    /// Whether deprecation warnings inside the module are suppressed.
     pub ignore_nested_deprecations: bool,
     /// The values of the module's variables.
     pub body: Body,
-    /// Where a missing value is blamed.
+    /// The opening brace, where a missing argument is reported.
     pub open: Span,
     /// The block's header.
     pub header: Span,
 }
 
 impl ModuleCall {
-    /// The keys that say which of repeated provider configurations the called module is given. (OpenTofu)
+    /// The instance keys of the provider configurations that are passed to the module (OpenTofu).
     pub fn provider_keys(&self) -> impl Iterator<Item = &Expr> {
         self.providers
             .iter()
@@ -47,19 +47,19 @@ impl ModuleCall {
 /// An entry of `providers` in a `module` block.
 #[derive(Clone, Debug)]
 pub struct PassedProvider {
-    /// What the called module names it.
+    /// The name in the child module.
     pub child: ProviderRef,
-    /// What the calling module names it.
+    /// The name in the calling module.
     pub parent: ProviderRef,
 }
 
-/// A provider configuration as it is named somewhere.
+/// A reference to a provider configuration.
 #[derive(Clone, Debug)]
 pub struct ProviderRef {
-    /// The name.
+    /// The local name and alias.
     pub local: LocalProvider,
-    /// Which of several, where it is repeated. (OpenTofu)
+    /// The instance key, if the configuration uses `for_each` (OpenTofu).
     pub key: Option<Expr>,
-    /// The place of the local name.
+    /// The source range of the local name.
     pub span: Span,
 }

@@ -1,4 +1,4 @@
-//! What a module says of providers.
+//! Provider requirements and configurations.
 
 use std::{collections::BTreeMap, sync::Arc};
 
@@ -14,9 +14,9 @@ pub struct RequiredProvider {
     pub source: Provider,
     /// The version constraint as written, if any.
     pub version: Option<(Arc<str>, Span)>,
-    /// Aliases of the configurations that a caller must pass; `None` for the one without.
+    /// The aliases of the configurations that a caller must pass. `None` is the default configuration.
     pub aliases: Vec<Option<Arc<str>>>,
-    /// The entry.
+    /// The source range of the entry.
     pub declared: Span,
 }
 
@@ -27,9 +27,9 @@ pub struct ProviderBlock {
     pub body: Body,
     /// The deprecated `version` argument: the constraint as written.
     pub version: Option<(Arc<str>, Span)>,
-    /// For each of what there is one. (OpenTofu)
+    /// The `for_each` argument (OpenTofu).
     pub for_each: Option<Expr>,
-    /// What that is, key and value, once the modules are loaded; `None` also where it is not known.
+    /// The evaluated `for_each`, by key. It is `None` until the tree is loaded, and if the value is unknown.
     pub instances: Option<BTreeMap<Arc<str>, Value>>,
     /// The block's header.
     pub header: Span,
@@ -38,9 +38,9 @@ pub struct ProviderBlock {
 /// A `provider_meta` block.
 #[derive(Clone, Debug)]
 pub struct ProviderMeta {
-    /// Its arguments, constants all of them.
+    /// The arguments, which are all constants.
     pub body: Body,
-    /// The place of the provider's name.
+    /// The source range of the provider's name.
     pub provider: Span,
     /// The block's header.
     pub header: Span,

@@ -1,4 +1,4 @@
-//! Blocks that say what became of objects: `moved`, `removed`, `import`.
+//! `moved`, `removed` and `import` blocks.
 
 use std::sync::Arc;
 
@@ -6,42 +6,42 @@ use ashlar_addr::{InstanceKey, Module as ModuleAddr, Resource};
 use ashlar_diag::Span;
 use ashlar_syntax::{Body, Expr};
 
-use super::{call::ProviderRef, resource::Provisioner};
+use super::{ProviderRef, Provisioner};
 
 /// A `moved` block.
 #[derive(Clone, Debug)]
 pub struct Moved {
-    /// Where objects were.
+    /// The previous address.
     pub from: Endpoint,
-    /// Where they are now.
+    /// The new address.
     pub to: Endpoint,
     /// The block's header.
     pub header: Span,
 }
 
-/// An end of a `moved` block: a resource, a module, or an instance of either, as seen from its module.
+/// An address in a `moved` block, relative to its module: a resource, a module, or an instance of either.
 #[derive(Clone, Debug)]
 pub struct Endpoint {
-    /// Calls on the way, keys where they are written.
+    /// The path of module calls, with any instance keys.
     pub module: Vec<(Arc<str>, InstanceKey)>,
-    /// The resource in there, unless modules are meant.
+    /// The resource, or `None` for the address of a module.
     pub resource: Option<(Resource, InstanceKey)>,
-    /// Its place.
+    /// The source range of the address.
     pub span: Span,
 }
 
 /// A `removed` block.
 #[derive(Clone, Debug)]
 pub struct Removed {
-    /// Calls on the way.
+    /// The path of module calls, relative to the block's module.
     pub module: ModuleAddr,
-    /// The resource in there, unless all of the module is meant.
+    /// The resource, or `None` if the whole module is removed.
     pub resource: Option<Resource>,
-    /// Are the objects destroyed, not only forgotten?
+    /// Whether the objects are destroyed. Otherwise they are only removed from the state.
     pub destroy: bool,
-    /// How the object is reached by provisioners.
+    /// The default `connection` block for the provisioners.
     pub connection: Option<Body>,
-    /// What is run when it is destroyed.
+    /// The destroy-time provisioners.
     pub provisioners: Vec<Provisioner>,
     /// The block's header.
     pub header: Span,
@@ -50,19 +50,19 @@ pub struct Removed {
 /// An `import` block.
 #[derive(Clone, Debug)]
 pub struct Import {
-    /// The id of the object to be taken in.
+    /// The ID of the object to import.
     pub id: Option<Expr>,
-    /// Its identity.
+    /// The identity of the object, as an alternative to `id`.
     pub identity: Option<Expr>,
-    /// The instance it becomes.
+    /// The address of the target instance.
     pub to: Expr,
     /// The resource that `to` names.
     pub resource: (ModuleAddr, Resource),
-    /// For each of what.
+    /// The `for_each` argument.
     pub for_each: Option<Expr>,
-    /// The provider configuration to be asked, if the resource's is not meant.
+    /// The `provider` argument.
     pub provider: Option<ProviderRef>,
-    /// The place of the argument that names it.
+    /// The source range of the `provider` argument.
     pub provider_span: Option<Span>,
     /// The block's header.
     pub header: Span,

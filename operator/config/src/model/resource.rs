@@ -8,57 +8,56 @@ use ashlar_eval::{CheckRule, Subject, evaluate_constant};
 use ashlar_syntax::{Attribute, Body, Expr, Traversal};
 use ashlar_value::{Path, schema::Block};
 
-use super::action::ActionTrigger;
+use super::ActionTrigger;
 
-/// A `resource` or `data` block.
+/// A `resource`, `data`, `ephemeral` or `list` block.
 #[derive(Clone, Debug)]
 pub struct ResourceConfig {
-    /// How many.
+    /// The `count` argument.
     pub count: Option<Expr>,
-    /// For each of what.
+    /// The `for_each` argument.
     pub for_each: Option<Expr>,
-    /// The provider configuration in use, as the module names it.
+    /// The local name and alias of the provider configuration.
     pub local_provider: LocalProvider,
-    /// Is it named, not implied by the type?
+    /// Whether the `provider` argument is set. Otherwise the type implies the provider.
     pub is_provider_named: bool,
-    /// Which of several provider configurations, where they are repeated. (OpenTofu)
+    /// The instance key in the `provider` argument (OpenTofu).
     pub provider_key: Option<Expr>,
-    /// The place of the provider's local name, where it is named.
+    /// The source range of the local name in the `provider` argument.
     pub provider_span: Option<Span>,
-    /// The provider configuration in use, resolved.
+    /// The absolute address of the provider configuration, after inheritance is resolved.
     pub provider_config: ProviderConfig,
-    /// Which of several, where a call of a module around it says so: the called module, and the key as the call has it.
-    /// (OpenTofu)
+    /// The provider instance key that an enclosing module call selects, with the path of the called module (OpenTofu).
     pub passed_key: Option<(ModuleAddr, Expr)>,
-    /// What it waits for beside its references.
+    /// The explicit dependencies.
     pub depends_on: Vec<DependsOn>,
-    /// Faults of entries of `depends_on` that name nothing: told when the others are looked at.
+    /// The errors for malformed `depends_on` entries. They are reported during validation.
     pub depends_on_faults: Diags,
     /// The `lifecycle` block.
     pub lifecycle: Lifecycle,
-    /// How its objects are reached by provisioners.
+    /// The default `connection` block for the provisioners.
     pub connection: Option<Body>,
-    /// What is run when an object is created or destroyed.
+    /// The provisioners, in source order.
     pub provisioners: Vec<Provisioner>,
-    /// The check block around it, which alone can refer to it.
+    /// The name of the enclosing `check` block. Only that block can refer to this data source.
     pub check: Option<Arc<str>>,
-    /// What else a `list` block says; its `body` is the content of its `config` block.
+    /// The meta-arguments of a `list` block. For such a block, `body` is the content of its `config` block.
     pub list: Option<ListArguments>,
-    /// The arguments for the provider, meta-arguments taken out.
+    /// The arguments and blocks for the provider, without meta-arguments.
     pub body: Body,
-    /// The place of the type.
+    /// The source range of the type label.
     pub kind: Span,
     /// The block's header.
     pub header: Span,
 }
 
 impl ResourceConfig {
-    /// Has it preconditions or postconditions?
+    /// Whether the resource has preconditions or postconditions.
     pub fn has_conditions(&self) -> bool {
         !self.lifecycle.preconditions.is_empty() || !self.lifecycle.postconditions.is_empty()
     }
 
-    /// All expressions outside its body.
+    /// The expressions in meta-arguments and conditions that can refer to other objects.
     pub fn expressions(&self) -> impl Iterator<Item = &Expr> {
         let lifecycle = &self.lifecycle;
         self.count
@@ -73,27 +72,27 @@ impl ResourceConfig {
             .chain(lifecycle.enabled.iter().map(|attribute| &attribute.expr))
             .chain(&lifecycle.prevent_destroy_when)
             .chain(&lifecycle.replace_triggered_by)
-            .chain(rules(&lifecycle.preconditions))
-            .chain(rules(&lifecycle.postconditions))
+            .chain(rule_expressions(&lifecycle.preconditions))
+            .chain(rule_expressions(&lifecycle.postconditions))
     }
 }
 
-/// The arguments of a `list` block that are not for the provider.
+/// The meta-arguments of a `list` block.
 #[derive(Clone, Debug)]
 pub struct ListArguments {
-    /// At most so many objects.
+    /// The maximum number of results.
     pub limit: Option<Expr>,
-    /// Are the objects themselves wanted?
+    /// Whether the results include the full objects.
     pub include_resource: Option<Expr>,
-    /// Is there a `config` block?
+    /// Whether the block has a `config` block.
     pub has_config: bool,
-    /// Where what is wrong with the whole is blamed.
+    /// The opening brace, where errors about the whole block are reported.
     pub open: Span,
 }
 
 impl ListArguments {
-    /// Is there no `config` block where the provider cannot do without?
-    pub(crate) fn lacks(&self, schema: &Block) -> bool {
+    /// Whether the `config` block is missing although the schema has required items.
+    pub(crate) fn lacks_required_config(&self, schema: &Block) -> bool {
         let required = schema.attributes.values().any(|attribute| attribute.required)
             || schema.blocks.values().any(|nested| nested.min_items > 0);
         required && !self.has_config
@@ -103,84 +102,84 @@ impl ListArguments {
 /// One entry of `depends_on`.
 #[derive(Clone, Debug)]
 pub struct DependsOn {
-    /// What is waited for.
+    /// The dependency.
     pub subject: Subject,
-    /// Its place.
+    /// The source range of the address.
     pub span: Span,
-    /// As it is written.
+    /// The complete reference.
     pub traversal: Traversal,
 }
 
 /// A `lifecycle` block.
 #[derive(Clone, Debug, Default)]
 pub struct Lifecycle {
-    /// Does the replacement come before the destruction? `None` if nothing is said.
+    /// Whether a replacement is created before the old object is destroyed. `None` if the argument is not set.
     pub create_before_destroy: Option<bool>,
-    /// Is destroying it an error? `None` if nothing is said.
+    /// Whether destroying the resource is an error. `None` if the argument is not set to a constant.
     pub prevent_destroy: Option<bool>,
-    /// The same, where it is no constant (OpenTofu).
+    /// The `prevent_destroy` expression, if it is not a constant bool (OpenTofu).
     pub prevent_destroy_when: Option<Expr>,
-    /// Is there an object at all? (OpenTofu)
+    /// The `enabled` argument, which determines whether the resource has an instance (OpenTofu).
     pub enabled: Option<Attribute>,
-    /// Is the object destroyed when it goes, not only forgotten? (OpenTofu)
+    /// The `destroy` argument (OpenTofu). See [`Lifecycle::skips_destroy`].
     pub destroy: Option<Expr>,
-    /// Which changes of the configuration are not followed.
+    /// The attributes whose changes do not cause an update.
     pub ignore_changes: IgnoreChanges,
-    /// The paths of `ignore_changes` as they are written.
+    /// The entries of `ignore_changes` in their source form.
     pub ignored: Vec<Traversal>,
-    /// Changes of these force a replacement.
+    /// References to the objects whose changes force a replacement.
     pub replace_triggered_by: Vec<Expr>,
-    /// Actions that changes trigger.
+    /// The `action_trigger` blocks.
     pub action_triggers: Vec<ActionTrigger>,
-    /// What must hold before it is looked at.
+    /// The conditions that are checked before the configuration is evaluated.
     pub preconditions: Vec<CheckRule>,
-    /// What must hold once it is planned, read or applied.
+    /// The conditions that are checked after an instance is planned, read or applied.
     pub postconditions: Vec<CheckRule>,
 }
 
 impl Lifecycle {
-    /// Are objects left alone where they would be destroyed, and only forgotten? (OpenTofu)
-    pub fn keeps_objects(&self) -> bool {
+    /// Whether objects are removed from the state instead of being destroyed (OpenTofu).
+    pub fn skips_destroy(&self) -> bool {
         let destroy = self.destroy.as_ref().map(evaluate_constant);
         destroy.is_some_and(|(value, _)| value.as_bool() == Some(false))
     }
 }
 
-/// `ignore_changes`.
+/// The `ignore_changes` argument.
 #[derive(Clone, Debug, Default)]
 pub enum IgnoreChanges {
     /// Nothing is ignored.
     #[default]
     None,
-    /// All changes are.
+    /// All changes are ignored.
     All,
-    /// Changes at these paths are.
+    /// Changes at these paths are ignored.
     Paths(Vec<(Path, Span)>),
 }
 
 /// A `provisioner` block.
 #[derive(Clone, Debug)]
 pub struct Provisioner {
-    /// `local-exec`, `remote-exec`, `file`.
+    /// The type: `local-exec`, `remote-exec` or `file`.
     pub kind: Arc<str>,
-    /// Is it run when the object is destroyed, not when it is created?
+    /// Whether it runs when the object is destroyed, instead of when it is created.
     pub on_destroy: bool,
-    /// Does the run go on if it fails?
+    /// Whether `on_failure = continue` is set.
     pub tolerated: bool,
-    /// Its own arguments.
+    /// The arguments, without meta-arguments.
     pub body: Body,
-    /// How the object is reached, if not as the resource says.
+    /// The `connection` block, whose arguments override those of the resource.
     pub connection: Option<Body>,
-    /// Where a missing argument is blamed.
+    /// The opening brace, where a missing argument is reported.
     pub open: Span,
-    /// The place of the type.
+    /// The source range of the type label.
     pub kind_span: Span,
     /// The block's header.
     pub header: Span,
 }
 
-/// The expressions of conditions.
-pub(super) fn rules(rules: &[CheckRule]) -> impl Iterator<Item = &Expr> {
+/// The condition and error message of each rule.
+pub(crate) fn rule_expressions(rules: &[CheckRule]) -> impl Iterator<Item = &Expr> {
     rules
         .iter()
         .flat_map(|rule| [&rule.condition, &rule.error_message])

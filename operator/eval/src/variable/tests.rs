@@ -4,64 +4,64 @@ use ashlar_diag::{Diags, Sources};
 use ashlar_value::{Marks, Type, Value};
 
 use crate::{
-    Given, MapScope, ParseMode, Variable,
-    fixture::{blamed, body},
+    MapScope, ParseMode, Variable, VariableInput,
+    fixture::{body, summarize},
 };
 
 fn read(text: &str) -> (Variable, Vec<String>) {
     let body = body(text);
     let (variable, diags) = Variable::read(&body.blocks[0]);
-    (variable.unwrap(), blamed(&diags, text))
+    (variable.unwrap(), summarize(&diags, text))
 }
 
-fn check_faults(text: &str, expected: &[&str]) {
+fn check_errors(text: &str, expected: &[&str]) {
     assert_eq!(read(text).1, expected, "{text}");
 }
 
 #[test]
 fn declarations_are_checked() {
-    check_faults("variable \"v\" {\n}", &[]);
-    check_faults("variable \"count\" {\n}", &["Invalid variable name @ \"count\""]);
-    check_faults(
+    check_errors("variable \"v\" {\n}", &[]);
+    check_errors("variable \"count\" {\n}", &["Invalid variable name @ \"count\""]);
+    check_errors(
         "variable \"v\" {\n  type = \"string\"\n}",
         &["Invalid quoted type constraints @ \"string\""],
     );
-    check_faults(
+    check_errors(
         "variable \"v\" {\n  type = \"x\"\n}",
         &["Invalid legacy variable type hint @ \"x\""],
     );
-    check_faults(
+    check_errors(
         "variable \"v\" {\n  type = number\n  default = \"x\"\n}",
         &["Invalid default value for variable @ \"x\""],
     );
-    check_faults(
+    check_errors(
         "variable \"v\" {\n  nullable = false\n  default = null\n}",
         &["Invalid default value for variable @ null"],
     );
-    check_faults(
+    check_errors(
         "variable \"v\" {\n  sensitive = 3\n}",
         &["Unsuitable value type @ 3"],
     );
-    check_faults(
+    check_errors(
         "variable \"v\" {\n  typ = string\n}",
         &["Unsupported argument @ typ"],
     );
-    check_faults(
+    check_errors(
         "variable \"v\" {\n  const = true\n  ephemeral = true\n}",
         &["Const variable cannot be ephemeral @ variable \"v\""],
     );
-    check_faults(
+    check_errors(
         "variable \"v\" {\n  validation {\n    condition = var.w == 1\n    error_message = \"No.\"\n  }\n}",
         &["Invalid variable validation condition @ var.w == 1"],
     );
 }
 
-/// The value given (as an expression, or none), or the fault.
-fn check_value(declared: &str, given: Option<Value>, expected: Result<Value, &str>) {
-    let (variable, faults) = read(&format!("variable \"v\" {{\n{declared}\n}}"));
-    assert_eq!(faults, [] as [&str; 0], "{declared}");
-    let given = given.map(|value| Given { value, place: None });
-    let (value, diags) = variable.value(given.as_ref());
+/// Asserts the final value for an optional input, or the summary of the first error.
+fn check_value(declared: &str, input: Option<Value>, expected: Result<Value, &str>) {
+    let (variable, errors) = read(&format!("variable \"v\" {{\n{declared}\n}}"));
+    assert_eq!(errors, [] as [&str; 0], "{declared}");
+    let input = input.map(|value| VariableInput { value, place: None });
+    let (value, diags) = variable.value(input.as_ref());
     match expected {
         Ok(expected) => {
             assert!(!diags.has_errors(), "{declared}: {diags}");
@@ -72,7 +72,7 @@ fn check_value(declared: &str, given: Option<Value>, expected: Result<Value, &st
 }
 
 #[test]
-fn values_are_converted_and_null_is_dealt_with() {
+fn values_are_converted_and_respect_nullable() {
     let null = || Some(Value::null(Type::Dynamic));
     check_value("type = number", Some(Value::string("5")), Ok(Value::number(5i64)));
     check_value(
@@ -115,7 +115,7 @@ fn values_are_converted_and_null_is_dealt_with() {
 }
 
 #[test]
-fn text_is_read_by_type() {
+fn text_is_parsed_according_to_the_type() {
     let check = |declared: &str, mode: ParseMode, text: &str, expected: Result<Value, &str>| {
         let (variable, _) = read(&format!("variable \"v\" {{\n{declared}\n}}"));
         assert_eq!(variable.parse, mode, "{declared}");
@@ -153,25 +153,25 @@ fn text_is_read_by_type() {
 }
 
 #[test]
-fn validations_tell_their_message() {
+fn failed_validations_report_their_message() {
     let check = |value: Value, condition: &str, message: &str, expected: &[&str]| {
         let text = format!(
             "variable \"v\" {{\n  validation {{\n    condition = {condition}\n    error_message = {message}\n  }}\n}}"
         );
-        let (variable, faults) = read(&text);
-        assert_eq!(faults, [] as [&str; 0], "{text}");
+        let (variable, errors) = read(&text);
+        assert_eq!(errors, [] as [&str; 0], "{text}");
         let scope = MapScope::new([("var", Value::object([("v", value)]))]);
         let rules = variable.validations.iter();
         let diags: Diags = rules
             .flat_map(|rule| rule.validate_variable(&scope, variable.declared))
             .collect();
-        let told: Vec<String> = diags
+        let messages: Vec<String> = diags
             .iter()
             .map(|diag| format!("{}: {}", diag.summary, diag.detail))
             .collect();
-        assert_eq!(told.len(), expected.len(), "{condition}: {told:?}");
-        for (told, expected) in told.iter().zip(expected) {
-            assert!(told.starts_with(expected), "{condition}: {told}");
+        assert_eq!(messages.len(), expected.len(), "{condition}: {messages:?}");
+        for (messages, expected) in messages.iter().zip(expected) {
+            assert!(messages.starts_with(expected), "{condition}: {messages}");
         }
     };
     let text = || Value::string("a");

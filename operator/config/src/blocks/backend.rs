@@ -1,0 +1,149 @@
+//! The `backend` and `cloud` blocks. Ashlar stores state itself, and uses only the settings of the local backend.
+
+use ashlar_diag::{Diag, Diags};
+use ashlar_eval::{Shape, evaluate_constant, only_arguments};
+use ashlar_syntax::{Attribute, Block};
+use ashlar_value::Dialect;
+
+use super::ModuleBuilder;
+use crate::model::{LocalBackend, Module};
+
+/// The arguments of the local backend, the only one whose arguments are checked.
+pub(crate) const LOCAL_BACKEND: Shape = Shape {
+    required: &[],
+    optional: &["path", "workspace_dir"],
+    blocks: &[],
+};
+
+impl ModuleBuilder {
+    pub(super) fn backend(&mut self, block: &Block) {
+        let is_duplicate = if self.overriding {
+            std::mem::replace(&mut self.overridden.backend, true)
+        } else {
+            self.module.backend.is_some()
+        };
+        if is_duplicate {
+            let detail = "A module can have only one backend block.";
+            let summary = if self.overriding {
+                "Duplicate backend configuration"
+            } else {
+                "Duplicate 'backend' configuration block"
+            };
+            return self.error(summary, detail, block.header());
+        }
+        self.module.backend = Some(block.header());
+        let (arguments, errors) = backend_arguments(block);
+        self.module.backend_faults = errors;
+        self.module
+            .backend_faults
+            .extend(unsupported_backend(block, self.module.dialect));
+        self.module.local_backend = is_local(block).then(|| local_backend(&arguments));
+        // In OpenTofu, the arguments can refer to variables and locals, so they are checked after the module is
+        // decoded.
+        match self.module.dialect {
+            Dialect::Terraform => {
+                let errors = arguments
+                    .iter()
+                    .map(|argument| evaluate_constant(&argument.expr).1);
+                self.module.backend_faults.extend(errors.flatten());
+            }
+            Dialect::OpenTofu => self.module.backend_arguments = arguments,
+        }
+        if self.overriding {
+            self.module.cloud = None;
+        }
+    }
+
+    pub(super) fn cloud(&mut self, block: &Block) {
+        let is_duplicate = if self.overriding {
+            std::mem::replace(&mut self.overridden.cloud, true)
+        } else {
+            self.module.cloud.is_some()
+        };
+        if is_duplicate {
+            let detail = "A module can have only one cloud block.";
+            return self.error("Duplicate HCP Terraform configurations", detail, block.header());
+        }
+        self.module.cloud = Some(block.header());
+        if self.overriding {
+            self.module.backend = None;
+            self.module.local_backend = None;
+        }
+    }
+}
+
+/// Ashlar does not use most backends, but rejects the types that Terraform does not have.
+fn unsupported_backend(block: &Block, dialect: Dialect) -> Option<Diag> {
+    let mut types = vec![
+        "azurerm",
+        "consul",
+        "cos",
+        "gcs",
+        "http",
+        "inmem",
+        "kubernetes",
+        "local",
+        "oss",
+        "pg",
+        "remote",
+        "s3",
+    ];
+    types.extend((dialect == Dialect::Terraform).then_some("oci"));
+    let label = block
+        .labels
+        .first()
+        .filter(|label| !types.contains(&&*label.name))?;
+    let detail = format!(
+        "{dialect} has no backend type {:?}. Remove the block, or use one of {}.",
+        &*label.name,
+        types.join(", ")
+    );
+    Some(Diag::error("Unsupported backend type", detail).at(label.span))
+}
+
+fn is_local(block: &Block) -> bool {
+    block.labels.first().is_some_and(|label| &*label.name == "local")
+}
+
+/// Decodes the arguments of the local backend that are constant strings.
+fn local_backend(arguments: &[Attribute]) -> LocalBackend {
+    let mut is_constant = true;
+    let mut text = |name: &str| {
+        let argument = arguments.iter().find(|argument| &*argument.name.name == name)?;
+        let (value, errors) = evaluate_constant(&argument.expr);
+        is_constant &= !errors.has_errors() && (value.is_null() || value.as_str().is_some());
+        value.as_str().filter(|text| !text.is_empty()).cloned()
+    };
+    LocalBackend {
+        path: text("path"),
+        workspace_dir: text("workspace_dir"),
+        is_clear: is_constant,
+    }
+}
+
+/// Returns the arguments of a backend. Their names are checked only for the local backend, because no other is used.
+fn backend_arguments(block: &Block) -> (Vec<Attribute>, Diags) {
+    let mut diags = Diags::new();
+    let attributes = if is_local(block) {
+        LOCAL_BACKEND
+            .content(block.body.clone(), Some(block.open), &mut diags)
+            .attributes
+    } else {
+        // Other backends can have nested blocks, which are ignored.
+        only_arguments(block.body.clone()).0
+    };
+    (attributes, diags)
+}
+
+/// Reports a module that has both a `backend` and a `cloud` block.
+pub(crate) fn check_backend_conflict(module: &Module) -> Diags {
+    if let (Some(backend), Some(_)) = (module.backend, module.cloud) {
+        let detail = "A module can have a cloud block or a backend block, not both.";
+        let summary = match module.dialect {
+            Dialect::Terraform => "Conflicting 'cloud' and 'backend' configuration blocks are present",
+            Dialect::OpenTofu => "Both a backend and a cloud configuration are present",
+        };
+        return Diag::error(summary, detail).at(backend).into();
+    }
+    Diags::new()
+}

@@ -1,0 +1,139 @@
+//! One entry of a `required_providers` block: an object, or only a version constraint.
+
+use std::sync::Arc;
+
+use ashlar_addr::Provider;
+use ashlar_diag::{Diag, Diags};
+use ashlar_eval::evaluate_constant;
+use ashlar_syntax::{Attribute, Expr, Step};
+
+use super::ModuleBuilder;
+use super::terraform::{INVALID_CONSTRAINT, parse_constraints};
+use crate::model::RequiredProvider;
+use crate::parse::{
+    provider_name,
+    static_expr::{self, Item},
+};
+
+const KEYS: [&str; 3] = ["source", "version", "configuration_aliases"];
+const INVALID_OBJECT: &str = "Invalid required_providers object";
+
+impl ModuleBuilder {
+    pub(crate) fn required_provider(&mut self, attribute: &Attribute) -> Option<RequiredProvider> {
+        let (name, declared) = (&*attribute.name.name, attribute.expr.span);
+        let (value, errors) = evaluate_constant(&attribute.expr);
+        let is_primitive = value.is_known() && !value.is_null() && value.ty().is_primitive();
+        let (source, version, aliases) = if is_primitive && !errors.has_errors() {
+            (None, self.version_constraint(attribute), None)
+        } else {
+            let object = RequirementObject::parse(name, &attribute.expr);
+            let mut object = self.diags.take(object.map_err(Diags::from))?;
+            let source = object.get("source", |expr, diags| {
+                let source =
+                    string(expr, "Invalid source").and_then(|text| provider_name::source(&text, expr.span));
+                diags.take(source.map_err(Diags::from))
+            });
+            let version = object.get("version", |expr, diags| {
+                let version =
+                    string(expr, INVALID_CONSTRAINT).and_then(|text| parse_constraints(&text, expr.span));
+                diags.take(version.map_err(Diags::from))
+            });
+            let aliases = object.get("configuration_aliases", |expr, diags| aliases(name, expr, diags));
+            self.diags
+                .extend(object.0.into_iter().flat_map(|field| field.diags));
+            (source, version, aliases)
+        };
+        if let Some(reason) = provider_name::invalid_name_reason(name) {
+            let detail = format!("{name:?} is not a valid provider name: {reason}.");
+            self.error("Invalid provider name", detail, declared);
+            return None;
+        }
+        Some(RequiredProvider {
+            source: source.unwrap_or_else(|| Provider::implied(&name.to_lowercase())),
+            version: version.map(|(text, _)| (text, declared)),
+            aliases: aliases.unwrap_or_default(),
+            declared,
+        })
+    }
+}
+
+/// The fields of an entry in source order. As in Terraform, fields after an unsupported key are ignored.
+struct RequirementObject<'e>(Vec<Field<'e>>);
+
+/// Each field stores its own diagnostics, so that their order does not depend on the order of lookups.
+struct Field<'e> {
+    key: Option<Arc<str>>,
+    item: Item<'e>,
+    diags: Diags,
+}
+
+impl<'e> RequirementObject<'e> {
+    fn parse(name: &str, expr: &'e Expr) -> Result<Self, Diag> {
+        provider_name::check_local_name(name, expr.span).map_or(Ok(()), Err)?;
+        let detail = "A required_providers entry must be an object, such as { source = \"hashicorp/aws\" }.";
+        let items =
+            static_expr::items(expr).ok_or_else(|| Diag::error(INVALID_OBJECT, detail).at(expr.span))?;
+        let mut fields: Vec<_> = items.into_iter().map(Field::new).collect();
+        let is_unsupported = |field: &Field<'_>| field.key.as_deref().is_some_and(|key| !KEYS.contains(&key));
+        if let Some(index) = fields.iter().position(is_unsupported) {
+            let detail = "A required_providers entry accepts only source, version and \
+                configuration_aliases. Move other arguments to a provider block.";
+            let error = Diag::error(INVALID_OBJECT, detail).at(fields[index].item.key.span);
+            fields[index].diags.push(error);
+            fields.truncate(index + 1);
+        }
+        Ok(Self(fields))
+    }
+
+    /// Decodes every field with this key and returns the last result.
+    fn get<T>(&mut self, key: &str, decode: impl Fn(&Expr, &mut Diags) -> Option<T>) -> Option<T> {
+        let fields = self
+            .0
+            .iter_mut()
+            .filter(|field| field.key.as_deref() == Some(key));
+        fields.fold(None, |_, field| decode(field.item.value, &mut field.diags))
+    }
+}
+
+impl<'e> Field<'e> {
+    fn new(item: Item<'e>) -> Self {
+        let (key, mut diags) = match item.keyword {
+            Some(keyword) => (Some(keyword.into()), Diags::new()),
+            None => {
+                let (value, diags) = evaluate_constant(item.key);
+                (value.as_str().cloned(), diags)
+            }
+        };
+        if key.is_none() && !diags.has_errors() {
+            let detail = "The keys of a required_providers entry must be strings.";
+            diags.push(Diag::error("Invalid Attribute", detail).at(item.key.span));
+        }
+        Self { key, item, diags }
+    }
+}
+
+fn string(expr: &Expr, summary: &'static str) -> Result<Arc<str>, Diag> {
+    let (value, errors) = evaluate_constant(expr);
+    let text = value.as_str().filter(|_| !errors.has_errors()).cloned();
+    text.ok_or_else(|| Diag::error(summary, "The value must be a literal string.").at(expr.span))
+}
+
+fn aliases(name: &str, list: &Expr, diags: &mut Diags) -> Option<Vec<Option<Arc<str>>>> {
+    let alias = |item| -> Result<_, Diags> {
+        let traversal = static_expr::traversal(item)?;
+        match (&*traversal.root.name == name, &*traversal.steps) {
+            (true, []) => Ok(None),
+            (true, [Step::Attr { name: alias, .. }]) => Ok(Some(alias.clone())),
+            _ => {
+                let detail = format!(
+                    "Each alias must start with the provider's local name, in the form {name}.ALIAS."
+                );
+                Err(Diag::error("Invalid configuration_aliases value", detail)
+                    .at(list.span)
+                    .into())
+            }
+        }
+    };
+    let items = diags.take(static_expr::list(list).map_err(Diags::from))?;
+    Some(items.iter().filter_map(|item| diags.take(alias(item))).collect())
+}

@@ -1,0 +1,273 @@
+//! Evaluates the arguments that must be known during loading.
+
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    sync::Arc,
+};
+
+use ashlar_addr::Constraints;
+use ashlar_diag::{Diag, Diags, Span};
+use ashlar_eval::{Scope, Subject, Variable, VariableInput, evaluate, evaluate_as, references};
+use ashlar_syntax::Expr;
+use ashlar_value::{Data, Dialect, Mark, Type, Value, convert};
+
+use super::{EarlyScope, referenced_locals};
+use crate::blocks::terraform::parse_constraints;
+use crate::rules::for_each::check_for_each_value;
+use crate::source::{ModuleSource, SourceError};
+
+const MAX_SOURCE_BYTES: usize = 4096;
+
+impl EarlyScope<'_> {
+    /// Evaluates a provider's `for_each` to its instances. It is not evaluated again, so an unknown value stays
+    /// unknown.
+    pub(crate) fn for_each(&self, expr: &Expr) -> (Option<BTreeMap<Arc<str>, Value>>, Diags) {
+        let mut diags = self.check_static_references(expr);
+        if diags.has_errors() {
+            return (None, diags);
+        }
+        self.prepare_locals(&referenced_locals(expr));
+        let (value, errors) = evaluate(expr, self);
+        let failed = errors.has_errors();
+        diags.extend(errors);
+        if !failed {
+            diags.extend(check_for_each_value(&value, expr, self.dialect()));
+        }
+        let instances = match value.data() {
+            _ if diags.has_errors() => None,
+            Data::Map(..) | Data::Object(_) => value.as_entries().cloned(),
+            Data::Set(_, items) if value.is_wholly_known() => {
+                let keyed = items
+                    .iter()
+                    .filter_map(|item| Some((item.as_str()?.clone(), item.clone())));
+                Some(keyed.collect())
+            }
+            _ => None,
+        };
+        (instances, diags)
+    }
+
+    /// Reports references that cannot be resolved during loading, with OpenTofu's summaries.
+    pub(crate) fn check_static_references(&self, expr: &Expr) -> Diags {
+        let mut diags = Diags::new();
+        self.find_dynamic(expr, expr.span, &mut BTreeSet::new(), &mut diags);
+        diags
+    }
+
+    /// Follows locals recursively. `top_span` is the range of the original expression, and `seen` has the visited
+    /// locals.
+    fn find_dynamic(&self, expr: &Expr, top_span: Span, seen: &mut BTreeSet<Arc<str>>, diags: &mut Diags) {
+        let (references, errors) = references(expr);
+        diags.extend(errors);
+        for reference in &references {
+            let module = self.module;
+            let (summary, detail) = match &reference.subject {
+                Subject::Local(name) => match module.locals.get(name) {
+                    Some(local) => {
+                        if !seen.insert(name.clone()) {
+                            continue;
+                        }
+                        let mut inner = Diags::new();
+                        self.find_dynamic(&local.expr, top_span, seen, &mut inner);
+                        let failed = inner.has_errors();
+                        diags.extend(inner);
+                        if failed {
+                            let detail = format!(
+                                "This expression depends on local.{name}, which cannot \
+                                be evaluated while the configuration is loading."
+                            );
+                            diags.push(Diag::error("Unable to compute static value", detail).at(top_span));
+                        }
+                        continue;
+                    }
+                    None => (
+                        "Undefined local",
+                        format!("Local value {name:?} is not declared in this module."),
+                    ),
+                },
+                Subject::Var(name) => match module.variables.get(name) {
+                    Some(variable) if variable.never_constant => (
+                        "Unable to use variable in static context",
+                        format!(
+                            "Variable {name:?} sets const = false, so it cannot be used while the \
+                            configuration is loading."
+                        ),
+                    ),
+                    Some(_) => continue,
+                    None => (
+                        "Undefined variable",
+                        format!("Variable {name:?} is not declared in this module."),
+                    ),
+                },
+                Subject::Path(_) | Subject::Terraform(_) => continue,
+                Subject::Module { .. } => (
+                    "Module output not supported in static context",
+                    "Module outputs are not available while the configuration is loading. Use a variable \
+                     or a literal."
+                        .to_owned(),
+                ),
+                _ => (
+                    "Dynamic value in static context",
+                    "This value is not available while the configuration is loading. Use literals, \
+                     variables, or local values derived from them."
+                        .to_owned(),
+                ),
+            };
+            diags.push(Diag::error(summary, detail).at(reference.span));
+        }
+    }
+
+    /// Evaluates the `version` argument of a module call. Null means no constraint.
+    pub(crate) fn version(&self, expr: &Expr) -> Result<Constraints, Diags> {
+        self.check_references(expr, "version", false)?;
+        let value = self.known_string(expr, "Unknown module version")?;
+        let Some(text) = value.as_str() else {
+            return Ok(Constraints::default());
+        };
+        Ok(parse_constraints(text, expr.span)?.1)
+    }
+
+    /// Evaluates and parses the `source` argument of a module call.
+    pub(crate) fn source(&self, expr: &Expr, versioned: bool) -> Result<ModuleSource, Diags> {
+        self.check_references(expr, "source", true)?;
+        let value = self.known_string(expr, "Unknown module source")?;
+        if self.dialect() == Dialect::OpenTofu && value.is_null() {
+            return Err(not_a_string(expr).into());
+        }
+        let text = value.as_str().map_or("", |text| &**text);
+        if text.len() > MAX_SOURCE_BYTES {
+            let detail = format!("The module source exceeds the limit of {MAX_SOURCE_BYTES} bytes.");
+            return Err(Diag::error("Invalid module source address", detail)
+                .at(expr.span)
+                .into());
+        }
+        ModuleSource::parse(text, versioned).map_err(|error| {
+            let (summary, detail) = match error {
+                SourceError::NoKind => (
+                    "Invalid module source address",
+                    format!(
+                        "{text:?} is not a recognized module source. For a local directory, use \"./{text}\"."
+                    ),
+                ),
+                SourceError::Malformed(reason) if versioned => (
+                    "Invalid registry module source address",
+                    format!("The version argument requires a registry module source, but {reason}."),
+                ),
+                SourceError::Malformed(reason) => (
+                    "Invalid module source address",
+                    format!("{text:?} is not a valid module source: {reason}."),
+                ),
+            };
+            Diag::error(summary, detail).at(expr.span).into()
+        })
+    }
+
+    /// Evaluates the argument that a call passes to a constant variable.
+    pub(crate) fn variable_value(&self, variable: &Variable, expr: Option<&Expr>) -> (Value, Diags) {
+        let mut diags = Diags::new();
+        let input = expr.map(|expr| {
+            let (value, errors) = evaluate(expr, self);
+            let value = if self.caps.take_needed_files() {
+                Value::dynamic()
+            } else {
+                diags.extend(errors);
+                value
+            };
+            VariableInput {
+                value,
+                place: Some(expr.span),
+            }
+        });
+        if diags.has_errors() {
+            return (Value::dynamic(), diags);
+        }
+        let (value, errors) = variable.value(input.as_ref());
+        diags.extend(errors);
+        if !diags.has_errors() && !value.is_wholly_known() {
+            let detail = format!(
+                "Variable {:?} sets const = true, so its value must be known before planning. Use \
+                 literals, other const variables, or local values derived from them.",
+                &*variable.name
+            );
+            let span = expr.map_or(variable.declared, |expr| expr.span);
+            diags.push(Diag::error("Unknown value for const variable", detail).at(span));
+        }
+        (variable.marked(value), diags)
+    }
+
+    fn known_string(&self, expr: &Expr, unknown_summary: &'static str) -> Result<Value, Diags> {
+        let (value, diags) = match self.dialect() {
+            Dialect::Terraform => evaluate_as(expr, &Type::String, self),
+            Dialect::OpenTofu => {
+                let (value, diags) = evaluate(expr, self);
+                let Ok(text) = convert(&value, &Type::String) else {
+                    return Err(not_a_string(expr).into());
+                };
+                (text, diags)
+            }
+        };
+        let (value, diags) = if self.caps.take_needed_files() {
+            (Value::dynamic(), Diags::new())
+        } else {
+            (value, diags)
+        };
+        if diags.has_errors() {
+            return Err(diags);
+        }
+        let forbidden = [
+            (
+                Mark::Sensitive,
+                "Sensitive value not allowed",
+                "A module source or version cannot be derived from a sensitive value.",
+            ),
+            (
+                Mark::Ephemeral,
+                "Ephemeral value not allowed",
+                "A module source or version cannot be derived from an ephemeral value, because plan and \
+                 apply must use the same module.",
+            ),
+        ];
+        let forbidden = forbidden
+            .into_iter()
+            .find(|(mark, ..)| value.marks().contains(*mark));
+        // A const variable cannot be declared sensitive or ephemeral, but its caller can still pass a marked value.
+        if let Some((_, summary, detail)) = forbidden {
+            return Err(Diag::error(summary, detail).at(expr.span).into());
+        }
+        if !value.is_wholly_known() {
+            let detail = "This value must be known while modules are loading. Use literals, const \
+                variables, or local values derived from them.";
+            return Err(Diag::error(unknown_summary, detail).at(expr.span).into());
+        }
+        Ok(value)
+    }
+
+    fn check_references(&self, expr: &Expr, argument: &'static str, allows_path: bool) -> Result<(), Diags> {
+        if self.dialect() == Dialect::OpenTofu {
+            let errors = self.check_static_references(expr);
+            return if errors.has_errors() { Err(errors) } else { Ok(()) };
+        }
+        let (references, errors) = references(expr);
+        if errors.has_errors() {
+            return Err(errors);
+        }
+        for reference in &references {
+            let allowed = match &reference.subject {
+                Subject::Var(_) | Subject::Local(_) => true,
+                Subject::Path(_) => allows_path,
+                _ => false,
+            };
+            if !allowed {
+                let detail =
+                    format!("A module {argument} can only use literals, const variables and local values.");
+                let diag = Diag::error(format!("Invalid module {argument}"), detail);
+                return Err(diag.at(reference.span).into());
+            }
+        }
+        Ok(())
+    }
+}
+
+fn not_a_string(expr: &Expr) -> Diag {
+    Diag::error("Unsuitable value type", "A string is required.").at(expr.start())
+}

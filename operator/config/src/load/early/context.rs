@@ -1,0 +1,94 @@
+//! The function context for early evaluation. If the resolver supplies no files, an expression that reads one is
+//! unknown instead of invalid.
+
+use std::sync::{
+    Arc,
+    atomic::{AtomicBool, Ordering},
+};
+
+use ashlar_eval::ConstantContext;
+use ashlar_funcs::{Caps, CapsError, FileAccess, FileKind};
+
+/// Delegates file access to the resolver, or records that it was unavailable.
+pub(crate) struct EarlyContext {
+    needed_files: AtomicBool,
+    files: Option<Arc<dyn Caps>>,
+}
+
+impl EarlyContext {
+    pub(crate) fn new(files: Option<Arc<dyn Caps>>) -> Self {
+        Self {
+            needed_files: AtomicBool::new(false),
+            files,
+        }
+    }
+
+    /// Returns whether a function needed unavailable files, and resets that flag.
+    pub(crate) fn take_needed_files(&self) -> bool {
+        self.needed_files.swap(false, Ordering::Relaxed)
+    }
+
+    /// The original working directory, if it is known.
+    pub(crate) fn known_cwd(&self) -> Option<String> {
+        self.files.as_ref()?.original_cwd().ok()
+    }
+
+    fn filesystem(&self) -> &dyn Caps {
+        self.files.as_deref().unwrap_or_else(|| {
+            self.needed_files.store(true, Ordering::Relaxed);
+            &ConstantContext
+        })
+    }
+}
+
+impl Caps for EarlyContext {
+    fn grant(&self, bytes: usize) -> bool {
+        ConstantContext.grant(bytes)
+    }
+
+    fn largest(&self) -> u64 {
+        ConstantContext.largest()
+    }
+
+    fn budget(&self) -> Option<std::sync::Arc<ashlar_funcs::Budget>> {
+        ConstantContext.budget()
+    }
+
+    fn read_file(&self, path: &str) -> Result<Vec<u8>, CapsError> {
+        self.filesystem().read_file(path)
+    }
+
+    fn file_kind(&self, path: &str) -> Result<FileKind, CapsError> {
+        self.filesystem().file_kind(path)
+    }
+
+    fn list_dir(&self, path: &str) -> Result<Vec<(String, FileKind)>, CapsError> {
+        self.filesystem().list_dir(path)
+    }
+
+    fn check_available(&self, access: FileAccess<'_>) -> Result<(), String> {
+        self.files
+            .as_ref()
+            .map_or(Ok(()), |files| files.check_available(access))
+    }
+
+    fn cwd(&self) -> Result<String, CapsError> {
+        self.filesystem().cwd()
+    }
+
+    fn home(&self) -> Result<String, CapsError> {
+        self.filesystem().home()
+    }
+
+    fn timestamp(&self) -> Option<String> {
+        ConstantContext.timestamp()
+    }
+
+    fn plan_timestamp(&self) -> Option<String> {
+        ConstantContext.plan_timestamp()
+    }
+
+    fn random(&self) -> Option<[u8; 16]> {
+        ConstantContext.random()
+    }
+}

@@ -1,0 +1,280 @@
+//! Loads the module tree, by following module calls from the root. Each call gets its own copy of the module.
+//!
+//! The caller's [`ModuleResolver`] fetches the modules.
+//!
+//! Behavior reference: Terraform `configs/config_build.go`, `terraform/node_module_install.go`.
+
+mod early;
+pub(crate) mod resolver;
+
+use std::{
+    collections::{BTreeMap, HashMap},
+    sync::Arc,
+};
+
+use ashlar_addr::{LocalProvider, Module as ModuleAddr};
+use ashlar_diag::{Diag, Diags, FileId, Sources};
+use ashlar_eval::{Variable, module_call_arguments};
+use ashlar_value::{Dialect, Value};
+
+use self::early::{ConstantValues, EarlyScope};
+use self::resolver::{ModuleRequest, ModuleResolver};
+use crate::blocks::terraform::check_core_version;
+use crate::inputs::Input;
+use crate::model::{LoadedModule, Module, ModuleCall, Tree};
+use crate::module::{Files, read_module};
+use crate::providers::{self, missing::unavailable_providers, resolve::resolve};
+
+/// Limits the size of the tree, which can grow exponentially when modules call each other repeatedly.
+const MAX_MODULES: usize = 20_000;
+
+/// Stops recursion that comparing directories cannot detect.
+const MAX_DEPTH: usize = 64;
+
+/// Loads the root module from `files`, and its descendants through `resolver`. `inputs` supplies the root module's
+/// constant variables. After an error, the tree is incomplete and must not be planned.
+pub fn load(
+    files: Files,
+    dialect: Dialect,
+    inputs: &BTreeMap<Arc<str>, Input>,
+    resolver: &mut dyn ModuleResolver,
+    sources: &mut Sources,
+) -> (Tree, Diags) {
+    load_query(files, Files::new(), dialect, inputs, resolver, sources)
+}
+
+/// Like [`load`], but also reads query files into the root module.
+pub fn load_query(
+    files: Files,
+    queries: Files,
+    dialect: Dialect,
+    inputs: &BTreeMap<Arc<str>, Input>,
+    resolver: &mut dyn ModuleResolver,
+    sources: &mut Sources,
+) -> (Tree, Diags) {
+    // Files in subdirectories belong to other modules.
+    let files = files
+        .into_iter()
+        .filter(|(name, _)| !name.contains('/'))
+        .collect();
+    let mut file_ids = HashMap::new();
+    let (module, mut diags) = read_module(files, queries, dialect, sources, &mut file_ids);
+    let mut tree = Tree::default();
+    let root = LoadedModule {
+        source: Arc::default(),
+        module,
+        folder: ".".into(),
+    };
+    if diags.has_errors() {
+        tree.members.insert(ModuleAddr::root(), root);
+        return (tree, diags);
+    }
+    diags.extend(root.module.backend_faults.clone());
+    diags.extend(check_core_version(&root.module));
+    let mut loader = TreeLoader {
+        resolver,
+        sources,
+        file_ids,
+        members: BTreeMap::new(),
+        instances: Vec::new(),
+        diags,
+    };
+    let constants = root_constants(&root.module, inputs, loader.sources, &mut loader.diags);
+    let early = EarlyScope::new(&root.module, &constants, &root.folder, loader.resolver.files());
+    for argument in &root.module.backend_arguments {
+        loader.diags.extend(early.check_static_references(&argument.expr));
+    }
+    let mut ancestors = vec![root.folder.clone()];
+    loader.load_children(&ModuleAddr::root(), &root, &constants, &mut ancestors);
+    loader.members.insert(ModuleAddr::root(), root);
+    tree.members = loader.members;
+    for (path, local, instances) in loader.instances {
+        let member = tree.members.get_mut(&path);
+        if let Some(block) = member.and_then(|member| member.module.providers.get_mut(&local)) {
+            block.instances = Some(instances);
+        }
+    }
+    let mut diags = loader.diags;
+    if !diags.has_errors() {
+        diags.extend(providers::check(&tree));
+    }
+    resolve(&mut tree);
+    if !diags.has_errors() {
+        diags.extend(unavailable_providers(&tree));
+    }
+    (tree, diags)
+}
+
+/// The values of the root variables that early evaluation can use. Variables without a valid value or default are
+/// omitted.
+fn root_constants(
+    module: &Module,
+    inputs: &BTreeMap<Arc<str>, Input>,
+    sources: &mut Sources,
+    diags: &mut Diags,
+) -> ConstantValues {
+    let mut constants = ConstantValues::new();
+    let early = module.variables.iter();
+    for (name, variable) in early.filter(|(_, variable)| is_early(module, variable)) {
+        let Some(input) = inputs.get(name) else {
+            constants.extend(variable.default.clone().map(|value| (name.clone(), value)));
+            continue;
+        };
+        let (input, mut errors) = input.parse(variable, sources);
+        let (value, conversion_errors) = variable.value(Some(&input));
+        errors.extend(conversion_errors);
+        // `resolve_variables` reports the warnings.
+        if errors.has_errors() {
+            diags.extend(errors);
+        } else {
+            constants.insert(name.clone(), value);
+        }
+    }
+    constants
+}
+
+/// Whether early evaluation can use the variable. OpenTofu allows any variable without `const = false`.
+fn is_early(module: &Module, variable: &Variable) -> bool {
+    variable.constant || module.dialect == Dialect::OpenTofu && !variable.never_constant
+}
+
+struct TreeLoader<'l> {
+    resolver: &'l mut dyn ModuleResolver,
+    sources: &'l mut Sources,
+    /// The files that have been read, by name.
+    file_ids: HashMap<Arc<str>, FileId>,
+    members: BTreeMap<ModuleAddr, LoadedModule>,
+    /// The evaluated `for_each` of each provider configuration that has one.
+    instances: Vec<(ModuleAddr, LocalProvider, BTreeMap<Arc<str>, Value>)>,
+    diags: Diags,
+}
+
+impl TreeLoader<'_> {
+    /// Loads the descendants of a module. `ancestors` has the directories of that module and its callers.
+    fn load_children(
+        &mut self,
+        path: &ModuleAddr,
+        caller: &LoadedModule,
+        constants: &ConstantValues,
+        ancestors: &mut Vec<Arc<str>>,
+    ) {
+        let early = EarlyScope::new(&caller.module, constants, &caller.folder, self.resolver.files());
+        let cycles = early.cycles(path);
+        if cycles.has_errors() {
+            return self.diags.extend(cycles);
+        }
+        for (local, block) in &caller.module.providers {
+            let Some(for_each) = &block.for_each else { continue };
+            let (instances, errors) = early.for_each(for_each);
+            self.diags.extend(errors);
+            if let Some(instances) = instances {
+                self.instances.push((path.clone(), local.clone(), instances));
+            }
+        }
+        for (name, call) in &caller.module.calls {
+            let path = path.child(name.clone());
+            let Some(expr) = &call.source else { continue };
+            // Errors in locals are reported once, after the loop.
+            if early.prepare(call) && caller.module.dialect == Dialect::Terraform {
+                continue;
+            }
+            let resolved = self.load_child(&early, &path, call, expr, ancestors);
+            let Some((member, constants)) = self.diags.take(resolved) else {
+                continue;
+            };
+            ancestors.push(member.folder.clone());
+            self.load_children(&path, &member, &constants, ancestors);
+            ancestors.pop();
+            self.members.insert(path, member);
+        }
+        // OpenTofu reports errors in locals where they are used, or during validation.
+        if caller.module.dialect == Dialect::Terraform {
+            self.diags.extend(early.into_errors());
+        }
+    }
+
+    fn load_child(
+        &mut self,
+        early: &EarlyScope<'_>,
+        path: &ModuleAddr,
+        call: &ModuleCall,
+        expr: &ashlar_syntax::Expr,
+        ancestors: &[Arc<str>],
+    ) -> Result<(LoadedModule, ConstantValues), Diags> {
+        let version = call
+            .version
+            .as_ref()
+            .map(|version| early.version(version))
+            .transpose()?;
+        let version = version.unwrap_or_default();
+        let source = early.source(expr, !version.is_empty())?;
+        let request = ModuleRequest {
+            path,
+            source: &source,
+            version: &version,
+            from: early.directory,
+            span: expr.span,
+        };
+        if self.members.len() >= MAX_MODULES {
+            let detail = format!(
+                "The configuration exceeds the limit of {MAX_MODULES} modules. Split it into smaller configurations."
+            );
+            return Err(Diag::error("Too many modules", detail).at(expr.span).into());
+        }
+        let recursion_error = |source: &str| {
+            let detail = format!(
+                "This module block loads {source:?}, which is the calling module or one of its ancestors. Change \
+                 its source to remove the recursion."
+            );
+            Diags::from(Diag::error("Module calls itself", detail).at(expr.span))
+        };
+        // Check the depth before fetching, so that a recursive remote module is not downloaded forever.
+        if ancestors.len() > MAX_DEPTH {
+            return Err(recursion_error(&source.to_string()));
+        }
+        let resolved = self.resolver.find(&request)?;
+        if ancestors.contains(&resolved.folder) {
+            return Err(recursion_error(&resolved.folder));
+        }
+        let (module, errors) = read_module(
+            resolved.files,
+            Files::new(),
+            early.module.dialect,
+            self.sources,
+            &mut self.file_ids,
+        );
+        let failed = errors.has_errors();
+        self.diags.extend(errors);
+        if failed {
+            return Err(Diags::new());
+        }
+        let versions = check_core_version(&module);
+        if versions.has_errors() {
+            return Err(versions);
+        }
+        let (arguments, errors) = module_call_arguments(&call.body, call.open, module.variables.values());
+        if errors.has_errors() {
+            return Err(errors);
+        }
+        let mut constants = ConstantValues::new();
+        let early_variables = module
+            .variables
+            .iter()
+            .filter(|(_, variable)| is_early(&module, variable));
+        for (name, variable) in early_variables {
+            let (value, errors) = early.variable_value(variable, arguments.get(name).copied());
+            if variable.constant {
+                self.diags.extend(errors);
+                constants.insert(name.clone(), value);
+            } else if !errors.has_errors() {
+                constants.insert(name.clone(), value);
+            }
+        }
+        let member = LoadedModule {
+            source: source.to_string().into(),
+            module,
+            folder: resolved.folder,
+        };
+        Ok((member, constants))
+    }
+}

@@ -1,0 +1,144 @@
+//! Selects and parses the files of one directory, and decodes them to a [`Module`].
+//!
+//! Decoding continues after an error, so that all files are checked.
+//!
+//! Behavior reference: Terraform `configs/parser_config.go`, `module.go`.
+
+use std::{
+    collections::{BTreeMap, BTreeSet, HashMap},
+    sync::Arc,
+};
+
+use ashlar_diag::{Diags, FileId, Sources};
+use ashlar_syntax::parse_file;
+use ashlar_value::Dialect;
+
+use crate::blocks::{
+    FILE, ModuleBuilder, OPENTOFU_SHAPE, OverriddenSettings, backend::check_backend_conflict, query,
+};
+use crate::model::Module;
+
+/// The name and content of each file.
+pub type Files = Vec<(Arc<str>, Arc<str>)>;
+
+/// Decodes a module from its files, ignoring those that are not configuration files. After an error, the module is
+/// incomplete and must not be planned.
+///
+/// `file_ids` records the files that were read, so that a module that is called several times has the same source
+/// ranges each time.
+pub(crate) fn read_module(
+    files: Files,
+    queries: Files,
+    dialect: Dialect,
+    sources: &mut Sources,
+    file_ids: &mut HashMap<Arc<str>, FileId>,
+) -> (Module, Diags) {
+    let mut files: Vec<_> = files
+        .into_iter()
+        .filter(|(name, _)| is_config(name, dialect))
+        .collect();
+    // A `.tofu` file replaces the `.tf` file with the same name.
+    let shadowed: BTreeSet<Arc<str>> = files.iter().filter_map(|(name, _)| shadowed_name(name)).collect();
+    files.retain(|(name, _)| !shadowed.contains(name));
+    files.sort_by(|(a, _), (b, _)| (is_override(a), a).cmp(&(is_override(b), b)));
+    let shape = match dialect {
+        Dialect::Terraform => FILE,
+        Dialect::OpenTofu => OPENTOFU_SHAPE,
+    };
+    let mut builder = ModuleBuilder::default();
+    builder.module.dialect = dialect;
+    for (name, text) in files {
+        let previous = file_ids.get(&name).copied();
+        let is_same = |file: &FileId| sources.get(*file).is_some_and(|source| source.text == text);
+        let file = match previous.filter(is_same) {
+            Some(file) => file,
+            None => sources.add(name.clone(), text),
+        };
+        file_ids.insert(name.clone(), file);
+        builder.overriding = is_override(&name);
+        builder.is_tofu_file = shadowed_name(&name).is_some();
+        builder.overridden = OverriddenSettings::default();
+        let (body, errors) = parse_file(sources, file);
+        builder.diags.extend(errors);
+        let mut blocks = shape.content(body, None, &mut builder.diags).blocks;
+        // `check` blocks come last, so that a duplicate data source is reported inside the check.
+        let checks: Vec<_> = blocks
+            .extract_if(.., |block| &*block.kind.name == "check")
+            .collect();
+        for block in blocks.into_iter().chain(checks) {
+            builder.add_block(block);
+        }
+    }
+    builder.overriding = false;
+    builder.is_tofu_file = false;
+    for (name, text) in queries {
+        let file = sources.add(name.clone(), text);
+        file_ids.insert(name, file);
+        builder.overridden = OverriddenSettings::default();
+        let (body, errors) = parse_file(sources, file);
+        builder.diags.extend(errors);
+        for block in query::FILE.content(body, None, &mut builder.diags).blocks {
+            builder.query_block(block);
+        }
+    }
+    builder.diags.extend(check_backend_conflict(&builder.module));
+    compact(&mut builder.module.resources);
+    (builder.module, builder.diags)
+}
+
+/// Rebuilds a map with full nodes. Insertions leave them about half empty, which is costly for large values.
+fn compact<K: Ord, V>(map: &mut BTreeMap<K, V>) {
+    let mut last = BTreeMap::from_iter(map.pop_last());
+    map.append(&mut last);
+}
+
+/// Decodes only the root module, for callers that need its declarations before child modules are loaded.
+pub fn read_root(files: &Files, dialect: Dialect, sources: &mut Sources) -> (Module, Diags) {
+    let root_files = files.iter().filter(|(name, _)| !name.contains('/'));
+    read_module(
+        root_files.cloned().collect(),
+        Files::new(),
+        dialect,
+        sources,
+        &mut HashMap::new(),
+    )
+}
+
+/// Whether a file with this name is a configuration file. Any directory in the name is ignored.
+pub fn is_config(name: &str, dialect: Dialect) -> bool {
+    let name = name.rsplit('/').next().unwrap_or(name);
+    let stem = name.strip_suffix(".json").unwrap_or(name);
+    !is_ignored(name) && (stem.ends_with(".tf") || dialect == Dialect::OpenTofu && stem.ends_with(".tofu"))
+}
+
+/// Whether a file with this name in the root directory is a query file.
+pub fn is_query(name: &str) -> bool {
+    !is_ignored(name) && (name.ends_with(".tfquery.hcl") || name.ends_with(".tfquery.json"))
+}
+
+/// Whether this is a hidden file or an editor's temporary file.
+fn is_ignored(name: &str) -> bool {
+    name.starts_with('.') || name.ends_with('~') || (name.starts_with('#') && name.ends_with('#'))
+}
+
+/// The name of the `.tf` file that a `.tofu` file replaces.
+fn shadowed_name(name: &str) -> Option<Arc<str>> {
+    let (stem, json) = match name.strip_suffix(".json") {
+        Some(stem) => (stem, ".json"),
+        None => (name, ""),
+    };
+    Some(format!("{}.tf{json}", stem.strip_suffix(".tofu")?).into())
+}
+
+fn is_override(name: &str) -> bool {
+    let name = name.rsplit('/').next().unwrap_or(name);
+    let stem = name.strip_suffix(".json").unwrap_or(name);
+    let stem = stem
+        .strip_suffix(".tf")
+        .or_else(|| stem.strip_suffix(".tofu"))
+        .unwrap_or(stem);
+    stem == "override" || stem.ends_with("_override")
+}
+
+#[cfg(test)]
+mod tests;

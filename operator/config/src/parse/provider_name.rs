@@ -1,0 +1,99 @@
+//! Names and source addresses of providers.
+
+use ashlar_addr::Provider;
+use ashlar_diag::{Diag, Span};
+
+/// Explains why a name is not a valid type or namespace: alphanumeric words joined by single hyphens.
+pub(crate) fn invalid_name_reason(name: &str) -> Option<&'static str> {
+    const HINTS: [(&str, &str); 2] = [
+        (".", "dots are not allowed"),
+        ("--", "consecutive hyphens are not allowed"),
+    ];
+    let is_word = |word: &str| !word.is_empty() && word.chars().all(char::is_alphanumeric);
+    if name.split('-').all(is_word) {
+        return None;
+    }
+    Some(
+        match HINTS.into_iter().find(|(mistake, _)| name.contains(*mistake)) {
+            Some((_, hint)) => hint,
+            None if name.is_empty() => "it must not be empty",
+            None => {
+                "it must contain only letters, digits and hyphens, and must not start or end with a hyphen"
+            }
+        },
+    )
+}
+
+/// The error for a local name that is not a lowercase provider type.
+pub(crate) fn check_local_name(name: &str, span: Span) -> Option<Diag> {
+    let detail = match (invalid_name_reason(name), name.to_lowercase()) {
+        (Some(reason), _) => format!("{name:?} is not a valid provider local name: {reason}."),
+        (None, lower) if lower == name => return None,
+        (None, lower) => format!("Provider local name {name:?} is not normalized. Use {lower:?}."),
+    };
+    Some(Diag::error("Invalid provider local name", detail).at(span))
+}
+
+/// Parses a source address in `required_providers`.
+pub(crate) fn source(text: &str, span: Span) -> Result<Provider, Diag> {
+    let segments = || text.rsplit('/');
+    let malformed = segments()
+        .enumerate()
+        .any(|(index, name)| index > 2 || name.is_empty());
+    let misspelled = segments().zip(["type", "namespace"]).find_map(|(name, role)| {
+        // The legacy namespace has an error of its own.
+        let reason = invalid_name_reason(name)
+            .filter(|_| (role, name) != ("namespace", Provider::LEGACY_NAMESPACE))?;
+        Some((role, format!("The {role} {name:?} is invalid: {reason}.")))
+    });
+    let package = segments().next().filter(|kind| kind.starts_with("terraform-"));
+    let (subject, detail) = match (malformed, misspelled, package, text.parse::<Provider>()) {
+        (false, None, None, Ok(provider)) => return Ok(provider),
+        (true, ..) => (
+            "source string",
+            format!(
+                "Provider source {text:?} must have the form [HOST/][NAMESPACE/]TYPE, such as hashicorp/aws."
+            ),
+        ),
+        (_, Some(problem), ..) => problem,
+        (_, _, Some(kind), _) => (
+            "type",
+            format!(
+                "A provider type must not include the package prefix. Use {:?} instead of {kind:?}.",
+                kind.trim_start_matches("terraform-provider-")
+            ),
+        ),
+        (.., Err(_)) => {
+            let host = text.split('/').next().unwrap_or_default();
+            ("source hostname", format!("{host:?} is not a valid hostname."))
+        }
+    };
+    Err(Diag::error(format!("Invalid provider {subject}"), detail).at(span))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use ashlar_diag::FileId;
+
+    fn check(text: &str, expected: Result<&str, &str>) {
+        let actual = source(text, Span::new(FileId(0), 0, 1)).map(|provider| provider.to_string());
+        assert_eq!(
+            actual.as_deref().map_err(|diag| &*diag.summary),
+            expected,
+            "{text}"
+        );
+    }
+
+    #[test]
+    fn each_invalid_part_of_a_source_has_its_own_error() {
+        check("null", Ok("registry.terraform.io/hashicorp/null"));
+        check("Forge.test/Studio/kiln", Ok("forge.test/studio/kiln"));
+        check("a/b/c/d", Err("Invalid provider source string"));
+        check("a//c", Err("Invalid provider source string"));
+        check("not a source", Err("Invalid provider type"));
+        check("a_b/c", Err("Invalid provider namespace"));
+        check("x/terraform-provider-y", Err("Invalid provider type"));
+        check("a b/c/d", Err("Invalid provider source hostname"));
+    }
+}

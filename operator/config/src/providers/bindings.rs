@@ -1,0 +1,205 @@
+//! Checks where each provider configuration of a module comes from.
+//!
+//! All facts about a name such as `aws.west` are collected in one [`Binding`], which is then checked in isolation.
+
+use std::collections::BTreeMap;
+
+use ashlar_addr::{LocalProvider, Module as ModuleAddr, Provider};
+use ashlar_diag::{Diag, Diags, Span};
+use ashlar_value::Dialect;
+
+use super::is_proxy;
+use crate::model::{Module, PassedProvider, Tree};
+
+const UNDEFINED: &str = "Reference to undefined provider";
+const MISSING: &str = "Missing required provider configuration";
+
+#[derive(Default)]
+struct Binding<'t> {
+    /// `required_providers` declares the name.
+    declared: bool,
+    /// `configuration_aliases` lists the name.
+    mandatory: bool,
+    /// The module has a provider block with content.
+    configured: bool,
+    empty_block: Option<Span>,
+    /// The caller's `providers` entry, and the provider that it supplies.
+    received: Option<(&'t PassedProvider, Provider)>,
+    /// References that pass this default configuration to child modules.
+    forwarded: Vec<Span>,
+}
+
+pub(super) fn check(tree: &Tree, path: &ModuleAddr, module: &Module) -> Diags {
+    let caller = tree.call(path).map(|(_, call)| call.header);
+    let bindings: Vec<_> = collect(tree, path, module).into_iter().collect();
+    let mut diags = Diags::new();
+    for group in bindings.chunk_by(|(a, _), (b, _)| a.name == b.name) {
+        for (local, binding) in group {
+            let provider = module.source_of(&local.name);
+            diags.extend(
+                binding
+                    .forwarded
+                    .iter()
+                    .filter_map(|span| binding.check_forward(path, local, caller, *span)),
+            );
+            diags.extend(binding.check_supply(path, local, caller, &provider));
+            diags.extend(binding.check_received(path, module, &provider));
+        }
+        let empty = group
+            .iter()
+            .filter_map(|(local, binding)| Some((binding.empty_block?, &local.name)));
+        if let (Some(_), Some((span, name))) = (caller, empty.min()) {
+            let detail = format!(
+                "The empty provider block for {name} has no effect. Remove it and declare the provider in \
+                 required_providers, with any aliases in configuration_aliases."
+            );
+            diags.push(Diag::warning("Redundant empty provider block", detail).at(span));
+        }
+    }
+    diags
+}
+
+fn collect<'t>(tree: &'t Tree, path: &ModuleAddr, module: &Module) -> BTreeMap<LocalProvider, Binding<'t>> {
+    let mut table: BTreeMap<LocalProvider, Binding<'t>> = BTreeMap::new();
+    for (name, required) in &module.required_providers {
+        for alias in required.aliases.iter().cloned().chain([None]) {
+            let mandatory = required.aliases.contains(&alias);
+            let binding = table
+                .entry(LocalProvider {
+                    name: name.clone(),
+                    alias,
+                })
+                .or_default();
+            (binding.declared, binding.mandatory) = (true, mandatory);
+        }
+    }
+    for (local, block) in &module.providers {
+        let binding = table.entry(local.clone()).or_default();
+        binding.empty_block = is_proxy(block).then_some(block.header);
+        binding.configured = binding.empty_block.is_none();
+    }
+    for PassedProvider { parent, .. } in module.calls.values().flat_map(|call| &call.providers) {
+        if parent.local.alias.is_none() {
+            table
+                .entry(parent.local.clone())
+                .or_default()
+                .forwarded
+                .push(parent.span);
+        }
+    }
+    if let Some((parent, call)) = tree.call(path)
+        && let Some(parent) = tree.members.get(&parent)
+    {
+        for passed in &call.providers {
+            // If the caller also declares the child's name for the provider, Terraform checks that entry instead.
+            let child = &passed.child.local;
+            let is_shadowed = module.dialect == Dialect::Terraform
+                && child.alias.is_none()
+                && parent.module.required_providers.contains_key(&child.name);
+            let local = if is_shadowed { child } else { &passed.parent.local };
+            let provider = parent.module.source_of(&local.name);
+            table.entry(passed.child.local.clone()).or_default().received = Some((passed, provider));
+        }
+    }
+    table
+}
+
+impl Binding<'_> {
+    /// A configuration has at most one supplier, and a mandatory one has exactly one.
+    fn check_supply(
+        &self,
+        path: &ModuleAddr,
+        local: &LocalProvider,
+        caller: Option<Span>,
+        provider: &Provider,
+    ) -> Option<Diag> {
+        match (self.configured, &self.received) {
+            (true, Some((passed, _))) => {
+                let detail = format!(
+                    "{path} has its own provider block for {local}. Remove that block, or remove {local} \
+                     from the providers argument."
+                );
+                Some(Diag::error("Cannot override provider configuration", detail).at(passed.child.span))
+            }
+            (false, None) if self.mandatory => {
+                let detail = format!(
+                    "{path} requires a configuration of provider {} named {local}. Add {local} to the \
+                     providers argument of this block.",
+                    provider.for_display()
+                );
+                Some(Diag::error(MISSING, detail).at(caller?))
+            }
+            _ => None,
+        }
+    }
+
+    /// A forwarded configuration should have an explicit origin.
+    fn check_forward(
+        &self,
+        path: &ModuleAddr,
+        local: &LocalProvider,
+        caller: Option<Span>,
+        span: Span,
+    ) -> Option<Diag> {
+        match (self.configured, self.declared, &self.received) {
+            (true, ..) | (_, true, Some(_)) => None,
+            (_, true, None) => {
+                let detail = format!(
+                    "{path} passes provider {local} to a child module but does not receive it explicitly. \
+                     Add {local} to the providers argument of this block."
+                );
+                Some(Diag::warning(MISSING, detail).at(caller?))
+            }
+            (_, false, _) => {
+                let detail = format!(
+                    "This module does not declare provider {local}, so Ashlar assumes hashicorp/{local}. Add \
+                     it to required_providers."
+                );
+                Some(Diag::warning(UNDEFINED, detail).at(span))
+            }
+        }
+    }
+
+    /// A received configuration must match a declaration of the same provider.
+    fn check_received(&self, path: &ModuleAddr, module: &Module, expected: &Provider) -> Diags {
+        let Some((PassedProvider { child, parent }, actual)) = &self.received else {
+            return Diags::new();
+        };
+        let local = &child.local;
+        let undeclared = (!self.declared && self.empty_block.is_none()).then(|| {
+            let detail = format!(
+                "{path} does not declare provider {local}. Add it to required_providers in that module."
+            );
+            match (&*expected.host, &*expected.namespace) {
+                (Provider::DEFAULT_HOST, "hashicorp") => Diag::warning(UNDEFINED, detail).at(child.span),
+                _ if !module.required_providers.contains_key(&local.name) => {
+                    Diag::warning(UNDEFINED, detail).at(child.span)
+                }
+                _ => Diag::error(UNDEFINED, detail).at(child.span),
+            }
+        });
+        let mismatch = (actual != expected).then(|| {
+            let mut entries = module.required_providers.iter();
+            let (span, advice) = match entries.find(|(_, entry)| entry.source == *actual) {
+                Some((name, _)) => (
+                    child.span,
+                    format!("whose local name in {path} is {name}. Pass it under that name"),
+                ),
+                None => (
+                    parent.span,
+                    format!(
+                        "but {local} in {path} refers to provider {}. Check required_providers in both \
+                         modules",
+                        expected.for_display()
+                    ),
+                ),
+            };
+            let detail = format!(
+                "This configuration is for provider {}, {advice}.",
+                actual.for_display()
+            );
+            Diag::error("Provider type mismatch", detail).at(span)
+        });
+        undeclared.into_iter().chain(mismatch).collect()
+    }
+}

@@ -1,0 +1,146 @@
+//! Determines the provider configuration of each resource, following inheritance and `providers` arguments.
+//!
+//! `bindings` checks each configuration name, `names` checks local provider names, `resolve` follows the calls, and
+//! `missing` reports the configurations that it did not find.
+
+mod bindings;
+pub(crate) mod missing;
+mod names;
+pub(crate) mod resolve;
+
+use ashlar_addr::{LocalProvider, Module as ModuleAddr};
+use ashlar_diag::{Diag, Diags, Span};
+use ashlar_syntax::{Expr, Step};
+use ashlar_value::Dialect;
+
+use crate::model::{Module, ProviderBlock, Tree};
+
+/// Checks how provider configurations are declared and passed between modules.
+pub(crate) fn check(tree: &Tree) -> Diags {
+    let mut diags = Diags::new();
+    for (path, member) in &tree.members {
+        let module = &member.module;
+        diags.extend(names::check(module));
+        diags.extend(check_instance_keys(module));
+        if !module.providers.values().all(is_proxy)
+            && let Some(span) = enclosing_repetition(tree, path)
+        {
+            let detail = format!(
+                "{path} contains provider blocks, so it and its parent modules cannot use count, for_each \
+                 or depends_on. Move the provider blocks to the root module and pass them with the \
+                 providers argument."
+            );
+            let summary = match module.dialect {
+                Dialect::Terraform => "Module is incompatible with count, for_each, and depends_on",
+                Dialect::OpenTofu => "Module is incompatible with count, for_each, enabled and depends_on",
+            };
+            diags.push(Diag::error(summary, detail).at(span));
+        }
+        diags.extend(bindings::check(tree, path, module));
+    }
+    diags
+}
+
+/// Whether the block is empty. In legacy modules, such a block declared that the caller passes a configuration.
+fn is_proxy(block: &ProviderBlock) -> bool {
+    block.body.is_empty() && block.version.is_none() && block.for_each.is_none()
+}
+
+/// Checks that a provider reference has an instance key exactly if its configuration uses `for_each`.
+fn check_instance_keys(module: &Module) -> Diags {
+    let mut diags = Diags::new();
+    let mut check_key = |block_type: &str,
+                         local: &LocalProvider,
+                         span: Span,
+                         key: Option<&Expr>,
+                         block_each: Option<&Expr>| {
+        let block = module.providers.get(local);
+        let provider_each = block.and_then(|block| block.for_each.as_ref());
+        let (detail, span) = match (key, provider_each) {
+            (Some(key), Some(provider_each)) => {
+                if block_each.is_some_and(|expr| same_reference(expr, provider_each)) {
+                    let detail = "This block and its provider use the same for_each value. Removing an \
+                        element would also remove the provider instance that is needed to destroy its \
+                        resources. Use a separate collection for the provider.";
+                    let summary = format!("Provider configuration for_each matches {block_type}");
+                    diags.push(
+                        Diag::warning(summary, detail).at(block_each.map_or(key.span, |expr| expr.span)),
+                    );
+                }
+                return;
+            }
+            (None, None) => return,
+            (Some(_), None) if block.is_none_or(is_proxy) => (
+                format!(
+                    "An instance key requires a provider block with for_each, but this module has no \
+                     provider block for {local}."
+                ),
+                span,
+            ),
+            (Some(key), None) => (
+                format!("The provider block for {local} does not use for_each. Remove the instance key."),
+                key.span,
+            ),
+            (None, Some(_)) => (
+                format!(
+                    "The provider block for {local} uses for_each. Select an instance with {local}[KEY]."
+                ),
+                span,
+            ),
+        };
+        diags.push(Diag::error(format!("Invalid {block_type} provider configuration"), detail).at(span));
+    };
+    for call in module.calls.values() {
+        for passed in &call.providers {
+            let parent = &passed.parent;
+            let key = parent.key.as_ref();
+            check_key("module", &parent.local, parent.span, key, call.for_each.as_ref());
+        }
+    }
+    for config in module.resources.values() {
+        if let Some(span) = config.provider_span {
+            let key = config.provider_key.as_ref();
+            let for_each = config.for_each.as_ref();
+            check_key("resource", &config.local_provider, span, key, for_each);
+        }
+    }
+    diags
+}
+
+/// Whether both expressions are the same reference, without any index.
+fn same_reference(left: &Expr, right: &Expr) -> bool {
+    let names = |expr: &Expr| {
+        let traversal = expr.as_traversal()?;
+        let steps = traversal.steps.iter().map(|step| match step {
+            Step::Attr { name, .. } => Some(name.clone()),
+            Step::Index { .. } => None,
+        });
+        std::iter::once(Some(traversal.root.name.clone()))
+            .chain(steps)
+            .collect::<Option<Vec<_>>>()
+    };
+    names(left).is_some_and(|left| names(right) == Some(left))
+}
+
+/// The range of the nearest `count`, `for_each`, `enabled` or `depends_on` in the calls that enclose a module.
+fn enclosing_repetition(tree: &Tree, path: &ModuleAddr) -> Option<Span> {
+    let mut path = path.clone();
+    while let Some((parent, call)) = tree.call(&path) {
+        let span = call
+            .count
+            .as_ref()
+            .or(call.for_each.as_ref())
+            .or(call.enabled.as_ref().map(|attribute| &attribute.expr))
+            .map(|expr| expr.span)
+            .or(call.depends_on.as_ref().map(|dependencies| {
+                dependencies
+                    .first()
+                    .map_or(call.header, |first| first.traversal.span())
+            }));
+        if span.is_some() {
+            return span;
+        }
+        path = parent;
+    }
+    None
+}

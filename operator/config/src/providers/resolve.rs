@@ -1,0 +1,107 @@
+//! Resolves each local provider name to a configuration, by following module calls toward the root.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use ashlar_addr::{InstanceKey, LocalProvider, Module as ModuleAddr, Provider, ProviderConfig};
+use ashlar_syntax::Expr;
+
+use crate::model::Tree;
+
+/// Finds the configuration that each resource and action uses, or the address of the missing one.
+pub(crate) fn resolve(tree: &mut Tree) {
+    let paths: Vec<ModuleAddr> = tree.members.keys().cloned().collect();
+    for path in paths {
+        let Some(member) = tree.members.get(&path) else {
+            continue;
+        };
+        let module = &member.module;
+        let resources = module.resources.values().map(|config| &config.local_provider);
+        let actions = module.actions.values().map(|action| &action.local_provider);
+        let locals: BTreeSet<_> = resources.chain(actions).collect();
+        let resolved: BTreeMap<_, _> = locals
+            .into_iter()
+            .map(|local| (local.clone(), find(tree, &path, local)))
+            .collect();
+        let Some(member) = tree.members.get_mut(&path) else {
+            continue;
+        };
+        for config in member.module.resources.values_mut() {
+            match resolved.get(&config.local_provider) {
+                Some(Ok(resolved)) => {
+                    config.provider_config = resolved.config.clone();
+                    config.passed_key.clone_from(&resolved.key);
+                }
+                Some(Err(missing)) => config.provider_config = missing.clone(),
+                None => {}
+            }
+        }
+        for action in member.module.actions.values_mut() {
+            if let Some(Ok(ResolvedProvider { config, .. }) | Err(config)) =
+                resolved.get(&action.local_provider)
+            {
+                action.provider_config = config.clone();
+            }
+        }
+    }
+}
+
+struct ResolvedProvider {
+    config: ProviderConfig,
+    /// The instance key, if a module call selects one, with the path of the called module. Only the module that
+    /// contains the `provider` block can select a key.
+    key: Option<(ModuleAddr, Expr)>,
+}
+
+/// Resolves a local name in the module at `path`. The error is the address of the missing configuration.
+fn find(tree: &Tree, path: &ModuleAddr, local: &LocalProvider) -> Result<ResolvedProvider, ProviderConfig> {
+    let module = |path: &ModuleAddr| tree.members.get(path).map(|member| &member.module);
+    let provider = module(path).map_or_else(
+        || Provider::implied(&local.name),
+        |module| module.source_of(&local.name),
+    );
+    let mut config = ProviderConfig {
+        module: path.clone(),
+        provider,
+        alias: local.alias.clone(),
+        key: InstanceKey::None,
+    };
+    let mut key = None;
+    loop {
+        let Some(current) = module(&config.module) else {
+            return Err(config);
+        };
+        if config.module.is_root() {
+            let exists = config.alias.is_none() || current.provider_block(&config).is_some();
+            return if exists {
+                Ok(ResolvedProvider { config, key })
+            } else {
+                Err(config)
+            };
+        }
+        let Some((parent, call)) = tree.call(&config.module) else {
+            return Err(config);
+        };
+        let passed = call.providers.iter().find(|passed| {
+            let child = &passed.child.local;
+            child.alias == config.alias && current.source_of(&child.name) == config.provider
+        });
+        if let Some(passed) = passed {
+            let parent_name = &passed.parent.local;
+            if let Some(expr) = &passed.parent.key {
+                key = Some((config.module.clone(), expr.clone()));
+            }
+            // Only the alias selects the caller's configuration. The provider remains the one that the child expects.
+            config.module = parent;
+            config.alias.clone_from(&parent_name.alias);
+            continue;
+        }
+        if current.provider_block(&config).is_some() {
+            return Ok(ResolvedProvider { config, key });
+        }
+        // Only default configurations are inherited.
+        if config.alias.is_some() {
+            return Err(config);
+        }
+        config.module = parent;
+    }
+}

@@ -1,0 +1,116 @@
+//! Evaluates the `for_each` and `to` arguments of `import` blocks, for both validation and planning.
+
+use std::iter::successors;
+
+use ashlar_addr::{ModuleInstance, ResourceInstance};
+use ashlar_diag::{Diag, Diags};
+use ashlar_eval::{ErrorCause, Scope, describe_references, evaluate, evaluate_with_only};
+use ashlar_syntax::{Expr, ExprKind, Literal, Step, Traversal};
+use ashlar_value::{Dialect, Mark, Value, ops};
+
+use super::for_each::EPHEMERAL_REPETITION;
+use crate::parse::address::import_address;
+
+/// Returns `each.key` and `each.value` for every element, or `None` if the collection is not known yet.
+///
+/// Unlike a resource, an import block accepts any collection, because its keys do not become instance keys.
+pub fn import_elements(for_each: &Expr, scope: &dyn Scope) -> Result<Option<Vec<(Value, Value)>>, Diags> {
+    let (value, diags) = evaluate(for_each, scope);
+    if diags.has_errors() {
+        return Err(diags);
+    }
+    // OpenTofu needs only the keys of a map.
+    let has_known_keys = scope.dialect() == Dialect::OpenTofu && value.as_entries().is_some();
+    if !has_known_keys && !value.is_wholly_known() {
+        return Ok(None);
+    }
+    let (collection, marks) = value.unmark();
+    let (detail, cause) = if marks.contains(Mark::Ephemeral) {
+        (EPHEMERAL_REPETITION, ErrorCause::Ephemeral)
+    } else if !collection.is_null() && collection.ty().is_primitive() {
+        (
+            "The value must be a collection: a list, a set, a map or an object.",
+            ErrorCause::Content,
+        )
+    } else {
+        let elements = ops::elements(&collection);
+        return Ok(Some(
+            elements
+                .map(|(key, value)| (key, value.with_marks(marks)))
+                .collect(),
+        ));
+    };
+    let error = Diag::error("Invalid for_each argument", detail).at(for_each.span);
+    Err(error.naming(describe_references(for_each, scope, cause)).into())
+}
+
+/// Returns the instance that `to` names. In Terraform its keys can refer only to `each`; in OpenTofu, to all of `scope`.
+pub fn import_target(
+    to: &Expr,
+    each: Option<&(Value, Value)>,
+    scope: &dyn Scope,
+) -> Result<ResourceInstance, Diags> {
+    let unexpected = |expr: &Expr| {
+        let detail = "Expected the address of a resource instance.";
+        Diag::error("Invalid import 'to' expression", detail)
+            .at(expr.span)
+            .into()
+    };
+    let traversal = resolve_traversal(to, unexpected, |expr| {
+        let (key, diags) = match (each.cloned(), scope.dialect()) {
+            (Some((key, value)), Dialect::Terraform) => {
+                let each = Value::object([("key", key), ("value", value)]);
+                evaluate_with_only(expr, &[("each".into(), each)].into())
+            }
+            _ => evaluate(expr, scope),
+        };
+        let detail = if diags.has_errors() {
+            return Err(diags);
+        } else if key.marks().contains(Mark::Sensitive) {
+            "The instance key is sensitive, and the resource address would reveal it. Use a non-sensitive key."
+        } else if !key.is_known() {
+            "The instance key must be known during planning."
+        } else {
+            return Ok(key);
+        };
+        Err(Diag::error("Invalid index expression", detail)
+            .at(expr.span)
+            .into())
+    })?;
+    let (calls, resource, key) = import_address(&traversal)?;
+    Ok(resource.within(ModuleInstance(calls.into())).instance(key))
+}
+
+/// Resolves `expr` to a traversal with constant keys. `unexpected` reports an expression that is not a reference.
+pub fn resolve_traversal(
+    expr: &Expr,
+    unexpected: fn(&Expr) -> Diags,
+    key_value: impl Fn(&Expr) -> Result<Value, Diags>,
+) -> Result<Traversal, Diags> {
+    let mut suffixes: Vec<&Expr> = successors(Some(expr), |&expr| operand(expr)).collect();
+    let head = suffixes.pop().unwrap_or(expr);
+    let ExprKind::Traversal(mut path) = head.kind.clone() else {
+        return Err(unexpected(head));
+    };
+    for suffix in suffixes.into_iter().rev() {
+        if let ExprKind::Index { key, .. } = &suffix.kind {
+            let (value, span) = (key_value(key)?, key.span);
+            let number = value.as_number().map(|n| Literal::Number(n.to_string().into()));
+            let string = value.as_str().cloned().map(Literal::String);
+            let key = number.or(string).unwrap_or(Literal::Null);
+            path.steps.push(Step::Index { key, span });
+        } else if let ExprKind::Relative { steps, .. } = &suffix.kind {
+            path.steps.extend_from_slice(steps);
+        }
+    }
+    Ok(path)
+}
+
+/// The expression to the left of an attribute or index suffix.
+fn operand(expr: &Expr) -> Option<&Expr> {
+    match &expr.kind {
+        ExprKind::Relative { source, .. } => Some(source),
+        ExprKind::Index { collection, .. } => Some(collection),
+        _ => None,
+    }
+}

@@ -1,0 +1,83 @@
+//! Validates module calls and the values that they pass to variables.
+//!
+//! Behavior reference: Terraform `node_module_expand.go` (`nodeValidateModule`), `node_module_variable.go`.
+
+use std::sync::Arc;
+
+use ashlar_addr::Module as ModuleAddr;
+use ashlar_diag::{Diag, Diags};
+use ashlar_eval::{VariableInput, evaluate, module_call_arguments};
+use ashlar_syntax::Expr;
+use ashlar_value::Dialect;
+
+use super::Outcome;
+use super::Validator;
+use super::repetition::check_repetition;
+use super::scope::{Repetition, StaticScope};
+use crate::model::{LoadedModule, ModuleCall};
+
+impl<'t> Validator<'t> {
+    pub(super) fn call(&self, call: &ModuleCall, scope: &StaticScope<'_, 't>) -> Diags {
+        let mut diags = check_repetition(call.count.as_ref(), call.for_each.as_ref(), scope);
+        let dependencies = call.depends_on.as_deref().unwrap_or_default();
+        diags.extend(scope.depends_on(dependencies, &call.depends_on_faults));
+        diags
+    }
+
+    /// Returns the calling module, and the expression that it passes to a variable of the module at `path`.
+    pub(super) fn argument_expr(
+        &self,
+        path: &ModuleAddr,
+        member: &'t LoadedModule,
+        name: &Arc<str>,
+    ) -> Option<(&'t ModuleAddr, &'t LoadedModule, &'t Expr)> {
+        let (parent, call) = self.tree.call(path)?;
+        let (parent, caller) = self.tree.members.get_key_value(&parent)?;
+        let (arguments, _) = module_call_arguments(&call.body, call.open, member.module.variables.values());
+        Some((parent, caller, arguments.get(name).copied()?))
+    }
+
+    /// Evaluates and converts the argument for a child module's variable. Root variables are set by the run instead.
+    pub(super) fn variable(
+        &self,
+        path: &'t ModuleAddr,
+        member: &'t LoadedModule,
+        name: &Arc<str>,
+    ) -> Outcome<'t> {
+        let mut diags = Diags::new();
+        let Some(variable) = member.module.variables.get(name).filter(|_| !path.is_root()) else {
+            return Outcome::default();
+        };
+        let input = self
+            .argument_expr(path, member, name)
+            .map(|(parent, caller, expr)| {
+                let scope = StaticScope::new(self, parent, caller).with_repetition(Repetition::Unknown);
+                let (value, errors) = evaluate(expr, &scope);
+                diags.extend(errors);
+                let value = scope.warn_deprecated(value, expr, &mut diags);
+                VariableInput {
+                    value,
+                    place: Some(expr.span),
+                }
+            });
+        if diags.has_errors() {
+            return diags.into();
+        }
+        let (value, errors) = variable.value(input.as_ref());
+        diags.extend(errors);
+        if let (Some(message), Some(input)) = (&variable.deprecated, &input)
+            && let (false, Some(span)) = (input.value.is_null(), input.place)
+        {
+            let summary = match member.module.dialect {
+                Dialect::Terraform => "Deprecated variable got a value",
+                Dialect::OpenTofu => "Variable marked as deprecated by the module author",
+            };
+            diags.push(Diag::warning(summary, message.clone()).at(span));
+        }
+        Outcome {
+            diags,
+            value: Some(variable.marked(value)),
+            request: None,
+        }
+    }
+}

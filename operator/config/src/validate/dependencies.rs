@@ -1,0 +1,235 @@
+//! Finds the dependencies of each node in the validation graph.
+
+use std::collections::HashMap;
+
+use ashlar_addr::{Module as ModuleAddr, ProviderConfig, Resource};
+use ashlar_eval::{Subject, block_references, module_call_arguments, references};
+use ashlar_syntax::{Body, Expr};
+use ashlar_value::schema::Block;
+
+use super::graph::{Node, NodeKind, Schemas};
+use crate::model::{DependsOn, LoadedModule, Module, Tree, resource::rule_expressions};
+use crate::rules::reference::schema_of;
+
+/// Finds the position of a node in the graph.
+pub(super) struct NodeIndex<'f, 't> {
+    pub(super) tree: &'t Tree,
+    pub(super) schemas: &'f Schemas,
+    pub(super) positions: HashMap<(&'t ModuleAddr, NodeKind<'t>), usize>,
+}
+
+impl<'t> NodeIndex<'_, 't> {
+    fn position(&self, path: &'t ModuleAddr, kind: NodeKind<'t>) -> Option<usize> {
+        self.positions.get(&(path, kind)).copied()
+    }
+
+    pub(super) fn dependencies(&self, node: Node<'t>) -> Vec<usize> {
+        let Node { path, member, kind } = node;
+        let module = &member.module;
+        let mut collector = Collector {
+            index: self,
+            path,
+            module,
+            dependencies: Vec::new(),
+        };
+        match kind {
+            NodeKind::Variable(name) => {
+                if let Some((parent, call)) = self.tree.call(path)
+                    && let Some((parent, caller)) = self.tree.members.get_key_value(&parent)
+                {
+                    let variables = module.variables.values();
+                    let (arguments, _) = module_call_arguments(&call.body, call.open, variables);
+                    (collector.path, collector.module) = (parent, &caller.module);
+                    collector.exprs(arguments.get(name).copied());
+                }
+            }
+            NodeKind::Validations(name) => {
+                let variable = module.variables.get(name);
+                for rule in variable.into_iter().flat_map(|variable| &variable.validations) {
+                    collector.exprs([&rule.condition, &rule.error_message]);
+                }
+            }
+            NodeKind::Local(name) => collector.exprs(module.locals.get(name).map(|local| &local.expr)),
+            NodeKind::Provider(config) => {
+                if let (Some(block), Some(schemas)) =
+                    (module.provider_block(config), self.schemas.get(&config.provider))
+                {
+                    collector.body(&block.body, &schemas.provider.block);
+                }
+            }
+            NodeKind::Resource(resource) => collector.resource(resource),
+            NodeKind::Output(name) => {
+                if let Some(output) = module.outputs.get(name) {
+                    collector.exprs(output.expressions());
+                    collector.depends_on(&output.depends_on);
+                }
+            }
+            NodeKind::Call(name) => {
+                if let Some(call) = module.calls.get(name) {
+                    collector.exprs(call.count.iter().chain(&call.for_each));
+                    collector.exprs(call.provider_keys());
+                    collector.depends_on(call.depends_on.as_deref().unwrap_or_default());
+                }
+            }
+            NodeKind::Close(name) => {
+                collector
+                    .dependencies
+                    .extend(self.position(path, NodeKind::Call(name)));
+                let child = path.child(name.clone());
+                if let Some((child, member)) = self.tree.members.get_key_value(&child) {
+                    collector.whole_module(child, member);
+                }
+            }
+            NodeKind::Import(position, _) => {
+                if let (Some((path, root)), Some(import)) = (
+                    self.tree.members.get_key_value(&ModuleAddr::root()),
+                    self.tree.root().imports.get(position),
+                ) {
+                    (collector.path, collector.module) = (path, &root.module);
+                    collector.exprs(import.id.iter().chain(&import.identity).chain(&import.for_each));
+                }
+            }
+            NodeKind::Check(name) => {
+                if let Some(check) = module.checks.get(name) {
+                    collector.exprs(rule_expressions(&check.asserts));
+                }
+            }
+            NodeKind::Action(key) => {
+                if let Some(action) = module.actions.get(key) {
+                    collector.exprs(action.count.iter().chain(&action.for_each));
+                    collector
+                        .dependencies
+                        .extend(self.provider(&action.provider_config));
+                    if let Some(schema) = self
+                        .schemas
+                        .get(&action.provider_config.provider)
+                        .and_then(|schemas| schemas.actions.get(&key.0))
+                    {
+                        collector.body(&action.body, schema);
+                    }
+                }
+            }
+        }
+        let mut dependencies = collector.dependencies;
+        // Everything in a child module depends on the expansion of its call.
+        if let Some((name, parent)) = path.0.split_last()
+            && !matches!(kind, NodeKind::Provider(_))
+            && let Some((parent, caller)) = self.tree.members.get_key_value(&ModuleAddr(parent.into()))
+            && let Some((name, _)) = caller.module.calls.get_key_value(name)
+        {
+            dependencies.extend(self.position(parent, NodeKind::Call(name)));
+        }
+        dependencies
+    }
+
+    fn provider(&self, config: &'t ProviderConfig) -> Option<usize> {
+        let (path, _) = self.tree.members.get_key_value(&config.module)?;
+        self.position(path, NodeKind::Provider(config))
+    }
+}
+
+/// Collects the dependencies of one node.
+struct Collector<'f, 't> {
+    index: &'f NodeIndex<'f, 't>,
+    /// The module in which references are resolved.
+    path: &'t ModuleAddr,
+    module: &'t Module,
+    dependencies: Vec<usize>,
+}
+
+impl<'t> Collector<'_, 't> {
+    fn exprs<'e>(&mut self, exprs: impl IntoIterator<Item = &'e Expr>) {
+        for expr in exprs {
+            for reference in references(expr).0 {
+                self.subject(&reference.subject);
+            }
+        }
+    }
+
+    fn body(&mut self, body: &Body, schema: &Block) {
+        for reference in block_references(body, schema).0 {
+            self.subject(&reference.subject);
+        }
+    }
+
+    fn depends_on(&mut self, dependencies: &[DependsOn]) {
+        for entry in dependencies {
+            self.subject(&entry.subject);
+        }
+    }
+
+    fn subject(&mut self, subject: &Subject) {
+        let module = self.module;
+        let kind = match subject {
+            Subject::Var(name) => {
+                let declared = module.variables.get_key_value(name);
+                // A reference to a variable also depends on its validations.
+                let validations = declared
+                    .and_then(|(name, _)| self.index.position(self.path, NodeKind::Validations(name)));
+                self.dependencies.extend(validations);
+                declared.map(|(name, _)| NodeKind::Variable(name))
+            }
+            Subject::Local(name) => module
+                .locals
+                .get_key_value(name)
+                .map(|(name, _)| NodeKind::Local(name)),
+            Subject::Resource(resource) => module
+                .resources
+                .get_key_value(resource)
+                .map(|(resource, _)| NodeKind::Resource(resource)),
+            Subject::Module { call, output } => {
+                let Some((call, _)) = module.calls.get_key_value(call) else {
+                    return;
+                };
+                if let Some(output) = output
+                    && let Some((child, member)) = self
+                        .index
+                        .tree
+                        .members
+                        .get_key_value(&self.path.child(call.clone()))
+                    && let Some((output, _)) = member.module.outputs.get_key_value(output)
+                {
+                    self.dependencies
+                        .extend(self.index.position(child, NodeKind::Output(output)));
+                    return;
+                }
+                Some(NodeKind::Close(call))
+            }
+            _ => None,
+        };
+        self.dependencies
+            .extend(kind.and_then(|kind| self.index.position(self.path, kind)));
+    }
+
+    fn resource(&mut self, resource: &Resource) {
+        let Some(config) = self.module.resources.get(resource) else {
+            return;
+        };
+        self.exprs(config.expressions());
+        let schemas = self.index.schemas.get(&config.provider_config.provider);
+        if let Some(schema) = schemas.and_then(|schemas| schema_of(schemas, resource)) {
+            self.body(&config.body, &schema.block);
+        }
+        for (body, schema) in config.provisioner_bodies() {
+            self.body(body, schema);
+        }
+        self.depends_on(&config.depends_on);
+        self.dependencies
+            .extend(self.index.provider(&config.provider_config));
+    }
+
+    fn whole_module(&mut self, path: &'t ModuleAddr, member: &'t LoadedModule) {
+        let module = &member.module;
+        let kinds = module
+            .variables
+            .keys()
+            .map(NodeKind::Variable)
+            .chain(module.locals.keys().map(NodeKind::Local))
+            .chain(module.resources.keys().map(NodeKind::Resource))
+            .chain(module.outputs.keys().map(NodeKind::Output))
+            .chain(module.calls.keys().map(NodeKind::Close));
+        for kind in kinds {
+            self.dependencies.extend(self.index.position(path, kind));
+        }
+    }
+}

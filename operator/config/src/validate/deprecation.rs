@@ -1,0 +1,189 @@
+//! Warns about values that derive from deprecated attributes, resource types and module outputs.
+
+use ashlar_diag::{Diag, Diags, Span};
+use ashlar_eval::{Reference, Scope, Subject, block_references, locate, references};
+use ashlar_syntax::{Body, Expr, Step};
+use ashlar_value::{Dialect, Mark, Marks, Path, PathStep, Value, schema::Block};
+
+use super::scope::StaticScope;
+use crate::parse::static_expr;
+
+impl StaticScope<'_, '_> {
+    /// Whether an enclosing module call sets `ignore_nested_deprecations`.
+    fn ignores_deprecations(&self) -> bool {
+        let mut path = self.path.clone();
+        while let Some((parent, call)) = self.validator.tree.call(&path) {
+            if call.ignore_nested_deprecations {
+                return true;
+            }
+            path = parent;
+        }
+        false
+    }
+
+    /// Warns about a deprecated value, quoting the messages of the referenced objects. Direct references suffice,
+    /// because every intermediate value removes the mark.
+    fn report_deprecation(&self, span: Option<Span>, references: &[Reference<'_>], diags: &mut Diags) {
+        if self.ignores_deprecations() {
+            return;
+        }
+        let contains = |outer: Span, inner: Span| {
+            outer.file == inner.file && outer.start <= inner.start && inner.end <= outer.end
+        };
+        let is_inside = |reference: &&Reference<'_>| span.is_none_or(|span| contains(span, reference.span));
+        let mut relevant: Vec<_> = references.iter().filter(is_inside).collect();
+        if relevant.is_empty() {
+            relevant = references.iter().collect();
+        }
+        let mut messages: Vec<String> = relevant
+            .into_iter()
+            .flat_map(|reference| self.deprecations(reference))
+            .collect();
+        messages.dedup();
+        let detail = if messages.is_empty() {
+            "This value is derived from a deprecated value. Check the provider or module documentation \
+             for a replacement."
+                .to_owned()
+        } else {
+            format!(
+                "This value is derived from a deprecated value: {}",
+                messages.join(" ")
+            )
+        };
+        let summary = match self.dialect() {
+            Dialect::Terraform => "Deprecated value used",
+            Dialect::OpenTofu => "Value derived from a deprecated source",
+        };
+        diags.push(Diag {
+            subject: span,
+            ..Diag::warning(summary, detail)
+        });
+    }
+
+    /// Returns the deprecation messages of the objects that a reference covers.
+    fn deprecations(&self, reference: &Reference<'_>) -> Vec<String> {
+        let non_empty = |text: &str| (!text.is_empty()).then(|| text.to_owned());
+        match &reference.subject {
+            Subject::Module { call, output } => {
+                let child = self.validator.tree.members.get(&self.path.child(call.clone()));
+                let outputs = child.into_iter().flat_map(|child| &child.module.outputs);
+                outputs
+                    .filter(|(name, _)| output.as_ref().is_none_or(|output| output == *name))
+                    .filter_map(|(_, output)| non_empty(&output.deprecated.as_ref()?.0))
+                    .collect()
+            }
+            Subject::Resource(resource) => {
+                let config = self.member.module.resources.get(resource);
+                let Some(schema) = config.and_then(|config| self.validator.schema(resource, config)) else {
+                    return Vec::new();
+                };
+                let step = reference.remaining.iter().find_map(|step| match step {
+                    Step::Attr { name, .. } => Some(name),
+                    Step::Index { .. } => None,
+                });
+                let attributes = schema.block.attributes.iter();
+                let attributes = attributes.map(|(name, attribute)| (name, &attribute.deprecated));
+                let blocks = schema.block.blocks.iter();
+                let blocks = blocks.map(|(name, nested)| (name, &nested.block.deprecated));
+                let type_message = schema.block.deprecated.as_deref().and_then(non_empty);
+                let parts = attributes
+                    .chain(blocks)
+                    .filter(|(name, _)| step.is_none_or(|step| step == *name))
+                    .filter_map(|(_, deprecated)| non_empty(deprecated.as_deref()?));
+                type_message.into_iter().chain(parts).collect()
+            }
+            _ => Vec::new(),
+        }
+    }
+
+    /// Warns if the value as a whole is deprecated, and removes that mark.
+    pub(super) fn warn_deprecated(&self, value: Value, expr: &Expr, diags: &mut Diags) -> Value {
+        // OpenTofu warns only where the value is finally stored or displayed.
+        if value.marks().contains(Mark::Deprecated) && self.dialect() == Dialect::Terraform {
+            self.report_deprecation(Some(expr.span), &references(expr).0, diags);
+        }
+        let marks = value.marks().without(Mark::Deprecated);
+        value.with_only_marks(marks)
+    }
+
+    /// Warns about each deprecated part of a value, and removes those marks.
+    pub(super) fn warn_deprecated_deep(&self, value: Value, expr: &Expr, diags: &mut Diags) -> Value {
+        for path in deprecated_paths(&value) {
+            self.report_deprecation(Some(locate_part(expr, &path.0)), &references(expr).0, diags);
+        }
+        without_deprecation(value)
+    }
+
+    /// Like [`Self::warn_deprecated_deep`], for the value of a block.
+    pub(super) fn warn_deprecated_in_block(
+        &self,
+        value: Value,
+        body: &Body,
+        schema: &Block,
+        diags: &mut Diags,
+    ) -> Value {
+        for path in deprecated_paths(&value) {
+            let span = locate(body, &path).or(body.missing_item());
+            self.report_deprecation(span, &block_references(body, schema).0, diags);
+        }
+        without_deprecation(value)
+    }
+}
+
+/// Removes the deprecation marks at every depth.
+pub(super) fn without_deprecation(value: Value) -> Value {
+    value.map_marks(&mut |marks| marks.without(Mark::Deprecated))
+}
+
+pub(super) fn mark_deprecated(value: Value, is_deprecated: bool) -> Value {
+    if is_deprecated {
+        value.with_marks(Marks::DEPRECATED)
+    } else {
+        value
+    }
+}
+
+/// Returns the path of each deprecated part of a value.
+fn deprecated_paths(value: &Value) -> Vec<Path> {
+    let mut paths = Vec::new();
+    value.walk(&mut |path, value| {
+        if value.marks().contains(Mark::Deprecated) {
+            paths.push(path.clone());
+        }
+        value.marks_deep().contains(Mark::Deprecated)
+    });
+    paths
+}
+
+/// Returns the source range of the subexpression at `path`, following literal lists and objects as far as possible.
+fn locate_part(expr: &Expr, path: &[PathStep]) -> Span {
+    let Some((step, rest)) = path.split_first() else {
+        return expr.span;
+    };
+    let child = match step {
+        PathStep::Index(key) if key.as_number().is_some() => {
+            let items = static_expr::list(expr).ok();
+            let index = key
+                .as_number()
+                .and_then(|number| usize::try_from(number.to_i64()?).ok());
+            items.zip(index).and_then(|(items, index)| items.get(index))
+        }
+        PathStep::Index(key) => key.as_str().and_then(|name| object_item(expr, name)),
+        PathStep::Attr(name) => object_item(expr, name),
+    };
+    child.map_or(expr.span, |child| locate_part(child, rest))
+}
+
+fn object_item<'e>(expr: &'e Expr, name: &str) -> Option<&'e Expr> {
+    let mut items = static_expr::items(expr)?.into_iter();
+    items.find_map(|item| {
+        let is_match = match item.keyword {
+            Some(keyword) => keyword == name,
+            None => ashlar_eval::evaluate_constant(item.key)
+                .0
+                .as_str()
+                .is_some_and(|key| &**key == name),
+        };
+        is_match.then_some(item.value)
+    })
+}

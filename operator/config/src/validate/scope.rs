@@ -1,0 +1,332 @@
+//! The scope for validation. Variables and resources are unknown, but have their types and marks.
+//!
+//! Behavior reference: Terraform `terraform/evaluate.go` in its validate walk.
+
+use std::sync::Arc;
+
+use ashlar_addr::{Mode, Module as ModuleAddr, Provider, Resource};
+use ashlar_diag::{Diag, Diags};
+use ashlar_eval::{Reference, Scope, Subject, reference_errors};
+use ashlar_funcs::Caps;
+use ashlar_value::{Dialect, Marks, ObjectAttr, ObjectType, Type, Value, schema::ProviderSchema};
+
+use super::{Validator, deprecation::mark_deprecated};
+use crate::model::{DependsOn, LoadedModule};
+use crate::rules::reference::{check_reference, schema_of, undeclared_local, undeclared_variable};
+
+/// Determines whether `count` and `each` are available in a block.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Repetition {
+    Single,
+    Count,
+    ForEach,
+    /// Both are accepted.
+    Unknown,
+}
+
+impl Repetition {
+    pub(super) fn of(has_count: bool, has_for_each: bool) -> Self {
+        match (has_count, has_for_each) {
+            (true, _) => Self::Count,
+            (false, true) => Self::ForEach,
+            (false, false) => Self::Single,
+        }
+    }
+}
+
+/// The scope of one block.
+#[derive(Clone)]
+pub(super) struct StaticScope<'c, 't> {
+    pub(super) validator: &'c Validator<'t>,
+    pub(super) path: &'t ModuleAddr,
+    pub(super) member: &'t LoadedModule,
+    repetition: Repetition,
+    /// `each.key` and `each.value`, if they are known.
+    each: Option<(Value, Value)>,
+    /// The resource that `self` refers to.
+    self_resource: Option<&'t Resource>,
+    /// The name of the enclosing `check` block.
+    check_block: Option<&'t Arc<str>>,
+    /// The variable being validated. It has its actual value, whereas other variables are unknown.
+    validated_variable: Option<&'t Arc<str>>,
+}
+
+impl<'c, 't> StaticScope<'c, 't> {
+    pub(super) fn new(validator: &'c Validator<'t>, path: &'t ModuleAddr, member: &'t LoadedModule) -> Self {
+        Self {
+            validator,
+            path,
+            member,
+            repetition: Repetition::Single,
+            each: None,
+            self_resource: None,
+            check_block: None,
+            validated_variable: None,
+        }
+    }
+
+    pub(super) fn with_repetition(self, repetition: Repetition) -> Self {
+        Self { repetition, ..self }
+    }
+
+    pub(super) fn with_each(self, each: (Value, Value)) -> Self {
+        Self {
+            each: Some(each),
+            ..self.with_repetition(Repetition::ForEach)
+        }
+    }
+
+    pub(super) fn with_self(self, self_resource: &'t Resource) -> Self {
+        Self {
+            self_resource: Some(self_resource),
+            ..self
+        }
+    }
+
+    pub(super) fn in_check(self, name: &'t Arc<str>) -> Self {
+        Self {
+            check_block: Some(name),
+            ..self
+        }
+    }
+
+    /// The placeholder value of a resource.
+    fn resource_value(&self, resource: &Resource) -> Value {
+        if resource.mode == Mode::Ephemeral {
+            return Value::dynamic().with_marks(Marks::EPHEMERAL);
+        }
+        let config = self.member.module.resources.get(resource);
+        let single = config.filter(|config| config.count.is_none() && config.for_each.is_none());
+        let Some(schema) = single.and_then(|config| self.validator.schema(resource, config)) else {
+            return Value::dynamic();
+        };
+        let block = &schema.block;
+        let attributes = block.attributes.iter().map(|(name, attribute)| {
+            let value = Value::unknown(attribute.ty());
+            (
+                name.clone(),
+                mark_deprecated(value, attribute.deprecated.is_some()),
+            )
+        });
+        let blocks = block.blocks.iter().map(|(name, nested)| {
+            let value = Value::unknown(nested.ty());
+            (
+                name.clone(),
+                mark_deprecated(value, nested.block.deprecated.is_some()),
+            )
+        });
+        let value = Value::object(attributes.chain(blocks).collect::<Vec<_>>());
+        mark_deprecated(value, block.deprecated.is_some())
+    }
+
+    pub(super) fn argument_value(&self, name: &Arc<str>) -> Option<Value> {
+        self.validator.arguments.get(self.path)?.get(name).cloned()
+    }
+
+    pub(super) fn validating(self, name: &'t Arc<str>) -> Self {
+        Self {
+            validated_variable: Some(name),
+            ..self
+        }
+    }
+
+    /// A data source in a `check` block can be referenced only from that block.
+    fn check_visibility(&self, reference: &Reference<'_>, resource: &Resource) -> Option<Diag> {
+        let check_block = self.member.module.resources.get(resource)?.check.as_ref()?;
+        if self.check_block == Some(check_block) {
+            return None;
+        }
+        let detail = format!(
+            "{resource} is declared in check {check_block:?} and can only be used inside that block."
+        );
+        Some(Diag::error("Reference to scoped resource", detail).at(reference.span))
+    }
+
+    /// The placeholder value of a module call.
+    fn module_value(&self, name: &Arc<str>) -> Value {
+        let module = &self.member.module;
+        let child = self.path.child(name.clone());
+        let (Some(call), Some(child)) = (module.calls.get(name), self.validator.tree.members.get(&child))
+        else {
+            return Value::dynamic();
+        };
+        let outputs = &child.module.outputs;
+        // As in Terraform, a repeated call is untyped if it declares some output types but not all of them exactly.
+        let is_typed = outputs.values().any(|output| output.ty != Type::Dynamic);
+        let is_exact = outputs.values().all(|output| !output.ty.has_dynamic());
+        let attrs = outputs.iter().map(|(name, output)| ObjectAttr {
+            name: name.clone(),
+            ty: output.ty.without_optional(),
+            optional: false,
+        });
+        let ty = || Type::Object(ObjectType::new(attrs.clone()).into());
+        match (&call.count, &call.for_each) {
+            (None, None) => {
+                let values = outputs.iter().map(|(name, output)| {
+                    let value = Value::unknown(output.ty.without_optional());
+                    let is_deprecated = output.deprecated.is_some() && self.dialect() == Dialect::Terraform;
+                    (name.clone(), mark_deprecated(value, is_deprecated))
+                });
+                Value::object(values.collect::<Vec<_>>())
+            }
+            _ if is_typed && !is_exact => Value::dynamic(),
+            (Some(_), _) => Value::unknown(Type::list(ty())),
+            (None, Some(_)) => Value::unknown(Type::map(ty())),
+        }
+    }
+
+    /// Checks the attributes and indexes of a reference against the resource's schema.
+    fn check_steps(&self, reference: &Reference<'_>, resource: &Resource) -> Diags {
+        let Some(config) = self.member.module.resources.get(resource) else {
+            return Diags::new();
+        };
+        let Some(schemas) = self.validator.schemas.get(&config.provider_config.provider) else {
+            return Diags::new();
+        };
+        match schema_of(schemas, resource) {
+            Some(schema) => reference_errors::steps(reference.remaining, &schema.block),
+            None => {
+                let detail = format!("The provider has no resource type {:?}.", &*resource.kind);
+                Diag::error("Invalid resource type", detail)
+                    .at(reference.span)
+                    .into()
+            }
+        }
+    }
+
+    /// Validates a `depends_on` list. As in Terraform, entries after the first error are not resolved.
+    pub(super) fn depends_on(&self, list: &[DependsOn], errors: &Diags) -> Diags {
+        let mut diags = Diags::new();
+        let mut errors = errors.iter().peekable();
+        for entry in list {
+            // Keep the errors of malformed entries in source order.
+            let before = |error: &&Diag| error.subject.is_some_and(|span| span.start < entry.span.start);
+            while let Some(error) = errors.next_if(before) {
+                diags.push(error.clone());
+            }
+            let reference = match Reference::parse(&entry.traversal) {
+                Ok(Some(reference)) => reference,
+                Ok(None) => continue,
+                Err(diag) => {
+                    diags.push(diag);
+                    continue;
+                }
+            };
+            if let (Some(first), Some(last)) = (reference.remaining.first(), reference.remaining.last()) {
+                let detail = "A depends_on entry must refer to a whole object. Remove the attribute from \
+                    the reference.";
+                let span = first.span().to(last.span());
+                diags.push(Diag::error("Invalid depends_on reference", detail).at(span));
+            }
+            if !diags.has_errors() {
+                diags.extend(Scope::check(self, &reference));
+            }
+            if !diags.has_errors() {
+                diags.extend(self.lookup(&reference).err().unwrap_or_default());
+            }
+        }
+        diags.extend(errors.cloned());
+        diags
+    }
+}
+
+impl Scope for StaticScope<'_, '_> {
+    fn check(&self, reference: &Reference<'_>) -> Diags {
+        let mut diags = check_reference(&self.member.module, reference);
+        if let Subject::Resource(resource) = &reference.subject
+            && let Some(diag) = self.check_visibility(reference, resource)
+        {
+            diags.push(diag);
+            return diags;
+        }
+        match (&reference.subject, self.self_resource) {
+            (Subject::Resource(resource), _) => diags.extend(self.check_steps(reference, resource)),
+            (Subject::SelfRef, Some(self_resource)) => {
+                diags.extend(self.check_steps(reference, self_resource))
+            }
+            (Subject::SelfRef, None) => diags.push(reference_errors::invalid_self(reference)),
+            _ => {}
+        }
+        diags
+    }
+
+    fn lookup(&self, reference: &Reference<'_>) -> Result<Value, Diags> {
+        let module = &self.member.module;
+        match &reference.subject {
+            Subject::Var(name)
+                if self.validated_variable == Some(name)
+                    && let Some(value) = self.argument_value(name) =>
+            {
+                Ok(value)
+            }
+            Subject::Var(name) => match module.variables.get(name) {
+                Some(variable) => Ok(variable.marked(Value::unknown(variable.ty.without_optional()))),
+                None => Err(undeclared_variable(module, reference, name)),
+            },
+            Subject::Local(name) if !module.locals.contains_key(name) => {
+                Err(undeclared_local(module, reference, name))
+            }
+            Subject::Local(name) => {
+                let locals = self.validator.locals.get(self.path);
+                let value = locals.and_then(|locals| locals.get(name)).cloned();
+                Ok(value.unwrap_or_else(Value::dynamic))
+            }
+            Subject::Path(name) => match &**name {
+                "module" => Ok(Value::string(&*self.member.folder)),
+                "root" => Ok(Value::string(".")),
+                "cwd" => Ok(self
+                    .validator
+                    .caps
+                    .original_cwd()
+                    .map_or_else(|_| Value::unknown(Type::String), Value::string)),
+                _ => Err(reference_errors::path(reference, name).into()),
+            },
+            Subject::Terraform(name) => match &**name {
+                "workspace" => Ok(Value::unknown(Type::String)),
+                "applying" => Ok(Value::unknown(Type::Bool).with_marks(Marks::EPHEMERAL)),
+                _ => Err(reference_errors::terraform(reference, name).into()),
+            },
+            Subject::Each(name) => {
+                let is_available = matches!(self.repetition, Repetition::ForEach | Repetition::Unknown);
+                let unknown = || (Value::unknown(Type::String), Value::dynamic());
+                let (key, value) = self.each.clone().unwrap_or_else(unknown);
+                match reference_errors::each(reference, name, is_available) {
+                    Some(diag) => Err(diag.into()),
+                    None if &**name == "key" => Ok(key),
+                    None => Ok(value),
+                }
+            }
+            Subject::Count(name) => {
+                let is_available = matches!(self.repetition, Repetition::Count | Repetition::Unknown);
+                match reference_errors::count(reference, name, is_available) {
+                    Some(diag) => Err(diag.into()),
+                    None => Ok(Value::unknown(Type::Number)),
+                }
+            }
+            Subject::Module { call, .. } => Ok(self.module_value(call)),
+            Subject::Resource(resource) => Ok(self.resource_value(resource)),
+            Subject::SelfRef => Ok(self
+                .self_resource
+                .map_or_else(Value::dynamic, |self_resource| self.resource_value(self_resource))),
+            Subject::List { .. } | Subject::Caller | Subject::Action { .. } => Ok(Value::dynamic()),
+        }
+    }
+
+    fn caps(&self) -> &dyn Caps {
+        self.validator.caps
+    }
+
+    fn dialect(&self) -> Dialect {
+        self.member.module.dialect
+    }
+
+    fn is_early(&self) -> bool {
+        true
+    }
+
+    fn provider(&self, local: &str) -> Option<(Provider, Arc<ProviderSchema>)> {
+        self.member
+            .module
+            .function_provider(local, &self.validator.schemas)
+    }
+}

@@ -1,0 +1,89 @@
+//! Derives the schemas of nested blocks, including attributes that can be written as blocks.
+
+use std::{borrow::Cow, sync::Arc};
+
+use ashlar_value::{
+    Type,
+    schema::{self, AttributeType, Nesting},
+};
+
+/// The schema of a nested block type, or of an attribute that allows block syntax.
+pub(crate) fn nested_schema<'s>(schema: &'s schema::Block, kind: &str) -> Option<Cow<'s, schema::Block>> {
+    if let Some(nested) = schema.blocks.get(kind) {
+        return Some(Cow::Borrowed(&nested.block));
+    }
+    if !allows_block_syntax(schema, kind) {
+        return None;
+    }
+    // Each block represents one element, and all its arguments are optional.
+    let ty = schema.attributes.get(kind)?.ty();
+    let Type::Object(object) = ty.element()? else {
+        return None;
+    };
+    let attrs = object.attrs().iter();
+    let arguments = attrs.map(|attr| (attr.name.clone(), attr.ty.clone(), false));
+    Some(Cow::Owned(arguments_schema(arguments)))
+}
+
+/// Whether the attribute can be written as blocks: it must be a list or set of objects in a legacy SDK schema.
+pub(crate) fn allows_block_syntax(schema: &schema::Block, name: &str) -> bool {
+    let has_object_elements = |ty: &Type| match ty {
+        Type::List(element) | Type::Set(element) => matches!(&**element, Type::Object(_)),
+        _ => false,
+    };
+    let ty = schema.attributes.get(name).map(|attribute| &attribute.ty);
+    matches!(ty, Some(AttributeType::Plain(ty)) if has_object_elements(ty)) && !rules_out_legacy_sdk(schema)
+}
+
+/// Whether the schema uses a feature that the legacy plugin SDK lacks.
+///
+/// Behavior reference: Terraform `AssertNoLegacyBehavior`.
+pub(crate) fn rules_out_legacy_sdk(schema: &schema::Block) -> bool {
+    let is_non_legacy = |ty: &Type| match ty {
+        Type::Tuple(_) | Type::Object(_) => true,
+        Type::Map(element) if matches!(&**element, Type::Object(_)) => true,
+        Type::List(element) | Type::Set(element) | Type::Map(element) => {
+            element.element().is_some_and(|inner| !inner.is_primitive())
+        }
+        _ => false,
+    };
+    schema.attributes.values().any(|attribute| match &attribute.ty {
+        AttributeType::Plain(ty) => is_non_legacy(ty),
+        AttributeType::Nested { .. } => true,
+    }) || schema
+        .blocks
+        .values()
+        .any(|nested| rules_out_legacy_sdk(&nested.block))
+}
+
+/// Builds a schema from the name and type of each argument, and whether it is required.
+pub fn arguments_schema(arguments: impl Iterator<Item = (Arc<str>, Type, bool)>) -> schema::Block {
+    let attributes = arguments.map(|(name, ty, required)| {
+        let attribute = schema::Attribute {
+            ty: AttributeType::Plain(ty),
+            required,
+            optional: !required,
+            computed: false,
+            sensitive: false,
+            write_only: false,
+            deprecated: None,
+        };
+        (name, attribute)
+    });
+    schema::Block {
+        attributes: attributes.collect(),
+        ..schema::Block::default()
+    }
+}
+
+/// Whether blocks of this type take a label.
+pub(crate) fn is_labeled(schema: &schema::Block, kind: &str) -> bool {
+    schema
+        .blocks
+        .get(kind)
+        .is_some_and(|nested| nested.nesting == Nesting::Map)
+}
+
+pub(super) fn label_names(nesting: Nesting) -> &'static [&'static str] {
+    if nesting == Nesting::Map { &["key"] } else { &[] }
+}

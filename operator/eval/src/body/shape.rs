@@ -1,0 +1,255 @@
+//! Matches a body against the fixed structure of a built-in block.
+//!
+//! [`crate::validate_block`] does the same for a provider schema.
+//!
+//! Behavior reference: `Body.Content` and `JustAttributes` in HCL `hclsyntax` and `json`.
+
+use std::{collections::BTreeSet, sync::Arc};
+
+use ashlar_diag::{Diag, Diags, Span};
+use ashlar_syntax::{Attribute, Block, Body, Expr, Ident, Wanted};
+use ashlar_value::{Type, schema};
+
+use super::schemas::arguments_schema;
+use crate::suggest::{did_you_mean, suggest};
+
+/// The arguments and nested blocks that a built-in block accepts.
+#[derive(Clone, Copy, Debug)]
+pub struct Shape {
+    /// Arguments that must be set.
+    pub required: &'static [&'static str],
+    /// Arguments that may be set.
+    pub optional: &'static [&'static str],
+    /// The nested block types, each with the names of its labels.
+    pub blocks: &'static [(&'static str, &'static [&'static str])],
+}
+
+/// A body, divided into the items that match a [`Shape`] and the rest.
+pub struct ShapeContent {
+    /// The matching arguments.
+    pub attributes: Vec<Attribute>,
+    /// The matching blocks that have the correct number of labels.
+    pub blocks: Vec<Block>,
+    /// All other items.
+    pub rest: Body,
+}
+
+impl ShapeContent {
+    /// The names of the arguments that are set.
+    pub fn names(&self) -> BTreeSet<Arc<str>> {
+        let names = self
+            .attributes
+            .iter()
+            .map(|attribute| attribute.name.name.clone());
+        names.collect()
+    }
+
+    /// Removes and returns the argument with this name.
+    pub fn take(&mut self, name: &str) -> Option<Attribute> {
+        let index = self
+            .attributes
+            .iter()
+            .position(|attribute| &*attribute.name.name == name)?;
+        Some(self.attributes.swap_remove(index))
+    }
+
+    /// Removes the argument with this name and returns its expression.
+    pub fn take_expr(&mut self, name: &str) -> Option<Expr> {
+        self.take(name).map(|attribute| attribute.expr)
+    }
+}
+
+impl Shape {
+    fn arguments(&self) -> impl Iterator<Item = &'static str> {
+        self.required.iter().chain(self.optional).copied()
+    }
+
+    /// A schema in which the arguments of this shape accept any type.
+    pub(crate) fn schema(&self) -> schema::Block {
+        let argument = |name: &str| (name.into(), Type::Dynamic, self.required.contains(&name));
+        arguments_schema(self.arguments().map(argument))
+    }
+
+    fn item_kind(&self, name: &str) -> Option<Wanted<'static>> {
+        if self.arguments().any(|argument| argument == name) {
+            return Some(Wanted::Argument);
+        }
+        let block = self.blocks.iter().find(|(kind, _)| *kind == name);
+        block.map(|(_, labels)| Wanted::Blocks(labels))
+    }
+
+    /// Extracts the matching items from a body, and allows others. `open` is the opening brace of the block.
+    pub fn split(&self, body: Body, open: Option<Span>, diags: &mut Diags) -> ShapeContent {
+        self.split_with_required(body, open, true, diags)
+    }
+
+    /// Like [`Shape::split`], but checks for required arguments only if `required` is true. Override files can omit
+    /// them.
+    pub fn split_with_required(
+        &self,
+        body: Body,
+        open: Option<Span>,
+        required: bool,
+        diags: &mut Diags,
+    ) -> ShapeContent {
+        let missing_span = body.missing_item().or(open);
+        let mut rest = body;
+        let mut blocks = std::mem::take(&mut rest.blocks);
+        let is_declared =
+            |attribute: &mut Attribute| self.arguments().any(|name| name == &*attribute.name.name);
+        let mut attributes: Vec<_> = rest.attributes.extract_if(.., is_declared).collect();
+        if let Some(unread) = rest.unread.take() {
+            let reading = unread.read(|name| self.item_kind(name));
+            diags.extend(reading.faults);
+            (attributes, blocks) = (reading.attributes, reading.blocks);
+            rest.unread = Some(Box::new(reading.rest));
+        }
+        for name in self.required.iter().filter(|_| required) {
+            if !attributes.iter().any(|attribute| &*attribute.name.name == *name) {
+                diags.push(missing_argument(name, missing_span));
+            }
+        }
+        let labels = |block: &Block| {
+            let entry = self.blocks.iter().find(|(kind, _)| *kind == &*block.kind.name);
+            entry.map(|(_, labels)| *labels)
+        };
+        rest.blocks = blocks.extract_if(.., |block| labels(block).is_none()).collect();
+        blocks.retain(|block| labels(block).is_some_and(|labels| check_labels(block, labels, diags)));
+        ShapeContent {
+            attributes,
+            blocks,
+            rest,
+        }
+    }
+
+    /// Like [`Shape::split`], but reports every other item as an error.
+    pub fn content(&self, body: Body, open: Option<Span>, diags: &mut Diags) -> ShapeContent {
+        self.content_with_required(body, open, true, diags)
+    }
+
+    /// Like [`Shape::content`], but checks for required arguments only if `required` is true.
+    pub fn content_with_required(
+        &self,
+        body: Body,
+        open: Option<Span>,
+        required: bool,
+        diags: &mut Diags,
+    ) -> ShapeContent {
+        let split = self.split_with_required(body, open, required, diags);
+        let kinds = || self.blocks.iter().map(|(kind, _)| *kind);
+        let is_set = |name: &str| split.attributes.iter().any(|set| &*set.name.name == name);
+        let unset = || self.arguments().filter(|name| !is_set(name));
+        for property in split.rest.unread.iter().flat_map(|unread| unread.properties()) {
+            diags.push(extraneous_property(property, unset().chain(kinds())));
+        }
+        for attribute in &split.rest.attributes {
+            let is_block = kinds().any(|kind| kind == &*attribute.name.name);
+            diags.push(unsupported_argument(&attribute.name, unset(), is_block));
+        }
+        for block in &split.rest.blocks {
+            let is_argument = self.arguments().any(|name| name == &*block.kind.name);
+            diags.push(unsupported_block(&block.kind, kinds(), is_argument));
+        }
+        split
+    }
+}
+
+/// Returns the arguments of a body that accepts any argument name but no blocks.
+pub fn only_arguments(body: Body) -> (Vec<Attribute>, Diags) {
+    if let Some(unread) = body.unread {
+        let (attributes, errors) = unread.arguments();
+        return (attributes, errors.into_iter().collect());
+    }
+    let errors = body.blocks.first().map(|block| {
+        let summary = format!("Unexpected \"{}\" block", block.kind.name);
+        let detail = "Nested blocks are not allowed here. Use arguments of the form name = value.";
+        Diag::error(summary, detail).at(block.kind.span)
+    });
+    (body.attributes, errors.into_iter().collect())
+}
+
+/// The error for a JSON property that is neither an argument nor a block. `known` lists the names to suggest.
+pub(crate) fn extraneous_property<'n>(
+    property: &Attribute,
+    known: impl IntoIterator<Item = &'n str>,
+) -> Diag {
+    let name = &property.name;
+    let suggestion = did_you_mean(&name.name, known);
+    let detail = format!(
+        "{:?} is not a supported argument or block type here.{suggestion}",
+        &*name.name
+    );
+    Diag::error("Extraneous JSON object property", detail)
+        .at(name.span)
+        .within(property.span)
+}
+
+pub(crate) fn missing_argument(name: &str, subject: Option<Span>) -> Diag {
+    let detail = format!("The required argument {name:?} is not set.");
+    Diag {
+        subject,
+        ..Diag::error("Missing required argument", detail)
+    }
+}
+
+/// Checks that the block has one label for each of `names`.
+pub(crate) fn check_labels(block: &Block, names: &[&str], diags: &mut Diags) -> bool {
+    let kind = &block.kind.name;
+    let context = block.kind.span.to(block.open);
+    let error = if let Some(extra) = block.labels.get(names.len()) {
+        let expected = match names {
+            [] => "no labels".to_owned(),
+            names => format!("only {} label(s): {}", names.len(), names.join(", ")),
+        };
+        let detail = format!("Blocks of type {kind} accept {expected}.");
+        Diag::error(format!("Extraneous label for {kind}"), detail).at(extra.span)
+    } else if let Some(missing) = names.get(block.labels.len()) {
+        let detail = format!(
+            "Blocks of type {kind} require {} label(s): {}.",
+            names.len(),
+            names.join(", ")
+        );
+        Diag::error(format!("Missing {missing} for {kind}"), detail).at(block.open)
+    } else {
+        return true;
+    };
+    diags.push(error.within(context));
+    false
+}
+
+/// The error for an unsupported argument. `known` lists the arguments that are not set yet.
+pub(crate) fn unsupported_argument<'n>(
+    name: &Ident,
+    known: impl IntoIterator<Item = &'n str>,
+    is_block: bool,
+) -> Diag {
+    let hint = match suggest(&name.name, known) {
+        Some(suggestion) => format!(" Did you mean {suggestion:?}?"),
+        None if is_block => {
+            format!(
+                " To define a block, remove the equals sign: {} {{ … }}.",
+                name.name
+            )
+        }
+        None => String::new(),
+    };
+    let detail = format!("The argument {:?} is not supported here.{hint}", &*name.name);
+    Diag::error("Unsupported argument", detail).at(name.span)
+}
+
+/// The error for an unsupported block. `known` lists the supported block types.
+pub(crate) fn unsupported_block<'n>(
+    kind: &Ident,
+    known: impl IntoIterator<Item = &'n str>,
+    is_argument: bool,
+) -> Diag {
+    let hint = match suggest(&kind.name, known) {
+        Some(suggestion) => format!(" Did you mean {suggestion:?}?"),
+        None if is_argument => {
+            format!(" To set an argument, add an equals sign: {} = ….", kind.name)
+        }
+        None => String::new(),
+    };
+    let detail = format!("The block type {:?} is not supported here.{hint}", &*kind.name);
+    Diag::error("Unsupported block type", detail).at(kind.span)
+}

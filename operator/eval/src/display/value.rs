@@ -1,0 +1,168 @@
+//! Formats a value as the console prints it. A call such as `tolist([…])` shows a type that has no literal syntax.
+//!
+//! Sensitive and ephemeral values are never shown.
+//!
+//! Behavior reference: Terraform `internal/repl/format.go`.
+
+use std::{collections::BTreeSet, fmt::Write as _};
+
+use ashlar_value::{Data, Mark, Type, Value, ops};
+
+/// Formats a value in the configuration language, without a final newline.
+pub fn format_value(value: &Value) -> String {
+    let mut lines = Lines(String::new());
+    lines.value(value, 0);
+    lines.0
+}
+
+/// Output text. Every fragment is indented to the depth at which it is appended.
+struct Lines(String);
+
+impl Lines {
+    fn append(&mut self, fragment: &str, depth: usize) {
+        for line in fragment.split_inclusive('\n') {
+            self.0.push_str(line);
+            if line.ends_with('\n') {
+                self.0.extend(std::iter::repeat_n("  ", depth));
+            }
+        }
+    }
+
+    fn value(&mut self, value: &Value, depth: usize) {
+        let (open, close) = delimiters(value, depth);
+        self.append(&open, depth);
+        let Some(close) = close else { return };
+        let keyed = value.as_entries().is_some();
+        let mut before_close = "";
+        for (key, element) in ops::elements(value) {
+            self.append("\n", depth + 1);
+            if keyed {
+                self.value(&key, depth + 1);
+                self.0.push_str(" = ");
+            }
+            self.value(&element, depth + 1);
+            self.0.extend((!keyed).then_some(','));
+            before_close = "\n";
+        }
+        self.append(&[before_close, close].concat(), depth);
+    }
+}
+
+/// The text before and after a value's elements. A value without visible elements has only the first part.
+fn delimiters(value: &Value, depth: usize) -> (String, Option<&'static str>) {
+    let around = |open: &str, close| (open.to_owned(), Some(close));
+    let text = match value.data() {
+        Data::Unknown(..) => "(known after apply)".to_owned(),
+        _ if value.marks().contains(Mark::Sensitive) => "(sensitive value)".to_owned(),
+        _ if value.marks().contains(Mark::Ephemeral) => "(ephemeral value)".to_owned(),
+        Data::Tuple(_) => return around("[", "]"),
+        Data::Object(_) => return around("{", "}"),
+        Data::List(..) => return around("tolist([", "])"),
+        Data::Set(..) => return around("toset([", "])"),
+        Data::Map(..) => return around("tomap({", "})"),
+        Data::Bool(truth) => truth.to_string(),
+        Data::Number(number) => number.to_string(),
+        Data::String(text) if text.contains('\n') => heredoc(text, depth > 0),
+        Data::String(text) => quote(text),
+        Data::Null(Type::Dynamic) => "null".to_owned(),
+        Data::Null(ty) => {
+            let name = ty.friendly_name();
+            match name.split_once(' ') {
+                Some((collection, of_elements)) => format!("to{collection}(null) /* {of_elements} */"),
+                None if ty.is_primitive() => format!("to{name}(null)"),
+                None => format!("null /* {name} */"),
+            }
+        }
+    };
+    (text, None)
+}
+
+/// The delimiter is `EOT` with the fewest trailing underscores that do not collide with a line of the text.
+fn heredoc(text: &str, indented: bool) -> String {
+    let used_suffixes: BTreeSet<_> = text
+        .lines()
+        .filter_map(|line| line.trim().strip_prefix("EOT"))
+        .collect();
+    let suffix = (0..=used_suffixes.len())
+        .map(|count| "_".repeat(count))
+        .find(|suffix| !used_suffixes.contains(suffix.as_str()))
+        .unwrap_or_default();
+    let dash = if indented { "-" } else { "" };
+    format!("<<{dash}EOT{suffix}\n{text}\nEOT{suffix}")
+}
+
+/// Quotes a string and escapes its unprintable characters, in the format of Go's `strconv.Quote`.
+pub fn quote(text: &str) -> String {
+    let mut out = String::with_capacity(text.len() + 2);
+    out.push('"');
+    let is_plain = |byte: &u8| matches!(byte, b' '..=b'~') && !matches!(byte, b'"' | b'\\');
+    let (plain, rest) = text.split_at(text.bytes().take_while(is_plain).count());
+    out.push_str(plain);
+    for c in rest.chars() {
+        match c {
+            '"' => out.push_str("\\\""),
+            '\\' => out.push_str("\\\\"),
+            '\u{7}' => out.push_str("\\a"),
+            '\u{8}' => out.push_str("\\b"),
+            '\u{c}' => out.push_str("\\f"),
+            '\n' => out.push_str("\\n"),
+            '\r' => out.push_str("\\r"),
+            '\t' => out.push_str("\\t"),
+            '\u{b}' => out.push_str("\\v"),
+            c if c.is_ascii_graphic() || is_printable(c) => out.push(c),
+            c => {
+                let code = u32::from(c);
+                let _ = match code {
+                    0..0x80 => write!(out, "\\x{code:02x}"),
+                    0x80..0x1_0000 => write!(out, "\\u{code:04x}"),
+                    _ => write!(out, "\\U{code:08x}"),
+                };
+            }
+        }
+    }
+    out.push('"');
+    out
+}
+
+/// Approximates Go's `unicode.IsPrint` with the characters that Rust does not escape. A space is the only printable
+/// whitespace.
+pub(crate) fn is_printable(c: char) -> bool {
+    c == ' ' || (!c.is_whitespace() && (matches!(c, '\'') || c.escape_debug().count() == 1))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::format_value;
+    use ashlar_value::{Marks, Type, Value};
+
+    fn check(value: &Value, expected: &str) {
+        assert_eq!(format_value(value), expected);
+    }
+
+    #[test]
+    fn ambiguous_types_use_conversion_functions() {
+        check(
+            &Value::list(Type::String, vec![Value::string("a")]),
+            "tolist([\n  \"a\",\n])",
+        );
+        check(&Value::null(Type::String), "tostring(null)");
+        check(
+            &Value::object([("b", Value::number(1i64)), ("a", Value::bool(true))]),
+            "{\n  \"a\" = true\n  \"b\" = 1\n}",
+        );
+        check(&Value::tuple(Vec::new()), "[]");
+    }
+
+    #[test]
+    fn marked_values_are_not_shown() {
+        check(
+            &Value::tuple(vec![Value::string("x").with_marks(Marks::SENSITIVE)]),
+            "[\n  (sensitive value),\n]",
+        );
+    }
+
+    #[test]
+    fn text_of_several_lines_is_a_heredoc() {
+        check(&Value::string("a\nEOT\n"), "<<EOT_\na\nEOT\n\nEOT_");
+    }
+}

@@ -1,0 +1,184 @@
+//! Function calls.
+//!
+//! A call checks the number of arguments, evaluates them, and then runs the function. Functions that need unevaluated
+//! arguments, such as `try`, are in `special`.
+//!
+//! Behavior reference: HCL `FunctionCallExpr`.
+
+mod arguments;
+mod errors;
+pub(crate) mod files;
+mod provider;
+mod render;
+mod special;
+mod templates;
+
+use ashlar_diag::{Diag, Diags};
+use ashlar_funcs::{Builtin, Code, Fault, FuncError, Purity};
+use ashlar_syntax::{Call, Expr};
+use ashlar_value::{Dialect, Type, Value};
+
+use self::arguments::{Parameters, check_each_argument};
+use self::errors::{argument_diagnostic, call_diagnostic, call_error};
+use self::provider::PROVIDER_PREFIX;
+use super::evaluator::{Evaluator, FunctionSet};
+use super::resolve::Frame;
+use crate::{scope::Scope, suggest::did_you_mean};
+
+impl Evaluator<'_> {
+    pub(crate) fn call(&self, expr: &Expr, call: &Call, frame: &Frame<'_>, diags: &mut Diags) -> Value {
+        if self.functions == FunctionSet::None {
+            let detail = "This value must be a constant, so it cannot call functions.";
+            diags.push(Diag::error("Function calls not allowed", detail).at(expr.span));
+            return Value::dynamic();
+        }
+        let mut errors = Diags::new();
+        let name = &*call.name.name;
+        let builtin = ashlar_funcs::find(name, self.dialect()).filter(|builtin| self.is_available(builtin));
+        let result = if let Some(builtin) = builtin {
+            let is_outermost = self.file_calls.enter(builtin, expr.span);
+            let result = if matches!(builtin.code, Code::Form) {
+                self.special_form(builtin, expr, call, frame, &mut errors)
+            } else {
+                self.evaluate_builtin(builtin, expr, call, frame, &mut errors)
+            };
+            self.file_calls.leave(is_outermost);
+            result
+        } else if name.starts_with(PROVIDER_PREFIX) {
+            self.provider_function(expr, call, frame, &mut errors)
+        } else {
+            errors.extend(self.unknown_function(call).map(|error| error.within(expr.span)));
+            None
+        };
+        if result.is_none() && call.expand_last {
+            // An unknown expanded argument skips the other arguments.
+            self.read_early(expr, frame);
+        }
+        diags.extend(errors);
+        result.unwrap_or_else(Value::dynamic)
+    }
+
+    fn evaluate_builtin(
+        &self,
+        builtin: &'static Builtin,
+        expr: &Expr,
+        call: &Call,
+        frame: &Frame<'_>,
+        diags: &mut Diags,
+    ) -> Option<Value> {
+        let names = Parameters::of(builtin);
+        let args = self.evaluate_arguments(expr, call, &names, frame, diags)?;
+        if diags.has_errors() {
+            // The function is not called, but arguments of the wrong type are still reported.
+            check_each_argument(&args, diags, |index, arg| {
+                let ty = builtin
+                    .param(index)
+                    .map_or(Type::Dynamic, |param| param.ty.to_type());
+                let reason = self.convert(&arg.value, &ty).err()?.message;
+                Some(argument_diagnostic(
+                    expr,
+                    call,
+                    names.name_at(index),
+                    &reason,
+                    arg.start,
+                ))
+            });
+            return None;
+        }
+        if let Some(error) = self.template_restriction(builtin) {
+            diags.push(call_diagnostic(&error, expr, call, &names, &args));
+            return None;
+        }
+        let values: Vec<Value> = args.iter().map(|arg| arg.value.clone()).collect();
+        match self.call_builtin(builtin, &values) {
+            Ok(value) => Some(value),
+            Err(errors) => {
+                for error in &errors {
+                    self.report(
+                        error.fault,
+                        call_diagnostic(error, expr, call, &names, &args),
+                        diags,
+                    );
+                }
+                None
+            }
+        }
+    }
+
+    /// Reports a failed call, unless it only failed because a limit had already stopped the evaluation.
+    pub(crate) fn report(&self, kind: Fault, diag: Diag, diags: &mut Diags) {
+        if kind == Fault::Memory {
+            self.stop_at_limit(diag, diags);
+        } else if !self.is_exhausted() {
+            diags.push(diag);
+        }
+    }
+
+    /// `type` is available only in a console, and `plantimestamp` only outside one.
+    fn is_available(&self, builtin: &Builtin) -> bool {
+        let console = self.scope().is_some_and(|scope| scope.is_console());
+        match builtin.name {
+            "type" => console,
+            "plantimestamp" => !console,
+            _ => true,
+        }
+    }
+
+    /// Returns the error for a function that the current template must not call. OpenTofu has no such restriction.
+    pub(crate) fn template_restriction(&self, builtin: &Builtin) -> Option<FuncError> {
+        let template = matches!(builtin.name, "templatefile" | "templatestring");
+        let reason = match self.functions {
+            FunctionSet::TemplateFile | FunctionSet::TemplateString if template => {
+                "cannot be called from another template"
+            }
+            FunctionSet::TemplateString if builtin.purity == Purity::Files => {
+                "reads files, which is not allowed in templatestring"
+            }
+            _ => return None,
+        };
+        let message = format!(
+            "{} {reason}; pass its result as a template variable",
+            builtin.name
+        );
+        Some(call_error(message))
+    }
+
+    /// Returns the error for a name that is neither a built-in nor a provider function, unless the scope tolerates it.
+    fn unknown_function(&self, call: &Call) -> Option<Diag> {
+        let (name, dialect) = (&*call.name.name, self.dialect());
+        let (namespace, function) = name.rsplit_once("::").unzip();
+        let function = function.unwrap_or(name);
+        let summary = match (namespace, dialect) {
+            (None, _) | (Some("core"), Dialect::OpenTofu) => "Call to unknown function",
+            (Some(_), Dialect::OpenTofu) => "Unknown function namespace",
+            (Some(_), Dialect::Terraform) => "Unknown provider function",
+        };
+        let exists_in = |dialect| ashlar_funcs::find(function, dialect).is_some();
+        let builtins = ashlar_funcs::all().filter(|builtin| builtin.is_in(dialect));
+        let detail = match namespace {
+            None | Some("core") if !exists_in(dialect) && exists_in(dialect.other()) => {
+                let other = dialect.other();
+                let flag_value = other.name().to_lowercase();
+                format!(
+                    "The function {function:?} is available only in {other}, but this module uses the \
+                     {dialect} dialect. To switch, set spec.dialect: {other} (or --dialect {flag_value} on the \
+                     command line)."
+                )
+            }
+            None => {
+                let available = builtins.filter(|builtin| self.is_available(builtin));
+                let hint = did_you_mean(name, available.map(|builtin| builtin.name));
+                format!("{name:?} is not a known function.{hint}")
+            }
+            Some("core") => {
+                let hint = did_you_mean(function, builtins.map(|builtin| builtin.name));
+                format!("{function:?} is not a built-in function.{hint}")
+            }
+            Some(_) if self.scope().is_some_and(Scope::tolerates_unknown_functions) => return None,
+            Some(namespace) => format!(
+                "Unknown function namespace {namespace:?}. Provider function names start with \"{PROVIDER_PREFIX}\"."
+            ),
+        };
+        Some(Diag::error(summary, detail).at(call.name.span))
+    }
+}

@@ -1,0 +1,216 @@
+//! Special forms: functions that need unevaluated arguments or the evaluator itself, such as `try`, `can` and
+//! `convert`.
+//!
+//! Their parameters are declared in `ashlar-funcs`, so that the function reference lists them too.
+//!
+//! Behavior reference: HCL `ext/tryfunc`, Terraform `lang/funcs`.
+
+use ashlar_diag::{Diag, Diags, Span};
+use ashlar_funcs::{Builtin, FuncError};
+use ashlar_syntax::{Call, Expr};
+use ashlar_value::{Dialect, Type, Value};
+
+use super::arguments::{Arg, Parameters};
+use super::errors::{arg_error, call_diagnostic, call_error};
+use crate::display::type_value::type_of;
+use crate::expr::{evaluator::Evaluator, resolve::Frame, type_constraint};
+
+/// The reason that a special form has no result.
+pub(super) enum FormError {
+    /// A diagnostic has already been added.
+    Reported,
+    /// The error still has to be reported at the call.
+    Func(FuncError),
+}
+
+impl From<FuncError> for FormError {
+    fn from(error: FuncError) -> Self {
+        FormError::Func(error)
+    }
+}
+
+impl Evaluator<'_> {
+    pub(crate) fn special_form(
+        &self,
+        builtin: &Builtin,
+        expr: &Expr,
+        call: &Call,
+        frame: &Frame<'_>,
+        diags: &mut Diags,
+    ) -> Option<Value> {
+        let names = Parameters::of(builtin);
+        let (positional, expanded) = self.split_arguments(expr, call, &names, frame, diags)?;
+        let mut args: Vec<_> = positional.iter().map(LazyArg::Unevaluated).collect();
+        args.extend(
+            expanded
+                .into_iter()
+                .map(|arg| LazyArg::Expanded(arg.value, arg.start)),
+        );
+        let form = FormCall {
+            eval: self,
+            builtin,
+            args: &args,
+            frame,
+        };
+        let result = match builtin.name {
+            "try" => form.try_form(diags),
+            "can" => form.can_form(diags),
+            "convert" => form.convert_form(diags),
+            "templatefile" => form.templatefile(diags),
+            "templatestring" => match self.dialect() {
+                Dialect::Terraform => form.templatestring(diags),
+                Dialect::OpenTofu => form.opentofu_templatestring(diags),
+            },
+            _ => Ok(form.type_form(diags)),
+        };
+        match result {
+            Ok(value) => Some(value),
+            Err(FormError::Reported) => None,
+            Err(FormError::Func(error)) => {
+                let locations: Vec<Arg> = args
+                    .iter()
+                    .map(|arg| Arg {
+                        value: Value::dynamic(),
+                        start: arg.start(),
+                        diag_count: 0,
+                    })
+                    .collect();
+                self.report(
+                    error.fault,
+                    call_diagnostic(&error, expr, call, &names, &locations),
+                    diags,
+                );
+                None
+            }
+        }
+    }
+}
+
+/// One call of a special form.
+pub(super) struct FormCall<'a> {
+    pub(super) eval: &'a Evaluator<'a>,
+    pub(super) builtin: &'a Builtin,
+    pub(super) args: &'a [LazyArg<'a>],
+    frame: &'a Frame<'a>,
+}
+
+impl FormCall<'_> {
+    pub(super) fn evaluate_arg(&self, arg: &LazyArg<'_>, diags: &mut Diags) -> Value {
+        match arg {
+            LazyArg::Unevaluated(expr) => self.eval.expr(expr, self.frame, diags),
+            LazyArg::Expanded(value, _) => value.clone(),
+        }
+    }
+
+    /// Evaluates an argument of `try` or `can`. Returns its errors, unless a changed file may have caused them.
+    fn attempt(&self, arg: &LazyArg<'_>, diags: &mut Diags) -> Result<Result<Value, Diags>, FormError> {
+        let changed = self.eval.file_calls.changed.get();
+        let mut errors = Diags::new();
+        let value = self.evaluate_arg(arg, &mut errors);
+        if !errors.has_errors() {
+            Ok(Ok(value))
+        } else if self.eval.file_calls.changed.get() == changed {
+            Ok(Err(errors))
+        } else {
+            diags.extend(errors);
+            Err(FormError::Reported)
+        }
+    }
+
+    /// Returns the first argument that has no errors. A partly unknown argument can still fail, so the result is then
+    /// unknown.
+    fn try_form(&self, diags: &mut Diags) -> Result<Value, FormError> {
+        if self.args.is_empty() {
+            return Err(call_error("the call has no expressions to try").into());
+        }
+        let mut failures = Diags::new();
+        for (index, arg) in self.args.iter().enumerate() {
+            match self.attempt(arg, diags)? {
+                Ok(value) if value.is_wholly_known() => return Ok(value),
+                Ok(_) => {
+                    for fallback in self.args.iter().skip(index + 1) {
+                        if let LazyArg::Unevaluated(skipped) = fallback {
+                            self.eval.read_early(skipped, self.frame);
+                        }
+                    }
+                    return Ok(Value::dynamic());
+                }
+                Err(errors) => failures.extend(errors),
+            }
+        }
+        let mut message = "every expression failed:".to_owned();
+        for error in &failures {
+            message.extend(["\n- ", &error.summary]);
+            if !error.detail.is_empty() {
+                message.extend(["\n  ", &error.detail]);
+            }
+        }
+        message.push_str("\n\nFix one of the expressions, or add a fallback value as the last argument");
+        Err(call_error(message).into())
+    }
+
+    fn type_form(&self, diags: &mut Diags) -> Value {
+        self.args
+            .first()
+            .map_or_else(Value::dynamic, |arg| type_of(&self.evaluate_arg(arg, diags)))
+    }
+
+    fn can_form(&self, diags: &mut Diags) -> Result<Value, FormError> {
+        let Some(arg) = self.args.first() else {
+            return Ok(Value::bool(false));
+        };
+        Ok(match self.attempt(arg, diags)? {
+            Err(_) => Value::bool(false),
+            Ok(value) if value.is_wholly_known() => Value::bool(true),
+            Ok(_) => Value::unknown(Type::Bool),
+        })
+    }
+
+    fn convert_form(&self, diags: &mut Diags) -> Result<Value, FormError> {
+        let [value, ty] = self.args else {
+            return Err(FormError::Reported);
+        };
+        let value = self.evaluate_arg(value, diags);
+        let constraint = match ty {
+            LazyArg::Unevaluated(expr) => diags.take(type_constraint(expr)),
+            LazyArg::Expanded(_, span) => {
+                let detail = "The type must be written directly in the call. It cannot come from an expanded argument.";
+                diags.push(Diag::error("Invalid type specification", detail).at(*span));
+                None
+            }
+        };
+        let Some((ty, defaults)) = constraint.filter(|_| !diags.has_errors()) else {
+            return Err(FormError::Reported);
+        };
+        // Like an ordinary function, `convert` moves the marks at every depth to the result as a whole.
+        let (value, marks) = value.unmark_deep();
+        if !value.is_known() {
+            return Ok(Value::unknown(ty.without_optional()).with_marks(marks));
+        }
+        let _redaction = self.eval.redact(marks);
+        let mut value = self
+            .eval
+            .convert(&value, &ty)
+            .map_err(|error| arg_error(0, error.message))?;
+        if let Some(defaults) = &defaults {
+            value = defaults.apply(&value);
+        }
+        Ok(value.with_marks(marks))
+    }
+}
+
+/// An argument of a special form.
+pub(super) enum LazyArg<'c> {
+    Unevaluated(&'c Expr),
+    /// An element of a final `list...` argument, with the range of that argument.
+    Expanded(Value, Span),
+}
+
+impl LazyArg<'_> {
+    fn start(&self) -> Span {
+        match self {
+            LazyArg::Unevaluated(expr) => expr.start(),
+            LazyArg::Expanded(_, span) => *span,
+        }
+    }
+}

@@ -1,0 +1,273 @@
+//! Describes the values that a failed expression refers to, for display with its diagnostic.
+//!
+//! Sensitive and ephemeral values are never shown. A mark, or the fact that a value is unknown, is mentioned only if it
+//! caused the error, because it would otherwise mislead.
+//!
+//! Behavior reference: Terraform `internal/command/views/json/diagnostic.go`, `internal/tfdiags/format.go`.
+
+use std::collections::BTreeMap;
+
+use ashlar_diag::{Diag, Diags, Named};
+use ashlar_syntax::{Expr, ExprKind, Step, Traversal};
+use ashlar_value::{Data, Marks, Type, Value};
+
+use super::{evaluator::Evaluator, resolve::Frame};
+use crate::{access, display::value::quote, reference::find::traversals, scope::Scope};
+
+/// The property of a value that caused an error.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum ErrorCause {
+    /// The value itself is wrong.
+    Content,
+    /// The value is unknown.
+    Unknown,
+    /// The value is sensitive.
+    Sensitive,
+    /// The value is ephemeral.
+    Ephemeral,
+}
+
+/// Describes the value of each reference in an expression.
+pub fn describe_references(expr: &Expr, scope: &dyn Scope, cause: ErrorCause) -> Vec<Named> {
+    let traversals = traversals(expr);
+    let Some(eval) = Evaluator::for_module(&traversals, scope, &mut Diags::new()) else {
+        return Vec::new();
+    };
+    eval.describe_traversals(&traversals, &Frame::EMPTY, cause)
+}
+
+impl Evaluator<'_> {
+    /// Adds value descriptions to the errors from index `since` onward, unless a subexpression has already done so.
+    pub(crate) fn attach_values(&self, expr: &Expr, frame: &Frame<'_>, since: usize, diags: &mut Diags) {
+        for diag in diags.since(since) {
+            if diag.values.is_none() && diag.is_error() {
+                diag.values = Some(
+                    self.describe_traversals(&relevant_traversals(expr, diag), frame, ErrorCause::Content)
+                        .into(),
+                );
+            }
+        }
+    }
+
+    /// Describes the values of the traversals, sorted by name.
+    pub(crate) fn describe_traversals(
+        &self,
+        traversals: &[&Traversal],
+        frame: &Frame<'_>,
+        cause: ErrorCause,
+    ) -> Vec<Named> {
+        let mut descriptions = BTreeMap::new();
+        for traversal in traversals {
+            // An iterator lacks the marks of its collection, so describing it could disclose a sensitive value.
+            if frame.lookup(&traversal.root.name).is_some() {
+                continue;
+            }
+            // Use the longest prefix that has a value. A root name alone adds no information.
+            let prefixes = (1..=traversal.steps.len()).rev();
+            let mut prefixes =
+                prefixes.filter_map(|count| Some((count, self.prefix_value(traversal, count, frame)?)));
+            if let Some((count, value)) = prefixes.next()
+                && let Some(is) = describe_value(&value, cause)
+            {
+                descriptions.insert(format_prefix(traversal, count), is);
+            }
+        }
+        descriptions
+            .into_iter()
+            .map(|(name, is)| Named { name, is })
+            .collect()
+    }
+
+    /// Evaluates the first `count` steps of a traversal.
+    fn prefix_value(&self, traversal: &Traversal, count: usize, frame: &Frame<'_>) -> Option<Value> {
+        let (value, consumed) = self.root_value(traversal, frame)?;
+        access::follow(value, traversal.steps.get(consumed..count)?).ok()
+    }
+}
+
+/// Returns the traversals that may have caused an error. If the subexpressions are independent, only those inside the
+/// error's range count.
+fn relevant_traversals<'a>(expr: &'a Expr, diag: &Diag) -> Vec<&'a Traversal> {
+    let mut relevant = traversals(expr);
+    let has_independent_parts = matches!(
+        expr.kind,
+        ExprKind::Call(_)
+            | ExprKind::Conditional { .. }
+            | ExprKind::Binary { .. }
+            | ExprKind::Tuple { .. }
+            | ExprKind::Object { .. }
+            | ExprKind::For(_)
+            | ExprKind::Template(_)
+    );
+    if let Some(subject) = diag
+        .subject
+        .filter(|subject| has_independent_parts && *subject != expr.span)
+    {
+        relevant.retain(|traversal| {
+            let span = traversal.span();
+            subject.file == span.file && subject.start <= span.start && span.end <= subject.end
+        });
+    }
+    relevant
+}
+
+/// Formats the root and the first `count` steps of a traversal.
+fn format_prefix(traversal: &Traversal, count: usize) -> String {
+    let mut text = traversal.root.name.to_string();
+    for step in traversal.steps.iter().take(count) {
+        match step {
+            Step::Attr { name, .. } => text.push_str(&format!(".{name}")),
+            Step::Index { key, span } => {
+                text.extend(access::literal(key, *span).map(|key| format!("[{}]", summarize_value(&key))));
+            }
+        }
+    }
+    text
+}
+
+/// Describes a value. Combinations that are not listed would mislead or disclose a secret, and have no description.
+fn describe_value(value: &Value, cause: ErrorCause) -> Option<String> {
+    let unknown_type = (!value.is_known()).then(|| value.ty());
+    Some(match (cause, value.marks(), unknown_type) {
+        (_, Marks::NONE, None) => format!("is {}", summarize_value(value)),
+        (ErrorCause::Sensitive, Marks::SENSITIVE, _) => "has a sensitive value".to_owned(),
+        (ErrorCause::Ephemeral, Marks::EPHEMERAL, _) => "has an ephemeral value".to_owned(),
+        (ErrorCause::Unknown, Marks::NONE, Some(Type::Dynamic)) => {
+            "will be known only after apply".to_owned()
+        }
+        (ErrorCause::Unknown, Marks::NONE, Some(ty)) => {
+            format!("is a {}, known only after apply", ty.friendly_name())
+        }
+        (_, Marks::NONE, Some(ty)) if ty != Type::Dynamic => format!("is a {}", ty.friendly_name()),
+        _ => return None,
+    })
+}
+
+/// Summarizes a value in one line. Elements are only counted, because they can be sensitive when their container is
+/// not.
+fn summarize_value(value: &Value) -> String {
+    let count = |type_name: String, count: usize| match count {
+        0 => format!("empty {type_name}"),
+        1 => format!("{type_name} with 1 element"),
+        _ => format!("{type_name} with {count} elements"),
+    };
+    match value.data() {
+        Data::Null(_) => "null".to_owned(),
+        Data::Unknown(..) => "(not yet known)".to_owned(),
+        Data::Bool(value) => value.to_string(),
+        Data::Number(number) => number.to_string(),
+        Data::String(text) => quote(text),
+        Data::Object(attributes) => match attributes.len() {
+            0 => "object with no attributes".to_owned(),
+            1 => {
+                let name = attributes.keys().next().map_or("", |name| &**name);
+                format!("object with 1 attribute {}", quote(name))
+            }
+            number => format!("object with {number} attributes"),
+        },
+        Data::Map(_, entries) => count(value.ty().friendly_name(), entries.len()),
+        Data::List(..) | Data::Set(..) | Data::Tuple(_) => count(
+            value.ty().friendly_name(),
+            value.as_items().map_or(0, <[Value]>::len),
+        ),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use ashlar_diag::Sources;
+    use ashlar_syntax::parse_expression;
+
+    use super::*;
+    use crate::{MapScope, evaluate};
+
+    fn scope() -> MapScope {
+        let object = Value::object([
+            ("n", Value::number(3)),
+            ("s", Value::string("a\"b")),
+            ("l", Value::list(Type::String, vec![Value::string("x")])),
+            ("hush", Value::string("secret").with_marks(Marks::SENSITIVE)),
+            ("gone", Value::string("secret").with_marks(Marks::EPHEMERAL)),
+            ("later", Value::unknown(Type::String)),
+            ("any", Value::dynamic()),
+            (
+                "o",
+                Value::object([("hush", Value::string("secret").with_marks(Marks::SENSITIVE))]),
+            ),
+        ]);
+        MapScope::new([("var", object)])
+    }
+
+    fn render(named: &[Named]) -> String {
+        let lines = named.iter().map(|Named { name, is }| format!("{name} {is}"));
+        lines.collect::<Vec<_>>().join("\n")
+    }
+
+    fn parse(text: &str) -> Expr {
+        let mut sources = Sources::new();
+        let file = sources.add("x", text);
+        let (expr, diags) = parse_expression(&sources, file);
+        assert!(diags.is_empty(), "{diags}");
+        expr
+    }
+
+    #[test]
+    fn descriptions_hide_marked_values() {
+        let expr =
+            parse("[var.n, var.s, var.l, var.hush, var.gone, var.later, var.any, var.o, var.l[0], var.n]");
+        let check = |cause: ErrorCause, more: &[&str]| {
+            let known = [
+                "var.l is list of string with 1 element",
+                "var.l[0] is \"x\"",
+                "var.n is 3",
+            ];
+            let object = ["var.o is object with 1 attribute \"hush\"", "var.s is \"a\\\"b\""];
+            let mut expected: Vec<&str> = known.iter().chain(&object).chain(more).copied().collect();
+            expected.sort_unstable();
+            let text = render(&describe_references(&expr, &scope(), cause));
+            let mut lines: Vec<&str> = text.lines().collect();
+            lines.sort_unstable();
+            assert_eq!(lines, expected);
+        };
+        let a_string = "var.later is a string";
+        check(ErrorCause::Content, &[a_string]);
+        check(
+            ErrorCause::Sensitive,
+            &[a_string, "var.hush has a sensitive value"],
+        );
+        check(
+            ErrorCause::Ephemeral,
+            &[a_string, "var.gone has an ephemeral value"],
+        );
+        check(
+            ErrorCause::Unknown,
+            &[
+                "var.later is a string, known only after apply",
+                "var.any will be known only after apply",
+            ],
+        );
+    }
+
+    #[test]
+    fn errors_describe_the_values_they_depend_on() {
+        let check = |text: &str, expected: &str| {
+            let (_, diags) = evaluate(&parse(text), &scope());
+            let all: Vec<String> = diags
+                .iter()
+                .map(|diag| render(diag.values.as_deref().unwrap_or_default()))
+                .collect();
+            assert_eq!(all, [expected], "{text}: {diags}");
+        };
+        check("var.n + var.s", "var.s is \"a\\\"b\"");
+        check(
+            "var.l[var.n]",
+            "var.l is list of string with 1 element\nvar.n is 3",
+        );
+        check("upper(\"x\", var.n)", "var.n is 3");
+        check("tonumber(var.s) + var.n", "var.s is \"a\\\"b\"");
+        check("var.o.none.x", "var.o is object with 1 attribute \"hush\"");
+        check("[for x in [{a = 1}] : x.a + var.s]", "var.s is \"a\\\"b\"");
+        check("[for x in [{a = \"y\"}] : x.a + var.n]", "");
+        check("tonumber(\"x\") + var.n", "");
+    }
+}

@@ -1,0 +1,264 @@
+//! Enforces the limits on an evaluation: steps, time, cancellation, memory, and the size and nesting of values.
+
+use std::{
+    cell::{Cell, RefCell},
+    time::Duration,
+};
+
+use ashlar_diag::{Diag, Diags, Span};
+use ashlar_funcs::{Budget, Caps, Exhausted, Timer};
+use ashlar_syntax::{Expr, ExprKind};
+use ashlar_value::Value;
+
+use super::evaluator::Evaluator;
+
+/// Limits the nodes that one evaluation visits, counting each loop iteration. Real configurations need far fewer, but a
+/// single line of nested loops could otherwise exhaust time and memory.
+const MAX_STEPS: u32 = if cfg!(test) { 200_000 } else { 50_000_000 };
+
+const OUT_OF_MEMORY: &str = "Module uses too much memory";
+
+/// Shared by an evaluation and the templates that it renders.
+#[derive(Default)]
+pub(super) struct Progress {
+    /// The current nesting of expressions.
+    pub(super) depth: Cell<u32>,
+    /// The number of nodes visited.
+    steps: Cell<u32>,
+    /// Errors that `try` and `can` cannot suppress.
+    pub(super) uncatchable_errors: RefCell<Vec<Diag>>,
+    /// The memory limit that stopped the evaluation, if any.
+    out_of_memory: RefCell<Option<Diag>>,
+}
+
+/// The amount of work between two reads of the clock. A step is one unit, plus one for each 64 bytes of its result.
+pub(crate) const CLOCK_INTERVAL: u64 = 4096;
+
+/// The approximate size of a diagnostic, excluding its detail.
+const DIAGNOSTIC_BYTES: usize = 512;
+
+/// Counts evaluation time until the result is dropped.
+pub(crate) fn start_timer(caps: &dyn Caps) -> Option<Timer> {
+    caps.budget().map(Budget::start_timer)
+}
+
+/// Runs `wait` without counting its duration as evaluation time.
+pub(crate) fn untimed<T>(caps: &dyn Caps, wait: impl FnOnce() -> T) -> T {
+    match caps.budget() {
+        Some(budget) => budget.exclude(wait),
+        None => wait(),
+    }
+}
+
+impl Evaluator<'_> {
+    /// Runs a check, and stops the evaluation if it fails. Without a budget, every check passes.
+    fn enforce(
+        &self,
+        span: Span,
+        diags: &mut Diags,
+        check: impl FnOnce(&Budget) -> Result<(), Exhausted>,
+    ) -> bool {
+        let Some(budget) = self.timer.as_ref().map(Timer::budget) else {
+            return true;
+        };
+        let passed = check(budget).is_ok();
+        if !passed && let Some(error) = budget.error_at(span) {
+            self.stop_at_limit(error, diags);
+        }
+        passed
+    }
+
+    /// Checks the time limit and cancellation, if enough work was done since the last check.
+    pub(crate) fn check_time(&self, span: Span, diags: &mut Diags) -> bool {
+        if self.work.get() < CLOCK_INTERVAL {
+            return true;
+        }
+        self.work.set(0);
+        self.enforce(span, diags, |budget| budget.check_time(Duration::ZERO))
+    }
+
+    /// Checks the size and nesting of a result.
+    pub(crate) fn check_value(&self, value: &Value, span: Span, diags: &mut Diags) -> bool {
+        let weight = value.weight();
+        self.work.set(self.work.get().saturating_add(weight / 64));
+        self.total_work.update(|total| total.saturating_add(weight / 64));
+        self.enforce(span, diags, |budget| budget.check_value(weight, value.depth()))
+    }
+
+    /// Checks the types in a result. An unknown, null or empty value is small, but its type can be large or deep.
+    pub(crate) fn check_types(&self, value: &Value, span: Span, diags: &mut Diags) -> bool {
+        let Some(timer) = &self.timer else {
+            return true;
+        };
+        let (bytes, depth) = value.type_extent(timer.budget().limits().value_bytes());
+        self.work.set(self.work.get().saturating_add(bytes / 64));
+        let uncharged = usize::try_from(bytes.saturating_sub(value.weight())).unwrap_or(usize::MAX);
+        self.enforce(span, diags, |budget| budget.check_value(bytes, depth))
+            && self.charge(uncharged, span, diags)
+    }
+
+    /// Adds to the size of the block being decoded. Nested `dynamic` blocks multiply it.
+    pub(crate) fn grow_block(&self, bytes: u64, span: Span, diags: &mut Diags) -> bool {
+        let total = self.block_bytes.get().saturating_add(bytes);
+        self.block_bytes.set(total);
+        self.enforce(span, diags, |budget| budget.check_value(total, 0))
+    }
+
+    /// Charges for the diagnostics after the first `skip`. A loop or `count` can repeat an error millions of times.
+    pub(crate) fn charge_diagnostics(&self, skip: usize, span: Span, diags: &mut Diags) {
+        if diags.len() > skip && !self.is_exhausted() {
+            let bytes = diags
+                .since(skip)
+                .map(|diag| DIAGNOSTIC_BYTES + diag.detail.len())
+                .sum();
+            self.charge(bytes, span, diags);
+        }
+    }
+
+    /// Ends an evaluation. Reports exceeded limits and uncatchable errors, even if `try` or `can` discarded them.
+    pub(crate) fn finish(&self, span: Span, diags: &mut Diags) {
+        self.charge_diagnostics(0, span, diags);
+        if let Some(limit) = self.progress.out_of_memory.take() {
+            // The error may have been repeated by enclosing expressions, or discarded by `try`.
+            *diags = std::mem::take(diags)
+                .into_iter()
+                .filter(|diag| diag.summary != OUT_OF_MEMORY && diag.summary != limit.summary)
+                .chain([limit.clone()])
+                .collect();
+        } else if self.progress.steps.get() >= MAX_STEPS {
+            let detail = format!(
+                "Evaluation exceeded the limit of {MAX_STEPS} steps. Reduce the size or nesting of the loops."
+            );
+            diags.push(Diag::error("Expression takes too long", detail).at(span));
+        }
+        diags.extend(self.progress.uncatchable_errors.take());
+    }
+
+    /// Stops the evaluation at a memory limit. Only the first limit reached is reported.
+    pub(crate) fn stop_at_limit(&self, limit: Diag, diags: &mut Diags) {
+        if self.progress.steps.replace(MAX_STEPS) < MAX_STEPS {
+            // The budget's error has the numbers and the name of the setting.
+            let recorded = self.timer.as_ref().zip(limit.subject);
+            let limit = recorded
+                .and_then(|(timer, span)| timer.budget().error_at(span))
+                .unwrap_or(limit);
+            self.progress.out_of_memory.replace(Some(limit.clone()));
+            diags.push(limit);
+        }
+    }
+
+    /// Whether a step or memory limit has stopped the evaluation.
+    pub(crate) fn is_exhausted(&self) -> bool {
+        self.progress.steps.get() >= MAX_STEPS
+    }
+
+    /// Charges a new string or collection to the memory limit. Reports an error and returns `false` if it is exceeded.
+    pub(crate) fn charge(&self, bytes: usize, span: Span, diags: &mut Diags) -> bool {
+        let granted = bytes == 0 || self.caps().grant(bytes);
+        if !granted {
+            let detail = "The strings and collections that this module creates exceed the memory limit. \
+                Reduce their number or size.";
+            self.stop_at_limit(Diag::error(OUT_OF_MEMORY, detail).at(span), diags);
+        }
+        granted
+    }
+
+    /// Rejects a value that could exhaust memory when it is copied or serialized. Shared parts count each time they
+    /// occur.
+    fn enforce_size_limit(&self, value: Value, span: Span, diags: &mut Diags) -> Value {
+        if !self.check_value(&value, span, diags) {
+            return Value::dynamic();
+        }
+        if self.timer.is_some() || value.weight() <= self.caps().largest() {
+            return value;
+        }
+
+        let detail = "This value exceeds the size limit for a single value. Repeated elements count \
+            each time they appear. Reduce the number or size of its elements.";
+        self.stop_at_limit(Diag::error(OUT_OF_MEMORY, detail).at(span), diags);
+        Value::dynamic()
+    }
+
+    /// Whether an error is waiting for [`Evaluator::finish`].
+    pub(crate) fn has_failed(&self) -> bool {
+        self.is_exhausted() || !self.progress.uncatchable_errors.borrow().is_empty()
+    }
+
+    /// Counts a step. Returns `false` if a limit has stopped the evaluation.
+    pub(super) fn take_step(&self, span: Span, diags: &mut Diags) -> bool {
+        if self.is_exhausted() || !self.check_time(span, diags) {
+            return false;
+        }
+        self.progress.steps.update(|steps| steps + 1);
+        true
+    }
+
+    /// Applies the limits on one value and its type to the result of an expression.
+    pub(super) fn enforce_result_limits(&self, value: Value, expr: &Expr, diags: &mut Diags) -> Value {
+        let derives_type = match expr.kind {
+            ExprKind::Conditional { .. } => true,
+            ExprKind::Call(_) => {
+                // A function can be slow even if its arguments and result are small.
+                self.work.set(self.work.get().saturating_add(CLOCK_INTERVAL / 16));
+                !value.is_known() || value.is_null()
+            }
+            _ => false,
+        };
+        if derives_type && !self.check_types(&value, expr.span, diags) {
+            return Value::dynamic();
+        }
+        self.enforce_size_limit(value, expr.span, diags)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::sync::{
+        Arc,
+        atomic::{AtomicU64, Ordering},
+    };
+
+    use ashlar_funcs::{EvaluationLimits, RunMonitor};
+
+    use super::*;
+    use crate::{ConstantContext, MapScope, evaluate, fixture, with_run_budget};
+
+    /// A clock that advances by one second each time it is read.
+    struct TickingClock {
+        reads: AtomicU64,
+        cancel_after: u64,
+    }
+
+    impl RunMonitor for TickingClock {
+        fn now(&self) -> Duration {
+            Duration::from_secs(self.reads.fetch_add(1, Ordering::Relaxed))
+        }
+
+        fn cancellation_grace(&self) -> Option<Duration> {
+            (self.reads.load(Ordering::Relaxed) > self.cancel_after).then_some(Duration::ZERO)
+        }
+    }
+
+    #[test]
+    fn long_computations_stop_at_the_limit_and_on_cancellation() {
+        for text in [
+            "[for a in range(1000) : a if [for b in range(1000) : a if false] == []]",
+            "try(distinct(range(1000)), [])",
+        ] {
+            for (cancel_after, summary) in [
+                (u64::MAX, "Evaluation takes too long"),
+                (5, "Evaluation cancelled"),
+            ] {
+                let reads = AtomicU64::new(0);
+                let budget = Arc::new(Budget::new(
+                    EvaluationLimits::default(),
+                    TickingClock { reads, cancel_after },
+                ));
+                let scope = MapScope::with_caps::<&str>([], ConstantContext);
+                let (_, diags) = with_run_budget(&budget, || evaluate(&fixture::expr(text), &scope));
+                let summaries: Vec<_> = diags.iter().map(|diag| &*diag.summary).collect();
+                assert_eq!(summaries, [summary], "{text}");
+            }
+        }
+    }
+}

@@ -1,0 +1,42 @@
+//! Keeps sensitive and ephemeral values out of diagnostics while their marks are removed.
+//!
+//! A `for` expression, a `dynamic` block and a template function remove the marks from their input and put them on
+//! their result. In between, any value can derive from that input, so messages treat all values as marked.
+
+use std::cell::Cell;
+
+use ashlar_value::{
+    Marks, Type, Value,
+    convert::{ConvertError, convert_described},
+};
+
+use super::evaluator::Evaluator;
+
+/// Restores the previously inherited marks when dropped.
+#[must_use]
+pub(crate) struct Redaction<'e> {
+    inherited: &'e Cell<Marks>,
+    previous: Marks,
+}
+
+impl Drop for Redaction<'_> {
+    fn drop(&mut self) {
+        self.inherited.set(self.previous);
+    }
+}
+
+impl Evaluator<'_> {
+    /// Applies `marks` to every value in a message until the guard is dropped.
+    pub(crate) fn redact(&self, marks: Marks) -> Redaction<'_> {
+        let previous = self.inherited.replace(self.inherited.get().union(marks));
+        Redaction {
+            inherited: &self.inherited,
+            previous,
+        }
+    }
+
+    /// Converts a value. An error names the offending part if that is safe.
+    pub(crate) fn convert(&self, value: &Value, ty: &Type) -> Result<Value, ConvertError> {
+        convert_described(value, ty, self.inherited.get())
+    }
+}

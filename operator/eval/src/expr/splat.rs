@@ -1,0 +1,132 @@
+//! Splat expressions: `source.*` and `source[*]`.
+//!
+//! A source that is not a list, set or tuple counts as a one-element tuple, or as an empty tuple if it is null.
+//!
+//! Behavior reference: HCL `SplatExpr`.
+
+use std::slice;
+
+use ashlar_diag::{Diag, Diags, Span};
+use ashlar_syntax::Expr;
+use ashlar_value::{Data, Refinement, Type, Value, ops};
+
+use super::evaluator::Evaluator;
+use super::resolve::{Binding, Frame};
+
+impl Evaluator<'_> {
+    pub(crate) fn splat(
+        &self,
+        expr: &Expr,
+        source: &Expr,
+        each: &Expr,
+        marker: Span,
+        frame: &Frame<'_>,
+        diags: &mut Diags,
+    ) -> Value {
+        let Some(value) = self.try_expr(source, frame, diags) else {
+            return Value::dynamic();
+        };
+        let mut projection = Projection {
+            eval: self,
+            each,
+            frame,
+            diags,
+        };
+        let result = match value.data() {
+            Data::Null(Type::List(_) | Type::Set(_) | Type::Tuple(_)) => {
+                let detail = "A splat expression ([*] or .*) cannot iterate over a null list, set or tuple. \
+                    Check for null first.";
+                Err(Diag::error("Splat of null value", detail).at(source.span).within(source.span.to(marker)))
+            }
+            Data::Null(_) => Ok(Value::tuple(Vec::new())),
+            Data::List(element, items) | Data::Set(element, items) => {
+                projection.list(element, items).ok_or_else(|| {
+                    let detail =
+                        "The results have different types and cannot form a list. Use a for expression instead.";
+                    Diag::error("Invalid nested splat expressions", detail).at(each.span).within(expr.span)
+                })
+            }
+            Data::Tuple(items) => Ok(projection.tuple(items)),
+            Data::Unknown(Type::Dynamic, _) => Ok(Value::dynamic()),
+            Data::Unknown(Type::List(element) | Type::Set(element), _) => {
+                let Refinement { length_min, length_max, .. } = ops::range(&value);
+                let refinement = Refinement { length_min, length_max, ..Refinement::not_null() };
+                Ok(ops::unknown_refined(Type::list(projection.ty(element)), refinement))
+            }
+            Data::Unknown(Type::Tuple(types), _) => {
+                let ty = Type::tuple(types.iter().map(|ty| projection.ty(ty)));
+                Ok(ops::unknown_refined(ty, Refinement::not_null()))
+            }
+            // The only element keeps the marks of the source.
+            _ if value.is_not_null() => Ok(projection.tuple(slice::from_ref(&value))),
+            // The value can become null, so the length is unknown. It is projected only to report errors.
+            _ => {
+                projection.value(value.clone());
+                Ok(Value::dynamic())
+            }
+        };
+        let result = diags.take(result.map_err(Diags::from));
+        result.map_or_else(Value::dynamic, |result| result.with_marks(value.marks()))
+    }
+}
+
+/// The expression that a splat applies to each element.
+struct Projection<'a, 'e> {
+    eval: &'a Evaluator<'e>,
+    each: &'a Expr,
+    frame: &'a Frame<'a>,
+    diags: &'a mut Diags,
+}
+
+impl Projection<'_, '_> {
+    fn evaluate(&self, item: Value) -> (Value, Diags) {
+        let mut diags = Diags::new();
+        let value = self
+            .eval
+            .expr(self.each, &self.frame.child(Binding::Item(item)), &mut diags);
+        (value, diags)
+    }
+
+    fn value(&mut self, item: Value) -> Value {
+        let (value, diags) = self.evaluate(item);
+        self.diags.extend(diags);
+        value
+    }
+
+    fn ty(&mut self, element: &Type) -> Type {
+        self.value(Value::unknown(element.clone())).ty()
+    }
+
+    /// The result type of an element after errors were already reported.
+    fn fallback_type(&self, element: Type) -> Type {
+        self.evaluate(Value::unknown(element)).0.ty()
+    }
+
+    /// Projects all elements. Returns `None` if any of them has an error.
+    fn values(&mut self, items: &[Value]) -> Option<Vec<Value>> {
+        let start = self.diags.len();
+        let values = items.iter().map(|item| self.value(item.clone())).collect();
+        self.diags
+            .since(start)
+            .all(|diag| !diag.is_error())
+            .then_some(values)
+    }
+
+    fn tuple(&mut self, items: &[Value]) -> Value {
+        match self.values(items) {
+            Some(values) => Value::tuple(values),
+            None => Value::unknown(Type::tuple(
+                items.iter().map(|item| self.fallback_type(item.ty())),
+            )),
+        }
+    }
+
+    /// Returns `None` if the results have different types.
+    fn list(&mut self, element: &Type, items: &[Value]) -> Option<Value> {
+        match self.values(items) {
+            Some(values) if values.is_empty() => Some(Value::list(self.ty(element), values)),
+            Some(values) => ops::list_of(values),
+            None => Some(Value::unknown(Type::list(self.fallback_type(element.clone())))),
+        }
+    }
+}

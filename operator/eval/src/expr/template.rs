@@ -1,0 +1,108 @@
+//! Quoted and heredoc templates.
+//!
+//! An unknown part makes the result unknown, with the preceding text as its known prefix. A null part is an error.
+//!
+//! Behavior reference: HCL `TemplateExpr`, `TemplateJoinExpr`.
+
+use ashlar_diag::{Diag, Diags};
+use ashlar_syntax::Expr;
+use ashlar_value::{Data, Marks, Refinement, Type, Value, ops};
+
+use super::{evaluator::Evaluator, resolve::Frame, string_conversion::StringConversion};
+
+const INVALID: &str = "Invalid template interpolation value";
+
+/// HCL's limit on the known prefix of an unknown string.
+const MAX_PREFIX_BYTES: usize = 128;
+
+impl Evaluator<'_> {
+    pub(crate) fn template(
+        &self,
+        expr: &Expr,
+        parts: &[Expr],
+        frame: &Frame<'_>,
+        diags: &mut Diags,
+    ) -> Value {
+        let (mut marks, mut own_diags) = (Marks::NONE, Diags::new());
+        // Returns `None` if the part is unknown. An invalid part contributes no text.
+        let mut render = |part: &Expr, diags: &mut Diags| {
+            let (value, part_marks) = self.expr(part, frame, diags).unmark();
+            if !value.is_null() {
+                marks = marks.union(part_marks);
+            }
+            let detail = match StringConversion::of_nullable(&value) {
+                StringConversion::Known(text) => return Some(text),
+                StringConversion::Null => {
+                    "Cannot interpolate null into a string. Provide a fallback value, for \
+                    example with coalesce."
+                        .to_owned()
+                }
+                StringConversion::Invalid(reason) if value.is_known() => format!(
+                    "Cannot interpolate this value into a string: {reason}. Convert it first, for example with \
+                     jsonencode."
+                ),
+                StringConversion::Invalid(_) | StringConversion::Unknown => return None,
+            };
+            diags.push(Diag::error(INVALID, detail).at(part.span).within(expr.span));
+            Some("".into())
+        };
+        let mut text = String::new();
+        let first_unknown = parts.iter().position(|part| {
+            let chunk = render(part, &mut own_diags);
+            let usable = chunk.as_deref().filter(|_| !own_diags.has_errors());
+            text.extend(usable.filter(|chunk| self.charge(chunk.len(), part.span, &mut own_diags)));
+            chunk.is_none()
+        });
+        let value = match first_unknown {
+            None => Value::string(text),
+            Some(index) => {
+                // The remaining parts contribute only their marks and diagnostics.
+                for part in &parts[index + 1..] {
+                    render(part, &mut own_diags);
+                }
+                unknown_with_prefix(if own_diags.has_errors() { "" } else { &text })
+            }
+        };
+        diags.extend(own_diags);
+        value.with_marks(marks)
+    }
+
+    /// Concatenates the results of a `for` directive. An unknown result has only the marks of the tuple itself.
+    pub(crate) fn join(&self, expr: &Expr, inner: &Expr, frame: &Frame<'_>, diags: &mut Diags) -> Value {
+        let (tuple, marks) = self.expr(inner, frame, diags).unmark();
+        let Data::Tuple(items) = tuple.data() else {
+            return Value::unknown(Type::String);
+        };
+        let joined = items
+            .iter()
+            .try_fold((String::new(), marks), |(text, marks), item| {
+                let produced = match StringConversion::of_nullable(item) {
+                    StringConversion::Known(chunk) if self.charge(chunk.len(), expr.span, diags) => {
+                        return Some((text + &chunk, marks.union(item.marks())));
+                    }
+                    StringConversion::Known(_) | StringConversion::Unknown => return None,
+                    StringConversion::Null => "null, which cannot be interpolated into a string".to_owned(),
+                    StringConversion::Invalid(reason) => {
+                        format!("a value that cannot be interpolated: {reason}")
+                    }
+                };
+                let detail = format!("An iteration of the for directive produced {produced}.");
+                diags.push(Diag::error(INVALID, detail).at(expr.span));
+                Some((text, marks))
+            });
+        match joined {
+            Some((text, marks)) => Value::string(text).with_marks(marks),
+            None => Value::unknown(Type::String).with_marks(marks),
+        }
+    }
+}
+
+fn unknown_with_prefix(text: &str) -> Value {
+    let head = &text[..text.floor_char_boundary(MAX_PREFIX_BYTES)];
+    let prefix = Some(ops::safe_prefix(head)).filter(|prefix| !prefix.is_empty());
+    let refinement = Refinement {
+        prefix: prefix.map(Into::into),
+        ..Refinement::not_null()
+    };
+    ops::unknown_refined(Type::String, refinement)
+}

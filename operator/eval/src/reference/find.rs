@@ -1,0 +1,179 @@
+//! Finds the references in expressions and bodies, for dependency graphs and static checks.
+//!
+//! Nothing is evaluated. Expressions are walked with an explicit stack, so any depth is safe. Results are in source
+//! order, as in HCL.
+
+use std::sync::Arc;
+
+use ashlar_diag::Diags;
+use ashlar_syntax::{Body, Expr, ExprKind, Traversal};
+use ashlar_value::schema;
+
+use super::Reference;
+use crate::body::{
+    content::interpret,
+    dynamic::DynamicBlock,
+    schemas::{is_labeled, nested_schema},
+};
+
+/// Returns the references in an expression, and an error for each malformed one.
+pub fn references(expr: &Expr) -> (Vec<Reference<'_>>, Diags) {
+    parse_references(&traversals(expr))
+}
+
+/// Returns the references in the arguments and nested blocks that the schema declares, including `dynamic` blocks.
+pub fn block_references<'a>(body: &'a Body, schema: &schema::Block) -> (Vec<Reference<'a>>, Diags) {
+    parse_references(&traversals_in_block(body, schema))
+}
+
+pub(crate) fn parse_references<'a>(traversals: &[&'a Traversal]) -> (Vec<Reference<'a>>, Diags) {
+    let mut references = Vec::with_capacity(traversals.len());
+    let mut diags = Diags::new();
+    for traversal in traversals {
+        match Reference::parse(traversal) {
+            Ok(reference) => references.extend(reference),
+            Err(diag) => diags.push(diag),
+        }
+    }
+    (references, diags)
+}
+
+/// Every traversal in an expression whose root is not a local name.
+pub fn traversals(expr: &Expr) -> Vec<&Traversal> {
+    traversals_without(expr, &[])
+}
+
+/// Returns the traversals in the items that the schema declares, except those that start at a `dynamic` iterator.
+pub fn traversals_in_block<'a>(body: &'a Body, schema: &schema::Block) -> Vec<&'a Traversal> {
+    let mut output = Vec::new();
+    collect_in_body(body, schema, &mut Vec::new(), &mut output);
+    output
+}
+
+fn collect_in_expr<'a>(expr: &'a Expr, shadowed: &[Arc<str>], output: &mut Vec<&'a Traversal>) {
+    let shadowed: Vec<&str> = shadowed.iter().map(|name| &**name).collect();
+    output.extend(traversals_without(expr, &shadowed));
+}
+
+fn collect_in_body<'a>(
+    body: &'a Body,
+    schema: &schema::Block,
+    shadowed: &mut Vec<Arc<str>>,
+    output: &mut Vec<&'a Traversal>,
+) {
+    let body = interpret(body, schema);
+    for attribute in &body.attributes {
+        if schema.attributes.contains_key(&*attribute.name.name) {
+            collect_in_expr(&attribute.expr, shadowed, output);
+        }
+    }
+    for nested in &body.blocks {
+        if let Some(inner) = nested_schema(schema, &nested.kind.name) {
+            collect_in_body(&nested.body, &inner, shadowed, output);
+        } else if let Some(dynamic) = DynamicBlock::read(nested, |kind| is_labeled(schema, kind)).0
+            && let Some(inner) = nested_schema(schema, &dynamic.kind.name)
+        {
+            collect_in_expr(dynamic.for_each, shadowed, output);
+            shadowed.push(dynamic.iterator.clone());
+            for label in dynamic.labels.unwrap_or_default() {
+                collect_in_expr(label, shadowed, output);
+            }
+            collect_in_body(dynamic.content, &inner, shadowed, output);
+            shadowed.pop();
+        }
+    }
+}
+
+/// The names that one `for` expression binds, and the index of the enclosing one.
+struct LoopNames<'a> {
+    names: Vec<&'a str>,
+    outer: Option<usize>,
+}
+
+/// Like [`traversals`], but omits those that start with a name in `shadowed`.
+pub(crate) fn traversals_without<'h, 'a: 'h>(expr: &'a Expr, shadowed: &[&'h str]) -> Vec<&'a Traversal> {
+    walk(expr, shadowed, |_| {})
+}
+
+/// Every function call in an expression.
+pub fn calls(expr: &Expr) -> Vec<&Expr> {
+    let mut calls = Vec::new();
+    walk(expr, &[], |call| calls.push(call));
+    calls
+}
+
+fn walk<'h, 'a: 'h>(
+    expr: &'a Expr,
+    shadowed: &[&'h str],
+    mut on_call: impl FnMut(&'a Expr),
+) -> Vec<&'a Traversal> {
+    let mut output = Vec::new();
+    let mut scopes: Vec<LoopNames<'a>> = Vec::new();
+    let mut pending: Vec<(&Expr, Option<usize>)> = Vec::new();
+    let mut first = Some((expr, None));
+    while let Some((expr, scope)) = first.take().or_else(|| pending.pop()) {
+        // Pushed in reverse, so that parts are visited in order.
+        let mut push = |parts: &[&'a Expr]| pending.extend(parts.iter().rev().map(|part| (*part, scope)));
+        match &expr.kind {
+            ExprKind::Traversal(traversal) => {
+                let mut index = scope;
+                let mut is_local = shadowed.contains(&&*traversal.root.name);
+                while let Some(current) = index.and_then(|index| scopes.get(index)) {
+                    is_local |= current.names.contains(&&*traversal.root.name);
+                    index = current.outer;
+                }
+                if !is_local {
+                    output.push(traversal);
+                }
+            }
+            ExprKind::Relative { source, .. } => push(&[source]),
+            ExprKind::Index { collection, key, .. } => push(&[collection, key]),
+            ExprKind::Splat { source, each, .. } => push(&[source, each]),
+            ExprKind::Call(call) => {
+                on_call(expr);
+                pending.extend(call.args.iter().rev().map(|arg| (arg, scope)));
+            }
+            ExprKind::Conditional { condition, yes, no } => push(&[condition, yes, no]),
+            ExprKind::Binary {
+                left: a, right: b, ..
+            } => push(&[a, b]),
+            ExprKind::Unary { operand, .. } => push(&[operand]),
+            ExprKind::Parens(inner) | ExprKind::Wrap(inner) | ExprKind::Join(inner) => push(&[inner]),
+            ExprKind::Tuple { items, .. } | ExprKind::Template(items) => {
+                pending.extend(items.iter().rev().map(|item| (item, scope)));
+            }
+            ExprKind::Object { items, .. } => {
+                for item in items.iter().rev() {
+                    pending.push((&item.value, scope));
+                    if item.key.keyword().is_none() {
+                        pending.push((&item.key.expr, scope));
+                    }
+                }
+            }
+            ExprKind::For(for_) => {
+                let names = for_
+                    .key_name
+                    .iter()
+                    .chain([&for_.value_name])
+                    .map(|name| &*name.name)
+                    .collect();
+                scopes.push(LoopNames { names, outer: scope });
+                let inner = Some(scopes.len() - 1);
+                pending.extend(for_.condition.iter().map(|expr| (expr, inner)));
+                pending.push((&for_.value, inner));
+                pending.extend(for_.key.iter().map(|expr| (expr, inner)));
+                pending.push((&for_.collection, scope));
+            }
+            ExprKind::JsonString(string) => {
+                pending.extend(string.template().ok().flatten().map(|expr| (expr, scope)))
+            }
+            ExprKind::JsonObject(object) => {
+                for item in object.items.iter().rev() {
+                    push(&[&item.key, &item.value]);
+                }
+            }
+            ExprKind::Literal(_) | ExprKind::JsonScalar(_) | ExprKind::Item | ExprKind::Broken => {}
+        }
+    }
+    output
+}

@@ -1,0 +1,125 @@
+//! Stores the values of expensive subexpressions, for reuse across instances and loop iterations.
+//!
+//! A result is stored with its *inputs*, the values of the traversals in the subexpression, and is reused only for
+//! [identical](Value::is_identical) inputs. `count`, `each`, `self`, iterators and values that change during an apply
+//! therefore need no special handling. Results with diagnostics are not stored.
+
+use std::collections::{BTreeMap, VecDeque};
+
+use ashlar_diag::Span;
+use ashlar_syntax::Expr;
+use ashlar_value::Value;
+use parking_lot::Mutex;
+
+/// How many sets of inputs are retained for one subexpression. Instances of different modules can alternate.
+const MAX_RESULTS: usize = 8;
+
+/// The results of subexpressions of one configuration. See [`Scope::cache`](crate::Scope::cache).
+#[derive(Default)]
+pub struct ExprCache(Mutex<BTreeMap<Key, Entry>>);
+
+/// The address and the source range of an expression. The range guards against the reuse of an address.
+type Key = (usize, Span, ResultKind);
+
+/// What is cached for an expression.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) enum ResultKind {
+    Value,
+    /// A null of the common type of a conditional's branches.
+    CommonType,
+    /// A branch of a conditional, converted to the common type.
+    Branch(bool),
+}
+
+enum Entry {
+    /// The inputs do not determine the result.
+    Uncacheable,
+    Results(Results),
+}
+
+/// The evaluations of one subexpression, newest first.
+#[derive(Default)]
+struct Results(VecDeque<Evaluation>);
+
+struct Evaluation {
+    inputs: Inputs,
+    /// Set when the inputs occur for the second time, so that a result that is needed only once is not retained.
+    result: Option<Value>,
+}
+
+/// The value of each traversal, or `None` if it has an error.
+pub(crate) struct Inputs(pub(crate) Vec<Option<Value>>);
+
+impl Inputs {
+    fn is_identical(&self, other: &Self) -> bool {
+        self.0.len() == other.0.len()
+            && self.0.iter().zip(&other.0).all(|pair| match pair {
+                (Some(a), Some(b)) => a.is_identical(b),
+                (a, b) => a.is_none() && b.is_none(),
+            })
+    }
+}
+
+impl Results {
+    /// Calls `inputs` only if there is a result to compare with.
+    fn get(&self, inputs: impl FnOnce() -> Inputs) -> Option<Value> {
+        if self.0.iter().all(|earlier| earlier.result.is_none()) {
+            return None;
+        }
+        let inputs = inputs();
+        let earlier = self
+            .0
+            .iter()
+            .find(|earlier| earlier.inputs.is_identical(&inputs))?;
+        earlier.result.clone()
+    }
+
+    fn record(&mut self, inputs: Inputs, result: &Value) {
+        match self
+            .0
+            .iter_mut()
+            .find(|earlier| earlier.inputs.is_identical(&inputs))
+        {
+            Some(earlier) => earlier.result = Some(result.clone()),
+            None => {
+                self.0.truncate(MAX_RESULTS - 1);
+                self.0.push_front(Evaluation { inputs, result: None });
+            }
+        }
+    }
+}
+
+impl ExprCache {
+    /// Returns the result that is stored for identical inputs.
+    pub(crate) fn get(&self, key: Key, inputs: impl FnOnce() -> Inputs) -> Option<Value> {
+        match self.0.lock().get(&key)? {
+            Entry::Results(results) => results.get(inputs),
+            Entry::Uncacheable => None,
+        }
+    }
+
+    /// Records an evaluation. `is_cacheable` is called once for each key.
+    pub(crate) fn record(
+        &self,
+        key: Key,
+        is_cacheable: impl FnOnce() -> bool,
+        inputs: impl FnOnce() -> Inputs,
+        result: &Value,
+    ) {
+        let mut entries = self.0.lock();
+        let entry = entries.entry(key).or_insert_with(|| match is_cacheable() {
+            true => Entry::Results(Results::default()),
+            false => Entry::Uncacheable,
+        });
+        if let Entry::Results(results) = entry {
+            results.record(inputs(), result);
+        }
+    }
+}
+
+pub(crate) fn cache_key(expr: &Expr, kind: ResultKind) -> Key {
+    (std::ptr::from_ref(expr) as usize, expr.span, kind)
+}
+
+#[cfg(test)]
+mod tests;

@@ -1,0 +1,110 @@
+//! Limits the evaluation of constants: defaults, variable files and module sources. They are evaluated while the
+//! configuration is loaded, when no scope supplies a budget.
+
+use std::{
+    cell::{Cell, RefCell},
+    sync::Arc,
+};
+
+use ashlar_funcs::{Budget, Caps, CapsError, FileKind, NoCaps};
+
+thread_local! {
+    /// `None` means unlimited.
+    static REMAINING_BYTES: Cell<Option<usize>> = const { Cell::new(None) };
+    /// The budget that [`with_run_budget`] installed.
+    static BUDGET: RefCell<Option<Arc<Budget>>> = const { RefCell::new(None) };
+}
+
+/// Runs `work` with a limit on the total memory of the constants that it evaluates. The limit is thread-local, because
+/// a configuration is loaded on one thread.
+pub fn with_budget<T>(bytes: usize, work: impl FnOnce() -> T) -> T {
+    struct Restore(Option<usize>);
+    impl Drop for Restore {
+        fn drop(&mut self) {
+            REMAINING_BYTES.set(self.0);
+        }
+    }
+    let _restore = Restore(REMAINING_BYTES.replace(Some(bytes)));
+    work()
+}
+
+/// Like [`with_budget`], but applies all limits of `budget` to the constants that `work` evaluates.
+pub fn with_run_budget<T>(budget: &Arc<Budget>, work: impl FnOnce() -> T) -> T {
+    struct Restore(Option<Arc<Budget>>);
+    impl Drop for Restore {
+        fn drop(&mut self) {
+            BUDGET.set(self.0.take());
+        }
+    }
+    let _restore = Restore(BUDGET.replace(Some(budget.clone())));
+    with_budget(
+        usize::try_from(budget.limits().memory_bytes).unwrap_or(usize::MAX),
+        work,
+    )
+}
+
+/// The function context for constants. It applies this thread's budget, and has no files, clock or randomness.
+pub struct ConstantContext;
+
+impl Caps for ConstantContext {
+    fn grant(&self, bytes: usize) -> bool {
+        match REMAINING_BYTES.get() {
+            None => true,
+            Some(remaining) => {
+                REMAINING_BYTES.set(Some(remaining.saturating_sub(bytes)));
+                if bytes > remaining
+                    && let Some(budget) = self.budget()
+                {
+                    let total = budget
+                        .limits()
+                        .memory_bytes
+                        .saturating_add((bytes - remaining) as u64);
+                    return budget.check_memory(total).is_ok();
+                }
+                bytes <= remaining
+            }
+        }
+    }
+
+    fn largest(&self) -> u64 {
+        REMAINING_BYTES
+            .get()
+            .map_or(u64::MAX, |remaining| remaining as u64)
+    }
+
+    fn budget(&self) -> Option<Arc<Budget>> {
+        BUDGET.with_borrow(Clone::clone)
+    }
+
+    fn read_file(&self, path: &str) -> Result<Vec<u8>, CapsError> {
+        NoCaps.read_file(path)
+    }
+
+    fn file_kind(&self, path: &str) -> Result<FileKind, CapsError> {
+        NoCaps.file_kind(path)
+    }
+
+    fn list_dir(&self, path: &str) -> Result<Vec<(String, FileKind)>, CapsError> {
+        NoCaps.list_dir(path)
+    }
+
+    fn cwd(&self) -> Result<String, CapsError> {
+        NoCaps.cwd()
+    }
+
+    fn home(&self) -> Result<String, CapsError> {
+        NoCaps.home()
+    }
+
+    fn timestamp(&self) -> Option<String> {
+        NoCaps.timestamp()
+    }
+
+    fn plan_timestamp(&self) -> Option<String> {
+        NoCaps.plan_timestamp()
+    }
+
+    fn random(&self) -> Option<[u8; 16]> {
+        NoCaps.random()
+    }
+}

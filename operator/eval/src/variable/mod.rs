@@ -1,0 +1,206 @@
+//! Input variables, and the conversion of their values.
+//!
+//! Behavior reference: Terraform `terraform/eval_variable.go`.
+
+pub(crate) mod declaration;
+
+use std::{collections::BTreeMap, sync::Arc};
+
+use ashlar_diag::{Diag, Diags, Sources, Span};
+use ashlar_syntax::{Body, Expr, parse_expression};
+use ashlar_value::{Mark, Marks, Type, Value, convert};
+
+use crate::body::{content::match_static_body, schemas::arguments_schema};
+use crate::condition::CheckRule;
+use crate::expr::evaluate_constant;
+use crate::types::defaults::Defaults;
+
+/// A declared input variable.
+#[derive(Clone, Debug)]
+pub struct Variable {
+    /// The variable name.
+    pub name: Arc<str>,
+    /// The type constraint, including optional attributes. It defaults to `any`.
+    pub ty: Type,
+    /// Defaults of optional attributes.
+    pub defaults: Option<Defaults>,
+    /// How to parse a value that is supplied as text.
+    pub parse: ParseMode,
+    /// The default, converted; `None` makes the variable required.
+    pub default: Option<Value>,
+    /// The `description` argument.
+    pub description: Option<String>,
+    /// Whether the value is hidden in output.
+    pub sensitive: bool,
+    /// Whether the value is excluded from plans and state.
+    pub ephemeral: bool,
+    /// Whether the value can be null.
+    pub nullable: bool,
+    /// Whether `const = true` is set, so that the value must be known while modules are loaded.
+    pub constant: bool,
+    /// Whether `const = false` is set. In OpenTofu, all other variables can be used while modules are loaded.
+    pub never_constant: bool,
+    /// The warning for callers that set this deprecated variable.
+    pub deprecated: Option<String>,
+    /// The range of the `deprecated` argument.
+    pub deprecated_span: Option<Span>,
+    /// The `validation` blocks.
+    pub validations: Vec<CheckRule>,
+    /// The block's header.
+    pub declared: Span,
+}
+
+/// How to parse a value from a command-line argument or an environment variable.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum ParseMode {
+    /// The text is used as a string.
+    Literal,
+    /// The text is an expression without references and calls.
+    Expression,
+}
+
+/// A value that is supplied for a variable.
+#[derive(Clone)]
+pub struct VariableInput {
+    /// The value before conversion.
+    pub value: Value,
+    /// The source range of the value, if it comes from a variable file or a module call.
+    pub place: Option<Span>,
+}
+
+/// Omits the value, because the variable may be sensitive.
+impl std::fmt::Debug for VariableInput {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        f.debug_struct("VariableInput")
+            .field("place", &self.place)
+            .finish_non_exhaustive()
+    }
+}
+
+/// Returns the arguments of a module call by variable name. `open` is the opening brace of the block.
+pub fn module_call_arguments<'b, 'v>(
+    body: &'b Body,
+    open: Span,
+    variables: impl IntoIterator<Item = &'v Variable>,
+) -> (BTreeMap<Arc<str>, &'b Expr>, Diags) {
+    let parameter = |variable: &Variable| (variable.name.clone(), Type::Dynamic, variable.default.is_none());
+    let schema = arguments_schema(variables.into_iter().map(parameter));
+    let mut diags = Diags::new();
+    let attributes = match_static_body(body, &schema, open, &mut diags).attributes;
+    let arguments = attributes
+        .into_iter()
+        .map(|(name, attribute)| (name, &attribute.expr));
+    (arguments.collect(), diags)
+}
+
+impl Variable {
+    fn convert_input(&self, value: &Value) -> Result<Value, String> {
+        let filled = match &self.defaults {
+            Some(defaults) if !value.is_null() => &defaults.apply(value),
+            _ => value,
+        };
+        let declared = match (self.sensitive, self.ephemeral) {
+            (true, _) => Marks::SENSITIVE,
+            (_, true) => Marks::EPHEMERAL,
+            _ => Marks::NONE,
+        };
+        convert::convert_described(filled, &self.ty, declared).map_err(|error| error.message)
+    }
+
+    /// Returns the converted value or the default, without the marks that the declaration adds. The result is unknown
+    /// if there is no usable value.
+    pub fn value(&self, input: Option<&VariableInput>) -> (Value, Diags) {
+        let name = &*self.name;
+        let span = input.and_then(|input| input.place).unwrap_or(self.declared);
+        let accept = |value: Value| {
+            let leaks = !self.ephemeral && value.marks_deep().contains(Mark::Ephemeral);
+            let error = leaks.then(|| {
+                let detail = format!(
+                    "The variable {name:?} received an ephemeral value. Set ephemeral = true in its \
+                     declaration to allow this."
+                );
+                Diag::error("Ephemeral value not allowed", detail).at(span)
+            });
+            (value, error.into_iter().collect())
+        };
+        let reject = |summary: &'static str, detail: String, span| {
+            let error = Diag::error(summary, detail).at(span);
+            (Value::unknown(self.ty.without_optional()), error.into())
+        };
+        let input = input.map(|input| &input.value).or(self.default.as_ref());
+        match (input.map(|input| self.convert_input(input)), &self.default) {
+            (Some(Ok(value)), _) if self.nullable || !value.is_null() => accept(value),
+            (Some(Ok(_)), Some(default)) => accept(default.clone()),
+            (Some(Ok(_)), None) => reject(
+                "Required variable not set",
+                format!(
+                    "The variable {name:?} is not nullable and has no default value. Set it to a non-null value."
+                ),
+                span,
+            ),
+            (None, _) => reject(
+                "Required variable not set",
+                format!("The variable {name:?} has no default value and must be set."),
+                self.declared,
+            ),
+            (Some(Err(reason)), _) => reject(
+                "Invalid value for input variable",
+                format!("The value does not match the type of variable {name:?}: {reason}."),
+                // A source snippet would disclose a sensitive value.
+                if self.sensitive { self.declared } else { span },
+            ),
+        }
+    }
+
+    /// Adds the sensitive and ephemeral marks that the declaration requires.
+    #[must_use]
+    pub fn marked(&self, value: Value) -> Value {
+        let mut marks = Marks::NONE;
+        if self.sensitive {
+            marks = marks.union(Marks::SENSITIVE);
+        }
+        if self.ephemeral {
+            marks = marks.union(Marks::EPHEMERAL);
+        }
+        value.with_marks(marks)
+    }
+
+    /// Parses a value from a command-line argument or an environment variable.
+    pub fn parse_text(&self, text: &str, sources: &mut Sources) -> (Value, Diags) {
+        let (value, diags) = self.parse_unredacted(text, sources);
+        if !self.sensitive && !self.ephemeral {
+            return (value, diags);
+        }
+        // The source snippet and the detail would show the value.
+        let detail = format!(
+            "The value for var.{} is invalid. It is sensitive, so it is not shown.",
+            self.name
+        );
+        (
+            value,
+            diags.map(|diag| Diag {
+                severity: diag.severity,
+                ..Diag::error(diag.summary, &detail).at(self.declared)
+            }),
+        )
+    }
+
+    fn parse_unredacted(&self, text: &str, sources: &mut Sources) -> (Value, Diags) {
+        match self.parse {
+            ParseMode::Literal => (Value::string(text), Diags::new()),
+            ParseMode::Expression => {
+                let file = sources.add(format!("<value for var.{}>", self.name), text);
+                let (expr, mut diags) = parse_expression(sources, file);
+                if diags.has_errors() {
+                    return (Value::dynamic(), diags);
+                }
+                let (value, errors) = evaluate_constant(&expr);
+                diags.extend(errors);
+                (value, diags)
+            }
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests;
