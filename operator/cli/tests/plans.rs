@@ -362,7 +362,7 @@ fn a_fault_is_told_with_its_block_and_the_values_that_may_be_shown() {
     .unwrap();
     let told = refused(at, &["plan"]);
     assert!(
-        told.contains("│ terraform_data.a.id is a string, known only after apply\n"),
+        told.contains("│ terraform_data.a.id is a string that is unknown until apply\n"),
         "{told}"
     );
     std::fs::write(at.join("main.tf"), "locals {\n  a = {}\n  b = 1 + \"x\"\n}\n").unwrap();

@@ -20,12 +20,12 @@ use crate::parse::static_expr;
 pub(crate) const SHAPE: Shape = Shape {
     required: &["source"],
     optional: &[
-        "version",
         "count",
-        "for_each",
         "depends_on",
-        "providers",
+        "for_each",
         "ignore_nested_deprecations",
+        "providers",
+        "version",
     ],
     blocks: &[
         ("_", &[]),
@@ -37,7 +37,7 @@ pub(crate) const SHAPE: Shape = Shape {
 
 pub(crate) const OPENTOFU_SHAPE: Shape = Shape {
     required: SHAPE.required,
-    optional: &["version", "count", "for_each", "depends_on", "providers"],
+    optional: &["count", "depends_on", "for_each", "providers", "version"],
     blocks: SHAPE.blocks,
 };
 

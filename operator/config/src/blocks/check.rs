@@ -14,7 +14,7 @@ use crate::model::Check;
 pub(crate) const SHAPE: Shape = Shape {
     required: &[],
     optional: &[],
-    blocks: &[("data", &["type", "name"]), ("assert", &[])],
+    blocks: &[("assert", &[]), ("data", &["type", "name"])],
 };
 
 impl ModuleBuilder {

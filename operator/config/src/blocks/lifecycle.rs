@@ -19,14 +19,14 @@ pub(crate) const SHAPE: Shape = Shape {
     required: &[],
     optional: &[
         "create_before_destroy",
-        "prevent_destroy",
         "ignore_changes",
+        "prevent_destroy",
         "replace_triggered_by",
     ],
     blocks: &[
-        ("precondition", &[]),
-        ("postcondition", &[]),
         ("action_trigger", &[]),
+        ("postcondition", &[]),
+        ("precondition", &[]),
     ],
 };
 
@@ -34,13 +34,13 @@ pub(crate) const OPENTOFU_SHAPE: Shape = Shape {
     required: &[],
     optional: &[
         "create_before_destroy",
-        "prevent_destroy",
-        "ignore_changes",
-        "replace_triggered_by",
-        "enabled",
         "destroy",
+        "enabled",
+        "ignore_changes",
+        "prevent_destroy",
+        "replace_triggered_by",
     ],
-    blocks: &[("precondition", &[]), ("postcondition", &[])],
+    blocks: &[("postcondition", &[]), ("precondition", &[])],
 };
 
 impl Lifecycle {
@@ -239,7 +239,7 @@ const TRIGGERS: ReferenceList = ReferenceList {
         )),
         _ => Some((
             "Invalid reference in replace_triggered_by expression",
-            "Only a resource, count.index and each.key can be used here.",
+            "Refer to a resource. Its instance key can use each.key or count.index.",
         )),
     },
     no_target: NOT_ONE_RESOURCE,

@@ -31,9 +31,9 @@ pub(crate) const ENCRYPTION: Shape = Shape {
     blocks: &[
         ("key_provider", &["type", "name"]),
         ("method", &["type", "name"]),
-        ("state", &[]),
         ("plan", &[]),
         ("remote_state_data_sources", &[]),
+        ("state", &[]),
     ],
 };
 

@@ -15,24 +15,24 @@ use crate::model::{Local, Output};
 pub(crate) const OUTPUT: Shape = Shape {
     required: &["value"],
     optional: &[
-        "description",
         "depends_on",
-        "sensitive",
-        "ephemeral",
         "deprecated",
+        "description",
+        "ephemeral",
+        "sensitive",
         "type",
     ],
-    blocks: &[("precondition", &[]), ("postcondition", &[])],
+    blocks: &[("postcondition", &[]), ("precondition", &[])],
 };
 
 pub(crate) const OPENTOFU_SHAPE: Shape = Shape {
     required: OUTPUT.required,
     optional: &[
-        "description",
         "depends_on",
-        "sensitive",
-        "ephemeral",
         "deprecated",
+        "description",
+        "ephemeral",
+        "sensitive",
     ],
     blocks: OUTPUT.blocks,
 };

@@ -14,7 +14,7 @@ use crate::{model::ProviderBlock, parse::provider_name};
 
 pub(crate) const SHAPE: Shape = Shape {
     required: &[],
-    optional: &["alias", "version", "count", "depends_on", "for_each", "source"],
+    optional: &["alias", "count", "depends_on", "for_each", "source", "version"],
     blocks: &[("_", &[]), ("lifecycle", &[]), ("locals", &[])],
 };
 

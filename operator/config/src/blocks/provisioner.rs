@@ -13,7 +13,7 @@ use crate::{model::Provisioner, parse::static_expr};
 
 pub(crate) const SHAPE: Shape = Shape {
     required: &[],
-    optional: &["when", "on_failure"],
+    optional: &["on_failure", "when"],
     blocks: &[("_", &[]), ("connection", &[]), ("lifecycle", &[])],
 };
 

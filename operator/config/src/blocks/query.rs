@@ -20,15 +20,15 @@ pub(crate) const FILE: Shape = Shape {
     optional: &[],
     blocks: &[
         ("list", &["type", "name"]),
-        ("provider", &["name"]),
         ("locals", &[]),
+        ("provider", &["name"]),
         ("variable", &["name"]),
     ],
 };
 
 pub(crate) const LIST: Shape = Shape {
     required: &[],
-    optional: &["count", "for_each", "provider", "include_resource", "limit"],
+    optional: &["count", "for_each", "include_resource", "limit", "provider"],
     blocks: &[("config", &[])],
 };
 

@@ -24,8 +24,8 @@ pub(crate) const REMOVED: Shape = Shape {
     required: &["from"],
     optional: &[],
     blocks: &[
-        ("lifecycle", &[]),
         ("connection", &[]),
+        ("lifecycle", &[]),
         ("provisioner", &["type"]),
     ],
 };
@@ -44,7 +44,7 @@ pub(crate) const REMOVED_LIFECYCLE: Shape = Shape {
 
 pub(crate) const IMPORT: Shape = Shape {
     required: &["to"],
-    optional: &["provider", "for_each", "id", "identity"],
+    optional: &["for_each", "id", "identity", "provider"],
     blocks: &[],
 };
 

@@ -19,24 +19,24 @@ use super::common::{
 use super::provisioner::{check_destroy_references, set_connection};
 use crate::model::{Lifecycle, Provisioner, ResourceConfig};
 
-const META_ARGUMENTS: &[&str] = &["count", "for_each", "provider", "depends_on"];
+const META_ARGUMENTS: &[&str] = &["count", "depends_on", "for_each", "provider"];
 
 pub(crate) const RESOURCE: Shape = Shape {
     required: &[],
     optional: META_ARGUMENTS,
     blocks: &[
-        ("locals", &[]),
-        ("lifecycle", &[]),
-        ("connection", &[]),
-        ("provisioner", &["type"]),
         ("_", &[]),
+        ("connection", &[]),
+        ("lifecycle", &[]),
+        ("locals", &[]),
+        ("provisioner", &["type"]),
     ],
 };
 
 pub(crate) const DATA: Shape = Shape {
     required: &[],
     optional: META_ARGUMENTS,
-    blocks: &[("lifecycle", &[]), ("locals", &[]), ("_", &[])],
+    blocks: &[("_", &[]), ("lifecycle", &[]), ("locals", &[])],
 };
 
 /// The keyword, shape and error summaries for a resource mode.

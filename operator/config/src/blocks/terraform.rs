@@ -16,12 +16,12 @@ use crate::parse::provider_name;
 
 pub(crate) const SHAPE: Shape = Shape {
     required: &[],
-    optional: &["required_version", "experiments", "language"],
+    optional: &["experiments", "language", "required_version"],
     blocks: &[
         ("backend", &["type"]),
         ("cloud", &[]),
-        ("required_providers", &[]),
         ("provider_meta", &["provider"]),
+        ("required_providers", &[]),
     ],
 };
 
@@ -31,9 +31,9 @@ pub(crate) const OPENTOFU_SHAPE: Shape = Shape {
     blocks: &[
         ("backend", &["type"]),
         ("cloud", &[]),
-        ("required_providers", &[]),
-        ("provider_meta", &["provider"]),
         ("encryption", &[]),
+        ("provider_meta", &["provider"]),
+        ("required_providers", &[]),
     ],
 };
 

@@ -159,7 +159,7 @@ pub fn resolve_variables(
         if input.is_none() && variable.default.is_none() {
             if on_missing == MissingValuePolicy::Refused {
                 let detail =
-                    format!("Variable {name:?} is not set and has no default. Provide a value for it.");
+                    format!("Variable {name:?} is required. Provide a value for it, or add a default.");
                 diags.push(Diag::error("No value for required variable", detail).at(variable.declared));
             }
             let unknown = Value::unknown(variable.ty.without_optional());

@@ -24,10 +24,10 @@ fn block(arguments: &[Argument]) -> Block {
 static LOCAL_EXEC: LazyLock<Block> = LazyLock::new(|| {
     block(&[
         ("command", STRING, true),
-        ("interpreter", STRINGS, false),
-        ("working_dir", STRING, false),
         ("environment", || Type::map(Type::String), false),
+        ("interpreter", STRINGS, false),
         ("quiet", || Type::Bool, false),
+        ("working_dir", STRING, false),
     ])
 });
 
@@ -41,9 +41,9 @@ static REMOTE_EXEC: LazyLock<Block> = LazyLock::new(|| {
 
 static FILE: LazyLock<Block> = LazyLock::new(|| {
     block(&[
-        ("source", STRING, false),
         ("content", STRING, false),
         ("destination", STRING, true),
+        ("source", STRING, false),
     ])
 });
 
@@ -52,35 +52,35 @@ static CONNECTION: LazyLock<Block> = LazyLock::new(|| {
     const NUMBER: fn() -> Type = || Type::Number;
     const BOOL: fn() -> Type = || Type::Bool;
     block(&[
-        ("host", STRING, true),
-        ("type", STRING, false),
-        ("user", STRING, false),
-        ("password", STRING, false),
-        ("port", NUMBER, false),
-        ("timeout", STRING, false),
-        ("script_path", STRING, false),
-        ("target_platform", STRING, false),
-        ("private_key", STRING, false),
-        ("certificate", STRING, false),
-        ("host_key", STRING, false),
         ("agent", BOOL, false),
         ("agent_identity", STRING, false),
-        ("proxy_scheme", STRING, false),
-        ("proxy_host", STRING, false),
-        ("proxy_port", NUMBER, false),
-        ("proxy_user_name", STRING, false),
-        ("proxy_user_password", STRING, false),
+        ("bastion_certificate", STRING, false),
         ("bastion_host", STRING, false),
         ("bastion_host_key", STRING, false),
-        ("bastion_port", NUMBER, false),
-        ("bastion_user", STRING, false),
         ("bastion_password", STRING, false),
+        ("bastion_port", NUMBER, false),
         ("bastion_private_key", STRING, false),
-        ("bastion_certificate", STRING, false),
+        ("bastion_user", STRING, false),
+        ("cacert", STRING, false),
+        ("certificate", STRING, false),
+        ("host", STRING, true),
+        ("host_key", STRING, false),
         ("https", BOOL, false),
         ("insecure", BOOL, false),
-        ("cacert", STRING, false),
+        ("password", STRING, false),
+        ("port", NUMBER, false),
+        ("private_key", STRING, false),
+        ("proxy_host", STRING, false),
+        ("proxy_port", NUMBER, false),
+        ("proxy_scheme", STRING, false),
+        ("proxy_user_name", STRING, false),
+        ("proxy_user_password", STRING, false),
+        ("script_path", STRING, false),
+        ("target_platform", STRING, false),
+        ("timeout", STRING, false),
+        ("type", STRING, false),
         ("use_ntlm", BOOL, false),
+        ("user", STRING, false),
     ])
 });
 

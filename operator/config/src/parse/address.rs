@@ -16,17 +16,17 @@ const OPERATOR: &str = "Invalid address operator";
 
 /// Words that cannot begin a resource's address.
 const RESERVED_WORDS: &[&str] = &[
+    "arg",
     "count",
     "each",
+    "lazy",
     "local",
     "module",
     "path",
     "self",
+    "template",
     "terraform",
     "var",
-    "template",
-    "lazy",
-    "arg",
 ];
 
 /// One name or key of an address.

@@ -6,8 +6,8 @@ use ashlar_diag::{Diag, Span};
 /// Explains why a name is not a valid type or namespace: alphanumeric words joined by single hyphens.
 pub(crate) fn invalid_name_reason(name: &str) -> Option<&'static str> {
     const HINTS: [(&str, &str); 2] = [
-        (".", "dots are not allowed"),
-        ("--", "consecutive hyphens are not allowed"),
+        (".", "it contains a period"),
+        ("--", "it contains a double hyphen"),
     ];
     let is_word = |word: &str| !word.is_empty() && word.chars().all(char::is_alphanumeric);
     if name.split('-').all(is_word) {
@@ -17,9 +17,7 @@ pub(crate) fn invalid_name_reason(name: &str) -> Option<&'static str> {
         match HINTS.into_iter().find(|(mistake, _)| name.contains(*mistake)) {
             Some((_, hint)) => hint,
             None if name.is_empty() => "it must not be empty",
-            None => {
-                "it must contain only letters, digits and hyphens, and must not start or end with a hyphen"
-            }
+            None => "expected alphanumeric words joined by single hyphens",
         },
     )
 }

@@ -109,8 +109,7 @@ impl<'b> DynamicBlock<'b> {
         let mut contents = body.blocks_of("content");
         let content = contents.next();
         if content.is_none() {
-            let detail =
-                "A dynamic block requires a content block that defines the body of each generated block.";
+            let detail = "Add a content block with the arguments to repeat for each element.";
             diags.push(Diag::error("Missing dynamic content block", detail).at(missing_span));
         }
         if let Some(extra) = contents.next() {

@@ -37,7 +37,7 @@ pub(crate) fn allows_block_syntax(schema: &schema::Block, name: &str) -> bool {
 
 /// Whether the schema uses a feature that the legacy plugin SDK lacks.
 ///
-/// Behavior reference: Terraform `AssertNoLegacyBehavior`.
+/// Behavior reference: Terraform `lang/blocktoattr/fixup.go`.
 pub(crate) fn rules_out_legacy_sdk(schema: &schema::Block) -> bool {
     let is_non_legacy = |ty: &Type| match ty {
         Type::Tuple(_) | Type::Object(_) => true,

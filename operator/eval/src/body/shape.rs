@@ -199,14 +199,13 @@ pub(crate) fn check_labels(block: &Block, names: &[&str], diags: &mut Diags) -> 
     let error = if let Some(extra) = block.labels.get(names.len()) {
         let expected = match names {
             [] => "no labels".to_owned(),
-            names => format!("only {} label(s): {}", names.len(), names.join(", ")),
+            names => format!("only these labels: {}", names.join(", ")),
         };
-        let detail = format!("Blocks of type {kind} accept {expected}.");
+        let detail = format!("Remove this label: {kind} blocks take {expected}.");
         Diag::error(format!("Extraneous label for {kind}"), detail).at(extra.span)
     } else if let Some(missing) = names.get(block.labels.len()) {
         let detail = format!(
-            "Blocks of type {kind} require {} label(s): {}.",
-            names.len(),
+            "Add the missing label: {kind} blocks take these labels: {}.",
             names.join(", ")
         );
         Diag::error(format!("Missing {missing} for {kind}"), detail).at(block.open)

@@ -81,7 +81,7 @@ impl Decoder<'_> {
         }
         if each.is_null() {
             let detail =
-                "The for_each value must not be null. Use an empty collection to generate no blocks.";
+                "A dynamic block cannot iterate over null. Use an empty collection to generate no blocks.";
             return diags.push(invalid(detail.to_owned()));
         }
         let count = each

@@ -130,13 +130,11 @@ fn describe_value(value: &Value, cause: ErrorCause) -> Option<String> {
     let unknown_type = (!value.is_known()).then(|| value.ty());
     Some(match (cause, value.marks(), unknown_type) {
         (_, Marks::NONE, None) => format!("is {}", summarize_value(value)),
-        (ErrorCause::Sensitive, Marks::SENSITIVE, _) => "has a sensitive value".to_owned(),
-        (ErrorCause::Ephemeral, Marks::EPHEMERAL, _) => "has an ephemeral value".to_owned(),
-        (ErrorCause::Unknown, Marks::NONE, Some(Type::Dynamic)) => {
-            "will be known only after apply".to_owned()
-        }
+        (ErrorCause::Sensitive, Marks::SENSITIVE, _) => "is sensitive".to_owned(),
+        (ErrorCause::Ephemeral, Marks::EPHEMERAL, _) => "is ephemeral".to_owned(),
+        (ErrorCause::Unknown, Marks::NONE, Some(Type::Dynamic)) => "is unknown until apply".to_owned(),
         (ErrorCause::Unknown, Marks::NONE, Some(ty)) => {
-            format!("is a {}, known only after apply", ty.friendly_name())
+            format!("is a {} that is unknown until apply", ty.friendly_name())
         }
         (_, Marks::NONE, Some(ty)) if ty != Type::Dynamic => format!("is a {}", ty.friendly_name()),
         _ => return None,
@@ -146,24 +144,20 @@ fn describe_value(value: &Value, cause: ErrorCause) -> Option<String> {
 /// Summarizes a value in one line. Elements are only counted, because they can be sensitive when their container is
 /// not.
 fn summarize_value(value: &Value) -> String {
-    let count = |type_name: String, count: usize| match count {
-        0 => format!("empty {type_name}"),
-        1 => format!("{type_name} with 1 element"),
-        _ => format!("{type_name} with {count} elements"),
-    };
+    let count = |type_name: String, count: usize| format!("a {type_name} (length {count})");
     match value.data() {
         Data::Null(_) => "null".to_owned(),
-        Data::Unknown(..) => "(not yet known)".to_owned(),
+        Data::Unknown(..) => "unknown".to_owned(),
         Data::Bool(value) => value.to_string(),
         Data::Number(number) => number.to_string(),
         Data::String(text) => quote(text),
         Data::Object(attributes) => match attributes.len() {
-            0 => "object with no attributes".to_owned(),
+            0 => "an empty object".to_owned(),
             1 => {
                 let name = attributes.keys().next().map_or("", |name| &**name);
-                format!("object with 1 attribute {}", quote(name))
+                format!("an object whose only attribute is {}", quote(name))
             }
-            number => format!("object with {number} attributes"),
+            number => format!("an object ({number} attributes)"),
         },
         Data::Map(_, entries) => count(value.ty().friendly_name(), entries.len()),
         Data::List(..) | Data::Set(..) | Data::Tuple(_) => count(
@@ -217,11 +211,14 @@ mod tests {
             parse("[var.n, var.s, var.l, var.hush, var.gone, var.later, var.any, var.o, var.l[0], var.n]");
         let check = |cause: ErrorCause, more: &[&str]| {
             let known = [
-                "var.l is list of string with 1 element",
+                "var.l is a list of string (length 1)",
                 "var.l[0] is \"x\"",
                 "var.n is 3",
             ];
-            let object = ["var.o is object with 1 attribute \"hush\"", "var.s is \"a\\\"b\""];
+            let object = [
+                "var.o is an object whose only attribute is \"hush\"",
+                "var.s is \"a\\\"b\"",
+            ];
             let mut expected: Vec<&str> = known.iter().chain(&object).chain(more).copied().collect();
             expected.sort_unstable();
             let text = render(&describe_references(&expr, &scope(), cause));
@@ -231,19 +228,13 @@ mod tests {
         };
         let a_string = "var.later is a string";
         check(ErrorCause::Content, &[a_string]);
-        check(
-            ErrorCause::Sensitive,
-            &[a_string, "var.hush has a sensitive value"],
-        );
-        check(
-            ErrorCause::Ephemeral,
-            &[a_string, "var.gone has an ephemeral value"],
-        );
+        check(ErrorCause::Sensitive, &[a_string, "var.hush is sensitive"]);
+        check(ErrorCause::Ephemeral, &[a_string, "var.gone is ephemeral"]);
         check(
             ErrorCause::Unknown,
             &[
-                "var.later is a string, known only after apply",
-                "var.any will be known only after apply",
+                "var.later is a string that is unknown until apply",
+                "var.any is unknown until apply",
             ],
         );
     }
@@ -259,13 +250,13 @@ mod tests {
             assert_eq!(all, [expected], "{text}: {diags}");
         };
         check("var.n + var.s", "var.s is \"a\\\"b\"");
-        check(
-            "var.l[var.n]",
-            "var.l is list of string with 1 element\nvar.n is 3",
-        );
+        check("var.l[var.n]", "var.l is a list of string (length 1)\nvar.n is 3");
         check("upper(\"x\", var.n)", "var.n is 3");
         check("tonumber(var.s) + var.n", "var.s is \"a\\\"b\"");
-        check("var.o.none.x", "var.o is object with 1 attribute \"hush\"");
+        check(
+            "var.o.none.x",
+            "var.o is an object whose only attribute is \"hush\"",
+        );
         check("[for x in [{a = 1}] : x.a + var.s]", "var.s is \"a\\\"b\"");
         check("[for x in [{a = \"y\"}] : x.a + var.n]", "");
         check("tonumber(\"x\") + var.n", "");

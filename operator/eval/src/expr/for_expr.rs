@@ -257,8 +257,8 @@ impl Comprehension<'_, '_> {
     fn report_duplicate(&mut self, key: &str, expr: &Expr) {
         let key = describe::string(key, self.marks.union(self.eval.inherited.get()));
         let detail = format!(
-            "More than one element produces the key {key}. Make the keys unique, or add an ellipsis (...) after the \
-             value expression to group the values by key."
+            "More than one element produces the key {key}. Make the keys unique, or write KEY => VALUE... to \
+             collect their values."
         );
         self.report(Diag::error("Duplicate object key", detail), expr);
     }

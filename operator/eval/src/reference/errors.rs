@@ -235,8 +235,8 @@ impl<'s> Position<'s> {
             }
             (Self::Blocks(kind, nested), _) if nested.nesting == Nesting::Set => {
                 let detail = format!(
-                    "The {kind:?} blocks form a set, which cannot be indexed. Select one using a for \
-                     expression with an if clause."
+                    "The {kind:?} blocks form a set, which cannot be indexed. Filter them instead, as in \
+                     [for item in SET : item if CONDITION]."
                 );
                 ("Cannot index a set value", detail)
             }

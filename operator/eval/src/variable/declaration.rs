@@ -21,30 +21,30 @@ use crate::types::defaults::Defaults;
 
 /// Names of variables that would clash with arguments of a `module` block.
 const RESERVED_NAMES: &[&str] = &[
-    "source",
-    "version",
+    "_",
     "count",
-    "for_each",
     "depends_on",
-    "providers",
+    "for_each",
     "lifecycle",
     "locals",
     "provider",
-    "_",
+    "providers",
+    "source",
+    "version",
 ];
 
 /// The arguments and nested blocks of a `variable` block.
 pub const VARIABLE_SHAPE: Shape = Shape {
     required: &[],
     optional: &[
-        "description",
+        "const",
         "default",
-        "type",
-        "sensitive",
+        "deprecated",
+        "description",
         "ephemeral",
         "nullable",
-        "const",
-        "deprecated",
+        "sensitive",
+        "type",
     ],
     blocks: &[("validation", &[])],
 };
@@ -174,8 +174,8 @@ impl Variable {
 fn check_name(name: &str, span: Span, diags: &mut Diags) {
     let summary = "Invalid variable name";
     if !ashlar_syntax::is_identifier(name) {
-        let detail = "A variable name must start with a letter or underscore and contain only letters, \
-            digits, underscores and hyphens.";
+        let detail = "Use only letters, digits, underscores and hyphens in a name, and start it with a \
+            letter or underscore.";
         diags.push(Diag::error(summary, detail).at(span));
     }
     if RESERVED_NAMES.contains(&name) {

@@ -218,13 +218,12 @@ impl EarlyScope<'_> {
             (
                 Mark::Sensitive,
                 "Sensitive value not allowed",
-                "A module source or version cannot be derived from a sensitive value.",
+                "Module sources and versions are displayed, so they cannot be sensitive.",
             ),
             (
                 Mark::Ephemeral,
                 "Ephemeral value not allowed",
-                "A module source or version cannot be derived from an ephemeral value, because plan and \
-                 apply must use the same module.",
+                "Plan and apply must load the same module, so its source and version cannot be ephemeral.",
             ),
         ];
         let forbidden = forbidden

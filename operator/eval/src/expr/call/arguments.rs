@@ -120,10 +120,7 @@ impl<'n> Parameters<'n> {
         let actual = positional.len() + expanded.len();
         let expected = self.names.len();
         if let Some(missing) = self.names.get(actual) {
-            let qualifier = if self.variadic.is_some() { "at least " } else { "" };
-            let detail = format!(
-                "Function {name:?} requires {qualifier}{expected} argument(s). The argument {missing:?} is missing."
-            );
+            let detail = format!("The call to {name} is missing its {missing:?} argument.");
             return Some(Diag::error(Fault::TooFew.summary(), detail).at(call.close));
         }
         if self.variadic.is_none() && actual > expected {
@@ -133,7 +130,7 @@ impl<'n> Parameters<'n> {
                 .or(expanded.first().map(|arg| arg.start))
                 .unwrap_or(expr.span);
             let detail =
-                format!("Function {name:?} accepts {expected} argument(s), but the call has {actual}.");
+                format!("The call to {name} has too many arguments: {actual} instead of {expected}.");
             return Some(Diag::error(Fault::TooMany.summary(), detail).at(span));
         }
         None

@@ -67,9 +67,9 @@ impl Template {
             .as_entries()
             .ok_or("the template variables must be a map or an object")?;
         let invalid = names.keys().filter(|name| !is_identifier(name)).map(|name| {
-            let reason = "a name must start with a letter and contain only letters, digits and underscores";
+            let reason = "it is not an identifier";
             format!(
-                "invalid template variable name {}: {reason}",
+                "a template cannot refer to the key {}: {reason}",
                 describe::string(name, marks)
             )
         });

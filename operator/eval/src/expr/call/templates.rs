@@ -83,7 +83,7 @@ impl FormCall<'_> {
             return Ok(Value::dynamic().with_marks(marks));
         };
         let source_marks = text_marks.union(self.eval.inherited.get());
-        let template = Template::parse("<templatestring argument>", text, source_marks)
+        let template = Template::parse("<template>", text, source_marks)
             .map_err(|reason| call_error(format!("invalid template: {reason}")))?;
         let value = template.render(&vars, vars_marks, self.eval, FunctionSet::All)?;
         Ok(value.with_marks(marks))
@@ -125,7 +125,7 @@ impl FormCall<'_> {
             return Err(arg_error(0, "the template must be a string").into());
         };
         let source_marks = template_marks.union(self.eval.inherited.get());
-        let template = Template::parse("<templatestring argument>", text, source_marks)
+        let template = Template::parse("<template>", text, source_marks)
             .map_err(|reason| arg_error(0, format!("invalid template: {reason}")))?;
         let value = template.render(&vars, vars_marks, self.eval, FunctionSet::TemplateString)?;
         let value = convert(&value, &Type::String).map_err(|error| {
@@ -156,6 +156,6 @@ fn check_template_reference(arg: &LazyArg<'_>) -> Result<(), FuncError> {
     }
     Err(arg_error(
         0,
-        format!("the template must be a direct reference to a string; {hint}"),
+        format!("expected a reference, such as local.template; {hint}"),
     ))
 }
