@@ -6,13 +6,14 @@
 use std::{
     fmt,
     sync::{
-        Arc, Mutex, MutexGuard, PoisonError,
+        Arc,
         atomic::{AtomicBool, Ordering},
     },
     time::Duration,
 };
 
 use ashlar_diag::{Diag, Span};
+use parking_lot::Mutex;
 
 use crate::limits::{EvaluationLimits, cancellation_error, shortage_error};
 
@@ -21,11 +22,11 @@ pub trait RunMonitor: Send + Sync {
     /// The time since any fixed instant.
     fn now(&self) -> Duration;
 
-    /// If the run is cancelled, how much evaluation time it may still use.
+    /// Returns the evaluation time that a canceled run may still use, or `None` if the run is not canceled.
     fn cancellation_grace(&self) -> Option<Duration>;
 
-    /// Is called once, when the run first needs more than an eighth of a size limit. It may block, and returns
-    /// whether there is memory for the run.
+    /// Returns whether there is enough memory for a large run, and may block until there is. The budget calls this
+    /// once, when the run first needs more than an eighth of a size limit.
     fn admit_large(&self) -> bool {
         true
     }
@@ -35,7 +36,7 @@ pub trait RunMonitor: Send + Sync {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Exhausted;
 
-/// The limits of one run and the amounts used so far. The default has no clock and is never cancelled.
+/// The limits of one run and the amounts used so far. The default has no clock and is never canceled.
 #[derive(Default)]
 pub struct Budget {
     limits: EvaluationLimits,
@@ -50,7 +51,7 @@ struct Usage {
     instances: u64,
     planned_bytes: u64,
     /// Evaluation time, excluding the timers that are running.
-    spent: Duration,
+    elapsed: Duration,
     /// The number of running timers, and when the outermost one started.
     timers: u32,
     started: Duration,
@@ -63,7 +64,7 @@ struct Usage {
 pub struct Timer(Arc<Budget>);
 
 impl Budget {
-    /// An unused budget.
+    /// Creates an unused budget.
     pub fn new(limits: EvaluationLimits, monitor: impl RunMonitor + 'static) -> Self {
         Self {
             limits,
@@ -72,7 +73,7 @@ impl Budget {
         }
     }
 
-    /// An unused budget that has no time limit and is never cancelled.
+    /// Creates an unused budget that has no time limit and is never canceled.
     pub fn without_clock(limits: EvaluationLimits) -> Self {
         Self {
             limits,
@@ -80,7 +81,7 @@ impl Budget {
         }
     }
 
-    /// The limits.
+    /// The limits that this budget enforces.
     pub fn limits(&self) -> &EvaluationLimits {
         &self.limits
     }
@@ -96,7 +97,7 @@ impl Budget {
 
     /// Adds the instances of a block, before they are created.
     pub fn add_instances(&self, count: u64, block: &dyn fmt::Display) -> Result<(), Exhausted> {
-        let total = add(&mut self.usage().instances, count);
+        let total = add(&mut self.usage.lock().instances, count);
         self.require(self.fits(total, self.limits.instances), || {
             self.limits.instances_error(&block.to_string(), count, total)
         })
@@ -104,7 +105,7 @@ impl Budget {
 
     /// Adds values that the plan or the state will contain, before they are copied or encoded.
     pub fn add_planned(&self, bytes: u64, block: &dyn fmt::Display) -> Result<(), Exhausted> {
-        let total = add(&mut self.usage().planned_bytes, bytes);
+        let total = add(&mut self.usage.lock().planned_bytes, bytes);
         self.require(self.fits(total, self.limits.planned_bytes), || {
             self.limits.planned_error(&block.to_string(), total)
         })
@@ -127,26 +128,27 @@ impl Budget {
 
     /// Checks for cancellation, and that `expected` more evaluation time is within the limit.
     pub fn check_time(&self, expected: Duration) -> Result<(), Exhausted> {
-        let mut usage = self.usage();
-        let mut spent = usage.spent;
+        let mut usage = self.usage.lock();
+        let mut elapsed = usage.elapsed;
         if usage.timers > 0 {
-            spent += self.now().saturating_sub(usage.started);
+            elapsed += self.now().saturating_sub(usage.started);
         }
         let grace = self
             .monitor
             .as_ref()
             .and_then(|monitor| monitor.cancellation_grace());
-        let cancelled = grace.is_some_and(|grace| spent >= *usage.cancelled_at.get_or_insert(spent) + grace);
+        let cancelled =
+            grace.is_some_and(|grace| elapsed >= *usage.cancelled_at.get_or_insert(elapsed) + grace);
         drop(usage);
         self.require(!cancelled, cancellation_error)?;
-        self.require(spent.saturating_add(expected) <= self.limits.time, || {
+        self.require(elapsed.saturating_add(expected) <= self.limits.time, || {
             self.limits.time_error()
         })
     }
 
     /// Starts counting evaluation time.
     pub fn start_timer(self: Arc<Self>) -> Timer {
-        let mut usage = self.usage();
+        let mut usage = self.usage.lock();
         if usage.timers == 0 {
             usage.started = self.now();
         }
@@ -159,31 +161,31 @@ impl Budget {
     pub fn exclude<T>(&self, wait: impl FnOnce() -> T) -> T {
         let before = self.now();
         let result = wait();
-        self.usage().started += self.now().saturating_sub(before);
+        self.usage.lock().started += self.now().saturating_sub(before);
         result
     }
 
     /// Resets the instances and planned values. A destroy plan walks the configuration more than once.
     pub fn start_walk(&self) {
-        let mut usage = self.usage();
+        let mut usage = self.usage.lock();
         (usage.instances, usage.planned_bytes) = (0, 0);
     }
 
     /// Resets the time and the error, so that a console can continue with the next expression.
     pub fn resume(&self) {
-        let mut usage = self.usage();
-        (usage.spent, usage.error) = (Duration::ZERO, None);
+        let mut usage = self.usage.lock();
+        (usage.elapsed, usage.error) = (Duration::ZERO, None);
         self.failed.store(false, Ordering::Relaxed);
     }
 
     /// The error of the first failed check.
     pub fn error(&self) -> Option<Diag> {
-        self.usage().error.clone()
+        self.usage.lock().error.clone()
     }
 
     /// Like [`Budget::error`]. The first caller's `span` becomes the position of the error.
     pub fn error_at(&self, span: Span) -> Option<Diag> {
-        let mut usage = self.usage();
+        let mut usage = self.usage.lock();
         let error = usage.error.as_mut()?;
         error.subject.get_or_insert(span);
         Some(error.clone())
@@ -191,7 +193,7 @@ impl Budget {
 
     /// Ends the run with an error that no expression may recover from.
     pub(crate) fn fail(&self, error: Diag) {
-        self.usage().error.get_or_insert(error);
+        self.usage.lock().error.get_or_insert(error);
         self.failed.store(true, Ordering::Relaxed);
     }
 
@@ -218,10 +220,6 @@ impl Budget {
             .as_ref()
             .map_or(Duration::ZERO, |monitor| monitor.now())
     }
-
-    fn usage(&self) -> MutexGuard<'_, Usage> {
-        self.usage.lock().unwrap_or_else(PoisonError::into_inner)
-    }
 }
 
 fn add(total: &mut u64, amount: u64) -> u64 {
@@ -246,11 +244,11 @@ impl Timer {
 
 impl Drop for Timer {
     fn drop(&mut self) {
-        let mut usage = self.0.usage();
+        let mut usage = self.0.usage.lock();
         usage.timers -= 1;
         if usage.timers == 0 {
-            let elapsed = self.0.now().saturating_sub(usage.started);
-            usage.spent += elapsed;
+            let duration = self.0.now().saturating_sub(usage.started);
+            usage.elapsed += duration;
         }
     }
 }

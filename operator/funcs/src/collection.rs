@@ -1,7 +1,4 @@
-//! Functions that look into collections: length, membership, choice of an element or of the first good value.
-//!
-//! Functions that make new sequences are in [`crate::sequence`], those on maps in [`crate::mapping`], on sets in
-//! [`crate::sets`].
+//! Functions that inspect a collection or select one value, such as `length`, `contains` and `coalesce`.
 
 use std::cmp::Ordering;
 
@@ -9,14 +6,14 @@ use ashlar_value::{Bound, Data, Number, Refinement, Type, Value, convert, ops, u
 use unicode_segmentation::UnicodeSegmentation;
 
 use crate::{
-    Args, Builtin, Code, FuncError, Rule, Ty,
-    protocol::{PURE, Param, any, number, param},
+    Args, Builtin, Code, FuncError, Ty, TypeRule,
+    builtin::{PURE, Param, any, number, param},
 };
 
 const BOOLS: Ty = Ty::List(&Ty::Bool);
 const ANY_LIST: Ty = Ty::List(&Ty::Any);
 
-/// What takes any number of candidates and picks one.
+/// The variadic parameter of `coalesce` and `coalescelist`.
 const CANDIDATES: Param = any("vals").unknown().dynamic().null();
 
 pub(crate) const TABLE: &[Builtin] = &[
@@ -24,7 +21,7 @@ pub(crate) const TABLE: &[Builtin] = &[
         name: "alltrue",
         doc: "Returns true if every element of a list is true. Null elements count as false.",
         params: &[param("list", BOOLS)],
-        result: Rule::Is(Ty::Bool),
+        result: TypeRule::Is(Ty::Bool),
         examples: &[
             r#"alltrue(["true", true])"#,
             "!alltrue([true, false])",
@@ -37,7 +34,7 @@ pub(crate) const TABLE: &[Builtin] = &[
         name: "anytrue",
         doc: "Returns true if at least one element of a list is true. Null elements are ignored.",
         params: &[param("list", BOOLS)],
-        result: Rule::Is(Ty::Bool),
+        result: TypeRule::Is(Ty::Bool),
         examples: &[r#"anytrue([false, "true"])"#, "!anytrue([])"],
         code: Code::Run(any_true),
         ..PURE
@@ -47,7 +44,7 @@ pub(crate) const TABLE: &[Builtin] = &[
         doc: "Returns the first argument that is not null or an empty string, converted to the \
             arguments' common type.",
         variadic: Some(CANDIDATES),
-        result: Rule::By(coalesce_type),
+        result: TypeRule::By(coalesce_type),
         examples: &[
             r#"coalesce("a", "b") == "a""#,
             r#"coalesce("", null, "b") == "b""#,
@@ -60,7 +57,7 @@ pub(crate) const TABLE: &[Builtin] = &[
         name: "coalescelist",
         doc: "Returns the first argument that is not null or an empty list.",
         variadic: Some(CANDIDATES),
-        result: Rule::By(coalesce_list_type),
+        result: TypeRule::By(coalesce_list_type),
         examples: &[r#"coalescelist([], ["c", "d"]) == ["c", "d"]"#],
         code: Code::Run(coalesce_list),
         ..PURE
@@ -69,7 +66,7 @@ pub(crate) const TABLE: &[Builtin] = &[
         name: "contains",
         doc: "Returns true if a list, tuple or set contains the given value.",
         params: &[any("list"), any("value")],
-        result: Rule::Is(Ty::Bool),
+        result: TypeRule::Is(Ty::Bool),
         examples: &[
             r#"contains(["a", "b"], "a")"#,
             r#"!contains(["a", "b"], "d")"#,
@@ -82,7 +79,7 @@ pub(crate) const TABLE: &[Builtin] = &[
         name: "element",
         doc: "Returns the list element at an index. An index outside the list wraps around.",
         params: &[any("list").marked(), number("index")],
-        result: Rule::By(element_type),
+        result: TypeRule::By(element_type),
         not_null: false,
         examples: &[
             r#"element(["a", "b", "c"], 4) == "b""#,
@@ -95,7 +92,7 @@ pub(crate) const TABLE: &[Builtin] = &[
         name: "index",
         doc: "Returns the index of the first element that equals the given value.",
         params: &[any("list"), any("value")],
-        result: Rule::Is(Ty::Number),
+        result: TypeRule::Is(Ty::Number),
         examples: &[r#"index(["a", "b", "c"], "b") == 1"#],
         code: Code::Run(index),
         ..PURE
@@ -104,7 +101,7 @@ pub(crate) const TABLE: &[Builtin] = &[
         name: "length",
         doc: "Returns the number of elements in a collection, attributes in an object or characters in a string.",
         params: &[any("value").dynamic().unknown().marked()],
-        result: Rule::Is(Ty::Number),
+        result: TypeRule::Is(Ty::Number),
         examples: &[
             r#"length(["a", "b"]) == 2"#,
             r#"length({ a = "b" }) == 1"#,
@@ -121,7 +118,7 @@ pub(crate) const TABLE: &[Builtin] = &[
             param("keys", ANY_LIST),
             param("searchset", ANY_LIST),
         ],
-        result: Rule::By(|args| key_type(args).map(|_| args.get(0).ty())),
+        result: TypeRule::By(|args| key_type(args).map(|_| args.get(0).ty())),
         examples: &[r#"matchkeys(["i-1", "i-2"], ["west", "east"], ["east"]) == tolist(["i-2"])"#],
         code: Code::Run(match_keys),
         ..PURE
@@ -130,7 +127,7 @@ pub(crate) const TABLE: &[Builtin] = &[
         name: "one",
         doc: "Returns the only element of a list, set or tuple, or null if it is empty.",
         params: &[any("list")],
-        result: Rule::By(one_type),
+        result: TypeRule::By(one_type),
         not_null: false,
         examples: &["one([]) == null", r#"one(["hello"]) == "hello""#],
         code: Code::Run(one),
@@ -173,7 +170,7 @@ fn coalesce_type(args: &Args<'_>) -> Result<Type, FuncError> {
 fn coalesce(args: &Args<'_>) -> Result<Value, FuncError> {
     let ty = coalesce_type(args)?;
     for value in args.rest(0) {
-        // Two types may unify though this value cannot be converted; as in Terraform it then counts as null.
+        // The conversion can fail even though the types unify. As in Terraform, the value then counts as null.
         let Ok(value) = convert(value, &ty) else { continue };
         if !value.is_known() {
             return Ok(Value::unknown(ty));
@@ -188,7 +185,7 @@ fn coalesce(args: &Args<'_>) -> Result<Value, FuncError> {
     Err(FuncError::call("every argument is null or an empty string"))
 }
 
-/// Dynamic while any argument is unknown; what stands after an unknown one is not checked.
+/// The common type of the arguments. It is dynamic if their types differ or any argument is unknown.
 fn coalesce_list_type(args: &Args<'_>) -> Result<Type, FuncError> {
     check_sequences(args)?;
     let values = args.rest(0);
@@ -201,6 +198,7 @@ fn coalesce_list_type(args: &Args<'_>) -> Result<Type, FuncError> {
         .unwrap_or(Type::Dynamic))
 }
 
+/// Checks that the arguments before the first unknown one are lists or tuples.
 fn check_sequences(args: &Args<'_>) -> Result<(), FuncError> {
     if args.len() == 0 {
         return Err(FuncError::call("at least one argument is required"));
@@ -223,7 +221,7 @@ fn coalesce_list(args: &Args<'_>) -> Result<Value, FuncError> {
         .iter()
         .find(|value| !value.is_known() || has_items(value))
     {
-        Some(found) if found.is_known() => Ok(found.clone()),
+        Some(value) if value.is_known() => Ok(value.clone()),
         Some(_) => Ok(Value::dynamic()),
         None => Err(FuncError::call("every argument is null or empty")),
     }
@@ -234,24 +232,24 @@ fn has_items(value: &Value) -> bool {
 }
 
 fn contains(args: &Args<'_>) -> Result<Value, FuncError> {
-    let (list, wanted) = (args.get(0), args.get(1));
+    let (list, needle) = (args.get(0), args.get(1));
     let Some(items) = list.as_items() else {
         return Err(FuncError::call("a list, tuple or set is required"));
     };
-    if let Some(wanted) = wanted.as_str()
+    if let Some(needle) = needle.as_str()
         && let Some(positions) = list.string_positions()
     {
-        return Ok(Value::bool(positions.contains_key(wanted)));
+        return Ok(Value::bool(positions.contains_key(needle)));
     }
-    let mut unsure = false;
+    let mut has_unknown = false;
     for item in items {
-        match ops::equal(wanted, item).as_bool() {
+        match ops::equal(needle, item).as_bool() {
             Some(true) => return Ok(Value::bool(true)),
             Some(false) => {}
-            None => unsure = true,
+            None => has_unknown = true,
         }
     }
-    Ok(if unsure {
+    Ok(if has_unknown {
         Value::unknown(Type::Bool)
     } else {
         Value::bool(false)
@@ -272,16 +270,15 @@ fn element_type(args: &Args<'_>) -> Result<Type, FuncError> {
     if !args.get(1).is_known() {
         return Ok(Type::Dynamic);
     }
-    let at = wrapped(args.int(1)?, types.len())?;
-    Ok(types[at].clone())
+    Ok(types[wrap_index(args.int(1)?, types.len())?].clone())
 }
 
 fn element(args: &Args<'_>) -> Result<Value, FuncError> {
     let list = args.get(0);
     match list.data() {
         Data::List(_, items) | Data::Tuple(items) => {
-            let at = wrapped(args.int(1)?, items.len())?;
-            Ok(items[at].clone().with_marks(list.marks()))
+            let index = wrap_index(args.int(1)?, items.len())?;
+            Ok(items[index].clone().with_marks(list.marks()))
         }
         _ => Err(FuncError::call(format!(
             "a list or tuple is required, not {}",
@@ -290,7 +287,7 @@ fn element(args: &Args<'_>) -> Result<Value, FuncError> {
     }
 }
 
-fn wrapped(index: i64, length: usize) -> Result<usize, FuncError> {
+fn wrap_index(index: i64, length: usize) -> Result<usize, FuncError> {
     if length == 0 {
         return Err(FuncError::call("the list must not be empty"));
     }
@@ -298,7 +295,7 @@ fn wrapped(index: i64, length: usize) -> Result<usize, FuncError> {
 }
 
 fn index(args: &Args<'_>) -> Result<Value, FuncError> {
-    let (list, wanted) = (args.get(0), args.get(1));
+    let (list, needle) = (args.get(0), args.get(1));
     let (Data::List(_, items) | Data::Tuple(items)) = list.data() else {
         return Err(FuncError::call("a list or tuple is required"));
     };
@@ -306,14 +303,14 @@ fn index(args: &Args<'_>) -> Result<Value, FuncError> {
         return Err(FuncError::call("the list must not be empty"));
     }
     let missing = || FuncError::call("the list does not contain the value");
-    if let Some(wanted) = wanted.as_str()
+    if let Some(needle) = needle.as_str()
         && let Some(positions) = list.string_positions()
     {
-        return Ok(Value::number(*positions.get(wanted).ok_or_else(missing)? as u64));
+        return Ok(Value::number(*positions.get(needle).ok_or_else(missing)? as u64));
     }
-    for (at, item) in items.iter().enumerate() {
-        match ops::equal(item, wanted).as_bool() {
-            Some(true) => return Ok(Value::number(at as u64)),
+    for (index, item) in items.iter().enumerate() {
+        match ops::equal(item, needle).as_bool() {
+            Some(true) => return Ok(Value::number(index as u64)),
             Some(false) => {}
             None => return Ok(Value::unknown(Type::Number)),
         }
@@ -384,14 +381,14 @@ fn match_keys(args: &Args<'_>) -> Result<Value, FuncError> {
     }
     let mut matched = Vec::new();
     for (item, key) in items.iter().zip(keys_items) {
-        for wanted in search {
-            match ops::equal(key, wanted).as_bool() {
+        for needle in search {
+            match ops::equal(key, needle).as_bool() {
                 Some(true) => {
                     matched.push(item.clone());
                     break;
                 }
                 Some(false) => {}
-                // As in Terraform: whatever has matched so far, an unknown comparison gives an empty list.
+                // As in Terraform, an unknown comparison discards the earlier matches.
                 None => return Ok(Value::list(element.clone(), Vec::new())),
             }
         }
@@ -404,11 +401,11 @@ fn one_type(args: &Args<'_>) -> Result<Type, FuncError> {
         Type::List(element) | Type::Set(element) => Ok(Type::clone(&element)),
         Type::Tuple(types) if types.is_empty() => Ok(Type::Dynamic),
         Type::Tuple(types) if types.len() == 1 => Ok(types[0].clone()),
-        _ => Err(not_one()),
+        _ => Err(one_argument_error()),
     }
 }
 
-fn not_one() -> FuncError {
+fn one_argument_error() -> FuncError {
     FuncError::argument(0, "a list, set or tuple with at most one element is required")
 }
 
@@ -421,6 +418,6 @@ fn one(args: &Args<'_>) -> Result<Value, FuncError> {
     match (length.cmp(&1), list.as_items().and_then(<[Value]>::first)) {
         (Ordering::Less, _) => Ok(Value::null(ty)),
         (Ordering::Equal, Some(only)) => Ok(only.clone()),
-        _ => Err(not_one()),
+        _ => Err(one_argument_error()),
     }
 }

@@ -1,10 +1,10 @@
-//! Conversions to a type, and the forms whose argument is an expression that only the evaluator can look at.
+//! Type conversion functions, and the signatures of functions such as `try` that the evaluator implements.
 
 use ashlar_value::{Dialect, Value};
 
 use crate::{
-    Args, Builtin, Code, FuncError, Purity, Rule, Ty,
-    protocol::{PURE, Param, any, text},
+    Args, Builtin, Code, FuncError, Purity, Ty, TypeRule,
+    builtin::{PURE, Param, any, text},
 };
 
 pub(crate) const TABLE: &[Builtin] = &[
@@ -12,9 +12,9 @@ pub(crate) const TABLE: &[Builtin] = &[
         name: "can",
         doc: "Returns true if an expression evaluates without an error.",
         params: &[any("expression")],
-        result: Rule::Is(Ty::Bool),
+        result: TypeRule::Is(Ty::Bool),
         examples: &[r#"!can(tonumber("a"))"#, "can([1][0])"],
-        ..FORM
+        ..SPECIAL_FORM
     },
     Builtin {
         name: "convert",
@@ -22,14 +22,14 @@ pub(crate) const TABLE: &[Builtin] = &[
         doc: "Converts a value to a type constraint and fills in the defaults of optional attributes.",
         params: &[any("value").dynamic().null(), any("type")],
         examples: &[r#"convert(["1"], list(number))[0] == 1"#],
-        ..FORM
+        ..SPECIAL_FORM
     },
     Builtin {
         name: "list",
         doc: "Removed from the language. Use `tolist([…])` instead.",
         variadic: Some(any("vals").unknown().dynamic().null()),
-        result: Rule::By(|_| Err(gone("list", "tolist([…])"))),
-        code: Code::Run(|_| Err(gone("list", "tolist([…])"))),
+        result: TypeRule::By(|_| Err(removed_error("list", "tolist([…])"))),
+        code: Code::Run(|_| Err(removed_error("list", "tolist([…])"))),
         examples: &["!can(list(1))"],
         ..CONVERSION
     },
@@ -37,8 +37,8 @@ pub(crate) const TABLE: &[Builtin] = &[
         name: "map",
         doc: "Removed from the language. Use `tomap({…})` instead.",
         variadic: Some(any("vals").unknown().dynamic().null()),
-        result: Rule::By(|_| Err(gone("map", "tomap({…})"))),
-        code: Code::Run(|_| Err(gone("map", "tomap({…})"))),
+        result: TypeRule::By(|_| Err(removed_error("map", "tomap({…})"))),
+        code: Code::Run(|_| Err(removed_error("map", "tomap({…})"))),
         examples: &[r#"!can(map("a", 1))"#],
         ..CONVERSION
     },
@@ -50,7 +50,7 @@ pub(crate) const TABLE: &[Builtin] = &[
         params: &[text("path").unknown().marked(), any("vars").unknown().marked()],
         purity: Purity::Files,
         examples: &[r#"!can(templatefile("no/such/file", {}))"#],
-        ..FORM
+        ..SPECIAL_FORM
     },
     Builtin {
         name: "templatefile",
@@ -60,7 +60,7 @@ pub(crate) const TABLE: &[Builtin] = &[
         params: &[text("path").unknown().marked(), any("vars").unknown().marked()],
         purity: Purity::Files,
         examples: &[r#"!can(templatefile("no/such/file", {}))"#],
-        ..FORM
+        ..SPECIAL_FORM
     },
     Builtin {
         name: "templatestring",
@@ -68,10 +68,10 @@ pub(crate) const TABLE: &[Builtin] = &[
             string, and the template cannot read files.",
         only: Some(Dialect::Terraform),
         params: &[text("template"), any("vars")],
-        result: Rule::Is(Ty::String),
+        result: TypeRule::Is(Ty::String),
         not_null: true,
         examples: &[r#"!can(templatestring("literal", {}))"#],
-        ..FORM
+        ..SPECIAL_FORM
     },
     Builtin {
         name: "templatestring",
@@ -82,60 +82,60 @@ pub(crate) const TABLE: &[Builtin] = &[
             r#"templatestring("Hello, $${name}!", { name = "Ann" }) == "Hello, Ann!""#,
             r#"templatestring("$${n}", { n = [1] }) == [1]"#,
         ],
-        ..FORM
+        ..SPECIAL_FORM
     },
     Builtin {
         name: "tobool",
         doc: "Converts a value to a bool. Accepts bools and the strings `true`, `false`, `1` and `0`.",
-        params: &[V],
-        result: Rule::Is(Ty::Bool),
+        params: &[VALUE],
+        result: TypeRule::Is(Ty::Bool),
         examples: &[r#"tobool("true") == true"#, r#"!can(tobool("yes"))"#],
-        code: Code::Run(|args| to(args, Ty::Bool)),
+        code: Code::Run(|args| convert_to(args, Ty::Bool)),
         ..CONVERSION
     },
     Builtin {
         name: "tolist",
         doc: "Converts a value to a list. The elements are converted to a common type.",
-        params: &[V],
-        result: Rule::Is(Ty::List(&Ty::Any)),
+        params: &[VALUE],
+        result: TypeRule::Is(Ty::List(&Ty::Any)),
         examples: &[r#"tolist(["a", 3])[1] == "3""#],
-        code: Code::Run(|args| to(args, Ty::List(&Ty::Any))),
+        code: Code::Run(|args| convert_to(args, Ty::List(&Ty::Any))),
         ..CONVERSION
     },
     Builtin {
         name: "tomap",
         doc: "Converts a value to a map. The elements are converted to a common type.",
-        params: &[V],
-        result: Rule::Is(Ty::Map(&Ty::Any)),
+        params: &[VALUE],
+        result: TypeRule::Is(Ty::Map(&Ty::Any)),
         examples: &[r#"tomap({ a = "foo", b = true })["b"] == "true""#],
-        code: Code::Run(|args| to(args, Ty::Map(&Ty::Any))),
+        code: Code::Run(|args| convert_to(args, Ty::Map(&Ty::Any))),
         ..CONVERSION
     },
     Builtin {
         name: "tonumber",
         doc: "Converts a value to a number.",
-        params: &[V],
-        result: Rule::Is(Ty::Number),
+        params: &[VALUE],
+        result: TypeRule::Is(Ty::Number),
         examples: &[r#"tonumber("1.5") == 1.5"#, r#"!can(tonumber("no"))"#],
-        code: Code::Run(|args| to(args, Ty::Number)),
+        code: Code::Run(|args| convert_to(args, Ty::Number)),
         ..CONVERSION
     },
     Builtin {
         name: "toset",
         doc: "Converts a value to a set, removing duplicates. The elements are converted to a common type.",
-        params: &[V],
-        result: Rule::Is(Ty::Set(&Ty::Any)),
+        params: &[VALUE],
+        result: TypeRule::Is(Ty::Set(&Ty::Any)),
         examples: &[r#"length(toset(["a", "b", "a"])) == 2"#],
-        code: Code::Run(|args| to(args, Ty::Set(&Ty::Any))),
+        code: Code::Run(|args| convert_to(args, Ty::Set(&Ty::Any))),
         ..CONVERSION
     },
     Builtin {
         name: "tostring",
         doc: "Converts a value to a string.",
-        params: &[V],
-        result: Rule::Is(Ty::String),
+        params: &[VALUE],
+        result: TypeRule::Is(Ty::String),
         examples: &[r#"tostring(1) == "1""#, r#"tostring(true) == "true""#],
-        code: Code::Run(|args| to(args, Ty::String)),
+        code: Code::Run(|args| convert_to(args, Ty::String)),
         ..CONVERSION
     },
     Builtin {
@@ -143,13 +143,13 @@ pub(crate) const TABLE: &[Builtin] = &[
         doc: "Returns the value of the first expression that evaluates without an error.",
         variadic: Some(any("expressions")),
         examples: &[r#"try(tonumber("a"), 2) == 2"#],
-        ..FORM
+        ..SPECIAL_FORM
     },
     Builtin {
         name: "type",
         doc: "Returns the type of a value. Available only in the console.",
         params: &[any("value").unknown().dynamic().null()],
-        ..FORM
+        ..SPECIAL_FORM
     },
 ];
 
@@ -158,27 +158,27 @@ const CONVERSION: Builtin = Builtin {
     ..PURE
 };
 
-/// Entries that the evaluator carries out.
-const FORM: Builtin = Builtin {
+/// Defaults for functions that the evaluator implements.
+const SPECIAL_FORM: Builtin = Builtin {
     code: Code::Form,
     ..CONVERSION
 };
 
-const V: Param = any("v").dynamic().unknown().null().marked();
+const VALUE: Param = any("v").dynamic().unknown().null().marked();
 
-fn gone(name: &str, instead: &str) -> FuncError {
+fn removed_error(name: &str, replacement: &str) -> FuncError {
     FuncError::call(format!(
-        "{name:?} was removed from the language; use {instead} instead"
+        "{name:?} was removed from the language; use {replacement} instead"
     ))
 }
 
-/// An unknown value loses its refinements here, as in Terraform.
-fn to(args: &Args<'_>, ty: Ty) -> Result<Value, FuncError> {
+/// Converts the argument. As in Terraform, an unknown value loses its refinements.
+fn convert_to(args: &Args<'_>, ty: Ty) -> Result<Value, FuncError> {
     let value = args.get(0);
-    let wanted = ty.to_type();
-    let converted = args.convert(0, &wanted)?;
+    let target = ty.to_type();
+    let converted = args.convert(0, &target)?;
     if value.is_known() {
         return Ok(converted);
     }
-    Ok(Value::unknown(wanted).with_marks(value.marks()))
+    Ok(Value::unknown(target).with_marks(value.marks()))
 }

@@ -1,17 +1,16 @@
 //! Digests, password hashes, UUIDs and decryption.
 
 use ashlar_value::Value;
-use base64::{Engine, engine::general_purpose::STANDARD as BASE64};
 use md5::Digest;
 
 use crate::{
-    Args, Builtin, Code, FuncError, Purity, Rule, Ty,
-    protocol::{PURE, Param, number, text},
+    Args, Builtin, Code, FuncError, Purity, Ty,
+    builtin::{Param, RETURNS_STRING, number, text},
+    encoding::{base64, base64_argument},
     rsa,
 };
 
-/// Cost of `bcrypt` where none is given.
-const USUAL_COST: i64 = 10;
+const DEFAULT_COST: i64 = 10;
 
 pub(crate) const TABLE: &[Builtin] = &[
     Builtin {
@@ -20,7 +19,7 @@ pub(crate) const TABLE: &[Builtin] = &[
         params: STR,
         examples: &[r#"base64sha256("hello") == "LPJNul+wow4m6DsqxbninhsWHlwfp0JecwQzYpOLmCQ=""#],
         code: Code::Run(|args| Ok(Value::string(base64(&sha256(args.text(0)?.as_bytes()))))),
-        ..TEXT
+        ..RETURNS_STRING
     },
     Builtin {
         name: "base64sha512",
@@ -28,7 +27,7 @@ pub(crate) const TABLE: &[Builtin] = &[
         params: STR,
         examples: &[r#"length(base64sha512("hello")) == 88"#],
         code: Code::Run(|args| Ok(Value::string(base64(&sha512(args.text(0)?.as_bytes()))))),
-        ..TEXT
+        ..RETURNS_STRING
     },
     Builtin {
         name: "bcrypt",
@@ -38,7 +37,7 @@ pub(crate) const TABLE: &[Builtin] = &[
         purity: Purity::Impure,
         examples: &[r#"bcrypt("secret", 4) != null"#],
         code: Code::Run(bcrypt_hash),
-        ..TEXT
+        ..RETURNS_STRING
     },
     Builtin {
         name: "md5",
@@ -46,7 +45,7 @@ pub(crate) const TABLE: &[Builtin] = &[
         params: STR,
         examples: &[r#"md5("hello world") == "5eb63bbbe01eeed093cb22bb8f5acdc3""#],
         code: Code::Run(|args| Ok(Value::string(hex::encode(md5(args.text(0)?.as_bytes()))))),
-        ..TEXT
+        ..RETURNS_STRING
     },
     Builtin {
         name: "rsadecrypt",
@@ -54,7 +53,7 @@ pub(crate) const TABLE: &[Builtin] = &[
         params: &[text("ciphertext"), text("privatekey")],
         examples: &[r#"!can(rsadecrypt("", ""))"#],
         code: Code::Run(rsa_decrypt),
-        ..TEXT
+        ..RETURNS_STRING
     },
     Builtin {
         name: "sha1",
@@ -62,7 +61,7 @@ pub(crate) const TABLE: &[Builtin] = &[
         params: STR,
         examples: &[r#"sha1("hello") == "aaf4c61ddcc5e8a2dabede0f3b482cd9aea9434d""#],
         code: Code::Run(|args| Ok(Value::string(hex::encode(sha1(args.text(0)?.as_bytes()))))),
-        ..TEXT
+        ..RETURNS_STRING
     },
     Builtin {
         name: "sha256",
@@ -72,7 +71,7 @@ pub(crate) const TABLE: &[Builtin] = &[
             r#"sha256("hello") == "2cf24dba5fb0a30e26e83b2ac5b9e29e1b161e5c1fa7425e73043362938b9824""#,
         ],
         code: Code::Run(|args| Ok(Value::string(hex::encode(sha256(args.text(0)?.as_bytes()))))),
-        ..TEXT
+        ..RETURNS_STRING
     },
     Builtin {
         name: "sha512",
@@ -80,7 +79,7 @@ pub(crate) const TABLE: &[Builtin] = &[
         params: STR,
         examples: &[r#"substr(sha512(""), 0, 8) == "cf83e135""#],
         code: Code::Run(|args| Ok(Value::string(hex::encode(sha512(args.text(0)?.as_bytes()))))),
-        ..TEXT
+        ..RETURNS_STRING
     },
     Builtin {
         name: "uuid",
@@ -88,12 +87,12 @@ pub(crate) const TABLE: &[Builtin] = &[
         purity: Purity::Impure,
         examples: &["uuid() != null"],
         code: Code::Run(|args| {
-            Ok(match args.caps().random() {
+            Ok(match args.context().random() {
                 Some(bytes) => Value::string(uuid::Uuid::from_bytes(bytes).to_string()),
                 None => Value::unknown(Ty::String.to_type()),
             })
         }),
-        ..TEXT
+        ..RETURNS_STRING
     },
     Builtin {
         name: "uuidv5",
@@ -101,20 +100,11 @@ pub(crate) const TABLE: &[Builtin] = &[
         params: &[text("namespace"), text("name")],
         examples: &[r#"uuidv5("dns", "www.terraform.io") == "a5008fae-b28c-5ba5-96cd-82b4c53552d6""#],
         code: Code::Run(uuid_v5),
-        ..TEXT
+        ..RETURNS_STRING
     },
 ];
 
-const TEXT: Builtin = Builtin {
-    result: Rule::Is(Ty::String),
-    ..PURE
-};
-
 const STR: &[Param] = &[text("str")];
-
-pub(crate) fn base64(bytes: &[u8]) -> String {
-    BASE64.encode(bytes)
-}
 
 pub(crate) fn md5(bytes: &[u8]) -> Vec<u8> {
     md5::Md5::digest(bytes).to_vec()
@@ -132,16 +122,20 @@ pub(crate) fn sha512(bytes: &[u8]) -> Vec<u8> {
     sha2::Sha512::digest(bytes).to_vec()
 }
 
-/// A cost below 4 means the usual one, as in Go's implementation.
+/// As in Terraform, a cost below 4 selects the default.
 fn bcrypt_hash(args: &Args<'_>) -> Result<Value, FuncError> {
-    let Some(salt) = args.caps().random() else {
+    let Some(salt) = args.context().random() else {
         return Ok(Value::unknown(Ty::String.to_type()));
     };
-    let cost = if args.len() > 1 { args.int(1)? } else { USUAL_COST };
+    let cost = if args.len() > 1 {
+        args.int(1)?
+    } else {
+        DEFAULT_COST
+    };
     if args.len() > 2 {
         return Err(FuncError::call("one or two arguments are required"));
     }
-    let cost = if cost < 4 { USUAL_COST } else { cost };
+    let cost = if cost < 4 { DEFAULT_COST } else { cost };
     let cost = u32::try_from(cost).ok().filter(|cost| *cost <= 31);
     let cost = cost.ok_or_else(|| FuncError::call("the cost must not be greater than 31"))?;
     let text = args.text(0)?;
@@ -156,10 +150,10 @@ fn bcrypt_hash(args: &Args<'_>) -> Result<Value, FuncError> {
 }
 
 fn rsa_decrypt(args: &Args<'_>) -> Result<Value, FuncError> {
-    let ciphertext = crate::encoding::base64_argument(args).map_err(|error| error.at(0))?;
-    let key = rsa::private_key(args.text(1)?).map_err(|why| FuncError::argument(1, why))?;
-    let plain = rsa::decrypt(&key, &ciphertext).map_err(FuncError::call)?;
-    Ok(Value::string(String::from_utf8_lossy(&plain)))
+    let ciphertext = base64_argument(args).map_err(|error| error.at(0))?;
+    let key = rsa::private_key(args.text(1)?).map_err(|reason| FuncError::argument(1, reason))?;
+    let plaintext = rsa::decrypt(&key, &ciphertext).map_err(FuncError::call)?;
+    Ok(Value::string(String::from_utf8_lossy(&plaintext)))
 }
 
 fn uuid_v5(args: &Args<'_>) -> Result<Value, FuncError> {

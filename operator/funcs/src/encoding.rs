@@ -1,6 +1,4 @@
-//! Texts that carry other data: base64, URLs, JSON, CSV, and strings in other character encodings.
-//!
-//! YAML has its own file, [`crate::yaml`].
+//! Functions that encode and decode base64, gzip, URLs, JSON, CSV and character encodings.
 
 mod charset;
 mod csv;
@@ -14,16 +12,16 @@ use base64::{
 };
 
 use crate::{
-    Args, Builtin, Code, FuncError, Rule, Ty,
-    digest::base64,
+    Args, Builtin, Code, FuncError, TypeRule,
+    args::ELEMENT_BYTES,
+    builtin::{PURE, RETURNS_STRING, any, text},
     explain, gzip,
-    protocol::{CELL, PURE, any, text},
 };
 
 use self::charset::Charset;
 
-/// As Go reads base64: padding required, odd trailing bits overlooked.
-const LENIENT: GeneralPurpose = GeneralPurpose::new(
+/// Standard base64. As in Go, decoding requires padding and ignores nonzero trailing bits.
+const BASE64: GeneralPurpose = GeneralPurpose::new(
     &alphabet::STANDARD,
     GeneralPurposeConfig::new()
         .with_decode_allow_trailing_bits(true)
@@ -37,7 +35,7 @@ pub(crate) const TABLE: &[Builtin] = &[
         params: &[text("str").unknown().marked()],
         examples: &[r#"base64decode("SGVsbG8gV29ybGQ=") == "Hello World""#],
         code: Code::Run(base64_decode),
-        ..TEXT
+        ..RETURNS_STRING
     },
     Builtin {
         name: "base64encode",
@@ -45,7 +43,7 @@ pub(crate) const TABLE: &[Builtin] = &[
         params: &[text("str")],
         examples: &[r#"base64encode("Hello World") == "SGVsbG8gV29ybGQ=""#],
         code: Code::Run(|args| Ok(Value::string(base64(args.text(0)?.as_bytes())))),
-        ..TEXT
+        ..RETURNS_STRING
     },
     Builtin {
         name: "base64gunzip",
@@ -57,7 +55,7 @@ pub(crate) const TABLE: &[Builtin] = &[
             r#"!can(base64gunzip(base64encode("test")))"#,
         ],
         code: Code::Run(base64_gunzip),
-        ..TEXT
+        ..RETURNS_STRING
     },
     Builtin {
         name: "base64gzip",
@@ -65,13 +63,13 @@ pub(crate) const TABLE: &[Builtin] = &[
         params: &[text("str")],
         examples: &[r#"base64gzip("a") == "H4sIAAAAAAAA/0oEAAAA//8BAAD//0O+t+gBAAAA""#],
         code: Code::Run(|args| Ok(Value::string(base64(&gzip::compress(args.text(0)?.as_bytes()))))),
-        ..TEXT
+        ..RETURNS_STRING
     },
     Builtin {
         name: "csvdecode",
         doc: "Parses CSV into a list with one object per record. The first record provides the attribute names.",
         params: &[text("str")],
-        result: Rule::By(|_| Ok(Type::Dynamic)),
+        result: TypeRule::By(|_| Ok(Type::Dynamic)),
         examples: &[r#"csvdecode("a,b\n1,2\n3,4\n")[1].b == "4""#],
         code: Code::Run(csv_decode),
         ..PURE
@@ -80,7 +78,7 @@ pub(crate) const TABLE: &[Builtin] = &[
         name: "jsondecode",
         doc: "Parses a JSON string into a value.",
         params: &[text("str")],
-        result: Rule::By(json_type),
+        result: TypeRule::By(json_type),
         not_null: false,
         examples: &[r#"jsondecode("{\"hello\": [1, null]}") == { hello = [1, null] }"#],
         code: Code::Run(json_decode),
@@ -92,7 +90,7 @@ pub(crate) const TABLE: &[Builtin] = &[
         params: &[any("val").unknown().dynamic().null()],
         examples: &[r#"jsonencode({ b = "<", a = [1, null] }) == "{\"a\":[1,null],\"b\":\"\\u003c\"}""#],
         code: Code::Run(json_encode),
-        ..TEXT
+        ..RETURNS_STRING
     },
     Builtin {
         name: "textdecodebase64",
@@ -100,7 +98,7 @@ pub(crate) const TABLE: &[Builtin] = &[
         params: &[text("source"), text("encoding")],
         examples: &[r#"textdecodebase64("SABpAA==", "UTF-16LE") == "Hi""#],
         code: Code::Run(text_decode),
-        ..TEXT
+        ..RETURNS_STRING
     },
     Builtin {
         name: "textencodebase64",
@@ -108,7 +106,7 @@ pub(crate) const TABLE: &[Builtin] = &[
         params: &[text("string"), text("encoding")],
         examples: &[r#"textencodebase64("Hi", "UTF-16LE") == "SABpAA==""#],
         code: Code::Run(text_encode),
-        ..TEXT
+        ..RETURNS_STRING
     },
     Builtin {
         name: "urldecode",
@@ -120,7 +118,7 @@ pub(crate) const TABLE: &[Builtin] = &[
             r#"!can(urldecode("100%"))"#,
         ],
         code: Code::Run(url_decode),
-        ..TEXT
+        ..RETURNS_STRING
     },
     Builtin {
         name: "urlencode",
@@ -128,21 +126,20 @@ pub(crate) const TABLE: &[Builtin] = &[
         params: &[text("str")],
         examples: &[r#"urlencode("a b/ü~") == "a+b%2F%C3%BC~""#],
         code: Code::Run(|args| Ok(Value::string(url_encode(args.text(0)?)))),
-        ..TEXT
+        ..RETURNS_STRING
     },
 ];
 
-const TEXT: Builtin = Builtin {
-    result: Rule::Is(Ty::String),
-    ..PURE
-};
+pub(crate) fn base64(bytes: &[u8]) -> String {
+    BASE64.encode(bytes)
+}
 
-/// The bytes of a base64 text; line breaks in it are overlooked.
+/// Decodes base64, ignoring line breaks.
 pub(crate) fn decode_base64(text: &str) -> Result<Vec<u8>, base64::DecodeError> {
     if text.contains(['\r', '\n']) {
-        return LENIENT.decode(text.replace(['\r', '\n'], ""));
+        return BASE64.decode(text.replace(['\r', '\n'], ""));
     }
-    LENIENT.decode(text)
+    BASE64.decode(text)
 }
 
 /// Decodes the first argument.
@@ -157,58 +154,58 @@ fn utf8(args: &Args<'_>, bytes: Vec<u8>) -> Result<String, FuncError> {
 }
 
 fn base64_decode(args: &Args<'_>) -> Result<Value, FuncError> {
-    let given = args.get(0);
-    if !given.is_known() {
-        return Ok(Value::unknown(Type::String).with_marks(given.marks()));
+    let input = args.get(0);
+    if !input.is_known() {
+        return Ok(Value::unknown(Type::String).with_marks(input.marks()));
     }
     let bytes = base64_argument(args)?;
     let decoded = utf8(args, bytes)?;
-    Ok(Value::string(decoded).with_marks(given.marks()))
+    Ok(Value::string(decoded).with_marks(input.marks()))
 }
 
 fn base64_gunzip(args: &Args<'_>) -> Result<Value, FuncError> {
-    let given = args.get(0);
-    if !given.is_known() {
-        return Ok(Value::unknown(Type::String).with_marks(given.marks()));
+    let input = args.get(0);
+    if !input.is_known() {
+        return Ok(Value::unknown(Type::String).with_marks(input.marks()));
     }
     let bytes = base64_argument(args)?;
     let mut reader = flate2::read::MultiGzDecoder::new(bytes.as_slice());
-    let mut unpacked = Vec::new();
+    let mut decompressed = Vec::new();
     let mut chunk = vec![0; 1 << 16];
     loop {
-        let read = reader
+        let count = reader
             .read(&mut chunk)
             .map_err(|_| FuncError::call("the decoded data is truncated or not in gzip format"))?;
-        if read == 0 {
+        if count == 0 {
             break;
         }
-        args.reserve(read)?;
-        unpacked.extend_from_slice(&chunk[..read]);
+        args.reserve(count)?;
+        decompressed.extend_from_slice(&chunk[..count]);
     }
-    let unpacked = utf8(args, unpacked)?;
-    Ok(Value::string(unpacked).with_marks(given.marks()))
+    let decompressed = utf8(args, decompressed)?;
+    Ok(Value::string(decompressed).with_marks(input.marks()))
 }
 
 fn csv_decode(args: &Args<'_>) -> Result<Value, FuncError> {
-    let wrong = |error: csv::Wrong| args.malformed("CSV", error);
+    let malformed = |error: csv::CsvError| args.malformed("CSV", error);
     let mut records = csv::Records::new(args.text(0)?);
-    let names = records.next().transpose().map_err(wrong)?;
+    let names = records.next().transpose().map_err(malformed)?;
     let names = names.ok_or_else(|| FuncError::call("the header line is missing"))?;
     let mut seen = std::collections::HashSet::new();
-    if let Some(twice) = names.iter().find(|name| !seen.insert(name.as_str())) {
+    if let Some(duplicate) = names.iter().find(|name| !seen.insert(name.as_str())) {
         return Err(FuncError::call(format!(
             "the header contains the column {} more than once",
-            args.quote(0, twice)
+            args.quote(0, duplicate)
         )));
     }
     // The rows share the names of their attributes.
-    let shared: Vec<Arc<str>> = names
+    let shared_names: Vec<Arc<str>> = names
         .iter()
         .map(|name| Value::string(name).as_str().cloned().unwrap_or_default())
         .collect();
     let mut rows = Vec::new();
     while let Some(record) = records.next() {
-        let fields = record.map_err(wrong)?;
+        let fields = record.map_err(malformed)?;
         if fields.len() != names.len() {
             let message = format!(
                 "line {}: expected {} fields as in the header, found {}",
@@ -218,9 +215,17 @@ fn csv_decode(args: &Args<'_>) -> Result<Value, FuncError> {
             );
             return Err(args.malformed("CSV", message));
         }
-        args.reserve(CELL + fields.iter().map(|field| CELL + field.len()).sum::<usize>())?;
+        args.reserve(
+            ELEMENT_BYTES
+                + fields
+                    .iter()
+                    .map(|field| ELEMENT_BYTES + field.len())
+                    .sum::<usize>(),
+        )?;
         let fields = fields.iter().map(Value::string);
-        rows.push(Value::object_of(shared.iter().cloned().zip(fields).collect()));
+        rows.push(Value::object_of(
+            shared_names.iter().cloned().zip(fields).collect(),
+        ));
     }
     let element = Type::object(names.iter().map(|name| (name.as_str(), Type::String)));
     Ok(Value::list(element, rows))
@@ -228,9 +233,12 @@ fn csv_decode(args: &Args<'_>) -> Result<Value, FuncError> {
 
 fn json_decode(args: &Args<'_>) -> Result<Value, FuncError> {
     let text = args.text(0)?;
-    // Each value begins after one of these or at the start.
-    let begins = text.bytes().filter(|byte| b",:[{".contains(byte)).count() + 1;
-    args.reserve(text.len().saturating_add(begins.saturating_mul(CELL)))?;
+    // Every value except the first follows one of these characters.
+    let max_values = text.bytes().filter(|byte| b",:[{".contains(byte)).count() + 1;
+    args.reserve(
+        text.len()
+            .saturating_add(max_values.saturating_mul(ELEMENT_BYTES)),
+    )?;
     let objects = text.bytes().filter(|byte| *byte == b'{').count();
     args.reserve(objects.saturating_mul(Value::MAP_OVERHEAD))?;
     json::decode_implied_located(text.as_bytes()).map_err(|(error, offset)| {
@@ -238,10 +246,16 @@ fn json_decode(args: &Args<'_>) -> Result<Value, FuncError> {
     })
 }
 
-/// What the known beginning of a JSON text says of the type to come.
+/// Infers the result type from the known prefix of the JSON string.
 fn json_type(args: &Args<'_>) -> Result<Type, FuncError> {
-    let facts = ops::range(args.get(0));
-    let first = facts.prefix.as_deref().unwrap_or_default().trim().chars().next();
+    let refinement = ops::range(args.get(0));
+    let first = refinement
+        .prefix
+        .as_deref()
+        .unwrap_or_default()
+        .trim()
+        .chars()
+        .next();
     match first {
         None | Some('{' | '[' | 'n') => Ok(Type::Dynamic),
         Some('"') => Ok(Type::String),
@@ -251,7 +265,7 @@ fn json_type(args: &Args<'_>) -> Result<Type, FuncError> {
             0,
             format!(
                 "JSON cannot start with {}",
-                args.show(0, describe::character(other))
+                args.redact(0, describe::character(other))
             ),
         )),
     }
@@ -273,11 +287,11 @@ fn json_encode(args: &Args<'_>) -> Result<Value, FuncError> {
         Type::Tuple(_) | Type::List(_) | Type::Set(_) => Some("["),
         Type::Dynamic | Type::Bool | Type::Number => None,
     };
-    let facts = Refinement {
+    let refinement = Refinement {
         prefix: prefix.map(Into::into),
         ..Refinement::not_null()
     };
-    Ok(ops::unknown_refined(Type::String, facts))
+    Ok(ops::unknown_refined(Type::String, refinement))
 }
 
 fn charset(args: &Args<'_>) -> Result<Charset, FuncError> {
@@ -326,9 +340,9 @@ fn url_decode(args: &Args<'_>) -> Result<Value, FuncError> {
                 let mut digit = || char::from(rest.next()?).to_digit(16);
                 let code = digit().zip(digit()).map(|(high, low)| (high << 4 | low) as u8);
                 code.ok_or_else(|| {
-                    let shown = args.quote(0, text);
+                    let quoted = args.quote(0, text);
                     FuncError::call(format!(
-                        "{shown} contains a % that is not followed by two hexadecimal digits"
+                        "{quoted} contains a % that is not followed by two hexadecimal digits"
                     ))
                 })?
             }

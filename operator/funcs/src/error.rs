@@ -1,71 +1,68 @@
-//! Why a call failed, without a place: the evaluator knows where call and arguments stand.
+//! Errors of function calls. The evaluator adds their source ranges.
 
 use std::fmt;
 
 use ashlar_value::{convert::ConvertError, ops::OpError};
 
-/// What summary a failed call gets: one of Terraform's four, or our own of a run that makes too much.
+/// The kind of a [`FuncError`], which determines the summary and source range of its diagnostic.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Fault {
-    /// `Not enough function arguments`; blames the closing parenthesis.
+pub enum FuncErrorKind {
+    /// Arguments are missing. Reported at the closing parenthesis.
     TooFew,
-    /// `Too many function arguments`; blames the first argument too many.
+    /// There are too many arguments. Reported at the first extra one.
     TooMany,
-    /// `Invalid function argument`; blames the argument, or the whole call where [`FuncError::arg`] is `None`.
+    /// An argument is invalid. Reported at that argument, or at the whole call if [`FuncError::arg`] is `None`.
     Argument,
-    /// `Error in function call`; blames the function's name.
+    /// The function failed. Reported at its name.
     Call,
-    /// `Module uses too much memory`; [`Caps::grant`](crate::Caps::grant) has refused. Must not be tried over.
+    /// The run's memory or time is exhausted, or the run was canceled. `try` and `can` must not catch this error.
     Memory,
 }
 
-impl Fault {
-    /// The diagnostic's summary, as Terraform words it.
+impl FuncErrorKind {
+    /// The diagnostic summary. All except that of `Memory` match Terraform's.
     pub fn summary(self) -> &'static str {
         match self {
-            Fault::TooFew => "Not enough function arguments",
-            Fault::TooMany => "Too many function arguments",
-            Fault::Argument => "Invalid function argument",
-            Fault::Call => "Error in function call",
-            Fault::Memory => "Module uses too much memory",
+            FuncErrorKind::TooFew => "Not enough function arguments",
+            FuncErrorKind::TooMany => "Too many function arguments",
+            FuncErrorKind::Argument => "Invalid function argument",
+            FuncErrorKind::Call => "Error in function call",
+            FuncErrorKind::Memory => "Module uses too much memory",
         }
     }
 }
 
-/// A failed call. The message is a clause without capital and full stop, and shows nothing sensitive.
+/// A failed function call.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct FuncError {
-    /// What kind of failure.
-    pub fault: Fault,
-    /// The argument at fault, counted from 0; always one that was given.
+    /// The kind of error.
+    pub fault: FuncErrorKind,
+    /// The zero-based index of the invalid argument. It is always less than the number of arguments.
     pub arg: Option<usize>,
-    /// What is wrong.
+    /// The reason, as a lowercase clause without a final period. It never contains sensitive values.
     pub message: String,
 }
 
 impl FuncError {
-    /// The call as a whole failed.
     pub(crate) fn call(message: impl Into<String>) -> Self {
         Self {
-            fault: Fault::Call,
+            fault: FuncErrorKind::Call,
             arg: None,
             message: message.into(),
         }
     }
 
-    /// One argument is wrong.
     pub(crate) fn argument(index: usize, message: impl Into<String>) -> Self {
         Self {
-            fault: Fault::Argument,
+            fault: FuncErrorKind::Argument,
             arg: Some(index),
             message: message.into(),
         }
     }
 
-    /// What it makes is too much.
     pub(crate) fn memory() -> Self {
         Self {
-            fault: Fault::Memory,
+            fault: FuncErrorKind::Memory,
             arg: None,
             message:
                 "the module's strings and collections exceed the memory limit; reduce their number or size"
@@ -73,10 +70,10 @@ impl FuncError {
         }
     }
 
-    /// The same fault, blamed on one argument.
+    /// Attributes the error to an argument, unless it is a memory error.
     pub(crate) fn at(self, index: usize) -> Self {
         match self.fault {
-            Fault::Memory => self,
+            FuncErrorKind::Memory => self,
             _ => Self::argument(index, self.message),
         }
     }

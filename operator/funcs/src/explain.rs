@@ -1,54 +1,8 @@
-//! Adds the offending values and positions to the message of a failed call.
+//! Describes the position of invalid input for error messages.
 
 use std::string::FromUtf8Error;
 
-use ashlar_value::{Marks, Value, describe};
-
-use crate::{Builtin, Fault, FuncError};
-
-const MAX_LISTED_ARGUMENTS: usize = 6;
-/// These functions take documents or credentials as their string arguments, which messages never repeat.
-const OPAQUE_INPUT: &[&str] = &[
-    "base64decode",
-    "base64gunzip",
-    "bcrypt",
-    "csvdecode",
-    "jsondecode",
-    "rsadecrypt",
-    "textdecodebase64",
-    "textencodebase64",
-    "yamldecode",
-];
-
-/// Appends the arguments that the message does not already quote.
-pub(crate) fn with_arguments(
-    mut error: FuncError,
-    builtin: &Builtin,
-    args: &[Value],
-    inherited: Marks,
-) -> FuncError {
-    let listed: Vec<String> = args
-        .iter()
-        .enumerate()
-        .filter(|(index, _)| *index < MAX_LISTED_ARGUMENTS || error.arg == Some(*index))
-        .filter_map(|(index, arg)| {
-            let shown = describe::value(arg, inherited);
-            if arg.as_str().is_some()
-                && (OPAQUE_INPUT.contains(&builtin.name) || error.message.contains(&shown))
-            {
-                return None;
-            }
-            Some(match builtin.params.get(index) {
-                Some(param) => format!("{} is {shown}", param.name),
-                None => format!("argument {} is {shown}", index + 1),
-            })
-        })
-        .collect();
-    if error.fault != Fault::Memory && !listed.is_empty() {
-        error.message = format!("{} ({})", error.message, listed.join(", "));
-    }
-    error
-}
+use ashlar_value::describe;
 
 /// The line and column of a byte offset. Both count from 1, and columns count characters.
 pub(crate) fn position(text: &str, offset: usize) -> String {

@@ -1,6 +1,6 @@
-//! Functions on files and paths, for the slash-separated paths of Unix.
+//! Functions on files and Unix paths.
 //!
-//! Files are reached through [`crate::Caps`] alone; a path that may be sensitive never shows in an error.
+//! Files are accessed only through [`crate::FunctionContext`]. Errors never contain a sensitive path.
 
 mod glob;
 pub(crate) mod path;
@@ -9,10 +9,11 @@ mod wildcard;
 use ashlar_value::{Type, Value};
 
 use crate::{
-    Args, Builtin, CapsError, Code, FileAccess, FileKind, FuncError, Purity, Rule, Ty,
-    digest::{self, base64},
+    Args, Builtin, Code, FileAccess, FileError, FileKind, FuncError, Purity, Ty, TypeRule,
+    builtin::{Param, RETURNS_STRING, text},
+    digest,
+    encoding::base64,
     limits::unavailable_error,
-    protocol::{PURE, Param, text},
 };
 
 pub(crate) const TABLE: &[Builtin] = &[
@@ -22,14 +23,17 @@ pub(crate) const TABLE: &[Builtin] = &[
         params: &[text("path")],
         examples: &[r#"abspath("/a/./b//c") == "/a/b/c""#],
         code: Code::Run(|args| {
-            let given = args.text(0)?;
-            if given.starts_with('/') {
-                return Ok(Value::string(path::clean(given)));
+            let input = args.text(0)?;
+            if input.starts_with('/') {
+                return Ok(Value::string(path::clean(input)));
             }
-            let cwd = args.caps().cwd().map_err(outside)?;
-            Ok(Value::string(path::join(&cwd, given)))
+            let cwd = args
+                .context()
+                .cwd()
+                .map_err(|error| FuncError::call(error.to_string()))?;
+            Ok(Value::string(path::join(&cwd, input)))
         }),
-        ..TEXT
+        ..RETURNS_STRING
     },
     Builtin {
         name: "basename",
@@ -40,7 +44,7 @@ pub(crate) const TABLE: &[Builtin] = &[
             r#"basename("/") == "/""#,
         ],
         code: Code::Run(|args| Ok(Value::string(path::base(args.text(0)?)))),
-        ..TEXT
+        ..RETURNS_STRING
     },
     Builtin {
         name: "dirname",
@@ -51,7 +55,7 @@ pub(crate) const TABLE: &[Builtin] = &[
             r#"dirname("foo") == ".""#,
         ],
         code: Code::Run(|args| Ok(Value::string(path::dir(args.text(0)?)))),
-        ..TEXT
+        ..RETURNS_STRING
     },
     Builtin {
         name: "file",
@@ -60,12 +64,12 @@ pub(crate) const TABLE: &[Builtin] = &[
         examples: &[r#"!can(file("no/such/file"))"#],
         code: Code::Run(|args| {
             with_path(args, Type::String, |path| {
-                let bytes = read(args, path).map_err(|why| FuncError::argument(0, why))?;
+                let bytes = read(args, path).map_err(|reason| FuncError::argument(0, reason))?;
                 let text = String::from_utf8(bytes).map_err(|error| {
-                    let shown = args.quote(0, path);
-                    let reason = args.show(0, crate::explain::invalid_utf8(&error));
+                    let quoted = args.quote(0, path);
+                    let reason = args.redact(0, crate::explain::invalid_utf8(&error));
                     FuncError::call(format!(
-                        "file {shown} is not UTF-8: {reason}; convert it or use filebase64"
+                        "file {quoted} is not UTF-8: {reason}; convert it or use filebase64"
                     ))
                 })?;
                 Ok(Value::string(text))
@@ -80,7 +84,7 @@ pub(crate) const TABLE: &[Builtin] = &[
         examples: &[r#"!can(filebase64("no/such/file"))"#],
         code: Code::Run(|args| {
             with_path(args, Type::String, |path| {
-                let bytes = read(args, path).map_err(|why| FuncError::argument(0, why))?;
+                let bytes = read(args, path).map_err(|reason| FuncError::argument(0, reason))?;
                 Ok(Value::string(base64(&bytes)))
             })
         }),
@@ -104,7 +108,7 @@ pub(crate) const TABLE: &[Builtin] = &[
         name: "fileexists",
         doc: "Returns true if a regular file exists at a path. Fails if the path is a directory or special file.",
         params: PATH,
-        result: Rule::Is(Ty::Bool),
+        result: TypeRule::Is(Ty::Bool),
         examples: &[r#"!fileexists("no/such/file")"#],
         code: Code::Run(file_exists),
         ..FILE
@@ -124,7 +128,7 @@ pub(crate) const TABLE: &[Builtin] = &[
             text("path").unknown().marked(),
             text("pattern").unknown().marked(),
         ],
-        result: Rule::Is(Ty::Set(&Ty::String)),
+        result: TypeRule::Is(Ty::Set(&Ty::String)),
         examples: &[r#"length(fileset("no/such/folder", "*")) == 0"#],
         code: Code::Run(file_set),
         ..FILE
@@ -157,52 +161,44 @@ pub(crate) const TABLE: &[Builtin] = &[
         examples: &[r#"pathexpand("/etc/hosts") == "/etc/hosts""#],
         code: Code::Run(|args| {
             Ok(Value::string(
-                expand(args, args.text(0)?).map_err(FuncError::call)?,
+                expand_home(args, args.text(0)?).map_err(FuncError::call)?,
             ))
         }),
-        ..TEXT
+        ..RETURNS_STRING
     },
 ];
-
-const TEXT: Builtin = Builtin {
-    result: Rule::Is(Ty::String),
-    ..PURE
-};
 
 const FILE: Builtin = Builtin {
     params: &[text("path")],
     purity: Purity::Files,
-    ..TEXT
+    ..RETURNS_STRING
 };
 
 const PATH: &[Param] = &[text("path").unknown().marked()];
 
-fn outside(error: CapsError) -> FuncError {
-    FuncError::call(error.to_string())
-}
-
-/// Runs `body` on the path, or gives unknown; with the path's marks.
+/// Calls `body` with the path argument, or returns an unknown value if the path is unknown. The result has the path's
+/// marks.
 fn with_path(
     args: &Args<'_>,
     ty: Type,
     body: impl FnOnce(&str) -> Result<Value, FuncError>,
 ) -> Result<Value, FuncError> {
-    let given = args.get(0);
-    let result = if given.is_known() {
+    let input = args.get(0);
+    let result = if input.is_known() {
         body(args.text(0)?)?
     } else {
         Value::unknown(ty)
     };
-    Ok(result.with_marks(given.marks()))
+    Ok(result.with_marks(input.marks()))
 }
 
-/// `~` and `~/…` replaced by the home folder.
-fn expand(args: &Args<'_>, path: &str) -> Result<String, String> {
+/// Replaces a leading `~` or `~/` with the home directory.
+fn expand_home(args: &Args<'_>, path: &str) -> Result<String, String> {
     match path.strip_prefix('~') {
         None => Ok(path.to_owned()),
         Some(rest) if rest.is_empty() || rest.starts_with('/') => {
             let home = args
-                .caps()
+                .context()
                 .home()
                 .map_err(|error| format!("cannot determine the home directory: {error}"))?;
             Ok(path::join(&home, rest))
@@ -212,21 +208,21 @@ fn expand(args: &Args<'_>, path: &str) -> Result<String, String> {
 }
 
 fn resolve(args: &Args<'_>, path: &str) -> Result<String, String> {
-    Ok(path::clean(&expand(args, path)?))
+    Ok(path::clean(&expand_home(args, path)?))
 }
 
 /// Ends the run if it did not receive the files that an access needs. Any result would be a guess, including an error
 /// that `try` can catch.
 fn require_available(args: &Args<'_>, access: FileAccess<'_>) -> Result<(), String> {
-    let Err(reason) = args.caps().check_available(access) else {
+    let Err(reason) = args.context().check_available(access) else {
         return Ok(());
     };
     let (FileAccess::Read(path) | FileAccess::Exists(path) | FileAccess::Search(path)) = access;
     let redact = |text: String| match access {
-        FileAccess::Search(_) => args.show(0, args.show(1, text)),
-        FileAccess::Read(_) | FileAccess::Exists(_) => args.show(0, text),
+        FileAccess::Search(_) => args.redact(0, args.redact(1, text)),
+        FileAccess::Read(_) | FileAccess::Exists(_) => args.redact(0, text),
     };
-    if let Some(budget) = args.caps().budget() {
+    if let Some(budget) = args.context().budget() {
         let path = redact(format!("{path:?}"));
         budget.fail(unavailable_error(format!("Cannot access {path}. {reason}")));
     }
@@ -236,14 +232,18 @@ fn require_available(args: &Args<'_>, access: FileAccess<'_>) -> Result<(), Stri
 fn read(args: &Args<'_>, path: &str) -> Result<Vec<u8>, String> {
     let resolved = resolve(args, path)?;
     require_available(args, FileAccess::Read(&resolved))?;
-    args.caps().read_file(&resolved).map_err(|error| match error {
-        CapsError::Absent => format!(
+    args.context().read_file(&resolved).map_err(|error| match error {
+        FileError::Absent => format!(
             "file {} does not exist; the file must be part of the configuration, not created by a \
                  resource during apply",
             args.quote(0, path)
         ),
-        CapsError::Failed(why) | CapsError::Refused(why) => {
-            format!("cannot read file {}: {}", args.quote(0, path), args.show(0, why))
+        FileError::Failed(reason) | FileError::Refused(reason) => {
+            format!(
+                "cannot read file {}: {}",
+                args.quote(0, path),
+                args.redact(0, reason)
+            )
         }
     })
 }
@@ -257,25 +257,25 @@ fn file_exists(args: &Args<'_>) -> Result<Value, FuncError> {
     with_path(args, Type::Bool, |path| {
         let resolved = resolve(args, path).map_err(FuncError::call)?;
         require_available(args, FileAccess::Exists(&resolved)).map_err(FuncError::call)?;
-        match args.caps().file_kind(&resolved) {
+        match args.context().file_kind(&resolved) {
             Ok(FileKind::Regular) => Ok(Value::bool(true)),
             Ok(kind) => {
-                let what = if kind == FileKind::Directory {
+                let description = if kind == FileKind::Directory {
                     "a directory"
                 } else {
                     "a special file"
                 };
                 Err(FuncError::call(format!(
-                    "{} is {what}, not a regular file",
+                    "{} is {description}, not a regular file",
                     args.quote(0, path)
                 )))
             }
-            Err(CapsError::Absent) => Ok(Value::bool(false)),
+            Err(FileError::Absent) => Ok(Value::bool(false)),
             Err(error) => {
-                let shown = args.quote(0, path);
+                let quoted = args.quote(0, path);
                 Err(FuncError::call(format!(
-                    "cannot access {shown}: {}",
-                    args.show(0, error)
+                    "cannot access {quoted}: {}",
+                    args.redact(0, error)
                 )))
             }
         }
@@ -283,31 +283,31 @@ fn file_exists(args: &Args<'_>) -> Result<Value, FuncError> {
 }
 
 fn file_set(args: &Args<'_>) -> Result<Value, FuncError> {
-    let marks = args.shallow_marks(0);
-    let (Some(folder), Some(pattern)) = (args.get(0).as_str(), args.get(1).as_str()) else {
+    let marks = args.shallow_marks();
+    let (Some(directory), Some(pattern)) = (args.get(0).as_str(), args.get(1).as_str()) else {
         return Ok(Value::unknown(Type::set(Type::String)).with_marks(marks));
     };
-    let folder = path::clean(folder);
-    let full_pattern = path::join(&folder, pattern);
+    let directory = path::clean(directory);
+    let full_pattern = path::join(&directory, pattern);
     require_available(args, FileAccess::Search(&full_pattern)).map_err(FuncError::call)?;
-    let matches = glob::matches(args.caps(), &full_pattern).map_err(|fault| match fault {
-        glob::Fault::BadPattern => FuncError::call(format!(
+    let matches = glob::matches(args.context(), &full_pattern).map_err(|error| match error {
+        glob::GlobError::BadPattern => FuncError::call(format!(
             "the pattern {} is malformed or too complex; check its brackets, braces and backslashes",
             args.quote(1, pattern)
         )),
-        glob::Fault::Refused(why) => FuncError::call(args.show(0, args.show(1, why))),
-        glob::Fault::Memory => FuncError::memory(),
+        glob::GlobError::Denied(reason) => FuncError::call(args.redact(0, args.redact(1, reason))),
+        glob::GlobError::Memory => FuncError::memory(),
     })?;
     let mut files = Vec::new();
-    for found in matches {
-        let kind = args.caps().file_kind(&found).map_err(|_| {
-            let shown = args.show(0, args.show(1, format!("{found:?}")));
+    for matched in matches {
+        let kind = args.context().file_kind(&matched).map_err(|_| {
+            let quoted = args.redact(0, args.redact(1, format!("{matched:?}")));
             FuncError::call(format!(
-                "{shown} matches the pattern but is a broken symbolic link; remove it or narrow the pattern"
+                "{quoted} matches the pattern but is a broken symbolic link; remove it or narrow the pattern"
             ))
         })?;
         if kind == FileKind::Regular {
-            let relative = path::relative(&folder, &found).ok_or_else(|| {
+            let relative = path::relative(&directory, &matched).ok_or_else(|| {
                 FuncError::call("a matching path cannot be expressed relative to the directory")
             })?;
             files.push(Value::string(relative));

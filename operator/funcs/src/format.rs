@@ -1,7 +1,7 @@
 //! `format` and `formatlist`: printf-like verbs over values.
 //!
-//! The grammar is cty's: flags, width, precision, argument index, verb. Numbers come out as Go's `fmt` writes big integers
-//! and floats. Nothing here converts values but as a verb asks for it.
+//! As in go-cty, a verb consists of flags, a width, a precision, an argument index and a letter. Numbers are formatted
+//! like Go's big integers and floats. A value is converted only if its verb requires it.
 
 mod digits;
 mod verb;
@@ -12,8 +12,9 @@ use ashlar_value::{Data, Refinement, Type, Value, ops};
 
 use self::verb::parse;
 use crate::{
-    Args, Builtin, Code, Fault, FuncError, Rule, Ty,
-    protocol::{CELL, PURE, Param, any, text},
+    Args, Builtin, Code, FuncError, FuncErrorKind, Ty, TypeRule,
+    args::ELEMENT_BYTES,
+    builtin::{PURE, Param, any, text},
 };
 
 const ARGS: Param = any("args").null().unknown().dynamic();
@@ -24,7 +25,7 @@ pub(crate) const TABLE: &[Builtin] = &[
         doc: "Formats values using a format string with verbs such as `%s`, `%d` and `%v`.",
         params: &[text("format")],
         variadic: Some(ARGS),
-        result: Rule::Is(Ty::String),
+        result: TypeRule::Is(Ty::String),
         examples: &[
             r#"format("Hello, %s! %d", "Ann", 5) == "Hello, Ann! 5""#,
             r#"format("%08.3f|%-4s|%#x", -3.14159, "ab", 255) == "-003.142|ab  |0xff""#,
@@ -39,7 +40,7 @@ pub(crate) const TABLE: &[Builtin] = &[
             list of strings.",
         params: &[text("format")],
         variadic: Some(ARGS),
-        result: Rule::Is(Ty::List(&Ty::String)),
+        result: TypeRule::Is(Ty::List(&Ty::String)),
         examples: &[r#"formatlist("%s=%s", "k", ["a", "b"]) == tolist(["k=a", "k=b"])"#],
         code: Code::Run(format_list),
         ..PURE
@@ -52,7 +53,7 @@ fn format(args: &Args<'_>) -> Result<Value, FuncError> {
         return Ok(Value::string(render(args, format, values)?));
     }
     let prefix = match format.find('%') {
-        Some(at) if at > 0 => Some(ops::safe_prefix(&format[..at]).into()),
+        Some(percent) if percent > 0 => Some(ops::safe_prefix(&format[..percent]).into()),
         _ => None,
     };
     Ok(ops::unknown_refined(
@@ -89,11 +90,11 @@ fn format_list(args: &Args<'_>) -> Result<Value, FuncError> {
         let Some(row) = row else {
             return Ok(ops::refine_not_null(Value::unknown(Type::String)));
         };
-        args.reserve(CELL)?;
+        args.reserve(ELEMENT_BYTES)?;
         render(args, format, &row)
             .map(Value::string)
             .map_err(|error| match error.fault {
-                Fault::Memory => error,
+                FuncErrorKind::Memory => error,
                 _ => FuncError::call(format!("at list index {index}: {}", error.message)),
             })
     });
@@ -136,10 +137,10 @@ fn render(args: &Args<'_>, format: &str, values: &[Value]) -> Result<String, Fun
     args.reserve(format.len())?;
     let mut out = String::with_capacity(format.len());
     let mut rest = format;
-    let (mut next, mut highest) = (1, 0);
-    while let Some(at) = rest.find('%') {
-        out.push_str(&rest[..at]);
-        rest = &rest[at + 1..];
+    let (mut next, mut highest_index) = (1, 0);
+    while let Some(percent) = rest.find('%') {
+        out.push_str(&rest[..percent]);
+        rest = &rest[percent + 1..];
         if let Some(after) = rest.strip_prefix('%') {
             out.push('%');
             rest = after;
@@ -153,10 +154,10 @@ fn render(args: &Args<'_>, format: &str, values: &[Value]) -> Result<String, Fun
         })?;
         let index = index.unwrap_or(next);
         rest = after;
-        highest = highest.max(index);
+        highest_index = highest_index.max(index);
         next = index.saturating_add(1);
         let Some(value) = index.checked_sub(1).and_then(|index| values.get(index)) else {
-            let index = args.show(0, index);
+            let index = args.redact(0, index);
             let message = format!(
                 "the verb at byte {position} of the format string needs value {index}, but the call provides {}",
                 values.len()
@@ -164,22 +165,22 @@ fn render(args: &Args<'_>, format: &str, values: &[Value]) -> Result<String, Fun
             return Err(FuncError::call(message));
         };
         let before = out.len();
-        verb.write(&mut out, value).map_err(|why| {
+        verb.write(&mut out, value).map_err(|reason| {
             FuncError::call(format!(
-                "cannot apply the verb at byte {position} of the format string to value {index}: {why}"
+                "cannot apply the verb at byte {position} of the format string to value {index}: {reason}"
             ))
         })?;
         args.reserve(out.len() - before)?;
     }
     out.push_str(rest);
-    if highest < values.len() {
-        let used = if highest == 0 {
+    if highest_index < values.len() {
+        let used = if highest_index == 0 {
             "the format string contains no verbs".into()
         } else {
-            format!("the format string uses only {highest}")
+            format!("the format string uses only {highest_index}")
         };
         return Err(FuncError::argument(
-            highest + 1,
+            highest_index + 1,
             format!("too many values: {used}"),
         ));
     }

@@ -14,7 +14,7 @@ const TOKENS_PER_BLOCK: usize = 1 << 14;
 
 /// Compresses `input` into a single gzip member.
 pub(crate) fn compress(input: &[u8]) -> Vec<u8> {
-    let mut stream = block::BitStream::after(&HEADER);
+    let mut stream = block::BitStream::with_header(&HEADER);
     let mut tokens = lz77::tokens(input);
     let mut remaining = input;
     while !remaining.is_empty() {
@@ -39,16 +39,16 @@ pub(crate) fn compress(input: &[u8]) -> Vec<u8> {
 mod tests {
     use super::*;
 
-    fn check(text: &str, want: &str) {
+    fn check(text: &str, expected: &str) {
         assert_eq!(
-            crate::digest::base64(&compress(text.as_bytes())),
-            want,
+            crate::encoding::base64(&compress(text.as_bytes())),
+            expected,
             "{text:?}"
         );
     }
 
     #[test]
-    fn bytes_are_terraforms() {
+    fn output_matches_terraform() {
         check("", "H4sIAAAAAAAA/wAAAP//AQAA//8AAAAAAAAAAA==");
         check(
             "Hello World",

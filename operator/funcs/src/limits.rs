@@ -68,7 +68,7 @@ impl EvaluationLimits {
             "{block} adds {added} to the number of instances, for a total of {total}. The limit is {}. Reduce \
              count or for_each, or {}.",
             self.instances,
-            raise("max-instances", "maxInstances")
+            raise_hint("max-instances", "maxInstances")
         );
         Diag::error(INSTANCES, detail)
     }
@@ -77,8 +77,8 @@ impl EvaluationLimits {
         let detail = format!(
             "{block} increases the size of the planned values to {total} bytes. The limit is {}. A shared value \
              counts each time it is used. Use fewer or smaller values, or {}.",
-            size(self.planned_bytes),
-            raise("max-planned-mib", "maxPlannedMiB")
+            format_size(self.planned_bytes),
+            raise_hint("max-planned-mib", "maxPlannedMiB")
         );
         Diag::error(PLANNED, detail)
     }
@@ -87,8 +87,8 @@ impl EvaluationLimits {
         let detail = format!(
             "The strings and collections that the configuration creates need at least {total} bytes. The limit \
              is {}. Reduce their number or size, or {}.",
-            size(self.memory_bytes),
-            raise("max-evaluation-mib", "maxMemoryMiB")
+            format_size(self.memory_bytes),
+            raise_hint("max-evaluation-mib", "maxMemoryMiB")
         );
         Diag::error(MEMORY, detail)
     }
@@ -97,8 +97,8 @@ impl EvaluationLimits {
         let detail = format!(
             "This value needs at least {bytes} bytes, counting repeated elements each time. The limit for one \
              value or block is {}, which is an eighth of the memory limit. Reduce its size, or {}.",
-            size(self.value_bytes()),
-            raise("max-evaluation-mib", "maxMemoryMiB")
+            format_size(self.value_bytes()),
+            raise_hint("max-evaluation-mib", "maxMemoryMiB")
         );
         Diag::error(MEMORY, detail)
     }
@@ -107,7 +107,7 @@ impl EvaluationLimits {
         let detail = format!(
             "This value is nested {depth} levels deep. The limit is {}. Flatten the value, or {}.",
             self.depth,
-            raise("max-value-depth", "maxValueDepth")
+            raise_hint("max-value-depth", "maxValueDepth")
         );
         Diag::error(DEPTH, detail)
     }
@@ -117,7 +117,7 @@ impl EvaluationLimits {
             "The expressions of this run need more than the limit of {} s. Simplify the loops and function \
              calls, or {}.",
             self.time.as_secs(),
-            raise("max-evaluation-seconds", "maxSeconds")
+            raise_hint("max-evaluation-seconds", "maxSeconds")
         );
         Diag::error(TIME, detail)
     }
@@ -150,16 +150,16 @@ pub fn is_limit_error(diag: &Diag) -> bool {
     [MEMORY, INSTANCES, PLANNED, DEPTH, TIME, UNAVAILABLE].contains(&&*diag.summary)
 }
 
-/// Whether a diagnostic reports an evaluation that stopped because the run was cancelled.
+/// Whether a diagnostic reports an evaluation that stopped because the run was canceled.
 pub fn is_cancellation(diag: &Diag) -> bool {
     diag.summary == CANCELLED
 }
 
-fn raise(flag: &str, chart_value: &str) -> String {
+fn raise_hint(flag: &str, chart_value: &str) -> String {
     format!("raise --{flag} (evaluation.{chart_value} in the chart)")
 }
 
-fn size(bytes: u64) -> String {
+fn format_size(bytes: u64) -> String {
     if bytes.is_multiple_of(MIB) {
         format!("{} MiB", bytes / MIB)
     } else {

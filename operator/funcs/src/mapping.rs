@@ -5,18 +5,19 @@ use std::{collections::BTreeMap, sync::Arc};
 use ashlar_value::{Data, Dialect, Marks, Type, Value, convert};
 
 use crate::{
-    Args, Builtin, Code, FuncError, Rule, Ty,
-    protocol::{PURE, any, is_dynamic, param, text},
+    Args, Builtin, Code, FuncError, Ty, TypeRule,
+    args::is_dynamic,
+    builtin::{PURE, any, param, text},
 };
 
-const TEXT_LISTS: Ty = Ty::Map(&Ty::List(&Ty::String));
+const STRING_LISTS: Ty = Ty::Map(&Ty::List(&Ty::String));
 
 pub(crate) const TABLE: &[Builtin] = &[
     Builtin {
         name: "keys",
         doc: "Returns the keys of a map or the attribute names of an object, sorted in byte order.",
         params: &[any("inputMap").unknown().marked()],
-        result: Rule::By(keys_type),
+        result: TypeRule::By(keys_type),
         examples: &["keys({ a = 1, c = 2, d = 3 }) == [\"a\", \"c\", \"d\"]"],
         code: Code::Run(keys),
         ..PURE
@@ -26,7 +27,7 @@ pub(crate) const TABLE: &[Builtin] = &[
         doc: "Returns the value for a key in a map or object, or the default if the key does not exist.",
         params: &[any("inputMap").unknown().marked(), text("key").unknown().marked()],
         variadic: Some(any("default").unknown().dynamic().null().marked()),
-        result: Rule::By(lookup_type),
+        result: TypeRule::By(lookup_type),
         not_null: false,
         examples: &[
             r#"lookup({ a = "ay" }, "a", "what?") == "ay""#,
@@ -39,7 +40,7 @@ pub(crate) const TABLE: &[Builtin] = &[
         name: "merge",
         doc: "Merges maps or objects. Later arguments override earlier ones, and null arguments are ignored.",
         variadic: Some(any("maps").dynamic().null().marked()),
-        result: Rule::By(merge_type),
+        result: TypeRule::By(merge_type),
         examples: &[
             r#"merge({ a = "b" }, { a = [2], c = "z" }) == { a = [2], c = "z" }"#,
             "merge() == {}",
@@ -51,8 +52,8 @@ pub(crate) const TABLE: &[Builtin] = &[
         name: "transpose",
         only: Some(Dialect::Terraform),
         doc: "Swaps the keys and values of a map of lists of strings.",
-        params: &[param("values", TEXT_LISTS)],
-        result: Rule::Is(TEXT_LISTS),
+        params: &[param("values", STRING_LISTS)],
+        result: TypeRule::Is(STRING_LISTS),
         examples: &[r#"transpose({ a = ["1", "2"], b = ["2"] })["2"] == tolist(["a", "b"])"#],
         code: Code::Run(transpose),
         ..PURE
@@ -62,8 +63,8 @@ pub(crate) const TABLE: &[Builtin] = &[
         doc: "Swaps the keys and values of a map of lists of strings. A null element is reported as an \
             invalid argument.",
         only: Some(Dialect::OpenTofu),
-        params: &[param("values", TEXT_LISTS)],
-        result: Rule::Is(TEXT_LISTS),
+        params: &[param("values", STRING_LISTS)],
+        result: TypeRule::Is(STRING_LISTS),
         examples: &[r#"transpose({ a = ["1", "2"], b = ["2"] })["2"] == tolist(["a", "b"])"#],
         code: Code::Run(|args| transpose(args).map_err(|error| error.at(0))),
         ..PURE
@@ -72,7 +73,7 @@ pub(crate) const TABLE: &[Builtin] = &[
         name: "values",
         doc: "Returns the values of a map or object, ordered by key.",
         params: &[any("mapping").marked()],
-        result: Rule::By(values_type),
+        result: TypeRule::By(values_type),
         examples: &["values({ a = 3, c = 2, d = 1 }) == [3, 2, 1]"],
         code: Code::Run(values),
         ..PURE
@@ -84,7 +85,7 @@ pub(crate) const TABLE: &[Builtin] = &[
             param("keys", Ty::List(&Ty::String)).marked(),
             any("values").marked(),
         ],
-        result: Rule::By(zipmap_type),
+        result: TypeRule::By(zipmap_type),
         examples: &[r#"zipmap(["a", "b"], [1, 2]) == { a = 1, b = 2 }"#],
         code: Code::Run(zipmap),
         ..PURE
@@ -100,8 +101,8 @@ fn keys_type(args: &Args<'_>) -> Result<Type, FuncError> {
 }
 
 fn keys(args: &Args<'_>) -> Result<Value, FuncError> {
-    let given = args.get(0);
-    let result = match given.data() {
+    let input = args.get(0);
+    let result = match input.data() {
         Data::Map(_, entries) => {
             Value::list(Type::String, entries.keys().map(Value::shared_string).collect())
         }
@@ -115,16 +116,16 @@ fn keys(args: &Args<'_>) -> Result<Value, FuncError> {
         ),
         _ => Value::unknown(keys_type(args)?),
     };
-    Ok(result.with_marks(given.marks()))
+    Ok(result.with_marks(input.marks()))
 }
 
 fn lookup_type(args: &Args<'_>) -> Result<Type, FuncError> {
     if args.len() > 3 {
         return Err(FuncError::call("two or three arguments are required"));
     }
-    let (given, key) = (args.get(0), args.get(1));
+    let (input, key) = (args.get(0), args.get(1));
     let default = args.rest(2).first();
-    match given.ty() {
+    match input.ty() {
         Type::Object(object) => {
             let Some(key) = key.as_str() else {
                 return Ok(Type::Dynamic);
@@ -152,23 +153,24 @@ fn lookup_type(args: &Args<'_>) -> Result<Type, FuncError> {
 }
 
 fn lookup(args: &Args<'_>) -> Result<Value, FuncError> {
-    let (given, key) = (args.get(0), args.get(1));
-    let marks = given.marks().union(key.marks());
-    // The type of a large object is not worth building to find one attribute; a map's default must suit in any case.
-    let found = match (given.data(), key.as_str()) {
+    let (input, key) = (args.get(0), args.get(1));
+    let marks = input.marks().union(key.marks());
+    // Avoid computing the type of a large object to find one attribute. A map with a default takes the slow path, which
+    // checks the default's type.
+    let value = match (input.data(), key.as_str()) {
         (Data::Object(attrs), Some(key)) => attrs.get(key),
         (Data::Map(_, entries), Some(key)) if args.len() == 2 => entries.get(key),
         _ => None,
     };
-    if let Some(found) = found.filter(|_| args.len() <= 3) {
-        return Ok(found.clone().with_marks(marks));
+    if let Some(value) = value.filter(|_| args.len() <= 3) {
+        return Ok(value.clone().with_marks(marks));
     }
     let ty = lookup_type(args)?;
-    let (Some(entries), Some(key)) = (given.as_entries(), key.as_str()) else {
+    let (Some(entries), Some(key)) = (input.as_entries(), key.as_str()) else {
         return Ok(Value::unknown(ty).with_marks(marks));
     };
     match (entries.get(key), args.rest(2).first()) {
-        (Some(found), _) => Ok(found.clone().with_marks(marks)),
+        (Some(value), _) => Ok(value.clone().with_marks(marks)),
         (None, Some(default)) => Ok(convert(default, &ty)?.with_marks(marks)),
         (None, None) => Err(FuncError::call(format!(
             "the map has no key {}; add the key or pass a default",
@@ -177,7 +179,8 @@ fn lookup(args: &Args<'_>) -> Result<Value, FuncError> {
     }
 }
 
-/// The common type if all arguments have one, else an object of all keys; dynamic while a key is unknown.
+/// The arguments' type if it is the same for all, otherwise an object with all their keys. It is dynamic if the keys
+/// are unknown.
 fn merge_type(args: &Args<'_>) -> Result<Type, FuncError> {
     let mut attrs: BTreeMap<Arc<str>, Type> = BTreeMap::new();
     let mut keys_known = true;
@@ -221,27 +224,29 @@ fn merge(args: &Args<'_>) -> Result<Value, FuncError> {
     let mut merged: BTreeMap<Arc<str>, Value> = BTreeMap::new();
     let mut marks = Marks::NONE;
     let mut element: Option<&Type> = None;
-    let (mut one_map_type, mut bare_null) = (true, false);
+    let (mut same_map_type, mut saw_untyped_null) = (true, false);
     for value in args.rest(0) {
-        bare_null |= is_dynamic(value);
+        saw_untyped_null |= is_dynamic(value);
         match value.data() {
-            Data::Map(ty, _) => one_map_type &= *element.get_or_insert(ty) == ty,
-            Data::Null(Type::Map(ty)) => one_map_type &= *element.get_or_insert(ty) == &**ty,
-            Data::Object(_) | Data::Null(Type::Object(_) | Type::Dynamic) => one_map_type = false,
-            // As in Terraform, after a bare null nothing is checked: each string of a set is its own key.
-            Data::Set(_, members) if bare_null && members.iter().all(|member| member.as_str().is_some()) => {
-                one_map_type = false;
+            Data::Map(ty, _) => same_map_type &= *element.get_or_insert(ty) == ty,
+            Data::Null(Type::Map(ty)) => same_map_type &= *element.get_or_insert(ty) == &**ty,
+            Data::Object(_) | Data::Null(Type::Object(_) | Type::Dynamic) => same_map_type = false,
+            // Terraform skips type checks after an untyped null, and then uses each string in a set as its own key.
+            Data::Set(_, members)
+                if saw_untyped_null && members.iter().all(|member| member.as_str().is_some()) =>
+            {
+                same_map_type = false;
                 marks = marks.union(value.marks());
                 let keyed = members
                     .iter()
                     .filter_map(|member| Some((member.as_str()?.clone(), member.clone())));
                 merged.extend(keyed);
             }
-            // What is empty gives nothing.
+            // Null and empty sequences add no entries.
             Data::Null(_) | Data::Tuple(_) | Data::List(..) | Data::Set(..)
-                if bare_null && value.as_items().is_none_or(<[Value]>::is_empty) =>
+                if saw_untyped_null && value.as_items().is_none_or(<[Value]>::is_empty) =>
             {
-                one_map_type = false;
+                same_map_type = false;
             }
             _ => return Err(not_mergeable(&value.ty())),
         }
@@ -250,7 +255,7 @@ fn merge(args: &Args<'_>) -> Result<Value, FuncError> {
             merged.extend(entries.iter().map(|(key, value)| (key.clone(), value.clone())));
         }
     }
-    Ok(match element.filter(|_| one_map_type) {
+    Ok(match element.filter(|_| same_map_type) {
         Some(element) => Value::map_of(element.clone(), merged),
         None => Value::object_of(merged),
     }
@@ -265,13 +270,13 @@ fn not_mergeable(ty: &Type) -> FuncError {
 }
 
 fn transpose(args: &Args<'_>) -> Result<Value, FuncError> {
-    let given = args.get(0);
-    if !given.is_wholly_known() {
-        return Ok(Value::unknown(TEXT_LISTS.to_type()));
+    let input = args.get(0);
+    if !input.is_wholly_known() {
+        return Ok(Value::unknown(STRING_LISTS.to_type()));
     }
     let mut swapped: BTreeMap<Arc<str>, Vec<Value>> = BTreeMap::new();
-    // Keys come in order, so that each new list is sorted.
-    for (key, list) in given.as_entries().into_iter().flatten() {
+    // The keys are visited in order, so each new list is sorted.
+    for (key, list) in input.as_entries().into_iter().flatten() {
         let Some(items) = list.as_items() else {
             return Err(FuncError::call(format!(
                 "the list for key {} is null",
@@ -302,13 +307,13 @@ fn values_type(args: &Args<'_>) -> Result<Type, FuncError> {
 }
 
 fn values(args: &Args<'_>) -> Result<Value, FuncError> {
-    let given = args.get(0);
-    let result = match given.data() {
+    let input = args.get(0);
+    let result = match input.data() {
         Data::Map(element, entries) => Value::list(element.clone(), entries.values().cloned().collect()),
         Data::Object(attrs) => Value::tuple(attrs.values().cloned().collect()),
         _ => Value::unknown(values_type(args)?),
     };
-    Ok(result.with_marks(given.marks()))
+    Ok(result.with_marks(input.marks()))
 }
 
 fn zipmap_type(args: &Args<'_>) -> Result<Type, FuncError> {
@@ -319,7 +324,7 @@ fn zipmap_type(args: &Args<'_>) -> Result<Type, FuncError> {
             let Some(items) = keys.as_items().filter(|_| keys.is_wholly_known()) else {
                 return Ok(Type::Dynamic);
             };
-            same_length(items.len(), types.len())?;
+            check_same_length(items.len(), types.len())?;
             let mut attrs = Vec::with_capacity(items.len());
             for (index, (key, ty)) in items.iter().zip(types.iter()).enumerate() {
                 attrs.push((key_text(index, key)?.clone(), ty.clone()));
@@ -332,7 +337,7 @@ fn zipmap_type(args: &Args<'_>) -> Result<Type, FuncError> {
 
 fn zipmap(args: &Args<'_>) -> Result<Value, FuncError> {
     let (keys, values) = (args.get(0), args.get(1));
-    let mut marks = args.shallow_marks(0);
+    let mut marks = args.shallow_marks();
     let value_items = match values.data() {
         Data::List(_, items) | Data::Tuple(items) => items,
         _ => return Err(FuncError::call("the values must be a list or tuple")),
@@ -340,7 +345,7 @@ fn zipmap(args: &Args<'_>) -> Result<Value, FuncError> {
     let Some(key_items) = keys.as_items().filter(|_| keys.is_wholly_known()) else {
         return Ok(Value::unknown(zipmap_type(args)?).with_marks(marks));
     };
-    same_length(key_items.len(), value_items.len())?;
+    check_same_length(key_items.len(), value_items.len())?;
     let mut zipped = BTreeMap::new();
     for (index, (key, value)) in key_items.iter().zip(value_items.iter()).enumerate() {
         marks = marks.union(key.marks());
@@ -353,7 +358,7 @@ fn zipmap(args: &Args<'_>) -> Result<Value, FuncError> {
     .with_marks(marks))
 }
 
-fn same_length(keys: usize, values: usize) -> Result<(), FuncError> {
+fn check_same_length(keys: usize, values: usize) -> Result<(), FuncError> {
     if keys == values {
         return Ok(());
     }

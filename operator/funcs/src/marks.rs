@@ -1,10 +1,10 @@
-//! Functions that put marks on values, take them off or ask for them.
+//! Functions that add, remove or test the sensitive and ephemeral marks.
 
 use ashlar_value::{Dialect, Mark, Marks, Type, Value, ops::OpError};
 
 use crate::{
-    Args, Builtin, Code, FuncError, Rule, Ty,
-    protocol::{PURE, Param, any},
+    Args, Builtin, Code, FuncError, Ty, TypeRule,
+    builtin::{PURE, Param, any},
 };
 
 pub(crate) const TABLE: &[Builtin] = &[
@@ -13,14 +13,14 @@ pub(crate) const TABLE: &[Builtin] = &[
         doc: "Replaces the ephemeral parts of a value with null, so that the value can be stored.",
         examples: &[r#"ephemeralasnull({ a = 1 }) == { a = 1 }"#],
         code: Code::Run(ephemeral_as_null),
-        ..MARKING
+        ..MARK_FUNCTION
     },
     Builtin {
         name: "issensitive",
         doc: "Returns true if the value itself is marked sensitive, even if it is unknown. Nested \
             values are not checked.",
         only: Some(Dialect::Terraform),
-        result: Rule::Is(Ty::Bool),
+        result: TypeRule::Is(Ty::Bool),
         examples: &["issensitive(sensitive(1))", "!issensitive([sensitive(1)])"],
         code: Code::Run(|args| {
             let value = args.get(0);
@@ -32,13 +32,13 @@ pub(crate) const TABLE: &[Builtin] = &[
                 Value::unknown(Type::Bool)
             })
         }),
-        ..MARKING
+        ..MARK_FUNCTION
     },
     Builtin {
         name: "issensitive",
         doc: "Returns true if the value itself is marked sensitive. The result is unknown if the value is unknown.",
         only: Some(Dialect::OpenTofu),
-        result: Rule::Is(Ty::Bool),
+        result: TypeRule::Is(Ty::Bool),
         not_null: true,
         examples: &["issensitive(sensitive(1))", "!issensitive([sensitive(1)])"],
         code: Code::Run(|args| {
@@ -49,7 +49,7 @@ pub(crate) const TABLE: &[Builtin] = &[
                 Value::unknown(Type::Bool)
             })
         }),
-        ..MARKING
+        ..MARK_FUNCTION
     },
     Builtin {
         name: "nonsensitive",
@@ -59,27 +59,27 @@ pub(crate) const TABLE: &[Builtin] = &[
             let (value, marks) = args.get(0).clone().unmark();
             Ok(value.with_marks(marks.without(Mark::Sensitive)))
         }),
-        ..MARKING
+        ..MARK_FUNCTION
     },
     Builtin {
         name: "sensitive",
         doc: "Marks a value as sensitive, which hides it in plans and messages.",
         examples: &["issensitive(sensitive(1))"],
         code: Code::Run(|args| Ok(args.get(0).clone().with_marks(Marks::SENSITIVE))),
-        ..MARKING
+        ..MARK_FUNCTION
     },
 ];
 
 const VALUE: Param = any("value").unknown().dynamic().null().marked();
 
-const MARKING: Builtin = Builtin {
+const MARK_FUNCTION: Builtin = Builtin {
     params: &[VALUE],
-    result: Rule::By(|args| Ok(args.get(0).ty())),
+    result: TypeRule::By(|args| Ok(args.get(0).ty())),
     not_null: false,
     ..PURE
 };
 
-/// What is ephemeral and unknown stays unknown: its type may yet turn out narrower than a null could promise.
+/// An unknown ephemeral value stays unknown, because its final type may be more specific than its current one.
 fn ephemeral_as_null(args: &Args<'_>) -> Result<Value, FuncError> {
     let value = args.get(0);
     if !value.marks_deep().contains(Mark::Ephemeral) {

@@ -1,21 +1,21 @@
 //! Functions on IP networks in CIDR notation.
 //!
-//! Octets may have leading zeros, which count for nothing. Mapped IPv4 addresses in IPv6 networks behave as oddly as in
-//! Terraform. No name is ever looked up.
+//! As in Terraform, leading zeros in octets are ignored, and IPv4-mapped IPv6 addresses mostly behave like IPv4
+//! addresses. Host names are not resolved.
 
-use std::net::Ipv6Addr;
+use std::net::{Ipv4Addr, Ipv6Addr};
 
 use ashlar_value::{Dialect, Number, Type, Value};
 use dashu_base::UnsignedAbs;
 use dashu_int::{IBig, UBig};
 
 use crate::{
-    Args, Builtin, Code, FuncError, Rule, Ty,
-    protocol::{PURE, number, text},
+    Args, Builtin, Code, FuncError, Ty, TypeRule,
+    builtin::{PURE, RETURNS_STRING, number, text},
 };
 
-/// A subnet of `cidrsubnets` may be longer than the network by no more bits than this.
-const MOST_NEW_BITS: i64 = 32;
+/// The maximum number of bits that `cidrsubnets` adds to a prefix.
+const MAX_NEW_BITS: i64 = 32;
 
 pub(crate) const TABLE: &[Builtin] = &[
     Builtin {
@@ -23,7 +23,7 @@ pub(crate) const TABLE: &[Builtin] = &[
         doc: "Returns true if a network contains an address or another network. Both must use the same IP version.",
         only: Some(Dialect::OpenTofu),
         params: &[text("containing_prefix"), text("contained_ip_or_prefix")],
-        result: Rule::Is(Ty::Bool),
+        result: TypeRule::Is(Ty::Bool),
         not_null: false,
         examples: &[
             r#"cidrcontains("192.168.2.0/20", "192.168.2.1")"#,
@@ -45,7 +45,7 @@ pub(crate) const TABLE: &[Builtin] = &[
             r#"cidrhost("fd00:fd12:3456:7890:00a2::/72", 34) == "fd00:fd12:3456:7890::22""#,
         ],
         code: Code::Run(cidr_host),
-        ..TEXT
+        ..RETURNS_STRING
     },
     Builtin {
         name: "cidrnetmask",
@@ -53,7 +53,7 @@ pub(crate) const TABLE: &[Builtin] = &[
         params: &[text("prefix")],
         examples: &[r#"cidrnetmask("172.16.0.0/12") == "255.240.0.0""#],
         code: Code::Run(cidr_netmask),
-        ..TEXT
+        ..RETURNS_STRING
     },
     Builtin {
         name: "cidrsubnet",
@@ -61,14 +61,14 @@ pub(crate) const TABLE: &[Builtin] = &[
         params: &[text("prefix"), number("newbits"), number("netnum")],
         examples: &[r#"cidrsubnet("172.16.0.0/12", 4, 2) == "172.18.0.0/16""#],
         code: Code::Run(cidr_subnet),
-        ..TEXT
+        ..RETURNS_STRING
     },
     Builtin {
         name: "cidrsubnets",
         doc: "Allocates consecutive subnets in a network. Each argument is the number of bits to add to the prefix.",
         params: &[text("prefix")],
         variadic: Some(number("newbits")),
-        result: Rule::Is(Ty::List(&Ty::String)),
+        result: TypeRule::Is(Ty::List(&Ty::String)),
         examples: &[
             r#"cidrsubnets("10.1.0.0/16", 4, 4, 8) == tolist(["10.1.0.0/20", "10.1.16.0/20", "10.1.32.0/24"])"#,
         ],
@@ -76,11 +76,6 @@ pub(crate) const TABLE: &[Builtin] = &[
         ..PURE
     },
 ];
-
-const TEXT: Builtin = Builtin {
-    result: Rule::Is(Ty::String),
-    ..PURE
-};
 
 /// A network: its first address, of 32 or 128 bits, and the length of its prefix.
 #[derive(Clone, Copy, Debug, PartialEq)]
@@ -94,7 +89,7 @@ impl Network {
     fn parse(text: &str) -> Option<Self> {
         let (address, prefix) = text.split_once('/')?;
         let (address, bits) = parse_address(address)?;
-        let prefix = digits(prefix).filter(|prefix| *prefix <= bits)?;
+        let prefix = parse_decimal(prefix).filter(|prefix| *prefix <= bits)?;
         Some(
             Self {
                 address,
@@ -107,42 +102,40 @@ impl Network {
 
     fn masked(self) -> Self {
         Self {
-            address: self.address & !self.hosts(),
+            address: self.address & !self.host_mask(),
             ..self
         }
     }
 
-    /// The bits that tell hosts apart, all set.
-    fn hosts(self) -> u128 {
+    fn host_mask(self) -> u128 {
         low_bits(self.bits - self.prefix)
     }
 
-    /// An IPv4 address, also one mapped into IPv6?
     fn is_v4(self) -> bool {
         is_v4((self.address, self.bits))
     }
 
-    /// Is the address one of the network's? One mapped into IPv6 counts as IPv4, on either side.
+    /// Whether the network contains the address. IPv4-mapped networks and addresses count as IPv4.
     fn contains(self, address: (u128, u32)) -> bool {
         if !self.is_v4() {
-            return !is_v4(address) && address.0 & !self.hosts() == self.address;
+            return !is_v4(address) && address.0 & !self.host_mask() == self.address;
         }
-        let fixed = (!self.hosts() & low_bits(32)) as u32;
-        is_v4(address) && address.0 as u32 & fixed == self.address as u32 & fixed
+        let netmask = (!self.host_mask() & low_bits(32)) as u32;
+        is_v4(address) && address.0 as u32 & netmask == self.address as u32 & netmask
     }
 
-    /// As Go prints networks: mapped ones as IPv4.
-    fn show(self) -> String {
+    /// Formats the network in CIDR notation, using IPv4 notation if it is IPv4-mapped.
+    fn to_cidr(self) -> String {
         let prefix = if self.is_v4() && self.bits == 128 {
             self.prefix.saturating_sub(96)
         } else {
             self.prefix
         };
-        format!("{}/{prefix}", show_address(self.address, self.bits))
+        format!("{}/{prefix}", format_address(self.address, self.bits))
     }
 }
 
-/// Is an address of so many bits an IPv4 one, also if it is mapped into IPv6?
+/// Whether an address is IPv4 or IPv4-mapped.
 fn is_v4((address, bits): (u128, u32)) -> bool {
     bits == 32 || address >> 32 == 0xffff
 }
@@ -151,8 +144,8 @@ fn low_bits(count: u32) -> u128 {
     if count >= 128 { u128::MAX } else { (1 << count) - 1 }
 }
 
-/// A number without sign; leading zeros count for nothing.
-fn digits(text: &str) -> Option<u32> {
+/// Parses an unsigned decimal number, ignoring leading zeros.
+fn parse_decimal(text: &str) -> Option<u32> {
     (!text.is_empty() && text.bytes().all(|byte| byte.is_ascii_digit()))
         .then(|| text.parse().ok())
         .flatten()
@@ -161,7 +154,7 @@ fn digits(text: &str) -> Option<u32> {
 fn parse_v4(text: &str) -> Option<u32> {
     let mut octets = text
         .split('.')
-        .map(|octet| digits(octet).filter(|octet| *octet <= 255));
+        .map(|octet| parse_decimal(octet).filter(|octet| *octet <= 255));
     let mut address = 0;
     for _ in 0..4 {
         address = address << 8 | octets.next()??;
@@ -169,35 +162,16 @@ fn parse_v4(text: &str) -> Option<u32> {
     octets.next().is_none().then_some(address)
 }
 
-/// As Go prints addresses: mapped ones as IPv4, the longest run of two or more zero groups as `::`.
-fn show_address(address: u128, bits: u32) -> String {
-    if bits == 32 || address >> 32 == 0xffff {
-        let [a, b, c, d] = (address as u32).to_be_bytes();
-        return format!("{a}.{b}.{c}.{d}");
+/// Formats an address, using IPv4 notation if it is IPv4-mapped.
+fn format_address(address: u128, bits: u32) -> String {
+    if is_v4((address, bits)) {
+        Ipv4Addr::from(address as u32).to_string()
+    } else {
+        Ipv6Addr::from(address).to_string()
     }
-    let groups = Ipv6Addr::from(address).segments();
-    let (mut start, mut length) = (0, 0);
-    let mut at = 0;
-    for run in groups.chunk_by(|a, b| (*a == 0) == (*b == 0)) {
-        if run[0] == 0 && run.len() > length {
-            (start, length) = (at, run.len());
-        }
-        at += run.len();
-    }
-    let join = |groups: &[u16]| {
-        groups
-            .iter()
-            .map(|group| format!("{group:x}"))
-            .collect::<Vec<_>>()
-            .join(":")
-    };
-    if length < 2 {
-        return join(&groups);
-    }
-    format!("{}::{}", join(&groups[..start]), join(&groups[start + length..]))
 }
 
-/// An address of either version, with the number of its bits.
+/// Parses an IPv4 or IPv6 address, and returns it with its width in bits.
 fn parse_address(text: &str) -> Option<(u128, u32)> {
     match parse_v4(text) {
         Some(address) => Some((address.into(), 32)),
@@ -205,7 +179,7 @@ fn parse_address(text: &str) -> Option<(u128, u32)> {
     }
 }
 
-fn network(args: &Args<'_>) -> Result<Network, FuncError> {
+fn network_argument(args: &Args<'_>) -> Result<Network, FuncError> {
     let text = args.text(0)?;
     Network::parse(text).ok_or_else(|| {
         FuncError::call(format!(
@@ -215,16 +189,16 @@ fn network(args: &Args<'_>) -> Result<Network, FuncError> {
     })
 }
 
-fn whole(args: &Args<'_>, index: usize) -> Result<IBig, FuncError> {
+fn integer_argument(args: &Args<'_>, index: usize) -> Result<IBig, FuncError> {
     let number = Some(args.number(index)?).filter(|number| number.is_integer());
     number
         .and_then(Number::to_big)
         .ok_or_else(|| FuncError::call(format!("argument {} must be a whole number", index + 1)))
 }
 
-/// The address with a number put into its bits, counted from the least one; more bits than the address has are refused.
-/// A negative number sets all bits before it, and the magnitude counts: Terraform's arithmetic, odd as it is.
-fn insert(network: Network, number: IBig, shift: u32) -> Result<u128, FuncError> {
+/// Computes `network.address | number << shift`, and fails if the result is wider than the address. As in Terraform, a
+/// negative number is sign-extended and the absolute value of the result is used.
+fn insert_bits(network: Network, number: IBig, shift: u32) -> Result<u128, FuncError> {
     let inserted = (number << shift as usize) | IBig::from(network.address);
     u128::try_from(inserted.unsigned_abs())
         .ok()
@@ -233,13 +207,13 @@ fn insert(network: Network, number: IBig, shift: u32) -> Result<u128, FuncError>
 }
 
 fn cidr_contains(args: &Args<'_>) -> Result<Value, FuncError> {
-    let network = network(args)?;
+    let network = network_argument(args)?;
     let text = args.text(1)?;
     let (first, last) = match (parse_address(text), Network::parse(text)) {
         (Some(address), _) => (address, address),
         (None, Some(inner)) => (
             (inner.address, inner.bits),
-            (inner.address | inner.hosts(), inner.bits),
+            (inner.address | inner.host_mask(), inner.bits),
         ),
         (None, None) => {
             return Err(FuncError::call(format!(
@@ -255,47 +229,47 @@ fn cidr_contains(args: &Args<'_>) -> Result<Value, FuncError> {
 }
 
 fn cidr_host(args: &Args<'_>) -> Result<Value, FuncError> {
-    let number = whole(args, 1)?;
-    let network = network(args)?;
-    let last = IBig::from(network.hosts());
-    // Terraform judges the lowest 64 bits with a sign, so that there are greater numbers that it takes.
-    let (number, judged) = if number < IBig::ZERO {
-        let judged = -&number - 1;
-        (&last + number + 1, judged)
+    let number = integer_argument(args, 1)?;
+    let network = network_argument(args)?;
+    let last = IBig::from(network.host_mask());
+    // Terraform checks only the low 64 bits, as a signed integer, so it accepts some numbers that are out of range.
+    let (number, checked) = if number < IBig::ZERO {
+        let checked = -&number - 1;
+        (&last + number + 1, checked)
     } else {
         let low = u64::try_from(&number & IBig::from(u64::MAX)).unwrap_or(u64::MAX);
         (number, IBig::from(low.cast_signed()))
     };
-    if judged > last {
+    if checked > last {
         let message = format!(
             "hostnum is out of range; the last host number is {}",
-            args.show(0, last)
+            args.redact(0, last)
         );
         return Err(FuncError::call(message));
     }
-    // A mapped address counts as one of 32 bits, so that the number goes before the last 96.
+    // Terraform treats an IPv4-mapped address as 32 bits wide, which shifts the host number by 96 bits.
     let shift = if network.is_v4() { network.bits - 32 } else { 0 };
-    Ok(Value::string(show_address(
-        insert(network, number, shift)?,
+    Ok(Value::string(format_address(
+        insert_bits(network, number, shift)?,
         network.bits,
     )))
 }
 
 fn cidr_netmask(args: &Args<'_>) -> Result<Value, FuncError> {
-    let network = network(args)?;
+    let network = network_argument(args)?;
     if !network.is_v4() {
         return Err(FuncError::call("an IPv4 network is required"));
     }
-    Ok(Value::string(show_address(
-        low_bits(network.bits) & !network.hosts(),
+    Ok(Value::string(format_address(
+        low_bits(network.bits) & !network.host_mask(),
         network.bits,
     )))
 }
 
 fn cidr_subnet(args: &Args<'_>) -> Result<Value, FuncError> {
     let new_bits = args.int(1)?;
-    let number = whole(args, 2)?;
-    let network = network(args)?;
+    let number = integer_argument(args, 2)?;
+    let network = network_argument(args)?;
     let prefix = i64::from(network.prefix).saturating_add(new_bits);
     let prefix = u32::try_from(prefix)
         .ok()
@@ -306,32 +280,32 @@ fn cidr_subnet(args: &Args<'_>) -> Result<Value, FuncError> {
                 network.bits
             ))
         })?;
-    // Only the last 64 bits of the magnitude are looked at, as in Terraform.
+    // As in Terraform, only the low 64 bits of the absolute value are checked.
     let low = number.clone().unsigned_abs() & UBig::from(u64::MAX);
-    let most = u32::try_from(new_bits).map_or(u128::MAX, low_bits);
-    if low > UBig::from(most) {
+    let max = u32::try_from(new_bits).map_or(u128::MAX, low_bits);
+    if low > UBig::from(max) {
         return Err(FuncError::call(format!(
             "netnum must be between 0 and {}; increase newbits for more subnets",
-            args.show(1, most)
+            args.redact(1, max)
         )));
     }
-    let address = insert(network, number, network.bits - prefix)?;
+    let address = insert_bits(network, number, network.bits - prefix)?;
     Ok(Value::string(
         Network {
             address,
             prefix,
             ..network
         }
-        .show(),
+        .to_cidr(),
     ))
 }
 
 fn cidr_subnets(args: &Args<'_>) -> Result<Value, FuncError> {
-    let network = network(args).map_err(|error| error.at(0))?;
+    let network = network_argument(args).map_err(|error| error.at(0))?;
     let mut subnets = Vec::with_capacity(args.len() - 1);
-    // The first address after the last subnet; `None` past the end of all addresses.
-    // Neither networks that begin at address zero nor mapped ones have subnets here, as in Terraform.
+    // As in Terraform, networks that start at address zero or are IPv4-mapped have no subnets.
     let usable = network.address > 0 && !(network.is_v4() && network.bits == 128);
+    // The first unallocated address, or `None` if the address space is exhausted.
     let mut free = usable.then_some(network.address);
     for index in 1..args.len() {
         let new_bits = args.int(index).map_err(|error| error.at(index))?;
@@ -341,8 +315,8 @@ fn cidr_subnets(args: &Args<'_>) -> Result<Value, FuncError> {
                 "the prefix must be extended by at least one bit",
             ));
         }
-        if new_bits > MOST_NEW_BITS {
-            let message = format!("the prefix may not be extended by more than {MOST_NEW_BITS} bits");
+        if new_bits > MAX_NEW_BITS {
+            let message = format!("the prefix may not be extended by more than {MAX_NEW_BITS} bits");
             return Err(FuncError::argument(index, message));
         }
         let prefix = network.prefix + new_bits as u32;
@@ -359,7 +333,7 @@ fn cidr_subnets(args: &Args<'_>) -> Result<Value, FuncError> {
                 prefix,
                 ..network
             };
-            let rounded = free.checked_add(subnet.hosts())?;
+            let rounded = free.checked_add(subnet.host_mask())?;
             Some(
                 Network {
                     address: rounded,
@@ -369,7 +343,7 @@ fn cidr_subnets(args: &Args<'_>) -> Result<Value, FuncError> {
             )
         });
         let next = next.filter(|next| {
-            next.address <= low_bits(network.bits) && next.address & !network.hosts() == network.address
+            next.address <= low_bits(network.bits) && next.address & !network.host_mask() == network.address
         });
         let Some(next) = next else {
             return Err(FuncError::argument(
@@ -379,9 +353,9 @@ fn cidr_subnets(args: &Args<'_>) -> Result<Value, FuncError> {
         };
         free = next
             .address
-            .checked_add(next.hosts())
+            .checked_add(next.host_mask())
             .and_then(|last| last.checked_add(1));
-        subnets.push(Value::string(next.show()));
+        subnets.push(Value::string(next.to_cidr()));
     }
     Ok(Value::list(Type::String, subnets))
 }
@@ -391,11 +365,11 @@ mod tests {
     use super::*;
 
     #[test]
-    fn networks_come_back() {
-        let check = |text: &str, shown: &str| {
+    fn networks_are_parsed_and_normalized() {
+        let check = |text: &str, expected: &str| {
             assert_eq!(
-                Network::parse(text).map(Network::show).as_deref(),
-                Some(shown),
+                Network::parse(text).map(Network::to_cidr).as_deref(),
+                Some(expected),
                 "{text}"
             );
         };

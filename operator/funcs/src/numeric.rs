@@ -1,7 +1,6 @@
 //! Functions on numbers.
 //!
-//! Exact ones work on [`Number`], `log` and `pow` on 64-bit floats with Terraform's rounding ([`float`]), whose last
-//! digit differs from the C library's. Nothing here turns numbers into text.
+//! Most use the full precision of [`Number`]. `log` and `pow` use 64-bit floats with Terraform's rounding ([`float`]).
 
 mod float;
 
@@ -11,15 +10,15 @@ use ashlar_value::{Marks, Number, Type, Value, convert, describe, ops};
 use dashu_int::{IBig, UBig};
 
 use crate::{
-    Args, Builtin, Code, FuncError, Rule, Ty,
-    protocol::{PURE, any, number},
+    Args, Builtin, Code, FuncError, Ty, TypeRule,
+    builtin::{PURE, any, number},
 };
 
-/// Most digits that `parseint` reads: far over any use, low enough that none takes long.
-const MOST_DIGITS: usize = 100_000;
+/// Limits the input of `parseint`, and therefore its running time.
+const MAX_DIGITS: usize = 100_000;
 
-/// Longest list that `range` makes.
-const LONGEST_RANGE: usize = 1024;
+/// The maximum length of the result of `range`.
+const MAX_RANGE_LENGTH: usize = 1024;
 
 pub(crate) const TABLE: &[Builtin] = &[
     Builtin {
@@ -28,7 +27,7 @@ pub(crate) const TABLE: &[Builtin] = &[
         params: &[number("num").dynamic().marked()],
         examples: &["abs(-12.5) == 12.5", "abs(0) == 0"],
         code: Code::Run(|args| ops::absolute(args.get(0)).map_err(FuncError::from)),
-        ..NUMBER
+        ..RETURNS_NUMBER
     },
     Builtin {
         name: "ceil",
@@ -36,7 +35,7 @@ pub(crate) const TABLE: &[Builtin] = &[
         params: &[number("num")],
         examples: &["ceil(5.1) == 6", "ceil(-5.1) == -5"],
         code: Code::Run(|args| Ok(Value::number(args.number(0)?.ceil()))),
-        ..NUMBER
+        ..RETURNS_NUMBER
     },
     Builtin {
         name: "floor",
@@ -44,7 +43,7 @@ pub(crate) const TABLE: &[Builtin] = &[
         params: &[number("num")],
         examples: &["floor(4.9) == 4", "floor(-4.1) == -5"],
         code: Code::Run(|args| Ok(Value::number(args.number(0)?.floor()))),
-        ..NUMBER
+        ..RETURNS_NUMBER
     },
     Builtin {
         name: "log",
@@ -52,36 +51,36 @@ pub(crate) const TABLE: &[Builtin] = &[
         params: &[number("num"), number("base")],
         examples: &["log(16, 2) == 4", "ceil(log(15, 2)) == 4"],
         code: Code::Run(|args| from_float(float::log(args.float(0)?) / float::log(args.float(1)?))),
-        ..NUMBER
+        ..RETURNS_NUMBER
     },
     Builtin {
         name: "max",
         doc: "Returns the largest of the given numbers.",
         variadic: Some(number("numbers").dynamic()),
         examples: &["max(12, 54, 3) == 54", r#"max("10", 9) == 10"#],
-        code: Code::Run(|args| extreme(args, Ordering::Greater)),
-        ..NUMBER
+        code: Code::Run(|args| extremum(args, Ordering::Greater)),
+        ..RETURNS_NUMBER
     },
     Builtin {
         name: "min",
         doc: "Returns the smallest of the given numbers.",
         variadic: Some(number("numbers").dynamic()),
         examples: &["min(12, 54, 3) == 3", "min([3, 2]...) == 2"],
-        code: Code::Run(|args| extreme(args, Ordering::Less)),
-        ..NUMBER
+        code: Code::Run(|args| extremum(args, Ordering::Less)),
+        ..RETURNS_NUMBER
     },
     Builtin {
         name: "parseint",
         doc: "Parses a string as a whole number in a base from 2 to 62.",
         params: &[any("number").unknown(), number("base").unknown()],
-        result: Rule::Is(Ty::Number),
+        result: TypeRule::Is(Ty::Number),
         examples: &[
             r#"parseint("-FF", 16) == -255"#,
             r#"parseint("1011", 2) == 11"#,
             r#"parseint("aA", 62) == 656"#,
         ],
         code: Code::Run(parse_int),
-        ..NUMBER
+        ..RETURNS_NUMBER
     },
     Builtin {
         name: "pow",
@@ -89,14 +88,14 @@ pub(crate) const TABLE: &[Builtin] = &[
         params: &[number("num"), number("power")],
         examples: &["pow(2, 10) == 1024", "pow(2, -1) == 0.5"],
         code: Code::Run(|args| from_float(float::pow(args.float(0)?, args.float(1)?))),
-        ..NUMBER
+        ..RETURNS_NUMBER
     },
     Builtin {
         name: "range",
         doc: "Generates a list of numbers from a start (default 0) up to, but not including, an end, \
             with an optional step.",
         variadic: Some(number("params")),
-        result: Rule::Is(Ty::List(&Ty::Number)),
+        result: TypeRule::Is(Ty::List(&Ty::Number)),
         examples: &[
             "range(3) == tolist([0, 1, 2])",
             "range(1, 8, 2) == tolist([1, 3, 5, 7])",
@@ -111,7 +110,7 @@ pub(crate) const TABLE: &[Builtin] = &[
         params: &[number("num")],
         examples: &["signum(-13) == -1", "signum(0) == 0", "signum(344) == 1"],
         code: Code::Run(|args| Ok(Value::number(args.int(0)?.signum()))),
-        ..NUMBER
+        ..RETURNS_NUMBER
     },
     Builtin {
         name: "sum",
@@ -119,13 +118,12 @@ pub(crate) const TABLE: &[Builtin] = &[
         params: &[any("list")],
         examples: &["sum([10, 13, 6, 4.5]) == 33.5", r#"sum(["1", 2]) == 3"#],
         code: Code::Run(sum),
-        ..NUMBER
+        ..RETURNS_NUMBER
     },
 ];
 
-/// Entries that give a number.
-const NUMBER: Builtin = Builtin {
-    result: Rule::Is(Ty::Number),
+const RETURNS_NUMBER: Builtin = Builtin {
+    result: TypeRule::Is(Ty::Number),
     ..PURE
 };
 
@@ -136,14 +134,14 @@ fn from_float(result: f64) -> Result<Value, FuncError> {
     }
 }
 
-fn extreme(args: &Args<'_>, better: Ordering) -> Result<Value, FuncError> {
+fn extremum(args: &Args<'_>, direction: Ordering) -> Result<Value, FuncError> {
     if args.len() == 0 {
         return Err(FuncError::call("at least one number is required"));
     }
     let mut best = args.number(0)?;
     for index in 1..args.len() {
         let number = args.number(index)?;
-        if number.compare(best) == better {
+        if number.compare(best) == direction {
             best = number;
         }
     }
@@ -171,24 +169,24 @@ fn parse_int(args: &Args<'_>) -> Result<Value, FuncError> {
             let message = format!(
                 "{} is not a whole number in base {}",
                 args.quote(0, text),
-                args.show(1, base)
+                args.redact(1, base)
             );
             Err(FuncError::argument(0, message))
         }
     }
 }
 
-/// In bases above 36 lower-case letters come before upper-case ones; in others case does not matter.
+/// Parses a signed integer. In bases above 36, lowercase letters precede uppercase ones. Other bases ignore case.
 fn parse_digits(text: &str, base: u32) -> Option<IBig> {
     let (negative, digits) = match text.strip_prefix(['+', '-']) {
         Some(digits) => (text.starts_with('-'), digits),
         None => (false, text),
     };
-    if digits.is_empty() || digits.len() > MOST_DIGITS {
+    if digits.is_empty() || digits.len() > MAX_DIGITS {
         return None;
     }
     let mut value = UBig::ZERO;
-    // Several digits at once, as many as a word holds.
+    // Accumulate digits in a machine word to reduce the number of big integer operations.
     let (mut word, mut scale) = (0, 1);
     for byte in digits.bytes() {
         let digit = match byte {
@@ -212,7 +210,7 @@ fn parse_digits(text: &str, base: u32) -> Option<IBig> {
     Some(if negative { -value } else { value })
 }
 
-/// A step of zero is not refused as such, as in Terraform: it only makes the list too long, unless that is empty.
+/// As in Terraform, a step of zero has no error of its own. It exceeds the length limit unless the range is empty.
 fn range(args: &Args<'_>) -> Result<Value, FuncError> {
     let (start, end) = match args.len() {
         1 => (Number::from(0), args.number(0)?),
@@ -223,14 +221,14 @@ fn range(args: &Args<'_>) -> Result<Value, FuncError> {
         3 => args.number(2)?.clone(),
         _ => Number::from(if end.compare(&start).is_lt() { -1 } else { 1 }),
     };
-    let down = step.sign() < 0;
-    if down && end.compare(&start).is_gt() {
+    let descends = step.sign() < 0;
+    if descends && end.compare(&start).is_gt() {
         return Err(FuncError::argument(
             1,
             "the end must not be greater than the start when the step is negative",
         ));
     }
-    if !down && end.compare(&start).is_lt() {
+    if !descends && end.compare(&start).is_lt() {
         return Err(FuncError::argument(
             1,
             "the end must not be less than the start when the step is positive",
@@ -238,11 +236,15 @@ fn range(args: &Args<'_>) -> Result<Value, FuncError> {
     }
     let mut items = Vec::new();
     let mut next = start;
-    let before_end = if down { Ordering::Greater } else { Ordering::Less };
+    let before_end = if descends {
+        Ordering::Greater
+    } else {
+        Ordering::Less
+    };
     while next.compare(end) == before_end {
-        if items.len() >= LONGEST_RANGE {
+        if items.len() >= MAX_RANGE_LENGTH {
             return Err(FuncError::call(format!(
-                "the list would have more than {LONGEST_RANGE} elements"
+                "the list would have more than {MAX_RANGE_LENGTH} elements"
             )));
         }
         items.push(Value::number(next.clone()));
@@ -255,8 +257,8 @@ fn range(args: &Args<'_>) -> Result<Value, FuncError> {
 
 fn sum(args: &Args<'_>) -> Result<Value, FuncError> {
     let list = args.get(0);
-    let wrong = || FuncError::argument(0, "a list, set or tuple of numbers is required");
-    let items = list.as_items().ok_or_else(wrong)?;
+    let type_error = || FuncError::argument(0, "a list, set or tuple of numbers is required");
+    let items = list.as_items().ok_or_else(type_error)?;
     if items.is_empty() {
         return Err(FuncError::argument(0, "the collection must not be empty"));
     }
@@ -265,12 +267,15 @@ fn sum(args: &Args<'_>) -> Result<Value, FuncError> {
     }
     let mut total: Option<Number> = None;
     for (index, item) in items.iter().enumerate() {
-        let wrong = || {
-            let shown = args.show(0, describe::value(item, Marks::NONE));
-            FuncError::argument(0, format!("element {index} must be a number, but is {shown}"))
+        let type_error = || {
+            let description = args.redact(0, describe::value(item, Marks::NONE));
+            FuncError::argument(
+                0,
+                format!("element {index} must be a number, but is {description}"),
+            )
         };
-        let item = convert(item, &Type::Number).map_err(|_| wrong())?;
-        let number = item.as_number().ok_or_else(wrong)?;
+        let item = convert(item, &Type::Number).map_err(|_| type_error())?;
+        let number = item.as_number().ok_or_else(type_error)?;
         total = Some(match total {
             None => number.clone(),
             Some(total) => total

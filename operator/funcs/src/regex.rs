@@ -1,7 +1,7 @@
-//! Patterns: `regex`, `regexall`, and the pattern half of `replace`.
+//! Regular expressions for `regex`, `regexall` and `replace`.
 //!
-//! Users write RE2 as Go has it. [`translate`] reads that and writes the dialect of the `regex` crate, which finds the same
-//! matches (leftmost-first) in linear time. Nothing outside this module may compile a pattern.
+//! Patterns use Go's RE2 syntax. [`translate`] converts them for the `regex` crate, which finds the same leftmost-first
+//! matches in linear time. Every user-supplied pattern must go through [`compile`].
 
 mod translate;
 
@@ -10,8 +10,9 @@ use std::{cell::RefCell, rc::Rc};
 use ashlar_value::{Type, Value};
 
 use crate::{
-    Args, Builtin, Code, FuncError, Rule,
-    protocol::{CELL, PURE, text},
+    Args, Builtin, Code, FuncError, TypeRule,
+    args::ELEMENT_BYTES,
+    builtin::{PURE, text},
 };
 
 pub(crate) const TABLE: &[Builtin] = &[
@@ -20,7 +21,7 @@ pub(crate) const TABLE: &[Builtin] = &[
         doc: "Returns the first match of a regular expression: a string, or a tuple or object if it has \
             capture groups.",
         params: &[text("pattern"), text("string")],
-        result: Rule::By(|args| result_type(args).map(|ty| ty.unwrap_or(Type::Dynamic))),
+        result: TypeRule::By(|args| result_type(args).map(|ty| ty.unwrap_or(Type::Dynamic))),
         examples: &[
             r#"regex("[a-z]+", "53453453.345345aaabbbccc23454") == "aaabbbccc""#,
             r#"regex("(\\d+)-(\\d+)", "x 12-34") == ["12", "34"]"#,
@@ -33,7 +34,7 @@ pub(crate) const TABLE: &[Builtin] = &[
         name: "regexall",
         doc: "Returns a list of all matches of a regular expression. The list is empty if nothing matches.",
         params: &[text("pattern"), text("string")],
-        result: Rule::By(|args| result_type(args).map(|ty| Type::list(ty.unwrap_or(Type::Dynamic)))),
+        result: TypeRule::By(|args| result_type(args).map(|ty| Type::list(ty.unwrap_or(Type::Dynamic)))),
         examples: &[
             r#"regexall("[a-z]+", "1234abcd5678efgh9") == tolist(["abcd", "efgh"])"#,
             r#"length(regexall("[a-z]+", "123456789")) == 0"#,
@@ -43,11 +44,11 @@ pub(crate) const TABLE: &[Builtin] = &[
     },
 ];
 
-/// Memory a compiled pattern may take, in bytes; Go's own limit lies in the same range.
+/// The maximum size of a compiled pattern in bytes, which is comparable to Go's limit.
 const SIZE_LIMIT: usize = 32 << 20;
 
-/// Compiled patterns kept per thread: an expression in a `for` meets the same few again and again.
-const CACHED: usize = 16;
+/// The number of compiled patterns cached per thread, so that loops do not recompile them.
+const CACHE_CAPACITY: usize = 16;
 
 /// A compiled pattern.
 pub(crate) struct Pattern {
@@ -60,11 +61,11 @@ thread_local! {
     static CACHE: RefCell<Vec<(String, Rc<Pattern>)>> = const { RefCell::new(Vec::new()) };
 }
 
-/// Compiles a pattern; the error is a clause for people.
+/// Compiles a pattern, or returns it from the cache.
 pub(crate) fn compile(source: &str) -> Result<Rc<Pattern>, String> {
     CACHE.with_borrow_mut(|cache| {
-        if let Some(at) = cache.iter().position(|(known, _)| known == source) {
-            let entry = cache.remove(at);
+        if let Some(index) = cache.iter().position(|(cached, _)| cached == source) {
+            let entry = cache.remove(index);
             let pattern = entry.1.clone();
             cache.push(entry);
             return Ok(pattern);
@@ -79,7 +80,7 @@ pub(crate) fn compile(source: &str) -> Result<Rc<Pattern>, String> {
                 _ => "unsupported syntax".to_owned(),
             })?;
         let pattern = Rc::new(Pattern { regex, groups });
-        if cache.len() >= CACHED {
+        if cache.len() >= CACHE_CAPACITY {
             cache.remove(0);
         }
         cache.push((source.to_owned(), pattern.clone()));
@@ -108,8 +109,11 @@ fn result_type(args: &Args<'_>) -> Result<Option<Type>, FuncError> {
 }
 
 fn compile_argument(args: &Args<'_>, source: &str) -> Result<Rc<Pattern>, FuncError> {
-    let pattern = compile(source).map_err(|why| {
-        FuncError::argument(0, format!("invalid regular expression: {}", args.show(0, why)))
+    let pattern = compile(source).map_err(|reason| {
+        FuncError::argument(
+            0,
+            format!("invalid regular expression: {}", args.redact(0, reason)),
+        )
     })?;
     let named = pattern.groups.iter().flatten().count();
     if named > 0 && named < pattern.groups.len() {
@@ -122,10 +126,10 @@ fn compile_argument(args: &Args<'_>, source: &str) -> Result<Rc<Pattern>, FuncEr
 }
 
 impl Pattern {
-    fn result(&self, found: &::regex::Captures<'_>, args: &Args<'_>) -> Result<Value, FuncError> {
+    fn match_value(&self, captures: &::regex::Captures<'_>, args: &Args<'_>) -> Result<Value, FuncError> {
         let group = |index: usize| -> Result<Value, FuncError> {
-            let text = found.get(index).map(|group| group.as_str());
-            args.reserve(CELL + text.map_or(0, str::len))?;
+            let text = captures.get(index).map(|group| group.as_str());
+            args.reserve(ELEMENT_BYTES + text.map_or(0, str::len))?;
             Ok(text.map_or_else(|| Value::null(Type::String), Value::string))
         };
         let mut items = Vec::with_capacity(self.groups.len());
@@ -150,7 +154,7 @@ impl Pattern {
 fn regex(args: &Args<'_>) -> Result<Value, FuncError> {
     let pattern = compile_argument(args, args.text(0)?)?;
     match pattern.regex.captures(args.text(1)?) {
-        Some(found) => pattern.result(&found, args),
+        Some(captures) => pattern.match_value(&captures, args),
         None => Err(FuncError::call(
             "the pattern does not match the string; use regexall if a match is optional",
         )),
@@ -160,29 +164,29 @@ fn regex(args: &Args<'_>) -> Result<Value, FuncError> {
 fn regexall(args: &Args<'_>) -> Result<Value, FuncError> {
     let pattern = compile_argument(args, args.text(0)?)?;
     let mut items = Vec::new();
-    for found in pattern.regex.captures_iter(args.text(1)?) {
-        args.reserve(CELL)?;
-        items.push(pattern.result(&found, args)?);
+    for captures in pattern.regex.captures_iter(args.text(1)?) {
+        args.reserve(ELEMENT_BYTES)?;
+        items.push(pattern.match_value(&captures, args)?);
     }
     let element = result_type(args)?.unwrap_or(Type::Dynamic);
     Ok(Value::list(element, items))
 }
 
 impl Pattern {
-    /// The text with every match replaced; `new` may name groups as `$1`, `$name` or `${name}`, and `$$` is a dollar
-    /// sign. `reserve` is asked for room for each replacement.
+    /// Replaces every match. In `template`, `$1`, `$name` and `${name}` refer to groups, and `$$` is a dollar sign.
+    /// `reserve` is called with the size of each replacement before it is appended.
     pub(crate) fn replace_all(
         &self,
         text: &str,
-        new: &str,
+        template: &str,
         reserve: &dyn Fn(usize) -> Result<(), FuncError>,
     ) -> Result<String, FuncError> {
         let mut out = String::new();
         let mut end = 0;
-        for found in self.regex.captures_iter(text) {
-            let Some(whole) = found.get(0) else { continue };
+        for captures in self.regex.captures_iter(text) {
+            let Some(whole) = captures.get(0) else { continue };
             out.push_str(&text[end..whole.start()]);
-            self.expand(new, &found, &mut out, reserve)?;
+            self.expand(template, &captures, &mut out, reserve)?;
             end = whole.end();
         }
         out.push_str(&text[end..]);
@@ -192,7 +196,7 @@ impl Pattern {
     fn expand(
         &self,
         template: &str,
-        found: &::regex::Captures<'_>,
+        captures: &::regex::Captures<'_>,
         out: &mut String,
         reserve: &dyn Fn(usize) -> Result<(), FuncError>,
     ) -> Result<(), FuncError> {
@@ -205,7 +209,7 @@ impl Pattern {
                 out.push('$');
                 rest = after;
             } else if let Some((name, after)) = group_name(rest) {
-                let group = self.group(name, found).unwrap_or_default();
+                let group = self.group(name, captures).unwrap_or_default();
                 reserve(group.len())?;
                 out.push_str(group);
                 rest = after;
@@ -217,19 +221,19 @@ impl Pattern {
         Ok(())
     }
 
-    /// What a group has matched: of groups with one name, the first that has. A name of digits only, without leading
-    /// zeros, is a group's number.
-    fn group<'t>(&self, name: &str, found: &::regex::Captures<'t>) -> Option<&'t str> {
-        let at = |index: usize| found.get(index).map(|group| group.as_str());
+    /// Returns the text captured by a group. A decimal name without leading zeros is a group number. If several groups
+    /// share a name, the first that matched is used.
+    fn group<'t>(&self, name: &str, captures: &::regex::Captures<'t>) -> Option<&'t str> {
+        let capture = |index: usize| captures.get(index).map(|group| group.as_str());
         if name.bytes().all(|byte| byte.is_ascii_digit()) && (name.len() == 1 || !name.starts_with('0')) {
-            return at(name.parse().ok()?);
+            return capture(name.parse().ok()?);
         }
         let named = self
             .groups
             .iter()
             .enumerate()
             .filter(|(_, group)| group.as_deref() == Some(name));
-        named.map(|(index, _)| index + 1).find_map(at)
+        named.map(|(index, _)| index + 1).find_map(capture)
     }
 }
 
@@ -251,19 +255,23 @@ fn group_name(text: &str) -> Option<(&str, &str)> {
 mod tests {
     use super::*;
 
-    fn check(pattern: &str, text: &str, want: Result<Option<&str>, ()>) {
-        let got =
-            compile(pattern).map(|pattern| pattern.regex.find(text).map(|found| found.as_str().to_owned()));
-        let got = got.as_ref().map(Option::as_deref).map_err(|_| ());
-        assert_eq!(got, want, "{pattern:?} on {text:?}");
+    fn check(pattern: &str, text: &str, expected: Result<Option<&str>, ()>) {
+        let actual = compile(pattern).map(|pattern| {
+            pattern
+                .regex
+                .find(text)
+                .map(|captures| captures.as_str().to_owned())
+        });
+        let actual = actual.as_ref().map(Option::as_deref).map_err(|_| ());
+        assert_eq!(actual, expected, "{pattern:?} on {text:?}");
     }
 
-    fn replaced(pattern: &str, text: &str, new: &str) -> Result<String, FuncError> {
-        compile(pattern).unwrap().replace_all(text, new, &|_| Ok(()))
+    fn replace(pattern: &str, text: &str, template: &str) -> Result<String, FuncError> {
+        compile(pattern).unwrap().replace_all(text, template, &|_| Ok(()))
     }
 
     #[test]
-    fn means_what_re2_means() {
+    fn matches_agree_with_re2() {
         check(r"\d+", "٣4", Ok(Some("4")));
         check(r"\w+", "é_a", Ok(Some("_a")));
         check(r"[^\W\d]+", "1ab", Ok(Some("ab")));
@@ -286,7 +294,7 @@ mod tests {
     }
 
     #[test]
-    fn refuses_what_re2_refuses() {
+    fn rejects_patterns_that_are_invalid_in_re2() {
         for pattern in [
             "(",
             ")",
@@ -319,11 +327,11 @@ mod tests {
 
     #[test]
     fn expands_templates_as_go_does() {
-        let check = |new: &str, want: &str| {
+        let check = |template: &str, expected: &str| {
             assert_eq!(
-                replaced("(?P<x>a)(b)?", "ac", new).as_deref(),
-                Ok(want),
-                "{new:?}"
+                replace("(?P<x>a)(b)?", "ac", template).as_deref(),
+                Ok(expected),
+                "{template:?}"
             );
         };
         check("[$1]", "[a]c");
@@ -331,10 +339,10 @@ mod tests {
         check("[${x}y]", "[ay]c");
         check("[$1y]", "[]c");
         check("[$2$3$01]", "[]c");
-        assert_eq!(replaced("(?P<x>a)|(?P<x>b)", "b", "[$x]").as_deref(), Ok("[b]"));
+        assert_eq!(replace("(?P<x>a)|(?P<x>b)", "b", "[$x]").as_deref(), Ok("[b]"));
         check("$$1", "$1c");
         check("$", "$c");
         check("${x", "${xc");
-        assert_eq!(replaced("a*", "baac", "-").as_deref(), Ok("-b-c-"));
+        assert_eq!(replace("a*", "baac", "-").as_deref(), Ok("-b-c-"));
     }
 }

@@ -1,6 +1,6 @@
-//! RSA private keys as text, and decryption with them: PEM of PKCS #1 and PKCS #8, and unencrypted OpenSSH keys.
+//! RSA decryption with unencrypted PEM keys in PKCS #1, PKCS #8 or OpenSSH format.
 //!
-//! Keys and plain texts never get into an error.
+//! Errors never contain keys or plaintext.
 
 use std::convert::Infallible;
 
@@ -11,9 +11,9 @@ use ::rsa::{
 
 use crate::encoding::decode_base64;
 
-/// Reads a key; the error is a clause for people.
+/// Parses a PEM-encoded private key.
 pub(crate) fn private_key(text: &str) -> Result<PrivateKey, String> {
-    let (label, body) = pem(text).ok_or("the private key is not in PEM format")?;
+    let (label, body) = parse_pem(text).ok_or("the private key is not in PEM format")?;
     if body.contains("ENCRYPTED") {
         return Err("the private key is encrypted with a passphrase, which is not supported".to_owned());
     }
@@ -22,13 +22,13 @@ pub(crate) fn private_key(text: &str) -> Result<PrivateKey, String> {
     let key = match label {
         "RSA PRIVATE KEY" => PrivateKey::from_pkcs1_der(&der).ok(),
         "PRIVATE KEY" => PrivateKey::from_pkcs8_der(&der).ok(),
-        "OPENSSH PRIVATE KEY" => openssh(&der),
+        "OPENSSH PRIVATE KEY" => parse_openssh(&der),
         _ => return Err("the PEM block must be an RSA key in PKCS #1, PKCS #8 or OpenSSH format".to_owned()),
     };
     key.ok_or_else(|| "the private key is not a valid RSA key".to_owned())
 }
 
-/// Decrypts PKCS #1 v1.5; the error is a clause for people.
+/// Decrypts a PKCS #1 v1.5 ciphertext.
 ///
 /// The crate's padded decryption returns pseudorandom bytes for invalid padding (implicit rejection), and those would be
 /// applied as a password. Terraform reports an error, so the padding is checked here.
@@ -55,21 +55,21 @@ fn unpad(block: &[u8]) -> Option<&[u8]> {
     (padding.len() >= 8).then_some(message)
 }
 
-/// Label and body of the first PEM block.
-fn pem(text: &str) -> Option<(&str, &str)> {
+/// Returns the label and body of the first PEM block.
+fn parse_pem(text: &str) -> Option<(&str, &str)> {
     let (_, text) = text.split_once("-----BEGIN ")?;
     let (label, text) = text.split_once("-----")?;
     let (body, _) = text.split_once(&format!("-----END {label}-----"))?;
     Some((label, body))
 }
 
-/// The RSA key in an OpenSSH key file without passphrase.
-fn openssh(bytes: &[u8]) -> Option<PrivateKey> {
+/// Extracts the RSA key from an unencrypted OpenSSH key file.
+fn parse_openssh(bytes: &[u8]) -> Option<PrivateKey> {
     let mut file = Fields(bytes.strip_prefix(b"openssh-key-v1\0")?);
     if (file.next()?, file.next()?) != (b"none".as_slice(), b"none".as_slice()) {
         return None;
     }
-    // Options, the number of keys, the public key.
+    // Skip the key derivation options, the number of keys and the public key.
     file.next()?;
     file.skip(4)?;
     file.next()?;
@@ -83,7 +83,7 @@ fn openssh(bytes: &[u8]) -> Option<PrivateKey> {
     PrivateKey::from_components(number(n)?, number(e)?, number(d)?, vec![number(p)?, number(q)?]).ok()
 }
 
-/// Fields with a length before each.
+/// A reader of length-prefixed fields.
 struct Fields<'a>(&'a [u8]);
 
 impl<'a> Fields<'a> {

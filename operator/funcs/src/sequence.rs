@@ -1,12 +1,12 @@
-//! Functions that make new sequences of old ones: joined, cut, flattened, reversed, freed of doubles.
+//! Functions that transform lists and tuples, such as `concat`, `slice` and `flatten`.
 
 use std::collections::HashSet;
 
 use ashlar_value::{Data, Marks, Number, Type, Value, ops, unify};
 
 use crate::{
-    Args, Builtin, Code, FuncError, Rule, Ty,
-    protocol::{PURE, any, number, param},
+    Args, Builtin, Code, FuncError, Ty, TypeRule,
+    builtin::{PURE, any, number, param},
 };
 
 const ANY_LIST: Ty = Ty::List(&Ty::Any);
@@ -17,7 +17,7 @@ pub(crate) const TABLE: &[Builtin] = &[
         name: "chunklist",
         doc: "Splits a list into lists of the given size. The last one can be shorter.",
         params: &[param("list", ANY_LIST).marked(), number("size").marked()],
-        result: Rule::By(|args| Ok(Type::list(args.get(0).ty()))),
+        result: TypeRule::By(|args| Ok(Type::list(args.get(0).ty()))),
         examples: &[
             r#"chunklist(["a", "b", "c"], 2)[1] == tolist(["c"])"#,
             "length(chunklist([1, 2, 3], 0)) == 1",
@@ -29,7 +29,7 @@ pub(crate) const TABLE: &[Builtin] = &[
         name: "compact",
         doc: "Removes null and empty strings from a list.",
         params: &[param("list", STRINGS)],
-        result: Rule::Is(STRINGS),
+        result: TypeRule::Is(STRINGS),
         examples: &[r#"compact(["a", "", null, "b"]) == tolist(["a", "b"])"#],
         code: Code::Run(compact),
         ..PURE
@@ -38,7 +38,7 @@ pub(crate) const TABLE: &[Builtin] = &[
         name: "concat",
         doc: "Concatenates lists or tuples.",
         variadic: Some(any("seqs").marked()),
-        result: Rule::By(concat_type),
+        result: TypeRule::By(concat_type),
         examples: &[r#"concat(["a", ""], ["b", 1]) == ["a", "", "b", 1]"#],
         code: Code::Run(concat),
         ..PURE
@@ -47,7 +47,7 @@ pub(crate) const TABLE: &[Builtin] = &[
         name: "distinct",
         doc: "Removes duplicates from a list, keeping the first occurrence.",
         params: &[param("list", ANY_LIST)],
-        result: Rule::By(|args| Ok(args.get(0).ty())),
+        result: TypeRule::By(|args| Ok(args.get(0).ty())),
         examples: &[r#"distinct(["a", "b", "a"]) == tolist(["a", "b"])"#],
         code: Code::Run(distinct),
         ..PURE
@@ -56,7 +56,7 @@ pub(crate) const TABLE: &[Builtin] = &[
         name: "flatten",
         doc: "Recursively replaces nested lists, sets and tuples with their elements.",
         params: &[any("list").marked()],
-        result: Rule::By(flatten_type),
+        result: TypeRule::By(flatten_type),
         examples: &[r#"flatten([["a", [1]], [], ["c"]]) == ["a", 1, "c"]"#],
         code: Code::Run(flatten),
         ..PURE
@@ -65,7 +65,7 @@ pub(crate) const TABLE: &[Builtin] = &[
         name: "reverse",
         doc: "Reverses the order of elements.",
         params: &[any("list").marked()],
-        result: Rule::By(reverse_type),
+        result: TypeRule::By(reverse_type),
         examples: &["reverse([1, 2, 3]) == [3, 2, 1]"],
         code: Code::Run(reverse),
         ..PURE
@@ -74,7 +74,7 @@ pub(crate) const TABLE: &[Builtin] = &[
         name: "slice",
         doc: "Returns the elements from a start index up to, but not including, an end index.",
         params: &[any("list").marked(), number("start_index"), number("end_index")],
-        result: Rule::By(slice_type),
+        result: TypeRule::By(slice_type),
         examples: &[r#"slice(["a", "b", "c", "d"], 1, 3) == ["b", "c"]"#],
         code: Code::Run(slice),
         ..PURE
@@ -83,7 +83,7 @@ pub(crate) const TABLE: &[Builtin] = &[
 
 fn chunk_list(args: &Args<'_>) -> Result<Value, FuncError> {
     let list = args.get(0);
-    let marks = args.shallow_marks(0);
+    let marks = args.shallow_marks();
     let size = usize::try_from(args.int(1)?).map_err(|_| FuncError::call("the size must not be negative"))?;
     let Data::List(element, items) = list.data() else {
         return Err(FuncError::argument(0, "a list is required"));
@@ -102,14 +102,14 @@ fn compact(args: &Args<'_>) -> Result<Value, FuncError> {
         return Ok(Value::unknown(STRINGS.to_type()));
     }
     let items = list.as_items().unwrap_or_default().iter();
-    let kept = items
+    let non_empty = items
         .filter(|item| item.as_str().is_some_and(|text| !text.is_empty()))
         .cloned()
         .collect();
-    Ok(Value::list(Type::String, kept))
+    Ok(Value::list(Type::String, non_empty))
 }
 
-/// A list if the first argument is one and all are lists of types that unify; else a tuple.
+/// The result is a list if all arguments are lists whose types unify, and otherwise a tuple.
 fn concat_type(args: &Args<'_>) -> Result<Type, FuncError> {
     let values = args.rest(0);
     let Some(first) = values.first() else {
@@ -126,7 +126,7 @@ fn concat_type(args: &Args<'_>) -> Result<Type, FuncError> {
                 types.extend(items.iter().map(|_| Type::clone(&element)));
             }
             (Type::List(_), _) => return Ok(Type::Dynamic),
-            (other, _) => return Err(not_joinable(index, &other)),
+            (other, _) => return Err(concat_type_error(index, &other)),
         }
     }
     Ok(Type::tuple(types))
@@ -150,7 +150,7 @@ fn is_list(value: &Value) -> bool {
 
 fn concat(args: &Args<'_>) -> Result<Value, FuncError> {
     let values = args.rest(0);
-    let marks = args.shallow_marks(0);
+    let marks = args.shallow_marks();
     let Some(first) = values.first() else {
         return Err(FuncError::call("at least one argument is required"));
     };
@@ -166,13 +166,13 @@ fn concat(args: &Args<'_>) -> Result<Value, FuncError> {
     for (index, value) in values.iter().enumerate() {
         match value.data() {
             Data::List(_, items) | Data::Tuple(items) => joined.extend(items.iter().cloned()),
-            _ => return Err(not_joinable(index, &value.ty())),
+            _ => return Err(concat_type_error(index, &value.ty())),
         }
     }
     Ok(Value::tuple(joined).with_marks(marks))
 }
 
-fn not_joinable(index: usize, ty: &Type) -> FuncError {
+fn concat_type_error(index: usize, ty: &Type) -> FuncError {
     FuncError::argument(
         index,
         format!(
@@ -187,23 +187,23 @@ fn distinct(args: &Args<'_>) -> Result<Value, FuncError> {
     let (Data::List(element, items), true) = (list.data(), list.is_wholly_known()) else {
         return Ok(Value::unknown(list.ty()));
     };
-    let mut kept: Vec<Value> = Vec::new();
-    let mut texts = HashSet::new();
+    let mut unique: Vec<Value> = Vec::new();
+    let mut seen_strings = HashSet::new();
     for item in items.iter() {
-        let new = match item.as_str() {
-            Some(text) => texts.insert(text),
+        let is_new = match item.as_str() {
+            Some(text) => seen_strings.insert(text),
             None => {
                 args.check_time(std::time::Duration::ZERO)?;
-                !kept
+                !unique
                     .iter()
                     .any(|earlier| ops::equal(earlier, item).as_bool() == Some(true))
             }
         };
-        if new {
-            kept.push(item.clone());
+        if is_new {
+            unique.push(item.clone());
         }
     }
-    Ok(Value::list(element.clone(), kept))
+    Ok(Value::list(element.clone(), unique))
 }
 
 fn flatten_type(args: &Args<'_>) -> Result<Type, FuncError> {
@@ -215,9 +215,10 @@ fn flatten_type(args: &Args<'_>) -> Result<Type, FuncError> {
 
 fn flatten(args: &Args<'_>) -> Result<Value, FuncError> {
     let list = args.get(0);
-    // The type is looked at only where all is known; what else has elements is flattened too.
-    let entries = matches!(list.data(), Data::Map(..) | Data::Object(_)) && !list.is_wholly_known();
-    if list.as_items().is_none() && !entries {
+    // The argument's type is checked only if it is wholly known, so a partly unknown map or object is flattened too.
+    let is_partly_unknown_map =
+        matches!(list.data(), Data::Map(..) | Data::Object(_)) && !list.is_wholly_known();
+    if list.as_items().is_none() && !is_partly_unknown_map {
         return Err(FuncError::call("only lists, sets and tuples can be flattened"));
     }
     let mut flat = Flat {
@@ -288,7 +289,7 @@ fn reverse(args: &Args<'_>) -> Result<Value, FuncError> {
 fn slice_type(args: &Args<'_>) -> Result<Type, FuncError> {
     let ty = args.get(0).ty();
     if !matches!(ty, Type::List(_) | Type::Tuple(_)) {
-        return Err(not_sliceable(&ty));
+        return Err(slice_type_error(&ty));
     }
     let bounds = slice_bounds(args)?;
     Ok(match (ty, bounds) {
@@ -298,7 +299,7 @@ fn slice_type(args: &Args<'_>) -> Result<Type, FuncError> {
     })
 }
 
-fn not_sliceable(ty: &Type) -> FuncError {
+fn slice_type_error(ty: &Type) -> FuncError {
     let message = match ty {
         Type::Set(_) => "sets are unordered and cannot be sliced; convert the set with tolist first",
         _ => "a list or tuple is required",
@@ -306,11 +307,11 @@ fn not_sliceable(ty: &Type) -> FuncError {
     FuncError::argument(0, message)
 }
 
-/// Start and end, `None` while either is unknown; what is known is checked.
+/// Validates the known indexes. Returns the start and end, or `None` if either is unknown.
 fn slice_bounds(args: &Args<'_>) -> Result<Option<(usize, usize)>, FuncError> {
     let length = ops::length(args.get(0));
     let length = length.as_number().and_then(Number::to_i64);
-    let bound = |index: usize, what: &str| -> Result<Option<i64>, FuncError> {
+    let bound = |index: usize, name: &str| -> Result<Option<i64>, FuncError> {
         if !args.get(index).is_known() {
             return Ok(None);
         }
@@ -318,13 +319,13 @@ fn slice_bounds(args: &Args<'_>) -> Result<Option<(usize, usize)>, FuncError> {
         if bound < 0 {
             return Err(FuncError::argument(
                 index,
-                format!("the {what} index must not be negative"),
+                format!("the {name} index must not be negative"),
             ));
         }
         if length.is_some_and(|length| bound > length) {
             return Err(FuncError::argument(
                 index,
-                format!("the {what} index must not exceed the length of the list"),
+                format!("the {name} index must not exceed the length of the list"),
             ));
         }
         Ok(Some(bound))
@@ -351,7 +352,7 @@ fn slice(args: &Args<'_>) -> Result<Value, FuncError> {
     let result = match list.data() {
         Data::Tuple(items) => Value::tuple(part(items)?),
         Data::List(element, items) => Value::list(element.clone(), part(items)?),
-        _ => return Err(not_sliceable(&list.ty())),
+        _ => return Err(slice_type_error(&list.ty())),
     };
     Ok(result.with_marks(list.marks()))
 }

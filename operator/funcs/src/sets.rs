@@ -3,15 +3,16 @@
 use ashlar_value::{Data, Refinement, Type, Value, convert, ops, unify};
 
 use crate::{
-    Args, Builtin, Code, FuncError, Rule, Ty,
-    protocol::{CELL, PURE, Param, any, param},
+    Args, Builtin, Code, FuncError, Ty, TypeRule,
+    args::ELEMENT_BYTES,
+    builtin::{PURE, Param, any, param},
 };
 
-/// A product of unknown size gets bounds only if no factor is longer than this, as in cty.
-const LONGEST_BOUNDED_FACTOR: u64 = 1024;
+/// As in go-cty, an unknown product has no length bounds if a factor can exceed this length.
+const MAX_BOUNDED_FACTOR: u64 = 1024;
 
-/// A product of unknown size gets bounds only if it can be no longer than this, as in cty.
-const LONGEST_BOUNDED_PRODUCT: u64 = 2048;
+/// As in go-cty, an unknown product has no length bounds if it can exceed this length.
+const MAX_BOUNDED_PRODUCT: u64 = 2048;
 
 pub(crate) const TABLE: &[Builtin] = &[
     Builtin {
@@ -19,20 +20,16 @@ pub(crate) const TABLE: &[Builtin] = &[
         doc: "Returns the elements that appear in all of the given sets.",
         params: &[set("first_set")],
         variadic: Some(set("other_sets")),
-        result: Rule::By(set_type),
+        result: TypeRule::By(set_type),
         examples: &[r#"setintersection(["a", "b"], ["b", "c"]) == toset(["b"])"#],
-        code: Code::Run(|args| {
-            combine(args, Unknowns::Stop, |item, rest| {
-                rest.iter().all(|set| has(set, item))
-            })
-        }),
+        code: Code::Run(|args| filter_first(args, |item, rest| rest.iter().all(|set| contains(set, item)))),
         ..PURE
     },
     Builtin {
         name: "setproduct",
         doc: "Returns the Cartesian product of lists or sets, with each combination as a tuple.",
         variadic: Some(any("sets").unknown().marked()),
-        result: Rule::By(product_type),
+        result: TypeRule::By(product_type),
         examples: &[
             r#"setproduct(["a", "b"], [1, 2])[1] == ["a", 2]"#,
             r#"length(setproduct(["a"], [])) == 0"#,
@@ -44,13 +41,9 @@ pub(crate) const TABLE: &[Builtin] = &[
         name: "setsubtract",
         doc: "Returns the elements of the first set that are not in the second.",
         params: &[set("a"), set("b")],
-        result: Rule::By(set_type),
+        result: TypeRule::By(set_type),
         examples: &[r#"setsubtract(["a", "b", "c"], ["a"]) == toset(["b", "c"])"#],
-        code: Code::Run(|args| {
-            combine(args, Unknowns::Stop, |item, rest| {
-                !rest.iter().any(|set| has(set, item))
-            })
-        }),
+        code: Code::Run(|args| filter_first(args, |item, rest| !rest.iter().any(|set| contains(set, item)))),
         ..PURE
     },
     Builtin {
@@ -58,7 +51,7 @@ pub(crate) const TABLE: &[Builtin] = &[
         doc: "Returns the elements that appear in any of the given sets.",
         params: &[set("first_set")],
         variadic: Some(set("other_sets")),
-        result: Rule::By(set_type),
+        result: TypeRule::By(set_type),
         examples: &[r#"setunion(["a", "b"], ["b", "c"]) == toset(["a", "b", "c"])"#],
         code: Code::Run(union),
         ..PURE
@@ -69,7 +62,7 @@ const fn set(name: &'static str) -> Param {
     param(name, Ty::Set(&Ty::Any)).dynamic()
 }
 
-/// The set type that all arguments can be converted to; empty sets of no certain type have no say.
+/// The set type that all arguments can be converted to. Empty sets with a dynamic element type are ignored.
 fn set_type(args: &Args<'_>) -> Result<Type, FuncError> {
     let mut types = Vec::new();
     for value in args.rest(0) {
@@ -91,22 +84,22 @@ fn set_type(args: &Args<'_>) -> Result<Type, FuncError> {
     }
 }
 
-/// What an unknown element of a set does to the result.
+/// How a set operation treats unknown elements.
 #[derive(PartialEq)]
 enum Unknowns {
-    /// It is an element like others.
+    /// Includes them in the result.
     Keep,
-    /// It makes the result unknown.
-    Stop,
+    /// Makes the whole result unknown.
+    Propagate,
 }
 
-/// The sets converted to one type; `None` if the result is unknown.
-fn converted(args: &Args<'_>, unknowns: &Unknowns) -> Result<(Type, Option<Vec<Value>>), FuncError> {
+/// Returns the common type and the sets converted to it. The sets are `None` if the result is unknown.
+fn convert_sets(args: &Args<'_>, unknowns: &Unknowns) -> Result<(Type, Option<Vec<Value>>), FuncError> {
     let ty = set_type(args)?;
     let mut sets = Vec::with_capacity(args.len());
     for index in 0..args.len() {
         let set = args.convert(index, &ty)?;
-        if *unknowns == Unknowns::Stop && !set.is_wholly_known() || set.as_items().is_none() {
+        if *unknowns == Unknowns::Propagate && !set.is_wholly_known() || set.as_items().is_none() {
             return Ok((ty, None));
         }
         if sets.first().is_some_and(|first: &Value| first.ty() != set.ty()) {
@@ -119,29 +112,25 @@ fn converted(args: &Args<'_>, unknowns: &Unknowns) -> Result<(Type, Option<Vec<V
     Ok((ty, Some(sets)))
 }
 
-/// Those elements of the first set that `keep` wants, given the other sets.
-fn combine(
-    args: &Args<'_>,
-    unknowns: Unknowns,
-    keep: fn(&Value, &[Value]) -> bool,
-) -> Result<Value, FuncError> {
-    let (ty, sets) = converted(args, &unknowns)?;
+/// Filters the first set. `keep` receives each element and the other sets.
+fn filter_first(args: &Args<'_>, keep: fn(&Value, &[Value]) -> bool) -> Result<Value, FuncError> {
+    let (ty, sets) = convert_sets(args, &Unknowns::Propagate)?;
     let Some((first, rest)) = sets.as_deref().and_then(<[Value]>::split_first) else {
         return Ok(Value::unknown(ty));
     };
     let items = first.as_items().unwrap_or_default().iter();
-    Ok(built(
+    Ok(build_set(
         &ty,
         items.filter(|item| keep(item, rest)).cloned().collect(),
     ))
 }
 
 fn union(args: &Args<'_>) -> Result<Value, FuncError> {
-    let (ty, sets) = converted(args, &Unknowns::Keep)?;
+    let (ty, sets) = convert_sets(args, &Unknowns::Keep)?;
     let Some(sets) = sets else {
         return Ok(Value::unknown(ty));
     };
-    Ok(built(
+    Ok(build_set(
         &ty,
         sets.iter()
             .filter_map(Value::as_items)
@@ -151,12 +140,12 @@ fn union(args: &Args<'_>) -> Result<Value, FuncError> {
     ))
 }
 
-fn built(ty: &Type, items: Vec<Value>) -> Value {
+fn build_set(ty: &Type, items: Vec<Value>) -> Value {
     Value::set(ty.element().cloned().unwrap_or(Type::Dynamic), items)
 }
 
-fn has(set: &Value, item: &Value) -> bool {
-    ops::has_element(set, item).is_ok_and(|found| found.as_bool() == Some(true))
+fn contains(set: &Value, item: &Value) -> bool {
+    ops::has_element(set, item).is_ok_and(|result| result.as_bool() == Some(true))
 }
 
 /// A list of tuples if all arguments are lists or tuples, else a set of tuples.
@@ -190,7 +179,7 @@ fn product_type(args: &Args<'_>) -> Result<Type, FuncError> {
 
 fn product(args: &Args<'_>) -> Result<Value, FuncError> {
     let ty = product_type(args)?;
-    let marks = args.shallow_marks(0);
+    let marks = args.shallow_marks();
     let element = ty.element().cloned().unwrap_or(Type::Dynamic);
     let Type::Tuple(types) = &element else {
         return Ok(Value::unknown(ty));
@@ -210,9 +199,9 @@ fn product(args: &Args<'_>) -> Result<Value, FuncError> {
         total = total.saturating_mul(items.len());
         factors.push(items);
     }
-    // No computer holds a list of so many bytes.
+    // An allocation cannot exceed `isize::MAX` bytes.
     let bytes = total
-        .checked_mul(CELL * (factors.len() + 1))
+        .checked_mul(ELEMENT_BYTES * (factors.len() + 1))
         .filter(|bytes| isize::try_from(*bytes).is_ok())
         .ok_or_else(|| FuncError::call("the product would have too many elements"))?;
     args.reserve(bytes)?;
@@ -237,9 +226,9 @@ fn product(args: &Args<'_>) -> Result<Value, FuncError> {
     .with_marks(marks))
 }
 
-/// Unknown, with the length bounds that the factors allow.
+/// Returns an unknown product with length bounds derived from its factors.
 fn unknown_product(args: &Args<'_>, ty: Type) -> Value {
-    let mut most: u64 = 1;
+    let mut max_length: u64 = 1;
     for value in args.rest(0) {
         let longest = match value.data() {
             Data::Tuple(items) => Some(items.len() as u64),
@@ -247,17 +236,17 @@ fn unknown_product(args: &Args<'_>, ty: Type) -> Value {
             _ => ops::range(value).length_max,
         };
         match longest {
-            Some(longest) if longest <= LONGEST_BOUNDED_FACTOR => most *= longest,
+            Some(longest) if longest <= MAX_BOUNDED_FACTOR => max_length *= longest,
             _ => return Value::unknown(ty),
         }
-        if most > LONGEST_BOUNDED_PRODUCT {
+        if max_length > MAX_BOUNDED_PRODUCT {
             return Value::unknown(ty);
         }
     }
-    let facts = Refinement {
-        length_min: Some(most.min(1)),
-        length_max: Some(most),
+    let refinement = Refinement {
+        length_min: Some(max_length.min(1)),
+        length_max: Some(max_length),
         ..Refinement::not_null()
     };
-    ops::unknown_refined(ty, facts)
+    ops::unknown_refined(ty, refinement)
 }

@@ -1,13 +1,12 @@
-//! Functions on strings. Lengths and positions count grapheme clusters, as users see characters.
-//!
-//! Nothing here formats values ([`crate::format`]) or knows patterns ([`crate::regex`], which `replace` borrows).
+//! Functions on strings. Lengths and positions count grapheme clusters.
 
 use ashlar_value::{Refinement, Type, Value, ops};
 use unicode_segmentation::UnicodeSegmentation;
 
 use crate::{
-    Args, Builtin, Code, FuncError, Rule, Ty,
-    protocol::{CELL, PURE, Param, number, param, text},
+    Args, Builtin, Code, FuncError, Ty, TypeRule,
+    args::ELEMENT_BYTES,
+    builtin::{PURE, Param, RETURNS_STRING, number, param, text},
     regex,
 };
 
@@ -24,7 +23,7 @@ pub(crate) const TABLE: &[Builtin] = &[
             r#"chomp("a\nb") == "a\nb""#,
         ],
         code: Code::Run(|args| Ok(Value::string(args.text(0)?.trim_end_matches(['\r', '\n'])))),
-        ..TEXT
+        ..RETURNS_STRING
     },
     Builtin {
         name: "endswith",
@@ -32,7 +31,7 @@ pub(crate) const TABLE: &[Builtin] = &[
         params: &[text("str"), text("suffix")],
         examples: &[r#"endswith("main.tf", ".tf")"#, r#"!endswith("main.tf", "x")"#],
         code: Code::Run(|args| Ok(Value::bool(args.text(0)?.ends_with(args.text(1)?)))),
-        ..TEST
+        ..RETURNS_BOOL
     },
     Builtin {
         name: "indent",
@@ -40,7 +39,7 @@ pub(crate) const TABLE: &[Builtin] = &[
         params: &[number("spaces"), text("str")],
         examples: &[r#"indent(2, "a\nb") == "a\n  b""#],
         code: Code::Run(indent),
-        ..TEXT
+        ..RETURNS_STRING
     },
     Builtin {
         name: "join",
@@ -52,7 +51,7 @@ pub(crate) const TABLE: &[Builtin] = &[
             r#"join(",", []) == """#,
         ],
         code: Code::Run(join),
-        ..TEXT
+        ..RETURNS_STRING
     },
     Builtin {
         name: "lower",
@@ -64,7 +63,7 @@ pub(crate) const TABLE: &[Builtin] = &[
                 args.text(0)?.chars().map(to_lower).collect::<String>(),
             ))
         }),
-        ..TEXT
+        ..RETURNS_STRING
     },
     Builtin {
         name: "replace",
@@ -76,13 +75,13 @@ pub(crate) const TABLE: &[Builtin] = &[
             r#"replace("ab", "/(a)(b)/", "$2$${1}") == "ba""#,
         ],
         code: Code::Run(replace),
-        ..TEXT
+        ..RETURNS_STRING
     },
     Builtin {
         name: "sort",
         doc: "Sorts a list of strings in byte order.",
         params: &[param("list", STRINGS).unknown()],
-        result: Rule::Is(STRINGS),
+        result: TypeRule::Is(STRINGS),
         examples: &[
             r#"sort(["e", "a", "x"]) == tolist(["a", "e", "x"])"#,
             r#"sort([10, 9]) == tolist(["10", "9"])"#,
@@ -94,7 +93,7 @@ pub(crate) const TABLE: &[Builtin] = &[
         name: "split",
         doc: "Splits a string at every occurrence of a separator.",
         params: &[text("separator"), text("str")],
-        result: Rule::Is(STRINGS),
+        result: TypeRule::Is(STRINGS),
         examples: &[
             r#"split(",", "a,b,") == tolist(["a", "b", ""])"#,
             r#"split(",", "") == tolist([""])"#,
@@ -109,7 +108,7 @@ pub(crate) const TABLE: &[Builtin] = &[
         params: &[text("str").unknown(), text("prefix")],
         examples: &[r#"startswith("vpc-1", "vpc")"#, r#"!startswith("", "x")"#],
         code: Code::Run(starts_with),
-        ..TEST
+        ..RETURNS_BOOL
     },
     Builtin {
         name: "strcontains",
@@ -118,7 +117,7 @@ pub(crate) const TABLE: &[Builtin] = &[
         not_null: false,
         examples: &[r#"strcontains("hello", "ell")"#, r#"!strcontains("hello", "x")"#],
         code: Code::Run(|args| Ok(Value::bool(args.text(0)?.contains(args.text(1)?)))),
-        ..TEST
+        ..RETURNS_BOOL
     },
     Builtin {
         name: "strrev",
@@ -130,7 +129,7 @@ pub(crate) const TABLE: &[Builtin] = &[
                 args.text(0)?.graphemes(true).rev().collect::<String>(),
             ))
         }),
-        ..TEXT
+        ..RETURNS_STRING
     },
     Builtin {
         name: "substr",
@@ -142,7 +141,7 @@ pub(crate) const TABLE: &[Builtin] = &[
             r#"substr("hello", 2, -1) == "llo""#,
         ],
         code: Code::Run(substr),
-        ..TEXT
+        ..RETURNS_STRING
     },
     Builtin {
         name: "title",
@@ -153,7 +152,7 @@ pub(crate) const TABLE: &[Builtin] = &[
             r#"title("a-b_c") == "A-B_c""#,
         ],
         code: Code::Run(|args| Ok(Value::string(title(args.text(0)?)))),
-        ..TEXT
+        ..RETURNS_STRING
     },
     Builtin {
         name: "trim",
@@ -164,7 +163,7 @@ pub(crate) const TABLE: &[Builtin] = &[
             let cutset = args.text(1)?;
             Ok(Value::string(args.text(0)?.trim_matches(|c| cutset.contains(c))))
         }),
-        ..TEXT
+        ..RETURNS_STRING
     },
     Builtin {
         name: "trimprefix",
@@ -178,7 +177,7 @@ pub(crate) const TABLE: &[Builtin] = &[
             let text = args.text(0)?;
             Ok(Value::string(text.strip_prefix(args.text(1)?).unwrap_or(text)))
         }),
-        ..TEXT
+        ..RETURNS_STRING
     },
     Builtin {
         name: "trimspace",
@@ -186,7 +185,7 @@ pub(crate) const TABLE: &[Builtin] = &[
         params: &[text("str")],
         examples: &[r#"trimspace("  hello\n") == "hello""#],
         code: Code::Run(|args| Ok(Value::string(args.text(0)?.trim()))),
-        ..TEXT
+        ..RETURNS_STRING
     },
     Builtin {
         name: "trimsuffix",
@@ -197,7 +196,7 @@ pub(crate) const TABLE: &[Builtin] = &[
             let text = args.text(0)?;
             Ok(Value::string(text.strip_suffix(args.text(1)?).unwrap_or(text)))
         }),
-        ..TEXT
+        ..RETURNS_STRING
     },
     Builtin {
         name: "upper",
@@ -209,19 +208,12 @@ pub(crate) const TABLE: &[Builtin] = &[
                 args.text(0)?.chars().map(to_upper).collect::<String>(),
             ))
         }),
-        ..TEXT
+        ..RETURNS_STRING
     },
 ];
 
-/// Entries that give a string.
-const TEXT: Builtin = Builtin {
-    result: Rule::Is(Ty::String),
-    ..PURE
-};
-
-/// Entries that give a truth value.
-const TEST: Builtin = Builtin {
-    result: Rule::Is(Ty::Bool),
+const RETURNS_BOOL: Builtin = Builtin {
+    result: TypeRule::Is(Ty::Bool),
     ..PURE
 };
 
@@ -232,7 +224,7 @@ fn indent(args: &Args<'_>) -> Result<Value, FuncError> {
     let spaces = usize::try_from(args.int(0)?)
         .map_err(|_| FuncError::call("the number of spaces must not be negative"))?;
     let lines = text.bytes().filter(|byte| *byte == b'\n').count();
-    // No computer holds a text of so many bytes.
+    // An allocation cannot exceed `isize::MAX` bytes.
     let added = spaces
         .checked_mul(lines)
         .filter(|added| isize::try_from(*added).is_ok() && u32::try_from(spaces).is_ok())
@@ -255,12 +247,12 @@ fn join(args: &Args<'_>) -> Result<Value, FuncError> {
         return Ok(Value::unknown(Type::String));
     }
     let mut parts = Vec::new();
-    for (at, list) in lists.iter().enumerate() {
+    for (list_index, list) in lists.iter().enumerate() {
         for (index, item) in list.as_items().unwrap_or_default().iter().enumerate() {
             let Some(text) = item.as_str() else {
                 let message =
                     format!("element {index} is null; remove null elements first, for example with compact");
-                return Err(FuncError::argument(at + 1, message));
+                return Err(FuncError::argument(list_index + 1, message));
             };
             parts.push(&**text);
         }
@@ -277,20 +269,20 @@ fn join(args: &Args<'_>) -> Result<Value, FuncError> {
 }
 
 fn replace(args: &Args<'_>) -> Result<Value, FuncError> {
-    let (text, find, new) = (args.text(0)?, args.text(1)?, args.text(2)?);
-    let pattern = find.strip_prefix('/').and_then(|rest| rest.strip_suffix('/'));
+    let (text, needle, replacement) = (args.text(0)?, args.text(1)?, args.text(2)?);
+    let pattern = needle.strip_prefix('/').and_then(|rest| rest.strip_suffix('/'));
     Ok(Value::string(match pattern {
         Some(pattern) => {
-            let pattern = regex::compile(pattern).map_err(|why| {
-                FuncError::call(format!("invalid regular expression: {}", args.show(1, why)))
+            let pattern = regex::compile(pattern).map_err(|reason| {
+                FuncError::call(format!("invalid regular expression: {}", args.redact(1, reason)))
             })?;
             args.reserve(text.len())?;
-            pattern.replace_all(text, new, &|bytes| args.reserve(bytes))?
+            pattern.replace_all(text, replacement, &|bytes| args.reserve(bytes))?
         }
         None => {
-            let added = text.matches(find).count().saturating_mul(new.len());
+            let added = text.matches(needle).count().saturating_mul(replacement.len());
             args.reserve(text.len().saturating_add(added))?;
-            text.replace(find, new)
+            text.replace(needle, replacement)
         }
     }))
 }
@@ -317,19 +309,19 @@ fn sort(args: &Args<'_>) -> Result<Value, FuncError> {
     ))
 }
 
-/// Sorting changes no length.
+/// Returns an unknown list with the same length bounds as `list`.
 fn sorted_unknown(list: &Value) -> Value {
     let Refinement {
         length_min,
         length_max,
         ..
     } = ops::range(list);
-    let facts = Refinement {
+    let refinement = Refinement {
         length_min,
         length_max,
         ..Refinement::not_null()
     };
-    ops::unknown_refined(Type::list(Type::String), facts)
+    ops::unknown_refined(Type::list(Type::String), refinement)
 }
 
 fn split(args: &Args<'_>) -> Result<Value, FuncError> {
@@ -339,7 +331,7 @@ fn split(args: &Args<'_>) -> Result<Value, FuncError> {
     } else {
         text.matches(separator).count() + 1
     };
-    args.reserve(text.len().saturating_add(parts.saturating_mul(CELL)))?;
+    args.reserve(text.len().saturating_add(parts.saturating_mul(ELEMENT_BYTES)))?;
     let parts = if separator.is_empty() {
         text.chars()
             .map(|c| Value::string(c.encode_utf8(&mut [0; 4])))
@@ -356,20 +348,20 @@ fn starts_with(args: &Args<'_>) -> Result<Value, FuncError> {
     if value.is_known() {
         return Ok(Value::bool(args.text(0)?.starts_with(prefix)));
     }
-    let known = value
+    let known_prefix = value
         .refinement()
         .and_then(|refinement| refinement.prefix.as_deref())
         .unwrap_or_default();
-    Ok(if known.starts_with(prefix) {
+    Ok(if known_prefix.starts_with(prefix) {
         Value::bool(true)
-    } else if !known.is_empty() && known.len() >= prefix.len() {
+    } else if !known_prefix.is_empty() && known_prefix.len() >= prefix.len() {
         Value::bool(false)
     } else {
         Value::unknown(Type::Bool)
     })
 }
 
-/// The odd case is Terraform's: length 0 with a negative offset gives the rest of the string.
+/// As in Terraform, a length of 0 with a negative offset selects the rest of the string.
 fn substr(args: &Args<'_>) -> Result<Value, FuncError> {
     let (text, mut offset, length) = (args.text(0)?, args.int(1)?, args.int(2)?);
     if offset < 0 {
@@ -386,35 +378,36 @@ fn substr(args: &Args<'_>) -> Result<Value, FuncError> {
     Ok(Value::string(&rest[..end]))
 }
 
-/// Where the character of this index begins, or the end of the text.
+/// The byte offset of the grapheme cluster at `index`, or the length of the text if there is none.
 fn nth_boundary(text: &str, index: usize) -> usize {
     text.grapheme_indices(true)
         .nth(index)
-        .map_or(text.len(), |(at, _)| at)
+        .map_or(text.len(), |(offset, _)| offset)
 }
 
-/// A word begins after white space or an ASCII character that is no letter, digit or underscore.
+/// Capitalizes each word. A word starts after whitespace or any ASCII character other than a letter, digit or
+/// underscore.
 fn title(text: &str) -> String {
     let mut previous = ' ';
     text.chars()
         .map(|c| {
-            let separated = if previous.is_ascii() {
+            let starts_word = if previous.is_ascii() {
                 !(previous.is_ascii_alphanumeric() || previous == '_')
             } else {
                 previous.is_whitespace()
             };
             previous = c;
-            if separated { to_title(c) } else { c }
+            if starts_word { to_title(c) } else { c }
         })
         .collect()
 }
 
-/// Unicode's simple mapping, one character to one, as Go has it.
+/// Applies Unicode's simple (one-to-one) uppercase mapping, as Go does.
 fn to_upper(c: char) -> char {
     let mut upper = c.to_uppercase();
     match (upper.next(), upper.next()) {
         (Some(single), None) => single,
-        // Of the letters whose full mapping is longer, those with a combined iota have a simple mapping too.
+        // Greek letters with an iota subscript have a simple mapping in addition to their multi-character one.
         _ => match u32::from(c) {
             code @ (0x1f80..=0x1f87 | 0x1f90..=0x1f97 | 0x1fa0..=0x1fa7) => {
                 char::from_u32(code + 8).unwrap_or(c)
@@ -425,12 +418,12 @@ fn to_upper(c: char) -> char {
     }
 }
 
-/// Unicode's simple mapping, one character to one, as Go has it.
+/// Applies Unicode's simple (one-to-one) lowercase mapping, as Go does.
 fn to_lower(c: char) -> char {
     c.to_lowercase().next().unwrap_or(c)
 }
 
-/// Upper case, but for the few letters that have a title case of their own.
+/// Converts to title case, which equals uppercase except for a few digraphs and the Georgian letters.
 fn to_title(c: char) -> char {
     match c {
         '\u{1c4}'..='\u{1c6}' => '\u{1c5}',

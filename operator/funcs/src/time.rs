@@ -1,6 +1,4 @@
-//! Functions on points in time, written as RFC 3339.
-//!
-//! Times are read and computed here; what time it is comes from [`crate::Caps`] alone.
+//! Functions on RFC 3339 timestamps. The current time comes only from [`crate::FunctionContext`].
 
 mod duration;
 mod format;
@@ -9,8 +7,8 @@ pub(crate) mod rfc3339;
 use ashlar_value::{Type, Value};
 
 use crate::{
-    Args, Builtin, Code, FuncError, Purity, Rule, Ty,
-    protocol::{PURE, text},
+    Args, Builtin, Code, FuncError, Purity, Ty, TypeRule,
+    builtin::{RETURNS_STRING, text},
 };
 
 use self::rfc3339::{Strictness, Time};
@@ -27,12 +25,13 @@ pub(crate) const TABLE: &[Builtin] = &[
         ],
         code: Code::Run(|args| {
             let (layout, time) = (args.text(0)?, args.text(1)?);
-            let time = Time::parse(time, Strictness::Exact).map_err(|why| FuncError::argument(1, why))?;
-            let text =
-                format::format(layout, &time).map_err(|why| FuncError::argument(0, args.show(0, why)))?;
+            let time =
+                Time::parse(time, Strictness::Exact).map_err(|reason| FuncError::argument(1, reason))?;
+            let text = format::format(layout, &time)
+                .map_err(|reason| FuncError::argument(0, args.redact(0, reason)))?;
             Ok(Value::string(text))
         }),
-        ..TEXT
+        ..RETURNS_STRING
     },
     Builtin {
         name: "plantimestamp",
@@ -40,8 +39,8 @@ pub(crate) const TABLE: &[Builtin] = &[
         purity: Purity::PlanTime,
         not_null: false,
         examples: &["plantimestamp() == plantimestamp()"],
-        code: Code::Run(|args| Ok(known(args.caps().plan_timestamp()))),
-        ..TEXT
+        code: Code::Run(|args| Ok(string_or_unknown(args.context().plan_timestamp()))),
+        ..RETURNS_STRING
     },
     Builtin {
         name: "timeadd",
@@ -52,47 +51,43 @@ pub(crate) const TABLE: &[Builtin] = &[
         code: Code::Run(|args| {
             let time = Time::parse(args.text(0)?, Strictness::Exact).map_err(FuncError::call)?;
             let duration = args.text(1)?;
-            let later = duration::parse(duration).ok_or_else(|| {
+            let nanoseconds = duration::parse(duration).ok_or_else(|| {
                 FuncError::call(format!(
                     "{} is not a valid duration; use the units h, m, s, ms, us or ns, as in 1h30m",
                     args.quote(1, duration)
                 ))
             })?;
-            Ok(Value::string(time.plus(later).to_string()))
+            Ok(Value::string(time.plus(nanoseconds).to_string()))
         }),
-        ..TEXT
+        ..RETURNS_STRING
     },
     Builtin {
         name: "timecmp",
         doc: "Returns -1, 0 or 1 if the first timestamp is before, equal to or after the second.",
         params: &[text("timestamp_a"), text("timestamp_b")],
-        result: Rule::Is(Ty::Number),
+        result: TypeRule::Is(Ty::Number),
         examples: &[r#"timecmp("2017-11-22T01:00:00Z", "2017-11-22T00:00:00-01:00") == 0"#],
         code: Code::Run(compare),
-        ..TEXT
+        ..RETURNS_STRING
     },
     Builtin {
         name: "timestamp",
         doc: "Returns the current UTC time in RFC 3339 format. The result is unknown until apply.",
         purity: Purity::Impure,
         examples: &["timestamp() != null"],
-        code: Code::Run(|args| Ok(known(args.caps().timestamp()))),
-        ..TEXT
+        code: Code::Run(|args| Ok(string_or_unknown(args.context().timestamp()))),
+        ..RETURNS_STRING
     },
 ];
 
-const TEXT: Builtin = Builtin {
-    result: Rule::Is(Ty::String),
-    ..PURE
-};
-
-fn known(text: Option<String>) -> Value {
+fn string_or_unknown(text: Option<String>) -> Value {
     text.map_or_else(|| Value::unknown(Type::String), Value::string)
 }
 
 fn compare(args: &Args<'_>) -> Result<Value, FuncError> {
     let time = |index: usize| {
-        Time::parse(args.text(index)?, Strictness::AsGo).map_err(|why| FuncError::argument(index, why))
+        Time::parse(args.text(index)?, Strictness::Lenient)
+            .map_err(|reason| FuncError::argument(index, reason))
     };
     Ok(Value::number(time(0)?.instant().cmp(&time(1)?.instant()) as i64))
 }

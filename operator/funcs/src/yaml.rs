@@ -7,8 +7,9 @@ mod scalar;
 use ashlar_value::{Type, Value};
 
 use crate::{
-    Args, Builtin, Code, FuncError, Rule, Ty,
-    protocol::{CELL, PURE, any, text},
+    Args, Builtin, Code, FuncError, Ty, TypeRule,
+    args::ELEMENT_BYTES,
+    builtin::{PURE, any, text},
 };
 
 pub(crate) const TABLE: &[Builtin] = &[
@@ -16,7 +17,7 @@ pub(crate) const TABLE: &[Builtin] = &[
         name: "yamldecode",
         doc: "Parses a single YAML document into a value.",
         params: &[text("src")],
-        result: Rule::By(|_| Ok(Type::Dynamic)),
+        result: TypeRule::By(|_| Ok(Type::Dynamic)),
         not_null: false,
         examples: &[
             r#"yamldecode("hello: [1, ~, yes]") == { hello = [1, null, true] }"#,
@@ -29,7 +30,7 @@ pub(crate) const TABLE: &[Builtin] = &[
         name: "yamlencode",
         doc: "Encodes a value as a YAML document in block style.",
         params: &[any("value").null().dynamic()],
-        result: Rule::Is(Ty::String),
+        result: TypeRule::Is(Ty::String),
         not_null: false,
         examples: &[r#"yamlencode({ a = [1, "x"] }) == "\"a\":\n- 1\n- \"x\"\n""#],
         code: Code::Run(encode),
@@ -39,9 +40,12 @@ pub(crate) const TABLE: &[Builtin] = &[
 
 fn decode(args: &Args<'_>) -> Result<Value, FuncError> {
     let text = args.text(0)?;
-    // Each value ends at one of these or at the end; aliases share what they stand for.
-    let ends = text.bytes().filter(|byte| b"\n,:[{?-".contains(byte)).count() + 1;
-    args.reserve(text.len().saturating_add(ends.saturating_mul(CELL)))?;
+    // Every value except the last ends at one of these characters. Aliases share their anchor's memory.
+    let max_values = text.bytes().filter(|byte| b"\n,:[{?-".contains(byte)).count() + 1;
+    args.reserve(
+        text.len()
+            .saturating_add(max_values.saturating_mul(ELEMENT_BYTES)),
+    )?;
     decode::decode(text).map_err(|reason| args.malformed("YAML", reason))
 }
 

@@ -1,49 +1,49 @@
 //! Character encodings by their IANA names, for `textencodebase64` and `textdecodebase64`.
 //!
-//! UTF-16 and the one-byte sets that the web does not know are done here, the rest by `encoding_rs`.
-//! Nothing is ever replaced: a text that does not fit is refused.
+//! `encoding_rs` provides the encodings of the WHATWG standard. UTF-16 and the others are implemented here. An
+//! unsupported character is an error and is never replaced.
 
 use std::{collections::BTreeMap, sync::LazyLock};
 
-/// An encoding.
+/// A character encoding.
 #[derive(Clone, Copy)]
 pub(super) enum Charset {
     Utf8,
     Ascii,
     /// Every byte is the code point of the same number.
     Latin1,
-    /// As Latin-1 but for six Turkish letters.
+    /// Latin-1 with six characters replaced by Turkish letters.
     Latin5,
-    Utf16(Order),
-    /// ASCII, and these characters for the bytes from 128 on.
-    Upper(&'static str),
+    Utf16(ByteOrder),
+    /// ASCII, with a table for bytes 128 to 255.
+    ExtendedAscii(&'static str),
     /// Seven-bit GB 2312: `~{` and `~}` around its characters.
     Hz,
-    /// These characters for all bytes.
-    Whole(&'static str),
+    /// A table for all 256 bytes.
+    Table(&'static str),
     Web(&'static encoding_rs::Encoding),
 }
 
 /// Byte order of UTF-16.
 #[derive(Clone, Copy, PartialEq)]
-pub(super) enum Order {
+pub(super) enum ByteOrder {
     Big,
     Little,
-    /// As a byte order mark says, big without one; one is written.
-    Marked,
+    /// Decoding follows the byte order mark and defaults to big-endian. Encoding writes a big-endian mark.
+    Bom,
 }
 
 impl Charset {
-    /// By IANA name or alias, in any case.
+    /// Looks up an IANA name or alias, ignoring case.
     pub(super) fn find(name: &str) -> Option<Self> {
         use encoding_rs as web;
         Some(match name.to_ascii_lowercase().as_str() {
             "utf-8" | "csutf8" => Charset::Utf8,
             "us-ascii" | "iso646-us" | "iso-ir-6" | "ansi_x3.4-1968" | "ansi_x3.4-1986"
             | "iso_646.irv:1991" | "us" | "ibm367" | "cp367" | "csascii" => Charset::Ascii,
-            "utf-16" | "csutf16" => Charset::Utf16(Order::Marked),
-            "utf-16be" | "csutf16be" => Charset::Utf16(Order::Big),
-            "utf-16le" | "csutf16le" => Charset::Utf16(Order::Little),
+            "utf-16" | "csutf16" => Charset::Utf16(ByteOrder::Bom),
+            "utf-16be" | "csutf16be" => Charset::Utf16(ByteOrder::Big),
+            "utf-16le" | "csutf16le" => Charset::Utf16(ByteOrder::Little),
             "iso-8859-1" | "iso_8859-1" | "iso_8859-1:1987" | "iso-ir-100" | "latin1" | "l1" | "ibm819"
             | "cp819" | "csisolatin1" => Charset::Latin1,
             "iso-8859-2" | "iso_8859-2" | "iso_8859-2:1987" | "iso-ir-101" | "latin2" | "l2"
@@ -99,41 +99,41 @@ impl Charset {
             "gbk" | "cp936" | "ms936" | "windows-936" | "csgbk" => Charset::Web(web::GBK),
             "hz-gb-2312" => Charset::Hz,
             "big5" | "csbig5" => Charset::Web(web::BIG5),
-            "ibm437" | "cp437" | "437" | "cspc8codepage437" => Charset::Upper(CP437),
-            "ibm850" | "cp850" | "850" | "cspc850multilingual" => Charset::Upper(CP850),
-            "ibm852" | "cp852" | "852" | "cspcp852" => Charset::Upper(CP852),
-            "ibm855" | "cp855" | "855" | "csibm855" => Charset::Upper(CP855),
+            "ibm437" | "cp437" | "437" | "cspc8codepage437" => Charset::ExtendedAscii(CP437),
+            "ibm850" | "cp850" | "850" | "cspc850multilingual" => Charset::ExtendedAscii(CP850),
+            "ibm852" | "cp852" | "852" | "cspcp852" => Charset::ExtendedAscii(CP852),
+            "ibm855" | "cp855" | "855" | "csibm855" => Charset::ExtendedAscii(CP855),
             "ibm00858" | "ccsid00858" | "cp00858" | "pc-multilingual-850+euro" | "csibm00858" => {
-                Charset::Upper(CP858)
+                Charset::ExtendedAscii(CP858)
             }
-            "ibm860" | "cp860" | "860" | "csibm860" => Charset::Upper(CP860),
-            "ibm862" | "cp862" | "862" | "cspc862latinhebrew" => Charset::Upper(CP862),
-            "ibm863" | "cp863" | "863" | "csibm863" => Charset::Upper(CP863),
-            "ibm865" | "cp865" | "865" | "csibm865" => Charset::Upper(CP865),
+            "ibm860" | "cp860" | "860" | "csibm860" => Charset::ExtendedAscii(CP860),
+            "ibm862" | "cp862" | "862" | "cspc862latinhebrew" => Charset::ExtendedAscii(CP862),
+            "ibm863" | "cp863" | "863" | "csibm863" => Charset::ExtendedAscii(CP863),
+            "ibm865" | "cp865" | "865" | "csibm865" => Charset::ExtendedAscii(CP865),
             "ibm037" | "cp037" | "ebcdic-cp-us" | "ebcdic-cp-ca" | "ebcdic-cp-wt" | "ebcdic-cp-nl"
-            | "csibm037" => Charset::Whole(CP037),
-            "ibm1047" | "ibm-1047" | "csibm1047" => Charset::Whole(CP1047),
+            | "csibm037" => Charset::Table(CP037),
+            "ibm1047" | "ibm-1047" | "csibm1047" => Charset::Table(CP1047),
             "ibm01140" | "ccsid01140" | "cp01140" | "ebcdic-us-37+euro" | "csibm01140" => {
-                Charset::Whole(CP1140)
+                Charset::Table(CP1140)
             }
             _ => return None,
         })
     }
 
-    /// The bytes of a text; `None` if it has a character that the encoding has not.
+    /// Returns `None` if the encoding cannot represent a character.
     pub(super) fn encode(self, text: &str) -> Option<Vec<u8>> {
         match self {
             Charset::Utf8 => Some(text.as_bytes().to_vec()),
             Charset::Ascii => text.is_ascii().then(|| text.as_bytes().to_vec()),
             Charset::Latin1 => text.chars().map(|c| u8::try_from(u32::from(c)).ok()).collect(),
             Charset::Latin5 => text.chars().map(to_latin5).collect(),
-            Charset::Upper(upper) => text.chars().map(|c| to_upper_half(c, upper)).collect(),
-            Charset::Whole(all) => text.chars().map(|c| place(c, all)).collect(),
+            Charset::ExtendedAscii(upper) => text.chars().map(|c| to_upper_half(c, upper)).collect(),
+            Charset::Table(table) => text.chars().map(|c| table_index(c, table)).collect(),
             Charset::Hz => encode_hz(text),
             Charset::Utf16(order) => {
-                let mark = (order == Order::Marked).then_some(0xfeff);
+                let mark = (order == ByteOrder::Bom).then_some(0xfeff);
                 let units = mark.into_iter().chain(text.encode_utf16());
-                Some(if order == Order::Little {
+                Some(if order == ByteOrder::Little {
                     units.flat_map(u16::to_le_bytes).collect()
                 } else {
                     units.flat_map(u16::to_be_bytes).collect()
@@ -142,12 +142,12 @@ impl Charset {
             Charset::Web(encoding) if encoding == encoding_rs::EUC_JP => encode_euc_jp(text),
             Charset::Web(encoding) => {
                 let (bytes, _, failed) = encoding.encode(text);
-                (!failed && text.chars().all(|c| web_has(encoding, c))).then(|| bytes.into_owned())
+                (!failed && text.chars().all(|c| is_iana_character(encoding, c))).then(|| bytes.into_owned())
             }
         }
     }
 
-    /// The text of bytes; `None` if they mean nothing.
+    /// Returns `None` if the bytes are invalid in this encoding.
     pub(super) fn decode(self, bytes: &[u8]) -> Option<String> {
         match self {
             Charset::Utf8 => String::from_utf8(bytes.to_vec()).ok(),
@@ -157,22 +157,23 @@ impl Charset {
             Charset::Latin1 => Some(bytes.iter().map(|byte| char::from(*byte)).collect()),
             Charset::Latin5 => Some(bytes.iter().map(|byte| from_latin5(*byte)).collect()),
             Charset::Hz => decode_hz(bytes),
-            Charset::Whole(all) => bytes
+            Charset::Table(table) => bytes
                 .iter()
-                .map(|byte| all.chars().nth(usize::from(*byte)))
+                .map(|byte| table.chars().nth(usize::from(*byte)))
                 .collect(),
-            Charset::Upper(upper) => bytes.iter().map(|byte| from_upper_half(*byte, upper)).collect(),
+            Charset::ExtendedAscii(upper) => bytes.iter().map(|byte| from_upper_half(*byte, upper)).collect(),
             Charset::Utf16(order) => decode_utf16(bytes, order),
             Charset::Web(encoding) => encoding
                 .decode_without_bom_handling_and_without_replacement(bytes)
-                .filter(|text| text.chars().all(|c| web_has(encoding, c)))
+                .filter(|text| text.chars().all(|c| is_iana_character(encoding, c)))
                 .map(|text| text.into_owned()),
         }
     }
 }
 
-/// The web gives a meaning to bytes that have none: control characters, private use, look-alikes in Japanese sets.
-fn web_has(encoding: &'static encoding_rs::Encoding, c: char) -> bool {
+/// Excludes the mappings that WHATWG adds to the IANA encodings: control characters, private use characters, and
+/// look-alikes in Japanese encodings.
+fn is_iana_character(encoding: &'static encoding_rs::Encoding, c: char) -> bool {
     match c {
         '\u{80}'..='\u{9f}' => !encoding.is_single_byte(),
         '\u{e000}'..='\u{f8ff}' => encoding.is_single_byte(),
@@ -186,7 +187,7 @@ fn web_has(encoding: &'static encoding_rs::Encoding, c: char) -> bool {
     }
 }
 
-/// EUC-JP with JIS X 0212, whose characters the web reads but never writes.
+/// Encodes EUC-JP including JIS X 0212, which `encoding_rs` can only decode.
 fn encode_euc_jp(text: &str) -> Option<Vec<u8>> {
     static SUPPLEMENT: LazyLock<BTreeMap<char, [u8; 3]>> = LazyLock::new(|| {
         let cells = (0xa1..=0xfe).flat_map(|row| (0xa1..=0xfe).map(move |cell| [0x8f, row, cell]));
@@ -200,7 +201,7 @@ fn encode_euc_jp(text: &str) -> Option<Vec<u8>> {
     for c in text.chars() {
         let mut buffer = [0; 4];
         let (bytes, _, failed) = encoding_rs::EUC_JP.encode(c.encode_utf8(&mut buffer));
-        if !failed && web_has(encoding_rs::EUC_JP, c) {
+        if !failed && is_iana_character(encoding_rs::EUC_JP, c) {
             out.extend_from_slice(&bytes);
         } else {
             out.extend(SUPPLEMENT.get(&c)?);
@@ -211,15 +212,15 @@ fn encode_euc_jp(text: &str) -> Option<Vec<u8>> {
 
 fn encode_hz(text: &str) -> Option<Vec<u8>> {
     let mut out = Vec::new();
-    let mut inside = false;
+    let mut in_gb_mode = false;
     for c in text.chars() {
-        if inside == c.is_ascii() {
-            out.extend(if inside { b"~}" } else { b"~{" });
-            inside = !inside;
+        if in_gb_mode == c.is_ascii() {
+            out.extend(if in_gb_mode { b"~}" } else { b"~{" });
+            in_gb_mode = !in_gb_mode;
         }
         match c {
             '~' => out.extend(b"~~"),
-            // GBK has a byte of its own for it.
+            // GBK encodes the euro sign as a single byte, which HZ cannot use.
             '€' => out.extend([0x22, 0x63]),
             _ if c.is_ascii() => out.push(u8::try_from(u32::from(c)).ok()?),
             _ => match *encoding_rs::GBK.encode(c.encode_utf8(&mut [0; 4])).0 {
@@ -233,17 +234,17 @@ fn encode_hz(text: &str) -> Option<Vec<u8>> {
 
 fn decode_hz(bytes: &[u8]) -> Option<String> {
     let mut out = String::new();
-    let mut inside = false;
+    let mut in_gb_mode = false;
     let mut rest = bytes;
     loop {
         rest = match *rest {
             [] => return Some(out),
             [b'~', b'{', ref after @ ..] => {
-                inside = true;
+                in_gb_mode = true;
                 after
             }
             [b'~', b'}', ref after @ ..] => {
-                inside = false;
+                in_gb_mode = false;
                 after
             }
             [b'~', b'~', ref after @ ..] => {
@@ -252,13 +253,13 @@ fn decode_hz(bytes: &[u8]) -> Option<String> {
             }
             // A line break after a tilde joins lines.
             [b'~', b'\n', ref after @ ..] => after,
-            [first @ 0x21..=0x77, second @ 0x21..=0x7e, ref after @ ..] if inside => {
+            [first @ 0x21..=0x77, second @ 0x21..=0x7e, ref after @ ..] if in_gb_mode => {
                 let pair = [first | 0x80, second | 0x80];
                 out.push_str(&encoding_rs::GBK.decode_without_bom_handling_and_without_replacement(&pair)?);
                 after
             }
-            [only, ref after @ ..] if !inside && only != b'~' && only.is_ascii() => {
-                out.push(only.into());
+            [byte, ref after @ ..] if !in_gb_mode && byte != b'~' && byte.is_ascii() => {
+                out.push(byte.into());
                 after
             }
             _ => return None,
@@ -266,25 +267,26 @@ fn decode_hz(bytes: &[u8]) -> Option<String> {
     }
 }
 
-fn decode_utf16(bytes: &[u8], order: Order) -> Option<String> {
+fn decode_utf16(bytes: &[u8], order: ByteOrder) -> Option<String> {
     let (little, bytes) = match (order, bytes) {
-        (Order::Marked, [0xff, 0xfe, rest @ ..]) => (true, rest),
-        (Order::Marked, [0xfe, 0xff, rest @ ..]) => (false, rest),
-        _ => (order == Order::Little, bytes),
+        (ByteOrder::Bom, [0xff, 0xfe, rest @ ..]) => (true, rest),
+        (ByteOrder::Bom, [0xfe, 0xff, rest @ ..]) => (false, rest),
+        _ => (order == ByteOrder::Little, bytes),
     };
-    let pairs = bytes.chunks_exact(2);
-    if !pairs.remainder().is_empty() {
+    let (pairs, []) = bytes.as_chunks() else {
         return None;
-    }
-    let unit = |pair: &[u8]| match pair {
-        [a, b] if little => u16::from_le_bytes([*a, *b]),
-        [a, b] => u16::from_be_bytes([*a, *b]),
-        _ => 0,
     };
-    char::decode_utf16(pairs.map(unit)).collect::<Result<_, _>>().ok()
+    let unit = if little {
+        u16::from_le_bytes
+    } else {
+        u16::from_be_bytes
+    };
+    char::decode_utf16(pairs.iter().copied().map(unit))
+        .collect::<Result<_, _>>()
+        .ok()
 }
 
-/// Where Latin-5 differs from Latin-1.
+/// The bytes that differ between Latin-5 and Latin-1.
 const TURKISH: [(u8, char); 6] = [
     (0xd0, 'Ğ'),
     (0xdd, 'İ'),
@@ -297,19 +299,19 @@ const TURKISH: [(u8, char); 6] = [
 fn from_latin5(byte: u8) -> char {
     TURKISH
         .iter()
-        .find(|(known, _)| *known == byte)
+        .find(|(entry, _)| *entry == byte)
         .map_or(char::from(byte), |(_, c)| *c)
 }
 
 fn to_latin5(c: char) -> Option<u8> {
     let turkish = TURKISH
         .iter()
-        .find(|(_, known)| *known == c)
+        .find(|(_, entry)| *entry == c)
         .map(|(byte, _)| *byte);
     turkish.or_else(|| {
         u8::try_from(u32::from(c))
             .ok()
-            .filter(|byte| TURKISH.iter().all(|(known, _)| known != byte))
+            .filter(|byte| TURKISH.iter().all(|(entry, _)| entry != byte))
     })
 }
 
@@ -325,13 +327,14 @@ fn to_upper_half(c: char, upper: &str) -> Option<u8> {
     if c.is_ascii() {
         return u8::try_from(u32::from(c)).ok();
     }
-    place(c, upper).map(|at| at + 128)
+    table_index(c, upper).map(|index| index + 128)
 }
 
-fn place(c: char, all: &str) -> Option<u8> {
-    all.chars()
-        .position(|known| known == c)
-        .and_then(|at| u8::try_from(at).ok())
+fn table_index(c: char, table: &str) -> Option<u8> {
+    table
+        .chars()
+        .position(|entry| entry == c)
+        .and_then(|index| u8::try_from(index).ok())
 }
 
 const CP437: &str = "\
@@ -382,7 +385,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn texts_come_back() {
+    fn text_round_trips() {
         let check = |name: &str, text: &str, bytes: &[u8]| {
             let charset = Charset::find(name).expect(name);
             assert_eq!(charset.encode(text).as_deref(), Some(bytes), "{name}");
@@ -405,7 +408,7 @@ mod tests {
     }
 
     #[test]
-    fn nothing_is_replaced() {
+    fn unsupported_characters_are_rejected() {
         let find = |name: &str| Charset::find(name).expect(name);
         assert_eq!(find("us-ascii").encode("é"), None);
         assert_eq!(find("windows-1252").decode(b"\x81"), None);

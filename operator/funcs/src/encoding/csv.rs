@@ -1,18 +1,19 @@
-//! CSV records as Go's `encoding/csv` reads them: strict quotes, blank lines skipped, line ends made `\n`.
+//! A CSV reader compatible with Go's `encoding/csv`. It rejects stray quotes, skips blank lines and normalizes line
+//! endings to `\n`.
 
 use std::{fmt, ops::Range};
 
-/// What is wrong with a CSV text.
+/// A syntax error. The line and column count from 1.
 #[derive(Debug, PartialEq)]
-pub(super) struct Wrong {
+pub(super) struct CsvError {
     line: usize,
     column: usize,
-    what: &'static str,
+    reason: &'static str,
 }
 
-impl fmt::Display for Wrong {
+impl fmt::Display for CsvError {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "line {}, column {}: {}", self.line, self.column, self.what)
+        write!(f, "line {}, column {}: {}", self.line, self.column, self.reason)
     }
 }
 
@@ -34,21 +35,21 @@ impl<'a> Records<'a> {
         self.text[..self.record.start].split('\n').count()
     }
 
-    fn error(&self, offset: usize, what: &'static str) -> Wrong {
+    fn error(&self, offset: usize, reason: &'static str) -> CsvError {
         let lines = self.text[..offset].rsplit('\n');
-        Wrong {
+        CsvError {
             line: lines.clone().count(),
             column: lines.take(1).flat_map(str::chars).count() + 1,
-            what,
+            reason,
         }
     }
 
-    fn fields(&self, record: &str) -> Result<Vec<String>, Wrong> {
+    fn fields(&self, record: &str) -> Result<Vec<String>, CsvError> {
         let record = record.strip_suffix('\n').unwrap_or(record);
         let record = record.strip_suffix('\r').unwrap_or(record);
         let mut start = self.record.start;
         let fields = record.split(outside_quotes(',')).map(|raw| {
-            let field = decode(raw).map_err(|(offset, what)| self.error(start + offset, what));
+            let field = decode(raw).map_err(|(offset, reason)| self.error(start + offset, reason));
             start += raw.len() + 1;
             field
         });
@@ -57,7 +58,7 @@ impl<'a> Records<'a> {
 }
 
 impl Iterator for Records<'_> {
-    type Item = Result<Vec<String>, Wrong>;
+    type Item = Result<Vec<String>, CsvError>;
 
     fn next(&mut self) -> Option<Self::Item> {
         let record = self.text[self.record.end..]
@@ -107,9 +108,9 @@ fn decode(raw: &str) -> Result<String, (usize, &'static str)> {
 mod tests {
     use super::*;
 
-    fn check(text: &str, want: &[&[&str]]) {
-        let got: Result<Vec<_>, _> = Records::new(text).collect();
-        assert_eq!(got.expect(text), want, "{text:?}");
+    fn check(text: &str, expected: &[&[&str]]) {
+        let actual: Result<Vec<_>, _> = Records::new(text).collect();
+        assert_eq!(actual.expect(text), expected, "{text:?}");
     }
 
     #[test]
@@ -126,16 +127,16 @@ mod tests {
     }
 
     #[test]
-    fn reads_as_go_does() {
+    fn parsing_matches_go() {
         check("a,b\r\n1,2", &[&["a", "b"], &["1", "2"]]);
         check("\n\na\n\n,\n", &[&["a"], &["", ""]]);
         check("\"x\"\"y\",\"two\r\nlines\"\n", &[&["x\"y", "two\nlines"]]);
         check(" a , b \n", &[&[" a ", " b "]]);
         check("\"\"", &[&[""]]);
-        for wrong in ["a\"b", "\"a\"b", "\"a", "\"a\n"] {
+        for invalid in ["a\"b", "\"a\"b", "\"a", "\"a\n"] {
             assert!(
-                Records::new(wrong).next().is_some_and(|record| record.is_err()),
-                "{wrong:?}"
+                Records::new(invalid).next().is_some_and(|record| record.is_err()),
+                "{invalid:?}"
             );
         }
     }

@@ -9,18 +9,18 @@ use super::{
     path,
     wildcard::{MAX_EXPANSION, Wildcard},
 };
-use crate::{Caps, CapsError, FileKind, protocol::CELL};
+use crate::{FileError, FileKind, FunctionContext, args::ELEMENT_BYTES};
 
 /// Limits the depth of `**`, because symbolic links can form cycles.
 const MAX_DEPTH: usize = 100;
 
 /// Why a search failed.
 #[derive(Debug, PartialEq)]
-pub(super) enum Fault {
+pub(super) enum GlobError {
     /// The pattern is malformed or too complex.
     BadPattern,
     /// Access to a path was denied, for the given reason.
-    Refused(String),
+    Denied(String),
     /// The directory listings exceed the memory budget.
     Memory,
 }
@@ -33,36 +33,36 @@ enum Step<'a> {
 }
 
 /// Returns the paths that match a normalized pattern. They include broken links, unless the pattern ends with `**`.
-pub(super) fn matches(caps: &dyn Caps, pattern: &str) -> Result<Vec<String>, Fault> {
+pub(super) fn matches(context: &dyn FunctionContext, pattern: &str) -> Result<Vec<String>, GlobError> {
     let steps = compile(pattern)?;
     let root = if pattern.starts_with('/') { "/" } else { "." };
     let mut paths = BTreeSet::from([root.to_owned()]);
     for step in &steps {
         paths = match step {
             Step::Append(name) => paths.iter().map(|parent| path::join(parent, name)).collect(),
-            Step::Select(wildcard, depth) => select(caps, paths, wildcard, *depth)?,
+            Step::Select(wildcard, depth) => select(context, paths, wildcard, *depth)?,
         };
     }
     let listed = matches!(steps.last(), Some(Step::Select(..)));
     let keeps_broken_links = !pattern.ends_with("/**") && pattern != "**";
-    let mut found = Vec::new();
+    let mut matches = Vec::new();
     for path in paths {
-        let exists = permitted(caps.file_kind(&path))?.is_some();
-        if exists || keeps_broken_links && (listed || is_listed(caps, &path)) {
-            found.push(path);
+        let exists = fail_if_denied(context.file_kind(&path))?.is_some();
+        if exists || keeps_broken_links && (listed || is_listed(context, &path)) {
+            matches.push(path);
         }
     }
-    Ok(found)
+    Ok(matches)
 }
 
 /// Whether the parent directory has an entry for `path`, which is true of a broken link.
-fn is_listed(caps: &dyn Caps, path: &str) -> bool {
+fn is_listed(context: &dyn FunctionContext, path: &str) -> bool {
     let name = path.rsplit('/').next().unwrap_or(path);
-    let entries = caps.list_dir(&path::join(path, "..")).unwrap_or_default();
+    let entries = context.list_dir(&path::join(path, "..")).unwrap_or_default();
     entries.iter().any(|(entry, _)| entry == name)
 }
 
-fn compile(pattern: &str) -> Result<Vec<Step<'_>>, Fault> {
+fn compile(pattern: &str) -> Result<Vec<Step<'_>>, GlobError> {
     let mut budget = MAX_EXPANSION;
     let mut segments = pattern.split('/').filter(|segment| !segment.is_empty());
     let mut steps = Vec::new();
@@ -83,17 +83,17 @@ fn compile(pattern: &str) -> Result<Vec<Step<'_>>, Fault> {
 
 /// Searches breadth first.
 fn select(
-    caps: &dyn Caps,
+    context: &dyn FunctionContext,
     mut level: BTreeSet<String>,
     wildcard: &Wildcard,
     depth: usize,
-) -> Result<BTreeSet<String>, Fault> {
+) -> Result<BTreeSet<String>, GlobError> {
     let mut selected = BTreeSet::new();
     for _ in 0..=depth {
         for directory in std::mem::take(&mut level) {
-            let entries = permitted(caps.list_dir(&directory))?.unwrap_or_default();
-            if !caps.grant((CELL + directory.len()) * (entries.len() + 1)) {
-                return Err(Fault::Memory);
+            let entries = fail_if_denied(context.list_dir(&directory))?.unwrap_or_default();
+            if !context.grant((ELEMENT_BYTES + directory.len()) * (entries.len() + 1)) {
+                return Err(GlobError::Memory);
             }
             for (name, kind) in entries {
                 if wildcard.matches(&name)? {
@@ -109,9 +109,9 @@ fn select(
 }
 
 /// A denied path fails the search. A missing or unreadable one is skipped.
-fn permitted<T>(result: Result<T, CapsError>) -> Result<Option<T>, Fault> {
+fn fail_if_denied<T>(result: Result<T, FileError>) -> Result<Option<T>, GlobError> {
     match result {
-        Err(CapsError::Refused(reason)) => Err(Fault::Refused(reason)),
+        Err(FileError::Refused(reason)) => Err(GlobError::Denied(reason)),
         other => Ok(other.ok()),
     }
 }

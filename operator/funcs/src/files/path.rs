@@ -1,8 +1,8 @@
-//! Slash-separated paths by their text alone, as Go's `path/filepath` has them on Unix. No file is looked at.
+//! Lexical operations on Unix paths, compatible with Go's `path/filepath`. They do not access the filesystem.
 
-/// The shortest path that means the same: no empty parts, no `.`, and `..` only at the beginning.
+/// Normalizes a path by removing empty components and `.`, and resolving `..` where possible.
 pub fn clean(path: &str) -> String {
-    let rooted = path.starts_with('/');
+    let is_absolute = path.starts_with('/');
     let mut parts: Vec<&str> = Vec::new();
     for part in path.split('/') {
         match part {
@@ -10,19 +10,19 @@ pub fn clean(path: &str) -> String {
             ".." if parts.last().is_some_and(|last| *last != "..") => {
                 parts.pop();
             }
-            ".." if rooted => {}
+            ".." if is_absolute => {}
             part => parts.push(part),
         }
     }
     let joined = parts.join("/");
-    match (rooted, joined.is_empty()) {
+    match (is_absolute, joined.is_empty()) {
         (true, _) => format!("/{joined}"),
         (false, true) => ".".to_owned(),
         (false, false) => joined,
     }
 }
 
-/// Two paths one after the other, clean; empty ones do not count.
+/// Joins two paths and normalizes the result. Empty paths are ignored.
 pub(crate) fn join(first: &str, second: &str) -> String {
     match (first, second) {
         ("", "") => String::new(),
@@ -31,7 +31,7 @@ pub(crate) fn join(first: &str, second: &str) -> String {
     }
 }
 
-/// The last part.
+/// Returns the last component.
 pub(crate) fn base(path: &str) -> &str {
     let trimmed = path.trim_end_matches('/');
     match (path, trimmed) {
@@ -41,14 +41,15 @@ pub(crate) fn base(path: &str) -> &str {
     }
 }
 
-/// All but the last part, clean.
+/// Returns the normalized path without its last component.
 pub(crate) fn dir(path: &str) -> String {
-    clean(path.rfind('/').map_or("", |at| &path[..=at]))
+    clean(path.rfind('/').map_or("", |slash| &path[..=slash]))
 }
 
-/// The path from a folder to a target, both clean; `None` if it cannot be told from their text.
-pub(crate) fn relative(folder: &str, target: &str) -> Option<String> {
-    if folder.starts_with('/') != target.starts_with('/') {
+/// Returns `target` relative to `directory`, or `None` if that depends on the working directory. Both paths must be
+/// normalized.
+pub(crate) fn relative(directory: &str, target: &str) -> Option<String> {
+    if directory.starts_with('/') != target.starts_with('/') {
         return None;
     }
     let parts = |path: &'_ str| -> Vec<String> {
@@ -57,9 +58,9 @@ pub(crate) fn relative(folder: &str, target: &str) -> Option<String> {
             .map(str::to_owned)
             .collect()
     };
-    let (folder, target) = (parts(folder), parts(target));
-    let common = folder.iter().zip(&target).take_while(|(a, b)| a == b).count();
-    let up = &folder[common..];
+    let (directory, target) = (parts(directory), parts(target));
+    let common = directory.iter().zip(&target).take_while(|(a, b)| a == b).count();
+    let up = &directory[common..];
     if up.iter().any(|part| part == "..") {
         return None;
     }
@@ -80,8 +81,8 @@ mod tests {
     use super::*;
 
     #[test]
-    fn paths_are_those_of_go() {
-        for (path, want) in [
+    fn results_match_go_filepath() {
+        for (path, expected) in [
             ("", "."),
             ("a//b/./c/..", "a/b"),
             ("/../a", "/a"),
@@ -89,9 +90,9 @@ mod tests {
             ("a/..", "."),
             ("/", "/"),
         ] {
-            assert_eq!(clean(path), want, "{path:?}");
+            assert_eq!(clean(path), expected, "{path:?}");
         }
-        for (path, want) in [
+        for (path, expected) in [
             ("", "."),
             ("/", "/"),
             ("//", "/"),
@@ -99,9 +100,9 @@ mod tests {
             ("..", ".."),
             ("a\\b", "a\\b"),
         ] {
-            assert_eq!(base(path), want, "{path:?}");
+            assert_eq!(base(path), expected, "{path:?}");
         }
-        for (path, want) in [
+        for (path, expected) in [
             ("a/b/", "a/b"),
             ("a", "."),
             ("/", "/"),
@@ -109,9 +110,9 @@ mod tests {
             ("a/b", "a"),
             ("", "."),
         ] {
-            assert_eq!(dir(path), want, "{path:?}");
+            assert_eq!(dir(path), expected, "{path:?}");
         }
-        for (folder, target, want) in [
+        for (directory, target, expected) in [
             ("a/b", "a/c", Some("../c")),
             (".", "a", Some("a")),
             ("a", "a", Some(".")),
@@ -119,7 +120,11 @@ mod tests {
             ("../x", "a", None),
             ("/a", "a", None),
         ] {
-            assert_eq!(relative(folder, target).as_deref(), want, "{folder:?} {target:?}");
+            assert_eq!(
+                relative(directory, target).as_deref(),
+                expected,
+                "{directory:?} {target:?}"
+            );
         }
         assert_eq!(join("a", "/b"), "a/b");
         assert_eq!(join("", ""), "");

@@ -11,7 +11,7 @@
 
 use std::ops::RangeInclusive;
 
-use super::glob::Fault::{self, BadPattern};
+use super::glob::GlobError::{self, BadPattern};
 
 /// Limits the total size of a pattern after brace expansion.
 pub(super) const MAX_EXPANSION: usize = 500_000;
@@ -37,7 +37,7 @@ pub(super) struct Wildcard(Vec<Vec<Term>>);
 
 impl Wildcard {
     /// Compiles a pattern and deducts its expanded size from `budget`.
-    pub(super) fn compile(pattern: &str, budget: &mut usize) -> Result<Self, Fault> {
+    pub(super) fn compile(pattern: &str, budget: &mut usize) -> Result<Self, GlobError> {
         let mut alternatives = Vec::new();
         *budget = budget.checked_sub(pattern.len()).ok_or(BadPattern)?;
         let mut pending = vec![(Vec::new(), pattern.to_owned())];
@@ -67,7 +67,7 @@ impl Wildcard {
         Ok(Self(alternatives))
     }
 
-    pub(super) fn matches(&self, name: &str) -> Result<bool, Fault> {
+    pub(super) fn matches(&self, name: &str) -> Result<bool, GlobError> {
         let name: Vec<char> = name.chars().collect();
         let mut steps = MAX_STEPS;
         for terms in &self.0 {
@@ -76,17 +76,17 @@ impl Wildcard {
                 let Some(&first) = positions.first() else { break };
                 steps = steps.checked_sub(positions.len()).ok_or(BadPattern)?;
                 let mut consume = |accepts: &dyn Fn(&char) -> bool| {
-                    positions.retain(|at: &usize| name.get(*at).is_some_and(accepts));
-                    positions.iter_mut().for_each(|at| *at += 1);
+                    positions.retain(|position: &usize| name.get(*position).is_some_and(accepts));
+                    positions.iter_mut().for_each(|position| *position += 1);
                 };
                 match term {
-                    Term::Char(wanted) => consume(&|c| c == wanted),
+                    Term::Char(expected) => consume(&|c| c == expected),
                     Term::AnyChar => consume(&|_| true),
                     Term::Class { ranges, negated } => {
                         consume(&|c| ranges.iter().any(|range| range.contains(c)) != *negated)
                     }
                     Term::Star => positions = (first..=name.len()).collect(),
-                    Term::NotAtEnd => positions.retain(|at| *at < name.len()),
+                    Term::NotAtEnd => positions.retain(|position| *position < name.len()),
                     Term::Malformed if first < name.len() && !terms.contains(&Term::Star) => {
                         return Err(BadPattern);
                     }
@@ -156,13 +156,13 @@ mod tests {
     use super::*;
 
     #[test]
-    fn parts_match_names() {
-        let check = |pattern: &str, name: &str, want: bool| {
+    fn patterns_match_file_names() {
+        let check = |pattern: &str, name: &str, expected: bool| {
             assert_eq!(
                 Wildcard::compile(pattern, &mut { MAX_EXPANSION })
                     .unwrap()
                     .matches(name),
-                Ok(want),
+                Ok(expected),
                 "{pattern} {name}"
             );
         };
@@ -197,16 +197,16 @@ mod tests {
         check("{a,{b,c}}.txt", "b.txt", true);
         check("{a,{b,c}}.txt", "c.txt", false);
         check("x[", "a", false);
-        let hostile = "*a".repeat(40);
+        let pathological = "*a".repeat(40);
         assert_eq!(
-            Wildcard::compile(&hostile, &mut { MAX_EXPANSION })
+            Wildcard::compile(&pathological, &mut { MAX_EXPANSION })
                 .unwrap()
                 .matches(&"a".repeat(200)),
             Ok(true)
         );
-        let hostile = format!("{}b", "*a".repeat(40));
+        let pathological = format!("{}b", "*a".repeat(40));
         assert_eq!(
-            Wildcard::compile(&hostile, &mut { MAX_EXPANSION })
+            Wildcard::compile(&pathological, &mut { MAX_EXPANSION })
                 .unwrap()
                 .matches(&"a".repeat(200)),
             Ok(false)

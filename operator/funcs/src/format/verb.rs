@@ -1,12 +1,12 @@
-//! One verb: read, and applied to a value.
+//! Parses and applies one formatting verb, such as `%-8s`.
 
 use ashlar_value::{Number, Type, Value, convert, json};
 use unicode_segmentation::UnicodeSegmentation;
 
 use super::digits::{fixed, general, scientific};
 
-/// Greatest width and precision, as in Go's `fmt`.
-const WIDEST: usize = 1_000_000;
+/// The maximum width and precision, as in Go's `fmt`.
+const MAX_WIDTH: usize = 1_000_000;
 
 /// A verb with its options.
 #[derive(Default)]
@@ -21,7 +21,7 @@ pub(super) struct Verb {
     letter: char,
 }
 
-/// The verb after a percent sign, the index it gives, and what follows.
+/// Parses the text after a percent sign. Returns the verb, its explicit argument index and the remaining text.
 pub(super) fn parse(text: &str) -> Option<(Verb, Option<usize>, &str)> {
     let mut verb = Verb::default();
     let mut rest = text;
@@ -65,17 +65,17 @@ pub(super) fn parse(text: &str) -> Option<(Verb, Option<usize>, &str)> {
 }
 
 impl Verb {
-    /// Writes a value as the verb has it; or says why it cannot.
+    /// Appends the formatted value to `out`.
     pub(super) fn write(&self, out: &mut String, value: &Value) -> Result<(), String> {
-        if self.width.unwrap_or(0).max(self.precision.unwrap_or(0)) > WIDEST {
-            return Err(format!("a width or precision above {WIDEST} is not supported"));
+        if self.width.unwrap_or(0).max(self.precision.unwrap_or(0)) > MAX_WIDTH {
+            return Err(format!("a width or precision above {MAX_WIDTH} is not supported"));
         }
         if self.letter != 'v' && value.is_null() {
             return Err("the value is null".to_owned());
         }
         let number = || convert(value, &Type::Number).map_err(|error| error.message);
         match self.letter {
-            'v' => self.as_is(out, value)?,
+            'v' => self.write_default(out, value)?,
             't' => {
                 let value = convert(value, &Type::Bool).map_err(|error| error.message)?;
                 out.push_str(if value.as_bool() == Some(true) {
@@ -94,7 +94,7 @@ impl Verb {
         Ok(())
     }
 
-    fn as_is(&self, out: &mut String, value: &Value) -> Result<(), String> {
+    fn write_default(&self, out: &mut String, value: &Value) -> Result<(), String> {
         match (value.as_str(), value.as_number()) {
             (Some(text), _) if !self.sharp => self.pad(out, text),
             (_, Some(number)) if !self.sharp => self.pad(out, &general(number, None, 'g')),
@@ -106,11 +106,11 @@ impl Verb {
     fn string(&self, out: &mut String, value: &Value) -> Result<(), String> {
         let value = convert(value, &Type::String).map_err(|error| error.message)?;
         let mut text: &str = value.as_str().map(|text| &**text).unwrap_or_default();
-        if let Some(most) = self.precision.filter(|most| *most > 0) {
+        if let Some(limit) = self.precision.filter(|limit| *limit > 0) {
             let end = text
                 .grapheme_indices(true)
-                .nth(most)
-                .map_or(text.len(), |(at, _)| at);
+                .nth(limit)
+                .map_or(text.len(), |(offset, _)| offset);
             text = &text[..end];
         }
         if self.letter == 'q' {
@@ -121,7 +121,7 @@ impl Verb {
         Ok(())
     }
 
-    /// Padding as cty does it: by grapheme clusters, zeros too, on either side.
+    /// Pads to the width, counted in grapheme clusters. As in go-cty, zero padding also applies on the right.
     fn pad(&self, out: &mut String, text: &str) {
         let missing = self
             .width
@@ -150,7 +150,7 @@ impl Verb {
     }
 
     fn integer(&self, out: &mut String, number: Option<&Number>) -> Result<(), String> {
-        let whole = number
+        let integer = number
             .filter(|number| number.is_integer())
             .and_then(Number::to_big)
             .ok_or("a whole number is required")?;
@@ -162,7 +162,7 @@ impl Verb {
             'X' => (16, "0X"),
             _ => (10, ""),
         };
-        let mut digits = whole.in_radix(radix).to_string().replace('-', "");
+        let mut digits = integer.in_radix(radix).to_string().replace('-', "");
         if self.letter == 'X' {
             digits.make_ascii_uppercase();
         }

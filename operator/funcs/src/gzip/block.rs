@@ -22,14 +22,14 @@ type Symbol = (usize, Bits);
 pub(super) struct BitStream {
     bytes: Vec<u8>,
     /// Unused high bits of the last byte.
-    free: usize,
+    free_bits: usize,
 }
 
 impl BitStream {
-    pub(super) fn after(header: &[u8]) -> Self {
+    pub(super) fn with_header(header: &[u8]) -> Self {
         Self {
             bytes: header.to_vec(),
-            free: 0,
+            free_bits: 0,
         }
     }
 
@@ -39,18 +39,18 @@ impl BitStream {
 
     fn write(&mut self, field: Bits) {
         if let Some(last) = self.bytes.last_mut() {
-            *last |= (field.value << (8 - self.free)) as u8;
+            *last |= (field.value << (8 - self.free_bits)) as u8;
         }
-        let added = field.width.saturating_sub(self.free).div_ceil(8);
+        let added = field.width.saturating_sub(self.free_bits).div_ceil(8);
         self.bytes
-            .extend(&(field.value >> self.free).to_le_bytes()[..added]);
-        self.free = self.free + 8 * added - field.width;
+            .extend(&(field.value >> self.free_bits).to_le_bytes()[..added]);
+        self.free_bits = self.free_bits + 8 * added - field.width;
     }
 
     /// Writes at most 65,535 bytes without compression.
     pub(super) fn write_stored(&mut self, input: &[u8], is_final: bool) {
         self.write(bits(is_final.into(), 3));
-        self.free = 0;
+        self.free_bits = 0;
         let length = input.len() as u16;
         self.bytes
             .extend([length, !length].into_iter().flat_map(u16::to_le_bytes));
@@ -129,7 +129,7 @@ fn bits(value: usize, width: usize) -> Bits {
     Bits { value, width }
 }
 
-fn plain(symbol: usize) -> Symbol {
+fn plain_symbol(symbol: usize) -> Symbol {
     (symbol, Bits::default())
 }
 
@@ -137,24 +137,24 @@ fn symbols(tokens: &[Token]) -> Vec<Symbol> {
     let mut symbols = Vec::new();
     for token in tokens {
         match *token {
-            Token::Literal(byte) => symbols.push(plain(byte.into())),
+            Token::Literal(byte) => symbols.push(plain_symbol(byte.into())),
             Token::Match { length, distance } => symbols.extend([
                 if length == 258 {
-                    plain(285)
+                    plain_symbol(285)
                 } else {
-                    ranged(END_OF_BLOCK + 1, length - 3, 2)
+                    range_symbol(END_OF_BLOCK + 1, length - 3, 2)
                 },
-                ranged(FIRST_DISTANCE, distance - 1, 1),
+                range_symbol(FIRST_DISTANCE, distance - 1, 1),
             ]),
         }
     }
-    symbols.push(plain(END_OF_BLOCK));
+    symbols.push(plain_symbol(END_OF_BLOCK));
     symbols
 }
 
 /// The tables of section 3.2.5 in closed form: a symbol holds the magnitude of `value` and the `precision` bits after
 /// its leading one. The lower bits are extra bits.
-fn ranged(first_symbol: usize, value: usize, precision: u32) -> Symbol {
+fn range_symbol(first_symbol: usize, value: usize, precision: u32) -> Symbol {
     let width = (value >> precision).checked_ilog2().unwrap_or(0) as usize;
     (
         first_symbol + (width << precision) + (value >> width),
@@ -178,7 +178,7 @@ fn run_length_symbols(lengths: &[usize]) -> Vec<Symbol> {
             .take_while(|next| **next == length)
             .count();
         let (symbol, covered) = match (length, run) {
-            (_, ..3) => (plain(length), 1),
+            (_, ..3) => (plain_symbol(length), 1),
             (0, ..11) => ((17, bits(run - 3, 3)), run),
             (0, _) => ((18, bits(run - 11, 7)), run),
             _ => ((16, bits(run - 3, 2)), run),

@@ -78,8 +78,8 @@ pub(super) fn canonical(lengths: &[usize]) -> Vec<Bits> {
 mod tests {
     use super::*;
 
-    fn check(counts: &[u32], limit: usize, want: &[usize]) {
-        assert_eq!(lengths(counts, limit), want, "{counts:?}");
+    fn check(counts: &[u32], limit: usize, expected: &[usize]) {
+        assert_eq!(lengths(counts, limit), expected, "{counts:?}");
     }
 
     #[test]

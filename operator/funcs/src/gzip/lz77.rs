@@ -1,6 +1,6 @@
 //! LZ77 parsing with hash chains and lazy matching, as outlined in RFC 1951, section 4.
 //!
-//! The constants, the hash function and [`Dictionary::horizon`] determine which matches are found. Their values are
+//! The constants, the hash function and [`Dictionary::window_start`] determine which matches are found. Their values are
 //! those of Go's `compress/flate`, and changing any of them changes the output.
 
 use std::iter::{from_fn, successors};
@@ -76,7 +76,7 @@ impl Dictionary<'_> {
 
     /// The earliest position that a match may refer to. Terraform discards history a whole window at a time, shortly
     /// before the input crosses a window boundary, so slightly less than a window is available there.
-    fn horizon(&self, position: usize) -> usize {
+    fn window_start(&self, position: usize) -> usize {
         let last_needed = (position + MIN_LENGTH + MAX_LENGTH).min(self.input.len()) - 1;
         position
             .max(last_needed - last_needed % WINDOW)
@@ -92,14 +92,14 @@ impl Dictionary<'_> {
         }
         self.indexed = position;
 
-        let horizon = self.horizon(position);
-        let wanted = &self.input[position..self.input.len().min(position + MAX_LENGTH)];
+        let window_start = self.window_start(position);
+        let lookahead = &self.input[position..self.input.len().min(position + MAX_LENGTH)];
         let matches = successors(self.newest[bucket], |start| self.older[*start as usize % WINDOW])
             .map(|start| start as usize)
-            .take_while(|start| *start >= horizon)
+            .take_while(|start| *start >= window_start)
             .take(MAX_CANDIDATES)
             .filter_map(|start| {
-                let length = wanted
+                let length = lookahead
                     .iter()
                     .zip(&self.input[start..])
                     .take_while(|(a, b)| a == b)
@@ -109,12 +109,12 @@ impl Dictionary<'_> {
                 (length >= required).then_some(Token::Match { length, distance })
             });
         let mut best = None;
-        for found in matches {
-            if found.length() >= SUFFICIENT_LENGTH {
-                return Some(found);
+        for candidate in matches {
+            if candidate.length() >= SUFFICIENT_LENGTH {
+                return Some(candidate);
             }
-            if found.length() > best.map_or(0, Token::length) {
-                best = Some(found);
+            if candidate.length() > best.map_or(0, Token::length) {
+                best = Some(candidate);
             }
         }
         best

@@ -135,7 +135,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn last_digits_are_gos() {
+    fn rounding_matches_go() {
         assert_eq!(log(1000.0) / log(10.0), 2.9999999999999996);
         assert_eq!(log(2.0) / log(10.0), 0.30102999566398114);
         assert_eq!(log(0.0), f64::NEG_INFINITY);

@@ -1,26 +1,25 @@
-//! RE2 patterns as Go reads them, written in the dialect of the `regex` crate.
+//! Translates Go's RE2 syntax to that of the `regex` crate, and rejects the patterns that Go rejects.
 //!
-//! Every literal goes out as an escape, every class as explicit ranges, so that no construct of the target dialect can come
-//! about by accident; what Go refuses is refused here. Capture names are kept aside: the target's rules for them differ.
+//! Punctuation is escaped and classes are written as explicit ranges, so the output cannot accidentally use syntax that
+//! only the `regex` crate has. Group names are returned separately, because that crate restricts them differently.
 
-/// Repetition counts above this are refused.
-const MOST_REPEATS: u32 = 1000;
+/// The maximum count in `{n,m}`.
+const MAX_REPEATS: u32 = 1000;
 
-/// A pattern in the target dialect.
+/// A pattern in the syntax of the `regex` crate.
 pub(super) struct Translated {
     pub(super) pattern: String,
     /// The names of the capture groups, in order.
     pub(super) groups: Vec<Option<String>>,
 }
 
-/// Translates; the error is a clause for people.
 pub(super) fn translate(source: &str) -> Result<Translated, String> {
     let mut translator = Translator {
         rest: source,
         out: String::with_capacity(source.len() * 2),
         groups: Vec::new(),
-        open: 0,
-        last: Last::Nothing,
+        open_groups: 0,
+        previous: Previous::Nothing,
     };
     while let Some(c) = translator.next() {
         let consumed = &source[..source.len() - translator.rest.len()];
@@ -28,7 +27,7 @@ pub(super) fn translate(source: &str) -> Result<Translated, String> {
             .item(c)
             .map_err(|reason| format!("at character {}: {reason}", consumed.chars().count()))?;
     }
-    if translator.open > 0 {
+    if translator.open_groups > 0 {
         return Err("missing closing parenthesis".to_owned());
     }
     Ok(Translated {
@@ -37,9 +36,9 @@ pub(super) fn translate(source: &str) -> Result<Translated, String> {
     })
 }
 
-/// What a repetition operator would apply to.
+/// The kind of the previous element, which determines whether a repetition operator is valid.
 #[derive(Clone, Copy, PartialEq)]
-enum Last {
+enum Previous {
     Nothing,
     Item,
     Repetition,
@@ -61,8 +60,8 @@ struct Translator<'a> {
     rest: &'a str,
     out: String,
     groups: Vec<Option<String>>,
-    open: usize,
-    last: Last,
+    open_groups: usize,
+    previous: Previous,
 }
 
 impl<'a> Translator<'a> {
@@ -83,41 +82,44 @@ impl<'a> Translator<'a> {
     }
 
     fn item(&mut self, c: char) -> Result<(), String> {
-        let mut last = Last::Item;
+        let mut previous = Previous::Item;
         match c {
             '(' => {
                 self.group()?;
-                last = Last::Nothing;
+                previous = Previous::Nothing;
             }
             ')' => {
-                self.open = self.open.checked_sub(1).ok_or("unmatched closing parenthesis")?;
+                self.open_groups = self
+                    .open_groups
+                    .checked_sub(1)
+                    .ok_or("unmatched closing parenthesis")?;
                 self.out.push(c);
             }
             '|' => {
                 self.out.push(c);
-                last = Last::Nothing;
+                previous = Previous::Nothing;
             }
             '.' | '^' | '$' => self.out.push(c),
             '*' | '+' | '?' => {
                 self.repetition(&c.to_string())?;
-                last = Last::Repetition;
+                previous = Previous::Repetition;
             }
             '{' => match self.counts()? {
                 Some(counts) => {
                     self.repetition(&counts)?;
-                    last = Last::Repetition;
+                    previous = Previous::Repetition;
                 }
                 None => self.literal(c),
             },
             '[' => self.class()?,
             '\\' => {
                 if !self.escape()? {
-                    last = self.last;
+                    previous = self.previous;
                 }
             }
             _ => self.literal(c),
         }
-        self.last = last;
+        self.previous = previous;
         Ok(())
     }
 
@@ -134,18 +136,18 @@ impl<'a> Translator<'a> {
     }
 
     fn repetition(&mut self, operator: &str) -> Result<(), String> {
-        match self.last {
-            Last::Nothing => {
+        match self.previous {
+            Previous::Nothing => {
                 return Err(format!(
                     "missing expression before the repetition operator {operator}"
                 ));
             }
-            Last::Repetition => {
+            Previous::Repetition => {
                 return Err(format!(
                     "the repetition operator {operator} directly follows another repetition"
                 ));
             }
-            Last::Item => {}
+            Previous::Item => {}
         }
         self.out.push_str(operator);
         if self.eat("?") {
@@ -154,33 +156,33 @@ impl<'a> Translator<'a> {
         Ok(())
     }
 
-    /// `{n}`, `{n,}` or `{n,m}` after the brace; anything else makes the brace a literal.
+    /// Parses `{n}`, `{n,}` or `{n,m}` after the opening brace. Returns `None` if the brace is a literal.
     fn counts(&mut self) -> Result<Option<String>, String> {
         let Some((inner, after)) = self.rest.split_once('}') else {
             return Ok(None);
         };
-        let (least, most) = match inner.split_once(',') {
-            Some((least, "")) => (least, None),
-            Some((least, most)) => (least, Some(most)),
+        let (min, max) = match inner.split_once(',') {
+            Some((min, "")) => (min, None),
+            Some((min, max)) => (min, Some(max)),
             None => (inner, Some(inner)),
         };
-        let plain = |text: &str| {
+        let is_decimal = |text: &str| {
             !text.is_empty()
                 && text.bytes().all(|b| b.is_ascii_digit())
                 && (text.len() == 1 || !text.starts_with('0'))
         };
-        if !plain(least) || !most.is_none_or(plain) {
+        if !is_decimal(min) || !max.is_none_or(is_decimal) {
             return Ok(None);
         }
-        let count = |text: &str| text.parse().ok().filter(|count: &u32| *count <= MOST_REPEATS);
-        let fits = match (count(least), most.map(count)) {
+        let count = |text: &str| text.parse().ok().filter(|count: &u32| *count <= MAX_REPEATS);
+        let is_valid = match (count(min), max.map(count)) {
             (Some(_), None) => true,
-            (Some(least), Some(Some(most))) => least <= most,
+            (Some(min), Some(Some(max))) => min <= max,
             _ => false,
         };
-        if !fits {
+        if !is_valid {
             return Err(format!(
-                "the counts in {{{inner}}} must be in ascending order and at most {MOST_REPEATS}"
+                "the counts in {{{inner}}} must be in ascending order and at most {MAX_REPEATS}"
             ));
         }
         self.rest = after;
@@ -189,7 +191,7 @@ impl<'a> Translator<'a> {
 
     fn group(&mut self) -> Result<(), String> {
         if !self.eat("?") {
-            self.open += 1;
+            self.open_groups += 1;
             self.groups.push(None);
             self.out.push('(');
             return Ok(());
@@ -207,7 +209,7 @@ impl<'a> Translator<'a> {
             }
             self.rest = after;
             self.groups.push(Some(name.to_owned()));
-            self.open += 1;
+            self.open_groups += 1;
             self.out.push('(');
             return Ok(());
         }
@@ -218,7 +220,7 @@ impl<'a> Translator<'a> {
         }
         self.rest = &after[1..];
         if after.starts_with(':') {
-            self.open += 1;
+            self.open_groups += 1;
             self.out.push_str(&format!("(?{flags}:"));
         } else if !flags.is_empty() {
             self.out.push_str(&format!("(?{flags})"));
@@ -226,7 +228,7 @@ impl<'a> Translator<'a> {
         Ok(())
     }
 
-    /// What follows a backslash outside a class. False if it adds nothing.
+    /// Translates an escape outside a class. Returns false if it produces no output.
     fn escape(&mut self) -> Result<bool, String> {
         if self.eat("Q") {
             let (quoted, after) = self.rest.split_once("\\E").unwrap_or((self.rest, ""));
@@ -253,9 +255,9 @@ impl<'a> Translator<'a> {
         Ok(true)
     }
 
-    /// `d`, `W`, `pL`, `P{Greek}` and the like, as the inside of a class.
+    /// Translates an escape such as `\d` or `\P{Greek}` to the contents of a bracketed class.
     fn named_class(&mut self) -> Result<Option<String>, String> {
-        let plain = match self.rest.chars().next() {
+        let ranges = match self.rest.chars().next() {
             Some('d') => "0-9",
             Some('D') => "[^0-9]",
             Some('s') => r"\t\n\x0C\r\x20",
@@ -269,7 +271,7 @@ impl<'a> Translator<'a> {
             _ => return Ok(None),
         };
         self.next();
-        Ok(Some(plain.to_owned()))
+        Ok(Some(ranges.to_owned()))
     }
 
     fn unicode_class(&mut self, mut negated: bool) -> Result<String, String> {
@@ -301,7 +303,7 @@ impl<'a> Translator<'a> {
             .ok_or_else(|| format!("unknown character class {name:?}"))
     }
 
-    /// The character that an escape stands for.
+    /// Decodes an escape for a single character.
     fn escaped_char(&mut self) -> Result<char, String> {
         let c = self.next().ok_or("trailing backslash")?;
         let octal = |c: char| c.is_digit(8);
@@ -319,7 +321,7 @@ impl<'a> Translator<'a> {
                     self.rest.split_at_checked(2).unwrap_or(("", ""))
                 };
                 self.rest = after;
-                // A sign would be taken by the number parser.
+                // `from_str_radix` would accept a plus sign.
                 let code = if digits.starts_with('+') {
                     None
                 } else {

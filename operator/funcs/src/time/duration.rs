@@ -60,7 +60,7 @@ mod tests {
 
     #[test]
     fn reads_as_go_does() {
-        let check = |text: &str, want: Option<i64>| assert_eq!(parse(text), want, "{text:?}");
+        let check = |text: &str, expected: Option<i64>| assert_eq!(parse(text), expected, "{text:?}");
         check("0", Some(0));
         check("1h30m", Some(5_400_000_000_000));
         check("-1.5s", Some(-1_500_000_000));

@@ -1,6 +1,6 @@
-//! Times in the formats of `formatdate`.
+//! The layout language of `formatdate`.
 
-use super::rfc3339::{Civil, Time};
+use super::rfc3339::{CivilTime, Time};
 
 const MONTHS: [&str; 12] = [
     "January",
@@ -26,18 +26,17 @@ const DAYS: [&str; 7] = [
     "Saturday",
 ];
 
-/// The time as the layout says; the error is a clause for people.
 pub(super) fn format(layout: &str, time: &Time) -> Result<String, String> {
     let civil = time.civil();
     let mut out = String::with_capacity(layout.len());
     let mut rest = layout;
     while let Some(first) = rest.chars().next() {
         if first == '\'' {
-            rest = quoted(&rest[1..], &mut out).ok_or("the format has an unclosed single quote")?;
+            rest = copy_quoted(&rest[1..], &mut out).ok_or("the format has an unclosed single quote")?;
         } else if first.is_ascii_alphabetic() {
             let count = rest.chars().take_while(|c| *c == first).count();
             let (verb, after) = rest.split_at(count);
-            out.push_str(&part(verb, time, &civil).ok_or_else(|| {
+            out.push_str(&format_verb(verb, time, &civil).ok_or_else(|| {
                 format!("unknown date format sequence {verb:?}; enclose literal letters in single quotes")
             })?);
             rest = after;
@@ -49,8 +48,9 @@ pub(super) fn format(layout: &str, time: &Time) -> Result<String, String> {
     Ok(out)
 }
 
-/// Text after an opening quote up to the closing one; two quotes stand for one, also on their own.
-fn quoted<'a>(text: &'a str, out: &mut String) -> Option<&'a str> {
+/// Copies quoted text to `out`, starting after the opening quote, and returns the remaining layout. Two consecutive
+/// quotes produce one, inside or outside quoted text.
+fn copy_quoted<'a>(text: &'a str, out: &mut String) -> Option<&'a str> {
     if let Some(rest) = text.strip_prefix('\'') {
         out.push('\'');
         return Some(rest);
@@ -69,13 +69,15 @@ fn quoted<'a>(text: &'a str, out: &mut String) -> Option<&'a str> {
     }
 }
 
-fn part(verb: &str, time: &Time, civil: &Civil) -> Option<String> {
+fn format_verb(verb: &str, time: &Time, civil: &CivilTime) -> Option<String> {
     let month = usize::try_from(civil.month - 1)
         .ok()
-        .and_then(|at| MONTHS.get(at))?;
-    let day = usize::try_from(civil.weekday).ok().and_then(|at| DAYS.get(at))?;
+        .and_then(|index| MONTHS.get(index))?;
+    let day = usize::try_from(civil.weekday)
+        .ok()
+        .and_then(|index| DAYS.get(index))?;
     let hour = if civil.hour % 12 == 0 { 12 } else { civil.hour % 12 };
-    let half = if civil.hour < 12 { "am" } else { "pm" };
+    let meridiem = if civil.hour < 12 { "am" } else { "pm" };
     Some(match verb {
         "YY" => format!("{:02}", civil.year % 100),
         "YYYY" => format!("{:04}", civil.year),
@@ -91,8 +93,8 @@ fn part(verb: &str, time: &Time, civil: &Civil) -> Option<String> {
         "hh" => format!("{:02}", civil.hour),
         "H" => hour.to_string(),
         "HH" => format!("{hour:02}"),
-        "AA" => half.to_uppercase(),
-        "aa" => half.to_owned(),
+        "AA" => meridiem.to_uppercase(),
+        "aa" => meridiem.to_owned(),
         "m" => civil.minute.to_string(),
         "mm" => format!("{:02}", civil.minute),
         "s" => civil.second.to_string(),

@@ -1,31 +1,30 @@
-//! A point in time with the offset it was written with; its RFC 3339 form.
+//! Parses and formats RFC 3339 timestamps, preserving their UTC offset.
 
 use std::fmt;
 
-const DAY: i64 = 86_400;
+const SECONDS_PER_DAY: i64 = 86_400;
 
-/// How exactly a text must follow RFC 3339.
+/// How strictly a timestamp must follow RFC 3339.
 #[derive(Clone, Copy, PartialEq)]
 pub(crate) enum Strictness {
-    /// To the letter.
     Exact,
-    /// As Go's own parser: one digit for the hour, a comma before the fraction and offsets of up to 24:60 go as well.
-    AsGo,
+    /// Like Go's parser, also accepts a one-digit hour, a comma before the fraction, and offsets up to 24:60.
+    Lenient,
 }
 
-/// A point in time and an offset from UTC, in seconds.
+/// A point in time with a UTC offset.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub(crate) struct Time {
-    /// Seconds since 1970 in UTC.
+    /// Seconds since the Unix epoch.
     pub(crate) seconds: i64,
-    /// Nanoseconds of the second.
+    /// The fraction of the second.
     pub(crate) nanoseconds: i64,
     /// The offset, in seconds.
     pub(crate) offset: i64,
 }
 
-/// A time of day and date at the time's own offset.
-pub(crate) struct Civil {
+/// The calendar date and time of day at a timestamp's UTC offset.
+pub(crate) struct CivilTime {
     pub(crate) year: i64,
     pub(crate) month: i64,
     pub(crate) day: i64,
@@ -37,7 +36,6 @@ pub(crate) struct Civil {
 }
 
 impl Time {
-    /// Reads RFC 3339; the error is a clause for people.
     pub(crate) fn parse(text: &str, strictness: Strictness) -> Result<Self, String> {
         Reader {
             rest: text.as_bytes(),
@@ -46,9 +44,9 @@ impl Time {
         .ok_or_else(|| "an RFC 3339 timestamp is required, such as 2006-01-02T15:04:05Z".to_owned())
     }
 
-    pub(crate) fn of(civil: [i64; 6], nanoseconds: i64, offset: i64) -> Self {
+    pub(crate) fn from_civil(civil: [i64; 6], nanoseconds: i64, offset: i64) -> Self {
         let [year, month, day, hour, minute, second] = civil;
-        let seconds = days(year, month, day) * DAY + hour * 3600 + minute * 60 + second - offset;
+        let seconds = days(year, month, day) * SECONDS_PER_DAY + hour * 3600 + minute * 60 + second - offset;
         Self {
             seconds,
             nanoseconds,
@@ -56,12 +54,11 @@ impl Time {
         }
     }
 
-    /// What is compared: seconds and nanoseconds in UTC.
+    /// The seconds and nanoseconds since the Unix epoch, for comparisons.
     pub(crate) fn instant(&self) -> (i64, i64) {
         (self.seconds, self.nanoseconds)
     }
 
-    /// So many nanoseconds later.
     pub(crate) fn plus(self, nanoseconds: i64) -> Self {
         let total = self.nanoseconds + nanoseconds % 1_000_000_000;
         Self {
@@ -71,11 +68,14 @@ impl Time {
         }
     }
 
-    pub(crate) fn civil(&self) -> Civil {
+    pub(crate) fn civil(&self) -> CivilTime {
         let local = self.seconds + self.offset;
-        let (days, time) = (local.div_euclid(DAY), local.rem_euclid(DAY));
+        let (days, time) = (
+            local.div_euclid(SECONDS_PER_DAY),
+            local.rem_euclid(SECONDS_PER_DAY),
+        );
         let (year, month, day) = date(days);
-        Civil {
+        CivilTime {
             year,
             month,
             day,
@@ -87,10 +87,10 @@ impl Time {
     }
 }
 
-/// RFC 3339 in whole seconds.
+/// Formats as RFC 3339, omitting fractions of a second.
 impl fmt::Display for Time {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let Civil {
+        let CivilTime {
             year,
             month,
             day,
@@ -124,7 +124,7 @@ fn days(year: i64, month: i64, day: i64) -> i64 {
     era * 146_097 + year_of_era * 365 + year_of_era / 4 - year_of_era / 100 + day_of_year - 719_468
 }
 
-/// Year, month and day of a number of days since 1970-01-01.
+/// Converts days since 1970-01-01 to a year, month and day.
 fn date(days: i64) -> (i64, i64, i64) {
     let days = days + 719_468;
     let era = days.div_euclid(146_097);
@@ -137,8 +137,7 @@ fn date(days: i64) -> (i64, i64, i64) {
     (year_of_era + era * 400 + i64::from(month <= 2), month, day)
 }
 
-/// Days in a month.
-pub(crate) fn days_in(year: i64, month: i64) -> i64 {
+pub(crate) fn days_in_month(year: i64, month: i64) -> i64 {
     match month {
         4 | 6 | 9 | 11 => 30,
         2 if year % 4 == 0 && (year % 100 != 0 || year % 400 == 0) => 29,
@@ -147,7 +146,7 @@ pub(crate) fn days_in(year: i64, month: i64) -> i64 {
     }
 }
 
-/// Takes a text apart from the front.
+/// A cursor for parsing the fields of a timestamp.
 pub(crate) struct Reader<'a> {
     pub(crate) rest: &'a [u8],
 }
@@ -160,7 +159,7 @@ impl Reader<'_> {
         self.byte(b'-')?;
         let day = self
             .number(2, 2)
-            .filter(|day| (1..=days_in(year, month)).contains(day))?;
+            .filter(|day| (1..=days_in_month(year, month)).contains(day))?;
         self.byte(b'T')?;
         let hour_digits = if strictness == Strictness::Exact { 2 } else { 1 };
         let hour = self.number(hour_digits, 2).filter(|hour| *hour <= 23)?;
@@ -168,7 +167,7 @@ impl Reader<'_> {
         let minute = self.number(2, 2).filter(|minute| *minute <= 59)?;
         self.byte(b':')?;
         let second = self.number(2, 2).filter(|second| *second <= 59)?;
-        let nanoseconds = self.fraction(strictness == Strictness::AsGo)?;
+        let nanoseconds = self.fraction(strictness == Strictness::Lenient)?;
         let (hours, minutes) = if strictness == Strictness::Exact {
             (23, 59)
         } else {
@@ -177,36 +176,36 @@ impl Reader<'_> {
         let offset = self.offset(hours, minutes)?;
         self.rest
             .is_empty()
-            .then(|| Time::of([year, month, day, hour, minute, second], nanoseconds, offset))
+            .then(|| Time::from_civil([year, month, day, hour, minute, second], nanoseconds, offset))
     }
 
-    pub(crate) fn byte(&mut self, wanted: u8) -> Option<()> {
+    pub(crate) fn byte(&mut self, expected: u8) -> Option<()> {
         let (first, rest) = self.rest.split_first()?;
-        (*first == wanted).then(|| self.rest = rest)
+        (*first == expected).then(|| self.rest = rest)
     }
 
-    /// A number of at least and at most so many digits.
-    pub(crate) fn number(&mut self, least: usize, most: usize) -> Option<i64> {
+    /// Reads a number with `min` to `max` digits.
+    pub(crate) fn number(&mut self, min: usize, max: usize) -> Option<i64> {
         let count = self
             .rest
             .iter()
-            .take(most)
+            .take(max)
             .take_while(|byte| byte.is_ascii_digit())
             .count();
         let (digits, rest) = self.rest.split_at(count);
         self.rest = rest;
-        (count >= least).then(|| {
+        (count >= min).then(|| {
             digits
                 .iter()
                 .fold(0, |number, digit| number * 10 + i64::from(digit - b'0'))
         })
     }
 
-    /// The nanoseconds of a fraction, if there is one: a point and digits, of which nine count.
-    pub(crate) fn fraction(&mut self, comma: bool) -> Option<i64> {
+    /// Reads an optional fraction of a second as nanoseconds. Digits after the ninth are ignored.
+    pub(crate) fn fraction(&mut self, allow_comma: bool) -> Option<i64> {
         let rest = match self.rest {
             [b'.', rest @ ..] => rest,
-            [b',', rest @ ..] if comma => rest,
+            [b',', rest @ ..] if allow_comma => rest,
             _ => return Some(0),
         };
         let count = rest.iter().take_while(|byte| byte.is_ascii_digit()).count();
@@ -221,8 +220,8 @@ impl Reader<'_> {
         Some(digits.take(9).fold(0, |number, digit| number * 10 + digit))
     }
 
-    /// `Z`, or a sign, hours and minutes; in seconds.
-    pub(crate) fn offset(&mut self, most_hours: i64, most_minutes: i64) -> Option<i64> {
+    /// Reads `Z` or an offset such as `+05:30`, and returns it in seconds.
+    pub(crate) fn offset(&mut self, max_hours: i64, max_minutes: i64) -> Option<i64> {
         if self.byte(b'Z').is_some() {
             return Some(0);
         }
@@ -232,9 +231,9 @@ impl Reader<'_> {
             self.byte(b'+')?;
             1
         };
-        let hours = self.number(2, 2).filter(|hours| *hours <= most_hours)?;
+        let hours = self.number(2, 2).filter(|hours| *hours <= max_hours)?;
         self.byte(b':')?;
-        let minutes = self.number(2, 2).filter(|minutes| *minutes <= most_minutes)?;
+        let minutes = self.number(2, 2).filter(|minutes| *minutes <= max_minutes)?;
         Some(sign * (hours * 3600 + minutes * 60))
     }
 }
@@ -244,13 +243,13 @@ mod tests {
     use super::*;
 
     #[test]
-    fn times_come_back() {
-        let check = |text: &str, shown: &str| {
+    fn timestamps_are_parsed_and_normalized() {
+        let check = |text: &str, expected: &str| {
             assert_eq!(
                 Time::parse(text, Strictness::Exact)
                     .map(|time| time.to_string())
                     .as_deref(),
-                Ok(shown)
+                Ok(expected)
             );
         };
         check("2018-01-02T23:12:01Z", "2018-01-02T23:12:01Z");
@@ -263,10 +262,10 @@ mod tests {
     }
 
     #[test]
-    fn exact_and_lenient() {
+    fn lenient_parsing_accepts_go_extensions() {
         let check = |text: &str, exact: bool, lenient: bool| {
             assert_eq!(Time::parse(text, Strictness::Exact).is_ok(), exact, "{text}");
-            assert_eq!(Time::parse(text, Strictness::AsGo).is_ok(), lenient, "{text}");
+            assert_eq!(Time::parse(text, Strictness::Lenient).is_ok(), lenient, "{text}");
         };
         check("2018-01-02T23:12:01", false, false);
         check("2018-01-02 23:12:01Z", false, false);

@@ -1,6 +1,8 @@
-//! One YAML document as a value: mappings as objects, sequences as tuples, aliases and merge keys followed.
+//! Decodes one YAML document. Mappings become objects, sequences become tuples, and aliases and merge keys are
+//! resolved.
 //!
-//! Aliases share what they stand for, but types and later copies do not, so the whole is limited in size and depth.
+//! An alias shares its anchor's memory, but the value's type and later copies do not. The expanded size is therefore
+//! limited, as is the nesting depth.
 
 use std::{borrow::Cow, collections::HashMap, sync::Arc};
 
@@ -9,18 +11,17 @@ use saphyr_parser::{Event, Parser, ScalarStyle, Tag};
 
 use super::scalar::{self, Scalar};
 
-/// Collections within collections at most.
-const DEEPEST: usize = 512;
+/// The maximum nesting of collections.
+const MAX_DEPTH: usize = 512;
 
-/// Values in a document at most, aliases counted by what they stand for.
-const MOST_VALUES: usize = 4_000_000;
+/// The maximum number of values in a document after expanding aliases.
+const MAX_VALUES: usize = 4_000_000;
 
-/// Reads a document; the error is a clause for people.
 pub(super) fn decode(text: &str) -> Result<Value, String> {
     let text = prepare(text)?;
     let mut decoder = Decoder {
         parser: Parser::new_from_str(&text),
-        open_end: (!text.ends_with(['\n', '\r'])).then(|| text.chars().count()),
+        unterminated_length: (!text.ends_with(['\n', '\r'])).then(|| text.chars().count()),
         end: 0,
         anchors: HashMap::new(),
         values: 0,
@@ -54,7 +55,7 @@ fn is_allowed(c: char) -> bool {
     range && c != '\u{feff}'
 }
 
-/// The text in the terms of the parser, which knows YAML 1.2; what only 1.1 refuses is refused here.
+/// Adapts YAML 1.1 input for the YAML 1.2 parser, and rejects input that is invalid only in 1.1.
 fn prepare(text: &str) -> Result<Cow<'_, str>, String> {
     let text = text.strip_prefix('\u{feff}').unwrap_or(text);
     if let Some(offset) = text.find(|c| !is_allowed(c)) {
@@ -86,7 +87,7 @@ fn prepare(text: &str) -> Result<Cow<'_, str>, String> {
     })
 }
 
-/// Of a text that is one block scalar: does its first line after the header begin with a space?
+/// Whether the first content line of a top-level block scalar starts with a space.
 fn block_is_indented(text: &str) -> bool {
     let mut lines = text.lines().skip_while(|line| !line.contains(['|', '>'])).skip(1);
     lines
@@ -96,11 +97,11 @@ fn block_is_indented(text: &str) -> bool {
 
 struct Decoder<'a> {
     parser: Parser<'a, saphyr_parser::StrInput<'a>>,
-    /// Characters in the text, if it does not end with a line break.
-    open_end: Option<usize>,
-    /// Where the last event ended, in characters.
+    /// The length of the input in characters, or `None` if it ends with a line break.
+    unterminated_length: Option<usize>,
+    /// The character offset of the end of the last event.
     end: usize,
-    /// Finished values by anchor, with their sizes; `None` while still inside.
+    /// The value and size of each anchor. `None` while that value is still being decoded.
     anchors: HashMap<usize, Option<(Value, usize)>>,
     values: usize,
     /// The line (from 1) and column (from 0) of the last event or syntax error.
@@ -124,18 +125,18 @@ impl<'a> Decoder<'a> {
         }
     }
 
-    fn count(&mut self, values: usize) -> Result<usize, String> {
+    fn add_values(&mut self, values: usize) -> Result<usize, String> {
         self.values = self.values.saturating_add(values);
-        if self.values > MOST_VALUES {
+        if self.values > MAX_VALUES {
             Err("the document contains too many values after expanding aliases".to_owned())
         } else {
             Ok(values)
         }
     }
 
-    /// The value that begins with this event, and how many values it holds.
+    /// Decodes the node that starts with `event`. Also returns the number of values in it.
     fn node(&mut self, event: Event<'a>, depth: usize) -> Result<(Value, usize), String> {
-        if depth > DEEPEST {
+        if depth > MAX_DEPTH {
             return Err("the document is too deeply nested".to_owned());
         }
         match event {
@@ -145,13 +146,13 @@ impl<'a> Decoder<'a> {
                     Scalar::Value(value) => value,
                     Scalar::Merge => Value::string("<<"),
                 };
-                let size = self.count(1)?;
-                self.finish(anchor, &value, size);
+                let size = self.add_values(1)?;
+                self.record_anchor(anchor, &value, size);
                 Ok((value, size))
             }
             Event::Alias(anchor) => match self.anchors.get(&anchor).cloned() {
                 Some(Some((value, size))) => {
-                    self.count(size)?;
+                    self.add_values(size)?;
                     Ok((value, size))
                 }
                 Some(None) => Err("an alias cannot refer to a value that contains it".to_owned()),
@@ -160,48 +161,50 @@ impl<'a> Decoder<'a> {
             Event::SequenceStart(anchor, tag) => {
                 check_tag(tag.as_deref(), "!!seq")?;
                 self.anchors.insert(anchor, None);
-                let (mut items, mut size) = (Vec::new(), self.count(1)?);
+                let (mut items, mut size) = (Vec::new(), self.add_values(1)?);
                 loop {
                     match self.next()? {
                         Event::SequenceEnd => break,
                         event => {
-                            let (item, inside) = self.node(event, depth + 1)?;
-                            size += inside;
+                            let (item, child_size) = self.node(event, depth + 1)?;
+                            size += child_size;
                             items.push(item);
                         }
                     }
                 }
                 let value = Value::tuple(items);
-                self.finish(anchor, &value, size);
+                self.record_anchor(anchor, &value, size);
                 Ok((value, size))
             }
             Event::MappingStart(anchor, tag) => {
                 check_tag(tag.as_deref(), "!!map")?;
                 self.anchors.insert(anchor, None);
                 let (value, size) = self.mapping(depth)?;
-                self.finish(anchor, &value, size);
+                self.record_anchor(anchor, &value, size);
                 Ok((value, size))
             }
             _ => Err("a value is missing".to_owned()),
         }
     }
 
-    /// The parser ends a block scalar at the end of the text with a line break that is not there.
+    /// Removes the line break that the parser adds to a block scalar at the end of unterminated input.
     fn without_added_break<'t>(&self, text: &'t str, style: ScalarStyle) -> &'t str {
         match text.strip_suffix('\n') {
-            Some(rest) if is_block(style) && self.open_end.is_some_and(|end| self.end >= end) => rest,
+            Some(rest) if is_block(style) && self.unterminated_length.is_some_and(|end| self.end >= end) => {
+                rest
+            }
             _ => text,
         }
     }
 
-    fn finish(&mut self, anchor: usize, value: &Value, size: usize) {
+    fn record_anchor(&mut self, anchor: usize, value: &Value, size: usize) {
         if anchor > 0 {
             self.anchors.insert(anchor, Some((value.clone(), size)));
         }
     }
 
     fn mapping(&mut self, depth: usize) -> Result<(Value, usize), String> {
-        let mut size = self.count(1)?;
+        let mut size = self.add_values(1)?;
         let mut entries: Vec<(Arc<str>, Value)> = Vec::new();
         loop {
             let (text, style, tag) = match self.next()? {
@@ -212,8 +215,8 @@ impl<'a> Decoder<'a> {
             let key_position = self.position;
             let key = resolve(tag.as_deref(), &text, style)?;
             let event = self.next()?;
-            let (value, inside) = self.node(event, depth + 1)?;
-            size += inside;
+            let (value, child_size) = self.node(event, depth + 1)?;
+            size += child_size;
             self.position = key_position;
             match key {
                 Scalar::Merge => {
@@ -238,9 +241,9 @@ fn resolve(tag: Option<&Tag>, text: &str, style: ScalarStyle) -> Result<Scalar, 
         ScalarStyle::Plain => text.trim_matches(['\u{2028}', '\u{2029}']),
         _ => text,
     };
-    let resolved = scalar::resolve(tag.map(short).as_deref(), text, style)?;
+    let resolved = scalar::resolve(tag.map(short_tag).as_deref(), text, style)?;
     Ok(match resolved {
-        // What a block says is read as if it were plain, and then made a string again.
+        // An untagged block scalar is resolved like a plain scalar, then converted back to a string.
         Scalar::Value(value) if tag.is_none() && is_block(style) => {
             Scalar::Value(convert(&value, &Type::String).map_err(|error| error.message)?)
         }
@@ -248,7 +251,7 @@ fn resolve(tag: Option<&Tag>, text: &str, style: ScalarStyle) -> Result<Scalar, 
     })
 }
 
-fn short(tag: &Tag) -> String {
+fn short_tag(tag: &Tag) -> String {
     let full = format!("{}{}", tag.handle, tag.suffix);
     match full.strip_prefix("tag:yaml.org,2002:") {
         Some(name) => format!("!!{name}"),
@@ -260,9 +263,9 @@ fn is_block(style: ScalarStyle) -> bool {
     matches!(style, ScalarStyle::Literal | ScalarStyle::Folded)
 }
 
-fn check_tag(tag: Option<&Tag>, wanted: &str) -> Result<(), String> {
-    match tag.map(short) {
-        Some(tag) if tag != wanted => Err(format!("unsupported tag {tag:?}")),
+fn check_tag(tag: Option<&Tag>, expected: &str) -> Result<(), String> {
+    match tag.map(short_tag) {
+        Some(tag) if tag != expected => Err(format!("unsupported tag {tag:?}")),
         _ => Ok(()),
     }
 }
@@ -271,12 +274,12 @@ fn check_tag(tag: Option<&Tag>, wanted: &str) -> Result<(), String> {
 mod tests {
     use super::*;
 
-    fn check(text: &str, want: &str) {
-        assert_eq!(format!("{:?}", decode(text).expect(text)), want, "{text:?}");
+    fn check(text: &str, expected: &str) {
+        assert_eq!(format!("{:?}", decode(text).expect(text)), expected, "{text:?}");
     }
 
     #[test]
-    fn documents() {
+    fn decodes_valid_documents() {
         check(
             "a: &x {k: v}\nb:\n  <<: *x\n  z: [1, ~]",
             r#"{"a": {"k": "v"}, "b": {"k": "v", "z": [1, null(any)]}}"#,
@@ -293,7 +296,7 @@ mod tests {
     }
 
     #[test]
-    fn refuses() {
+    fn rejects_invalid_and_oversized_documents() {
         for text in [
             "",
             "# only",

@@ -26,7 +26,7 @@ pub(super) fn encode(value: &Value) -> String {
 fn write_node(out: &mut String, value: &Value, margin: usize) {
     match value.data() {
         Data::Null(_) | Data::Unknown(..) => out.push_str("null\n"),
-        Data::Bool(truth) => out.push_str(&format!("{truth}\n")),
+        Data::Bool(boolean) => out.push_str(&format!("{boolean}\n")),
         Data::Number(number) => out.push_str(&format!("{number}\n")),
         Data::String(text) => write_string(out, text, margin.max(INDENT)),
         Data::List(_, items) | Data::Set(_, items) | Data::Tuple(items) => {
@@ -34,7 +34,7 @@ fn write_node(out: &mut String, value: &Value, margin: usize) {
                 out.push_str("[]\n");
             }
             for item in items.iter() {
-                write_at(out, "- ", margin);
+                write_indented(out, "- ", margin);
                 write_node(out, item, margin + INDENT);
             }
         }
@@ -52,9 +52,9 @@ fn write_node(out: &mut String, value: &Value, margin: usize) {
 fn write_entry(out: &mut String, key: &str, value: &Value, margin: usize) {
     let nested = margin + INDENT;
     if key.len() > MAX_IMPLICIT_KEY_BYTES || key.contains(BREAKS) {
-        write_at(out, "? ", margin);
+        write_indented(out, "? ", margin);
         write_string(out, key, nested);
-        write_at(out, ": ", margin);
+        write_indented(out, ": ", margin);
         return write_node(out, value, nested);
     }
     let (separator, value_margin) = match (value.as_items(), value.as_entries()) {
@@ -62,12 +62,12 @@ fn write_entry(out: &mut String, key: &str, value: &Value, margin: usize) {
         (_, Some(entries)) if !entries.is_empty() => ('\n', nested),
         _ => (' ', nested),
     };
-    write_at(out, &format!("\"{}\":{separator}", escaped(key)), margin);
+    write_indented(out, &format!("\"{}\":{separator}", escaped(key)), margin);
     write_node(out, value, value_margin);
 }
 
 /// Appends text, indented if it starts a line.
-fn write_at(out: &mut String, text: &str, margin: usize) {
+fn write_indented(out: &mut String, text: &str, margin: usize) {
     if out.ends_with(BREAKS) {
         out.extend(std::iter::repeat_n(' ', margin));
     }
@@ -99,7 +99,7 @@ fn write_literal(out: &mut String, text: &str, margin: usize) {
     };
     out.push_str(&format!("|{indentation}{chomping}\n"));
     for line in text.split_inclusive(BREAKS) {
-        write_at(out, line, if line.starts_with(BREAKS) { 0 } else { margin });
+        write_indented(out, line, if line.starts_with(BREAKS) { 0 } else { margin });
     }
 }
 
@@ -111,15 +111,15 @@ fn write_quoted(out: &mut String, mut text: &str, margin: usize) {
         let mut gaps = text
             .char_indices()
             .skip((FOLD_AFTER_COLUMN + 1).saturating_sub(column))
-            .filter(|(at, c)| *c == ' ' && text[..*at].ends_with(|before| before != ' '));
-        let Some((gap, _)) = gaps.find(|(at, _)| at + 1 < text.len()) else {
+            .filter(|(offset, c)| *c == ' ' && text[..*offset].ends_with(|before| before != ' '));
+        let Some((gap, _)) = gaps.find(|(offset, _)| offset + 1 < text.len()) else {
             break;
         };
         out.push_str(&text[..gap]);
         out.push('\n');
         text = &text[gap + 1..];
         // A parser would discard an unescaped leading space.
-        write_at(out, if text.starts_with(' ') { "\\" } else { "" }, margin);
+        write_indented(out, if text.starts_with(' ') { "\\" } else { "" }, margin);
     }
     out.push_str(text);
     out.push('"');
@@ -157,12 +157,12 @@ fn escaped(text: &str) -> String {
 mod tests {
     use super::*;
 
-    fn check(value: Value, want: &str) {
-        assert_eq!(encode(&value), want);
+    fn check(value: Value, expected: &str) {
+        assert_eq!(encode(&value), expected);
     }
 
     #[test]
-    fn scalars() {
+    fn encodes_scalars() {
         check(Value::number(1), "1\n...\n");
         check(Value::string("a\"b"), "\"a\\\"b\"\n");
         check(Value::string("multi\nline"), "|-\n  multi\n  line\n");
@@ -171,7 +171,7 @@ mod tests {
     }
 
     #[test]
-    fn collections() {
+    fn encodes_collections() {
         let text = |text: &str| Value::string(text);
         check(
             Value::object([
@@ -190,7 +190,7 @@ mod tests {
     }
 
     #[test]
-    fn long_lines_fold_and_long_keys_stand_alone() {
+    fn long_lines_are_folded_and_multiline_keys_are_explicit() {
         let (long, short) = ("a".repeat(82), "b".repeat(30));
         check(
             Value::string(format!("{long} {short}")),

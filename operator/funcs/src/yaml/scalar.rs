@@ -1,14 +1,14 @@
-//! What a YAML scalar stands for: YAML 1.1 booleans and nulls, numbers, timestamps as RFC 3339 text.
+//! Resolves YAML 1.1 scalars to nulls, bools, numbers and strings. Timestamps become RFC 3339 strings.
 
 use ashlar_value::{Number, Type, Value};
 use saphyr_parser::ScalarStyle;
 
 use crate::{
     encoding::decode_base64,
-    time::rfc3339::{Reader, Time, days_in},
+    time::rfc3339::{Reader, Time, days_in_month},
 };
 
-/// A scalar, or the key that merges another mapping in.
+/// A resolved scalar: a value or the merge key `<<`.
 pub(super) enum Scalar {
     Value(Value),
     Merge,
@@ -21,8 +21,8 @@ type Constructor = fn(&str) -> Option<Value>;
 fn constructor(tag: &str) -> Result<Constructor, String> {
     Ok(match tag {
         "!!null" => |_| Some(Value::null(Type::Dynamic)),
-        "!!bool" => named,
-        "!!int" | "!!float" => |text| named(text).or_else(|| number(text).map(Value::number)),
+        "!!bool" => keyword,
+        "!!int" | "!!float" => |text| keyword(text).or_else(|| number(text).map(Value::number)),
         "!!str" => |text| Some(Value::string(text)),
         "!!binary" => |text| decode_base64(text).ok().map(|_| Value::string(text)),
         "!!timestamp" => |text| timestamp(text).map(|time| Value::string(time.to_string())),
@@ -65,7 +65,7 @@ fn effective_tag<'a>(declared: &'a str, text: &str, quoted: bool) -> &'a str {
 
 /// Recognizes nulls, bools and numbers.
 fn implicit_tag(text: &str) -> Option<&'static str> {
-    match named(text).map(|value| value.ty()) {
+    match keyword(text).map(|value| value.ty()) {
         Some(Type::Bool) => Some("!!bool"),
         Some(Type::Number) => Some("!!float"),
         Some(_) => Some("!!null"),
@@ -75,8 +75,8 @@ fn implicit_tag(text: &str) -> Option<&'static str> {
     }
 }
 
-/// Words that are no strings.
-fn named(text: &str) -> Option<Value> {
+/// Resolves the keywords for bools, null and infinity.
+fn keyword(text: &str) -> Option<Value> {
     Some(match text {
         "y" | "Y" | "yes" | "Yes" | "YES" | "true" | "True" | "TRUE" | "on" | "On" | "ON" => {
             Value::bool(true)
@@ -91,14 +91,14 @@ fn named(text: &str) -> Option<Value> {
     })
 }
 
-fn unsigned(text: &str) -> &str {
+fn strip_sign(text: &str) -> &str {
     text.strip_prefix(['+', '-']).unwrap_or(text)
 }
 
-/// Decimal with a sign, `0o17` or `0x1F` without one.
+/// Recognizes an optionally signed decimal integer, or an unsigned one such as `0o17` or `0x1F`.
 fn is_integer(text: &str) -> bool {
-    let all = |text: &str, is: fn(u8) -> bool| !text.is_empty() && text.bytes().all(is);
-    all(unsigned(text), |byte| byte.is_ascii_digit())
+    let all = |text: &str, is_digit: fn(u8) -> bool| !text.is_empty() && text.bytes().all(is_digit);
+    all(strip_sign(text), |byte| byte.is_ascii_digit())
         || text
             .strip_prefix("0o")
             .is_some_and(|rest| all(rest, |byte| (b'0'..=b'7').contains(&byte)))
@@ -107,10 +107,10 @@ fn is_integer(text: &str) -> bool {
             .is_some_and(|rest| all(rest, |byte| byte.is_ascii_hexdigit()))
 }
 
-/// `1.`, `.5`, `1.5e-3` and the like, with a sign.
+/// Recognizes an optionally signed number such as `1.`, `.5` or `1.5e-3`.
 fn is_float(text: &str) -> bool {
     let digits = |text: &str| text.bytes().take_while(u8::is_ascii_digit).count();
-    let text = unsigned(text);
+    let text = strip_sign(text);
     let whole = digits(text);
     let mut rest = &text[whole..];
     let mut fraction = 0;
@@ -123,20 +123,20 @@ fn is_float(text: &str) -> bool {
     }
     match rest.strip_prefix(['e', 'E']) {
         Some(exponent) => {
-            let exponent = unsigned(exponent);
+            let exponent = strip_sign(exponent);
             !exponent.is_empty() && digits(exponent) == exponent.len()
         }
         None => rest.is_empty(),
     }
 }
 
-/// Decimal, else with a prefix such as `0x`; underscores count for nothing.
+/// Parses a decimal number or one with a radix prefix such as `0x`. Underscores are ignored.
 fn number(text: &str) -> Option<Number> {
     let plain = text.replace('_', "");
     if let Some(number) = Number::parse(&plain) {
         return Some(number);
     }
-    let digits = unsigned(&plain);
+    let digits = strip_sign(&plain);
     let (prefix, digits) = digits.split_at_checked(2)?;
     let radix = match prefix {
         "0x" | "0X" => 16,
@@ -160,7 +160,8 @@ fn number(text: &str) -> Option<Number> {
     }
 }
 
-/// `2001-1-2`, `2001-1-2 3:4:5` and `2001-1-2T3:4:5Z`, fractions and offsets included.
+/// Parses `2001-1-2`, `2001-1-2 3:4:5` or `2001-1-2T3:4:5Z`. Seconds can have a fraction, and an offset can replace
+/// `Z`.
 fn timestamp(text: &str) -> Option<Time> {
     let mut reader = Reader {
         rest: text.as_bytes(),
@@ -171,9 +172,9 @@ fn timestamp(text: &str) -> Option<Time> {
     reader.byte(b'-')?;
     let day = reader
         .number(1, 2)
-        .filter(|day| (1..=days_in(year, month)).contains(day))?;
+        .filter(|day| (1..=days_in_month(year, month)).contains(day))?;
     let Some((separator, rest)) = reader.rest.split_first() else {
-        return Some(Time::of([year, month, day, 0, 0, 0], 0, 0));
+        return Some(Time::from_civil([year, month, day, 0, 0, 0], 0, 0));
     };
     reader.rest = rest;
     let hour = reader.number(1, 2).filter(|hour| *hour <= 23)?;
@@ -190,7 +191,7 @@ fn timestamp(text: &str) -> Option<Time> {
     reader
         .rest
         .is_empty()
-        .then(|| Time::of([year, month, day, hour, minute, second], nanoseconds, offset))
+        .then(|| Time::from_civil([year, month, day, hour, minute, second], nanoseconds, offset))
 }
 
 #[cfg(test)]
@@ -198,9 +199,9 @@ mod tests {
     use super::*;
 
     #[test]
-    fn plain_scalars() {
-        let check = |text: &str, want: Value| match resolve(None, text, ScalarStyle::Plain) {
-            Ok(Scalar::Value(value)) => assert_eq!(value, want, "{text}"),
+    fn resolves_plain_scalars() {
+        let check = |text: &str, expected: Value| match resolve(None, text, ScalarStyle::Plain) {
+            Ok(Scalar::Value(value)) => assert_eq!(value, expected, "{text}"),
             _ => panic!("{text}"),
         };
         let text = |text: &str| Value::string(text);
