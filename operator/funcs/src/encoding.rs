@@ -148,7 +148,7 @@ pub(crate) fn base64_argument(args: &Args<'_>) -> Result<Vec<u8>, FuncError> {
     decode_base64(text).map_err(|_| args.malformed("base64", explain::invalid_base64(text)))
 }
 
-fn utf8(args: &Args<'_>, bytes: Vec<u8>) -> Result<String, FuncError> {
+fn decode_utf8(args: &Args<'_>, bytes: Vec<u8>) -> Result<String, FuncError> {
     String::from_utf8(bytes)
         .map_err(|error| args.malformed("UTF-8 in the decoded data", explain::invalid_utf8(&error)))
 }
@@ -159,7 +159,7 @@ fn base64_decode(args: &Args<'_>) -> Result<Value, FuncError> {
         return Ok(Value::unknown(Type::String).with_marks(input.marks()));
     }
     let bytes = base64_argument(args)?;
-    let decoded = utf8(args, bytes)?;
+    let decoded = decode_utf8(args, bytes)?;
     Ok(Value::string(decoded).with_marks(input.marks()))
 }
 
@@ -182,7 +182,7 @@ fn base64_gunzip(args: &Args<'_>) -> Result<Value, FuncError> {
         args.reserve(count)?;
         decompressed.extend_from_slice(&chunk[..count]);
     }
-    let decompressed = utf8(args, decompressed)?;
+    let decompressed = decode_utf8(args, decompressed)?;
     Ok(Value::string(decompressed).with_marks(input.marks()))
 }
 
@@ -349,7 +349,7 @@ fn url_decode(args: &Args<'_>) -> Result<Value, FuncError> {
             byte => byte,
         });
     }
-    utf8(args, bytes).map(Value::string)
+    decode_utf8(args, bytes).map(Value::string)
 }
 
 fn url_encode(text: &str) -> String {

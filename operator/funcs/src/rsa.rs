@@ -65,7 +65,7 @@ fn parse_pem(text: &str) -> Option<(&str, &str)> {
 
 /// Extracts the RSA key from an unencrypted OpenSSH key file.
 fn parse_openssh(bytes: &[u8]) -> Option<PrivateKey> {
-    let mut file = Fields(bytes.strip_prefix(b"openssh-key-v1\0")?);
+    let mut file = FieldReader(bytes.strip_prefix(b"openssh-key-v1\0")?);
     if (file.next()?, file.next()?) != (b"none".as_slice(), b"none".as_slice()) {
         return None;
     }
@@ -73,7 +73,7 @@ fn parse_openssh(bytes: &[u8]) -> Option<PrivateKey> {
     file.next()?;
     file.skip(4)?;
     file.next()?;
-    let mut key = Fields(file.next()?);
+    let mut key = FieldReader(file.next()?);
     key.skip(8)?;
     if key.next()? != b"ssh-rsa" {
         return None;
@@ -84,9 +84,9 @@ fn parse_openssh(bytes: &[u8]) -> Option<PrivateKey> {
 }
 
 /// A reader of length-prefixed fields.
-struct Fields<'a>(&'a [u8]);
+struct FieldReader<'a>(&'a [u8]);
 
-impl<'a> Fields<'a> {
+impl<'a> FieldReader<'a> {
     fn skip(&mut self, count: usize) -> Option<()> {
         self.0 = self.0.get(count..)?;
         Some(())

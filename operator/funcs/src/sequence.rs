@@ -221,7 +221,7 @@ fn flatten(args: &Args<'_>) -> Result<Value, FuncError> {
     if list.as_items().is_none() && !is_partly_unknown_map {
         return Err(FuncError::call("only lists, sets and tuples can be flattened"));
     }
-    let mut flat = Flat {
+    let mut flat = Flattened {
         items: Vec::new(),
         marks: Marks::NONE,
         known: true,
@@ -235,13 +235,13 @@ fn flatten(args: &Args<'_>) -> Result<Value, FuncError> {
     Ok(result.with_marks(flat.marks))
 }
 
-struct Flat {
+struct Flattened {
     items: Vec<Value>,
     marks: Marks,
     known: bool,
 }
 
-impl Flat {
+impl Flattened {
     fn add(&mut self, list: &Value) {
         self.marks = self.marks.union(list.marks());
         if !ops::length(list).is_known() {

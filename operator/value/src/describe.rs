@@ -40,7 +40,7 @@ pub fn value(value: &Value, inherited: Marks) -> String {
     let (kind, count, member) = match value.data() {
         Data::Null(_) => return "null".to_owned(),
         Data::Unknown(..) => return "(known after apply)".to_owned(),
-        Data::Bool(truth) => return truth.to_string(),
+        Data::Bool(boolean) => return boolean.to_string(),
         Data::Number(value) => return number(value),
         Data::String(text) => return string(text, Marks::NONE),
         Data::List(_, items) => ("a list", items.len(), "element"),

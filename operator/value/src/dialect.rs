@@ -1,19 +1,19 @@
-//! Which product's language is meant, where the two differ.
+//! Selects Terraform's or OpenTofu's behavior where the two differ.
 
 use std::{error::Error, fmt, str::FromStr};
 
-/// The language as one of its two products has it. It stands here because every crate of the language is built on this one.
+/// A variant of the configuration language. It is defined here because the language crates all depend on this one.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Dialect {
-    /// As Terraform has it.
+    /// The Terraform language.
     #[default]
     Terraform,
-    /// As OpenTofu has it.
+    /// The OpenTofu language.
     OpenTofu,
 }
 
 impl Dialect {
-    /// Both.
+    /// All dialects.
     pub const ALL: [Self; 2] = [Dialect::Terraform, Dialect::OpenTofu];
 
     /// The product's name.
@@ -24,7 +24,7 @@ impl Dialect {
         }
     }
 
-    /// The release that the engine does as, and presents itself as.
+    /// The product version that the engine emulates and reports.
     pub const fn version(self) -> &'static str {
         match self {
             Dialect::Terraform => "1.15.5",
@@ -32,7 +32,7 @@ impl Dialect {
         }
     }
 
-    /// The other one.
+    /// The other dialect.
     pub fn other(self) -> Self {
         match self {
             Dialect::Terraform => Dialect::OpenTofu,
@@ -47,7 +47,7 @@ impl fmt::Display for Dialect {
     }
 }
 
-/// A word that names neither dialect.
+/// The error for an unrecognized dialect name.
 #[derive(Debug, PartialEq, Eq)]
 pub struct UnknownDialect;
 
@@ -59,7 +59,7 @@ impl fmt::Display for UnknownDialect {
 
 impl Error for UnknownDialect {}
 
-/// The name, in letters of any case.
+/// Parses a product name, ignoring case.
 impl FromStr for Dialect {
     type Err = UnknownDialect;
 
@@ -76,7 +76,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn names_come_back() {
+    fn names_round_trip() {
         for dialect in Dialect::ALL {
             assert_eq!(dialect.to_string().parse(), Ok(dialect));
             assert_eq!(dialect.name().to_lowercase().parse(), Ok(dialect));

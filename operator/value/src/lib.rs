@@ -3,11 +3,15 @@
 //! A [`Value`] has a [`Type`] and is known, null or unknown. An unknown value can carry a [`Refinement`], such as a
 //! string prefix. Any part of a value can carry [`Marks`], such as sensitive or ephemeral.
 //!
-//! - [`ops`] implements operators, indexing and equality.
+//! Imports point downward in this list of modules.
+//!
+//! - [`msgpack`] encodes values for providers, and [`json`] encodes them for the state. `decode_budget` limits both.
+//! - [`schema`] describes providers and resources, which `lazy_map` loads on demand.
 //! - [`mod@convert`] converts values and finds common types.
-//! - [`schema`] describes provider and resource schemas.
-//! - [`json`] encodes values for the state, and [`msgpack`] encodes them for providers.
 //! - [`describe`] formats values for error messages.
+//! - `walk` and `path` visit and address the parts of a value.
+//! - [`ops`] implements operators, indexing and equality.
+//! - `value` defines the representation, using `refinement`, `number`, `ty` and `marks`. `dialect` is independent.
 //!
 //! # Invariants
 //!
@@ -16,22 +20,20 @@
 //! - Decoders limit depth and memory, and do not panic on malformed input.
 //! - The crate performs no I/O.
 
+mod compat;
 pub mod convert;
+mod decode_budget;
 pub mod describe;
 mod dialect;
-mod identity;
 pub mod json;
-mod large;
+mod lazy_map;
 mod marks;
 pub mod msgpack;
 mod number;
-mod offered;
 pub mod ops;
 mod path;
 mod refinement;
-mod room;
 pub mod schema;
-mod size;
 mod ty;
 mod value;
 mod walk;

@@ -1,13 +1,14 @@
-//! Marks: what must be remembered about a value beside the value itself.
+//! Marks, which annotate a value and propagate to the values computed from it.
 
 /// One kind of mark.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Mark {
-    /// Not to be shown.
+    /// The value must not be displayed.
     Sensitive,
-    /// Not to be stored in plan or state.
+    /// The value must not be stored in a plan or state.
     Ephemeral,
-    /// From something deprecated: whoever uses it is told, which takes the mark off. Only set while a configuration is checked.
+    /// The value derives from something deprecated. Using it causes a warning and removes the mark. It is set only
+    /// during validation.
     Deprecated,
 }
 
@@ -26,33 +27,33 @@ impl Mark {
 pub struct Marks(u8);
 
 impl Marks {
-    /// No mark.
+    /// The empty set.
     pub const NONE: Marks = Marks(0);
-    /// Sensitive alone.
+    /// Only [`Mark::Sensitive`].
     pub const SENSITIVE: Marks = Marks(Mark::Sensitive.bit());
-    /// Ephemeral alone.
+    /// Only [`Mark::Ephemeral`].
     pub const EPHEMERAL: Marks = Marks(Mark::Ephemeral.bit());
 
-    /// Deprecated alone.
+    /// Only [`Mark::Deprecated`].
     pub const DEPRECATED: Marks = Marks(Mark::Deprecated.bit());
 
-    /// Is there none?
+    /// Whether the set is empty.
     pub fn is_empty(self) -> bool {
         self.0 == 0
     }
 
-    /// Is this one among them?
+    /// Whether the set contains `mark`.
     pub fn contains(self, mark: Mark) -> bool {
         self.0 & mark.bit() != 0
     }
 
-    /// Those of either.
+    /// Returns the marks that are in either set.
     #[must_use]
     pub fn union(self, other: Marks) -> Marks {
         Marks(self.0 | other.0)
     }
 
-    /// Without this one.
+    /// Returns the set without `mark`.
     #[must_use]
     pub fn without(self, mark: Mark) -> Marks {
         Marks(self.0 & !mark.bit())

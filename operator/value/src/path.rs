@@ -13,29 +13,29 @@ pub enum PathStep {
     Index(Value),
 }
 
-/// A path from a value to something inside it.
+/// The location of a nested value within its root value.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Path(pub Vec<PathStep>);
 
 impl Path {
-    /// The value itself.
+    /// The empty path, which refers to the root value.
     pub fn root() -> Self {
         Self::default()
     }
 
-    /// One step further, into an attribute.
+    /// Returns the path extended by an attribute name.
     #[must_use]
     pub fn attr(&self, name: impl Into<Arc<str>>) -> Self {
         self.step(PathStep::Attr(name.into()))
     }
 
-    /// One step further, into an element.
+    /// Returns the path extended by an element key.
     #[must_use]
     pub fn index(&self, key: Value) -> Self {
         self.step(PathStep::Index(key))
     }
 
-    /// One step further.
+    /// Returns the path extended by one step.
     #[must_use]
     pub fn step(&self, step: PathStep) -> Self {
         let mut steps = Vec::with_capacity(self.0.len() + 1);
@@ -44,13 +44,13 @@ impl Path {
         Self(steps)
     }
 
-    /// Is this the value itself?
+    /// Whether the path is empty.
     pub fn is_root(&self) -> bool {
         self.0.is_empty()
     }
 
-    /// The value this path leads to from `value`, with the marks met on the way. Follows unknown values as
-    /// [`ops::index`] does; a set is followed to the member that the step names.
+    /// Returns the part of `value` at this path, with the marks of its ancestors added. Unknown values are handled as
+    /// in [`ops::index`]. In a set, a step selects the member that equals its key.
     pub fn apply(&self, value: &Value) -> Result<Value, ops::OpError> {
         self.0
             .iter()
@@ -64,7 +64,7 @@ impl Path {
             })
     }
 
-    /// Does `self` begin with all of `prefix`?
+    /// Whether the path starts with `prefix`.
     pub fn starts_with(&self, prefix: &Path) -> bool {
         self.0.len() >= prefix.0.len() && self.0.iter().zip(&prefix.0).all(|(a, b)| a == b)
     }
@@ -82,7 +82,8 @@ impl From<i64> for PathStep {
     }
 }
 
-/// As Terraform prints paths in diagnostics: `.tags["a"]`, `.list[0]`; a set's element prints as `[...]`.
+/// Formats like Terraform's diagnostics: `.tags["a"]`, `.list[0]`. Marked keys and keys of other types print as
+/// `[...]`.
 impl fmt::Display for Path {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         for step in &self.0 {

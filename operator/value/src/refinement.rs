@@ -1,37 +1,47 @@
-//! What is known of an unknown value.
+//! Constraints on the final value of an unknown.
 
 use std::sync::Arc;
 
 use crate::Number;
 
-/// A number bound.
+/// A lower or upper bound on a number.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Bound {
     /// The limit.
     pub value: Number,
-    /// May the value equal the limit?
+    /// Whether the number may equal the limit.
     pub inclusive: bool,
 }
 
-/// Facts about an unknown value; the fields that do not fit its type stay empty. Never on a dynamic unknown.
+impl Bound {
+    pub(crate) fn inclusive(value: Number) -> Self {
+        Self {
+            value,
+            inclusive: true,
+        }
+    }
+}
+
+/// Constraints on an unknown value. Fields that do not apply to its type are `None`. A dynamic unknown has no
+/// refinement.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Refinement {
-    /// Certainly not null.
+    /// Whether the value is guaranteed not to be null.
     pub not_null: bool,
-    /// A string begins with this text (NFC; at most 256 bytes on the wire).
+    /// The known prefix of a string, in NFC. At most 256 bytes are sent to providers.
     pub prefix: Option<Arc<str>>,
-    /// A number is at least this.
+    /// The lower bound of a number.
     pub min: Option<Bound>,
-    /// A number is at most this.
+    /// The upper bound of a number.
     pub max: Option<Bound>,
-    /// A collection has at least so many elements.
+    /// The minimum length of a collection.
     pub length_min: Option<u64>,
-    /// A collection has at most so many elements.
+    /// The maximum length of a collection.
     pub length_max: Option<u64>,
 }
 
 impl Refinement {
-    /// Only: not null.
+    /// A refinement that only excludes null.
     pub fn not_null() -> Self {
         Self {
             not_null: true,
@@ -39,7 +49,7 @@ impl Refinement {
         }
     }
 
-    /// Nothing known?
+    /// Whether there are no constraints.
     pub fn is_empty(&self) -> bool {
         *self == Self::default()
     }

@@ -1,13 +1,15 @@
-//! Schemas of providers: what a block may hold, and the object type that follows from it.
+//! Provider schemas, and the object types that they imply.
 //!
-//! Source: Terraform `internal/configs/configschema`.
+//! Behavior reference: Terraform `internal/configs/configschema`.
 
 use std::{collections::BTreeMap, sync::Arc};
 
-pub use crate::offered::{Maker, Offered};
+#[doc(hidden)]
+pub use crate::compat::{Maker, Offered};
+pub use crate::lazy_map::{LazyMap, Loader};
 use crate::{ObjectAttr, ObjectType, PathStep, Type};
 
-/// All that a provider offers.
+/// The schemas and capabilities of a provider.
 #[derive(Clone, Debug, Default)]
 pub struct ProviderSchema {
     /// The provider's own configuration.
@@ -15,24 +17,24 @@ pub struct ProviderSchema {
     /// The `provider_meta` block, if the provider takes one.
     pub provider_meta: Option<Schema>,
     /// Managed resource types.
-    pub resources: Offered<Schema>,
+    pub resources: LazyMap<Schema>,
     /// Data sources.
-    pub data_sources: Offered<Schema>,
+    pub data_sources: LazyMap<Schema>,
     /// Ephemeral resource types.
-    pub ephemeral_resources: Offered<Schema>,
-    /// Actions: what the `config` block of each holds.
-    pub actions: Offered<Block>,
-    /// Resource types whose objects can be listed: what the `config` block of each list holds.
-    pub lists: Offered<Schema>,
-    /// Functions.
+    pub ephemeral_resources: LazyMap<Schema>,
+    /// The schema of the `config` block of each action type.
+    pub actions: LazyMap<Block>,
+    /// The schema of the `config` block of each list resource type.
+    pub lists: LazyMap<Schema>,
+    /// Provider-defined functions.
     pub functions: BTreeMap<Arc<str>, Function>,
-    /// Does the provider want to be asked to plan deletions?
+    /// Whether the provider expects a plan request before a resource is destroyed.
     pub plan_destroy: bool,
-    /// May the schema be kept and not asked again of later processes?
+    /// Whether a new provider process works without a schema request, so that a cached schema can be used.
     pub get_provider_schema_optional: bool,
-    /// Can it move resources across types?
+    /// Whether the provider supports moving state between resource types.
     pub move_resource_state: bool,
-    /// Can it tell the configuration that an object would have?
+    /// Whether the provider can generate configuration for an existing object.
     pub generate_resource_config: bool,
 }
 
@@ -41,7 +43,7 @@ pub struct ProviderSchema {
 pub struct Schema {
     /// Schema version, for upgrades.
     pub version: i64,
-    /// The content.
+    /// The attributes and nested blocks.
     pub block: Block,
     /// The identity schema, if the type has one.
     pub identity: Option<IdentitySchema>,
@@ -50,9 +52,9 @@ pub struct Schema {
 /// The signature of a function.
 #[derive(Clone, Debug)]
 pub struct Function {
-    /// In order.
+    /// The positional parameters.
     pub params: Vec<Parameter>,
-    /// The parameter that further arguments are for.
+    /// The parameter for any additional arguments.
     pub variadic: Option<Parameter>,
     /// The type of the result.
     pub result: Type,
@@ -61,29 +63,29 @@ pub struct Function {
 /// A parameter of a function.
 #[derive(Clone, Debug)]
 pub struct Parameter {
-    /// For people: arguments are given by position.
+    /// The name used in diagnostics.
     pub name: String,
-    /// Arguments are converted to this.
+    /// The type that the argument is converted to.
     pub ty: Type,
-    /// May it be null?
+    /// Whether the argument may be null.
     pub null: bool,
-    /// May it be unknown, or hold what is?
+    /// Whether the argument may be unknown or contain unknown values.
     pub unknown: bool,
 }
 
 impl Function {
-    /// The parameter that the argument of this index is for, if there is one.
-    pub fn param(&self, at: usize) -> Option<&Parameter> {
-        self.params.get(at).or(self.variadic.as_ref())
+    /// The parameter that receives the argument at `index`.
+    pub fn param(&self, index: usize) -> Option<&Parameter> {
+        self.params.get(index).or(self.variadic.as_ref())
     }
 }
 
 /// The identity of a resource type.
 #[derive(Clone, Debug)]
 pub struct IdentitySchema {
-    /// Its own version.
+    /// The version, which is independent of the resource schema's version.
     pub version: i64,
-    /// Its attributes: type and whether import must give it.
+    /// The type of each attribute, and whether an import requires it.
     pub attributes: BTreeMap<Arc<str>, (Type, bool)>,
 }
 
@@ -97,7 +99,7 @@ impl IdentitySchema {
         )
     }
 
-    /// What an import block gives: all that import must have, and others if they are known.
+    /// The type constraint for an `import` block's identity. Attributes that import does not require are optional.
     pub fn import_type(&self) -> Type {
         let attrs = self.attributes.iter().map(|(name, (ty, required))| ObjectAttr {
             name: name.clone(),
@@ -111,43 +113,43 @@ impl IdentitySchema {
 /// Attributes and nested blocks.
 #[derive(Clone, Debug, Default)]
 pub struct Block {
-    /// By name.
+    /// The attributes, by name.
     pub attributes: BTreeMap<Arc<str>, Attribute>,
-    /// By type.
+    /// The nested block types, by name.
     pub blocks: BTreeMap<Arc<str>, NestedBlock>,
-    /// Set where the whole block is deprecated (the text may be empty).
+    /// The deprecation message, if the block is deprecated. It may be empty.
     pub deprecated: Option<String>,
 }
 
-/// One argument or result.
+/// The schema of an argument or computed attribute.
 #[derive(Clone, Debug)]
 pub struct Attribute {
-    /// Its type.
+    /// The type or nested attributes.
     pub ty: AttributeType,
-    /// Must it be set?
+    /// Whether the configuration must set the attribute.
     pub required: bool,
-    /// May it be set?
+    /// Whether the configuration may set or omit the attribute.
     pub optional: bool,
-    /// May the provider set it?
+    /// Whether the provider may compute the value.
     pub computed: bool,
-    /// Is it sensitive by itself?
+    /// Whether the provider declares the attribute sensitive.
     pub sensitive: bool,
-    /// Is it sent to the provider but never kept?
+    /// Whether the value is sent to the provider but never stored in a plan or state.
     pub write_only: bool,
-    /// Set where it is deprecated (the text may be empty).
+    /// The deprecation message, if the attribute is deprecated. It may be empty.
     pub deprecated: Option<String>,
 }
 
-/// A plain type, or attributes of their own (protocol 6).
+/// The type of an attribute.
 #[derive(Clone, Debug)]
 pub enum AttributeType {
-    /// A type.
+    /// An ordinary type constraint.
     Plain(Type),
-    /// Nested attributes.
+    /// Nested attributes with their own schemas, which require protocol 6.
     Nested {
-        /// How many there are and how they are told apart.
+        /// The kind of collection that holds the nested objects.
         nesting: Nesting,
-        /// By name.
+        /// The attributes of each nested object, by name.
         attributes: BTreeMap<Arc<str>, Attribute>,
     },
 }
@@ -155,28 +157,28 @@ pub enum AttributeType {
 /// A nested block type.
 #[derive(Clone, Debug)]
 pub struct NestedBlock {
-    /// How many there are and how they are told apart.
+    /// The kind of collection that holds the blocks.
     pub nesting: Nesting,
-    /// The content of each.
+    /// The schema of each block.
     pub block: Block,
-    /// At least so many.
+    /// The minimum number of blocks.
     pub min_items: u64,
-    /// At most so many; 0: no limit.
+    /// The maximum number of blocks, or 0 for no limit.
     pub max_items: u64,
 }
 
-/// How nested blocks or attributes are held.
+/// How nested blocks or objects are combined into one value.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Nesting {
-    /// One or none.
+    /// One object, or null.
     Single,
-    /// Always one, never null (blocks only).
+    /// One object that is never null. Only blocks use this mode.
     Group,
-    /// In order.
+    /// A list of objects.
     List,
-    /// Without order.
+    /// A set of objects.
     Set,
-    /// By key (blocks: by their one label).
+    /// A map of objects. A block's label is its key.
     Map,
 }
 
@@ -191,21 +193,20 @@ impl Block {
         Type::object(attributes.chain(blocks))
     }
 
-    /// Is any attribute sensitive, at any depth?
+    /// Whether any attribute is sensitive, including nested ones.
     pub fn has_sensitive(&self) -> bool {
         self.attributes.values().any(Attribute::has_sensitive)
             || self.blocks.values().any(|nested| nested.block.has_sensitive())
     }
-}
 
-impl Block {
-    /// The attribute that the path leads to; `None` where it leads to a block, an element or into a plain value.
+    /// Returns the attribute at a path. Returns `None` if the path ends at a block or element, or inside a plain
+    /// attribute.
     pub fn attribute_at(&self, path: &[PathStep]) -> Option<&Attribute> {
         let mut block = self;
-        for (at, step) in path.iter().enumerate() {
+        for (index, step) in path.iter().enumerate() {
             let PathStep::Attr(name) = step else { continue };
             if let Some(attribute) = block.attributes.get(name) {
-                return attribute.within(path.get(at + 1..).unwrap_or_default());
+                return attribute.descendant(path.get(index + 1..).unwrap_or_default());
             }
             block = &block.blocks.get(name)?.block;
         }
@@ -214,23 +215,23 @@ impl Block {
 }
 
 impl Attribute {
-    /// As [`Block::attribute_at`], from the attributes of a nested attribute type.
+    /// Like [`Block::attribute_at`], but starts at the attributes of a nested attribute type.
     pub fn nested_at<'s>(
         attributes: &'s BTreeMap<Arc<str>, Attribute>,
         path: &[PathStep],
     ) -> Option<&'s Attribute> {
-        let named = |step: &PathStep| match step {
+        let lookup = |step: &PathStep| match step {
             PathStep::Attr(name) => attributes.get(name),
             PathStep::Index(_) => None,
         };
-        let (at, attribute) = path
+        let (index, attribute) = path
             .iter()
             .enumerate()
-            .find_map(|(at, step)| Some((at, named(step)?)))?;
-        attribute.within(path.get(at + 1..).unwrap_or_default())
+            .find_map(|(index, step)| Some((index, lookup(step)?)))?;
+        attribute.descendant(path.get(index + 1..).unwrap_or_default())
     }
 
-    fn within(&self, rest: &[PathStep]) -> Option<&Attribute> {
+    fn descendant(&self, rest: &[PathStep]) -> Option<&Attribute> {
         match &self.ty {
             _ if rest.is_empty() => Some(self),
             AttributeType::Nested { attributes, .. } => Self::nested_at(attributes, rest),
@@ -238,7 +239,7 @@ impl Attribute {
         }
     }
 
-    /// The type of its values.
+    /// The type of the attribute's values.
     pub fn ty(&self) -> Type {
         match &self.ty {
             AttributeType::Plain(ty) => ty.clone(),
@@ -248,7 +249,7 @@ impl Attribute {
                         .iter()
                         .map(|(name, attribute)| (name.clone(), attribute.ty())),
                 );
-                nesting.around(object)
+                nesting.wrap(object)
             }
         }
     }
@@ -263,24 +264,24 @@ impl Attribute {
 }
 
 impl NestedBlock {
-    /// The type of the value all blocks of this type make up. Lists and maps whose blocks hold dynamic types become
-    /// dynamic (a tuple or object once known), as in Terraform `implied_type.go`.
+    /// The type of the combined value of these blocks. As in Terraform, a list or map of blocks that contain dynamic
+    /// types is itself dynamic, and its value is a tuple or object.
     pub fn ty(&self) -> Type {
         let object = self.block.ty();
         match self.nesting {
             Nesting::List | Nesting::Map if object.has_dynamic() => Type::Dynamic,
-            nesting => nesting.around(object),
+            nesting => nesting.wrap(object),
         }
     }
 }
 
 impl Nesting {
-    /// Is there at most one, so that the value is the object itself?
+    /// Whether the value is a single object instead of a collection.
     pub fn is_one(self) -> bool {
         matches!(self, Nesting::Single | Nesting::Group)
     }
 
-    fn around(self, object: Type) -> Type {
+    fn wrap(self, object: Type) -> Type {
         match self {
             Nesting::Single | Nesting::Group => object,
             Nesting::List => Type::list(object),

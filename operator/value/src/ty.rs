@@ -1,11 +1,11 @@
-//! Types, as cty has them.
+//! The type system, which matches go-cty's.
 
 use std::{fmt, sync::Arc};
 
 /// A type or type constraint.
 #[derive(Clone, PartialEq, Eq, Hash)]
 pub enum Type {
-    /// Any type: of a value it means "not known yet", of a constraint `any`.
+    /// `any` in a constraint. As the type of a value, it means that the type is not yet known.
     Dynamic,
     /// `bool`
     Bool,
@@ -36,19 +36,19 @@ pub struct ObjectType {
 pub struct ObjectAttr {
     /// The name, in NFC.
     pub name: Arc<str>,
-    /// Its type.
+    /// The attribute's type.
     pub ty: Type,
-    /// May it be left out? Only constraints have optional attributes, types of values never.
+    /// Whether the attribute may be omitted. This is true only in constraints, never in the type of a value.
     pub optional: bool,
 }
 
 impl ObjectType {
-    /// An object type; of a name given twice the last one counts.
+    /// Creates an object type. If a name is repeated, the last attribute wins.
     pub fn new(attrs: impl IntoIterator<Item = ObjectAttr>) -> Self {
         let mut attrs: Vec<ObjectAttr> = attrs.into_iter().collect();
         if !attrs.is_sorted_by(|a, b| a.name < b.name) {
             attrs.sort_by(|a, b| a.name.cmp(&b.name));
-            // Stable sort keeps the given order among equals; the reverse pass keeps the last of them.
+            // The sort is stable and `dedup_by` retains the first duplicate, so reversing retains the last.
             attrs.reverse();
             attrs.dedup_by(|a, b| a.name == b.name);
             attrs.reverse();
@@ -56,17 +56,17 @@ impl ObjectType {
         Self { attrs: attrs.into() }
     }
 
-    /// The attributes in order of their names.
+    /// The attributes, sorted by name.
     pub fn attrs(&self) -> &[ObjectAttr] {
         &self.attrs
     }
 
-    /// The attribute of this name.
+    /// Looks up an attribute by name.
     pub fn get(&self, name: &str) -> Option<&ObjectAttr> {
         self.attrs
             .binary_search_by(|attr| (*attr.name).cmp(name))
             .ok()
-            .and_then(|at| self.attrs.get(at))
+            .and_then(|index| self.attrs.get(index))
     }
 
     /// Like [`Self::get`], but tries the position `expected` first. Encoded attributes are usually in order.
@@ -108,12 +108,12 @@ impl Type {
         }))))
     }
 
-    /// `bool`, `number` or `string`?
+    /// Whether the type is `bool`, `number` or `string`.
     pub fn is_primitive(&self) -> bool {
         matches!(self, Type::Bool | Type::Number | Type::String)
     }
 
-    /// List, set or map?
+    /// Whether the type is a list, set or map.
     pub fn is_collection(&self) -> bool {
         matches!(self, Type::List(_) | Type::Set(_) | Type::Map(_))
     }
@@ -126,7 +126,7 @@ impl Type {
         }
     }
 
-    /// Does [`Type::Dynamic`] occur anywhere in it?
+    /// Whether the type is or contains [`Type::Dynamic`].
     pub fn has_dynamic(&self) -> bool {
         match self {
             Type::Dynamic => true,
@@ -137,7 +137,7 @@ impl Type {
         }
     }
 
-    /// Does an optional attribute occur anywhere in it?
+    /// Whether the type contains an optional attribute at any depth.
     pub fn has_optional(&self) -> bool {
         match self {
             Type::Dynamic | Type::Bool | Type::Number | Type::String => false,
@@ -150,7 +150,7 @@ impl Type {
         }
     }
 
-    /// The type with no attribute optional: what values that conform to the constraint have.
+    /// Makes every attribute required, which gives the type of values converted to this constraint.
     #[must_use]
     pub fn without_optional(&self) -> Type {
         if !self.has_optional() {
@@ -171,7 +171,7 @@ impl Type {
         }
     }
 
-    /// The words for people: `string`, `list of number`, `object` (cty `FriendlyName`).
+    /// A short name for messages, such as `string`, `list of number` or `object`.
     pub fn friendly_name(&self) -> String {
         match self {
             Type::Dynamic => "dynamic".to_owned(),
@@ -193,7 +193,7 @@ impl fmt::Debug for Type {
     }
 }
 
-/// As a type constraint is written: `object({a = string, b = optional(number)})`.
+/// Formats in type constraint syntax: `object({a = string, b = optional(number)})`.
 impl fmt::Display for Type {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
@@ -206,15 +206,15 @@ impl fmt::Display for Type {
             Type::Map(element) => write!(f, "map({element})"),
             Type::Tuple(items) => {
                 f.write_str("tuple([")?;
-                for (at, item) in items.iter().enumerate() {
-                    write!(f, "{}{item}", if at > 0 { ", " } else { "" })?;
+                for (index, item) in items.iter().enumerate() {
+                    write!(f, "{}{item}", if index > 0 { ", " } else { "" })?;
                 }
                 f.write_str("])")
             }
             Type::Object(object) => {
                 f.write_str("object({")?;
-                for (at, attr) in object.attrs().iter().enumerate() {
-                    write!(f, "{}{} = ", if at > 0 { ", " } else { "" }, attr.name)?;
+                for (index, attr) in object.attrs().iter().enumerate() {
+                    write!(f, "{}{} = ", if index > 0 { ", " } else { "" }, attr.name)?;
                     if attr.optional {
                         write!(f, "optional({})", attr.ty)?;
                     } else {

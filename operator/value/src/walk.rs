@@ -1,16 +1,15 @@
-//! Going through a value with the path to each part: walking, transforming, taking marks off and putting them back.
+//! Traversals that track the path to each part of a value.
 
 use crate::{Data, Marks, Path, PathStep, Value, ops::OpError};
 
 impl Value {
-    /// Visits the value and all inside, outer first, with the path from here. `visit` tells whether to go inside.
+    /// Visits the value and its nested values, parents first. `visit` returns whether to descend into the children.
     pub fn walk(&self, visit: &mut dyn FnMut(&Path, &Value) -> bool) {
         walk_at(self, &mut Path::root(), visit);
     }
 
-    /// Rebuilds the value from what `change` makes of each part, inner first (cty `Transform`). Marks of a container
-    /// stay on it while it is rebuilt. In a list, set or map the changed elements must again have one type, which
-    /// becomes the element type.
+    /// Rebuilds the value by applying `change` to each part, children first. Containers keep their marks. The new
+    /// elements of a list, set or map must all have the same type, which becomes its element type.
     pub fn transform<E: From<OpError>>(
         &self,
         change: &mut dyn FnMut(&Path, Value) -> Result<Value, E>,
@@ -18,23 +17,22 @@ impl Value {
         transform_at(self, &mut Path::root(), change)
     }
 
-    /// The value without any mark, and where each mark was: outer first. Marks inside a set are on the set.
+    /// Removes all marks and returns them with their paths, parents first. The marks of set members are on the set.
     pub fn unmark_deep_with_paths(self) -> (Value, Vec<(Path, Marks)>) {
-        let mut found = Vec::new();
+        let mut marked_paths = Vec::new();
         if self.marks_deep().is_empty() {
-            return (self, found);
+            return (self, marked_paths);
         }
         self.walk(&mut |path, value| {
             if !value.marks().is_empty() {
-                found.push((path.clone(), value.marks()));
+                marked_paths.push((path.clone(), value.marks()));
             }
             !value.marks_deep().is_empty()
         });
-        (self.unmark_deep().0, found)
+        (self.unmark_deep().0, marked_paths)
     }
 
-    /// The value with these marks added at these paths; paths that lead nowhere are ignored, those into a set mark the
-    /// set.
+    /// Adds marks at the given paths. Nonexistent paths are ignored, and a path into a set marks the whole set.
     #[must_use]
     pub fn mark_paths(self, marks: &[(Path, Marks)]) -> Value {
         if marks.is_empty() {
@@ -52,38 +50,38 @@ fn walk_at(value: &Value, path: &mut Path, visit: &mut dyn FnMut(&Path, &Value) 
     if !visit(path, value) {
         return;
     }
-    let mut inside = |step: PathStep, item: &Value| {
+    let mut visit_child = |step: PathStep, item: &Value| {
         path.0.push(step);
         walk_at(item, path, visit);
         path.0.pop();
     };
     match value.data() {
         Data::List(_, items) | Data::Tuple(items) => {
-            for (at, item) in items.iter().enumerate() {
-                inside(position(at), item);
+            for (index, item) in items.iter().enumerate() {
+                visit_child(index_step(index), item);
             }
         }
         Data::Set(_, items) => {
             for item in items.iter() {
-                inside(PathStep::Index(item.clone()), item);
+                visit_child(PathStep::Index(item.clone()), item);
             }
         }
         Data::Map(_, entries) => {
             for (name, item) in entries.iter() {
-                inside(PathStep::Index(Data::String(name.clone()).into()), item);
+                visit_child(PathStep::Index(Data::String(name.clone()).into()), item);
             }
         }
         Data::Object(attrs) => {
             for (name, item) in attrs.iter() {
-                inside(PathStep::Attr(name.clone()), item);
+                visit_child(PathStep::Attr(name.clone()), item);
             }
         }
         Data::Null(_) | Data::Unknown(..) | Data::Bool(_) | Data::Number(_) | Data::String(_) => {}
     }
 }
 
-fn position(at: usize) -> PathStep {
-    PathStep::Index(Value::number(at))
+fn index_step(index: usize) -> PathStep {
+    PathStep::Index(Value::number(index))
 }
 
 fn transform_at<E: From<OpError>>(
@@ -91,45 +89,45 @@ fn transform_at<E: From<OpError>>(
     path: &mut Path,
     change: &mut dyn FnMut(&Path, Value) -> Result<Value, E>,
 ) -> Result<Value, E> {
-    let mut inside = |step: PathStep, item: &Value| {
+    let mut visit_child = |step: PathStep, item: &Value| {
         path.0.push(step);
         let changed = transform_at(item, path, change);
         path.0.pop();
         changed
     };
-    let mixed = || E::from(OpError::new("the transformed elements have different types"));
+    let mixed_types_error = || E::from(OpError::new("the transformed elements have different types"));
     let rebuilt = match value.data() {
         Data::List(_, items) if !items.is_empty() => {
             let items = items
                 .iter()
                 .enumerate()
-                .map(|(at, item)| inside(position(at), item));
-            crate::ops::list_of(items.collect::<Result<_, E>>()?).ok_or_else(mixed)?
+                .map(|(index, item)| visit_child(index_step(index), item));
+            crate::ops::list_of(items.collect::<Result<_, E>>()?).ok_or_else(mixed_types_error)?
         }
         Data::Set(_, items) if !items.is_empty() => {
             let items = items
                 .iter()
-                .map(|item| inside(PathStep::Index(item.clone()), item));
-            crate::ops::set_of(items.collect::<Result<_, E>>()?).ok_or_else(mixed)?
+                .map(|item| visit_child(PathStep::Index(item.clone()), item));
+            crate::ops::set_of(items.collect::<Result<_, E>>()?).ok_or_else(mixed_types_error)?
         }
         Data::Map(_, entries) if !entries.is_empty() => {
             let entries = entries.iter().map(|(name, item)| {
                 let step = PathStep::Index(Data::String(name.clone()).into());
-                Ok((name.clone(), inside(step, item)?))
+                Ok((name.clone(), visit_child(step, item)?))
             });
-            crate::ops::map_of(entries.collect::<Result<_, E>>()?).ok_or_else(mixed)?
+            crate::ops::map_of(entries.collect::<Result<_, E>>()?).ok_or_else(mixed_types_error)?
         }
         Data::Tuple(items) => {
             let items = items
                 .iter()
                 .enumerate()
-                .map(|(at, item)| inside(position(at), item));
+                .map(|(index, item)| visit_child(index_step(index), item));
             Value::tuple(items.collect::<Result<_, E>>()?)
         }
         Data::Object(attrs) => {
             let attrs = attrs
                 .iter()
-                .map(|(name, item)| Ok((name.clone(), inside(PathStep::Attr(name.clone()), item)?)));
+                .map(|(name, item)| Ok((name.clone(), visit_child(PathStep::Attr(name.clone()), item)?)));
             Value::object_of(attrs.collect::<Result<_, E>>()?)
         }
         other => Value::from(other.clone()),
@@ -137,29 +135,29 @@ fn transform_at<E: From<OpError>>(
     change(path, rebuilt.with_marks(value.marks()))
 }
 
-/// Adds the marks whose path is used up here, and passes the others on to the element they lead to.
+/// Applies the marks whose path is empty, and passes the others to the corresponding children.
 fn mark_at(value: &Value, marks: &[(&[PathStep], Marks)]) -> Value {
-    let mut own = Marks::NONE;
-    let mut deeper: Vec<(&PathStep, &[PathStep], Marks)> = Vec::new();
-    for (path, its_marks) in marks {
+    let mut own_marks = Marks::NONE;
+    let mut nested: Vec<(&PathStep, &[PathStep], Marks)> = Vec::new();
+    for (path, path_marks) in marks {
         match path.split_first() {
-            None => own = own.union(*its_marks),
-            Some((step, rest)) => deeper.push((step, rest, *its_marks)),
+            None => own_marks = own_marks.union(*path_marks),
+            Some((step, rest)) => nested.push((step, rest, *path_marks)),
         }
     }
-    if deeper.is_empty() {
-        return value.clone().with_marks(own);
+    if nested.is_empty() {
+        return value.clone().with_marks(own_marks);
     }
     let name_of = |step: &PathStep| match step {
         PathStep::Attr(name) => Some(name.clone()),
         PathStep::Index(key) => key.as_str().cloned(),
     };
-    let named = |entries: &std::collections::BTreeMap<_, Value>| {
+    let mark_entries = |entries: &std::collections::BTreeMap<_, Value>| {
         let mut entries = entries.clone();
         let mut by_name = std::collections::BTreeMap::<_, Vec<(&[PathStep], Marks)>>::new();
-        for (step, rest, its_marks) in &deeper {
+        for (step, rest, path_marks) in &nested {
             if let Some(name) = name_of(step) {
-                by_name.entry(name).or_default().push((rest, *its_marks));
+                by_name.entry(name).or_default().push((rest, *path_marks));
             }
         }
         for (name, marks) in by_name {
@@ -169,41 +167,43 @@ fn mark_at(value: &Value, marks: &[(&[PathStep], Marks)]) -> Value {
         }
         entries
     };
-    let numbered = |items: &[Value]| {
+    let mark_items = |items: &[Value]| {
         let mut items = items.to_vec();
         let mut by_position = std::collections::BTreeMap::<usize, Vec<(&[PathStep], Marks)>>::new();
-        for (step, rest, its_marks) in &deeper {
+        for (step, rest, path_marks) in &nested {
             if let PathStep::Index(key) = step
-                && let Some(at) = key
+                && let Some(index) = key
                     .as_number()
-                    .and_then(|at| at.to_i64())
-                    .and_then(|at| usize::try_from(at).ok())
+                    .and_then(|index| index.to_i64())
+                    .and_then(|index| usize::try_from(index).ok())
             {
-                by_position.entry(at).or_default().push((rest, *its_marks));
+                by_position.entry(index).or_default().push((rest, *path_marks));
             }
         }
-        for (at, marks) in by_position {
-            if let Some(item) = items.get_mut(at) {
+        for (index, marks) in by_position {
+            if let Some(item) = items.get_mut(index) {
                 *item = mark_at(item, &marks);
             }
         }
         items
     };
     let marked = match value.data() {
-        Data::List(element, items) => Value::list(element.clone(), numbered(items)),
-        Data::Tuple(items) => Value::tuple(numbered(items)),
-        Data::Map(element, entries) => Value::map_of(element.clone(), named(entries)),
-        Data::Object(attrs) => Value::object_of(named(attrs)),
+        Data::List(element, items) => Value::list(element.clone(), mark_items(items)),
+        Data::Tuple(items) => Value::tuple(mark_items(items)),
+        Data::Map(element, entries) => Value::map_of(element.clone(), mark_entries(entries)),
+        Data::Object(attrs) => Value::object_of(mark_entries(attrs)),
         Data::Set(_, items) => {
-            own = deeper.iter().fold(own, |own, (step, _, its_marks)| match step {
-                PathStep::Index(key) if items.contains(key) => own.union(*its_marks),
-                _ => own,
-            });
+            own_marks = nested
+                .iter()
+                .fold(own_marks, |own_marks, (step, _, path_marks)| match step {
+                    PathStep::Index(key) if items.contains(key) => own_marks.union(*path_marks),
+                    _ => own_marks,
+                });
             Value::from(value.data().clone())
         }
         other => Value::from(other.clone()),
     };
-    marked.with_marks(value.marks()).with_marks(own)
+    marked.with_marks(value.marks()).with_marks(own_marks)
 }
 
 #[cfg(test)]
@@ -224,16 +224,16 @@ mod tests {
     }
 
     #[test]
-    fn marks_come_off_and_go_back() {
-        let (plain, marks) = sample().unmark_deep_with_paths();
-        let shown: Vec<String> = marks.iter().map(|(path, _)| path.to_string()).collect();
-        assert_eq!(shown, [".a", ".l[1]"]);
-        assert!(plain.marks_deep().is_empty());
-        assert_eq!(plain.mark_paths(&marks), sample());
+    fn marks_can_be_removed_and_restored() {
+        let (unmarked, marks) = sample().unmark_deep_with_paths();
+        let paths: Vec<String> = marks.iter().map(|(path, _)| path.to_string()).collect();
+        assert_eq!(paths, [".a", ".l[1]"]);
+        assert!(unmarked.marks_deep().is_empty());
+        assert_eq!(unmarked.mark_paths(&marks), sample());
     }
 
     #[test]
-    fn transforming_keeps_marks_and_renews_the_element_type() {
+    fn transform_preserves_marks_and_updates_the_element_type() {
         let changed = sample().transform::<OpError>(&mut |_, value| match value.data() {
             Data::Number(number) => Ok(Value::string(number.to_string()).with_marks(value.marks())),
             _ => Ok(value),

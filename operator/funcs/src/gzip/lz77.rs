@@ -11,7 +11,7 @@ const MAX_LENGTH: usize = 258;
 /// A match of `MIN_LENGTH` bytes is only used within this distance.
 const MAX_SHORT_DISTANCE: usize = 4096;
 /// A shorter match is dropped if the next position has a longer one.
-const LAZY_BELOW: usize = 16;
+const LAZY_MATCH_LIMIT: usize = 16;
 /// The nearest match of at least this length wins over longer ones.
 const SUFFICIENT_LENGTH: usize = 128;
 const MAX_CANDIDATES: usize = 128;
@@ -47,7 +47,7 @@ pub(super) fn tokens(input: &[u8]) -> impl Iterator<Item = Token> {
     from_fn(move || {
         let literal = Token::Literal(*input.get(position)?);
         let mut token = dictionary.best_match(position).unwrap_or(literal);
-        if (MIN_LENGTH..LAZY_BELOW).contains(&token.length())
+        if (MIN_LENGTH..LAZY_MATCH_LIMIT).contains(&token.length())
             && dictionary
                 .best_match(position + 1)
                 .is_some_and(|next| next.length() > token.length())

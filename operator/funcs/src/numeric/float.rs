@@ -26,7 +26,7 @@ impl WideFloat {
         }
     }
 
-    fn times(self, other: Self) -> Self {
+    fn multiply(self, other: Self) -> Self {
         Self::new(
             self.significand * other.significand,
             self.exponent + other.exponent,
@@ -65,12 +65,12 @@ pub(super) fn pow(base: f64, power: f64) -> f64 {
         (_, r) => exp(r * log(base)),
     };
     let squares = std::iter::successors(Some(WideFloat::new(base, 0)), |square| {
-        Some(square.times(*square))
+        Some(square.multiply(*square))
     });
     let product = (0..u64::BITS - n.leading_zeros())
         .zip(squares)
         .filter(|(bit, _)| (n >> bit) & 1 == 1)
-        .fold(root, |product, (_, square)| product.times(square));
+        .fold(root, |product, (_, square)| product.multiply(square));
     if power < 0.0 {
         product.reciprocal()
     } else {

@@ -389,11 +389,11 @@ impl<'a> Translator<'a> {
             return Ok(false);
         };
         let name = inner.strip_prefix('^').unwrap_or(inner);
-        let known = [
+        let names = [
             "alnum", "alpha", "ascii", "blank", "cntrl", "digit", "graph", "lower", "print", "punct",
             "space", "upper", "word", "xdigit",
         ];
-        if !known.contains(&name) {
+        if !names.contains(&name) {
             return Err(format!("unknown character class {inner:?}"));
         }
         self.out.push_str(&format!("[:{inner}:]"));

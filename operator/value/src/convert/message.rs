@@ -1,8 +1,8 @@
-//! What to say where there is no conversion between two types.
+//! Error messages for types that have no conversion.
 
 use crate::{Marks, Type, describe};
 
-/// Why a value of type `from` cannot be used as `to`, naming the first part that does not fit.
+/// Explains why type `from` cannot be converted to `to`, naming the first incompatible part.
 pub fn mismatch(from: &Type, to: &Type) -> String {
     explain(Marks::NONE, from, to)
 }
@@ -11,17 +11,23 @@ pub fn mismatch(from: &Type, to: &Type) -> String {
 pub(super) fn explain(keys: Marks, from: &Type, to: &Type) -> String {
     match (from, to) {
         (Type::Object(from), Type::Object(to)) => {
-            for want in to.attrs() {
-                match from.get(&want.name) {
-                    None if want.optional => {}
-                    None => return format!("attribute {:?} is required", want.name),
-                    Some(have) if have.ty != want.ty && !super::is_possible(&have.ty, &want.ty) => {
-                        return format!("attribute {:?}: {}", want.name, explain(keys, &have.ty, &want.ty));
+            for expected in to.attrs() {
+                match from.get(&expected.name) {
+                    None if expected.optional => {}
+                    None => return format!("attribute {:?} is required", expected.name),
+                    Some(actual)
+                        if actual.ty != expected.ty && !super::is_possible(&actual.ty, &expected.ty) =>
+                    {
+                        return format!(
+                            "attribute {:?}: {}",
+                            expected.name,
+                            explain(keys, &actual.ty, &expected.ty)
+                        );
                     }
                     Some(_) => {}
                 }
             }
-            generic(&Type::Object(from.clone()), &Type::Object(to.clone()))
+            generic_message(&Type::Object(from.clone()), &Type::Object(to.clone()))
         }
         (Type::Tuple(from), Type::Tuple(to)) if from.len() != to.len() => {
             format!(
@@ -54,7 +60,7 @@ pub(super) fn explain(keys: Marks, from: &Type, to: &Type) -> String {
         | (Type::Map(from), Type::Map(to)) => {
             format!("incorrect element type: {}", explain(keys, from, to))
         }
-        _ => generic(from, to),
+        _ => generic_message(from, to),
     }
 }
 
@@ -62,10 +68,10 @@ fn element_mismatch<'a>(keys: Marks, pairs: impl Iterator<Item = (&'a Type, &'a 
     pairs
         .enumerate()
         .find(|(_, (from, to))| !super::is_possible(from, to))
-        .map(|(at, (from, to))| format!("element {at}: {}", explain(keys, from, to)))
+        .map(|(index, (from, to))| format!("element {index}: {}", explain(keys, from, to)))
 }
 
-fn generic(from: &Type, to: &Type) -> String {
+fn generic_message(from: &Type, to: &Type) -> String {
     match to {
         Type::Bool | Type::Number if from.is_primitive() => format!("a {} is required", to.friendly_name()),
         _ => format!("expected {}, found {}", to.friendly_name(), from.friendly_name()),

@@ -1,9 +1,9 @@
-//! Conversion and unification, as go-cty's `cty/convert`.
+//! Type conversion and unification.
 //!
-//! A conversion is planned from the two types alone ([`plan`]) and then run on the value ([`run`]): whether types can be
-//! converted at all does not depend on values, and a collection plans once for all its elements.
+//! A conversion is planned from the two types, then applied to the value, so all elements of a collection share one
+//! plan. A *safe* conversion succeeds for every known value. An *unsafe* one, such as string to number, can fail.
 //!
-//! *Safe* conversions never fail on a known value; *unsafe* ones may (text to number, map to object).
+//! Behavior reference: go-cty `cty/convert`.
 
 mod message;
 mod plan;
@@ -18,10 +18,10 @@ use crate::{Marks, Path, Type, Value, describe};
 pub use message::mismatch;
 use plan::Safety;
 
-/// Why a value could not be converted; has no place yet.
+/// A failed conversion. The caller adds the source range.
 #[derive(Clone, Debug, PartialEq)]
 pub struct ConvertError {
-    /// Where inside the value.
+    /// The path to the part that could not be converted.
     pub path: Path,
     /// The reason. It includes a value only if it comes from [`convert_described`].
     pub message: String,
@@ -35,16 +35,16 @@ impl fmt::Display for ConvertError {
 
 impl std::error::Error for ConvertError {}
 
-/// Converts with unsafe conversions allowed; marks are kept. `to` may have optional attributes, left out ones become
-/// null, and dynamic parts, which stay as they are. The result's type has neither.
+/// Converts a value, preserving marks and allowing unsafe conversions. Missing optional attributes become null. Where
+/// `to` is dynamic, the value keeps its own type.
 pub fn convert(value: &Value, to: &Type) -> Result<Value, ConvertError> {
     if *to == Type::Dynamic || value.has_cached_type(to) {
         return Ok(value.clone());
     }
     let has_type = if to.has_optional() {
-        crate::ops::is_of(value, &to.without_optional())
+        crate::ops::has_exact_type(value, &to.without_optional())
     } else {
-        crate::ops::is_of(value, to)
+        crate::ops::has_exact_type(value, to)
     };
     if has_type {
         return Ok(value.clone());
@@ -89,25 +89,26 @@ pub fn convert_described(value: &Value, to: &Type, inherited: Marks) -> Result<V
     })
 }
 
-/// Can every value of this type be converted safely? Equal types can.
+/// Whether the types are equal or have a conversion that cannot fail.
 pub fn is_safe(from: &Type, to: &Type) -> bool {
     from == to || plan::plan(from, to, Safety::Safe).is_some()
 }
 
-/// Is there a conversion, safe or not, though it may fail for some values? Equal types have one.
+/// Whether the types are equal or have a conversion, which may fail for some values.
 pub fn is_possible(from: &Type, to: &Type) -> bool {
     from == to || plan::plan(from, to, Safety::Unsafe).is_some()
 }
 
-/// The one type all can be converted to, unsafe conversions allowed; `None` if there is none, or no types.
+/// Finds a type that all `types` convert to, allowing unsafe conversions. Returns `None` if there is none or `types` is
+/// empty.
 ///
-/// Dynamic among structural types gives dynamic; cty then makes each value a dynamic unknown, which [`convert()`] to
-/// dynamic does not do.
+/// A dynamic type among structural types makes the result dynamic. go-cty then replaces each value with a dynamic
+/// unknown, whereas [`convert()`] leaves it unchanged.
 pub fn unify(types: &[Type]) -> Option<Type> {
     unify::unify(types, Safety::Unsafe)
 }
 
-/// The one type all can safely be converted to.
+/// Like [`unify()`], but allows only safe conversions.
 pub fn unify_safe(types: &[Type]) -> Option<Type> {
     unify::unify(types, Safety::Safe)
 }

@@ -1,4 +1,4 @@
-//! Planning a conversion from the types alone.
+//! Plans a conversion from the source and target types.
 
 use std::borrow::Cow;
 
@@ -9,9 +9,9 @@ use super::unify::unify;
 /// Which conversions are allowed.
 #[derive(Clone, Copy, PartialEq)]
 pub(super) enum Safety {
-    /// Only those that cannot fail.
+    /// Only conversions that cannot fail.
     Safe,
-    /// Those that depend on the value too.
+    /// Also conversions that fail for some values.
     Unsafe,
 }
 
@@ -64,7 +64,7 @@ fn outer_safety(from: &Type, to: &Type) -> Option<Safety> {
     }
 }
 
-fn member_types(ty: &Type) -> Cow<'_, [Type]> {
+pub(super) fn member_types(ty: &Type) -> Cow<'_, [Type]> {
     match ty {
         Type::Tuple(items) => Cow::Borrowed(&items[..]),
         Type::Object(object) => object.attrs().iter().map(|attr| attr.ty.clone()).collect(),

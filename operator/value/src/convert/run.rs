@@ -152,7 +152,7 @@ fn empty_collection(to: &Type, source: &Value) -> Value {
 /// Gives all items one type. They can differ wherever the target type contains `any`.
 fn unify_in_place(items: &mut [Value], source: &Value, safety: Safety) -> Result<(), ConvertError> {
     let first = items.first().map(Value::ty);
-    if first.is_none_or(|first| items.iter().skip(1).all(|item| ops::is_of(item, &first))) {
+    if first.is_none_or(|first| items.iter().skip(1).all(|item| ops::has_exact_type(item, &first))) {
         return Ok(());
     }
     let types: Vec<Type> = items.iter().map(Value::ty).collect();

@@ -1,25 +1,25 @@
-//! Conversion cases beyond those of the recorded ones.
+//! Conversion tests that supplement the recorded cases.
 
 use crate::{Marks, ObjectAttr, ObjectType, Type, Value, convert, unify};
 
-fn check(value: Value, to: Type, want: Result<Value, &str>) {
-    match (convert(&value, &to), want) {
-        (Ok(got), Ok(want)) => assert_eq!(got, want),
-        (Err(error), Err(at)) => assert_eq!(error.path.to_string(), at, "{}", error.message),
-        (got, want) => panic!("converting {value:?} to {to} gave {got:?}, not {want:?}"),
+fn check(value: Value, to: Type, expected: Result<Value, &str>) {
+    match (convert(&value, &to), expected) {
+        (Ok(actual), Ok(expected)) => assert_eq!(actual, expected),
+        (Err(error), Err(path)) => assert_eq!(error.path.to_string(), path, "{}", error.message),
+        (actual, expected) => panic!("converting {value:?} to {to} gave {actual:?}, not {expected:?}"),
     }
 }
 
 #[test]
-fn a_null_leaves_its_marks_behind_in_an_object_and_takes_them_along_in_a_tuple() {
+fn null_loses_its_marks_in_an_object_but_keeps_them_in_a_tuple() {
     let secret = || Value::null(Type::String).with_marks(Marks::SENSITIVE);
     let attr = |name: &str, optional| ObjectAttr {
         name: name.into(),
         ty: Type::String,
         optional,
     };
-    let wanted = Type::Object(ObjectType::new([attr("a", false), attr("b", true)]).into());
-    let converted = convert(&Value::object([("a", secret())]), &wanted).unwrap();
+    let target = Type::Object(ObjectType::new([attr("a", false), attr("b", true)]).into());
+    let converted = convert(&Value::object([("a", secret())]), &target).unwrap();
     assert_eq!(converted.marks_deep(), Marks::NONE);
     let list = Type::List(Type::String.into());
     let items = Value::tuple(vec![secret(), Value::number(1)]);
@@ -27,7 +27,7 @@ fn a_null_leaves_its_marks_behind_in_an_object_and_takes_them_along_in_a_tuple()
 }
 
 #[test]
-fn marks_stay_where_they_are() {
+fn conversion_preserves_marks() {
     let secret = Value::string("1").with_marks(Marks::SENSITIVE);
     check(
         Value::tuple(vec![secret, Value::number(2)]).with_marks(Marks::EPHEMERAL),
@@ -52,7 +52,7 @@ fn errors_have_the_path() {
 }
 
 #[test]
-fn optional_attributes_leave_no_trace_in_types() {
+fn result_types_have_no_optional_attributes() {
     let optional = |ty| ObjectAttr {
         name: "o".into(),
         ty,
@@ -60,23 +60,29 @@ fn optional_attributes_leave_no_trace_in_types() {
     };
     let inner = Type::Object(ObjectType::new([optional(Type::Bool)]).into());
     let to = Type::Object(ObjectType::new([optional(inner)]).into());
-    let want_inner = Type::object([("o", Type::Bool)]);
+    let expected_inner = Type::object([("o", Type::Bool)]);
     check(
         Value::object::<&str>([]),
         to.clone(),
-        Ok(Value::object([("o", Value::null(want_inner.clone()))])),
+        Ok(Value::object([("o", Value::null(expected_inner.clone()))])),
     );
     check(
         Value::null(Type::Dynamic),
         to,
-        Ok(Value::null(Type::object([("o", want_inner)]))),
+        Ok(Value::null(Type::object([("o", expected_inner)]))),
     );
 }
 
 #[test]
 fn many_types_unify_in_reasonable_time() {
     let types: Vec<Type> = (0..20_000)
-        .map(|at| if at % 2 == 0 { Type::Number } else { Type::String })
+        .map(|index| {
+            if index % 2 == 0 {
+                Type::Number
+            } else {
+                Type::String
+            }
+        })
         .collect();
     assert_eq!(unify(&types), Some(Type::String));
 }

@@ -8,7 +8,7 @@ use std::{
     collections::{BTreeSet, HashSet},
 };
 
-use super::plan::{Safety, plan};
+use super::plan::{Safety, member_types, plan};
 use crate::Type;
 
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -35,11 +35,7 @@ fn constructor(ty: &Type) -> Constructor {
 }
 
 fn members(ty: &Type) -> Vec<Type> {
-    match ty {
-        Type::Tuple(items) => items.to_vec(),
-        Type::Object(object) => object.attrs().iter().map(|attr| attr.ty.clone()).collect(),
-        _ => ty.element().cloned().into_iter().collect(),
-    }
+    member_types(ty).into_owned()
 }
 
 /// A tuple or object type with the layout of `ty` and other member types.
@@ -82,7 +78,7 @@ struct Inputs<'t> {
 }
 
 impl Inputs<'_> {
-    fn convert_to(&self, target: &Type) -> bool {
+    fn all_convert_to(&self, target: &Type) -> bool {
         self.types
             .iter()
             .all(|ty| *ty == target || plan(ty, target, self.safety).is_some())
@@ -92,7 +88,7 @@ impl Inputs<'_> {
     fn pick(&self) -> Option<Type> {
         by_preference(&self.types)
             .into_iter()
-            .find(|target| self.convert_to(target))
+            .find(|target| self.all_convert_to(target))
             .cloned()
     }
 
@@ -105,7 +101,7 @@ impl Inputs<'_> {
             Type::Set(_) => Type::set(element),
             _ => Type::list(element),
         };
-        self.convert_to(&target).then_some(target)
+        self.all_convert_to(&target).then_some(target)
     }
 
     /// Pools the tuples or objects, then unifies the result with the collections.
@@ -138,12 +134,12 @@ impl Inputs<'_> {
             .map(|(ty, row)| with_members(ty, row.iter().map(|_| Type::Dynamic)));
         let layout = layouts.next()?;
         if layouts.all(|other| other == layout) {
-            let column = |at: usize| Vec::from_iter(rows.iter().map(|row| row[at].clone()));
+            let column = |index: usize| Vec::from_iter(rows.iter().map(|row| row[index].clone()));
             let unified: Option<Vec<_>> = (0..rows.first()?.len())
-                .map(|at| unify(&column(at), self.safety))
+                .map(|index| unify(&column(index), self.safety))
                 .collect();
             let target = with_members(&layout, unified?.into_iter());
-            if self.convert_to(&target) {
+            if self.all_convert_to(&target) {
                 return Some(target);
             }
         }

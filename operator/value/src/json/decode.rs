@@ -1,93 +1,92 @@
-//! JSON to values.
+//! Decodes values from JSON.
 
 use std::{collections::BTreeMap, sync::Arc};
 
 use crate::{
-    Data, Number, ObjectType, PathStep, Type, Value, ops,
-    room::{Full, Room},
+    Data, Number, ObjectType, PathStep, Type, Value,
+    decode_budget::{BudgetExceeded, DecodeBudget},
+    ops,
     value::nfc,
 };
 
 use super::{
     DEPTH_LIMIT, WireError,
-    reader::{ENDED, Fault, Reader, Start},
+    reader::{Reader, SyntaxError, ValueKind},
     types,
 };
 
-/// Reads JSON as a value of type `ty`. A dynamic place holds `{"value":…,"type":…}`; primitives are converted to each
-/// other where that is certain; object attributes may be left out and are null then.
+/// Decodes a value of type `ty`. Where the type is dynamic, the JSON must be `{"value":…,"type":…}`. Primitives are
+/// converted if necessary, and missing object attributes become null.
 pub fn decode(json: &[u8], ty: &Type) -> Result<Value, WireError> {
-    decode_within(json, ty, Room::of_text())
+    decode_with_budget(json, ty, DecodeBudget::for_json())
 }
 
-pub(crate) fn decode_within(json: &[u8], ty: &Type, room: Room) -> Result<Value, WireError> {
+pub(crate) fn decode_with_budget(json: &[u8], ty: &Type, budget: DecodeBudget) -> Result<Value, WireError> {
     let ty = ty.without_optional();
-    whole(json, room, |decoder| decoder.value(&ty)).map_err(|(error, _)| error)
+    decode_document(json, budget, |decoder| decoder.value(&ty)).map_err(|(error, _)| error)
 }
 
-/// Reads JSON without a type: objects, tuples, primitives (what `jsondecode` gives). Nulls are of dynamic type.
+/// Decodes JSON to objects, tuples and primitives, as `jsondecode` does. Nulls have the dynamic type.
 pub fn decode_implied(json: &[u8]) -> Result<Value, WireError> {
     decode_implied_located(json).map_err(|(error, _)| error)
 }
 
 /// Like [`decode_implied`], but an error comes with the byte offset at which decoding stopped.
 pub fn decode_implied_located(json: &[u8]) -> Result<Value, (WireError, usize)> {
-    whole(json, Room::of_text(), Decoder::implied)
+    decode_document(json, DecodeBudget::for_json(), Decoder::implied_value)
 }
 
-fn whole<'t>(
+fn decode_document<'t>(
     json: &'t [u8],
-    room: Room,
+    budget: DecodeBudget,
     read: impl FnOnce(&mut Decoder<'t>) -> Result<Value, WireError>,
 ) -> Result<Value, (WireError, usize)> {
-    let reader = Reader::new(json).map_err(|fault| (WireError::at(&[], fault), 0))?;
+    let reader = Reader::new(json).map_err(|error| (WireError::at(&[], error), 0))?;
     let mut decoder = Decoder {
         reader,
         path: Vec::new(),
         depth: 0,
-        room,
+        budget,
     };
     read(&mut decoder)
         .and_then(|value| decoder.read(Reader::finish).map(|()| value))
-        .map_err(|error| {
-            let offset = if error.message == ENDED {
-                json.len()
-            } else {
-                decoder.reader.offset()
-            };
-            (error, offset)
-        })
+        .map_err(|error| (error, decoder.reader.offset()))
 }
 
 struct Decoder<'t> {
     reader: Reader<'t>,
     path: Vec<PathStep>,
     depth: usize,
-    room: Room,
+    budget: DecodeBudget,
 }
 
 impl<'t> Decoder<'t> {
-    fn fail(&self, message: impl Into<String>) -> WireError {
+    fn error(&self, message: impl Into<String>) -> WireError {
         WireError::at(&self.path, message)
     }
 
-    /// Takes room for what is about to be kept.
-    fn reserve(&mut self, take: impl FnOnce(&mut Room) -> Result<(), Full>) -> Result<(), WireError> {
-        take(&mut self.room).map_err(|full| self.fail(full.message()))
+    fn reserve(
+        &mut self,
+        charge: impl FnOnce(&mut DecodeBudget) -> Result<(), BudgetExceeded>,
+    ) -> Result<(), WireError> {
+        charge(&mut self.budget).map_err(|error| self.error(error.message()))
     }
 
-    fn read<T>(&mut self, read: impl FnOnce(&mut Reader<'t>) -> Result<T, Fault>) -> Result<T, WireError> {
-        read(&mut self.reader).map_err(|fault| WireError::at(&self.path, fault))
+    fn read<T>(
+        &mut self,
+        read: impl FnOnce(&mut Reader<'t>) -> Result<T, SyntaxError>,
+    ) -> Result<T, WireError> {
+        read(&mut self.reader).map_err(|error| WireError::at(&self.path, error))
     }
 
-    /// Reads what stands one step further in.
-    fn inside(
+    /// Decodes a child value, tracking its path and enforcing the depth limit.
+    fn child(
         &mut self,
         step: PathStep,
         read: impl FnOnce(&mut Self) -> Result<Value, WireError>,
     ) -> Result<Value, WireError> {
         if self.depth >= DEPTH_LIMIT {
-            return Err(self.fail("the value is nested too deeply"));
+            return Err(self.error("the value is nested too deeply"));
         }
         self.depth += 1;
         self.path.push(step);
@@ -98,78 +97,85 @@ impl<'t> Decoder<'t> {
     }
 
     fn value(&mut self, ty: &Type) -> Result<Value, WireError> {
-        let start = self.read(Reader::start)?;
-        if start == Start::Null {
-            self.read(|reader| reader.word(start))?;
+        let kind = self.read(Reader::peek_kind)?;
+        if kind == ValueKind::Null {
+            self.read(|reader| reader.keyword(kind))?;
             return Ok(Value::null(ty.clone()));
         }
         match ty {
-            Type::Dynamic => self.dynamic(start),
-            Type::Bool | Type::Number | Type::String => self.primitive(ty, start),
-            Type::List(element) | Type::Set(element) => self.sequence(ty, element, start),
-            Type::Map(element) => self.map(element, start),
-            Type::Tuple(types) => self.tuple(types, start),
-            Type::Object(object) => self.object(object, start),
+            Type::Dynamic => self.dynamic(kind),
+            Type::Bool | Type::Number | Type::String => self.primitive(ty, kind),
+            Type::List(element) | Type::Set(element) => self.sequence(ty, element, kind),
+            Type::Map(element) => self.map(element, kind),
+            Type::Tuple(types) => self.tuple(types, kind),
+            Type::Object(object) => self.object(object, kind),
         }
     }
 
-    fn primitive(&mut self, ty: &Type, start: Start) -> Result<Value, WireError> {
-        let value = match (start, ty) {
-            (Start::True | Start::False, Type::Bool | Type::String) => {
-                self.read(|reader| reader.word(start))?;
-                let truth = start == Start::True;
+    fn primitive(&mut self, ty: &Type, kind: ValueKind) -> Result<Value, WireError> {
+        let value = match (kind, ty) {
+            (ValueKind::True | ValueKind::False, Type::Bool | Type::String) => {
+                self.read(|reader| reader.keyword(kind))?;
+                let boolean = kind == ValueKind::True;
                 Some(if *ty == Type::Bool {
-                    Value::bool(truth)
+                    Value::bool(boolean)
                 } else {
-                    Value::string(if truth { "true" } else { "false" })
+                    Value::string(if boolean { "true" } else { "false" })
                 })
             }
-            (Start::Number, Type::String) => Some(Value::string(self.read(Reader::number)?)),
-            (Start::Number, Type::Number) => Number::parse(self.read(Reader::number)?).map(Value::number),
-            (Start::String, Type::String) => Some(Value::string(self.read(Reader::string)?)),
-            (Start::String, Type::Number) => Number::parse(&self.read(Reader::string)?).map(Value::number),
-            (Start::String, Type::Bool) => match &*self.read(Reader::string)? {
+            (ValueKind::Number, Type::String) => Some(Value::string(self.read(Reader::number)?)),
+            (ValueKind::Number, Type::Number) => Number::parse(self.read(Reader::number)?).map(Value::number),
+            (ValueKind::String, Type::String) => Some(Value::string(self.read(Reader::string)?)),
+            (ValueKind::String, Type::Number) => {
+                Number::parse(&self.read(Reader::string)?).map(Value::number)
+            }
+            (ValueKind::String, Type::Bool) => match &*self.read(Reader::string)? {
                 "true" | "1" => Some(Value::bool(true)),
                 "false" | "0" => Some(Value::bool(false)),
                 _ => None,
             },
             _ => None,
         };
-        let value = value.ok_or_else(|| self.fail(format!("a {} is required", ty.friendly_name())))?;
-        self.reserve(|room| match value.data() {
-            Data::String(text) => room.text(text),
-            Data::Number(number) => room.number(number),
+        let value = value.ok_or_else(|| self.error(format!("a {} is required", ty.friendly_name())))?;
+        self.reserve(|budget| match value.data() {
+            Data::String(text) => budget.text(text),
+            Data::Number(number) => budget.number(number),
             _ => Ok(()),
         })?;
         Ok(value)
     }
 
-    fn open(&mut self, start: Start, want: Start, what: &str) -> Result<(), WireError> {
-        if start != want {
-            return Err(self.fail(format!("{what} is required")));
+    fn open(&mut self, kind: ValueKind, expected: ValueKind, description: &str) -> Result<(), WireError> {
+        if kind != expected {
+            return Err(self.error(format!("{description} is required")));
         }
         self.reader.open();
         Ok(())
     }
 
-    /// Opens what becomes a value with others inside.
-    fn open_container(&mut self, start: Start, want: Start, what: &str) -> Result<(), WireError> {
-        self.open(start, want, what)?;
-        self.reserve(Room::container)
+    /// Consumes an opening bracket and charges the container to the budget.
+    fn open_container(
+        &mut self,
+        kind: ValueKind,
+        expected: ValueKind,
+        description: &str,
+    ) -> Result<(), WireError> {
+        self.open(kind, expected, description)?;
+        self.reserve(DecodeBudget::container)
     }
 
-    fn sequence(&mut self, ty: &Type, element: &Type, start: Start) -> Result<Value, WireError> {
+    fn sequence(&mut self, ty: &Type, element: &Type, kind: ValueKind) -> Result<Value, WireError> {
         let is_set = matches!(ty, Type::Set(_));
-        self.open_container(start, Start::Array, if is_set { "a set" } else { "a list" })?;
+        self.open_container(kind, ValueKind::Array, if is_set { "a set" } else { "a list" })?;
         let mut items = Vec::new();
-        while self.read(|reader| reader.more(items.len(), b']'))? {
+        while self.read(|reader| reader.has_next(items.len(), b']'))? {
             let step = PathStep::Index(if is_set {
                 Value::unknown(element.clone())
             } else {
                 Value::number(items.len())
             });
-            self.reserve(|room| room.elements(1))?;
-            items.push(self.inside(step, |decoder| decoder.value(element))?);
+            self.reserve(|budget| budget.elements(1))?;
+            items.push(self.child(step, |decoder| decoder.value(element))?);
         }
         if items.is_empty() {
             return Ok(Value::empty(ty));
@@ -179,47 +185,47 @@ impl<'t> Decoder<'t> {
         } else {
             ops::list_of(items)
         }
-        .ok_or_else(|| self.mixed())
+        .ok_or_else(|| self.mixed_types_error())
     }
 
-    fn mixed(&self) -> WireError {
-        self.fail("all elements must have the same type")
+    fn mixed_types_error(&self) -> WireError {
+        self.error("all elements must have the same type")
     }
 
-    fn map(&mut self, element: &Type, start: Start) -> Result<Value, WireError> {
-        self.open_container(start, Start::Object, "a map")?;
+    fn map(&mut self, element: &Type, kind: ValueKind) -> Result<Value, WireError> {
+        self.open_container(kind, ValueKind::Object, "a map")?;
         let mut entries = BTreeMap::new();
         let mut count = 0;
-        while self.read(|reader| reader.more(count, b'}'))? {
+        while self.read(|reader| reader.has_next(count, b'}'))? {
             let key = nfc(&self.read(Reader::key)?);
-            self.reserve(|room| room.entry(count, &key))?;
+            self.reserve(|budget| budget.entry(count, &key))?;
             count += 1;
             let step = PathStep::Index(Data::String(key.clone()).into());
-            let value = self.inside(step, |decoder| decoder.value(element))?;
+            let value = self.child(step, |decoder| decoder.value(element))?;
             entries.insert(key, value);
         }
         if entries.is_empty() {
             return Ok(Value::map_of(element.clone(), entries));
         }
-        ops::map_of(entries).ok_or_else(|| self.mixed())
+        ops::map_of(entries).ok_or_else(|| self.mixed_types_error())
     }
 
-    fn tuple(&mut self, types: &[Type], start: Start) -> Result<Value, WireError> {
-        self.open_container(start, Start::Array, "a tuple")?;
+    fn tuple(&mut self, types: &[Type], kind: ValueKind) -> Result<Value, WireError> {
+        self.open_container(kind, ValueKind::Array, "a tuple")?;
         let mut items = Vec::new();
-        while self.read(|reader| reader.more(items.len(), b']'))? {
+        while self.read(|reader| reader.has_next(items.len(), b']'))? {
             let Some(ty) = types.get(items.len()) else {
-                return Err(self.fail(format!(
+                return Err(self.error(format!(
                     "the tuple has too many elements (expected {})",
                     types.len()
                 )));
             };
             let step = PathStep::Index(Value::number(items.len()));
-            self.reserve(|room| room.elements(1))?;
-            items.push(self.inside(step, |decoder| decoder.value(ty))?);
+            self.reserve(|budget| budget.elements(1))?;
+            items.push(self.child(step, |decoder| decoder.value(ty))?);
         }
         if items.len() < types.len() {
-            return Err(self.fail(format!(
+            return Err(self.error(format!(
                 "the tuple has too few elements (expected {})",
                 types.len()
             )));
@@ -227,19 +233,19 @@ impl<'t> Decoder<'t> {
         Ok(Value::tuple(items))
     }
 
-    fn object(&mut self, object: &ObjectType, start: Start) -> Result<Value, WireError> {
-        self.open_container(start, Start::Object, "an object")?;
-        self.reserve(|room| room.attributes(object.attrs().len()))?;
+    fn object(&mut self, object: &ObjectType, kind: ValueKind) -> Result<Value, WireError> {
+        self.open_container(kind, ValueKind::Object, "an object")?;
+        self.reserve(|budget| budget.attributes(object.attrs().len()))?;
         let mut attrs: BTreeMap<Arc<str>, Value> = BTreeMap::new();
         let mut count = 0;
-        while self.read(|reader| reader.more(count, b'}'))? {
+        while self.read(|reader| reader.has_next(count, b'}'))? {
             let name = self.read(Reader::key)?;
-            // Names are compared as they are written, before normalisation.
+            // Names are compared without Unicode normalization.
             let Some(attr) = object.get_at(count, &name) else {
-                return Err(self.fail(format!("unsupported attribute {name:?}")));
+                return Err(self.error(format!("unsupported attribute {name:?}")));
             };
             count += 1;
-            let value = self.inside(PathStep::Attr(attr.name.clone()), |decoder| {
+            let value = self.child(PathStep::Attr(attr.name.clone()), |decoder| {
                 decoder.value(&attr.ty)
             })?;
             attrs.insert(attr.name.clone(), value);
@@ -254,36 +260,36 @@ impl<'t> Decoder<'t> {
         Ok(Value::object_of(attrs))
     }
 
-    fn dynamic(&mut self, start: Start) -> Result<Value, WireError> {
-        self.open(start, Start::Object, "an object with \"value\" and \"type\"")?;
+    fn dynamic(&mut self, kind: ValueKind) -> Result<Value, WireError> {
+        self.open(kind, ValueKind::Object, "an object with \"value\" and \"type\"")?;
         let (mut ty, mut body) = (None, None);
         let mut count = 0;
-        while self.read(|reader| reader.more(count, b'}'))? {
+        while self.read(|reader| reader.has_next(count, b'}'))? {
             count += 1;
             let key = self.read(Reader::key)?;
-            // The type may come second, so the value waits as text.
+            // The type can follow the value, so the value's text is decoded after the loop.
             let text = self.read(Reader::skip)?;
             match &*key {
                 "type" => {
-                    self.reserve(|room| room.described(text.as_bytes()))?;
-                    let read =
-                        types::type_from_text(text.as_bytes()).map_err(|error| self.fail(error.message))?;
-                    ty = Some(read.without_optional());
+                    self.reserve(|budget| budget.encoded_type(text.as_bytes()))?;
+                    let parsed =
+                        types::type_from_text(text.as_bytes()).map_err(|error| self.error(error.message))?;
+                    ty = Some(parsed.without_optional());
                 }
                 "value" => body = Some(text),
                 _ => {
                     return Err(
-                        self.fail("a dynamic value can contain only the properties \"value\" and \"type\"")
+                        self.error("a dynamic value can contain only the properties \"value\" and \"type\"")
                     );
                 }
             }
         }
-        let ty = ty.ok_or_else(|| self.fail("the dynamic value is missing its \"type\" property"))?;
-        let body = body.ok_or_else(|| self.fail("the dynamic value is missing its \"value\" property"))?;
+        let ty = ty.ok_or_else(|| self.error("the dynamic value is missing its \"type\" property"))?;
+        let body = body.ok_or_else(|| self.error("the dynamic value is missing its \"value\" property"))?;
         if self.depth >= DEPTH_LIMIT {
-            return Err(self.fail("the value is nested too deeply"));
+            return Err(self.error("the value is nested too deeply"));
         }
-        let outer = std::mem::replace(&mut self.reader, Reader::of_text(body));
+        let outer = std::mem::replace(&mut self.reader, Reader::from_text(body));
         self.depth += 1;
         let value = self.value(&ty);
         self.depth -= 1;
@@ -291,51 +297,51 @@ impl<'t> Decoder<'t> {
         value
     }
 
-    fn implied(&mut self) -> Result<Value, WireError> {
-        let start = self.read(Reader::start)?;
-        match start {
-            Start::Null => self
-                .read(|reader| reader.word(start))
+    fn implied_value(&mut self) -> Result<Value, WireError> {
+        let kind = self.read(Reader::peek_kind)?;
+        match kind {
+            ValueKind::Null => self
+                .read(|reader| reader.keyword(kind))
                 .map(|()| Value::null(Type::Dynamic)),
-            Start::True | Start::False => self.primitive(&Type::Bool, start),
-            Start::Number => self.primitive(&Type::Number, start),
-            Start::String => self.primitive(&Type::String, start),
-            Start::Array => {
-                self.reserve(Room::container)?;
+            ValueKind::True | ValueKind::False => self.primitive(&Type::Bool, kind),
+            ValueKind::Number => self.primitive(&Type::Number, kind),
+            ValueKind::String => self.primitive(&Type::String, kind),
+            ValueKind::Array => {
+                self.reserve(DecodeBudget::container)?;
                 self.reader.open();
                 let mut items = Vec::new();
-                while self.read(|reader| reader.more(items.len(), b']'))? {
-                    self.reserve(|room| room.elements(1))?;
+                while self.read(|reader| reader.has_next(items.len(), b']'))? {
+                    self.reserve(|budget| budget.elements(1))?;
                     let step = PathStep::Index(Value::number(items.len()));
-                    items.push(self.inside(step, Self::implied)?);
+                    items.push(self.child(step, Self::implied_value)?);
                 }
                 Ok(Value::tuple(items))
             }
-            Start::Object => self.implied_object(),
+            ValueKind::Object => self.implied_object(),
         }
     }
 
     fn implied_object(&mut self) -> Result<Value, WireError> {
-        self.reserve(Room::container)?;
+        self.reserve(DecodeBudget::container)?;
         self.reader.open();
         let mut attrs: BTreeMap<Arc<str>, Value> = BTreeMap::new();
         let mut count = 0;
-        while self.read(|reader| reader.more(count, b'}'))? {
-            let written = self.read(Reader::key)?;
-            let name = nfc(&written);
-            self.reserve(|room| room.entry(count, &name))?;
+        while self.read(|reader| reader.has_next(count, b'}'))? {
+            let raw_name = self.read(Reader::key)?;
+            let name = nfc(&raw_name);
+            self.reserve(|budget| budget.entry(count, &name))?;
             count += 1;
-            if *name != *written {
-                // cty looks the key up as written among names in NFC, and finds nothing.
-                return Err(self.fail(format!(
-                    "the property name {written:?} is not in Unicode form NFC"
+            if *name != *raw_name {
+                // go-cty rejects such a key, because it looks up the original spelling among normalized names.
+                return Err(self.error(format!(
+                    "the property name {raw_name:?} is not in Unicode form NFC"
                 )));
             }
-            let value = self.inside(PathStep::Attr(name.clone()), Self::implied)?;
-            if let Some(before) = attrs.get(&name)
-                && before.ty() != value.ty()
+            let value = self.child(PathStep::Attr(name.clone()), Self::implied_value)?;
+            if let Some(previous) = attrs.get(&name)
+                && previous.ty() != value.ty()
             {
-                return Err(self.fail(format!(
+                return Err(self.error(format!(
                     "the property {name:?} appears twice with different types"
                 )));
             }

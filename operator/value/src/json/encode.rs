@@ -1,4 +1,4 @@
-//! Values to JSON.
+//! Encodes values as JSON.
 
 use std::{collections::BTreeMap, fmt::Write, sync::Arc};
 
@@ -9,10 +9,10 @@ use super::{DEPTH_LIMIT, WireError, string::quote, types};
 /// Enough for a small resource, so that its buffer does not grow several times.
 const INITIAL_CAPACITY: usize = 128;
 
-/// Writes a wholly known value as JSON of type `ty` (dynamic places as `{"value":…,"type":…}`), converting it first if
-/// it is of another type. Marks are dropped. Fails for unknown values and infinities.
+/// Encodes a value as type `ty`, converting it first if necessary. Parts whose declared type is dynamic become
+/// `{"value":…,"type":…}`. Marks are dropped. Unknown values and infinities are errors.
 pub fn encode(value: &Value, ty: &Type) -> Result<Vec<u8>, WireError> {
-    let value = to_type(value, ty)?;
+    let value = convert_if_needed(value, ty)?;
     let mut encoder = Encoder {
         text: String::with_capacity(INITIAL_CAPACITY),
         path: Vec::new(),
@@ -21,8 +21,8 @@ pub fn encode(value: &Value, ty: &Type) -> Result<Vec<u8>, WireError> {
     Ok(encoder.text.into_bytes())
 }
 
-/// The value, converted if it does not conform to the type.
-pub(crate) fn to_type(value: &Value, ty: &Type) -> Result<Value, WireError> {
+/// Converts the value unless it already conforms to the type.
+pub(crate) fn convert_if_needed(value: &Value, ty: &Type) -> Result<Value, WireError> {
     if ops::value_conforms(value, ty) {
         return Ok(value.clone());
     }
@@ -46,16 +46,16 @@ impl Encoder {
             return Err(WireError::at(&self.path, "the value is nested too deeply"));
         }
         if *ty == Type::Dynamic && !matches!(value.data(), Data::Null(Type::Dynamic)) {
-            let own = value.ty();
+            let actual_type = value.ty();
             self.text.push_str("{\"value\":");
-            self.value(value, &own)?;
+            self.value(value, &actual_type)?;
             self.text.push_str(",\"type\":");
-            types::write_with(&own, &mut self.text, quote);
+            types::write_with(&actual_type, &mut self.text, quote);
             self.text.push('}');
             return Ok(());
         }
         match (value.data(), ty) {
-            (Data::Bool(truth), _) => self.text.push_str(if *truth { "true" } else { "false" }),
+            (Data::Bool(boolean), _) => self.text.push_str(if *boolean { "true" } else { "false" }),
             (Data::Number(number), _) if number.is_infinite() => {
                 return Err(WireError::at(&self.path, "infinity cannot be encoded as JSON"));
             }
@@ -67,7 +67,7 @@ impl Encoder {
             (Data::List(_, items) | Data::Set(_, items), Type::List(element) | Type::Set(element)) => {
                 self.items(items, |_| Some(element))?;
             }
-            (Data::Tuple(items), Type::Tuple(types)) => self.items(items, |at| types.get(at))?,
+            (Data::Tuple(items), Type::Tuple(types)) => self.items(items, |index| types.get(index))?,
             (Data::Map(_, entries), Type::Map(element)) => {
                 self.entries(
                     entries,
@@ -78,7 +78,7 @@ impl Encoder {
             (Data::Object(attrs), Type::Object(object)) => {
                 self.entries(
                     attrs,
-                    |at, name| object.get_at(at, name).map(|attr| &attr.ty),
+                    |index, name| object.get_at(index, name).map(|attr| &attr.ty),
                     PathStep::Attr,
                 )?;
             }
@@ -87,7 +87,7 @@ impl Encoder {
         Ok(())
     }
 
-    fn inside(&mut self, value: &Value, ty: Option<&Type>, step: PathStep) -> Result<(), WireError> {
+    fn child(&mut self, value: &Value, ty: Option<&Type>, step: PathStep) -> Result<(), WireError> {
         self.path.push(step);
         self.value(value, ty.unwrap_or(&Type::Dynamic))?;
         self.path.pop();
@@ -100,11 +100,11 @@ impl Encoder {
         type_of: impl Fn(usize) -> Option<&'t Type>,
     ) -> Result<(), WireError> {
         self.text.push('[');
-        for (at, item) in items.iter().enumerate() {
-            if at > 0 {
+        for (index, item) in items.iter().enumerate() {
+            if index > 0 {
                 self.text.push(',');
             }
-            self.inside(item, type_of(at), PathStep::Index(Value::number(at)))?;
+            self.child(item, type_of(index), PathStep::Index(Value::number(index)))?;
         }
         self.text.push(']');
         Ok(())
@@ -117,13 +117,13 @@ impl Encoder {
         step: fn(Arc<str>) -> PathStep,
     ) -> Result<(), WireError> {
         self.text.push('{');
-        for (at, (name, item)) in entries.iter().enumerate() {
-            if at > 0 {
+        for (index, (name, item)) in entries.iter().enumerate() {
+            if index > 0 {
                 self.text.push(',');
             }
             quote(name, &mut self.text);
             self.text.push(':');
-            self.inside(item, type_of(at, name), step(name.clone()))?;
+            self.child(item, type_of(index, name), step(name.clone()))?;
         }
         self.text.push('}');
         Ok(())

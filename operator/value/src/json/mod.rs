@@ -1,7 +1,9 @@
-//! The JSON forms of values and types, as go-cty's `cty/json`.
+//! The JSON encoding of values and types.
 //!
-//! Numbers keep every digit, strings become NFC, of a key given twice the last one counts. What is read may be hostile:
-//! the memory that a value takes is bounded, its depth by [`DEPTH_LIMIT`], anything after the value is refused (cty ignores it).
+//! Decoding does not round numbers to `f64`, normalizes strings to NFC, and uses the last of any duplicate keys. Input
+//! is untrusted, so memory use and nesting depth are limited. Unlike in go-cty, data after the value is an error.
+//!
+//! Behavior reference: go-cty `cty/json`.
 
 mod decode;
 mod encode;
@@ -14,26 +16,25 @@ use std::fmt;
 use crate::{Path, PathStep};
 
 #[cfg(test)]
-pub(crate) use decode::decode_within;
+pub(crate) use decode::decode_with_budget;
 pub use decode::{decode, decode_implied, decode_implied_located};
+pub(crate) use encode::convert_if_needed;
 pub use encode::encode;
-pub(crate) use encode::to_type;
 pub use types::{type_from_json, type_from_text, type_to_json, type_to_text, write_type};
 
-/// How deep values and types from outside may be nested.
+/// The maximum nesting depth of encoded values and types.
 pub(crate) const DEPTH_LIMIT: usize = 512;
 
-/// Why a value could not be written or read.
+/// An error in encoding or decoding a value.
 #[derive(Clone, Debug, PartialEq)]
 pub struct WireError {
-    /// Where inside the value.
+    /// The path to the part that failed.
     pub path: Path,
-    /// In words; never shows a value.
+    /// The reason. It never contains a value.
     pub message: String,
 }
 
 impl WireError {
-    /// An error at the place that these steps lead to.
     pub(crate) fn at(path: &[PathStep], message: impl Into<String>) -> Self {
         Self {
             path: path.iter().cloned().collect(),

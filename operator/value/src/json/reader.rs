@@ -1,18 +1,18 @@
-//! A reader of JSON text, token by token, as strict as Go's `encoding/json`; no tree is built.
+//! A streaming JSON reader that is as strict as Go's `encoding/json`.
 
 use std::borrow::Cow;
 
 use super::{DEPTH_LIMIT, string::find_special};
 
-/// What is wrong with the text, in words.
-pub(super) type Fault = &'static str;
+/// The message of a syntax error.
+pub(super) type SyntaxError = &'static str;
 
-pub(super) const ENDED: Fault = "unexpected end of JSON input";
-const UNEXPECTED: Fault = "unexpected character in JSON";
+pub(super) const UNEXPECTED_END: SyntaxError = "unexpected end of JSON input";
+const UNEXPECTED_CHARACTER: SyntaxError = "unexpected character in JSON";
 
-/// What a value begins with.
+/// The kind of a JSON value, determined from its first character.
 #[derive(Clone, Copy, PartialEq, Debug)]
-pub(super) enum Start {
+pub(super) enum ValueKind {
     Null,
     True,
     False,
@@ -22,46 +22,51 @@ pub(super) enum Start {
     Object,
 }
 
-/// A place in the text.
+/// A cursor over JSON text.
 pub(super) struct Reader<'t> {
     text: &'t str,
-    at: usize,
+    offset: usize,
 }
 
 impl<'t> Reader<'t> {
     /// Fails if the bytes are not UTF-8.
-    pub(super) fn new(bytes: &'t [u8]) -> Result<Self, Fault> {
+    pub(super) fn new(bytes: &'t [u8]) -> Result<Self, SyntaxError> {
         std::str::from_utf8(bytes)
-            .map(Self::of_text)
+            .map(Self::from_text)
             .map_err(|_| "the JSON input is not valid UTF-8")
     }
 
-    pub(super) fn of_text(text: &'t str) -> Self {
-        Self { text, at: 0 }
+    pub(super) fn from_text(text: &'t str) -> Self {
+        Self { text, offset: 0 }
     }
 
     /// The byte offset of the next token or, after an error, of the offending character.
     pub(super) fn offset(&self) -> usize {
-        self.at
+        self.offset
+    }
+
+    fn unexpected_end(&mut self) -> SyntaxError {
+        self.offset = self.text.len();
+        UNEXPECTED_END
     }
 
     fn peek(&mut self) -> Option<u8> {
         let bytes = self.text.as_bytes();
-        while let Some(b' ' | b'\t' | b'\n' | b'\r') = bytes.get(self.at) {
-            self.at += 1;
+        while let Some(b' ' | b'\t' | b'\n' | b'\r') = bytes.get(self.offset) {
+            self.offset += 1;
         }
-        bytes.get(self.at).copied()
+        bytes.get(self.offset).copied()
     }
 
-    /// Takes this character if it is next.
-    pub(super) fn take(&mut self, byte: u8) -> bool {
-        let found = self.peek() == Some(byte);
-        self.at += usize::from(found);
-        found
+    /// Consumes `byte` if it is the next character after whitespace.
+    pub(super) fn eat(&mut self, byte: u8) -> bool {
+        let matches = self.peek() == Some(byte);
+        self.offset += usize::from(matches);
+        matches
     }
 
-    /// Fails unless nothing but white space is left.
-    pub(super) fn finish(&mut self) -> Result<(), Fault> {
+    /// Fails if anything other than whitespace remains.
+    pub(super) fn finish(&mut self) -> Result<(), SyntaxError> {
         if self.peek().is_none() {
             Ok(())
         } else {
@@ -69,166 +74,173 @@ impl<'t> Reader<'t> {
         }
     }
 
-    /// What comes next.
-    pub(super) fn start(&mut self) -> Result<Start, Fault> {
+    /// Returns the kind of the next value without consuming it.
+    pub(super) fn peek_kind(&mut self) -> Result<ValueKind, SyntaxError> {
         match self.peek() {
-            Some(b'n') => Ok(Start::Null),
-            Some(b't') => Ok(Start::True),
-            Some(b'f') => Ok(Start::False),
-            Some(b'"') => Ok(Start::String),
-            Some(b'[') => Ok(Start::Array),
-            Some(b'{') => Ok(Start::Object),
-            Some(b'-' | b'0'..=b'9') => Ok(Start::Number),
-            Some(_) => Err(UNEXPECTED),
-            None => Err(ENDED),
+            Some(b'n') => Ok(ValueKind::Null),
+            Some(b't') => Ok(ValueKind::True),
+            Some(b'f') => Ok(ValueKind::False),
+            Some(b'"') => Ok(ValueKind::String),
+            Some(b'[') => Ok(ValueKind::Array),
+            Some(b'{') => Ok(ValueKind::Object),
+            Some(b'-' | b'0'..=b'9') => Ok(ValueKind::Number),
+            Some(_) => Err(UNEXPECTED_CHARACTER),
+            None => Err(UNEXPECTED_END),
         }
     }
 
-    /// Takes `null`, `true` or `false`.
-    pub(super) fn word(&mut self, start: Start) -> Result<(), Fault> {
-        let word = match start {
-            Start::Null => "null",
-            Start::True => "true",
-            Start::False => "false",
-            Start::Number | Start::String | Start::Array | Start::Object => return Err(UNEXPECTED),
+    /// Consumes `null`, `true` or `false`.
+    pub(super) fn keyword(&mut self, kind: ValueKind) -> Result<(), SyntaxError> {
+        let keyword = match kind {
+            ValueKind::Null => "null",
+            ValueKind::True => "true",
+            ValueKind::False => "false",
+            ValueKind::Number | ValueKind::String | ValueKind::Array | ValueKind::Object => {
+                return Err(UNEXPECTED_CHARACTER);
+            }
         };
-        let rest = self.text.get(self.at..).ok_or(ENDED)?.bytes();
-        let matched = rest.zip(word.bytes()).take_while(|(a, b)| a == b).count();
-        self.at += matched;
-        if matched == word.len() {
+        let rest = self.text.get(self.offset..).ok_or(UNEXPECTED_END)?.bytes();
+        let matched = rest.zip(keyword.bytes()).take_while(|(a, b)| a == b).count();
+        self.offset += matched;
+        if matched == keyword.len() {
             Ok(())
         } else {
-            Err(UNEXPECTED)
+            Err(UNEXPECTED_CHARACTER)
         }
     }
 
-    /// Takes a number, as it is written.
-    pub(super) fn number(&mut self) -> Result<&'t str, Fault> {
-        let from = self.at;
+    /// Consumes a number and returns its source text.
+    pub(super) fn number(&mut self) -> Result<&'t str, SyntaxError> {
+        let from = self.offset;
         let bytes = self.text.as_bytes();
-        let mut digits = |at: &mut usize| {
-            let first = *at;
-            while bytes.get(*at).is_some_and(u8::is_ascii_digit) {
-                *at += 1;
+        let mut digits = |offset: &mut usize| {
+            let first = *offset;
+            while bytes.get(*offset).is_some_and(u8::is_ascii_digit) {
+                *offset += 1;
             }
-            if *at > first {
+            if *offset > first {
                 Ok(())
             } else {
-                self.at = *at;
+                self.offset = *offset;
                 Err("expected a digit in a JSON number")
             }
         };
-        let mut at = from + usize::from(bytes.get(from) == Some(&b'-'));
-        if bytes.get(at) == Some(&b'0') {
-            at += 1;
+        let mut offset = from + usize::from(bytes.get(from) == Some(&b'-'));
+        if bytes.get(offset) == Some(&b'0') {
+            offset += 1;
         } else {
-            digits(&mut at)?;
+            digits(&mut offset)?;
         }
-        if bytes.get(at) == Some(&b'.') {
-            at += 1;
-            digits(&mut at)?;
+        if bytes.get(offset) == Some(&b'.') {
+            offset += 1;
+            digits(&mut offset)?;
         }
-        if let Some(b'e' | b'E') = bytes.get(at) {
-            at += 1;
-            at += usize::from(matches!(bytes.get(at), Some(b'+' | b'-')));
-            digits(&mut at)?;
+        if let Some(b'e' | b'E') = bytes.get(offset) {
+            offset += 1;
+            offset += usize::from(matches!(bytes.get(offset), Some(b'+' | b'-')));
+            digits(&mut offset)?;
         }
-        self.at = at;
-        self.text.get(from..at).ok_or(ENDED)
+        self.offset = offset;
+        self.text.get(from..offset).ok_or(UNEXPECTED_END)
     }
 
-    /// Takes a string. Half a surrogate pair becomes U+FFFD.
-    pub(super) fn string(&mut self) -> Result<Cow<'t, str>, Fault> {
-        if !self.take(b'"') {
+    /// Consumes a string. An unpaired surrogate becomes U+FFFD.
+    pub(super) fn string(&mut self) -> Result<Cow<'t, str>, SyntaxError> {
+        if !self.eat(b'"') {
             return Err("expected a double-quoted JSON string");
         }
-        let rest = self.text.get(self.at..).ok_or(ENDED)?;
-        let plain = find_special(rest).ok_or(ENDED)?;
+        let rest = self.text.get(self.offset..).ok_or(UNEXPECTED_END)?;
+        let plain = find_special(rest).ok_or_else(|| self.unexpected_end())?;
         let (before, mut rest) = rest.split_at(plain);
         if rest.starts_with('"') {
-            self.at += plain + 1;
+            self.offset += plain + 1;
             return Ok(Cow::Borrowed(before));
         }
         let mut text = before.to_owned();
         loop {
-            let next = find_special(rest).ok_or(ENDED)?;
+            let next = find_special(rest).ok_or_else(|| self.unexpected_end())?;
             let (plain, special) = rest.split_at(next);
             text.push_str(plain);
-            self.at = self.text.len() - special.len();
+            self.offset = self.text.len() - special.len();
             let mut chars = special.chars();
             match chars.next() {
                 Some('"') => {
-                    self.at = self.text.len() - chars.as_str().len();
+                    self.offset = self.text.len() - chars.as_str().len();
                     return Ok(Cow::Owned(text));
                 }
+                Some('\\') if chars.as_str().is_empty() => return Err(self.unexpected_end()),
                 Some('\\') => {
                     let (c, after) = escape(chars.as_str())?;
                     text.push(c);
                     rest = after;
                 }
                 Some(_) => return Err("unescaped control character in a JSON string"),
-                None => return Err(ENDED),
+                None => return Err(UNEXPECTED_END),
             }
         }
     }
 
-    /// Takes `[` or `{`. Then call [`Reader::more`] before each element.
+    /// Consumes `[` or `{`. Call [`Reader::has_next`] before each element.
     pub(super) fn open(&mut self) {
-        self.at += 1;
+        self.offset += 1;
     }
 
-    /// Is there another element, `count` having been read? Takes the comma before it, or the closing bracket.
-    pub(super) fn more(&mut self, count: usize, close: u8) -> Result<bool, Fault> {
-        if self.take(close) {
+    /// Returns whether another element follows the `count` already read. Consumes the comma or the closing bracket.
+    pub(super) fn has_next(&mut self, count: usize, close: u8) -> Result<bool, SyntaxError> {
+        if self.eat(close) {
             return Ok(false);
         }
-        if count > 0 && !self.take(b',') {
-            return Err(if self.peek().is_some() { UNEXPECTED } else { ENDED });
+        if count > 0 && !self.eat(b',') {
+            return Err(if self.peek().is_some() {
+                UNEXPECTED_CHARACTER
+            } else {
+                UNEXPECTED_END
+            });
         }
         Ok(true)
     }
 
-    /// Takes a key and its colon.
-    pub(super) fn key(&mut self) -> Result<Cow<'t, str>, Fault> {
+    /// Consumes a property name and its colon.
+    pub(super) fn key(&mut self) -> Result<Cow<'t, str>, SyntaxError> {
         let key = self.string()?;
-        if self.take(b':') {
+        if self.eat(b':') {
             Ok(key)
         } else {
             Err("expected a colon after the JSON property name")
         }
     }
 
-    /// Steps over a value, which must be well formed, and gives its text. Needs no stack; what is deeper than any value that
-    /// is read is refused, so that a text of brackets takes no memory.
-    pub(super) fn skip(&mut self) -> Result<&'t str, Fault> {
+    /// Validates and skips a value without recursion, and returns its text. The depth limit bounds the memory that a
+    /// long run of opening brackets can use.
+    pub(super) fn skip(&mut self) -> Result<&'t str, SyntaxError> {
         self.peek();
-        let from = self.at;
+        let from = self.offset;
         // The closing bracket of each open container, and how many elements it has.
         let mut open: Vec<(u8, usize)> = Vec::new();
         loop {
             if open.len() > 2 * DEPTH_LIMIT {
                 return Err("the JSON input is nested too deeply");
             }
-            match self.start()? {
-                start @ (Start::Null | Start::True | Start::False) => self.word(start)?,
-                Start::Number => drop(self.number()?),
-                Start::String => drop(self.string()?),
-                Start::Array => {
+            match self.peek_kind()? {
+                kind @ (ValueKind::Null | ValueKind::True | ValueKind::False) => self.keyword(kind)?,
+                ValueKind::Number => drop(self.number()?),
+                ValueKind::String => drop(self.string()?),
+                ValueKind::Array => {
                     self.open();
                     open.push((b']', 0));
                 }
-                Start::Object => {
+                ValueKind::Object => {
                     self.open();
                     open.push((b'}', 0));
                 }
             }
             loop {
                 let Some((close, count)) = open.last_mut() else {
-                    return self.text.get(from..self.at).ok_or(ENDED);
+                    return self.text.get(from..self.offset).ok_or(UNEXPECTED_END);
                 };
                 let (close, read) = (*close, *count);
                 *count += 1;
-                if self.more(read, close)? {
+                if self.has_next(read, close)? {
                     if close == b'}' {
                         self.key()?;
                     }
@@ -240,10 +252,10 @@ impl<'t> Reader<'t> {
     }
 }
 
-/// The character that an escape stands for, and the text after it; `text` begins behind the backslash.
-fn escape(text: &str) -> Result<(char, &str), Fault> {
+/// Decodes the escape after a backslash, and returns the character and the remaining text.
+fn escape(text: &str) -> Result<(char, &str), SyntaxError> {
     let mut chars = text.chars();
-    let c = match chars.next().ok_or(ENDED)? {
+    let c = match chars.next().ok_or(UNEXPECTED_END)? {
         c @ ('"' | '\\' | '/') => c,
         'b' => '\x08',
         'f' => '\x0c',
@@ -267,7 +279,7 @@ fn escape(text: &str) -> Result<(char, &str), Fault> {
     Ok((c, chars.as_str()))
 }
 
-fn code_unit(text: &str) -> Result<(u32, &str), Fault> {
+fn code_unit(text: &str) -> Result<(u32, &str), SyntaxError> {
     let digits = text
         .get(..4)
         .filter(|digits| digits.bytes().all(|byte| byte.is_ascii_hexdigit()));

@@ -24,44 +24,44 @@ fn needs_escape(byte: u8) -> bool {
 
 /// The offset of the first quote, backslash or control character.
 pub(super) fn find_special(text: &str) -> Option<usize> {
-    Some(plain_prefix(text, needs_escape)).filter(|at| *at < text.len())
+    Some(plain_prefix(text, needs_escape)).filter(|offset| *offset < text.len())
 }
 
-/// Writes text as Go's `encoding/json` quotes it: `<`, `>`, `&` and the two line separators are escaped too.
-pub(super) fn quote(text: &str, to: &mut String) {
+/// Quotes text like Go's `encoding/json`, which also escapes `<`, `>`, `&`, U+2028 and U+2029.
+pub(super) fn quote(text: &str, out: &mut String) {
     // The line separators start with the byte 0xe2.
-    quote_where(text, to, |byte| {
+    quote_where(text, out, |byte| {
         needs_escape(byte) | (byte == b'<') | (byte == b'>') | (byte == b'&') | (byte == 0xe2)
     });
 }
 
 /// Writes text with only the escapes that JSON requires, as `serde_json` does.
-pub(super) fn quote_minimally(text: &str, to: &mut String) {
-    quote_where(text, to, needs_escape);
+pub(super) fn quote_minimally(text: &str, out: &mut String) {
+    quote_where(text, out, needs_escape);
 }
 
 /// `is_special` selects the characters that may need an escape, by their first byte.
-fn quote_where(mut text: &str, to: &mut String, is_special: impl Fn(u8) -> bool + Copy) {
-    to.reserve(text.len() + 2);
-    to.push('"');
+fn quote_where(mut text: &str, out: &mut String, is_special: impl Fn(u8) -> bool + Copy) {
+    out.reserve(text.len() + 2);
+    out.push('"');
     loop {
         let (plain, rest) = text.split_at(plain_prefix(text, is_special));
-        to.push_str(plain);
+        out.push_str(plain);
         let mut chars = rest.chars();
         match chars.next() {
-            None => return to.push('"'),
-            Some('"') => to.push_str("\\\""),
-            Some('\\') => to.push_str("\\\\"),
-            Some('\x08') => to.push_str("\\b"),
-            Some('\x0c') => to.push_str("\\f"),
-            Some('\n') => to.push_str("\\n"),
-            Some('\r') => to.push_str("\\r"),
-            Some('\t') => to.push_str("\\t"),
+            None => return out.push('"'),
+            Some('"') => out.push_str("\\\""),
+            Some('\\') => out.push_str("\\\\"),
+            Some('\x08') => out.push_str("\\b"),
+            Some('\x0c') => out.push_str("\\f"),
+            Some('\n') => out.push_str("\\n"),
+            Some('\r') => out.push_str("\\r"),
+            Some('\t') => out.push_str("\\t"),
             Some(c @ ('\0'..='\x1f' | '<' | '>' | '&' | '\u{2028}' | '\u{2029}')) => {
                 // Writing to a String cannot fail.
-                let _ = write!(to, "\\u{:04x}", u32::from(c));
+                let _ = write!(out, "\\u{:04x}", u32::from(c));
             }
-            Some(c) => to.push(c),
+            Some(c) => out.push(c),
         }
         text = chars.as_str();
     }

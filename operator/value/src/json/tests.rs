@@ -1,12 +1,12 @@
-//! JSON beyond the recorded cases.
+//! JSON tests that supplement the recorded cases.
 
 use crate::{Type, Value, json};
 
-fn check(text: &str, want: Option<&str>) {
-    let got = json::decode_implied(text.as_bytes());
+fn check(text: &str, expected: Option<&str>) {
+    let actual = json::decode_implied(text.as_bytes());
     assert_eq!(
-        got.ok().map(|value| format!("{value:?}")).as_deref(),
-        want,
+        actual.ok().map(|value| format!("{value:?}")).as_deref(),
+        expected,
         "{text}"
     );
 }
@@ -26,7 +26,15 @@ fn types_are_implied() {
 }
 
 #[test]
-fn depth_is_bounded_without_using_the_stack() {
+fn truncated_input_is_reported_at_its_end() {
+    for text in [" ", "[1 ", r#"{"a": "#, r#""ab"#, r#""a\nb"#, r#""a\"#] {
+        let (_, offset) = json::decode_implied_located(text.as_bytes()).unwrap_err();
+        assert_eq!(offset, text.len(), "{text}");
+    }
+}
+
+#[test]
+fn deep_nesting_is_rejected_without_stack_overflow() {
     let deep = |depth: usize| "[".repeat(depth) + &"]".repeat(depth);
     assert!(json::decode_implied(deep(500).as_bytes()).is_ok());
     assert!(json::decode_implied(deep(100_000).as_bytes()).is_err());
@@ -37,7 +45,7 @@ fn depth_is_bounded_without_using_the_stack() {
 }
 
 #[test]
-fn what_is_written_is_read_back() {
+fn values_round_trip() {
     let value = Value::object([
         ("n", Value::number(crate::Number::parse("0.1").unwrap())),
         ("s", Value::string("<&>\u{2028}\u{7f}\x01")),

@@ -6,7 +6,7 @@ use crate::{ObjectAttr, ObjectType, Type, value::nfc};
 
 use super::{
     DEPTH_LIMIT, WireError,
-    reader::{Fault, Reader, Start},
+    reader::{Reader, SyntaxError, ValueKind},
     string::{quote, quote_minimally},
 };
 
@@ -46,7 +46,7 @@ fn optional_names(object: &ObjectType) -> Vec<&str> {
         .collect()
 }
 
-/// Writes a type in cty's JSON form, byte for byte as go-cty does: attributes by name, no white space.
+/// Encodes a type byte for byte as go-cty does, with sorted attributes and no whitespace.
 pub fn type_to_text(ty: &Type) -> String {
     let mut text = String::new();
     write_with(ty, &mut text, quote);
@@ -55,61 +55,61 @@ pub fn type_to_text(ty: &Type) -> String {
 
 /// Appends the same bytes as `type_to_json(ty).to_string()`. Unlike [`type_to_text`], it does not escape `<`, `>`, `&`
 /// and line separators in attribute names.
-pub fn write_type(ty: &Type, to: &mut Vec<u8>) {
+pub fn write_type(ty: &Type, out: &mut Vec<u8>) {
     let mut text = String::with_capacity(128);
     write_with(ty, &mut text, quote_minimally);
-    to.extend_from_slice(text.as_bytes());
+    out.extend_from_slice(text.as_bytes());
 }
 
 /// Writes an attribute name as a JSON string.
 type Quote = fn(&str, &mut String);
 
-pub(super) fn write_with(ty: &Type, to: &mut String, quote: Quote) {
+pub(super) fn write_with(ty: &Type, out: &mut String, quote: Quote) {
     match ty {
-        Type::Dynamic => to.push_str("\"dynamic\""),
-        Type::Bool => to.push_str("\"bool\""),
-        Type::Number => to.push_str("\"number\""),
-        Type::String => to.push_str("\"string\""),
-        Type::List(element) => write_collection("list", element, to, quote),
-        Type::Set(element) => write_collection("set", element, to, quote),
-        Type::Map(element) => write_collection("map", element, to, quote),
+        Type::Dynamic => out.push_str("\"dynamic\""),
+        Type::Bool => out.push_str("\"bool\""),
+        Type::Number => out.push_str("\"number\""),
+        Type::String => out.push_str("\"string\""),
+        Type::List(element) => write_collection("list", element, out, quote),
+        Type::Set(element) => write_collection("set", element, out, quote),
+        Type::Map(element) => write_collection("map", element, out, quote),
         Type::Tuple(items) => {
-            to.push_str("[\"tuple\",[");
-            for (at, item) in items.iter().enumerate() {
-                to.push_str(if at > 0 { "," } else { "" });
-                write_with(item, to, quote);
+            out.push_str("[\"tuple\",[");
+            for (index, item) in items.iter().enumerate() {
+                out.push_str(if index > 0 { "," } else { "" });
+                write_with(item, out, quote);
             }
-            to.push_str("]]");
+            out.push_str("]]");
         }
         Type::Object(object) => {
-            to.push_str("[\"object\",{");
-            for (at, attr) in object.attrs().iter().enumerate() {
-                to.push_str(if at > 0 { "," } else { "" });
-                quote(&attr.name, to);
-                to.push(':');
-                write_with(&attr.ty, to, quote);
+            out.push_str("[\"object\",{");
+            for (index, attr) in object.attrs().iter().enumerate() {
+                out.push_str(if index > 0 { "," } else { "" });
+                quote(&attr.name, out);
+                out.push(':');
+                write_with(&attr.ty, out, quote);
             }
-            to.push('}');
+            out.push('}');
             let optional = optional_names(object);
             if !optional.is_empty() {
-                to.push_str(",[");
-                for (at, name) in optional.into_iter().enumerate() {
-                    to.push_str(if at > 0 { "," } else { "" });
-                    quote(name, to);
+                out.push_str(",[");
+                for (index, name) in optional.into_iter().enumerate() {
+                    out.push_str(if index > 0 { "," } else { "" });
+                    quote(name, out);
                 }
-                to.push(']');
+                out.push(']');
             }
-            to.push(']');
+            out.push(']');
         }
     }
 }
 
-fn write_collection(kind: &str, element: &Type, to: &mut String, quote: Quote) {
-    to.push_str("[\"");
-    to.push_str(kind);
-    to.push_str("\",");
-    write_with(element, to, quote);
-    to.push(']');
+fn write_collection(kind: &str, element: &Type, out: &mut String, quote: Quote) {
+    out.push_str("[\"");
+    out.push_str(kind);
+    out.push_str("\",");
+    write_with(element, out, quote);
+    out.push(']');
 }
 
 /// Reads a type from cty's JSON form.
@@ -117,37 +117,37 @@ pub fn type_from_json(json: &serde_json::Value) -> Result<Type, WireError> {
     type_from_text(json.to_string().as_bytes())
 }
 
-/// Reads a type from the text of cty's JSON form; the text may be hostile.
+/// Decodes a type from untrusted JSON text.
 pub fn type_from_text(text: &[u8]) -> Result<Type, WireError> {
     if text == b"\"string\"" {
         return Ok(Type::String);
     }
-    let read = || -> Result<Type, Fault> {
+    let read = || -> Result<Type, SyntaxError> {
         let mut reader = Reader::new(text)?;
         let ty = read_type(&mut reader, 0)?;
         reader.finish()?;
         Ok(ty)
     };
-    read().map_err(|fault| WireError::at(&[], fault))
+    read().map_err(|error| WireError::at(&[], error))
 }
 
-const INVALID: Fault = "invalid type encoding";
+const INVALID: SyntaxError = "invalid type encoding";
 
-fn read_type(reader: &mut Reader, depth: usize) -> Result<Type, Fault> {
+fn read_type(reader: &mut Reader, depth: usize) -> Result<Type, SyntaxError> {
     if depth >= DEPTH_LIMIT {
         return Err("the encoded type is nested too deeply");
     }
-    match reader.start()? {
-        Start::String => match &*reader.string()? {
+    match reader.peek_kind()? {
+        ValueKind::String => match &*reader.string()? {
             "bool" => Ok(Type::Bool),
             "number" => Ok(Type::Number),
             "string" => Ok(Type::String),
             "dynamic" => Ok(Type::Dynamic),
             _ => Err("unknown primitive type name"),
         },
-        Start::Array => {
+        ValueKind::Array => {
             reader.open();
-            reader.start()?;
+            reader.peek_kind()?;
             let kind = reader.string()?;
             expect(reader, b',')?;
             let ty = match &*kind {
@@ -165,29 +165,29 @@ fn read_type(reader: &mut Reader, depth: usize) -> Result<Type, Fault> {
     }
 }
 
-fn expect(reader: &mut Reader, byte: u8) -> Result<(), Fault> {
-    if reader.take(byte) { Ok(()) } else { Err(INVALID) }
+fn expect(reader: &mut Reader, byte: u8) -> Result<(), SyntaxError> {
+    if reader.eat(byte) { Ok(()) } else { Err(INVALID) }
 }
 
-fn read_types(reader: &mut Reader, depth: usize) -> Result<Vec<Type>, Fault> {
-    if reader.start()? != Start::Array {
+fn read_types(reader: &mut Reader, depth: usize) -> Result<Vec<Type>, SyntaxError> {
+    if reader.peek_kind()? != ValueKind::Array {
         return Err(INVALID);
     }
     reader.open();
     let mut types = Vec::new();
-    while reader.more(types.len(), b']')? {
+    while reader.has_next(types.len(), b']')? {
         types.push(read_type(reader, depth)?);
     }
     Ok(types)
 }
 
-fn read_object(reader: &mut Reader, depth: usize) -> Result<Type, Fault> {
-    if reader.start()? != Start::Object {
+fn read_object(reader: &mut Reader, depth: usize) -> Result<Type, SyntaxError> {
+    if reader.peek_kind()? != ValueKind::Object {
         return Err(INVALID);
     }
     reader.open();
     let mut attrs = Vec::new();
-    while reader.more(attrs.len(), b'}')? {
+    while reader.has_next(attrs.len(), b'}')? {
         let name = nfc(&reader.key()?);
         attrs.push(ObjectAttr {
             name,
@@ -195,7 +195,7 @@ fn read_object(reader: &mut Reader, depth: usize) -> Result<Type, Fault> {
             optional: false,
         });
     }
-    if reader.take(b',') {
+    if reader.eat(b',') {
         let optional = read_names(reader)?;
         for attr in &mut attrs {
             attr.optional = optional.contains(&attr.name);
@@ -208,14 +208,14 @@ fn read_object(reader: &mut Reader, depth: usize) -> Result<Type, Fault> {
     Ok(Type::Object(ObjectType::new(attrs).into()))
 }
 
-fn read_names(reader: &mut Reader) -> Result<BTreeSet<std::sync::Arc<str>>, Fault> {
-    if reader.start()? != Start::Array {
+fn read_names(reader: &mut Reader) -> Result<BTreeSet<std::sync::Arc<str>>, SyntaxError> {
+    if reader.peek_kind()? != ValueKind::Array {
         return Err(INVALID);
     }
     reader.open();
     let mut names = BTreeSet::new();
     let mut count = 0;
-    while reader.more(count, b']')? {
+    while reader.has_next(count, b']')? {
         count += 1;
         names.insert(nfc(&reader.string()?));
     }

@@ -1,4 +1,4 @@
-//! MessagePack to values.
+//! Decodes values from MessagePack.
 
 use std::{collections::BTreeMap, sync::Arc};
 
@@ -6,26 +6,26 @@ use rmp::Marker;
 
 use crate::{
     Data, Number, ObjectType, PathStep, Type, Value,
+    decode_budget::{BudgetExceeded, DecodeBudget},
     json::{self, DEPTH_LIMIT, WireError},
     ops,
-    room::{Full, Room},
     value::nfc,
 };
 
-use super::{REFINED, refinement};
+use super::{REFINEMENT_EXT, refinement};
 
-/// How many unknown elements all unknowns of exactly known length may become together. Each costs its sender a few
-/// bytes.
-const LARGEST_COLLAPSE: u64 = 1 << 18;
+/// An unknown list of known length becomes a list of unknown elements. This limits their total in one message, because
+/// declaring such a list takes only a few bytes.
+const MAX_UNKNOWN_ELEMENTS: u64 = 1 << 18;
 
-/// Reads MessagePack as a value of type `ty`; bytes may be hostile. As in cty, bytes after the value are ignored.
+/// Decodes untrusted bytes as a value of type `ty`. As in go-cty, bytes after the value are ignored.
 pub fn decode(bytes: &[u8], ty: &Type) -> Result<Value, WireError> {
-    decode_within(bytes, ty, Room::of_message())
+    decode_with_budget(bytes, ty, DecodeBudget::for_msgpack())
 }
 
-pub(crate) fn decode_within(bytes: &[u8], ty: &Type, room: Room) -> Result<Value, WireError> {
+pub(crate) fn decode_with_budget(bytes: &[u8], ty: &Type, budget: DecodeBudget) -> Result<Value, WireError> {
     let mut decoder = Decoder::new(bytes);
-    decoder.room = room;
+    decoder.budget = budget;
     decoder.value(&ty.without_optional())
 }
 
@@ -33,8 +33,8 @@ pub(super) struct Decoder<'b> {
     rest: &'b [u8],
     path: Vec<PathStep>,
     depth: usize,
-    spare: u64,
-    room: Room,
+    unknown_elements_left: u64,
+    budget: DecodeBudget,
 }
 
 impl<'b> Decoder<'b> {
@@ -43,29 +43,31 @@ impl<'b> Decoder<'b> {
             rest: bytes,
             path: Vec::new(),
             depth: 0,
-            spare: LARGEST_COLLAPSE,
-            room: Room::of_message(),
+            unknown_elements_left: MAX_UNKNOWN_ELEMENTS,
+            budget: DecodeBudget::for_msgpack(),
         }
     }
 
-    pub(super) fn fail(&self, message: impl Into<String>) -> WireError {
+    pub(super) fn error(&self, message: impl Into<String>) -> WireError {
         WireError::at(&self.path, message)
     }
 
-    /// Takes room for what is about to be made.
-    fn reserve(&mut self, take: impl FnOnce(&mut Room) -> Result<(), Full>) -> Result<(), WireError> {
-        take(&mut self.room).map_err(|full| self.fail(full.message()))
+    fn reserve(
+        &mut self,
+        charge: impl FnOnce(&mut DecodeBudget) -> Result<(), BudgetExceeded>,
+    ) -> Result<(), WireError> {
+        charge(&mut self.budget).map_err(|error| self.error(error.message()))
     }
 
-    fn required(&self, what: &str) -> WireError {
-        self.fail(format!("{what} is required"))
+    fn type_error(&self, description: &str) -> WireError {
+        self.error(format!("{description} is required"))
     }
 
     pub(super) fn peek(&self) -> Result<Marker, WireError> {
         self.rest
             .first()
             .map(|byte| Marker::from_u8(*byte))
-            .ok_or_else(|| self.fail("unexpected end of MessagePack data"))
+            .ok_or_else(|| self.error("unexpected end of MessagePack data"))
     }
 
     pub(super) fn marker(&mut self) -> Result<Marker, WireError> {
@@ -78,7 +80,7 @@ impl<'b> Decoder<'b> {
         let (taken, rest) = self
             .rest
             .split_at_checked(length)
-            .ok_or_else(|| self.fail("unexpected end of MessagePack data"))?;
+            .ok_or_else(|| self.error("unexpected end of MessagePack data"))?;
         self.rest = rest;
         Ok(taken)
     }
@@ -86,10 +88,10 @@ impl<'b> Decoder<'b> {
     fn array<const N: usize>(&mut self) -> Result<[u8; N], WireError> {
         self.take(N)?
             .try_into()
-            .map_err(|_| self.fail("unexpected end of MessagePack data"))
+            .map_err(|_| self.error("unexpected end of MessagePack data"))
     }
 
-    /// An unsigned number of so many bytes.
+    /// Reads a big-endian unsigned integer that is `bytes` long.
     pub(super) fn unsigned(&mut self, bytes: usize) -> Result<u64, WireError> {
         Ok(self
             .take(bytes)?
@@ -102,38 +104,38 @@ impl<'b> Decoder<'b> {
             .map(|length| usize::try_from(length).unwrap_or(usize::MAX))
     }
 
-    /// The bytes of a string, or of binary, which Go's library takes for strings too.
-    fn text_bytes(&mut self, what: &str) -> Result<&'b [u8], WireError> {
+    /// Reads a string's bytes. Like Go's library, it also accepts binary data.
+    fn text_bytes(&mut self, description: &str) -> Result<&'b [u8], WireError> {
         let length = match self.marker()? {
             Marker::FixStr(length) => usize::from(length),
             Marker::Str8 | Marker::Bin8 => self.length(1)?,
             Marker::Str16 | Marker::Bin16 => self.length(2)?,
             Marker::Str32 | Marker::Bin32 => self.length(4)?,
-            _ => return Err(self.required(what)),
+            _ => return Err(self.type_error(description)),
         };
         self.take(length)
     }
 
-    pub(super) fn text(&mut self, what: &str) -> Result<&'b str, WireError> {
-        let bytes = self.text_bytes(what)?;
-        std::str::from_utf8(bytes).map_err(|_| self.fail("a string is not valid UTF-8"))
+    pub(super) fn text(&mut self, description: &str) -> Result<&'b str, WireError> {
+        let bytes = self.text_bytes(description)?;
+        std::str::from_utf8(bytes).map_err(|_| self.error("a string is not valid UTF-8"))
     }
 
-    fn array_length(&mut self, what: &str) -> Result<usize, WireError> {
+    fn array_length(&mut self, description: &str) -> Result<usize, WireError> {
         match self.marker()? {
             Marker::FixArray(length) => Ok(usize::from(length)),
             Marker::Array16 => self.length(2),
             Marker::Array32 => self.length(4),
-            _ => Err(self.required(what)),
+            _ => Err(self.type_error(description)),
         }
     }
 
-    pub(super) fn map_length(&mut self, what: &str) -> Result<usize, WireError> {
+    pub(super) fn map_length(&mut self, description: &str) -> Result<usize, WireError> {
         match self.marker()? {
             Marker::FixMap(length) => Ok(usize::from(length)),
             Marker::Map16 => self.length(2),
             Marker::Map32 => self.length(4),
-            _ => Err(self.required(what)),
+            _ => Err(self.type_error(description)),
         }
     }
 
@@ -141,11 +143,11 @@ impl<'b> Decoder<'b> {
         match self.marker()? {
             Marker::True => Ok(true),
             Marker::False => Ok(false),
-            _ => Err(self.required("a bool")),
+            _ => Err(self.type_error("a bool")),
         }
     }
 
-    /// A whole number of any width.
+    /// Reads an integer of any width.
     pub(super) fn integer(&mut self) -> Result<i128, WireError> {
         Ok(match self.marker()? {
             Marker::FixPos(number) => number.into(),
@@ -158,7 +160,7 @@ impl<'b> Decoder<'b> {
             Marker::I16 => i16::from_be_bytes(self.array()?).into(),
             Marker::I32 => i32::from_be_bytes(self.array()?).into(),
             Marker::I64 => i64::from_be_bytes(self.array()?).into(),
-            _ => return Err(self.required("a whole number")),
+            _ => return Err(self.type_error("a whole number")),
         })
     }
 
@@ -190,14 +192,14 @@ impl<'b> Decoder<'b> {
             }
             _ => Number::parse(self.text("a number")?),
         };
-        let number = number.ok_or_else(|| self.required("a number"))?;
-        self.reserve(|room| room.number(&number))?;
+        let number = number.ok_or_else(|| self.type_error("a number"))?;
+        self.reserve(|budget| budget.number(&number))?;
         Ok(number)
     }
 
-    /// Reads what stands one step further in.
-    fn inside(&mut self, step: PathStep, ty: &Type) -> Result<Value, WireError> {
-        self.deeper()?;
+    /// Decodes a child value, tracking its path and enforcing the depth limit.
+    fn child(&mut self, step: PathStep, ty: &Type) -> Result<Value, WireError> {
+        self.descend()?;
         self.path.push(step);
         let value = self.value(ty)?;
         self.path.pop();
@@ -205,9 +207,9 @@ impl<'b> Decoder<'b> {
         Ok(value)
     }
 
-    fn deeper(&mut self) -> Result<(), WireError> {
+    fn descend(&mut self) -> Result<(), WireError> {
         if self.depth >= DEPTH_LIMIT {
-            return Err(self.fail("the value is nested too deeply"));
+            return Err(self.error("the value is nested too deeply"));
         }
         self.depth += 1;
         Ok(())
@@ -235,7 +237,7 @@ impl<'b> Decoder<'b> {
             Type::Number => self.number().map(Value::number),
             Type::String => {
                 let text = self.text("a string")?;
-                self.reserve(|room| room.text(text))?;
+                self.reserve(|budget| budget.text(text))?;
                 Ok(Value::string(text))
             }
             Type::List(element) => {
@@ -245,7 +247,7 @@ impl<'b> Decoder<'b> {
                 } else {
                     ops::list_of(items)
                 }
-                .ok_or_else(|| self.mixed())
+                .ok_or_else(|| self.mixed_types_error())
             }
             Type::Set(element) => {
                 let items = self.items(element, "a set")?;
@@ -254,7 +256,7 @@ impl<'b> Decoder<'b> {
                 } else {
                     ops::set_of(items)
                 }
-                .ok_or_else(|| self.mixed())
+                .ok_or_else(|| self.mixed_types_error())
             }
             Type::Map(element) => self.map(element),
             Type::Tuple(types) => self.tuple(types),
@@ -262,48 +264,48 @@ impl<'b> Decoder<'b> {
         }
     }
 
-    fn mixed(&self) -> WireError {
-        self.fail("all elements must have the same type")
+    fn mixed_types_error(&self) -> WireError {
+        self.error("all elements must have the same type")
     }
 
-    fn items(&mut self, element: &Type, what: &str) -> Result<Vec<Value>, WireError> {
-        let length = self.array_length(what)?;
-        // Each element takes at least one byte: a declared length beyond that claims no memory.
-        let most = length.min(self.rest.len());
-        self.reserve(|room| room.container().and_then(|()| room.elements(most)))?;
-        let mut items = Vec::with_capacity(most);
-        for at in 0..length {
-            items.push(self.inside(PathStep::Index(Value::number(at)), element)?);
+    fn items(&mut self, element: &Type, description: &str) -> Result<Vec<Value>, WireError> {
+        let length = self.array_length(description)?;
+        // Each element takes at least one byte, so the remaining input bounds the allocation.
+        let capacity = length.min(self.rest.len());
+        self.reserve(|budget| budget.container().and_then(|()| budget.elements(capacity)))?;
+        let mut items = Vec::with_capacity(capacity);
+        for index in 0..length {
+            items.push(self.child(PathStep::Index(Value::number(index)), element)?);
         }
         Ok(items)
     }
 
     fn map(&mut self, element: &Type) -> Result<Value, WireError> {
         let length = self.map_length("a map")?;
-        self.reserve(Room::container)?;
+        self.reserve(DecodeBudget::container)?;
         let mut entries = BTreeMap::new();
         for count in 0..length {
             let key = nfc(self.text("a string key")?);
-            self.reserve(|room| room.entry(count, &key))?;
-            let value = self.inside(PathStep::Index(Data::String(key.clone()).into()), element)?;
+            self.reserve(|budget| budget.entry(count, &key))?;
+            let value = self.child(PathStep::Index(Data::String(key.clone()).into()), element)?;
             entries.insert(key, value);
         }
         if entries.is_empty() {
             return Ok(Value::map_of(element.clone(), entries));
         }
-        ops::map_of(entries).ok_or_else(|| self.mixed())
+        ops::map_of(entries).ok_or_else(|| self.mixed_types_error())
     }
 
     fn tuple(&mut self, types: &[Type]) -> Result<Value, WireError> {
         let length = self.array_length("a tuple")?;
         if length != types.len() {
-            return Err(self.required(&format!("a tuple of length {}", types.len())));
+            return Err(self.type_error(&format!("a tuple of length {}", types.len())));
         }
-        let most = length.min(self.rest.len());
-        self.reserve(|room| room.container().and_then(|()| room.elements(most)))?;
-        let mut items = Vec::with_capacity(most);
-        for (at, ty) in types.iter().enumerate() {
-            items.push(self.inside(PathStep::Index(Value::number(at)), ty)?);
+        let capacity = length.min(self.rest.len());
+        self.reserve(|budget| budget.container().and_then(|()| budget.elements(capacity)))?;
+        let mut items = Vec::with_capacity(capacity);
+        for (index, ty) in types.iter().enumerate() {
+            items.push(self.child(PathStep::Index(Value::number(index)), ty)?);
         }
         Ok(Value::tuple(items))
     }
@@ -311,58 +313,59 @@ impl<'b> Decoder<'b> {
     fn object(&mut self, object: &ObjectType) -> Result<Value, WireError> {
         let length = self.map_length("an object")?;
         if length != object.attrs().len() {
-            let want = object.attrs().len();
-            return Err(self.fail(format!(
-                "expected an object with {want} attributes, found {length}"
+            let expected = object.attrs().len();
+            return Err(self.error(format!(
+                "expected an object with {expected} attributes, found {length}"
             )));
         }
-        self.reserve(|room| room.container().and_then(|()| room.attributes(length)))?;
+        self.reserve(|budget| budget.container().and_then(|()| budget.attributes(length)))?;
         let mut attrs: BTreeMap<Arc<str>, Value> = BTreeMap::new();
-        for at in 0..length {
+        for index in 0..length {
             let name = self.text("a string key")?;
-            // Names are compared as they are written, before normalisation.
-            let Some(attr) = object.get_at(at, name) else {
-                return Err(self.fail(format!("unsupported attribute {name:?}")));
+            // Names are compared without Unicode normalization.
+            let Some(attr) = object.get_at(index, name) else {
+                return Err(self.error(format!("unsupported attribute {name:?}")));
             };
-            let value = self.inside(PathStep::Attr(attr.name.clone()), &attr.ty)?;
+            let value = self.child(PathStep::Attr(attr.name.clone()), &attr.ty)?;
             attrs.insert(attr.name.clone(), value);
         }
         if attrs.len() < length {
-            return Err(self.fail("the object contains a duplicate attribute"));
+            return Err(self.error("the object contains a duplicate attribute"));
         }
         Ok(Value::object_of(attrs))
     }
 
     fn dynamic(&mut self) -> Result<Value, WireError> {
         if self.array_length("a [type, value] array")? != 2 {
-            return Err(self.required("a [type, value] array"));
+            return Err(self.type_error("a [type, value] array"));
         }
         let text = self.text_bytes("an encoded type")?;
-        self.reserve(|room| room.described(text))?;
-        let ty = json::type_from_text(text).map_err(|error| self.fail(error.message))?;
-        self.deeper()?;
+        self.reserve(|budget| budget.encoded_type(text))?;
+        let ty = json::type_from_text(text).map_err(|error| self.error(error.message))?;
+        self.descend()?;
         let value = self.value(&ty.without_optional())?;
         self.depth -= 1;
         Ok(value)
     }
 
-    /// Any extension is an unknown value; what an extension other than 12 holds does not matter.
+    /// Decodes an extension as an unknown value. The payload is ignored unless it holds refinements.
     fn unknown(&mut self, ty: &Type) -> Result<Value, WireError> {
         let (kind, payload) = self.extension()?;
-        if kind != REFINED || payload.len() <= 1 {
+        if kind != REFINEMENT_EXT || payload.len() <= 1 {
             return Ok(Value::unknown(ty.clone()));
         }
-        self.reserve(|room| room.facts(payload.len()))?;
-        let (value, collapsed) = refinement::read(payload, ty).map_err(|error| self.fail(error.message))?;
-        self.spare = self
-            .spare
-            .checked_sub(collapsed)
-            .ok_or_else(|| self.fail("the total declared length of unknown lists exceeds the limit"))?;
-        self.reserve(|room| room.elements(usize::try_from(collapsed).unwrap_or(usize::MAX)))?;
+        self.reserve(|budget| budget.refinement(payload.len()))?;
+        let (value, unknown_elements) =
+            refinement::read(payload, ty).map_err(|error| self.error(error.message))?;
+        self.unknown_elements_left = self
+            .unknown_elements_left
+            .checked_sub(unknown_elements)
+            .ok_or_else(|| self.error("the total declared length of unknown lists exceeds the limit"))?;
+        self.reserve(|budget| budget.elements(usize::try_from(unknown_elements).unwrap_or(usize::MAX)))?;
         Ok(value)
     }
 
-    /// The type and content of an extension.
+    /// Reads the type and payload of an extension.
     fn extension(&mut self) -> Result<(i8, &'b [u8]), WireError> {
         let length = match self.marker()? {
             Marker::FixExt1 => 1,
@@ -373,17 +376,17 @@ impl<'b> Decoder<'b> {
             Marker::Ext8 => self.length(1)?,
             Marker::Ext16 => self.length(2)?,
             Marker::Ext32 => self.length(4)?,
-            _ => return Err(self.required("a MessagePack extension")),
+            _ => return Err(self.type_error("a MessagePack extension")),
         };
         let kind = i8::from_be_bytes(self.array()?);
         Ok((kind, self.take(length)?))
     }
 
-    /// Steps over a value of any kind. Needs no stack, however deep.
+    /// Skips one value of any kind, without recursion.
     pub(super) fn skip(&mut self) -> Result<(), WireError> {
-        let mut left: u64 = 1;
-        while left > 0 {
-            left -= 1;
+        let mut pending: u64 = 1;
+        while pending > 0 {
+            pending -= 1;
             let length = match self.peek()? {
                 Marker::FixStr(_)
                 | Marker::Str8
@@ -396,11 +399,11 @@ impl<'b> Decoder<'b> {
                     continue;
                 }
                 Marker::FixArray(_) | Marker::Array16 | Marker::Array32 => {
-                    left += self.array_length("an array")? as u64;
+                    pending += self.array_length("an array")? as u64;
                     continue;
                 }
                 Marker::FixMap(_) | Marker::Map16 | Marker::Map32 => {
-                    left += 2 * self.map_length("a map")? as u64;
+                    pending += 2 * self.map_length("a map")? as u64;
                     continue;
                 }
                 Marker::FixExt1
@@ -419,7 +422,7 @@ impl<'b> Decoder<'b> {
                 Marker::U16 | Marker::I16 => 3,
                 Marker::U32 | Marker::I32 | Marker::F32 => 5,
                 Marker::U64 | Marker::I64 | Marker::F64 => 9,
-                Marker::Reserved => return Err(self.fail("invalid MessagePack marker")),
+                Marker::Reserved => return Err(self.error("invalid MessagePack marker")),
             };
             self.take(length)?;
         }

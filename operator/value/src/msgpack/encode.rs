@@ -1,4 +1,4 @@
-//! Values to MessagePack.
+//! Encodes values as MessagePack.
 
 use std::{collections::BTreeMap, sync::Arc};
 
@@ -10,17 +10,16 @@ use crate::{
     ops,
 };
 
-use super::{REFINED, key};
+use super::{REFINEMENT_EXT, key};
 
-/// Bounds that need more bytes are not told: all refinements together may have 1,024, or no reader takes them.
-const LONGEST_BOUND: usize = 500;
-/// The longest string prefix that is written, in bytes, so that a reader's limit of 1024 for all refinements holds.
-const LONGEST_PREFIX: usize = 256;
+/// Longer number bounds are omitted, because decoders reject more than 1,024 bytes of refinements.
+const MAX_BOUND_BYTES: usize = 500;
+/// Longer string prefixes are truncated, to stay within the same limit.
+const MAX_PREFIX_BYTES: usize = 256;
 
-/// Writes a value as MessagePack of type `ty`, byte-compatible with go-cty, converting it first if it is of another
-/// type. Marks are dropped.
+/// Encodes a value as type `ty`, converting it first if necessary. Marks are dropped.
 pub fn encode(value: &Value, ty: &Type) -> Result<Vec<u8>, WireError> {
-    let value = json::to_type(value, ty)?;
+    let value = json::convert_if_needed(value, ty)?;
     let mut encoder = Encoder {
         bytes: ByteBuf::with_capacity(64),
         path: Vec::new(),
@@ -45,27 +44,29 @@ impl Encoder {
                 Data::Null(Type::Dynamic) | Data::Unknown(Type::Dynamic, _)
             )
         {
-            let own = value.ty();
+            let actual_type = value.ty();
             self.array_length(2)?;
-            let text = json::type_to_text(&own);
+            let text = json::type_to_text(&actual_type);
             let length = self.length(text.len())?;
             let Ok(()) = encode::write_bin_len(&mut self.bytes, length).map(drop);
             self.bytes.as_mut_vec().extend_from_slice(text.as_bytes());
-            return self.value(value, &own);
+            return self.value(value, &actual_type);
         }
         match (value.data(), ty) {
-            (Data::Unknown(own, facts), _) => return self.unknown(own, facts.as_deref()),
-            (Data::Bool(truth), _) => {
-                let Ok(()) = encode::write_bool(&mut self.bytes, *truth);
+            (Data::Unknown(actual_type, refinement), _) => {
+                return self.unknown(actual_type, refinement.as_deref());
             }
-            (Data::Number(number), _) => number_to(number, &mut self.bytes),
+            (Data::Bool(boolean), _) => {
+                let Ok(()) = encode::write_bool(&mut self.bytes, *boolean);
+            }
+            (Data::Number(number), _) => write_number(number, &mut self.bytes),
             (Data::String(text), _) => {
                 let Ok(()) = encode::write_str(&mut self.bytes, text);
             }
             (Data::List(_, items) | Data::Set(_, items), Type::List(element) | Type::Set(element)) => {
                 self.items(items, |_| Some(element))?;
             }
-            (Data::Tuple(items), Type::Tuple(types)) => self.items(items, |at| types.get(at))?,
+            (Data::Tuple(items), Type::Tuple(types)) => self.items(items, |index| types.get(index))?,
             (Data::Map(_, entries), Type::Map(element)) => {
                 self.entries(
                     entries,
@@ -76,7 +77,7 @@ impl Encoder {
             (Data::Object(attrs), Type::Object(object)) => {
                 self.entries(
                     attrs,
-                    |at, name| object.get_at(at, name).map(|attr| &attr.ty),
+                    |index, name| object.get_at(index, name).map(|attr| &attr.ty),
                     PathStep::Attr,
                 )?;
             }
@@ -97,7 +98,7 @@ impl Encoder {
         Ok(())
     }
 
-    fn inside(&mut self, value: &Value, ty: Option<&Type>, step: PathStep) -> Result<(), WireError> {
+    fn child(&mut self, value: &Value, ty: Option<&Type>, step: PathStep) -> Result<(), WireError> {
         self.path.push(step);
         self.value(value, ty.unwrap_or(&Type::Dynamic))?;
         self.path.pop();
@@ -110,8 +111,8 @@ impl Encoder {
         type_of: impl Fn(usize) -> Option<&'t Type>,
     ) -> Result<(), WireError> {
         self.array_length(items.len())?;
-        for (at, item) in items.iter().enumerate() {
-            self.inside(item, type_of(at), PathStep::Index(Value::number(at)))?;
+        for (index, item) in items.iter().enumerate() {
+            self.child(item, type_of(index), PathStep::Index(Value::number(index)))?;
         }
         Ok(())
     }
@@ -124,33 +125,34 @@ impl Encoder {
     ) -> Result<(), WireError> {
         let length = self.length(entries.len())?;
         let Ok(()) = encode::write_map_len(&mut self.bytes, length).map(drop);
-        for (at, (name, item)) in entries.iter().enumerate() {
+        for (index, (name, item)) in entries.iter().enumerate() {
             let Ok(()) = encode::write_str(&mut self.bytes, name);
-            self.inside(item, type_of(at, name), step(name.clone()))?;
+            self.child(item, type_of(index, name), step(name.clone()))?;
         }
         Ok(())
     }
 
-    fn unknown(&mut self, ty: &Type, facts: Option<&Refinement>) -> Result<(), WireError> {
-        let payload = facts
+    fn unknown(&mut self, ty: &Type, refinement: Option<&Refinement>) -> Result<(), WireError> {
+        let payload = refinement
             .filter(|_| *ty != Type::Dynamic)
-            .map(refinements)
+            .map(encode_refinement)
             .unwrap_or_default();
         if payload.is_empty() {
             self.bytes.as_mut_vec().extend_from_slice(&[0xd4, 0, 0]);
             return Ok(());
         }
         let length = self.length(payload.len())?;
-        let Ok(()) = encode::write_ext_meta(&mut self.bytes, length, REFINED).map(drop);
+        let Ok(()) = encode::write_ext_meta(&mut self.bytes, length, REFINEMENT_EXT).map(drop);
         self.bytes.as_mut_vec().extend_from_slice(&payload);
         Ok(())
     }
 }
 
-/// A whole number that fits goes out as integer, an exact fraction as f64, anything else as text.
-fn number_to(number: &Number, bytes: &mut ByteBuf) {
-    if let Some(whole) = number.to_i64() {
-        let Ok(()) = encode::write_sint(bytes, whole).map(drop);
+/// Writes an integer if the number fits in `i64`, a float if it is infinite or an exactly representable fraction, and
+/// otherwise a string.
+fn write_number(number: &Number, bytes: &mut ByteBuf) {
+    if let Some(integer) = number.to_i64() {
+        let Ok(()) = encode::write_sint(bytes, integer).map(drop);
     } else if number.is_infinite() {
         let Ok(()) = encode::write_f64(bytes, number.to_f64());
     } else if let Some(exact) = number.to_f64_exact().filter(|_| !number.is_integer()) {
@@ -160,8 +162,8 @@ fn number_to(number: &Number, bytes: &mut ByteBuf) {
     }
 }
 
-/// The refinement map; empty if there is nothing to tell.
-fn refinements(facts: &Refinement) -> Vec<u8> {
+/// Encodes the refinement map, or returns no bytes if the map would be empty.
+fn encode_refinement(refinement: &Refinement) -> Vec<u8> {
     let mut count = 0;
     let mut entries = ByteBuf::new();
     let mut entry = |key: i64, write: &dyn Fn(&mut ByteBuf)| {
@@ -169,22 +171,22 @@ fn refinements(facts: &Refinement) -> Vec<u8> {
         let Ok(()) = encode::write_sint(&mut entries, key).map(drop);
         write(&mut entries);
     };
-    if facts.not_null {
+    if refinement.not_null {
         entry(key::NULLNESS, &|bytes| {
             let Ok(()) = encode::write_bool(bytes, false);
         });
     }
-    if let Some(prefix) = facts.prefix.as_deref().filter(|prefix| !prefix.is_empty()) {
+    if let Some(prefix) = refinement.prefix.as_deref().filter(|prefix| !prefix.is_empty()) {
         let prefix = shorten(prefix);
         entry(key::PREFIX, &|bytes| {
             let Ok(()) = encode::write_str(bytes, &prefix);
         });
     }
-    for (key, bound) in [(key::MIN, &facts.min), (key::MAX, &facts.max)] {
+    for (key, bound) in [(key::MIN, &refinement.min), (key::MAX, &refinement.max)] {
         if let Some(Bound { value, inclusive }) = bound {
             let mut number = ByteBuf::new();
-            number_to(value, &mut number);
-            if number.as_slice().len() > LONGEST_BOUND {
+            write_number(value, &mut number);
+            if number.as_slice().len() > MAX_BOUND_BYTES {
                 continue;
             }
             entry(key, &|bytes| {
@@ -195,8 +197,8 @@ fn refinements(facts: &Refinement) -> Vec<u8> {
         }
     }
     for (key, length) in [
-        (key::LENGTH_MIN, facts.length_min),
-        (key::LENGTH_MAX, facts.length_max),
+        (key::LENGTH_MIN, refinement.length_min),
+        (key::LENGTH_MAX, refinement.length_max),
     ] {
         if let Some(length) = length {
             entry(key, &|bytes| {
@@ -214,8 +216,8 @@ fn refinements(facts: &Refinement) -> Vec<u8> {
 }
 
 fn shorten(prefix: &str) -> String {
-    if prefix.len() <= LONGEST_PREFIX {
+    if prefix.len() <= MAX_PREFIX_BYTES {
         return prefix.to_owned();
     }
-    ops::shorten_prefix(prefix, LONGEST_PREFIX - 1)
+    ops::shorten_prefix(prefix, MAX_PREFIX_BYTES - 1)
 }

@@ -1,8 +1,10 @@
-//! The MessagePack form of values, as Terraform and its providers speak it (go-cty's `cty/msgpack`).
+//! The MessagePack encoding of values in the provider protocol.
 //!
-//! Unknown values are extension 0 of one byte, or extension 12 holding a map of refinements. A dynamic place holds an
-//! array of the type's JSON and the value. What is written is byte for byte what go-cty writes; what is read may be
-//! hostile: the memory that a value takes is bounded, and so is its depth.
+//! An unknown value is extension 0 with a one-byte payload, or extension 12 with a map of refinements. Where the
+//! declared type is dynamic, the encoding is an array of the actual type (as JSON) and the value. Output matches
+//! go-cty's byte for byte. Input is untrusted, so memory use and nesting depth are limited.
+//!
+//! Behavior reference: go-cty `cty/msgpack`.
 
 mod decode;
 mod encode;
@@ -10,11 +12,11 @@ mod refinement;
 
 pub use decode::decode;
 #[cfg(test)]
-pub(crate) use decode::decode_within;
+pub(crate) use decode::decode_with_budget;
 pub use encode::encode;
 
 /// The extension type of an unknown value with refinements.
-const REFINED: i8 = 12;
+const REFINEMENT_EXT: i8 = 12;
 
 /// Keys of the refinement map.
 mod key {

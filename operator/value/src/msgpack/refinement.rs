@@ -1,29 +1,29 @@
-//! The content of extension 12: what is known of an unknown value.
+//! Decodes the refinements of an unknown value from the payload of extension 12.
 
 use crate::{Bound, Refinement, Type, Value, json::WireError, ops};
 
 use super::{decode::Decoder, key};
 
-/// The most bytes of refinements that are read, as in cty.
-const LONGEST: usize = 1024;
+/// The maximum payload size, as in go-cty.
+const MAX_PAYLOAD_BYTES: usize = 1024;
 
-/// The value that the refinements leave, and how many elements it has if it became a known list of unknowns.
+/// Returns the refined value, and its number of elements if it became a known collection of unknowns.
 pub(super) fn read(payload: &[u8], ty: &Type) -> Result<(Value, u64), WireError> {
     let mut decoder = Decoder::new(payload);
-    if payload.len() > LONGEST {
-        return Err(decoder.fail("the refinements of an unknown value exceed the size limit"));
+    if payload.len() > MAX_PAYLOAD_BYTES {
+        return Err(decoder.error("the refinements of an unknown value exceed the size limit"));
     }
     let count = decoder.map_length("a map of refinements")?;
     if *ty == Type::Dynamic {
-        // Nothing can be known of a value without a type.
+        // A dynamic unknown cannot be refined.
         return Ok((Value::dynamic(), 0));
     }
-    let mut known = Refinement::default();
-    // `known` omits an infinite bound that excludes nothing, but that bound can still contradict the other one.
-    let mut written = Refinement::default();
+    let mut combined = Refinement::default();
+    // `combined` omits an infinite bound that excludes nothing, but that bound can still contradict the other one.
+    let mut declared = Refinement::default();
     let mut is_null = false;
     for _ in 0..count {
-        let facts = match i64::try_from(decoder.integer()?).unwrap_or(0) {
+        let refinement = match i64::try_from(decoder.integer()?).unwrap_or(0) {
             key::NULLNESS => {
                 let null = decoder.boolean()?;
                 is_null |= null;
@@ -44,14 +44,14 @@ pub(super) fn read(payload: &[u8], ty: &Type) -> Result<(Value, u64), WireError>
                 max: Some(bound(&mut decoder)?),
                 ..Refinement::default()
             },
-            // No collection is as long as the greatest i64: as least length it is absurd, as greatest it says nothing.
+            // A length above `i64::MAX` is invalid as a minimum, and means no limit as a maximum.
             key::LENGTH_MIN if ty.is_collection() => {
-                let least = length(&mut decoder)?;
-                if i64::try_from(least).is_err() {
-                    return Err(decoder.fail("the minimum collection length is out of range"));
+                let min = length(&mut decoder)?;
+                if i64::try_from(min).is_err() {
+                    return Err(decoder.error("the minimum collection length is out of range"));
                 }
                 Refinement {
-                    length_min: Some(least),
+                    length_min: Some(min),
                     ..Refinement::default()
                 }
             }
@@ -60,28 +60,28 @@ pub(super) fn read(payload: &[u8], ty: &Type) -> Result<(Value, u64), WireError>
                 ..Refinement::default()
             },
             key::PREFIX..=key::LENGTH_MAX => {
-                return Err(decoder.fail("a refinement does not apply to the value's type"));
+                return Err(decoder.error("a refinement does not apply to the value's type"));
             }
             _ => {
                 decoder.skip()?;
                 continue;
             }
         };
-        written.min = facts.min.clone().or(written.min);
-        written.max = facts.max.clone().or(written.max);
-        ops::check_bounds(&written)
-            .and_then(|()| ops::narrow(ty, &mut known, &facts))
-            .map_err(|error| decoder.fail(error.message()))?;
+        declared.min = refinement.min.clone().or(declared.min);
+        declared.max = refinement.max.clone().or(declared.max);
+        ops::check_bounds(&declared)
+            .and_then(|()| ops::narrow(ty, &mut combined, &refinement))
+            .map_err(|error| decoder.error(error.message()))?;
     }
     if is_null {
-        if known.not_null {
-            return Err(decoder.fail("the value is refined as both null and non-null"));
+        if combined.not_null {
+            return Err(decoder.error("the value is refined as both null and non-null"));
         }
         return Ok((Value::null(ty.clone()), 0));
     }
-    let value = ops::settle(ty, known);
-    let collapsed = value.as_items().map_or(0, |items| items.len() as u64);
-    Ok((value, collapsed))
+    let value = ops::refined_value(ty, combined);
+    let unknown_elements = value.as_items().map_or(0, |items| items.len() as u64);
+    Ok((value, unknown_elements))
 }
 
 fn bound(decoder: &mut Decoder) -> Result<Bound, WireError> {
@@ -92,12 +92,12 @@ fn bound(decoder: &mut Decoder) -> Result<Bound, WireError> {
                 value: value.clone(),
                 inclusive,
             }),
-            _ => Err(decoder.fail("a bound must consist of a known number and a known bool")),
+            _ => Err(decoder.error("a bound must consist of a known number and a known bool")),
         },
-        _ => Err(decoder.fail("a bound must be a [number, bool] array")),
+        _ => Err(decoder.error("a bound must be a [number, bool] array")),
     }
 }
 
 fn length(decoder: &mut Decoder) -> Result<u64, WireError> {
-    u64::try_from(decoder.integer()?).map_err(|_| decoder.fail("a length must not be negative"))
+    u64::try_from(decoder.integer()?).map_err(|_| decoder.error("a length must not be negative"))
 }

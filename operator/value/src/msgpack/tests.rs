@@ -1,4 +1,4 @@
-//! MessagePack beyond the recorded cases.
+//! MessagePack tests that supplement the recorded cases.
 
 use crate::{Bound, Number, Refinement, Type, Value, msgpack, ops};
 
@@ -8,18 +8,18 @@ fn check(value: Value, ty: Type, bytes: &[u8]) {
 }
 
 #[test]
-fn values_go_there_and_back() {
+fn values_round_trip() {
     check(Value::number(-129), Type::Number, &[0xd1, 0xff, 0x7f]);
     check(Value::dynamic(), Type::Dynamic, &[0xd4, 0, 0]);
     check(Value::bool(true), Type::Dynamic, b"\x92\xc4\x06\"bool\"\xc3");
-    let facts = Refinement {
+    let refinement = Refinement {
         min: Some(Bound {
             value: Number::from(5),
             inclusive: true,
         }),
         ..Refinement::not_null()
     };
-    let refined = ops::unknown_refined(Type::Number, facts);
+    let refined = ops::unknown_refined(Type::Number, refinement);
     check(
         refined,
         Type::Number,
@@ -42,20 +42,19 @@ fn depth_is_bounded() {
 }
 
 #[test]
-fn few_bytes_do_not_become_much_memory() {
-    // Unknown lists of exactly 60,000 elements, many times.
-    let one = [
+fn total_length_of_unknown_lists_is_limited() {
+    // An unknown list of exactly 60,000 elements.
+    let list = [
         0xc7, 9, 12, 0x83, 1, 0xc2, 5, 0xcd, 0xea, 0x60, 6, 0xcd, 0xea, 0x60,
     ];
-    let mut one = one.to_vec();
-    one[1] = u8::try_from(one.len() - 3).unwrap();
+    let mut list = list.to_vec();
+    list[1] = u8::try_from(list.len() - 3).unwrap();
     let ty = Type::list(Type::list(Type::String));
-    let many = |count: u8| [&[0xdc, 0, count][..], &one.repeat(usize::from(count))].concat();
-    assert!(msgpack::decode(&many(2), &ty).is_ok());
-    assert!(msgpack::decode(&many(200), &ty).is_err());
+    let lists = |count: u8| [&[0xdc, 0, count][..], &list.repeat(usize::from(count))].concat();
+    assert!(msgpack::decode(&lists(2), &ty).is_ok());
+    assert!(msgpack::decode(&lists(200), &ty).is_err());
 }
 
-/// Whatever is cut off or changed, there is an answer.
 #[test]
 fn damaged_bytes_never_panic() {
     let ty = Type::object([
@@ -91,11 +90,11 @@ fn damaged_bytes_never_panic() {
     ]);
     let bytes = msgpack::encode(&value, &ty).unwrap();
     assert_eq!(msgpack::decode(&bytes, &ty).unwrap(), value);
-    for at in 0..bytes.len() {
-        assert!(msgpack::decode(&bytes[..at], &ty).is_err());
+    for index in 0..bytes.len() {
+        assert!(msgpack::decode(&bytes[..index], &ty).is_err());
         for byte in 0..=255 {
             let mut changed = bytes.clone();
-            changed[at] = byte;
+            changed[index] = byte;
             let _ = msgpack::decode(&changed, &ty);
         }
     }

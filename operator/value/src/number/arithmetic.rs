@@ -1,11 +1,11 @@
-//! Arithmetic on numbers, with the precision of results that cty gets from `big.Float`.
+//! Arithmetic on numbers. Results have the same precision as in go-cty, which uses Go's `big.Float`.
 
 use dashu_base::BitTest;
 
 use super::{Float, INTEGER_PRECISION, Kind, Number, TEXT_PRECISION};
 
 impl Number {
-    /// With the opposite sign.
+    /// Returns the number with the opposite sign.
     #[must_use]
     pub fn negate(&self) -> Self {
         let kind = match &self.kind {
@@ -15,7 +15,7 @@ impl Number {
             Kind::Small(value) if *value != i64::MIN => Kind::Small(-value),
             Kind::Small(_) | Kind::Big(_) => {
                 return match self.float() {
-                    Some(float) => Self::settled(
+                    Some(float) => Self::from_float(
                         Float {
                             negative: !float.negative,
                             ..float
@@ -26,46 +26,43 @@ impl Number {
                 };
             }
         };
-        Self {
-            precision: self.precision,
-            kind,
-        }
+        Self::new(kind, self.precision)
     }
 
-    /// Without its sign.
+    /// Returns the absolute value.
     #[must_use]
     pub fn abs(&self) -> Self {
-        if self.is_signed() {
+        if self.is_sign_negative() {
             self.negate()
         } else {
             self.clone()
         }
     }
 
-    /// The greatest whole number that is not greater, at the same precision.
+    /// Rounds down to an integer, preserving the precision.
     #[must_use]
     pub fn floor(&self) -> Self {
-        self.whole(|negative| negative)
+        self.round_to_integer(|negative| negative)
     }
 
-    /// The least whole number that is not less, at the same precision.
+    /// Rounds up to an integer, preserving the precision.
     #[must_use]
     pub fn ceil(&self) -> Self {
-        self.whole(|negative| !negative)
+        self.round_to_integer(|negative| !negative)
     }
 
-    /// The whole part, towards zero, at the same precision.
+    /// Rounds toward zero to an integer, preserving the precision.
     #[must_use]
     pub fn trunc(&self) -> Self {
-        self.whole(|_| false)
+        self.round_to_integer(|_| false)
     }
 
-    /// The whole part of a fraction, one further from zero if `away` says so for its sign.
-    fn whole(&self, away: fn(bool) -> bool) -> Self {
+    /// Rounds to an integer. `away_from_zero` receives whether the number is negative, and selects the direction.
+    fn round_to_integer(&self, away_from_zero: fn(bool) -> bool) -> Self {
         match &self.kind {
             Kind::Big(float) if float.exponent < 0 => {
-                let mut mantissa = float.whole_part();
-                if away(float.negative) {
+                let mut mantissa = float.integer_part();
+                if away_from_zero(float.negative) {
                     mantissa += 1u8;
                 }
                 let negative = float.negative && !mantissa.is_zero();
@@ -75,58 +72,42 @@ impl Number {
         }
     }
 
-    /// The sum, at the greater precision; `None` for infinity minus infinity.
+    /// Adds at the higher of the two precisions. Returns `None` for opposite infinities.
     pub fn add(&self, other: &Self) -> Option<Self> {
         let precision = self.precision.max(other.precision);
         if let (Kind::Small(a), Kind::Small(b)) = (&self.kind, &other.kind)
             && let Some(sum) = a.checked_add(*b)
             && precision >= INTEGER_PRECISION
         {
-            return Some(Self {
-                precision,
-                kind: Kind::Small(sum),
-            });
+            return Some(Self::new(Kind::Small(sum), precision));
         }
         match (self.float(), other.float()) {
             (Some(a), Some(b)) if a.mantissa.is_zero() && b.mantissa.is_zero() => {
-                let kind = if a.negative && b.negative {
-                    Kind::NegativeZero
-                } else {
-                    Kind::Small(0)
-                };
-                Some(Self { precision, kind })
+                let kind = Kind::zero(a.negative && b.negative);
+                Some(Self::new(kind, precision))
             }
-            (Some(a), Some(b)) => Some(Self::settled(a.add(&b).rounded(precision), precision)),
-            (None, None) if self.is_signed() != other.is_signed() => None,
-            (None, _) => Some(Self {
-                precision,
-                kind: Kind::Infinite(self.is_signed()),
-            }),
-            (_, None) => Some(Self {
-                precision,
-                kind: Kind::Infinite(other.is_signed()),
-            }),
+            (Some(a), Some(b)) => Some(Self::from_float(a.add(&b).rounded(precision), precision)),
+            (None, None) if self.is_sign_negative() != other.is_sign_negative() => None,
+            (None, _) => Some(Self::new(Kind::Infinite(self.is_sign_negative()), precision)),
+            (_, None) => Some(Self::new(Kind::Infinite(other.is_sign_negative()), precision)),
         }
     }
 
-    /// The difference, at the greater precision; `None` for infinity minus infinity.
+    /// Subtracts at the higher of the two precisions. Returns `None` for infinity minus infinity.
     pub fn subtract(&self, other: &Self) -> Option<Self> {
         if let (Kind::Small(a), Kind::Small(b)) = (&self.kind, &other.kind)
             && let Some(difference) = a.checked_sub(*b)
         {
             let precision = self.precision.max(other.precision);
             if precision >= INTEGER_PRECISION {
-                return Some(Self {
-                    precision,
-                    kind: Kind::Small(difference),
-                });
+                return Some(Self::new(Kind::Small(difference), precision));
             }
         }
         self.add(&other.negate())
     }
 
-    /// The product, exact as long as 512 bits hold it, at the greater precision or the bits it needs; `None` for zero
-    /// times infinity.
+    /// Multiplies, rounding to 512 bits. The result has the higher of the two precisions, or more if it needs more
+    /// bits. Returns `None` for zero times infinity.
     pub fn multiply(&self, other: &Self) -> Option<Self> {
         let precision = self.precision.max(other.precision);
         if let (Kind::Small(a), Kind::Small(b)) = (&self.kind, &other.kind)
@@ -134,27 +115,24 @@ impl Number {
             && precision >= INTEGER_PRECISION
             && (product != 0 || (*a >= 0 && *b >= 0))
         {
-            return Some(Self {
-                precision,
-                kind: Kind::Small(product),
-            });
+            return Some(Self::new(Kind::Small(product), precision));
         }
         match (self.float(), other.float()) {
             (Some(a), Some(b)) => {
                 let product = a.multiply(&b).rounded(TEXT_PRECISION);
                 let needed = u32::try_from(product.mantissa.bit_len()).unwrap_or(u32::MAX);
-                Some(Self::settled(product, precision.max(needed)))
+                Some(Self::from_float(product, precision.max(needed)))
             }
             _ if self.is_zero() || other.is_zero() => None,
-            _ => Some(Self {
+            _ => Some(Self::new(
+                Kind::Infinite(self.is_sign_negative() != other.is_sign_negative()),
                 precision,
-                kind: Kind::Infinite(self.is_signed() != other.is_signed()),
-            }),
+            )),
         }
     }
 
-    /// The quotient, at the greater precision; by zero it is infinite. `None` for zero by zero and infinity by
-    /// infinity.
+    /// Divides at the higher of the two precisions. Division by zero is infinite. Returns `None` if both operands are
+    /// zero or both are infinite.
     pub fn divide(&self, other: &Self) -> Option<Self> {
         let precision = self.precision.max(other.precision);
         if let (Kind::Small(a), Kind::Small(b)) = (&self.kind, &other.kind)
@@ -163,43 +141,27 @@ impl Number {
             && a.checked_rem(*b) == Some(0)
             && let Some(quotient) = a.checked_div(*b)
         {
-            return Some(Self {
-                precision,
-                kind: Kind::Small(quotient),
-            });
+            return Some(Self::new(Kind::Small(quotient), precision));
         }
-        let negative = self.is_signed() != other.is_signed();
+        let negative = self.is_sign_negative() != other.is_sign_negative();
         match (self.float(), other.float()) {
             (Some(_), Some(_)) if self.is_zero() && other.is_zero() => None,
             (None, None) => None,
-            (None, _) => Some(Self {
-                precision,
-                kind: Kind::Infinite(negative),
-            }),
-            (Some(_), Some(_)) if other.is_zero() => Some(Self {
-                precision,
-                kind: Kind::Infinite(negative),
-            }),
-            (Some(a), Some(b)) if !self.is_zero() => Some(Self::settled(
+            (None, _) => Some(Self::new(Kind::Infinite(negative), precision)),
+            (Some(_), Some(_)) if other.is_zero() => Some(Self::new(Kind::Infinite(negative), precision)),
+            (Some(a), Some(b)) if !self.is_zero() => Some(Self::from_float(
                 a.divide(&b, precision).rounded(precision),
                 precision,
             )),
-            (Some(_), _) => Some(Self {
-                precision,
-                kind: if negative {
-                    Kind::NegativeZero
-                } else {
-                    Kind::Small(0)
-                },
-            }),
+            (Some(_), _) => Some(Self::new(Kind::zero(negative), precision)),
         }
     }
 
-    /// The remainder of the division that rounds towards zero, at the precision of `self`; by zero it is `self`. `None`
-    /// with an infinity.
+    /// Returns the remainder of truncated division at the precision of `self`. A zero divisor returns `self`.
+    /// Otherwise, an infinite operand returns `None`.
     ///
-    /// As in cty it goes through the rounded quotient. (cty means infinities to give the product, but recognises only
-    /// its own two constants, which no expression gives.)
+    /// As in go-cty, the remainder is computed from the rounded quotient. go-cty's special case for infinities applies
+    /// only to two constants that no expression produces.
     pub fn modulo(&self, other: &Self) -> Option<Self> {
         if other.is_zero() {
             return Some(self.clone());
@@ -212,19 +174,26 @@ impl Number {
             && other.precision >= INTEGER_PRECISION
             && let Some(remainder) = a.checked_rem(*b)
         {
-            return Some(Self {
-                precision: self.precision,
-                kind: Kind::Small(remainder),
-            });
+            return Some(Self::new(Kind::Small(remainder), self.precision));
         }
-        let times = self.divide(other)?.trunc().with_precision(self.precision);
-        // Cut to a whole number, minus zero has no sign any more.
-        let times = if times.is_zero() { times.abs() } else { times };
-        let whole = times.float()?.multiply(&other.float()?).rounded(self.precision);
+        let quotient = self.divide(other)?.trunc().with_precision(self.precision);
+        // Truncating to an integer drops the sign of negative zero.
+        let quotient = if quotient.is_zero() {
+            quotient.abs()
+        } else {
+            quotient
+        };
+        let product = quotient
+            .float()?
+            .multiply(&other.float()?)
+            .rounded(self.precision);
         let difference = self.float()?.add(&Float {
-            negative: !whole.negative,
-            ..whole
+            negative: !product.negative,
+            ..product
         });
-        Some(Self::settled(difference.rounded(self.precision), self.precision))
+        Some(Self::from_float(
+            difference.rounded(self.precision),
+            self.precision,
+        ))
     }
 }

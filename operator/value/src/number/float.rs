@@ -1,11 +1,11 @@
-//! Finite binary floats of any size and their rounding; knows no precision of its own.
+//! Finite binary floats of arbitrary size. The caller chooses the precision when rounding.
 
 use std::cmp::Ordering;
 
 use dashu_base::{BitTest, DivRem};
 use dashu_int::UBig;
 
-/// `±mantissa · 2^exponent`; the mantissa is odd, or zero, once rounded.
+/// The number `±mantissa · 2^exponent`. After rounding, the mantissa is odd or zero.
 #[derive(Clone, PartialEq, Eq)]
 pub(super) struct Float {
     pub(super) negative: bool,
@@ -23,7 +23,7 @@ impl Float {
         .reduced()
     }
 
-    /// Without trailing zeros in the mantissa.
+    /// Moves the mantissa's trailing zeros into the exponent.
     fn reduced(mut self) -> Self {
         match self.mantissa.trailing_zeros() {
             Some(zeros) if zeros > 0 => {
@@ -36,7 +36,7 @@ impl Float {
         self
     }
 
-    /// Rounded to nearest even at this many bits of mantissa; at 0 bits nothing is left.
+    /// Rounds the mantissa to `precision` bits, with ties to even. A precision of 0 produces zero.
     pub(super) fn rounded(mut self, precision: u32) -> Self {
         let bits = self.mantissa.bit_len();
         let precision = precision as usize;
@@ -58,7 +58,7 @@ impl Float {
         self.reduced()
     }
 
-    /// The exponent of the highest bit, plus one: the number is below 2 to this.
+    /// The smallest `n` for which the absolute value is less than `2^n`.
     pub(super) fn magnitude(&self) -> i64 {
         self.exponent.saturating_add(self.mantissa.bit_len() as i64)
     }
@@ -75,7 +75,7 @@ impl Float {
         }
     }
 
-    pub(super) fn whole_part(&self) -> UBig {
+    pub(super) fn integer_part(&self) -> UBig {
         if self.exponent >= 0 {
             &self.mantissa << usize::try_from(self.exponent).unwrap_or(0)
         } else {
@@ -84,10 +84,10 @@ impl Float {
     }
 
     pub(super) fn to_f64(&self) -> f64 {
-        // Below the normal range there are fewer bits to round to.
-        let room = (self.magnitude() + 1074).clamp(0, 53);
-        let float = if room == 0 {
-            // Half of the least number and less goes to zero, more than half to the least.
+        // Subnormal numbers have fewer than 53 bits of precision.
+        let precision = (self.magnitude() + 1074).clamp(0, 53);
+        let float = if precision == 0 {
+            // Round up to the smallest subnormal only if the number exceeds half of it.
             let up = self.magnitude() == -1074 && self.mantissa.bit_len() > 1;
             Float {
                 negative: self.negative,
@@ -95,20 +95,20 @@ impl Float {
                 exponent: -1074,
             }
         } else {
-            self.clone().rounded(room as u32)
+            self.clone().rounded(precision as u32)
         };
         let magnitude = if float.magnitude() > 1024 {
             f64::INFINITY
         } else {
             let mantissa = u64::try_from(&float.mantissa).unwrap_or(0) as f64;
-            // Two steps, for the power alone may be out of range; neither rounds.
+            // Scale in two exact steps, because the whole power of two may be out of range.
             let half = float.exponent / 2;
             mantissa * 2f64.powi(half as i32) * 2f64.powi((float.exponent - half) as i32)
         };
         if self.negative { -magnitude } else { magnitude }
     }
 
-    /// Compares without signs.
+    /// Compares absolute values.
     pub(super) fn compare_magnitude(&self, other: &Self) -> Ordering {
         if self.mantissa.is_zero() || other.mantissa.is_zero() {
             return self.mantissa.cmp(&other.mantissa);
@@ -159,11 +159,11 @@ impl Float {
         }
     }
 
-    /// The quotient, of which rounding to `precision` gives what rounding the exact one would; the divisor is not zero.
+    /// Divides by a nonzero number, with enough bits that rounding the result to `precision` is correct.
     pub(super) fn divide(&self, other: &Self, precision: u32) -> Self {
-        // Enough bits for the precision and one to round by; the remainder only tells a tie from more.
-        let wanted = precision as usize + 2 + other.mantissa.bit_len();
-        let shift = wanted.saturating_sub(self.mantissa.bit_len());
+        // Compute extra bits for rounding. The sticky bit distinguishes an exact tie from a slightly larger quotient.
+        let required_bits = precision as usize + 2 + other.mantissa.bit_len();
+        let shift = required_bits.saturating_sub(self.mantissa.bit_len());
         let (quotient, remainder) = (&self.mantissa << shift).div_rem(&other.mantissa);
         let sticky = u8::from(!remainder.is_zero());
         Self {
@@ -174,7 +174,7 @@ impl Float {
     }
 }
 
-/// The mantissas at the lower of the two exponents. Exponents are bounded, hence so is the shift.
+/// Scales both mantissas to the lower exponent. The exponent limit bounds the shift.
 fn aligned(a: &Float, b: &Float) -> [UBig; 2] {
     let lower = a.exponent.min(b.exponent);
     [a, b].map(|float| {

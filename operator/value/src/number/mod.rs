@@ -1,10 +1,10 @@
-//! Numbers: binary floats, each carrying its precision, with a fast path for integers.
+//! Arbitrary-precision binary floats, with an allocation-free representation for 64-bit integers.
 //!
-//! cty keeps numbers as Go `big.Float`: a mantissa of as many bits as the number's precision, rounded to nearest even.
-//! Literals and texts have 512 bits, integers 64, results of float64 functions 53; operations give what `big.Float`
-//! gives, since quotients print differently at different precisions. Integers of 64 bits need no allocation.
+//! Like Go's `big.Float`, which go-cty uses, each number has a precision and rounds to nearest even. Parsed numbers
+//! have 512 bits, integers 64, and results of `f64` functions 53. Operations must produce the same precision as
+//! `big.Float`, because it affects how a quotient is printed.
 //!
-//! Unlike there, exponents are bounded (see [`EXPONENT_LIMIT`]), so that no short text makes a long number.
+//! Unlike in Go, [`EXPONENT_LIMIT`] bounds exponents, so a short literal cannot expand to an enormous number.
 
 mod arithmetic;
 mod float;
@@ -19,19 +19,19 @@ use self::float::Float;
 
 /// Precision of numbers read from text, in bits.
 const TEXT_PRECISION: u32 = 512;
-/// Precision of numbers made from integers, in bits.
+/// Precision of numbers converted from integers, in bits.
 const INTEGER_PRECISION: u32 = 64;
-/// Precision of numbers made from f64, in bits.
+/// Precision of numbers converted from `f64`, in bits.
 const FLOAT_PRECISION: u32 = 53;
-/// The greatest binary exponent, either way: numbers up to some 78,000 digits. Text beyond is no number; results beyond
-/// are infinite or zero.
+/// The maximum absolute binary exponent, which allows about 78,000 digits. Beyond it, parsing fails and arithmetic
+/// produces infinity or zero.
 const EXPONENT_LIMIT: i64 = 1 << 18;
 
-/// A number, never NaN. Immutable, cheap to clone.
+/// An immutable number that is never NaN. Cloning is cheap.
 ///
-/// `==` is cty's equality: integers exactly, fractions by their shortest decimal text, zero and minus zero the same.
-/// The order by value is [`Number::compare`]; the two disagree for fractions that differ in precision alone, hence no
-/// `Ord`.
+/// As in go-cty, `==` compares integers exactly and fractions by their shortest decimal text, and both zeros are equal.
+/// [`Number::compare`] orders by exact value. The two can disagree for fractions of different precision, so the type
+/// does not implement `Ord`.
 #[derive(Clone)]
 pub struct Number {
     precision: u32,
@@ -40,9 +40,8 @@ pub struct Number {
 
 #[derive(Clone)]
 enum Kind {
-    /// Any integer that fits, except minus zero.
+    /// An integer that fits in `i64`, except negative zero.
     Small(i64),
-    /// Minus zero.
     NegativeZero,
     /// Any other finite number.
     Big(Arc<Float>),
@@ -50,21 +49,35 @@ enum Kind {
     Infinite(bool),
 }
 
-/// Which digits of a decimal expansion are wanted; those dropped round to nearest even.
+impl Kind {
+    fn zero(negative: bool) -> Self {
+        if negative {
+            Self::NegativeZero
+        } else {
+            Self::Small(0)
+        }
+    }
+}
+
+/// Selects how many decimal digits to produce. Rounding is to nearest even.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Digits {
-    /// The fewest that tell the number from all others of its precision.
+    /// The fewest digits that uniquely identify the number at its precision.
     Shortest,
-    /// So many in all.
+    /// A number of significant digits.
     Significant(usize),
-    /// So many after the point.
+    /// A number of digits after the decimal point.
     Places(usize),
 }
 
-/// Making numbers.
+/// Constructors.
 impl Number {
-    /// Reads decimal text as Go's `big.ParseFloat` does in base 10 at 512 bits: `inf`, `1p3` and `.5` are numbers.
-    /// `None` if it is no number, or its exponent is out of bounds.
+    fn new(kind: Kind, precision: u32) -> Self {
+        Self { precision, kind }
+    }
+
+    /// Parses decimal text at 512 bits. Like Go's `big.ParseFloat`, it accepts `inf`, `1p3` and `.5`. Returns `None` if
+    /// the text is invalid or the exponent is out of range.
     pub fn parse(text: &str) -> Option<Self> {
         text::parse(text, TEXT_PRECISION)
     }
@@ -75,21 +88,11 @@ impl Number {
             return None;
         }
         if value.is_infinite() {
-            return Some(Self {
-                precision: FLOAT_PRECISION,
-                kind: Kind::Infinite(value < 0.0),
-            });
+            return Some(Self::new(Kind::Infinite(value < 0.0), FLOAT_PRECISION));
         }
         if value == 0.0 {
-            let kind = if value.is_sign_negative() {
-                Kind::NegativeZero
-            } else {
-                Kind::Small(0)
-            };
-            return Some(Self {
-                precision: FLOAT_PRECISION,
-                kind,
-            });
+            let kind = Kind::zero(value.is_sign_negative());
+            return Some(Self::new(kind, FLOAT_PRECISION));
         }
         let bits = value.to_bits();
         let fraction = bits & ((1 << 52) - 1);
@@ -107,7 +110,7 @@ impl Number {
         ))
     }
 
-    /// A whole number of any size, with as many bits of precision as it needs, at least 64.
+    /// Converts an integer exactly, with a precision of at least 64 bits.
     pub fn from_big(value: IBig) -> Self {
         let (sign, magnitude) = value.into_parts();
         let precision = u32::try_from(magnitude.bit_len())
@@ -116,22 +119,16 @@ impl Number {
         Self::rounded(sign == Sign::Negative, magnitude, 0, precision)
     }
 
-    /// Plus or minus infinity.
+    /// Positive or negative infinity.
     pub fn infinity(negative: bool) -> Self {
-        Self {
-            precision: 0,
-            kind: Kind::Infinite(negative),
-        }
+        Self::new(Kind::Infinite(negative), 0)
     }
 
-    /// The same number rounded to nearest even at this many bits of mantissa, which it carries from now on.
+    /// Changes the precision to `bits`, rounding to nearest even.
     #[must_use]
     pub fn with_precision(&self, bits: u32) -> Self {
         match &self.kind {
-            Kind::Infinite(_) | Kind::NegativeZero | Kind::Small(0) => Self {
-                precision: bits,
-                kind: self.kind.clone(),
-            },
+            Kind::Infinite(_) | Kind::NegativeZero | Kind::Small(0) => Self::new(self.kind.clone(), bits),
             _ => match self.float() {
                 Some(float) => Self::rounded(float.negative, float.mantissa, float.exponent, bits),
                 None => self.clone(),
@@ -141,7 +138,7 @@ impl Number {
 
     /// `±mantissa · 2^exponent` rounded to the precision.
     fn rounded(negative: bool, mantissa: UBig, exponent: i64, precision: u32) -> Self {
-        Self::settled(
+        Self::from_float(
             Float {
                 negative,
                 mantissa,
@@ -152,32 +149,24 @@ impl Number {
         )
     }
 
-    /// The smallest form of a number that fits its precision.
-    fn settled(float: Float, precision: u32) -> Self {
+    /// Selects the most compact representation of a rounded float, and applies the exponent limit.
+    fn from_float(float: Float, precision: u32) -> Self {
         let negative = float.negative;
         let kind = if float.mantissa.is_zero() {
-            if negative {
-                Kind::NegativeZero
-            } else {
-                Kind::Small(0)
-            }
+            Kind::zero(negative)
         } else if let Some(small) = float.to_i64() {
             Kind::Small(small)
         } else if float.magnitude() > EXPONENT_LIMIT {
             Kind::Infinite(negative)
         } else if float.magnitude() < -EXPONENT_LIMIT || float.exponent < -EXPONENT_LIMIT - (1 << 16) {
-            if negative {
-                Kind::NegativeZero
-            } else {
-                Kind::Small(0)
-            }
+            Kind::zero(negative)
         } else {
             Kind::Big(Arc::new(float))
         };
-        Self { precision, kind }
+        Self::new(kind, precision)
     }
 
-    /// The number as a float in lowest terms; `None` if infinite.
+    /// Converts to a [`Float`], or returns `None` if the number is infinite.
     fn float(&self) -> Option<Float> {
         match &self.kind {
             Kind::Small(value) => Some(Float::from_i64(*value)),
@@ -192,14 +181,14 @@ impl Number {
     }
 }
 
-/// What it is.
+/// Properties and conversions.
 impl Number {
-    /// Bits of mantissa it is kept at; 0 for an infinity that came from no number.
+    /// The precision in bits. It is 0 for the result of [`Number::infinity`].
     pub fn precision(&self) -> u32 {
         self.precision
     }
 
-    /// -1, 0 or 1; 0 for both zeros.
+    /// The sign as -1, 0 or 1. Negative zero returns 0.
     pub fn sign(&self) -> i32 {
         let negative = match &self.kind {
             Kind::Small(value) => return value.signum() as i32,
@@ -210,22 +199,22 @@ impl Number {
         if negative { -1 } else { 1 }
     }
 
-    /// Has it a minus sign, minus zero included?
-    fn is_signed(&self) -> bool {
+    /// Whether the number is negative, including negative zero.
+    fn is_sign_negative(&self) -> bool {
         self.sign() < 0 || self.is_negative_zero()
     }
 
-    /// Plus or minus infinity?
+    /// Whether the number is positive or negative infinity.
     pub fn is_infinite(&self) -> bool {
         matches!(self.kind, Kind::Infinite(_))
     }
 
-    /// Zero, of either sign?
+    /// Whether the number is positive or negative zero.
     pub fn is_zero(&self) -> bool {
         self.sign() == 0
     }
 
-    /// A whole number (infinity is not)?
+    /// Whether the number is a finite integer.
     pub fn is_integer(&self) -> bool {
         match &self.kind {
             Kind::Small(_) | Kind::NegativeZero => true,
@@ -234,7 +223,7 @@ impl Number {
         }
     }
 
-    /// Zero with a minus sign?
+    /// Whether the number is negative zero.
     pub fn is_negative_zero(&self) -> bool {
         matches!(self.kind, Kind::NegativeZero)
     }
@@ -248,7 +237,7 @@ impl Number {
         }
     }
 
-    /// The nearest f64, ties to even; infinite where the number is too large for one.
+    /// Rounds to the nearest `f64`, with ties to even. Overflow produces infinity.
     pub fn to_f64(&self) -> f64 {
         match &self.kind {
             Kind::Small(value) => *value as f64,
@@ -264,14 +253,14 @@ impl Number {
         }
     }
 
-    /// Is it exactly an f64?
+    /// Converts to `f64`, or returns `None` if that requires rounding.
     pub fn to_f64_exact(&self) -> Option<f64> {
         let nearest = self.to_f64();
-        let back = Self::from_f64(nearest)?;
-        (back.compare(self) == Ordering::Equal).then_some(nearest)
+        let round_tripped = Self::from_f64(nearest)?;
+        (round_tripped.compare(self) == Ordering::Equal).then_some(nearest)
     }
 
-    /// The whole part, towards zero; `None` if infinite.
+    /// Truncates toward zero to an integer. Returns `None` for infinity.
     pub fn to_big(&self) -> Option<IBig> {
         let float = self.float()?;
         let sign = if float.negative {
@@ -279,10 +268,10 @@ impl Number {
         } else {
             Sign::Positive
         };
-        Some(IBig::from_parts(sign, float.whole_part()))
+        Some(IBig::from_parts(sign, float.integer_part()))
     }
 
-    /// The order by exact value; zero and minus zero are the same.
+    /// Compares by exact value. Positive and negative zero are equal.
     pub fn compare(&self, other: &Self) -> Ordering {
         if let (Kind::Small(a), Kind::Small(b)) = (&self.kind, &other.kind) {
             return a.cmp(b);
@@ -304,18 +293,18 @@ impl Number {
         }
     }
 
-    /// The text of Go's `%.{digits}g`: so many significant digits, exponent form for very large and very small.
+    /// Formats like Go's `%g` with `digits` significant digits. Very large and small numbers use an exponent.
     pub fn to_general(&self, digits: usize) -> String {
         text::general(self, digits)
     }
 
-    /// The decimal digits of the magnitude, without leading or trailing zeros, and where the point stands: the magnitude is
-    /// `0.digits · 10^point`. No digits for zero, `None` for infinity.
+    /// Returns `(digits, point)` such that the absolute value is `0.digits · 10^point`. The digits have no leading or
+    /// trailing zeros, and are empty for zero. Returns `None` for infinity.
     pub fn decimal(&self, digits: Digits) -> Option<(String, i64)> {
         text::decimal(self, digits)
     }
 
-    /// A text that is the same for equal numbers only; minus zero differs from zero.
+    /// A key that only equal numbers share. It also distinguishes negative zero from zero.
     pub(crate) fn equality_key(&self) -> String {
         match &self.kind {
             Kind::Big(float) if float.exponent >= 0 => {
@@ -333,10 +322,7 @@ impl Number {
 
 impl From<i64> for Number {
     fn from(value: i64) -> Self {
-        Self {
-            precision: INTEGER_PRECISION,
-            kind: Kind::Small(value),
-        }
+        Self::new(Kind::Small(value), INTEGER_PRECISION)
     }
 }
 
@@ -393,8 +379,8 @@ impl PartialEq for Number {
 
 impl Eq for Number {}
 
-/// Text is made only for fractions so close to each other that their shortest texts could be the same: those differ by
-/// half a unit of the last place each, which at 53 bits and more is below this.
+/// A cheap test that avoids formatting fractions that are clearly different. The shortest text is within half a unit in
+/// the last place, which is below this tolerance at 53 bits or more.
 fn may_share_text(a: &Number, b: &Number) -> bool {
     let (near_a, near_b) = (a.to_f64(), b.to_f64());
     a.precision.min(b.precision) < FLOAT_PRECISION
@@ -403,7 +389,8 @@ fn may_share_text(a: &Number, b: &Number) -> bool {
         || (near_a - near_b).abs() <= near_a.abs() * 1e-14
 }
 
-/// The shortest decimal text that gives the number back at its precision, never with an exponent; `+Inf` and `-Inf`.
+/// Writes the shortest decimal that round-trips at the number's precision, without an exponent. Infinities are `+Inf`
+/// and `-Inf`.
 impl fmt::Display for Number {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         text::shortest(self, f)

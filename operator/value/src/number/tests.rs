@@ -1,14 +1,14 @@
-//! Numbers against what Go's `math/big` gives.
+//! Tests whose expected results come from Go's `math/big`.
 
 use super::*;
 
 fn number(text: &str) -> Number {
-    Number::parse(text).unwrap_or_else(|| panic!("{text} is no number"))
+    Number::parse(text).unwrap_or_else(|| panic!("{text} is not a number"))
 }
 
 #[test]
-fn text_comes_back_shortest() {
-    let check = |text: &str, shown: &str| assert_eq!(number(text).to_string(), shown);
+fn display_uses_the_shortest_decimal() {
+    let check = |text: &str, expected: &str| assert_eq!(number(text).to_string(), expected);
     check("0.1", "0.1");
     check("1e21", "1000000000000000000000");
     check("-1.50", "-1.5");
@@ -23,7 +23,7 @@ fn text_comes_back_shortest() {
         "123456789012345678901234567890.123456789",
     );
     check("1e-30", "0.000000000000000000000000000001");
-    for wrong in [
+    for invalid in [
         "",
         "-",
         ".",
@@ -38,7 +38,10 @@ fn text_comes_back_shortest() {
         "1e999999999",
         "1p999999999",
     ] {
-        assert!(Number::parse(wrong).is_none(), "{wrong} is taken for a number");
+        assert!(
+            Number::parse(invalid).is_none(),
+            "{invalid} was accepted as a number"
+        );
     }
 }
 
@@ -118,7 +121,7 @@ fn conversion_to_f64_rounds_once() {
 }
 
 #[test]
-fn whole_parts() {
+fn floor_ceil_and_trunc_round_to_integers() {
     let check = |text: &str, floor: &str, ceil: &str, trunc: &str| {
         let n = number(text);
         assert_eq!(
@@ -133,8 +136,8 @@ fn whole_parts() {
 }
 
 #[test]
-fn general_form_is_that_of_go() {
-    let check = |text: &str, shown: &str| assert_eq!(number(text).to_general(10), shown);
+fn general_format_matches_go() {
+    let check = |text: &str, expected: &str| assert_eq!(number(text).to_general(10), expected);
     check("12345678901", "1.23456789e+10");
     check("10000000000", "1e+10");
     check("1000", "1000");
@@ -146,9 +149,9 @@ fn general_form_is_that_of_go() {
 
 #[test]
 fn decimal_digits() {
-    let check = |text: &str, digits: Digits, want: (&str, i64)| {
-        let got = Number::parse(text).unwrap().decimal(digits).unwrap();
-        assert_eq!((got.0.as_str(), got.1), want, "{text} {digits:?}");
+    let check = |text: &str, digits: Digits, expected: (&str, i64)| {
+        let actual = Number::parse(text).unwrap().decimal(digits).unwrap();
+        assert_eq!((actual.0.as_str(), actual.1), expected, "{text} {digits:?}");
     };
     check("1234.5", Digits::Shortest, ("12345", 4));
     check("-0.00123", Digits::Shortest, ("123", -2));
@@ -163,8 +166,8 @@ fn decimal_digits() {
 }
 
 #[test]
-fn numbers_of_very_many_digits_are_written() {
-    let written = |text: &str| Number::parse(text).unwrap().to_string();
-    assert_eq!(written("1e74500"), format!("1{}", "0".repeat(74_500)));
-    assert_eq!(written("1e-70000"), format!("0.{}1", "0".repeat(69_999)));
+fn very_long_numbers_are_formatted() {
+    let format = |text: &str| Number::parse(text).unwrap().to_string();
+    assert_eq!(format("1e74500"), format!("1{}", "0".repeat(74_500)));
+    assert_eq!(format("1e-70000"), format!("0.{}1", "0".repeat(69_999)));
 }

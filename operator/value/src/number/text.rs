@@ -1,4 +1,4 @@
-//! Numbers as decimal text: reading as Go's `big.ParseFloat`, writing as its `Text('f', -1)` and `Text('g', n)`.
+//! Parses and formats decimal numbers, with the results of Go's `big.ParseFloat`, `Text('f', -1)` and `Text('g', n)`.
 
 use std::fmt;
 
@@ -7,8 +7,7 @@ use dashu_int::UBig;
 
 use super::{Digits, EXPONENT_LIMIT, Float, Kind, Number};
 
-/// Reads base-10 text: sign, digits with at most one point, an exponent of ten after `e` or of two after `p`; or
-/// `inf`, `Inf`.
+/// Parses an optionally signed decimal number, `inf` or `Inf`. `e` introduces a decimal exponent and `p` a binary one.
 pub(super) fn parse(text: &str, precision: u32) -> Option<Number> {
     let (negative, unsigned) = match text.as_bytes().first()? {
         b'-' => (true, text.get(1..)?),
@@ -16,10 +15,7 @@ pub(super) fn parse(text: &str, precision: u32) -> Option<Number> {
         _ => (false, text),
     };
     if matches!(unsigned, "inf" | "Inf") {
-        return Some(Number {
-            precision,
-            kind: Kind::Infinite(negative),
-        });
+        return Some(Number::new(Kind::Infinite(negative), precision));
     }
     if unsigned.len() <= 18 && unsigned.bytes().all(|byte| byte.is_ascii_digit()) {
         let value: i64 = unsigned.parse().ok()?;
@@ -27,7 +23,7 @@ pub(super) fn parse(text: &str, precision: u32) -> Option<Number> {
             (0, true) => Kind::NegativeZero,
             _ => Kind::Small(if negative { -value } else { value }),
         };
-        return Some(Number { precision, kind });
+        return Some(Number::new(kind, precision));
     }
     let end = unsigned.find(['e', 'E', 'p', 'P']).unwrap_or(unsigned.len());
     let (mantissa, exponent) = unsigned.split_at(end);
@@ -36,40 +32,33 @@ pub(super) fn parse(text: &str, precision: u32) -> Option<Number> {
     if digits.is_empty() || !digits.bytes().all(|byte| byte.is_ascii_digit()) {
         return None;
     }
-    let (mut ten, mut two) = (-i64::try_from(fraction.len()).ok()?, 0);
+    let (mut exponent10, mut exponent2) = (-i64::try_from(fraction.len()).ok()?, 0);
     if let Some(power) = exponent.get(1..) {
         let unsigned = power.strip_prefix(['+', '-']).unwrap_or(power);
         if unsigned.is_empty() || !unsigned.bytes().all(|byte| byte.is_ascii_digit()) {
             return None;
         }
-        // Out of i64 is out of any bound, unless the mantissa is zero.
+        // An exponent that overflows `i64` is rejected below, unless the mantissa is zero.
         let power = power.parse().unwrap_or(i64::MAX / 4);
         if exponent.starts_with(['e', 'E']) {
-            ten += power
+            exponent10 += power
         } else {
-            two = power
+            exponent2 = power
         }
     }
     let significant = digits.trim_start_matches('0');
     if significant.is_empty() {
-        return Some(Number {
-            precision,
-            kind: if negative {
-                Kind::NegativeZero
-            } else {
-                Kind::Small(0)
-            },
-        });
+        return Some(Number::new(Kind::zero(negative), precision));
     }
-    // Bounds before work: the decimal exponent of the first digit, and the binary one.
-    let first = ten.saturating_add(i64::try_from(significant.len()).ok()?);
-    if first.unsigned_abs() > EXPONENT_LIMIT.unsigned_abs()
-        || two.unsigned_abs() > EXPONENT_LIMIT.unsigned_abs()
+    // Check both exponents before any expensive arithmetic.
+    let magnitude = exponent10.saturating_add(i64::try_from(significant.len()).ok()?);
+    if magnitude.unsigned_abs() > EXPONENT_LIMIT.unsigned_abs()
+        || exponent2.unsigned_abs() > EXPONENT_LIMIT.unsigned_abs()
     {
         return None;
     }
-    // Digits of a fraction beyond the smallest exponent could be very many.
-    if ten < -2 * EXPONENT_LIMIT {
+    // Also limit the number of fractional digits.
+    if exponent10 < -2 * EXPONENT_LIMIT {
         return None;
     }
     let mantissa = UBig::from_str_radix(significant, 10).ok()?;
@@ -77,19 +66,19 @@ pub(super) fn parse(text: &str, precision: u32) -> Option<Number> {
     let float = Float {
         negative,
         mantissa,
-        exponent: two + ten,
+        exponent: exponent2 + exponent10,
     };
-    let power = power_of_five(ten.unsigned_abs(), precision);
-    let exact = if ten < 0 {
+    let power = power_of_five(exponent10.unsigned_abs(), precision);
+    let exact = if exponent10 < 0 {
         float.divide(&power, precision)
     } else {
         float.multiply(&power)
     };
-    let number = Number::settled(exact.rounded(precision), precision);
+    let number = Number::from_float(exact.rounded(precision), precision);
     (!number.is_infinite() && !number.is_zero()).then_some(number)
 }
 
-/// 5 to the power, as `big.Float` computes it: rounded at 64 bits more than the result, and its squares at 128 more.
+/// Computes `5^power` with the same rounding as `big.Float`.
 fn power_of_five(power: u64, precision: u32) -> Float {
     const EXACT: u64 = 27;
     let five = Float {
@@ -137,19 +126,19 @@ impl Decimal {
         Self { digits, point }
     }
 
-    /// The digit at a position, zeros after the last.
-    fn at(&self, position: usize) -> u8 {
+    /// The digit at a position, or zero past the end.
+    fn digit(&self, position: usize) -> u8 {
         self.digits.get(position).copied().unwrap_or(b'0')
     }
 
-    /// Rounds to nearest even at this many digits.
+    /// Rounds to `length` digits, with ties to even.
     fn round(&mut self, length: usize) {
         let Some(next) = self.digits.get(length) else {
             return;
         };
         let tie = *next == b'5' && length + 1 == self.digits.len();
         let up = if tie {
-            length > 0 && self.at(length - 1) % 2 == 1
+            length > 0 && self.digit(length - 1) % 2 == 1
         } else {
             *next >= b'5'
         };
@@ -181,9 +170,9 @@ impl Decimal {
         }
     }
 
-    /// Drops the digits that tell the number from no other of its precision.
+    /// Reduces the digits to the fewest that uniquely identify the number at its precision.
     fn shorten(&mut self, float: &Float, precision: u32) {
-        // The half of a unit of the last place on either side, as a mantissa of one bit more.
+        // The bounds are half a unit in the last place away, so they need one more bit.
         let shift = i64::from(precision) + 1 - float.mantissa.bit_len() as i64;
         let mantissa = &float.mantissa << usize::try_from(shift).unwrap_or(0);
         let exponent = float.exponent - shift.max(0);
@@ -191,51 +180,51 @@ impl Decimal {
         let upper = Self::new(&(&mantissa + 1u8), exponent);
         // The bounds themselves round to the number only if its mantissa is even.
         let inclusive = !mantissa.bit(1);
-        for at in 0..self.digits.len() {
-            let (digit, low, high) = (self.at(at), lower.at(at), upper.at(at));
-            let down = low != digit || (inclusive && at + 1 == lower.digits.len());
-            let up = digit != high && (inclusive || digit + 1 < high || at + 1 < upper.digits.len());
+        for index in 0..self.digits.len() {
+            let (digit, low, high) = (self.digit(index), lower.digit(index), upper.digit(index));
+            let down = low != digit || (inclusive && index + 1 == lower.digits.len());
+            let up = digit != high && (inclusive || digit + 1 < high || index + 1 < upper.digits.len());
             match (down, up) {
-                (true, true) => return self.round(at + 1),
-                (true, false) => return self.round_down(at + 1),
-                (false, true) => return self.round_up(at + 1),
+                (true, true) => return self.round(index + 1),
+                (true, false) => return self.round_down(index + 1),
+                (false, true) => return self.round_up(index + 1),
                 (false, false) => {}
             }
         }
     }
 
-    /// Without exponent, with as many zeros as it takes.
-    fn write_plain(&self, to: &mut dyn fmt::Write) -> fmt::Result {
+    /// Writes the number without an exponent, padding with zeros.
+    fn write_plain(&self, out: &mut dyn fmt::Write) -> fmt::Result {
         let whole = usize::try_from(self.point.max(0)).unwrap_or(0);
         let text = std::str::from_utf8(&self.digits).map_err(|_| fmt::Error)?;
         if whole == 0 {
-            to.write_char('0')?;
+            out.write_char('0')?;
         }
         let (before, after) = text.split_at(whole.min(text.len()));
-        to.write_str(before)?;
-        write_zeros(to, whole.saturating_sub(text.len()))?;
+        out.write_str(before)?;
+        write_zeros(out, whole.saturating_sub(text.len()))?;
         if !after.is_empty() {
-            to.write_char('.')?;
-            write_zeros(to, usize::try_from(-self.point.min(0)).unwrap_or(0))?;
-            to.write_str(after)?;
+            out.write_char('.')?;
+            write_zeros(out, usize::try_from(-self.point.min(0)).unwrap_or(0))?;
+            out.write_str(after)?;
         }
         Ok(())
     }
 
-    /// `d.ddde±dd`
-    fn write_exponent(&self, to: &mut dyn fmt::Write) -> fmt::Result {
+    /// Writes the number as `d.ddde±dd`.
+    fn write_exponent(&self, out: &mut dyn fmt::Write) -> fmt::Result {
         let text = std::str::from_utf8(&self.digits).map_err(|_| fmt::Error)?;
-        let (first, others) = text.split_at(1.min(text.len()));
+        let (first, rest) = text.split_at(1.min(text.len()));
         let exponent = self.point - 1;
-        let dot = if others.is_empty() { "" } else { "." };
+        let dot = if rest.is_empty() { "" } else { "." };
         let sign = if exponent < 0 { '-' } else { '+' };
-        write!(to, "{first}{dot}{others}e{sign}{:02}", exponent.unsigned_abs())
+        write!(out, "{first}{dot}{rest}e{sign}{:02}", exponent.unsigned_abs())
     }
 }
 
-fn write_zeros(to: &mut dyn fmt::Write, count: usize) -> fmt::Result {
-    // A width in a format string could not be more than 65,535.
-    (0..count).try_for_each(|_| to.write_char('0'))
+fn write_zeros(out: &mut dyn fmt::Write, count: usize) -> fmt::Result {
+    // Format strings limit widths to 65,535.
+    (0..count).try_for_each(|_| out.write_char('0'))
 }
 
 pub(super) fn shortest(number: &Number, f: &mut fmt::Formatter<'_>) -> fmt::Result {
@@ -275,14 +264,14 @@ pub(super) fn general(number: &Number, digits: usize) -> String {
     decimal.round(digits);
     let length = decimal.digits.len();
     let (digits, length) = (digits as i64, length as i64);
-    let most = if digits > length && length >= decimal.point {
+    let threshold = if digits > length && length >= decimal.point {
         length
     } else {
         digits
     };
     let exponent = decimal.point - 1;
     // Writing to a String cannot fail.
-    let _ = if exponent < -4 || exponent >= most {
+    let _ = if exponent < -4 || exponent >= threshold {
         decimal.write_exponent(&mut text)
     } else {
         decimal.write_plain(&mut text)

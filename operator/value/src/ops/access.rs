@@ -1,17 +1,17 @@
-//! Reaching into values: elements, attributes, lengths.
+//! Indexing, attribute access, length and iteration.
 
 use std::{collections::btree_map, slice, sync::Arc};
 
 use crate::{Bound, Data, Number, Refinement, Type, Value, ops::OpError};
 
 use super::{
-    equal::{answer, is_member, wrong_key},
+    equal::is_member,
+    logic::bool_result,
     refine::{range, unknown_refined},
 };
 
-/// `collection[key]` for a list, tuple, map or object; key and element must have the right type already (number or
-/// string). An unknown collection or key gives an unknown element. Marks of both; for an object, those of the key are
-/// dropped.
+/// Evaluates `collection[key]` for a list, tuple, map or object. The key is not converted. If either operand is
+/// unknown, so is the result. It has the marks of both, except that indexing an object drops the key's marks.
 pub fn index(collection: &Value, key: &Value) -> Result<Value, OpError> {
     if matches!(collection.data(), Data::Null(_)) || key.is_null() {
         return Err(OpError::new("the collection and the key must not be null"));
@@ -28,20 +28,24 @@ fn element(collection: &Value, key: &Value) -> Result<Value, OpError> {
         Data::Unknown(Type::Dynamic, _) => Ok(Value::dynamic()),
         Data::List(ty, items) => match position(key)? {
             None => Ok(Value::unknown(ty.clone())),
-            Some(at) => items.get(at).cloned().ok_or_else(no_element),
+            Some(index) => items.get(index).cloned().ok_or_else(missing_key_error),
         },
         Data::Unknown(Type::List(ty), _) => position(key).map(|_| Value::unknown(Type::clone(ty))),
         Data::Tuple(items) => match position(key)? {
             None => Ok(Value::dynamic()),
-            Some(at) => items.get(at).cloned().ok_or_else(no_element),
+            Some(index) => items.get(index).cloned().ok_or_else(missing_key_error),
         },
         Data::Unknown(Type::Tuple(types), _) => match position(key)? {
             None => Ok(Value::dynamic()),
-            Some(at) => types.get(at).cloned().map(Value::unknown).ok_or_else(no_element),
+            Some(index) => types
+                .get(index)
+                .cloned()
+                .map(Value::unknown)
+                .ok_or_else(missing_key_error),
         },
         Data::Map(ty, entries) => match name(key)? {
             None => Ok(Value::unknown(ty.clone())),
-            Some(name) => entries.get(name).cloned().ok_or_else(no_element),
+            Some(name) => entries.get(name).cloned().ok_or_else(missing_key_error),
         },
         Data::Unknown(Type::Map(ty), _) => name(key).map(|_| Value::unknown(Type::clone(ty))),
         Data::Object(_) | Data::Unknown(Type::Object(_), _) => match name(key)? {
@@ -55,48 +59,55 @@ fn element(collection: &Value, key: &Value) -> Result<Value, OpError> {
     }
 }
 
-fn no_element() -> OpError {
+fn key_type_error(expected: &str, key: &Value) -> OpError {
+    OpError::new(format!(
+        "the key must be a {expected}, not {}",
+        key.ty().friendly_name()
+    ))
+}
+
+fn missing_key_error() -> OpError {
     OpError::new("the key does not exist in the collection")
 }
 
-/// The key as a position, `None` while unknown.
+/// Returns the key as an index, or `None` if it is unknown.
 fn position(key: &Value) -> Result<Option<usize>, OpError> {
     match key.data() {
         Data::Unknown(Type::Number | Type::Dynamic, _) => Ok(None),
         Data::Number(number) => number
             .to_i64()
-            .and_then(|at| usize::try_from(at).ok())
+            .and_then(|index| usize::try_from(index).ok())
             .map(Some)
             .ok_or_else(|| OpError::new("the index must be a non-negative whole number")),
-        _ => Err(wrong_key("number", key)),
+        _ => Err(key_type_error("number", key)),
     }
 }
 
-/// The key as a name, `None` while unknown.
+/// Returns the key as a string, or `None` if it is unknown.
 fn name(key: &Value) -> Result<Option<&Arc<str>>, OpError> {
     match key.data() {
         Data::Unknown(Type::String | Type::Dynamic, _) => Ok(None),
         Data::String(name) => Ok(Some(name)),
-        _ => Err(wrong_key("string", key)),
+        _ => Err(key_type_error("string", key)),
     }
 }
 
-/// Would [`index`] find an element? Unknown while either is; false for what cannot be indexed and for keys of a wrong
-/// kind.
+/// Whether [`index`] would find an element. The result is false if either operand has the wrong type, and unknown if it
+/// depends on an unknown value.
 pub fn has_index(collection: &Value, key: &Value) -> Value {
     let marks = collection.marks().union(key.marks());
-    let truth = match (collection.data(), key.data()) {
+    let result = match (collection.data(), key.data()) {
         (Data::Unknown(Type::Dynamic, _), _) => None,
         (
             Data::List(..) | Data::Unknown(Type::List(_) | Type::Tuple(_), _) | Data::Tuple(_),
             Data::Number(number),
         ) => {
-            let at = number.to_i64().and_then(|at| usize::try_from(at).ok());
-            match (collection.data(), at) {
+            let index = number.to_i64().and_then(|index| usize::try_from(index).ok());
+            match (collection.data(), index) {
                 (Data::Unknown(Type::List(_), _), _) => None,
                 (_, None) => Some(false),
-                (Data::Unknown(Type::Tuple(types), _), Some(at)) => Some(at < types.len()),
-                (_, Some(at)) => Some(collection.as_items().is_some_and(|items| at < items.len())),
+                (Data::Unknown(Type::Tuple(types), _), Some(index)) => Some(index < types.len()),
+                (_, Some(index)) => Some(collection.as_items().is_some_and(|items| index < items.len())),
             }
         }
         (Data::List(..) | Data::Tuple(_), Data::Unknown(Type::Number | Type::Dynamic, _))
@@ -116,13 +127,14 @@ pub fn has_index(collection: &Value, key: &Value) -> Value {
         (Data::Unknown(Type::Object(object), _), Data::String(name)) => Some(object.get(name).is_some()),
         _ => Some(false),
     };
-    answer(truth, marks)
+    bool_result(result, marks)
 }
 
-/// Is the value a member of the set? Unknown while it, or a set that lacks it, is not wholly known.
+/// Whether a set contains a value. The result is unknown if the value is unknown, or if there is no match and the set
+/// is not wholly known.
 pub fn has_element(set: &Value, member: &Value) -> Result<Value, OpError> {
     let marks = set.marks().union(member.marks_deep());
-    let truth = match set.data() {
+    let result = match set.data() {
         Data::Unknown(Type::Set(_) | Type::Dynamic, _) => None,
         Data::Set(ty, members) => {
             let member_type = member.ty();
@@ -145,12 +157,12 @@ pub fn has_element(set: &Value, member: &Value) -> Result<Value, OpError> {
             )));
         }
     };
-    Ok(answer(truth, marks))
+    Ok(bool_result(result, marks))
 }
 
-/// An attribute of an object; unknown for an unknown one. Marks of the object are added.
+/// Returns an object's attribute, with the object's marks added. An unknown object has unknown attributes.
 pub fn get_attr(object: &Value, name: &str) -> Result<Value, OpError> {
-    let found = match object.data() {
+    let value = match object.data() {
         Data::Unknown(Type::Dynamic, _) => Some(Value::dynamic()),
         Data::Unknown(Type::Object(ty), _) => ty.get(name).map(|attr| Value::unknown(attr.ty.clone())),
         Data::Object(attrs) => attrs.get(name).cloned(),
@@ -160,14 +172,14 @@ pub fn get_attr(object: &Value, name: &str) -> Result<Value, OpError> {
             return Err(OpError::new(format!("a value of type {ty} has no attributes")));
         }
     };
-    let found = found.ok_or_else(|| OpError::new(format!("the object has no attribute named {name:?}")))?;
-    Ok(found.with_marks(object.marks()))
+    let value = value.ok_or_else(|| OpError::new(format!("the object has no attribute named {name:?}")))?;
+    Ok(value.with_marks(object.marks()))
 }
 
-/// The number of elements of a collection, tuple or object, with the marks of the value itself. An unknown number,
-/// within the known bounds, for an unknown collection, and for a set of several members some of which are unknown.
+/// Returns the length of a collection, tuple or object, with its top-level marks. Null and primitives have length 0.
 ///
-/// The caller sees to it that the value has a length; of any other (null too) it is 0.
+/// The result is a bounded unknown number if the collection is unknown, or is a set whose unknown members could turn
+/// out to be duplicates.
 pub fn length(value: &Value) -> Value {
     let exact = |length: usize| Value::number(length as u64);
     let result = match value.data() {
@@ -176,28 +188,23 @@ pub fn length(value: &Value) -> Value {
         Data::Unknown(Type::Tuple(types), _) => exact(types.len()),
         Data::Unknown(Type::Object(object), _) => exact(object.attrs().len()),
         Data::Set(_, items) if items.len() <= 1 || value.is_wholly_known() => exact(items.len()),
-        Data::Set(_, items) => unknown_refined(Type::Number, between(1, Some(items.len() as u64))),
+        Data::Set(_, items) => unknown_refined(Type::Number, length_bounds(1, Some(items.len() as u64))),
         Data::Unknown(Type::List(_) | Type::Set(_) | Type::Map(_), _) => {
-            let facts = range(value);
+            let refinement = range(value);
             unknown_refined(
                 Type::Number,
-                between(facts.length_min.unwrap_or(0), facts.length_max),
+                length_bounds(refinement.length_min.unwrap_or(0), refinement.length_max),
             )
         }
-        Data::Unknown(..) => unknown_refined(Type::Number, between(0, None)),
+        Data::Unknown(..) => unknown_refined(Type::Number, length_bounds(0, None)),
         Data::Null(_) | Data::Bool(_) | Data::Number(_) | Data::String(_) => exact(0),
     };
     result.with_marks(value.marks())
 }
 
-/// cty states the greatest length a Go slice can have where no other bound is known.
-fn between(min: u64, max: Option<u64>) -> Refinement {
-    let bound = |value: u64| {
-        Some(Bound {
-            value: Number::from(value),
-            inclusive: true,
-        })
-    };
+/// The refinement of an unknown length. As in go-cty, the default maximum is `i64::MAX`.
+fn length_bounds(min: u64, max: Option<u64>) -> Refinement {
+    let bound = |value: u64| Some(Bound::inclusive(Number::from(value)));
     Refinement {
         min: bound(min),
         max: bound(max.unwrap_or(i64::MAX.unsigned_abs())),
@@ -205,8 +212,8 @@ fn between(min: u64, max: Option<u64>) -> Refinement {
     }
 }
 
-/// Keys and elements of a known list, set, tuple, map or object, in cty's order; of any other value none. Keys are
-/// positions, names, or for sets the member itself. The marks of the collection are not on the elements.
+/// Iterates over the keys and elements of a known collection, tuple or object. Other values yield nothing. A set member
+/// is its own key. The collection's marks are not added to the elements.
 pub fn elements(value: &Value) -> Elements<'_> {
     match value.data() {
         Data::List(_, items) | Data::Tuple(items) => Elements(Source::Positions(0, items.iter())),
@@ -216,7 +223,7 @@ pub fn elements(value: &Value) -> Elements<'_> {
     }
 }
 
-/// Iterator of [`elements`].
+/// The iterator returned by [`elements`].
 pub struct Elements<'a>(Source<'a>);
 
 enum Source<'a> {
@@ -230,9 +237,9 @@ impl Iterator for Elements<'_> {
 
     fn next(&mut self) -> Option<Self::Item> {
         match &mut self.0 {
-            Source::Positions(at, items) => items.next().map(|item| {
-                let key = Value::number(*at);
-                *at += 1;
+            Source::Positions(index, items) => items.next().map(|item| {
+                let key = Value::number(*index);
+                *index += 1;
                 (key, item.clone())
             }),
             Source::Members(items) => items.next().map(|item| (item.clone(), item.clone())),

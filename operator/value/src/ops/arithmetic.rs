@@ -1,12 +1,12 @@
 //! Arithmetic on numbers.
 //!
-//! Precision of results is that of Go's `big.Float` as cty uses it; see [`Number`].
+//! See [`Number`] for the precision of results.
 
 use crate::{Bound, Data, Number, Refinement, Type, Value, ops::OpError};
 
 use super::{
     compare::check_number,
-    refine::{highest, lowest, range, unknown_refined},
+    refine::{lower_bound, range, unknown_refined, upper_bound},
 };
 
 /// `-a`
@@ -19,16 +19,13 @@ pub fn negate(a: &Value) -> Result<Value, OpError> {
     Ok(result.with_marks(a.marks()))
 }
 
-/// The number without its sign.
+/// Returns the absolute value.
 pub fn absolute(a: &Value) -> Result<Value, OpError> {
     check_number(a)?;
     let result = match a.data() {
         Data::Number(number) => Value::number(number.abs()),
         _ => unknown_number(Refinement {
-            min: Some(Bound {
-                value: Number::from(0),
-                inclusive: true,
-            }),
+            min: Some(Bound::inclusive(Number::from(0))),
             ..Refinement::not_null()
         }),
     };
@@ -37,49 +34,49 @@ pub fn absolute(a: &Value) -> Result<Value, OpError> {
 
 /// `a + b`
 pub fn add(a: &Value, b: &Value) -> Result<Value, OpError> {
-    binary(a, b, Number::add, Unknown::Bounded)
+    binary(a, b, Number::add, ResultRange::Bounded)
 }
 
 /// `a - b`
 pub fn subtract(a: &Value, b: &Value) -> Result<Value, OpError> {
-    binary(a, b, Number::subtract, Unknown::Bounded)
+    binary(a, b, Number::subtract, ResultRange::Bounded)
 }
 
 /// `a * b`
 pub fn multiply(a: &Value, b: &Value) -> Result<Value, OpError> {
-    binary(a, b, Number::multiply, Unknown::Bounded)
+    binary(a, b, Number::multiply, ResultRange::Bounded)
 }
 
-/// `a / b`; by zero it is infinite, and zero by zero is an error.
+/// `a / b`. Division by zero is infinite, except that `0 / 0` is an error.
 pub fn divide(a: &Value, b: &Value) -> Result<Value, OpError> {
-    binary(a, b, Number::divide, Unknown::Free)
+    binary(a, b, Number::divide, ResultRange::Unbounded)
 }
 
 /// `a % b`, with the sign of `a`; `a % 0` is `a`.
 pub fn modulo(a: &Value, b: &Value) -> Result<Value, OpError> {
-    binary(a, b, Number::modulo, Unknown::Free)
+    binary(a, b, Number::modulo, ResultRange::Unbounded)
 }
 
-/// What can be said of the result while an operand is unknown.
+/// How the result is refined if an operand is unknown.
 #[derive(Clone, Copy, PartialEq)]
-enum Unknown {
-    /// The operation is monotone in each operand: the results at the corners of the operands' ranges bound it.
+enum ResultRange {
+    /// The operation is monotonic in each operand, so the operands' bounds determine the result's bounds.
     Bounded,
-    /// Only that it is not null.
-    Free,
+    /// The result is only known not to be null.
+    Unbounded,
 }
 
 type Operation = fn(&Number, &Number) -> Option<Number>;
 
-fn binary(a: &Value, b: &Value, operation: Operation, unknown: Unknown) -> Result<Value, OpError> {
+fn binary(a: &Value, b: &Value, operation: Operation, result_range: ResultRange) -> Result<Value, OpError> {
     check_number(a)?;
     check_number(b)?;
     let result = match (a.data(), b.data()) {
         (Data::Number(a), Data::Number(b)) => operation(a, b)
             .map(Value::number)
             .ok_or_else(|| OpError::new("the result is undefined for these zero or infinite operands"))?,
-        _ if unknown == Unknown::Bounded && is_typed(a) && is_typed(b) => {
-            unknown_number(corners(&range(a), &range(b), operation))
+        _ if result_range == ResultRange::Bounded && is_typed(a) && is_typed(b) => {
+            unknown_number(result_bounds(&range(a), &range(b), operation))
         }
         _ => unknown_number(Refinement::not_null()),
     };
@@ -90,14 +87,14 @@ fn is_typed(value: &Value) -> bool {
     !matches!(value.data(), Data::Unknown(Type::Dynamic, _))
 }
 
-fn unknown_number(facts: Refinement) -> Value {
-    unknown_refined(Type::Number, facts)
+fn unknown_number(refinement: Refinement) -> Value {
+    unknown_refined(Type::Number, refinement)
 }
 
-/// Interval arithmetic; bounds are inclusive whatever those of the operands were. One corner without a result, such as
-/// infinity minus infinity, leaves the result unbounded.
-fn corners(a: &Refinement, b: &Refinement, operation: Operation) -> Refinement {
-    let (a, b) = ([lowest(a), highest(a)], [lowest(b), highest(b)]);
+/// Computes inclusive bounds by interval arithmetic. The result is unbounded if the operation is undefined for any pair
+/// of endpoints, such as infinity minus infinity.
+fn result_bounds(a: &Refinement, b: &Refinement, operation: Operation) -> Refinement {
+    let (a, b) = ([lower_bound(a), upper_bound(a)], [lower_bound(b), upper_bound(b)]);
     let mut results = a.iter().flat_map(|a| b.iter().map(move |b| operation(a, b)));
     let Some(Some(first)) = results.next() else {
         return Refinement::not_null();
@@ -114,12 +111,7 @@ fn corners(a: &Refinement, b: &Refinement, operation: Operation) -> Refinement {
             max = result;
         }
     }
-    let bound = |value: Number| {
-        (!value.is_infinite()).then_some(Bound {
-            value,
-            inclusive: true,
-        })
-    };
+    let bound = |value: Number| (!value.is_infinite()).then_some(Bound::inclusive(value));
     Refinement {
         min: bound(min),
         max: bound(max),

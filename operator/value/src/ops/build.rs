@@ -1,29 +1,35 @@
-//! Collections from elements alone, the element type being that of the elements (cty `ListVal`, `SetVal`, `MapVal`).
+//! Builds collections whose element type is inferred from the elements.
 
 use std::{collections::BTreeMap, sync::Arc};
 
 use crate::{Data, Type, Value};
 
-/// A list of these; `None` if they are not all of one type (dynamic unknowns and nulls fit any). No elements give a
-/// list of dynamic.
+/// Builds a list, or returns `None` if the elements have different types. Dynamic unknowns and nulls match any type. An
+/// empty list has a dynamic element type.
 pub fn list_of(items: Vec<Value>) -> Option<Value> {
     let element = common_type(items.iter())?;
-    let items = items.into_iter().map(|item| typed(item, &element)).collect();
+    let items = items
+        .into_iter()
+        .map(|item| with_element_type(item, &element))
+        .collect();
     Some(Value::list(element, items))
 }
 
-/// A set of these; `None` if they are not all of one type.
+/// Like [`list_of`], but builds a set.
 pub fn set_of(items: Vec<Value>) -> Option<Value> {
     let element = common_type(items.iter())?;
-    let items = items.into_iter().map(|item| typed(item, &element)).collect();
+    let items = items
+        .into_iter()
+        .map(|item| with_element_type(item, &element))
+        .collect();
     Some(Value::set(element, items))
 }
 
-/// A map of these, keys in NFC; `None` if they are not all of one type.
+/// Like [`list_of`], but builds a map. The keys must be in NFC.
 pub fn map_of(mut entries: BTreeMap<Arc<str>, Value>) -> Option<Value> {
     let element = common_type(entries.values())?;
     for item in entries.values_mut() {
-        *item = typed(std::mem::replace(item, Value::dynamic()), &element);
+        *item = with_element_type(std::mem::replace(item, Value::dynamic()), &element);
     }
     Some(Value::map_of(element, entries))
 }
@@ -40,7 +46,7 @@ fn common_type<'a>(items: impl Iterator<Item = &'a Value>) -> Option<Type> {
     Some(common)
 }
 
-/// Is it of this type, or dynamic? Builds no type for the usual case of primitives.
+/// Whether the value has type `ty` or is dynamic. This avoids building the value's type.
 fn has_type(item: &Value, ty: &Type) -> bool {
     match (item.data(), ty) {
         (Data::Null(Type::Dynamic) | Data::Unknown(Type::Dynamic, _), _)
@@ -52,29 +58,31 @@ fn has_type(item: &Value, ty: &Type) -> bool {
         | (Data::Set(item, _), Type::Set(ty))
         | (Data::Map(item, _), Type::Map(ty)) => *item == **ty,
         (Data::Tuple(items), Type::Tuple(types)) => {
-            items.len() == types.len() && items.iter().zip(types.iter()).all(|(item, ty)| is_of(item, ty))
+            items.len() == types.len()
+                && items
+                    .iter()
+                    .zip(types.iter())
+                    .all(|(item, ty)| has_exact_type(item, ty))
         }
         (Data::Object(attrs), Type::Object(object)) => {
             attrs.len() == object.attrs().len()
-                && attrs
-                    .iter()
-                    .zip(object.attrs())
-                    .all(|((name, item), attr)| *name == attr.name && !attr.optional && is_of(item, &attr.ty))
+                && attrs.iter().zip(object.attrs()).all(|((name, item), attr)| {
+                    *name == attr.name && !attr.optional && has_exact_type(item, &attr.ty)
+                })
         }
         _ => false,
     }
 }
 
-/// Is it exactly of this type?
-pub(crate) fn is_of(item: &Value, ty: &Type) -> bool {
+pub(crate) fn has_exact_type(item: &Value, ty: &Type) -> bool {
     match item.data() {
         Data::Null(Type::Dynamic) | Data::Unknown(Type::Dynamic, _) => *ty == Type::Dynamic,
         _ => has_type(item, ty),
     }
 }
 
-/// In a collection of a known type a dynamic unknown or null has that type.
-fn typed(item: Value, element: &Type) -> Value {
+/// Gives a dynamic unknown or null the collection's element type.
+fn with_element_type(item: Value, element: &Type) -> Value {
     let marks = item.marks();
     match item.data() {
         Data::Null(Type::Dynamic) => Value::null(element.clone()).with_marks(marks),

@@ -6,11 +6,11 @@ use crate::{Data, Type, Value, ops::OpError};
 
 use super::{
     equal::equal,
-    logic::{or, unknown_bool},
-    refine::{highest, lowest, range},
+    logic::{bool_result, or},
+    refine::{lower_bound, range, upper_bound},
 };
 
-/// Fails unless the value can stand in arithmetic: a number, or an unknown that may be one.
+/// Fails unless the value is a number, or an unknown that may become one.
 pub(super) fn check_number(value: &Value) -> Result<(), OpError> {
     match value.data() {
         Data::Number(_) | Data::Unknown(Type::Number | Type::Dynamic, _) => Ok(()),
@@ -22,10 +22,9 @@ pub(super) fn check_number(value: &Value) -> Result<(), OpError> {
     }
 }
 
-/// Is `a` certainly less, or certainly not? `None` while it depends on what is unknown.
-///
-/// As in cty all bounds count as exclusive, so the answer may be undecided where a sharper one is possible.
-fn decide_less(a: &Value, b: &Value) -> Option<bool> {
+/// Returns whether `a < b`, or `None` if that depends on an unknown value. As in go-cty, ranges that share an endpoint
+/// are undecided even if the endpoint is exclusive.
+fn try_less(a: &Value, b: &Value) -> Option<bool> {
     if let (Data::Number(a), Data::Number(b)) = (a.data(), b.data()) {
         return Some(a.compare(b) == Ordering::Less);
     }
@@ -33,10 +32,10 @@ fn decide_less(a: &Value, b: &Value) -> Option<bool> {
         return None;
     }
     let (a, b) = (range(a), range(b));
-    if highest(&a).compare(&lowest(&b)) == Ordering::Less {
+    if upper_bound(&a).compare(&lower_bound(&b)) == Ordering::Less {
         return Some(true);
     }
-    (lowest(&a).compare(&highest(&b)) == Ordering::Greater).then_some(false)
+    (lower_bound(&a).compare(&upper_bound(&b)) == Ordering::Greater).then_some(false)
 }
 
 fn is_number(value: &Value) -> bool {
@@ -47,9 +46,7 @@ fn is_number(value: &Value) -> bool {
 pub fn less(a: &Value, b: &Value) -> Result<Value, OpError> {
     check_number(a)?;
     check_number(b)?;
-    Ok(decide_less(a, b)
-        .map_or_else(unknown_bool, Value::bool)
-        .with_marks(a.marks().union(b.marks())))
+    Ok(bool_result(try_less(a, b), a.marks().union(b.marks())))
 }
 
 /// `a > b`
@@ -57,12 +54,12 @@ pub fn greater(a: &Value, b: &Value) -> Result<Value, OpError> {
     less(b, a)
 }
 
-/// `a <= b`: less, or equal as [`equal`] has it.
+/// `a <= b`, using [`equal`] for equality.
 pub fn less_or_equal(a: &Value, b: &Value) -> Result<Value, OpError> {
     or(&less(a, b)?, &equal(a, b))
 }
 
-/// `a >= b`: greater, or equal as [`equal`] has it.
+/// `a >= b`, using [`equal`] for equality.
 pub fn greater_or_equal(a: &Value, b: &Value) -> Result<Value, OpError> {
     or(&greater(a, b)?, &equal(a, b))
 }

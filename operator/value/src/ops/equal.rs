@@ -1,40 +1,42 @@
-//! `==`: cty's `Equals`, which knows unknown values, nulls and marks. (Rust's `==` on values is cty's `RawEquals`.)
+//! The language's `==` operator, which propagates unknown values and marks, and type conformance.
+//!
+//! Behavior reference: go-cty `Value.Equals`. Rust's `==` on values corresponds to `RawEquals`.
 
 use std::{cmp::Ordering, collections::BTreeMap, sync::Arc};
 
-use crate::{Data, Marks, Number, Refinement, Type, Value, ops::OpError};
+use crate::{Data, Number, Refinement, Type, Value};
 
-use super::{logic, logic::unknown_bool, refine::range};
+use super::{logic, logic::bool_result, refine::range};
 
-/// Are they equal? Nulls of any type are; else types must agree, nothing is converted. Unknown unless what is known
-/// decides. Marks of both, inner ones too; but if just one side is null, only the marks of the sides themselves.
+/// `a == b`. All nulls are equal. Other values must have the same type, and are not converted.
+///
+/// The result is unknown if it depends on an unknown part. It has all marks of both operands, or only their top-level
+/// marks if exactly one is null.
 pub fn equal(a: &Value, b: &Value) -> Value {
     let marks = if a.is_null() == b.is_null() {
         a.marks_deep().union(b.marks_deep())
     } else {
         a.marks().union(b.marks())
     };
-    decide(a, b)
-        .map_or_else(unknown_bool, Value::bool)
-        .with_marks(marks)
+    bool_result(try_equal(a, b), marks)
 }
 
 /// The opposite of [`equal`].
 pub fn not_equal(a: &Value, b: &Value) -> Value {
     let result = equal(a, b);
-    // Equality always gives a bool, so its opposite always exists.
+    // `not` cannot fail on a bool.
     logic::not(&result).unwrap_or(result)
 }
 
-/// The answer, or `None` while it depends on what is unknown.
-fn decide(a: &Value, b: &Value) -> Option<bool> {
+/// Returns whether the values are equal, or `None` if that depends on an unknown part.
+fn try_equal(a: &Value, b: &Value) -> Option<bool> {
     if (a.is_null() && b.is_not_null()) || (b.is_null() && a.is_not_null()) {
         return Some(false);
     }
     match (a.data(), b.data()) {
         (Data::Unknown(..), Data::Unknown(..)) => return None,
-        (Data::Unknown(ty, facts), _) => return decide_unknown(ty, facts.as_deref(), b),
-        (_, Data::Unknown(ty, facts)) => return decide_unknown(ty, facts.as_deref(), a),
+        (Data::Unknown(ty, refinement), _) => return equal_to_unknown(ty, refinement.as_deref(), b),
+        (_, Data::Unknown(ty, refinement)) => return equal_to_unknown(ty, refinement.as_deref(), a),
         (Data::Null(_), Data::Null(_)) => return Some(true),
         (Data::Null(_), _) | (_, Data::Null(_)) => return Some(false),
         _ => {}
@@ -46,14 +48,14 @@ fn decide(a: &Value, b: &Value) -> Option<bool> {
     } else {
         let (a_type, b_type) = (a.ty(), b.ty());
         if !(has_known_type(a) && has_known_type(b)) {
-            let never = !conforms(&a_type, &b_type) && !conforms(&b_type, &a_type);
-            return if never { Some(false) } else { None };
+            let incompatible = !conforms(&a_type, &b_type) && !conforms(&b_type, &a_type);
+            return if incompatible { Some(false) } else { None };
         }
         if a_type != b_type {
             return Some(false);
         }
     }
-    decide_known(a, b, Zeros::Same)
+    equal_same_type(a, b, ZeroEquality::Same)
 }
 
 /// Equals `a.ty() == b.ty()`, but builds no type for tuples and objects.
@@ -75,36 +77,36 @@ fn same_type(a: &Value, b: &Value) -> bool {
     }
 }
 
-/// An unknown of type `ty` against a known value.
-fn decide_unknown(ty: &Type, facts: Option<&Refinement>, known: &Value) -> Option<bool> {
+/// Compares an unknown of type `ty` with a known value.
+fn equal_to_unknown(ty: &Type, refinement: Option<&Refinement>, known: &Value) -> Option<bool> {
     if known.is_null() {
-        // An unknown that cannot be null was dealt with before.
+        // The callers have already handled unknowns that cannot be null.
         return None;
     }
     let known_type = known.ty();
-    if !conforms(&known_type, ty) || facts.is_some_and(|facts| excludes(facts, known)) {
+    if !conforms(&known_type, ty) || refinement.is_some_and(|refinement| excludes(refinement, known)) {
         return Some(false);
     }
-    // What conforms without being equal has dynamic parts, which may still become equal.
+    // The types differ at most in dynamic parts, so the values may still be equal.
     None
 }
 
-/// Do the facts rule this known, non-null value of the right type out?
-fn excludes(facts: &Refinement, known: &Value) -> bool {
+/// Whether the refinement excludes a known, non-null value of a conforming type.
+fn excludes(refinement: &Refinement, known: &Value) -> bool {
     match known.data() {
-        Data::String(text) => facts
+        Data::String(text) => refinement
             .prefix
             .as_ref()
             .is_some_and(|prefix| !text.starts_with(&**prefix)),
         Data::Number(number) => {
-            let below = facts.min.as_ref().is_some_and(|min| {
+            let below = refinement.min.as_ref().is_some_and(|min| {
                 !if min.inclusive {
                     number_le(&min.value, number)
                 } else {
                     number_lt(&min.value, number)
                 }
             });
-            let above = facts.max.as_ref().is_some_and(|max| {
+            let above = refinement.max.as_ref().is_some_and(|max| {
                 !if max.inclusive {
                     number_le(number, &max.value)
                 } else {
@@ -114,80 +116,67 @@ fn excludes(facts: &Refinement, known: &Value) -> bool {
             below || above
         }
         Data::List(..) | Data::Set(..) | Data::Map(..) => {
-            // Members of a set that are not wholly known may turn out to be one.
-            let most = known
+            // Set members that are not wholly known may turn out to be duplicates.
+            let max_length = known
                 .as_items()
                 .map(<[Value]>::len)
                 .or(known.as_entries().map(BTreeMap::len))
                 .unwrap_or(0) as u64;
-            let least = range(known).length_min.unwrap_or(1);
-            facts.length_max.is_some_and(|max| least > max) || facts.length_min.is_some_and(|min| most < min)
+            let min_length = range(known).length_min.unwrap_or(1);
+            refinement.length_max.is_some_and(|max| min_length > max)
+                || refinement.length_min.is_some_and(|min| max_length < min)
         }
         _ => false,
     }
 }
 
-/// Less, as cty's `LessThan`: exactly, by value.
+/// `a < b`, by exact value.
 pub(super) fn number_lt(a: &Number, b: &Number) -> bool {
     a.compare(b) == Ordering::Less
 }
 
-/// Less, or equal by cty's notion of equality.
+/// `a < b`, or equal according to [`Number`]'s `==`.
 pub(super) fn number_le(a: &Number, b: &Number) -> bool {
     number_lt(a, b) || a == b
 }
 
-/// Is zero the same as minus zero? To `==` it is; as members of a set they are two.
+/// How zero compares with negative zero. They are equal for `==`, but are distinct set members.
 #[derive(Clone, Copy, PartialEq)]
-pub(super) enum Zeros {
-    /// Yes.
+enum ZeroEquality {
     Same,
-    /// No.
     Distinct,
 }
 
-/// Two values of the same wholly known type.
-fn decide_known(a: &Value, b: &Value, zeros: Zeros) -> Option<bool> {
+/// Compares two values of the same wholly known type.
+fn equal_same_type(a: &Value, b: &Value, zeros: ZeroEquality) -> Option<bool> {
     match (a.data(), b.data()) {
         (Data::Null(_), Data::Null(_)) => Some(true),
-        (Data::Null(_), Data::Unknown(..)) => {
-            if b.is_not_null() {
-                Some(false)
-            } else {
-                None
-            }
-        }
-        (Data::Unknown(..), Data::Null(_)) => {
-            if a.is_not_null() {
-                Some(false)
-            } else {
-                None
-            }
-        }
+        (Data::Null(_), Data::Unknown(..)) => b.is_not_null().then_some(false),
+        (Data::Unknown(..), Data::Null(_)) => a.is_not_null().then_some(false),
         (Data::Unknown(..), Data::Unknown(..)) => None,
-        (Data::Unknown(ty, facts), _) => decide_unknown(ty, facts.as_deref(), b),
-        (_, Data::Unknown(ty, facts)) => decide_unknown(ty, facts.as_deref(), a),
+        (Data::Unknown(ty, refinement), _) => equal_to_unknown(ty, refinement.as_deref(), b),
+        (_, Data::Unknown(ty, refinement)) => equal_to_unknown(ty, refinement.as_deref(), a),
         (Data::Bool(a), Data::Bool(b)) => Some(a == b),
         (Data::String(a), Data::String(b)) => Some(a == b),
         (Data::Number(a), Data::Number(b)) => {
-            Some(a == b && (zeros == Zeros::Same || a.is_negative_zero() == b.is_negative_zero()))
+            Some(a == b && (zeros == ZeroEquality::Same || a.is_negative_zero() == b.is_negative_zero()))
         }
-        (Data::List(_, a), Data::List(_, b)) => decide_items(a, b, zeros),
-        (Data::Tuple(a), Data::Tuple(b)) => decide_items(a, b, zeros),
-        (Data::Set(_, a), Data::Set(_, b)) => decide_sets(a, b),
-        (Data::Map(_, a), Data::Map(_, b)) => decide_entries(a, b, zeros),
-        (Data::Object(a), Data::Object(b)) => decide_entries(a, b, zeros),
+        (Data::List(_, a), Data::List(_, b)) => equal_items(a, b, zeros),
+        (Data::Tuple(a), Data::Tuple(b)) => equal_items(a, b, zeros),
+        (Data::Set(_, a), Data::Set(_, b)) => equal_sets(a, b),
+        (Data::Map(_, a), Data::Map(_, b)) => equal_entries(a, b, zeros),
+        (Data::Object(a), Data::Object(b)) => equal_entries(a, b, zeros),
         _ => Some(false),
     }
 }
 
-/// The first difference or unknown decides, as in cty.
-fn decide_items(a: &[Value], b: &[Value], zeros: Zeros) -> Option<bool> {
+/// As in go-cty, the first pair that is unequal or undecided determines the result.
+fn equal_items(a: &[Value], b: &[Value], zeros: ZeroEquality) -> Option<bool> {
     if a.len() != b.len() {
         return Some(false);
     }
     for (a, b) in a.iter().zip(b) {
-        match decide_known(a, b, zeros) {
+        match equal_same_type(a, b, zeros) {
             Some(true) => {}
             other => return other,
         }
@@ -195,19 +184,19 @@ fn decide_items(a: &[Value], b: &[Value], zeros: Zeros) -> Option<bool> {
     Some(true)
 }
 
-/// cty goes through attributes in no fixed order, so an unknown and a difference together give either answer there; a
-/// difference decides here.
-fn decide_entries(
+/// An unequal pair takes precedence over an undecided one. go-cty returns either result, because its iteration order is
+/// random.
+fn equal_entries(
     a: &BTreeMap<Arc<str>, Value>,
     b: &BTreeMap<Arc<str>, Value>,
-    zeros: Zeros,
+    zeros: ZeroEquality,
 ) -> Option<bool> {
     if a.len() != b.len() || a.keys().ne(b.keys()) {
         return Some(false);
     }
     let mut all = Some(true);
     for (a, b) in a.values().zip(b.values()) {
-        match decide_known(a, b, zeros) {
+        match equal_same_type(a, b, zeros) {
             Some(true) => {}
             Some(false) => return Some(false),
             None => all = None,
@@ -216,21 +205,21 @@ fn decide_entries(
     all
 }
 
-/// Members stand in one order, so equal sets are equal member by member. A member that is unknown itself leaves it open; one with something
-/// unknown inside equals no other.
-fn decide_sets(a: &[Value], b: &[Value]) -> Option<bool> {
+/// Sets are sorted, so they can be compared pairwise. An unknown member makes the result unknown. A member that
+/// contains an unknown equals no other member.
+fn equal_sets(a: &[Value], b: &[Value]) -> Option<bool> {
     if a.iter().chain(b).any(|member| !member.is_known()) {
         return None;
     }
     Some(a.len() == b.len() && a.iter().zip(b).all(|(a, b)| same_member(a, b)))
 }
 
-/// Are two values one member of a set?
-pub(super) fn same_member(a: &Value, b: &Value) -> bool {
-    decide_known(a, b, Zeros::Distinct) == Some(true)
+/// Whether two values count as the same set member.
+fn same_member(a: &Value, b: &Value) -> bool {
+    equal_same_type(a, b, ZeroEquality::Distinct) == Some(true)
 }
 
-/// Is the type of the value, with all that stands inside, settled? (cty `HasWhollyKnownType`)
+/// Whether the types of the value and all its nested values are known.
 fn has_known_type(value: &Value) -> bool {
     if value.is_wholly_known() {
         return true;
@@ -243,83 +232,74 @@ fn has_known_type(value: &Value) -> bool {
     }
 }
 
-/// Does the type fit the constraint, without conversion? Only `dynamic` in the constraint admits another type.
-pub fn conforms(given: &Type, want: &Type) -> bool {
-    match (given, want) {
+/// Whether a type satisfies a constraint without conversion. Dynamic parts of the constraint match any type.
+pub fn conforms(actual: &Type, expected: &Type) -> bool {
+    match (actual, expected) {
         (_, Type::Dynamic) => true,
-        (Type::List(given), Type::List(want))
-        | (Type::Set(given), Type::Set(want))
-        | (Type::Map(given), Type::Map(want)) => conforms(given, want),
-        (Type::Tuple(given), Type::Tuple(want)) => {
-            given.len() == want.len()
-                && given
+        (Type::List(actual), Type::List(expected))
+        | (Type::Set(actual), Type::Set(expected))
+        | (Type::Map(actual), Type::Map(expected)) => conforms(actual, expected),
+        (Type::Tuple(actual), Type::Tuple(expected)) => {
+            actual.len() == expected.len()
+                && actual
                     .iter()
-                    .zip(want.iter())
-                    .all(|(given, want)| conforms(given, want))
+                    .zip(expected.iter())
+                    .all(|(actual, expected)| conforms(actual, expected))
         }
-        (Type::Object(given), Type::Object(want)) => {
-            given.attrs().len() == want.attrs().len()
-                && given
+        (Type::Object(actual), Type::Object(expected)) => {
+            actual.attrs().len() == expected.attrs().len()
+                && actual
                     .attrs()
                     .iter()
-                    .zip(want.attrs())
-                    .all(|(given, want)| given.name == want.name && conforms(&given.ty, &want.ty))
+                    .zip(expected.attrs())
+                    .all(|(actual, expected)| {
+                        actual.name == expected.name && conforms(&actual.ty, &expected.ty)
+                    })
         }
-        _ => given == want,
+        _ => actual == expected,
     }
 }
 
-/// Equals `conforms(&value.ty(), want)`, but builds no type.
-pub(crate) fn value_conforms(value: &Value, want: &Type) -> bool {
-    match (value.data(), want) {
+/// Equals `conforms(&value.ty(), expected)`, but builds no type.
+pub(crate) fn value_conforms(value: &Value, expected: &Type) -> bool {
+    match (value.data(), expected) {
         (_, Type::Dynamic)
         | (Data::Bool(_), Type::Bool)
         | (Data::Number(_), Type::Number)
         | (Data::String(_), Type::String) => true,
-        (Data::Null(given) | Data::Unknown(given, _), _) => conforms(given, want),
-        (Data::List(given, _), Type::List(want))
-        | (Data::Set(given, _), Type::Set(want))
-        | (Data::Map(given, _), Type::Map(want)) => conforms(given, want),
-        (Data::Tuple(items), Type::Tuple(want)) => {
-            items.len() == want.len()
+        (Data::Null(actual) | Data::Unknown(actual, _), _) => conforms(actual, expected),
+        (Data::List(actual, _), Type::List(expected))
+        | (Data::Set(actual, _), Type::Set(expected))
+        | (Data::Map(actual, _), Type::Map(expected)) => conforms(actual, expected),
+        (Data::Tuple(items), Type::Tuple(expected)) => {
+            items.len() == expected.len()
                 && items
                     .iter()
-                    .zip(want.iter())
-                    .all(|(item, want)| value_conforms(item, want))
+                    .zip(expected.iter())
+                    .all(|(item, expected)| value_conforms(item, expected))
         }
-        (Data::Object(attrs), Type::Object(want)) => {
-            attrs.len() == want.attrs().len()
+        (Data::Object(attrs), Type::Object(expected)) => {
+            attrs.len() == expected.attrs().len()
                 && attrs
                     .iter()
-                    .zip(want.attrs())
-                    .all(|((name, item), want)| *name == want.name && value_conforms(item, &want.ty))
+                    .zip(expected.attrs())
+                    .all(|((name, item), expected)| {
+                        *name == expected.name && value_conforms(item, &expected.ty)
+                    })
         }
         _ => false,
     }
 }
 
-/// Is the member in the set, given what is known? For [`super::has_element`].
+/// Whether a set's sorted members definitely include `member`.
 pub(super) fn is_member(set: &[Value], member: &Value) -> bool {
-    if let Some(wanted) = member.as_str() {
-        // Known strings stand first, in the order of their bytes.
-        let found = set.binary_search_by(|candidate| match candidate.as_str() {
-            Some(text) => text.cmp(wanted),
+    if let Some(needle) = member.as_str() {
+        // Known strings come first, in byte order.
+        let position = set.binary_search_by(|candidate| match candidate.as_str() {
+            Some(text) => text.cmp(needle),
             None => Ordering::Greater,
         });
-        return found.is_ok();
+        return position.is_ok();
     }
     set.iter().any(|candidate| same_member(candidate, member))
-}
-
-/// Marks and truth of a question that marks pass through.
-pub(super) fn answer(truth: Option<bool>, marks: Marks) -> Value {
-    truth.map_or_else(unknown_bool, Value::bool).with_marks(marks)
-}
-
-/// The error for a key of the wrong kind.
-pub(super) fn wrong_key(want: &str, key: &Value) -> OpError {
-    OpError::new(format!(
-        "the key must be a {want}, not {}",
-        key.ty().friendly_name()
-    ))
 }

@@ -4,10 +4,10 @@ use crate::{Data, Marks, Refinement, Type, Value, ops::OpError};
 
 use super::refine::unknown_refined;
 
-/// Bool operands without marks: the known truth, or `None` while unknown.
+/// Returns a bool operand, or `None` if it is unknown.
 fn operand(value: &Value) -> Result<Option<bool>, OpError> {
     match value.data() {
-        Data::Bool(truth) => Ok(Some(*truth)),
+        Data::Bool(boolean) => Ok(Some(*boolean)),
         Data::Unknown(Type::Bool | Type::Dynamic, _) => Ok(None),
         Data::Null(_) => Err(OpError::new("a bool is required, but the value is null")),
         _ => Err(OpError::new(format!(
@@ -17,36 +17,39 @@ fn operand(value: &Value) -> Result<Option<bool>, OpError> {
     }
 }
 
-fn result(truth: Option<bool>, marks: Marks) -> Value {
-    truth.map_or_else(unknown_bool, Value::bool).with_marks(marks)
+/// Builds a marked bool. `None` becomes an unknown bool that cannot be null.
+pub(super) fn bool_result(boolean: Option<bool>, marks: Marks) -> Value {
+    boolean.map_or_else(unknown_bool, Value::bool).with_marks(marks)
 }
 
-/// What comparisons and logic give while an operand is unknown: a bool that will not be null.
-pub(super) fn unknown_bool() -> Value {
+fn unknown_bool() -> Value {
     unknown_refined(Type::Bool, Refinement::not_null())
 }
 
-/// The opposite truth.
+/// `!value`
 pub fn not(value: &Value) -> Result<Value, OpError> {
-    Ok(result(operand(value)?.map(|truth| !truth), value.marks()))
+    Ok(bool_result(
+        operand(value)?.map(|boolean| !boolean),
+        value.marks(),
+    ))
 }
 
-/// True if both are; a known false decides over an unknown.
+/// `a && b`. If either operand is false, so is the result, even if the other is unknown.
 pub fn and(a: &Value, b: &Value) -> Result<Value, OpError> {
-    let truth = match (operand(a)?, operand(b)?) {
+    let boolean = match (operand(a)?, operand(b)?) {
         (Some(false), _) | (_, Some(false)) => Some(false),
         (Some(true), Some(true)) => Some(true),
         _ => None,
     };
-    Ok(result(truth, a.marks().union(b.marks())))
+    Ok(bool_result(boolean, a.marks().union(b.marks())))
 }
 
-/// True if either is; a known true decides over an unknown.
+/// `a || b`. If either operand is true, so is the result, even if the other is unknown.
 pub fn or(a: &Value, b: &Value) -> Result<Value, OpError> {
-    let truth = match (operand(a)?, operand(b)?) {
+    let boolean = match (operand(a)?, operand(b)?) {
         (Some(true), _) | (_, Some(true)) => Some(true),
         (Some(false), Some(false)) => Some(false),
         _ => None,
     };
-    Ok(result(truth, a.marks().union(b.marks())))
+    Ok(bool_result(boolean, a.marks().union(b.marks())))
 }

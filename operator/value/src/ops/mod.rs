@@ -1,7 +1,7 @@
-//! Operators on values: what `cty.Value`'s methods do, unknown values, refinements and marks included.
+//! Operators on values. They propagate unknown values, refinements and marks as go-cty does.
 //!
-//! Stands between the value model and whoever evaluates: expressions, builtins, plan comparison. Operands must have the
-//! right type already (see [`crate::convert()`]); a wrong one is an [`OpError`], never a panic. Nothing here converts.
+//! Operands are never converted (see [`crate::convert()`]). An operand of the wrong type causes an [`OpError`], not a
+//! panic.
 
 mod access;
 mod arithmetic;
@@ -11,13 +11,12 @@ mod equal;
 mod logic;
 mod prefix;
 mod refine;
-mod set_order;
 
 use std::fmt;
 
 pub use access::{Elements, elements, get_attr, has_element, has_index, index, length};
 pub use arithmetic::{absolute, add, divide, modulo, multiply, negate, subtract};
-pub(crate) use build::is_of;
+pub(crate) use build::has_exact_type;
 pub use build::{list_of, map_of, set_of};
 pub use compare::{greater, greater_or_equal, less, less_or_equal};
 pub(crate) use equal::value_conforms;
@@ -25,16 +24,15 @@ pub use equal::{conforms, equal, not_equal};
 pub use logic::{and, not, or};
 pub use prefix::safe_prefix;
 pub(crate) use prefix::shorten_prefix;
-pub(crate) use refine::{check_bounds, narrow, settle};
+pub(crate) use refine::{check_bounds, narrow, refined_value};
 pub use refine::{range, refine, refine_not_null, unknown_refined};
-pub(crate) use set_order::set_elements;
 
-/// Why an operation has no result. In words for people; never shows a value.
+/// A failed operation. The message never contains a value.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct OpError(String);
 
 impl OpError {
-    /// An error with this message: one sentence, lower case, no full stop.
+    /// Creates an error. The message is a lowercase clause without a final period.
     pub fn new(message: impl Into<String>) -> Self {
         Self(message.into())
     }

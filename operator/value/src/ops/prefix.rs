@@ -1,7 +1,8 @@
-//! Which part of a text is certain to stay as it is when more text follows.
+//! Finds the prefix of a string that cannot change when more text is appended.
 //!
-//! Source: cty `ctystrings.SafeKnownPrefix`, with what the Unicode tables of Go do for it. The result goes on the wire,
-//! so it must be that of cty to the byte.
+//! The result is sent to providers, so it must match go-cty's exactly, including the effects of Go's Unicode tables.
+//!
+//! Behavior reference: go-cty `ctystrings.SafeKnownPrefix`.
 
 use std::ops::RangeInclusive;
 
@@ -12,11 +13,11 @@ use unicode_normalization::{
 };
 use unicode_segmentation::UnicodeSegmentation;
 
-/// Characters that never join with what follows them; a single one at the end is kept (cty's list).
+/// Characters that go-cty assumes never combine with the next character, so a prefix may end with one.
 const DELIMITERS: &str = "-_:;/\\,.(){}[]|?!~ \t@#$%^&*+\"'";
 
 /// The second characters of all compositions in NFC.
-const SECONDS: &[RangeInclusive<u32>] = &[
+const COMPOSING_CHARS: &[RangeInclusive<u32>] = &[
     0x300..=0x304,
     0x306..=0x30c,
     0x30f..=0x30f,
@@ -61,21 +62,22 @@ const SECONDS: &[RangeInclusive<u32>] = &[
     0x11930..=0x11930,
 ];
 
-/// The text in NFC without what following text could still change: the last character that could compose, else the last
-/// grapheme cluster unless it is a delimiter. A carriage return or newline alone ends it too.
+/// Normalizes text to NFC and removes the suffix that appended text could change.
+///
+/// If the last character takes part in normalization, its combining sequence is removed. Otherwise, the text is cut at
+/// the first lone CR or LF, or before its last grapheme cluster unless that is a delimiter.
 pub fn safe_prefix(text: &str) -> String {
     let mut text: String = if text.is_ascii() {
         text.to_owned()
     } else {
         text.nfc().collect()
     };
-    let length = last_boundary(&text).unwrap_or_else(|| whole_clusters(&text));
+    let length = last_boundary(&text).unwrap_or_else(|| complete_clusters_length(&text));
     text.truncate(length);
     text
 }
 
-/// Where the last character stands that could compose with following text, together with the marks behind it; `None`
-/// if the last character takes no part in normalisation.
+/// The offset of the last combining sequence, or `None` if the last character takes no part in normalization.
 fn last_boundary(text: &str) -> Option<usize> {
     let last = text.chars().next_back()?;
     if is_inert(last) {
@@ -84,50 +86,53 @@ fn last_boundary(text: &str) -> Option<usize> {
     text.char_indices()
         .rev()
         .find(|(_, c)| starts_composition(*c))
-        .map(|(at, _)| at)
+        .map(|(offset, _)| offset)
 }
 
-/// Does nothing before the character compose with it?
+/// Whether the character never composes with a preceding one.
 fn starts_composition(c: char) -> bool {
     canonical_combining_class(c) == 0 && is_nfc_quick(std::iter::once(c)) != IsNormalized::Maybe
 }
 
-/// Does normalisation leave the character alone, whatever stands before or behind it?
+/// Whether normalization leaves the character unchanged in every context.
 fn is_inert(c: char) -> bool {
-    let mut seconds = SECONDS.iter().flat_map(Clone::clone).filter_map(char::from_u32);
+    let mut composing = COMPOSING_CHARS
+        .iter()
+        .flat_map(Clone::clone)
+        .filter_map(char::from_u32);
     starts_composition(c)
         && std::iter::once(c).nfd().eq([c])
-        && !seconds.any(|second| compose(c, second).is_some())
+        && !composing.any(|second| compose(c, second).is_some())
 }
 
 /// The length of the text up to the end of the last cluster that is certainly complete.
-fn whole_clusters(text: &str) -> usize {
+fn complete_clusters_length(text: &str) -> usize {
     let mut last = (0, "");
-    for (at, cluster) in text.grapheme_indices(true) {
+    for (offset, cluster) in text.grapheme_indices(true) {
         // The scanner that cty uses waits for more text here.
         if matches!(cluster, "\r" | "\n") {
-            return at;
+            return offset;
         }
-        last = (at, cluster);
+        last = (offset, cluster);
     }
-    let (at, cluster) = last;
+    let (offset, cluster) = last;
     let mut chars = cluster.chars();
     match (chars.next(), chars.next()) {
-        (Some(only), None) if DELIMITERS.contains(only) => text.len(),
-        _ => at,
+        (Some(c), None) if DELIMITERS.contains(c) => text.len(),
+        _ => offset,
     }
 }
 
-/// At most so many bytes of a prefix, of which each stays certain.
+/// Truncates a prefix to at most `max_bytes`, with the same result as go-cty's MessagePack encoder.
 ///
-/// Source: what cty's MessagePack writer gets by cutting bytes. A cut inside a character leaves all before it, unless
-/// the last could compose; a cut between characters is treated as [`safe_prefix`] does.
-pub(crate) fn shorten_prefix(prefix: &str, longest: usize) -> String {
+/// A cut between characters is followed by [`safe_prefix`]. A cut inside a character keeps the preceding text, except
+/// for a final sequence that could compose.
+pub(crate) fn shorten_prefix(prefix: &str, max_bytes: usize) -> String {
     let mut cut = prefix
-        .get(..prefix.floor_char_boundary(longest))
+        .get(..prefix.floor_char_boundary(max_bytes))
         .unwrap_or_default()
         .to_owned();
-    if cut.len() == longest {
+    if cut.len() == max_bytes {
         return safe_prefix(&cut);
     }
     cut.truncate(last_boundary(&cut).unwrap_or(cut.len()));

@@ -15,25 +15,25 @@ fn bound(text: &str, inclusive: bool) -> Option<Bound> {
 }
 
 fn between(min: &str, max: &str) -> Value {
-    let facts = Refinement {
+    let refinement = Refinement {
         min: bound(min, true),
         max: bound(max, true),
         ..Refinement::not_null()
     };
-    unknown_refined(Type::Number, facts)
+    unknown_refined(Type::Number, refinement)
 }
 
-fn check(got: Result<Value, OpError>, want: Option<&str>) {
-    assert_eq!(got.ok().map(|value| format!("{value:?}")).as_deref(), want);
+fn check(actual: Result<Value, OpError>, expected: Option<&str>) {
+    assert_eq!(actual.ok().map(|value| format!("{value:?}")).as_deref(), expected);
 }
 
-const OPEN: Option<&str> = Some(
+const UNKNOWN_BOOL: Option<&str> = Some(
     "unknown(bool, Refinement { not_null: true, prefix: None, min: None, max: None, length_min: None, length_max: None })",
 );
 
 #[test]
-fn equality_needs_equal_types_but_for_null() {
-    let check = |a: Value, b: Value, want| check(Ok(equal(&a, &b)), want);
+fn equality_requires_equal_types_except_for_null() {
+    let check = |a: Value, b: Value, expected| check(Ok(equal(&a, &b)), expected);
     check(Value::number(1), Value::string("1"), Some("false"));
     check(
         Value::tuple(vec![]),
@@ -50,22 +50,30 @@ fn equality_needs_equal_types_but_for_null() {
 }
 
 #[test]
-fn equality_of_unknowns_is_decided_by_what_is_known() {
-    let check = |a: Value, b: Value, want| check(Ok(equal(&a, &b)), want);
+fn equality_of_unknowns_uses_types_and_refinements() {
+    let check = |a: Value, b: Value, expected| check(Ok(equal(&a, &b)), expected);
     let prefixed = Refinement {
         prefix: Some("vpc-".into()),
         ..Refinement::not_null()
     };
     let vpc = unknown_refined(Type::String, prefixed);
-    check(vpc.clone(), Value::string("vpc-1"), OPEN);
+    check(vpc.clone(), Value::string("vpc-1"), UNKNOWN_BOOL);
     check(vpc.clone(), Value::string("i-1"), Some("false"));
     check(vpc.clone(), Value::null(Type::Dynamic), Some("false"));
     check(vpc, Value::number(1), Some("false"));
-    check(Value::unknown(Type::String), Value::null(Type::Dynamic), OPEN);
-    check(Value::dynamic(), Value::number(1), OPEN);
+    check(
+        Value::unknown(Type::String),
+        Value::null(Type::Dynamic),
+        UNKNOWN_BOOL,
+    );
+    check(Value::dynamic(), Value::number(1), UNKNOWN_BOOL);
     check(between("1", "3"), Value::number(4), Some("false"));
     let pair = |b: Value| Value::tuple(vec![Value::number(1), b]);
-    check(pair(Value::unknown(Type::Bool)), pair(Value::bool(true)), OPEN);
+    check(
+        pair(Value::unknown(Type::Bool)),
+        pair(Value::bool(true)),
+        UNKNOWN_BOOL,
+    );
     check(pair(Value::dynamic()), Value::tuple(vec![]), Some("false"));
 }
 
@@ -85,7 +93,7 @@ fn comparing_with_null_takes_only_outer_marks() {
 fn logic_is_decided_by_one_side_where_possible() {
     let unknown = Value::unknown(Type::Bool);
     check(and(&unknown, &Value::bool(false)), Some("false"));
-    check(and(&unknown, &Value::bool(true)), OPEN);
+    check(and(&unknown, &Value::bool(true)), UNKNOWN_BOOL);
     check(or(&Value::dynamic(), &Value::bool(true)), Some("true"));
     check(not(&Value::bool(true)), Some("false"));
     check(and(&Value::null(Type::Bool), &Value::bool(false)), None);
@@ -113,18 +121,18 @@ fn arithmetic_on_unknowns_keeps_bounds() {
     check(add(&Value::null(Type::Number), &Value::number(1)), None);
     check(less(&between("1", "3"), &Value::number(4)), Some("true"));
     check(less(&between("1", "3"), &Value::number(0)), Some("false"));
-    check(less(&between("1", "3"), &Value::number(2)), OPEN);
+    check(less(&between("1", "3"), &Value::number(2)), UNKNOWN_BOOL);
 }
 
 #[test]
 fn refinements_collapse_to_the_only_value_left() {
     let exact = |ty: Type, length| {
-        let facts = Refinement {
+        let refinement = Refinement {
             length_min: Some(length),
             length_max: Some(length),
             ..Refinement::not_null()
         };
-        Ok(unknown_refined(ty, facts))
+        Ok(unknown_refined(ty, refinement))
     };
     check(
         exact(Type::list(Type::Bool), 2),
@@ -143,7 +151,7 @@ fn refinements_collapse_to_the_only_value_left() {
 }
 
 #[test]
-fn elements_are_reached_by_key() {
+fn indexing_handles_marks_unknowns_and_invalid_keys() {
     let secret = Value::string("a").with_marks(Marks::SENSITIVE);
     let object = Value::object([("a", Value::number(1))]);
     let map = Value::map(Type::Number, [("a", Value::number(1))]);
@@ -156,7 +164,10 @@ fn elements_are_reached_by_key() {
     check(index(&Value::dynamic(), &Value::number(0)), Some("unknown(any)"));
     check(index(&Value::set(Type::Bool, vec![]), &Value::bool(true)), None);
     check(Ok(has_index(&list, &Value::number(-1))), Some("false"));
-    check(Ok(has_index(&Value::unknown(list.ty()), &Value::number(0))), OPEN);
+    check(
+        Ok(has_index(&Value::unknown(list.ty()), &Value::number(0))),
+        UNKNOWN_BOOL,
+    );
     check(
         has_element(
             &Value::set(Type::Bool, vec![Value::bool(true)]),
@@ -168,7 +179,7 @@ fn elements_are_reached_by_key() {
 }
 
 #[test]
-fn a_set_with_unknowns_has_no_certain_length() {
+fn a_set_with_unknown_members_has_an_unknown_length() {
     let set = Value::set(Type::Number, vec![Value::number(1), Value::unknown(Type::Number)]);
     assert_eq!(length(&set), between("1", "2"));
     check(
@@ -180,21 +191,21 @@ fn a_set_with_unknowns_has_no_certain_length() {
     );
 }
 
-/// What a set of these members looks like.
-fn check_set(members: &str, want: &str) {
+/// Checks the `Debug` output of the set built from a JSON array.
+fn check_set(members: &str, expected: &str) {
     let members = json::decode_implied(members.as_bytes()).unwrap();
     let set = set_of(members.as_items().unwrap().to_vec()).unwrap();
-    assert_eq!(format!("{set:?}"), want);
+    assert_eq!(format!("{set:?}"), expected);
 }
 
 #[test]
-fn set_order_is_that_of_cty() {
+fn set_order_matches_cty() {
     check_set("[10, 2, 2.0, -1]", "set[-1, 2, 10]");
     check_set("[0, -0, 0]", "set[-0, 0]");
     check_set(r#"["b", "a", "B", "a"]"#, r#"set["B", "a", "b"]"#);
     check_set(r#"[{"a":2}, {"a":10}, {"a":2}]"#, r#"set[{"a": 10}, {"a": 2}]"#);
     check_set("[true, null, false]", "set[false, true, null(bool)]");
-    // Ten digits decide the order, all digits whether members are one.
+    // Ordering uses ten digits, but duplicate detection uses all of them.
     check_set(
         "[[12345678901], [12345678902], [12345678901]]",
         "set[[12345678901], [12345678902]]",
@@ -202,9 +213,9 @@ fn set_order_is_that_of_cty() {
 }
 
 #[test]
-fn large_sets_take_no_quadratic_time() {
+fn large_sets_are_not_quadratic() {
     let members = (0..100_000)
-        .map(|at| Value::tuple(vec![Value::number(at % 50_000)]))
+        .map(|index| Value::tuple(vec![Value::number(index % 50_000)]))
         .collect();
     let set = set_of(members).unwrap();
     assert_eq!(set.as_items().unwrap().len(), 50_000);
@@ -212,8 +223,8 @@ fn large_sets_take_no_quadratic_time() {
 }
 
 #[test]
-fn prefixes_lose_what_later_text_could_change() {
-    let check = |text: &str, want: &str| assert_eq!(safe_prefix(text), want, "{text:?}");
+fn safe_prefix_removes_the_unstable_suffix() {
+    let check = |text: &str, expected: &str| assert_eq!(safe_prefix(text), expected, "{text:?}");
     check("vpc-", "vpc-");
     check("vpc-1", "vpc-");
     check("e", "");

@@ -4,8 +4,8 @@ use std::sync::Arc;
 
 use crate::{Data, Entries, Items, Value};
 
-/// The greatest [`Value::weight`] of elements that are compared one by one.
-const SMALL: u64 = 1024;
+/// Collections up to this [`Value::weight`] are compared element by element.
+const MAX_COMPARED_WEIGHT: u64 = 1024;
 
 impl Value {
     /// Whether no operation can distinguish the values. Except for very small ones, collections are identical only if
@@ -30,14 +30,14 @@ impl Value {
 
 fn identical_items(a: &Items, b: &Items) -> bool {
     std::ptr::eq(a, b)
-        || (a.weight() <= SMALL
+        || (a.weight() <= MAX_COMPARED_WEIGHT
             && a.len() == b.len()
             && a.iter().zip(b.iter()).all(|(a, b)| a.is_identical(b)))
 }
 
 fn identical_entries(a: &Entries, b: &Entries) -> bool {
     std::ptr::eq(a, b)
-        || (a.weight() <= SMALL
+        || (a.weight() <= MAX_COMPARED_WEIGHT
             && a.keys().eq(b.keys())
             && a.values().zip(b.values()).all(|(a, b)| a.is_identical(b)))
 }

@@ -1,11 +1,11 @@
-//! How much memory a value takes, for whoever has to bound that. Sizes are near the truth, not exact.
+//! Estimates of a value's memory use, for enforcing limits.
 
 use std::sync::Arc;
 
 use crate::{Data, Type, Value};
 
-/// What any value takes, besides texts and what stands inside; in a map or object its place in the tree too.
-const NODE: u64 = 64;
+/// The size of a value without its text or children, including its slot in a map.
+const NODE_BYTES: u64 = 64;
 
 impl Value {
     /// The bytes that a non-empty map or object needs in addition to its entries. Its first tree node has space for eleven.
@@ -13,15 +13,17 @@ impl Value {
 
     /// Like [`Value::weight`], but includes the overhead of maps and objects. Takes time in proportion to the weight.
     pub fn expanded_size(&self) -> u64 {
-        fn maps(value: &Value) -> u64 {
+        fn count_maps(value: &Value) -> u64 {
             match (value.as_items(), value.as_entries()) {
-                (Some(items), _) if value.depth() > 1 => items.iter().map(maps).sum(),
-                (_, Some(entries)) if !entries.is_empty() => 1 + entries.values().map(maps).sum::<u64>(),
+                (Some(items), _) if value.depth() > 1 => items.iter().map(count_maps).sum(),
+                (_, Some(entries)) if !entries.is_empty() => {
+                    1 + entries.values().map(count_maps).sum::<u64>()
+                }
                 _ => 0,
             }
         }
         self.weight()
-            .saturating_add(maps(self) * Self::MAP_OVERHEAD as u64)
+            .saturating_add(count_maps(self) * Self::MAP_OVERHEAD as u64)
     }
 
     /// Like [`Value::expanded_size`], for a value that is encoded together with its type. The type of an unknown, null or
@@ -43,27 +45,26 @@ impl Value {
         (extent.bytes, extent.depth)
     }
 
-    /// How many bytes the value would take if nothing in it were shared, as it must not be in a text or a copy. Constant
-    /// time. Equal values weigh the same.
+    /// The estimated size in bytes, counting shared parts each time, as encoding the value would. Equal values have
+    /// equal weights. Takes constant time.
     pub fn weight(&self) -> u64 {
-        let inside = match self.data() {
+        let contents = match self.data() {
             Data::Null(_) | Data::Unknown(..) | Data::Bool(_) | Data::Number(_) => 0,
             Data::String(text) => text.len() as u64,
             Data::List(_, items) | Data::Set(_, items) | Data::Tuple(items) => items.weight(),
             Data::Map(_, entries) | Data::Object(entries) => entries.weight(),
         };
-        inside.saturating_add(NODE)
+        contents.saturating_add(NODE_BYTES)
     }
 
-    /// How many bytes were taken to make the value out of parts that others hold as well: what is shared does not count.
-    /// Takes as long as the new part is large.
+    /// The estimated size in bytes of the parts that no other value shares. Takes time proportional to that size.
     pub fn own_size(&self) -> u64 {
         match self.data() {
             Data::String(text) if Arc::strong_count(text) == 1 => text.len() as u64,
             Data::List(_, items) | Data::Set(_, items) | Data::Tuple(items)
                 if Arc::strong_count(items) == 1 =>
             {
-                items.iter().map(|item| NODE + item.own_size()).sum()
+                items.iter().map(|item| NODE_BYTES + item.own_size()).sum()
             }
             Data::Map(_, entries) | Data::Object(entries) if Arc::strong_count(entries) == 1 => {
                 let key = |key: &Arc<str>| {
@@ -75,7 +76,7 @@ impl Value {
                 };
                 entries
                     .iter()
-                    .map(|(name, item)| NODE + key(name) + item.own_size())
+                    .map(|(name, item)| NODE_BYTES + key(name) + item.own_size())
                     .sum::<u64>()
                     + if entries.is_empty() {
                         0
@@ -97,16 +98,16 @@ struct TypeExtent {
 impl TypeExtent {
     /// Counts one node, and returns whether counting continues.
     fn add_node(&mut self, depth: u32) -> bool {
-        self.bytes += NODE;
+        self.bytes += NODE_BYTES;
         self.depth = self.depth.max(depth);
         self.bytes <= self.max_bytes
     }
 
     fn add_value(&mut self, value: &Value, depth: u32) -> bool {
-        let Some(derived) = value.derived_of_structure() else {
+        let Some(cache) = value.structural_cache() else {
             return self.count_value(value, depth);
         };
-        if let Some(&(bytes, levels)) = derived.type_extent.get()
+        if let Some(&(bytes, levels)) = cache.type_extent.get()
             && self.bytes.saturating_add(bytes) <= self.max_bytes
         {
             self.bytes += bytes;
@@ -116,7 +117,7 @@ impl TypeExtent {
         let (bytes_before, depth_before) = (self.bytes, std::mem::replace(&mut self.depth, depth));
         let is_complete = self.count_value(value, depth);
         if is_complete {
-            let _ = derived
+            let _ = cache
                 .type_extent
                 .set((self.bytes - bytes_before, self.depth - depth));
         }
@@ -158,13 +159,13 @@ mod tests {
     use super::*;
 
     #[test]
-    fn shared_parts_weigh_each_time_and_are_owned_by_none() {
+    fn shared_parts_count_toward_weight_but_not_own_size() {
         let text = Value::string("x".repeat(1000));
-        assert_eq!((text.weight(), text.own_size()), (NODE + 1000, 1000));
+        assert_eq!((text.weight(), text.own_size()), (NODE_BYTES + 1000, 1000));
         let mut value = Value::tuple(vec![text.clone(); 10]);
-        assert_eq!(value.weight(), 11 * NODE + 10_000);
-        assert_eq!(value.own_size(), 10 * NODE);
-        // Ten in ten, forty times over, takes no room, but no text could hold it.
+        assert_eq!(value.weight(), 11 * NODE_BYTES + 10_000);
+        assert_eq!(value.own_size(), 10 * NODE_BYTES);
+        // Doubling a shared value forty times uses little memory, but its encoding would be enormous.
         for _ in 0..40 {
             value = Value::object([("a", value.clone()), ("b", value)]);
         }
@@ -177,6 +178,6 @@ mod tests {
     fn equal_values_weigh_the_same() {
         let list = |items: &[&str]| Value::list(Type::String, items.iter().map(Value::string).collect());
         assert_eq!(list(&["a", "b"]), list(&["a", "b"]));
-        assert_eq!(Value::empty(&Type::list(Type::String)).weight(), NODE);
+        assert_eq!(Value::empty(&Type::list(Type::String)).weight(), NODE_BYTES);
     }
 }

@@ -1,4 +1,4 @@
-//! Properties of large collections that are computed once, because every instance of a resource can ask for them.
+//! Cached properties of large collections, which every instance of a resource may need.
 
 use std::{
     collections::HashMap,
@@ -7,26 +7,26 @@ use std::{
 
 use crate::{Type, Value};
 
-/// The least [`Value::weight`] of the elements of a large collection. That is at most 256 values.
-const LARGE: u64 = 16 << 10;
+/// The minimum [`Value::weight`] of a collection that has a cache. 256 elements always reach it.
+const MIN_CACHED_WEIGHT: u64 = 16 << 10;
 
-/// Allocates a [`Derived`] on first use.
+/// Allocates a [`Cache`] on first use.
 #[derive(Default)]
-pub(crate) struct LazyDerived(OnceLock<Box<Derived>>);
+pub(super) struct LazyCache(OnceLock<Box<Cache>>);
 
 #[derive(Default)]
-pub(crate) struct Derived {
+pub(super) struct Cache {
     /// The type of a tuple or object.
-    pub(crate) ty: OnceLock<Type>,
+    pub(super) ty: OnceLock<Type>,
     /// The [`Value::type_extent`] of a tuple or object.
-    pub(crate) type_extent: OnceLock<(u64, u32)>,
+    pub(super) type_extent: OnceLock<(u64, u32)>,
     /// See [`Value::string_positions`].
     positions: OnceLock<Option<HashMap<Arc<str>, usize>>>,
 }
 
-impl LazyDerived {
-    pub(crate) fn get(&self, weight: u64) -> Option<&Derived> {
-        (weight >= LARGE).then(|| &**self.0.get_or_init(Box::default))
+impl LazyCache {
+    pub(super) fn get(&self, weight: u64) -> Option<&Cache> {
+        (weight >= MIN_CACHED_WEIGHT).then(|| &**self.0.get_or_init(Box::default))
     }
 }
 
@@ -35,10 +35,10 @@ impl Value {
     /// or if the collection is small enough to search.
     pub fn string_positions(&self) -> Option<&HashMap<Arc<str>, usize>> {
         let items = self.as_items()?;
-        let positions = self.derived()?.positions.get_or_init(|| {
-            let last_first = items.iter().enumerate().rev();
-            last_first
-                .map(|(at, item)| Some((item.as_str()?.clone(), at)))
+        let positions = self.cache()?.positions.get_or_init(|| {
+            let reversed = items.iter().enumerate().rev();
+            reversed
+                .map(|(index, item)| Some((item.as_str()?.clone(), index)))
                 .collect()
         });
         positions.as_ref()
@@ -46,10 +46,7 @@ impl Value {
 
     /// Whether `ty` is a clone of the type that [`Value::ty`] cached. If not, the types can still be equal.
     pub(crate) fn has_cached_type(&self, ty: &Type) -> bool {
-        match (
-            self.derived_of_structure().and_then(|derived| derived.ty.get()),
-            ty,
-        ) {
+        match (self.structural_cache().and_then(|cache| cache.ty.get()), ty) {
             (Some(Type::Tuple(a)), Type::Tuple(b)) => Arc::ptr_eq(a, b),
             (Some(Type::Object(a)), Type::Object(b)) => Arc::ptr_eq(a, b),
             _ => false,
@@ -62,7 +59,11 @@ mod tests {
     use super::*;
 
     fn strings(count: usize) -> Value {
-        Value::tuple((0..count).map(|at| Value::string((at / 2).to_string())).collect())
+        Value::tuple(
+            (0..count)
+                .map(|index| Value::string((index / 2).to_string()))
+                .collect(),
+        )
     }
 
     #[test]

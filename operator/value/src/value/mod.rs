@@ -1,34 +1,41 @@
-//! The value itself.
+//! The representation of values, with their constructors and accessors.
 
-use std::{collections::BTreeMap, fmt, ops::Deref, sync::Arc};
+mod cache;
+mod container;
+mod identity;
+mod set_order;
+mod size;
+
+use std::{collections::BTreeMap, fmt, sync::Arc};
 
 use unicode_normalization::{UnicodeNormalization, is_nfc_quick};
 
-use crate::{
-    Marks, Number, Refinement, Type,
-    large::{Derived, LazyDerived},
-};
+use self::cache::Cache;
+pub use self::container::{Entries, Items};
+use crate::{Marks, Number, Refinement, Type};
 
-/// An immutable value with its marks. Cloning is cheap. `==` is cty's RawEquals: type, content, marks and refinements.
+/// An immutable value with its marks. Cloning is cheap. `==` compares types, contents, marks and refinements.
 #[derive(Clone, PartialEq)]
 pub struct Value {
     data: Data,
     marks: Marks,
 }
 
-/// What a value holds. Build it through the constructors of [`Value`], which keep the invariants: strings and keys in
-/// NFC, elements of one type, set elements distinct, unmarked and in cty's order.
+/// The contents of a value.
+///
+/// Strings and keys are in NFC. The elements of a collection have one type. Set elements are distinct, unmarked and
+/// sorted. Use the constructors of [`Value`] to maintain these invariants.
 #[derive(Clone, PartialEq)]
 pub enum Data {
-    /// Null of a type.
+    /// A typed null.
     Null(Type),
-    /// Not known yet; the type may be dynamic. `None` where nothing more is known.
+    /// An unknown value, with its possibly dynamic type and an optional refinement.
     Unknown(Type, Option<Arc<Refinement>>),
-    /// A truth value.
+    /// A bool.
     Bool(bool),
     /// A number.
     Number(Number),
-    /// Text in NFC.
+    /// A string in NFC.
     String(Arc<str>),
     /// Element type and elements.
     List(Type, Arc<Items>),
@@ -42,108 +49,6 @@ pub enum Data {
     Object(Arc<Entries>),
 }
 
-/// Elements of a list, set or tuple, knowing at no cost how large they are and whether something inside is marked or
-/// unknown.
-pub struct Items {
-    values: Vec<Value>,
-    inside: Inside,
-    derived: LazyDerived,
-}
-
-/// Elements of a map or object by key, knowing at no cost how large they are and whether something inside is marked or
-/// unknown.
-pub struct Entries {
-    values: BTreeMap<Arc<str>, Value>,
-    inside: Inside,
-    derived: LazyDerived,
-}
-
-/// Facts about the whole tree below.
-#[derive(Clone, Copy, Default, PartialEq)]
-struct Inside {
-    marks: Marks,
-    unknown: bool,
-    depth: u32,
-    weight: u64,
-}
-
-impl Inside {
-    fn of<'a>(values: impl Iterator<Item = &'a Value>) -> Self {
-        values.fold(Self::default(), |inside, value| Self {
-            marks: inside.marks.union(value.marks_deep()),
-            unknown: inside.unknown || !value.is_wholly_known(),
-            depth: inside.depth.max(value.depth()),
-            weight: inside.weight.saturating_add(value.weight()),
-        })
-    }
-}
-
-impl Items {
-    fn new(values: Vec<Value>) -> Arc<Self> {
-        let inside = Inside::of(values.iter());
-        Arc::new(Self {
-            values,
-            inside,
-            derived: LazyDerived::default(),
-        })
-    }
-}
-
-impl PartialEq for Items {
-    fn eq(&self, other: &Self) -> bool {
-        std::ptr::eq(self, other) || (self.inside == other.inside && self.values == other.values)
-    }
-}
-
-impl Deref for Items {
-    type Target = [Value];
-
-    fn deref(&self) -> &[Value] {
-        &self.values
-    }
-}
-
-impl Entries {
-    fn new(values: BTreeMap<Arc<str>, Value>) -> Arc<Self> {
-        let mut inside = Inside::of(values.values());
-        let keys: u64 = values.keys().map(|key| key.len() as u64).sum();
-        inside.weight = inside.weight.saturating_add(keys);
-        Arc::new(Self {
-            values,
-            inside,
-            derived: LazyDerived::default(),
-        })
-    }
-}
-
-impl Items {
-    /// The weights of all elements.
-    pub(crate) fn weight(&self) -> u64 {
-        self.inside.weight
-    }
-}
-
-impl Entries {
-    /// The weights of all keys and elements.
-    pub(crate) fn weight(&self) -> u64 {
-        self.inside.weight
-    }
-}
-
-impl PartialEq for Entries {
-    fn eq(&self, other: &Self) -> bool {
-        std::ptr::eq(self, other) || (self.inside == other.inside && self.values == other.values)
-    }
-}
-
-impl Deref for Entries {
-    type Target = BTreeMap<Arc<str>, Value>;
-
-    fn deref(&self) -> &BTreeMap<Arc<str>, Value> {
-        &self.values
-    }
-}
-
 /// Whether the text is certainly in NFC.
 fn is_nfc(text: &str) -> bool {
     text.is_ascii() || is_nfc_quick(text.chars()) == unicode_normalization::IsNormalized::Yes
@@ -154,7 +59,7 @@ fn shared_nfc(text: &Arc<str>) -> Arc<str> {
     if is_nfc(text) { text.clone() } else { nfc(text) }
 }
 
-/// The text in NFC.
+/// Normalizes text to NFC.
 pub(crate) fn nfc(text: &str) -> Arc<str> {
     if is_nfc(text) {
         text.into()
@@ -174,22 +79,22 @@ impl From<Data> for Value {
 
 /// Constructors.
 impl Value {
-    /// Null of a type.
+    /// A typed null.
     pub fn null(ty: Type) -> Self {
         Data::Null(ty).into()
     }
 
-    /// Wholly unknown value of a type.
+    /// An unknown value without refinements.
     pub fn unknown(ty: Type) -> Self {
         Data::Unknown(ty, None).into()
     }
 
-    /// A value of which not even the type is known.
+    /// An unknown value of unknown type.
     pub fn dynamic() -> Self {
         Self::unknown(Type::Dynamic)
     }
 
-    /// A truth value.
+    /// A bool.
     pub fn bool(value: bool) -> Self {
         Data::Bool(value).into()
     }
@@ -199,7 +104,7 @@ impl Value {
         Data::Number(value.into()).into()
     }
 
-    /// Text, normalised to NFC.
+    /// A string, normalized to NFC.
     pub fn string(text: impl AsRef<str>) -> Self {
         Data::String(nfc(text.as_ref())).into()
     }
@@ -209,7 +114,7 @@ impl Value {
         Data::String(shared_nfc(text)).into()
     }
 
-    /// The empty value of a list, set, map, tuple or object type; null of a type that has none.
+    /// The empty collection, tuple or object of type `ty`, or null if the type has no empty value.
     pub fn empty(ty: &Type) -> Self {
         match ty {
             Type::List(element) => Self::list(Type::clone(element), Vec::new()),
@@ -221,21 +126,21 @@ impl Value {
         }
     }
 
-    /// A list; each element must have the type `element` (values are not converted here).
+    /// A list. Each item must already have the type `element`.
     pub fn list(element: Type, items: Vec<Value>) -> Self {
         Data::List(element, Items::new(items)).into()
     }
 
-    /// A set; equal elements are joined, marks inside move to the whole set, as in cty.
+    /// A set. Duplicates are removed, and nested marks move to the set itself, as in go-cty.
     pub fn set(element: Type, items: Vec<Value>) -> Self {
-        let (items, marks) = crate::ops::set_elements(items);
+        let (items, marks) = set_order::set_elements(items);
         Value {
             data: Data::Set(element, Items::new(items)),
             marks,
         }
     }
 
-    /// A map; keys are normalised to NFC, of equal keys the last one counts.
+    /// A map. Keys are normalized to NFC, and the last of any duplicates wins.
     pub fn map<K: AsRef<str>>(element: Type, entries: impl IntoIterator<Item = (K, Value)>) -> Self {
         let entries = entries
             .into_iter()
@@ -244,7 +149,7 @@ impl Value {
         Data::Map(element, Entries::new(entries)).into()
     }
 
-    /// A map whose keys are in NFC already.
+    /// A map whose keys are already in NFC.
     pub fn map_of(element: Type, entries: BTreeMap<Arc<str>, Value>) -> Self {
         Data::Map(element, Entries::new(entries)).into()
     }
@@ -254,7 +159,7 @@ impl Value {
         Data::Tuple(Items::new(items)).into()
     }
 
-    /// An object; names are normalised to NFC, of equal names the last one counts.
+    /// An object. Names are normalized to NFC, and the last of any duplicates wins.
     pub fn object<K: AsRef<str>>(attrs: impl IntoIterator<Item = (K, Value)>) -> Self {
         let attrs = attrs
             .into_iter()
@@ -269,42 +174,42 @@ impl Value {
         Self::object_of(attrs.collect())
     }
 
-    /// An object whose names are in NFC already.
+    /// An object whose names are already in NFC.
     pub fn object_of(attrs: BTreeMap<Arc<str>, Value>) -> Self {
         Data::Object(Entries::new(attrs)).into()
     }
 }
 
-/// What it is.
+/// Accessors.
 impl Value {
-    /// The content without its marks. Whoever shows it must have asked [`Value::marks`] first.
+    /// The contents without the marks. Check [`Value::marks`] before displaying them.
     pub fn data(&self) -> &Data {
         &self.data
     }
 
     /// The cached properties of a large collection. Other values have none.
-    pub(crate) fn derived(&self) -> Option<&Derived> {
+    fn cache(&self) -> Option<&Cache> {
         match &self.data {
             Data::List(_, items) | Data::Set(_, items) | Data::Tuple(items) => {
-                items.derived.get(items.weight())
+                items.cache.get(items.weight())
             }
-            Data::Map(_, entries) | Data::Object(entries) => entries.derived.get(entries.weight()),
+            Data::Map(_, entries) | Data::Object(entries) => entries.cache.get(entries.weight()),
             _ => None,
         }
     }
 
-    /// Like [`Value::derived`], for tuples and objects, whose type follows from their contents alone.
-    pub(crate) fn derived_of_structure(&self) -> Option<&Derived> {
+    /// Like [`Value::cache`], for tuples and objects, whose type follows from their contents alone.
+    fn structural_cache(&self) -> Option<&Cache> {
         match &self.data {
-            Data::Tuple(_) | Data::Object(_) => self.derived(),
+            Data::Tuple(_) | Data::Object(_) => self.cache(),
             _ => None,
         }
     }
 
-    /// Its type. That of a tuple or object is built on demand, and only once if the value is large.
+    /// The value's type. For a tuple or object it is built on demand, and cached if the value is large.
     pub fn ty(&self) -> Type {
-        match self.derived_of_structure() {
-            Some(derived) => derived.ty.get_or_init(|| self.build_type()).clone(),
+        match self.structural_cache() {
+            Some(cache) => cache.ty.get_or_init(|| self.build_type()).clone(),
             None => self.build_type(),
         }
     }
@@ -326,33 +231,33 @@ impl Value {
     /// The number of collection levels in the value: 0 for a string, 1 for a list of strings. Constant time.
     pub fn depth(&self) -> u32 {
         match &self.data {
-            Data::List(_, items) | Data::Set(_, items) | Data::Tuple(items) => items.inside.depth + 1,
-            Data::Map(_, entries) | Data::Object(entries) => entries.inside.depth + 1,
+            Data::List(_, items) | Data::Set(_, items) | Data::Tuple(items) => items.summary.depth + 1,
+            Data::Map(_, entries) | Data::Object(entries) => entries.summary.depth + 1,
             _ => 0,
         }
     }
 
-    /// Is it null? (An unknown value is not, though it may become null.)
+    /// Whether the value is a known null.
     pub fn is_null(&self) -> bool {
         matches!(self.data, Data::Null(_))
     }
 
-    /// Is it known itself, whatever stands inside?
+    /// Whether the value itself is known. It may still contain unknown values.
     pub fn is_known(&self) -> bool {
         !matches!(self.data, Data::Unknown(..))
     }
 
-    /// Is it known with all that stands inside? Constant time.
+    /// Whether the value and all nested values are known. Takes constant time.
     pub fn is_wholly_known(&self) -> bool {
         match &self.data {
             Data::Unknown(..) => false,
             Data::Null(_) | Data::Bool(_) | Data::Number(_) | Data::String(_) => true,
-            Data::List(_, items) | Data::Set(_, items) | Data::Tuple(items) => !items.inside.unknown,
-            Data::Map(_, entries) | Data::Object(entries) => !entries.inside.unknown,
+            Data::List(_, items) | Data::Set(_, items) | Data::Tuple(items) => !items.summary.unknown,
+            Data::Map(_, entries) | Data::Object(entries) => !entries.summary.unknown,
         }
     }
 
-    /// Can it certainly never be null?
+    /// Whether the value is guaranteed not to be null, even if it is unknown.
     pub fn is_not_null(&self) -> bool {
         match &self.data {
             Data::Null(_) => false,
@@ -369,7 +274,7 @@ impl Value {
         }
     }
 
-    /// The truth value, if it is a known one.
+    /// The contents of a known bool.
     pub fn as_bool(&self) -> Option<bool> {
         match &self.data {
             Data::Bool(value) => Some(*value),
@@ -377,7 +282,7 @@ impl Value {
         }
     }
 
-    /// The number, if it is a known one.
+    /// The contents of a known number.
     pub fn as_number(&self) -> Option<&Number> {
         match &self.data {
             Data::Number(number) => Some(number),
@@ -385,7 +290,7 @@ impl Value {
         }
     }
 
-    /// The text, if it is known text.
+    /// The contents of a known string.
     pub fn as_str(&self) -> Option<&Arc<str>> {
         match &self.data {
             Data::String(text) => Some(text),
@@ -420,42 +325,42 @@ impl Value {
 
 /// Marks.
 impl Value {
-    /// The marks of the value itself.
+    /// The top-level marks.
     pub fn marks(&self) -> Marks {
         self.marks
     }
 
-    /// The marks of the value and of all that stands inside. Constant time.
+    /// The union of the top-level and nested marks. Takes constant time.
     pub fn marks_deep(&self) -> Marks {
-        let inside = match &self.data {
-            Data::List(_, items) | Data::Set(_, items) | Data::Tuple(items) => items.inside.marks,
-            Data::Map(_, entries) | Data::Object(entries) => entries.inside.marks,
+        let nested = match &self.data {
+            Data::List(_, items) | Data::Set(_, items) | Data::Tuple(items) => items.summary.marks,
+            Data::Map(_, entries) | Data::Object(entries) => entries.summary.marks,
             _ => Marks::NONE,
         };
-        self.marks.union(inside)
+        self.marks.union(nested)
     }
 
-    /// The value with these marks added to its own.
+    /// Adds top-level marks.
     #[must_use]
     pub fn with_marks(mut self, marks: Marks) -> Self {
         self.marks = self.marks.union(marks);
         self
     }
 
-    /// The value with exactly these marks on itself.
+    /// Replaces the top-level marks.
     #[must_use]
     pub fn with_only_marks(mut self, marks: Marks) -> Self {
         self.marks = marks;
         self
     }
 
-    /// The value without its own marks, and those marks.
+    /// Removes and returns the top-level marks.
     pub fn unmark(mut self) -> (Self, Marks) {
         let marks = std::mem::take(&mut self.marks);
         (self, marks)
     }
 
-    /// The value without any mark inside or out, and all marks there were.
+    /// Removes all marks, including nested ones, and returns their union.
     pub fn unmark_deep(self) -> (Self, Marks) {
         let marks = self.marks_deep();
         if marks.is_empty() {
@@ -464,32 +369,21 @@ impl Value {
         (self.map_marks(&mut |_| Marks::NONE), marks)
     }
 
-    /// The value with the marks of each part, inside first, replaced by what `change` gives.
+    /// Replaces the marks of each part with the result of `change`, children first. It does not descend into containers
+    /// that have no nested marks.
     #[must_use]
     pub fn map_marks(self, change: &mut dyn FnMut(Marks) -> Marks) -> Self {
         let data = match &self.data {
-            Data::List(element, items) if !items.inside.marks.is_empty() => Data::List(
-                element.clone(),
-                Items::new(items.iter().map(|item| item.clone().map_marks(change)).collect()),
-            ),
-            Data::Tuple(items) if !items.inside.marks.is_empty() => Data::Tuple(Items::new(
-                items.iter().map(|item| item.clone().map_marks(change)).collect(),
-            )),
-            Data::Map(element, entries) if !entries.inside.marks.is_empty() => Data::Map(
-                element.clone(),
-                Entries::new(
-                    entries
-                        .iter()
-                        .map(|(key, value)| (key.clone(), value.clone().map_marks(change)))
-                        .collect(),
-                ),
-            ),
-            Data::Object(entries) if !entries.inside.marks.is_empty() => Data::Object(Entries::new(
-                entries
-                    .iter()
-                    .map(|(key, value)| (key.clone(), value.clone().map_marks(change)))
-                    .collect(),
-            )),
+            Data::List(element, items) if !items.summary.marks.is_empty() => {
+                Data::List(element.clone(), items.map_marks(change))
+            }
+            Data::Tuple(items) if !items.summary.marks.is_empty() => Data::Tuple(items.map_marks(change)),
+            Data::Map(element, entries) if !entries.summary.marks.is_empty() => {
+                Data::Map(element.clone(), entries.map_marks(change))
+            }
+            Data::Object(entries) if !entries.summary.marks.is_empty() => {
+                Data::Object(entries.map_marks(change))
+            }
             other => other.clone(),
         };
         Value {
@@ -499,7 +393,7 @@ impl Value {
     }
 }
 
-/// Shows structure, never what a marked value holds.
+/// Redacts sensitive and ephemeral values.
 impl fmt::Debug for Value {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         if self.marks.contains(crate::Mark::Sensitive) {

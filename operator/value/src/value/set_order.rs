@@ -1,24 +1,25 @@
-//! The members of a set: distinct, and in cty's order, which users see.
+//! Deduplicates and sorts the members of a set. The order is visible to users, so it must match go-cty's.
 //!
-//! Known members first, then unknown ones, then null. Strings by bytes, numbers by value, false before true; anything
-//! else by the bytes of a text that writes numbers with ten significant digits, strings as Go quotes them, attributes by
-//! name. Source: cty `set_internals.go`.
+//! Known members come first, then unknown ones, then null. Strings sort by bytes, numbers by value, and false before
+//! true. Other values sort by a text key, in which numbers have ten significant digits, strings are quoted as in Go,
+//! and attributes are ordered by name.
+//!
+//! Behavior reference: go-cty `cty/set_internals.go`.
 
 use std::{cmp::Ordering, collections::HashSet, fmt::Write};
 
 use crate::{Data, Marks, Value};
 
-use super::equal::same_member;
-
-/// The distinct elements in cty's set order, unmarked, and the marks they had. Of equal ones the first is kept.
-pub(crate) fn set_elements(items: Vec<Value>) -> (Vec<Value>, Marks) {
+/// Returns the sorted, distinct, unmarked elements and the union of their marks. The first of any duplicates is
+/// retained.
+pub(super) fn set_elements(items: Vec<Value>) -> (Vec<Value>, Marks) {
     let mut marks = Marks::NONE;
     let mut known = Vec::with_capacity(items.len());
     let mut unknown = Vec::new();
     let mut null = None;
     for item in items {
-        let (item, its_marks) = item.unmark_deep();
-        marks = marks.union(its_marks);
+        let (item, item_marks) = item.unmark_deep();
+        marks = marks.union(item_marks);
         match item.data() {
             Data::Unknown(..) => unknown.push(item),
             Data::Null(_) => null = null.or(Some(item)),
@@ -35,24 +36,24 @@ pub(crate) fn set_elements(items: Vec<Value>) -> (Vec<Value>, Marks) {
 }
 
 fn distinct_primitives(mut members: Vec<Value>) -> Vec<Value> {
-    // Fractions are equal by text, and the order by value may put another between two equal ones.
+    // Fractions are equal if their text is, so duplicates are not always adjacent after sorting by value.
     let mut seen = HashSet::new();
     members.retain(|member| match member.data() {
         Data::Number(number) if !number.is_integer() => seen.insert(number.equality_key()),
         _ => true,
     });
     members.sort_by(compare_primitives);
-    members.dedup_by(|later, first| same_member(later, first));
+    members.dedup_by(|later, first| compare_primitives(later, first).is_eq() && later == first);
     members
 }
 
-/// The sort is stable, so that of equal numbers of different precision the first given comes first.
+/// Use this with a stable sort, so that equal numbers of different precision stay in input order.
 fn compare_primitives(a: &Value, b: &Value) -> Ordering {
     match (a.data(), b.data()) {
         (Data::Bool(a), Data::Bool(b)) => a.cmp(b),
         (Data::String(a), Data::String(b)) => a.cmp(b),
         (Data::Number(a), Data::Number(b)) => {
-            // Minus zero is a member of its own; where it stands follows from CRC-32 of "-0" and "0" in cty.
+            // Negative zero is a distinct member. go-cty puts it first because of the CRC-32 hashes of "-0" and "0".
             a.compare(b)
                 .then_with(|| b.is_negative_zero().cmp(&a.is_negative_zero()))
         }
@@ -79,7 +80,7 @@ fn distinct_compounds(members: Vec<Value>) -> Vec<Value> {
         }
         let mut seen = HashSet::new();
         let mut keep = |member: Value| {
-            // With something unknown inside, a member is equal to no other.
+            // A member that contains an unknown equals no other member.
             if !member.is_wholly_known() || seen.insert(exact_key(&member)) {
                 distinct.push(member);
             }
@@ -95,9 +96,9 @@ fn distinct_compounds(members: Vec<Value>) -> Vec<Value> {
 /// How numbers are written in a key.
 #[derive(Clone, Copy)]
 enum Digits {
-    /// Rounded to ten significant digits, as cty's order has it.
+    /// Ten significant digits, for go-cty's ordering.
     Ten,
-    /// So that equal keys mean equal numbers.
+    /// All digits, for detecting duplicates.
     All,
 }
 
@@ -111,7 +112,7 @@ fn write_key(value: &Value, digits: Digits, key: &mut String) {
     match value.data() {
         Data::Unknown(..) => key.push('?'),
         Data::Null(_) => key.push('~'),
-        Data::Bool(truth) => key.push(if *truth { 'T' } else { 'F' }),
+        Data::Bool(boolean) => key.push(if *boolean { 'T' } else { 'F' }),
         Data::Number(number) => match digits {
             Digits::Ten => key.push_str(&number.to_general(10)),
             Digits::All => key.push_str(&number.equality_key()),
@@ -147,7 +148,7 @@ fn write_items<'a>(
     key.push(close);
 }
 
-/// As Go's `%q` quotes text.
+/// Quotes text like Go's `%q`.
 fn write_quoted(text: &str, key: &mut String) {
     key.push('"');
     for c in text.chars() {
@@ -176,8 +177,8 @@ fn write_escape(key: &mut String, kind: char, width: usize, c: char) {
     let _ = write!(key, "\\{kind}{:0width$x}", u32::from(c));
 }
 
-/// Letters, marks, numbers, punctuation and symbols, which Rust's debug form leaves as they are too. Combining marks it
-/// escapes only at the beginning of a text, so the character is asked about behind another.
+/// Whether Go prints the character unescaped. Rust's `escape_debug` agrees, except that it escapes a leading combining
+/// mark, so the character is tested after a letter.
 fn is_printable(c: char) -> bool {
     let mut text = [0; 5];
     text[0] = b'a';
