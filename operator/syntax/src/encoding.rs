@@ -34,7 +34,7 @@ mod tests {
     }
 
     #[test]
-    fn utf16_is_named() {
+    fn errors_mention_utf16() {
         for (name, text) in [("a.tf", "a = 1\n"), ("a.tfvars.json", "{\"a\": 1}")] {
             for text in [text.to_owned(), format!("\u{feff}{text}")] {
                 for order in [u16::to_le_bytes, u16::to_be_bytes] {

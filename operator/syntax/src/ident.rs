@@ -1,45 +1,44 @@
-//! Which characters make an identifier.
+//! Recognizes identifiers.
 //!
-//! The sets are Unicode's ID_Start and ID_Continue in the version that hcl v2.24 was built from, since a name that one
-//! accepts and the other refuses would make a configuration load in one place only. A newer version of Unicode must
-//! not be taken over here before hcl does.
+//! The tables are Unicode's ID_Start and ID_Continue as used by HCL 2.24. Do not update them before HCL does, or Ashlar
+//! and Terraform would accept different names.
 
 use std::cmp::Ordering;
 
 use ashlar_diag::broken_byte;
 
-/// Is the text an identifier, so that it can be the name of a variable or attribute (hcl `ValidIdentifier`)?
+/// Whether the text is a valid identifier, such as the name of a variable or attribute.
 pub fn is_identifier(text: &str) -> bool {
     !text.is_empty() && length(text) == text.len()
 }
 
-/// The length of the identifier that the text begins with, zero if it begins with none.
+/// The byte length of the identifier at the start of the text, or zero if there is none.
 pub(crate) fn length(text: &str) -> usize {
     let bytes = text.as_bytes();
     if !matches!(bytes.first(), Some(b'a'..=b'z' | b'A'..=b'Z' | b'_' | 0x80..)) {
         return 0;
     }
-    // hcl adds `-` to Unicode's set.
+    // HCL adds `-` to Unicode's set.
     let ascii = |byte: &u8| matches!(byte, b'a'..=b'z' | b'A'..=b'Z' | b'0'..=b'9' | b'_' | b'-');
     let mut end = 0;
     loop {
         let rest = text.get(end..).unwrap_or("");
         end += rest.bytes().take_while(|byte| ascii(byte)).count();
         let rest = text.get(end..).unwrap_or("");
-        let letter = letter(rest, end == 0);
-        if letter == 0 {
-            return end;
+        match letter_length(rest, end == 0) {
+            0 => return end,
+            length => end += length,
         }
-        end += letter;
     }
 }
 
-/// The length of the letter beyond ASCII that the text begins with.
+/// The byte length of the non-ASCII identifier character at the start of the text, or zero if there is none.
 ///
-/// hcl's scanner compares bytes with the first and the last character of each range, and does not ask whether they are
-/// UTF-8. So a byte that is none takes those behind it for the rest of its letter, whatever they are.
-fn letter(text: &str, first: bool) -> usize {
-    let is_letter = |bytes: &[u8]| holds(&START, bytes) || !first && holds(&CONTINUE, bytes);
+/// HCL's scanner compares raw bytes with the bounds of each range, without validating UTF-8. A lead byte therefore
+/// consumes the following bytes even if they are not continuation bytes.
+fn letter_length(text: &str, first: bool) -> usize {
+    let is_letter =
+        |bytes: &[u8]| table_contains(&START, bytes) || !first && table_contains(&CONTINUE, bytes);
     let Some(next) = text.chars().next().filter(|c| !c.is_ascii()) else {
         return 0;
     };
@@ -48,38 +47,38 @@ fn letter(text: &str, first: bool) -> usize {
         let letter = text.as_bytes().get(..length).is_some_and(is_letter);
         return if letter { length } else { 0 };
     };
-    let wanted = match lead {
+    let sequence_length = match lead {
         0xc2..=0xdf => 2,
         0xe0..=0xef => 3,
         0xf0..=0xf4 => 4,
         _ => return 0,
     };
-    let (mut bytes, mut taken) = (Vec::with_capacity(wanted), 0);
+    let (mut bytes, mut consumed) = (Vec::with_capacity(sequence_length), 0);
     for c in text.chars() {
-        if bytes.len() >= wanted {
+        if bytes.len() >= sequence_length {
             break;
         }
         match broken_byte(c) {
             Some(byte) => bytes.push(byte),
             None => bytes.extend_from_slice(c.encode_utf8(&mut [0; 4]).as_bytes()),
         }
-        taken += c.len_utf8();
+        consumed += c.len_utf8();
     }
-    // More than wanted where the letter would end within a character: no text can be cut there.
-    if bytes.len() == wanted && is_letter(&bytes) {
-        taken
+    // There are extra bytes if the sequence ends inside a valid character, where a `str` cannot be split.
+    if bytes.len() == sequence_length && is_letter(&bytes) {
+        consumed
     } else {
         0
     }
 }
 
-/// `bounds` are the places where membership changes: in at the first, out at the second, and so on.
-fn holds(bounds: &[u32], letter: &[u8]) -> bool {
-    let lies_before = |range: &[u32; 2]| compare(range[1] - 1, letter).is_lt();
+/// Whether an encoded character is in a table. `bounds` holds the start and exclusive end of each range.
+fn table_contains(bounds: &[u32], letter: &[u8]) -> bool {
+    let is_before = |range: &[u32; 2]| compare(range[1] - 1, letter).is_lt();
     let (ranges, _) = bounds.as_chunks::<2>();
-    let at = ranges.partition_point(lies_before);
+    let index = ranges.partition_point(is_before);
     ranges
-        .get(at)
+        .get(index)
         .is_some_and(|range| compare(range[0], letter).is_le())
 }
 
@@ -256,22 +255,23 @@ mod tests {
     }
 
     #[test]
-    fn bytes_that_are_no_utf8_are_letters_where_hcl_takes_them_for_such() {
+    fn invalid_utf8_in_identifiers_matches_hcl() {
         let length = |bytes: &[u8]| {
             let text = ashlar_diag::decode("a.tf", bytes.to_vec());
             ashlar_diag::shown(text.get(..super::length(&text)).unwrap_or("-")).into_owned()
         };
         assert_eq!(length(b"a\xe9b = 1"), "a\u{fffd}b ");
         assert_eq!(length(b"\xe9\xb8\n= 1"), "\u{fffd}\u{fffd}\n");
-        // Between ranges, no first byte, cut off, and a letter that would end within a character.
-        for none in [
+        // A sequence between ranges, two invalid lead bytes, a truncated sequence, and one that ends inside a
+        // character.
+        for invalid in [
             &b"a\xed\xa0\xa0"[..],
             b"a\xff",
             b"a\x80bc",
             b"a\xe9b",
             b"a\xd0\xc3\xa9",
         ] {
-            assert_eq!(length(none), "a", "{none:x?}");
+            assert_eq!(length(invalid), "a", "{invalid:x?}");
         }
     }
 }

@@ -1,9 +1,10 @@
-//! Text to tokens.
+//! Splits native syntax into tokens in one linear pass.
 //!
-//! First step of parsing. Every byte of the text but blanks lands in a token, broken text in [`Kind::Invalid`]; nothing
-//! is reported here. A stack of modes follows the nesting of templates, so the parser never has to tell the lexer where
-//! it is. Where a token ends decides what `~` trims, so the splits are exactly those of hcl's scanner
-//! (`scan_tokens.rl`), odd ones included. One pass, linear in the text.
+//! Only spaces and tabs between tokens are dropped. Invalid input becomes [`Kind::Invalid`] and is reported later. A
+//! stack of modes tracks nested templates, so the lexer needs no feedback from the parser. Token boundaries determine
+//! what `~` trims, so they must match HCL's exactly.
+//!
+//! Behavior reference: HCL `hclsyntax/scan_tokens.rl`.
 
 use ashlar_diag::is_broken;
 
@@ -12,38 +13,38 @@ use crate::{
     token::{Kind, Token},
 };
 
-/// What the text is to be read as.
+/// The lexer's initial mode.
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Start {
+pub(crate) enum StartMode {
     /// Configuration or an expression.
     Code,
     /// Template text.
     Template,
 }
 
-/// Makes tokens of the whole text; the last one is [`Kind::End`]. A leading byte order mark is skipped.
-pub(crate) fn tokens(text: &str, start: Start) -> Vec<Token> {
+/// Tokenizes the text, skipping a leading byte order mark. The last token is [`Kind::End`].
+pub(crate) fn tokens(text: &str, start: StartMode) -> Vec<Token> {
     let mut lexer = Lexer {
         text,
         bytes: text.as_bytes(),
-        at: if text.starts_with('\u{feff}') { 3 } else { 0 },
+        offset: if text.starts_with('\u{feff}') { 3 } else { 0 },
         tokens: Vec::with_capacity(text.len() / 5 + 1),
         modes: Vec::new(),
         base: match start {
-            Start::Code => Mode::Code,
-            Start::Template => Mode::Bare,
+            StartMode::Code => Mode::Code,
+            StartMode::Template => Mode::Bare,
         },
-        braces: 0,
-        returns: Vec::new(),
+        brace_depth: 0,
+        sequence_depths: Vec::new(),
         heredocs: Vec::new(),
-        comments_close: true,
+        may_have_comment_end: true,
     };
-    while lexer.at < lexer.bytes.len() {
+    while lexer.offset < lexer.bytes.len() {
         match lexer.modes.last().copied().unwrap_or(lexer.base) {
             Mode::Code => lexer.code(),
             Mode::Quoted => lexer.quoted(),
             Mode::Heredoc => lexer.heredoc(),
-            Mode::Bare => lexer.bare(),
+            Mode::Bare => lexer.bare_template(),
         }
     }
     lexer.push(Kind::End, 0);
@@ -61,45 +62,45 @@ enum Mode {
 
 struct Heredoc<'t> {
     marker: &'t str,
-    /// Is the next piece of text at the start of a line, where the marker may stand?
+    /// Whether the next text starts a line, and so could be the closing marker.
     line_start: bool,
 }
 
 struct Lexer<'t> {
     text: &'t str,
     bytes: &'t [u8],
-    at: usize,
+    offset: usize,
     tokens: Vec<Token>,
     base: Mode,
     modes: Vec<Mode>,
-    /// Open braces, also those of sequences; below zero if more were closed than opened.
-    braces: i64,
-    /// The counts of `braces` at which a closing brace ends a sequence, innermost last.
-    returns: Vec<i64>,
+    /// The number of open braces, including those of template sequences. Unmatched closing braces make it negative.
+    brace_depth: i64,
+    /// The `brace_depth` inside each open template sequence, innermost last.
+    sequence_depths: Vec<i64>,
     heredocs: Vec<Heredoc<'t>>,
-    /// May there be a `*/` further on? Once none was found there is none, so the rest is not searched again.
-    comments_close: bool,
+    /// Becomes false once a search for `*/` fails, so that many unclosed comments do not take quadratic time.
+    may_have_comment_end: bool,
 }
 
 impl<'t> Lexer<'t> {
     fn byte(&self, ahead: usize) -> Option<u8> {
-        self.bytes.get(self.at + ahead).copied()
+        self.bytes.get(self.offset + ahead).copied()
     }
 
     fn rest(&self) -> &'t str {
-        self.text.get(self.at..).unwrap_or("")
+        self.text.get(self.offset..).unwrap_or("")
     }
 
     /// Emits the next `length` bytes as one token.
     fn push(&mut self, kind: Kind, length: usize) {
-        let end = self.at + length;
-        let place = |at: usize| u32::try_from(at).unwrap_or(u32::MAX);
+        let end = self.offset + length;
+        let clamp = |offset: usize| u32::try_from(offset).unwrap_or(u32::MAX);
         self.tokens.push(Token {
             kind,
-            start: place(self.at),
-            end: place(end),
+            start: clamp(self.offset),
+            end: clamp(end),
         });
-        self.at = end;
+        self.offset = end;
     }
 
     fn code(&mut self) {
@@ -107,7 +108,7 @@ impl<'t> Lexer<'t> {
         let next = self.byte(1);
         let (kind, length) = match byte {
             b' ' | b'\t' => {
-                self.at += 1;
+                self.offset += 1;
                 return;
             }
             b'\n' => (Kind::Newline, 1),
@@ -126,7 +127,7 @@ impl<'t> Lexer<'t> {
                 return;
             }
             b'{' => {
-                self.braces += 1;
+                self.brace_depth += 1;
                 (Kind::OpenBrace, 1)
             }
             b'}' => return self.close_brace(1),
@@ -193,79 +194,78 @@ impl<'t> Lexer<'t> {
         }
     }
 
-    /// The longest prefix that looks like a number. It may hold several points; whether it is one is judged later.
+    /// The length of the longest prefix that resembles a number. It may contain several periods, which the parser
+    /// rejects.
     fn number_length(&self) -> usize {
-        let digit = |at: usize| self.byte(at).is_some_and(|byte| byte.is_ascii_digit());
-        let (mut at, mut end) = (1, 1);
+        let digit = |offset: usize| self.byte(offset).is_some_and(|byte| byte.is_ascii_digit());
+        let (mut offset, mut end) = (1, 1);
         loop {
-            match self.byte(at) {
+            match self.byte(offset) {
                 Some(b'0'..=b'9') => {
-                    at += 1;
-                    end = at;
+                    offset += 1;
+                    end = offset;
                 }
                 // Only part of the number if a digit or exponent follows.
-                Some(b'.') => at += 1,
+                Some(b'.') => offset += 1,
                 Some(b'e' | b'E') => {
-                    let sign = usize::from(matches!(self.byte(at + 1), Some(b'+' | b'-')));
-                    if !digit(at + 1 + sign) {
+                    let sign = usize::from(matches!(self.byte(offset + 1), Some(b'+' | b'-')));
+                    if !digit(offset + 1 + sign) {
                         return end;
                     }
-                    at += 2 + sign;
-                    end = at;
+                    offset += 2 + sign;
+                    end = offset;
                 }
                 _ => return end,
             }
         }
     }
 
-    /// To the end of the line, line break included.
+    /// The length of the rest of the line, including the line break.
     fn line_length(&self) -> usize {
         let rest = self.rest();
-        rest.find('\n').map_or(rest.len(), |at| at + 1)
+        rest.find('\n').map_or(rest.len(), |offset| offset + 1)
     }
 
     fn comment_length(&mut self) -> Option<usize> {
-        if !self.comments_close {
+        if !self.may_have_comment_end {
             return None;
         }
-        let found = self.text.get(self.at + 2..).and_then(|body| body.find("*/"));
-        self.comments_close = found.is_some();
-        found.map(|at| at + 4)
+        let end = self.text.get(self.offset + 2..).and_then(|body| body.find("*/"));
+        self.may_have_comment_end = end.is_some();
+        end.map(|offset| offset + 4)
     }
 
-    /// The marker and the length of a heredoc's opening, if there is one here.
+    /// If a heredoc starts here, returns its marker and the length of its opening token.
     fn heredoc_marker(&self) -> Option<(&'t str, usize)> {
         let rest = self.rest();
         let name = rest.get(2..)?;
         let name = name.strip_prefix('-').unwrap_or(name);
         let length = ident::length(name);
         let (marker, after) = (name.get(..length)?, name.get(length..)?);
-        if length == 0 || break_length(after) == 0 {
+        if length == 0 || line_break_length(after) == 0 {
             return None;
         }
-        Some((marker, rest.len() - after.len() + break_length(after)))
+        Some((marker, rest.len() - after.len() + line_break_length(after)))
     }
 
-    /// A `}` or `~}`.
+    /// Emits `}` or `~}`.
     fn close_brace(&mut self, length: usize) {
-        let ends = self.returns.last() == Some(&self.braces);
-        // `~}` outside a sequence is still told apart, so that the parser can refuse it.
-        self.push(
-            if ends || length == 2 {
-                Kind::SequenceEnd
-            } else {
-                Kind::CloseBrace
-            },
-            length,
-        );
-        self.braces -= 1;
+        let ends = self.sequence_depths.last() == Some(&self.brace_depth);
+        // `~}` outside a sequence is still a `SequenceEnd`, so that the parser rejects it.
+        let kind = if ends || length == 2 {
+            Kind::SequenceEnd
+        } else {
+            Kind::CloseBrace
+        };
+        self.push(kind, length);
+        self.brace_depth -= 1;
         if ends {
-            self.returns.pop();
+            self.sequence_depths.pop();
             self.modes.pop();
         }
     }
 
-    /// Emits the opening of a sequence if one is here.
+    /// Emits `${` or `%{` if it is next, and returns whether it was.
     fn sequence(&mut self) -> bool {
         let kind = match (self.byte(0), self.byte(1)) {
             (Some(b'$'), Some(b'{')) => Kind::Interpolation,
@@ -274,19 +274,17 @@ impl<'t> Lexer<'t> {
         };
         let length = 2 + usize::from(self.byte(2) == Some(b'~'));
         self.push(kind, length);
-        self.braces += 1;
-        self.returns.push(self.braces);
-        if let Some(heredoc) = self.heredocs.last_mut() {
-            heredoc.line_start = false;
-        }
+        self.brace_depth += 1;
+        self.sequence_depths.push(self.brace_depth);
+        self.set_line_start(false);
         self.modes.push(Mode::Code);
         true
     }
 
-    /// The length of `$${`, `%%{` (with `~` if it follows): a sequence's opening written as text.
+    /// The length of the escape `$${` or `%%{`, including a following `~`.
     fn escape_length(&self) -> Option<usize> {
-        let same = self.byte(0) == self.byte(1);
-        (same && self.byte(2) == Some(b'{')).then(|| 3 + usize::from(self.byte(3) == Some(b'~')))
+        let is_doubled = self.byte(0) == self.byte(1);
+        (is_doubled && self.byte(2) == Some(b'{')).then(|| 3 + usize::from(self.byte(3) == Some(b'~')))
     }
 
     fn quoted(&mut self) {
@@ -311,152 +309,147 @@ impl<'t> Lexer<'t> {
                 None if self.byte(1).is_none() => self.push(Kind::Invalid, 1),
                 None => self.push(Kind::QuotedText, 1),
             },
-            _ => {
-                let length = self.quoted_text_length();
-                if length == 0 {
-                    self.push(Kind::Invalid, self.broken_length().unwrap_or(1));
-                } else {
-                    self.push(Kind::QuotedText, length);
-                }
-            }
+            _ => match self.quoted_text_length() {
+                0 => self.push(Kind::Invalid, self.invalid_byte_length().unwrap_or(1)),
+                length => self.push(Kind::QuotedText, length),
+            },
         }
     }
 
-    /// Text up to a quote, line break or `$`/`%`; a backslash takes the next character with it. Zero for a backslash
-    /// with nothing to take.
+    /// The length of the text before the next unescaped quote, line break, `$` or `%`. It also ends at an incomplete
+    /// escape or invalid UTF-8.
     fn quoted_text_length(&self) -> usize {
         let rest = self.rest();
         let bytes = rest.as_bytes();
-        let mut at = 0;
-        while let Some(byte) = bytes.get(at) {
+        let mut offset = 0;
+        while let Some(byte) = bytes.get(offset) {
             match byte {
                 b'"' | b'$' | b'%' | b'\n' | b'\r' => break,
-                b'\\' => match rest.get(at + 1..).and_then(|after| after.chars().next()) {
+                b'\\' => match rest.get(offset + 1..).and_then(|after| after.chars().next()) {
                     None | Some('\n' | '\r') => break,
-                    Some(taken) if is_broken(taken) => break,
-                    Some(taken) => at += 1 + taken.len_utf8(),
+                    Some(escaped) if is_broken(escaped) => break,
+                    Some(escaped) => offset += 1 + escaped.len_utf8(),
                 },
-                0xf4 if rest.get(at..).is_some_and(begins_broken) => break,
-                _ => at += 1,
+                0xf4 if rest.get(offset..).is_some_and(starts_with_invalid_byte) => break,
+                _ => offset += 1,
             }
         }
-        at
+        offset
     }
 
-    /// The length of a character that stands for a byte of none, if one is here.
-    fn broken_length(&self) -> Option<usize> {
+    /// If the next character is the placeholder for an invalid UTF-8 byte, returns its length.
+    fn invalid_byte_length(&self) -> Option<usize> {
         let next = self.rest().chars().next()?;
         is_broken(next).then(|| next.len_utf8())
+    }
+
+    fn set_line_start(&mut self, line_start: bool) {
+        if let Some(heredoc) = self.heredocs.last_mut() {
+            heredoc.line_start = line_start;
+        }
     }
 
     fn heredoc(&mut self) {
         if self.sequence() {
             return;
         }
-        if let Some(length) = self.broken_length() {
+        if let Some(length) = self.invalid_byte_length() {
             self.push(Kind::Invalid, length);
             return;
         }
-        match self.plain_length() {
-            Plain::Line { length, line_break } => {
-                let line_start = self.heredocs.last().is_some_and(|heredoc| heredoc.line_start);
-                let text = self.text.get(self.at..self.at + length).unwrap_or("");
-                if line_start
-                    && self
-                        .heredocs
-                        .last()
-                        .is_some_and(|heredoc| heredoc.marker == text.trim())
-                {
+        match self.scan_text() {
+            TextPiece::Line { length, line_break } => {
+                let heredoc = self.heredocs.last();
+                let text = self.text.get(self.offset..self.offset + length).unwrap_or("");
+                if heredoc.is_some_and(|heredoc| heredoc.line_start && heredoc.marker == text.trim()) {
                     self.push(Kind::CloseHeredoc, length - line_break);
-                    // Apart from the marker, so that it can end the argument.
+                    // The line break is a separate token, so that it can end the argument.
                     self.push(Kind::Newline, line_break);
                     self.heredocs.pop();
                     self.modes.pop();
                     return;
                 }
                 self.push(Kind::PlainText, length);
-                if let Some(heredoc) = self.heredocs.last_mut() {
-                    heredoc.line_start = true;
-                }
+                self.set_line_start(true);
             }
-            Plain::Part(length) => {
+            TextPiece::Part(length) => {
                 self.push(Kind::PlainText, length);
-                if let Some(heredoc) = self.heredocs.last_mut() {
-                    heredoc.line_start = false;
-                }
+                self.set_line_start(false);
             }
-            Plain::Stuck => self.push(Kind::Invalid, self.bytes.len() - self.at),
+            TextPiece::NoMatch => self.push(Kind::Invalid, self.bytes.len() - self.offset),
         }
     }
 
-    fn bare(&mut self) {
+    fn bare_template(&mut self) {
         if self.sequence() {
             return;
         }
-        if let Some(length) = self.broken_length() {
+        if let Some(length) = self.invalid_byte_length() {
             self.push(Kind::Invalid, length);
             return;
         }
-        match self.plain_length() {
-            Plain::Line { length, .. } | Plain::Part(length) => self.push(Kind::PlainText, length),
-            // Here there is nothing around the text that could be missed, so it is taken as it is.
-            Plain::Stuck => self.push(Kind::PlainText, self.bytes.len() - self.at),
+        match self.scan_text() {
+            TextPiece::Line { length, .. } | TextPiece::Part(length) => self.push(Kind::PlainText, length),
+            // A bare template has no closing delimiter to find, so the rest of the input is text.
+            TextPiece::NoMatch => self.push(Kind::PlainText, self.bytes.len() - self.offset),
         }
     }
 
-    /// The next piece of text outside quotes.
-    fn plain_length(&self) -> Plain {
-        let line = |length: usize| match break_length(self.text.get(self.at + length..).unwrap_or("")) {
-            0 => Plain::Part(length),
-            line_break => Plain::Line {
-                length: length + line_break,
-                line_break,
-            },
-        };
+    /// Scans the next piece of unquoted template text.
+    fn scan_text(&self) -> TextPiece {
+        let line =
+            |length: usize| match line_break_length(self.text.get(self.offset + length..).unwrap_or("")) {
+                0 => TextPiece::Part(length),
+                line_break => TextPiece::Line {
+                    length: length + line_break,
+                    line_break,
+                },
+            };
         if let Some(b'$' | b'%') = self.byte(0) {
             return match self.escape_length() {
                 Some(length) => line(length),
-                None if self.byte(1).is_none() => Plain::Stuck,
-                // Only before the end of a line does hcl keep the character after a lone `$` with it.
-                None if matches!(self.byte(2), Some(b'\n' | b'\r')) => Plain::Part(2),
-                None => Plain::Part(1),
+                None if self.byte(1).is_none() => TextPiece::NoMatch,
+                // HCL includes the character after a lone `$` or `%` in the token only at the end of a line.
+                None if matches!(self.byte(2), Some(b'\n' | b'\r')) => TextPiece::Part(2),
+                None => TextPiece::Part(1),
             };
         }
         let rest = self.rest().as_bytes();
-        let ends = |(at, byte): (usize, &u8)| match byte {
+        let ends = |(offset, byte): (usize, &u8)| match byte {
             b'$' | b'%' | b'\n' | b'\r' => true,
-            0xf4 => self.text.get(self.at + at..).is_some_and(begins_broken),
+            0xf4 => self
+                .text
+                .get(self.offset + offset..)
+                .is_some_and(starts_with_invalid_byte),
             _ => false,
         };
         let end = rest.iter().enumerate().position(ends).unwrap_or(rest.len());
         match line(end) {
-            // A carriage return alone: hcl's scanner knows no way on.
-            Plain::Part(0) => Plain::Stuck,
+            // HCL's scanner has no rule for a lone carriage return.
+            TextPiece::Part(0) => TextPiece::NoMatch,
             piece => piece,
         }
     }
 }
 
-enum Plain {
-    /// Ends with a line break, whose length is given too.
+enum TextPiece {
+    /// Text through the end of a line. `length` includes the `line_break` bytes.
     Line { length: usize, line_break: usize },
-    /// Ends within a line.
+    /// Text that ends within a line.
     Part(usize),
-    /// No token can be made of what follows.
-    Stuck,
+    /// The input matches no rule.
+    NoMatch,
 }
 
-fn begins_broken(text: &str) -> bool {
+fn starts_with_invalid_byte(text: &str) -> bool {
     text.starts_with(is_broken)
 }
 
-/// The length of the line break that the text begins with, zero if none.
-fn break_length(text: &str) -> usize {
-    if text.starts_with('\n') {
-        1
-    } else if text.starts_with("\r\n") {
-        2
-    } else {
-        0
+/// The length of the line break at the start of the text, or zero if there is none.
+fn line_break_length(text: &str) -> usize {
+    match text.as_bytes() {
+        [b'\n', ..] => 1,
+        [b'\r', b'\n', ..] => 2,
+        _ => 0,
     }
 }

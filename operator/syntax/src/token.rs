@@ -1,12 +1,10 @@
-//! Tokens, and the faults that can be told from a token alone.
-//!
-//! Between the lexer, which makes tokens of every text, and the parser, which need not know these faults.
+//! Tokens, and the errors for tokens that are invalid in any context.
 
 use ashlar_diag::{Diag, is_broken};
 
-use crate::parser::Origin;
+use crate::origin::Origin;
 
-/// What a token is. Several kinds exist only to be told apart in an error.
+/// The kind of a token. Some kinds exist only to produce a specific error.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Kind {
     OpenBrace,
@@ -55,7 +53,7 @@ pub(crate) enum Kind {
     Question,
     Number,
     Ident,
-    /// With its line break if it is a line comment.
+    /// A comment. A line comment includes its line break.
     Comment,
     Newline,
     End,
@@ -72,22 +70,15 @@ pub(crate) enum Kind {
 }
 
 impl Kind {
-    /// The other one of a pair of brackets. `None` for what is no bracket. The end of a sequence is paired with the
-    /// interpolation, as [`Kind::Interpolation`] and [`Kind::Directive`] share it.
-    pub(crate) fn opposite(self) -> Option<Kind> {
+    /// The token that closes this one, or `None` if this is not an opening token.
+    pub(crate) fn closer(self) -> Option<Kind> {
         Some(match self {
             Kind::OpenBrace => Kind::CloseBrace,
             Kind::OpenBracket => Kind::CloseBracket,
             Kind::OpenParen => Kind::CloseParen,
             Kind::OpenQuote => Kind::CloseQuote,
             Kind::OpenHeredoc => Kind::CloseHeredoc,
-            Kind::CloseBrace => Kind::OpenBrace,
-            Kind::CloseBracket => Kind::OpenBracket,
-            Kind::CloseParen => Kind::OpenParen,
-            Kind::CloseQuote => Kind::OpenQuote,
-            Kind::CloseHeredoc => Kind::OpenHeredoc,
             Kind::Interpolation | Kind::Directive => Kind::SequenceEnd,
-            Kind::SequenceEnd => Kind::Interpolation,
             _ => return None,
         })
     }
@@ -101,15 +92,15 @@ pub(crate) struct Token {
     pub(crate) end: u32,
 }
 
-/// How many such faults are told of one text; a text that is no configuration at all has one for each character.
-const MOST: usize = 1_000;
+/// Limits the errors for one input. A binary file could otherwise have one for each character.
+const MAX_ERRORS: usize = 1_000;
 
-/// Tells of tokens that no text may hold. Faults that come in numbers are told a few times only, as hcl does.
-pub(crate) fn faults(text: &str, origin: &Origin<'_>, tokens: &[Token]) -> Vec<Diag> {
+/// Reports invalid tokens. As in HCL, common mistakes are reported only for their first few occurrences.
+pub(crate) fn errors(text: &str, origin: &Origin<'_>, tokens: &[Token]) -> Vec<Diag> {
     let mut diags = Vec::new();
     let (mut bitwise, mut backticks, mut apostrophes, mut semicolons, mut encoding) = (0, 0, 0, 0, 0);
     for token in tokens {
-        let told = match token.kind {
+        let error = match token.kind {
             Kind::BitwiseAnd | Kind::BitwiseOr | Kind::BitwiseXor | Kind::BitwiseNot => {
                 bitwise += 1;
                 if bitwise > 4 {
@@ -126,11 +117,11 @@ pub(crate) fn faults(text: &str, origin: &Origin<'_>, tokens: &[Token]) -> Vec<D
                     format!("The language has no bitwise operators.{hint}"),
                 )
             }
-            // Only every second one, so that a pair of quotes is one fault; from the third on all of them.
+            // Report only the opening quote of the first two pairs.
             Kind::Backtick => {
-                let tell = backticks % 2 == 0;
+                let should_report = backticks % 2 == 0;
                 backticks += u32::from(backticks <= 2);
-                if !tell {
+                if !should_report {
                     continue;
                 }
                 let detail = "Backticks do not delimit strings. Use double quotes, or a heredoc (<<EOT) \
@@ -138,9 +129,9 @@ pub(crate) fn faults(text: &str, origin: &Origin<'_>, tokens: &[Token]) -> Vec<D
                 Diag::error("Invalid character", detail)
             }
             Kind::Apostrophe => {
-                let tell = apostrophes % 2 == 0;
+                let should_report = apostrophes % 2 == 0;
                 apostrophes += u32::from(apostrophes <= 2);
-                if !tell {
+                if !should_report {
                     continue;
                 }
                 Diag::error(
@@ -162,7 +153,7 @@ pub(crate) fn faults(text: &str, origin: &Origin<'_>, tokens: &[Token]) -> Vec<D
                     break, or a heredoc for multiple lines.";
                 Diag::error("Invalid multi-line string", detail)
             }
-            Kind::Invalid if is_encoding_fault(text, *token) => {
+            Kind::Invalid if is_invalid_utf8(text, *token) => {
                 encoding += 1;
                 if encoding > 1 {
                     continue;
@@ -173,15 +164,15 @@ pub(crate) fn faults(text: &str, origin: &Origin<'_>, tokens: &[Token]) -> Vec<D
             Kind::Invalid => Diag::error("Invalid character", invalid_character(text, *token)),
             _ => continue,
         };
-        diags.push(told.at(origin.span(token.start, token.end)));
-        if diags.len() == MOST {
+        diags.push(error.at(origin.span(token.start, token.end)));
+        if diags.len() == MAX_ERRORS {
             break;
         }
     }
     diags
 }
 
-fn is_encoding_fault(text: &str, token: Token) -> bool {
+fn is_invalid_utf8(text: &str, token: Token) -> bool {
     let token = text.get(token.start as usize..token.end as usize);
     token.is_some_and(|token| token.starts_with(is_broken))
 }

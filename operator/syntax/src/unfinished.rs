@@ -1,17 +1,17 @@
-//! Is text that is typed line by line to go on?
+//! Detects console input that continues on the next line, using only its tokens.
 //!
-//! Looks at tokens alone. Source: Terraform `internal/repl/continuation.go`.
+//! Behavior reference: Terraform `internal/repl/continuation.go`.
 
 use crate::{
-    lexer::{self, Start},
+    lexer::{self, StartMode},
     token::Kind,
 };
 
-/// Does the text open a bracket, a template sequence or a heredoc that it does not close? Text that cannot be right any
-/// more, whatever follows, is not unfinished.
+/// Whether the text has an unclosed bracket, template sequence or heredoc. Returns false after a mismatched bracket or
+/// invalid token, which more input cannot fix.
 pub fn is_unfinished(text: &str) -> bool {
     let mut open = Vec::new();
-    for token in lexer::tokens(text, Start::Code) {
+    for token in lexer::tokens(text, StartMode::Code) {
         match token.kind {
             Kind::OpenBrace
             | Kind::OpenBracket
@@ -24,8 +24,8 @@ pub fn is_unfinished(text: &str) -> bool {
             | Kind::CloseParen
             | Kind::CloseHeredoc
             | Kind::SequenceEnd => {
-                let fits = open.pop().and_then(Kind::opposite) == Some(token.kind);
-                if !fits {
+                let is_matched = open.pop().and_then(Kind::closer) == Some(token.kind);
+                if !is_matched {
                     return false;
                 }
             }
@@ -41,7 +41,7 @@ mod tests {
     use super::is_unfinished;
 
     #[test]
-    fn what_is_open_goes_on() {
+    fn only_unclosed_constructs_are_unfinished() {
         for text in [
             "[",
             "{\n  a = 1",

@@ -7,14 +7,12 @@
 use ashlar_diag::{Diag, Diags, FileId, Span, json::unquote};
 
 use crate::{
-    ast::{Expr, ExprKind, Literal},
+    ast::{Expr, ExprKind, JsonItem, JsonObject, Literal},
     json::{
-        JsonItem, JsonObject, JsonString,
         errors::{self, Position, Recovery},
         scan::{self, Kind, Token},
     },
-    literal,
-    parser::{DEPTH_LIMIT, broken},
+    parser::{DEPTH_LIMIT, broken, literal},
 };
 
 /// Parses a whole document. Invalid parts become [`ExprKind::Broken`]; the result is `None` if a limit was exceeded.
@@ -244,26 +242,20 @@ fn decode(kind: Kind, text: &str, span: Span) -> Result<ExprKind, Diag> {
         }
         (Kind::String, _) => {
             let string = unquote(text).map_err(|offset| errors::invalid_string(span, offset))?;
-            ExprKind::JsonString(Box::new(JsonString::new(string, span)))
+            ExprKind::JsonString(Box::new(super::string::parse(string, span)))
         }
         _ => return Err(errors::invalid_value(kind, text).at(span)),
     })
 }
 
-/// Is it a number by JSON's grammar?
+/// Whether the text matches JSON's number grammar.
 fn is_json_number(text: &str) -> bool {
     let digits = |text: &str| !text.is_empty() && text.bytes().all(|byte| byte.is_ascii_digit());
     let text = text.strip_prefix('-').unwrap_or(text);
-    let (mantissa, exponent) = match text.split_once(['e', 'E']) {
-        Some((mantissa, exponent)) => (mantissa, Some(exponent)),
-        None => (text, None),
-    };
-    let (whole, fraction) = match mantissa.split_once('.') {
-        Some((whole, fraction)) => (whole, Some(fraction)),
-        None => (mantissa, None),
-    };
+    let (mantissa, exponent) = text.split_once(['e', 'E']).unwrap_or((text, "0"));
+    let (whole, fraction) = mantissa.split_once('.').unwrap_or((mantissa, "0"));
     digits(whole)
         && (whole == "0" || !whole.starts_with('0'))
-        && fraction.is_none_or(digits)
-        && exponent.is_none_or(|exponent| digits(exponent.strip_prefix(['+', '-']).unwrap_or(exponent)))
+        && digits(fraction)
+        && digits(exponent.strip_prefix(['+', '-']).unwrap_or(exponent))
 }

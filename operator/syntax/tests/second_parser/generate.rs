@@ -21,7 +21,7 @@ impl<'g> Generator<'g> {
         }
     }
 
-    fn below(&mut self, bound: usize) -> usize {
+    fn random_below(&mut self, bound: usize) -> usize {
         self.state = self.state.wrapping_mul(6_364_136_223_846_793_005).wrapping_add(1);
         (self.state >> 33) as usize % bound
     }
@@ -46,7 +46,11 @@ impl<'g> Generator<'g> {
         if choices.is_empty() {
             return symbol.to_string();
         }
-        let choice = if depth == 0 { 0 } else { self.below(choices.len()) };
+        let choice = if depth == 0 {
+            0
+        } else {
+            self.random_below(choices.len())
+        };
         choices[choice]
             .chars()
             .map(|next| self.expand(next, depth.saturating_sub(1)))
@@ -57,11 +61,11 @@ impl<'g> Generator<'g> {
     pub(crate) fn mutate(&mut self, text: &str) -> String {
         const PUNCTUATION: &[u8] = b"{}[]()\",.=:?\n";
         let mut text = text.to_owned();
-        let at = text.floor_char_boundary(self.below(text.len()));
-        match PUNCTUATION.get(self.below(2 * PUNCTUATION.len())) {
-            Some(byte) => text.insert(at, char::from(*byte)),
+        let offset = text.floor_char_boundary(self.random_below(text.len()));
+        match PUNCTUATION.get(self.random_below(2 * PUNCTUATION.len())) {
+            Some(byte) => text.insert(offset, char::from(*byte)),
             None => {
-                text.remove(at);
+                text.remove(offset);
             }
         }
         text

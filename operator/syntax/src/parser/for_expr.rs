@@ -7,12 +7,11 @@
 
 use ashlar_diag::Span;
 
-use crate::{
-    ast::{ExprKind, For, Ident},
+use super::{
+    Parser, between, broken,
     expect::{Abort, Message, Parsed},
-    parser::{Parser, between, broken},
-    token::Kind,
 };
+use crate::{ExprKind, For, Ident, token::Kind};
 
 const INVALID: &str = "Invalid 'for' expression";
 const MISSING_NAME: &str = "Expected a variable name after \"for\".";
@@ -27,7 +26,7 @@ const TUPLE_GROUP: &str = "Grouping with \"...\" is allowed only in a for expres
 
 impl Parser<'_> {
     /// Parses a header after its `for` keyword. Errors use `summary`, and their context starts at `from`.
-    pub(crate) fn for_header(
+    pub(super) fn for_header(
         &mut self,
         open: Span,
         from: Option<Span>,
@@ -63,7 +62,7 @@ impl Parser<'_> {
     }
 
     /// Parses from the `for` keyword through `closer`, and returns the node with the span of the closer.
-    pub(crate) fn for_expr(&mut self, open: Span, closer: Kind) -> (ExprKind, Span) {
+    pub(super) fn for_expr(&mut self, open: Span, closer: Kind) -> (ExprKind, Span) {
         if !self.enter(2) {
             return (ExprKind::Broken, open);
         }
@@ -81,7 +80,7 @@ impl Parser<'_> {
         });
         self.leave(2);
         parsed.unwrap_or_else(|Abort| {
-            self.broke_off = false;
+            self.last_was_incomplete = false;
             (ExprKind::Broken, self.close(closer, Err(Abort)))
         })
     }

@@ -1,15 +1,13 @@
-//! Hostile texts: deep nesting on a small stack, long inputs, truncated and mangled ones.
+//! Tests that deeply nested, long and malformed input uses bounded stack and linear time.
 
 use crate::{
-    lexer::Start,
-    parse_expression, parse_file, parse_template, parse_traversal,
-    parser::{Origin, Parser},
-    token::Kind,
+    lexer::StartMode, origin::Origin, parse_expression, parse_file, parse_template, parse_traversal,
+    parser::Parser, token::Kind,
 };
 use ashlar_diag::{Diags, FileId, Sources};
 
-/// Reads the text in every way on a stack of 2 MiB, and gives the diagnostics of reading it as a file.
-fn read(text: String) -> Diags {
+/// Runs every parser on a 2 MiB stack, and returns the diagnostics of `parse_file`.
+fn parse_all(text: String) -> Diags {
     let run = move || {
         let mut sources = Sources::new();
         let file = sources.add("case.tf", text);
@@ -25,11 +23,11 @@ fn read(text: String) -> Diags {
     thread.join().unwrap()
 }
 
-/// What is repeated before a core, the core, what is repeated after it.
-type Nest = (&'static str, &'static str, &'static str);
+/// A repeated prefix, the innermost expression, and a repeated suffix.
+type NestingPattern = (&'static str, &'static str, &'static str);
 
-/// One level of depth each.
-const SINGLE: [Nest; 11] = [
+/// Patterns that add one nesting level per repetition.
+const ONE_LEVEL: [NestingPattern; 11] = [
     ("(", "1", ")"),
     ("[", "1", "]"),
     ("{ a = ", "1", "}"),
@@ -43,8 +41,8 @@ const SINGLE: [Nest; 11] = [
     ("", "a", "[*]"),
 ];
 
-/// Two or three.
-const DOUBLE: [Nest; 10] = [
+/// Patterns that add two or three levels per repetition.
+const FEW_LEVELS: [NestingPattern; 10] = [
     ("\"${", "1", "}\""),
     ("<<E\n${", "1", "}\nE\n"),
     ("(1 + ", "a", ")"),
@@ -57,15 +55,15 @@ const DOUBLE: [Nest; 10] = [
     ("a[*][", "b", "]"),
 ];
 
-/// More.
-const HEAVY: [Nest; 3] = [
+/// Patterns that add the most levels per repetition.
+const MANY_LEVELS: [NestingPattern; 3] = [
     ("1 || 1 && 1 == 1 < 1 + 1 * (", "1", ")"),
     ("f([for k in {a = \"%{ if [", "b", "] }%{ endif }\"} : k])"),
     ("[for k, v in a : k if ", "x", "]"),
 ];
 
-fn check(levels: usize, fits: bool, nests: &[Nest]) {
-    let nested = nests
+fn check(levels: usize, is_within_limit: bool, patterns: &[NestingPattern]) {
+    let nested = patterns
         .iter()
         .map(|(open, core, close)| format!("a = {}{core}{}\n", open.repeat(levels), close.repeat(levels)));
     let blocks = format!(
@@ -79,32 +77,32 @@ fn check(levels: usize, fits: bool, nests: &[Nest]) {
         "%{ endif }".repeat(levels / 3)
     );
     for text in nested.chain([blocks, directives]) {
-        let shown: String = text.chars().take(20).collect();
-        let diags = read(text);
-        assert_eq!(diags.is_empty(), fits, "{shown}: {diags:?}");
-        if !fits {
+        let excerpt: String = text.chars().take(20).collect();
+        let diags = parse_all(text);
+        assert_eq!(diags.is_empty(), is_within_limit, "{excerpt}: {diags:?}");
+        if !is_within_limit {
             assert_eq!(
                 diags.iter().map(|diag| &*diag.summary).collect::<Vec<_>>(),
                 ["Excessive nesting"],
-                "{shown}"
+                "{excerpt}"
             );
         }
     }
 }
 
 #[test]
-fn nesting_of_some_hundreds_is_read() {
-    check(35, true, &HEAVY);
-    check(95, true, &DOUBLE);
-    check(390, true, &SINGLE);
+fn nesting_below_the_limit_is_accepted() {
+    check(35, true, &MANY_LEVELS);
+    check(95, true, &FEW_LEVELS);
+    check(390, true, &ONE_LEVEL);
 }
 
 #[test]
 fn deeper_nesting_is_one_error() {
     for levels in [410, 2_000] {
-        check(levels, false, &SINGLE);
-        check(levels, false, &DOUBLE);
-        check(levels, false, &HEAVY);
+        check(levels, false, &ONE_LEVEL);
+        check(levels, false, &FEW_LEVELS);
+        check(levels, false, &MANY_LEVELS);
     }
 }
 
@@ -115,9 +113,9 @@ fn operator_chains_can_be_much_longer_than_the_nesting_limit() {
         let mut sources = Sources::new();
         let file = sources.add("case.tf", chain(12_000));
         drop(parse_file(&sources, file).0.clone());
-        assert!(read(chain(12_000)).is_empty(), "{link}");
+        assert!(parse_all(chain(12_000)).is_empty(), "{link}");
         assert!(
-            read(chain(100_000))
+            parse_all(chain(100_000))
                 .iter()
                 .any(|diag| &*diag.summary == "Excessive nesting"),
             "{link}"
@@ -125,10 +123,10 @@ fn operator_chains_can_be_much_longer_than_the_nesting_limit() {
     }
 }
 
-/// A text of many parts: what comes before them, one of them (`#` is its number), what comes after.
-type Long = (&'static str, &'static str, &'static str);
+/// A prefix, a repeated part in which `#` becomes the repetition number, and a suffix.
+type RepeatedInput = (&'static str, &'static str, &'static str);
 
-const LONG: [Long; 24] = [
+const LONG_INPUTS: [RepeatedInput; 24] = [
     ("a = {\n", "  key_# = \"value #\"\n", "}\n"),
     ("a = { ", "k# = 1, ", "}\n"),
     ("a = <<E\n", "line # of ${text}\n", "E\n"),
@@ -146,7 +144,7 @@ const LONG: [Long; 24] = [
     ("a = (", "// comment #\n", "1)\n"),
     ("a = (", "\n", "1)\n"),
     ("a = 1", " /* # */", "\n"),
-    // Texts with faults.
+    // Invalid input.
     ("", "a# = ]\n", ""),
     ("", "a { b = 1, \n", ""),
     ("", "a# = \"${\n", ""),
@@ -156,40 +154,40 @@ const LONG: [Long; 24] = [
     ("a = \"", "%{ else }", "\"\n"),
 ];
 
-/// How many tokens are looked at to read the text.
-fn work(text: &str) -> usize {
-    let mut parser = Parser::new(text, Origin::file(FileId(0)), Start::Code);
+/// The number of tokens that the parser examines.
+fn tokens_examined(text: &str) -> usize {
+    let mut parser = Parser::new(text, Origin::file(FileId(0)), StartMode::Code);
     parser.body(Kind::End);
-    parser.looked.get()
+    parser.tokens_examined.get()
 }
 
 #[test]
-fn twice_the_text_is_at_most_twice_the_work() {
-    for (before, part, after) in LONG {
+fn parsing_time_is_linear() {
+    for (before, part, after) in LONG_INPUTS {
         let text = |parts: usize| {
             let mut text = before.to_owned();
-            (0..parts).for_each(|at| text.push_str(&part.replace('#', &at.to_string())));
+            (0..parts).for_each(|index| text.push_str(&part.replace('#', &index.to_string())));
             text + after
         };
-        let (half, whole) = (work(&text(2_000)), work(&text(4_000)));
+        let (half, whole) = (tokens_examined(&text(2_000)), tokens_examined(&text(4_000)));
         assert!(whole <= 2 * half + 100, "{part:?}: {half}, then {whole}");
     }
 }
 
 #[test]
-fn a_text_that_is_no_configuration_is_told_so_often_but_not_always() {
-    assert_eq!(read("@".repeat(500)).len(), 501);
-    assert_eq!(read("@".repeat(500_000)).len(), 1_001);
+fn invalid_character_errors_are_capped() {
+    assert_eq!(parse_all("@".repeat(500)).len(), 501);
+    assert_eq!(parse_all("@".repeat(500_000)).len(), 1_001);
 }
 
 #[test]
-fn long_texts_are_read() {
+fn long_inputs_are_accepted() {
     let keys: String = (0..32_000)
-        .map(|at| format!("  key_{at} = {{ a = [{at}] }}\n"))
+        .map(|index| format!("  key_{index} = {{ a = [{index}] }}\n"))
         .collect();
     let lines: String = (0..40_000)
-        .map(|at| format!("  line {at} ${{var.x}}\n"))
+        .map(|index| format!("  line {index} ${{var.x}}\n"))
         .collect();
-    assert!(read(format!("a = {{\n{keys}}}\n")).is_empty());
-    assert!(read(format!("a = <<-E\n{lines}  E\n")).is_empty());
+    assert!(parse_all(format!("a = {{\n{keys}}}\n")).is_empty());
+    assert!(parse_all(format!("a = <<-E\n{lines}  E\n")).is_empty());
 }

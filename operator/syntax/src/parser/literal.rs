@@ -1,102 +1,95 @@
-//! Literals: the text of tokens with escapes resolved, and whether a number is one.
-//!
-//! Numbers stay text; only what hcl would refuse is found here. Text that becomes a value is put into NFC, once, when
-//! the pieces of a template are joined.
+//! Decodes string escapes and validates number literals. Strings are normalized to NFC once, after adjacent tokens are
+//! joined.
 
 use std::{borrow::Cow, sync::Arc};
 
 use unicode_normalization::{IsNormalized, UnicodeNormalization, is_nfc_quick};
 
+use super::Parser;
 use crate::{
-    ast::Literal,
-    parser::Parser,
+    Literal,
     token::{Kind, Token},
 };
 
-/// The value of a piece of template text.
-pub(crate) fn string(text: &str) -> Literal {
+/// Creates a string literal in NFC.
+pub(super) fn string(text: &str) -> Literal {
     if text.is_ascii() || is_nfc_quick(text.chars()) == IsNormalized::Yes {
         return Literal::String(text.into());
     }
     Literal::String(text.nfc().collect::<String>().into())
 }
 
-/// The text that a [`Kind::QuotedText`] or [`Kind::PlainText`] token stands for.
-pub(crate) fn text<'t>(parser: &mut Parser<'t>, token: Token) -> Cow<'t, str> {
+/// Decodes a [`Kind::QuotedText`] or [`Kind::PlainText`] token.
+pub(super) fn text<'t>(parser: &mut Parser<'t>, token: Token) -> Cow<'t, str> {
     let raw = parser.token_text(token);
     if token.kind != Kind::QuotedText {
-        return undoubled(raw);
+        return unescape_sequences(raw);
     }
-    // In quotes such a token is at most the escaped opening.
+    // In quoted text, `$${` and `%%{` are always separate tokens.
     let doubled = raw.starts_with("$${") || raw.starts_with("%%{");
     let mut rest = raw.get(usize::from(doubled)..).unwrap_or(raw);
     if !rest.contains('\\') {
         return Cow::Borrowed(rest);
     }
     let mut out = String::with_capacity(rest.len());
-    while let Some(at) = rest.find('\\') {
-        let (before, escape) = rest.split_at(at);
+    while let Some(offset) = rest.find('\\') {
+        let (before, escape) = rest.split_at(offset);
         out.push_str(before);
         let length = escape_length(escape);
         let (escape, after) = escape.split_at(length.min(escape.len()));
         let start = token.end as usize - after.len() - escape.len();
-        resolve(parser, escape, start, &mut out);
+        decode_escape(parser, escape, start, &mut out);
         rest = after;
     }
     out.push_str(rest);
     Cow::Owned(out)
 }
 
-/// Text outside quotes: `$${` and `%%{` stand for `${` and `%{`. Signs are taken in pairs from the left.
-fn undoubled(raw: &str) -> Cow<'_, str> {
+/// Replaces `$${` and `%%{` in unquoted text with `${` and `%{`. Repeated signs are paired from the left.
+fn unescape_sequences(raw: &str) -> Cow<'_, str> {
     if !raw.contains("$${") && !raw.contains("%%{") {
         return Cow::Borrowed(raw);
     }
     let mut out = String::with_capacity(raw.len());
     let mut rest = raw;
-    while let Some(at) = rest.find(['$', '%']) {
-        let (before, from) = rest.split_at(at);
+    while let Some(offset) = rest.find(['$', '%']) {
+        let (before, from) = rest.split_at(offset);
         out.push_str(before);
         let mut chars = from.chars();
         let (first, second, third) = (chars.next(), chars.next(), chars.next());
         let length = if first == second { 2 } else { 1 };
-        let kept = if length == 2 && third == Some('{') {
+        let output_length = if length == 2 && third == Some('{') {
             1
         } else {
             length
         };
-        out.push_str(from.get(..kept).unwrap_or(""));
+        out.push_str(from.get(..output_length).unwrap_or(""));
         rest = from.get(length..).unwrap_or("");
     }
     out.push_str(rest);
     Cow::Owned(out)
 }
 
-/// The length of the escape that the text begins with, as far as its characters fit.
+/// The length of the possibly incomplete escape at the start of the text.
 fn escape_length(text: &str) -> usize {
     let mut chars = text.chars().skip(1);
-    let (selector, most) = match chars.next() {
-        Some('u') => (1, 4),
-        Some('U') => (1, 8),
+    let max_digits = match chars.next() {
+        Some('u') => 4,
+        Some('U') => 8,
         Some(other) => return 1 + other.len_utf8(),
         None => return 1,
     };
-    1 + selector + chars.take(most).take_while(char::is_ascii_hexdigit).count()
+    2 + chars.take(max_digits).take_while(char::is_ascii_hexdigit).count()
 }
 
-fn resolve(parser: &mut Parser<'_>, escape: &str, start: usize, out: &mut String) {
+fn decode_escape(parser: &mut Parser<'_>, escape: &str, start: usize, out: &mut String) {
     let selector = escape.get(1..).unwrap_or("");
-    let simple = match selector {
-        "n" => Some('\n'),
-        "r" => Some('\r'),
-        "t" => Some('\t'),
-        "\"" => Some('"'),
-        "\\" => Some('\\'),
-        _ => None,
-    };
-    if let Some(c) = simple {
-        out.push(c);
-        return;
+    match selector {
+        "n" => return out.push('\n'),
+        "r" => return out.push('\r'),
+        "t" => return out.push('\t'),
+        "\"" | "\\" => return out.push_str(selector),
+        _ => {}
     }
     let detail = match selector.as_bytes().first() {
         Some(b'u') if selector.len() != 5 => "\\u must be followed by four hexadecimal digits.".to_owned(),
@@ -104,10 +97,7 @@ fn resolve(parser: &mut Parser<'_>, escape: &str, start: usize, out: &mut String
         Some(b'u' | b'U') => {
             let digits = selector.get(1..).unwrap_or("");
             match u32::from_str_radix(digits, 16).ok().and_then(char::from_u32) {
-                Some(c) => {
-                    out.push(c);
-                    return;
-                }
+                Some(c) => return out.push(c),
                 None => format!("U+{digits} is not a valid Unicode character."),
             }
         }
@@ -116,12 +106,8 @@ fn resolve(parser: &mut Parser<'_>, escape: &str, start: usize, out: &mut String
              literal backslash."
         ),
     };
-    parser.error(
-        parser.place(start, start + escape.len()),
-        None,
-        "Invalid escape sequence",
-        detail,
-    );
+    let span = parser.range_span(start, start + escape.len());
+    parser.error(span, None, "Invalid escape sequence", detail);
     out.push_str(if matches!(selector.as_bytes().first(), Some(b'u' | b'U')) {
         escape
     } else {
@@ -129,8 +115,8 @@ fn resolve(parser: &mut Parser<'_>, escape: &str, start: usize, out: &mut String
     });
 }
 
-/// The value of a [`Kind::Number`] token; `None`, and told, if hcl could make no number of it.
-pub(crate) fn number(parser: &mut Parser<'_>, token: Token) -> Option<Literal> {
+/// Converts a [`Kind::Number`] token to a literal, or reports an error and returns `None`.
+pub(super) fn number(parser: &mut Parser<'_>, token: Token) -> Option<Literal> {
     let text = parser.token_text(token);
     if is_number(text) {
         return Some(Literal::Number(Arc::from(text)));
@@ -141,15 +127,12 @@ pub(crate) fn number(parser: &mut Parser<'_>, token: Token) -> Option<Literal> {
     None
 }
 
-/// Does Go's `big.ParseFloat`, in base 10 at 512 bits, take the text? Its exponent is one of base 2 in 32 bits, put
-/// together from the digits before the point and the exponent of base 10.
+/// Whether Go's `big.ParseFloat` accepts the token. It requires a binary exponent, which it derives from the mantissa
+/// and the decimal exponent, to fit in 32 bits.
 pub(crate) fn is_number(text: &str) -> bool {
-    let (mantissa, exponent) = match text.split_once(['e', 'E']) {
-        Some((mantissa, exponent)) => match exponent.parse::<i64>() {
-            Ok(exponent) => (mantissa, exponent),
-            Err(_) => return false,
-        },
-        None => (text, 0),
+    let (mantissa, exponent) = text.split_once(['e', 'E']).unwrap_or((text, "0"));
+    let Ok(exponent) = exponent.parse::<i64>() else {
+        return false;
     };
     let (whole, fraction) = mantissa.split_once('.').unwrap_or((mantissa, ""));
     if fraction.contains('.') {
@@ -168,13 +151,13 @@ pub(crate) fn is_number(text: &str) -> bool {
     let leading = digits()
         .take(17)
         .fold(0f64, |sum, digit| sum * 10.0 + f64::from(digit - b'0'));
-    let more = i64::try_from(count.saturating_sub(17)).unwrap_or(i64::MAX);
+    let extra_digits = i64::try_from(count.saturating_sub(17)).unwrap_or(i64::MAX);
     #[expect(
         clippy::cast_precision_loss,
         clippy::cast_possible_truncation,
-        reason = "far from either limit"
+        reason = "a digit count fits in both f64 and i64"
     )]
-    let bits = (leading.log2() + more as f64 * 10f64.log2()).floor() as i64 + 1;
+    let bits = (leading.log2() + extra_digits as f64 * 10f64.log2()).floor() as i64 + 1;
     let point = i64::try_from(fraction.len()).unwrap_or(i64::MAX);
     let binary = exponent.saturating_sub(point).saturating_add(bits);
     i32::try_from(binary).is_ok()
@@ -216,14 +199,14 @@ mod tests {
     }
 
     #[test]
-    fn signs_are_taken_in_pairs() {
+    fn repeated_signs_are_paired_from_the_left() {
         for (raw, expected) in [
             ("a $${b} %%{c}", "a ${b} %{c}"),
             ("$$${", "$$${"),
             ("$$$${", "$$${"),
             ("é$${", "é${"),
         ] {
-            assert_eq!(undoubled(raw), expected);
+            assert_eq!(unescape_sequences(raw), expected);
         }
     }
 }

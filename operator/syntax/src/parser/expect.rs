@@ -5,75 +5,76 @@
 
 use ashlar_diag::Span;
 
-use crate::{
-    ast::Expr,
-    parser::{Parser, between},
-    token::Kind,
-};
+use super::{Parser, between};
+use crate::{Expr, token::Kind};
 
 /// The summary and detail of a diagnostic.
-pub(crate) type Message<'a> = (&'static str, &'a str);
+pub(super) type Message<'a> = (&'static str, &'a str);
 
 /// A rule failed. Its error has been reported, or suppressed because of an earlier one.
-pub(crate) struct Abort;
+pub(super) struct Abort;
 
 /// The result of a grammar rule.
-pub(crate) type Parsed<T> = Result<T, Abort>;
+pub(super) type Parsed<T> = Result<T, Abort>;
 
 impl Parser<'_> {
     /// Consumes the next token and returns its span.
-    pub(crate) fn bump(&mut self) -> Span {
+    pub(super) fn bump(&mut self) -> Span {
         let token = self.read();
         self.span(token)
     }
 
     /// Consumes the next token if it has this kind.
-    pub(crate) fn eat(&mut self, kind: Kind) -> Option<Span> {
+    pub(super) fn eat(&mut self, kind: Kind) -> Option<Span> {
         self.at(kind).then(|| self.bump())
     }
 
     /// Consumes the next token if it is this keyword.
-    pub(crate) fn eat_word(&mut self, word: &str) -> Option<Span> {
+    pub(super) fn eat_word(&mut self, word: &str) -> Option<Span> {
         self.at_word(word).then(|| self.bump())
     }
 
     /// Reports an error, even during recovery. Its context extends from `from` through `at`.
-    pub(crate) fn report(&mut self, at: Span, from: Option<Span>, (summary, detail): Message<'_>) {
+    pub(super) fn report(&mut self, at: Span, from: Option<Span>, (summary, detail): Message<'_>) {
         self.error(at, from.map(|from| between(from, at)), summary, detail);
     }
 
     /// Fails the current rule. The error is suppressed during recovery, where it is probably a follow-on error.
-    pub(crate) fn reject(&mut self, at: Span, from: Option<Span>, message: Message<'_>) -> Abort {
-        if !self.recovery {
+    pub(super) fn reject(&mut self, at: Span, from: Option<Span>, message: Message<'_>) -> Abort {
+        if !self.recovering {
             self.report(at, from, message);
         }
         Abort
     }
 
     /// Fails the current rule at the next token.
-    pub(crate) fn unexpected(&mut self, from: Option<Span>, message: Message<'_>) -> Abort {
+    pub(super) fn unexpected(&mut self, from: Option<Span>, message: Message<'_>) -> Abort {
         self.reject(self.next_span(), from, message)
     }
 
     /// Consumes a required token.
-    pub(crate) fn require(&mut self, kind: Kind, from: Option<Span>, message: Message<'_>) -> Parsed<Span> {
+    pub(super) fn require(&mut self, kind: Kind, from: Option<Span>, message: Message<'_>) -> Parsed<Span> {
         self.eat(kind).ok_or_else(|| self.unexpected(from, message))
     }
 
     /// Fails if an error since `mark` left the parser at an unreliable position.
-    pub(crate) fn check_since(&self, mark: usize) -> Parsed<()> {
-        if self.lost_since(mark) { Err(Abort) } else { Ok(()) }
+    pub(super) fn check_since(&self, mark: usize) -> Parsed<()> {
+        if self.failed_since(mark) {
+            Err(Abort)
+        } else {
+            Ok(())
+        }
     }
 
     /// Parses an expression that the current rule cannot continue without.
-    pub(crate) fn required_expr(&mut self) -> Parsed<Expr> {
+    pub(super) fn required_expr(&mut self) -> Parsed<Expr> {
         let mark = self.mark();
         let expr = self.expr();
         self.check_since(mark).map(|()| expr)
     }
 
     /// Returns the span of the closing bracket that a rule consumed, or skips through `closer` if the rule failed.
-    pub(crate) fn close(&mut self, closer: Kind, result: Parsed<Span>) -> Span {
+    pub(super) fn close(&mut self, closer: Kind, result: Parsed<Span>) -> Span {
         result.unwrap_or_else(|Abort| {
             let token = self.recover(closer);
             self.span(token)

@@ -5,15 +5,14 @@
 
 use ashlar_diag::Span;
 
-use crate::{
-    ast::{Expr, ExprKind},
+use super::{
+    Newlines, Parser, between, broken,
     directive::{self, Block, Delimiter, Event},
     expect::{Abort, Message, Parsed},
     literal,
-    parser::{Newlines, Parser, between, broken},
     template_text::Content,
-    token::Kind,
 };
+use crate::{Expr, ExprKind, token::Kind};
 
 const UNTERMINATED: Message = (
     "Unterminated template string",
@@ -31,14 +30,14 @@ const EXTRA_INPUT: Message = (
 
 impl Parser<'_> {
     /// Parses a quoted template or a heredoc.
-    pub(crate) fn template(&mut self) -> Expr {
+    pub(super) fn template(&mut self) -> Expr {
         let open = self.read();
         if !self.enter(1) {
             return broken(self.span(open));
         }
-        let closer = open.kind.opposite().unwrap_or(Kind::CloseQuote);
+        let closer = open.kind.closer().unwrap_or(Kind::CloseQuote);
         let unindent = self.token_text(open).starts_with("<<-");
-        let mut expr = Reader::new(self, closer, unindent).parse();
+        let mut expr = TemplateParser::new(self, closer, unindent).parse();
         self.leave(1);
         expr.span = between(self.span(open), self.last_span());
         expr
@@ -46,11 +45,11 @@ impl Parser<'_> {
 
     /// Parses the whole input as a template.
     pub(crate) fn bare_template(&mut self) -> Expr {
-        Reader::new(self, Kind::End, false).parse()
+        TemplateParser::new(self, Kind::End, false).parse()
     }
 }
 
-struct Reader<'p, 't> {
+struct TemplateParser<'p, 't> {
     parser: &'p mut Parser<'t>,
     /// The first token inside the template.
     start: Span,
@@ -58,7 +57,7 @@ struct Reader<'p, 't> {
     content: Content,
 }
 
-impl<'p, 't> Reader<'p, 't> {
+impl<'p, 't> TemplateParser<'p, 't> {
     fn new(parser: &'p mut Parser<'t>, closer: Kind, unindent: bool) -> Self {
         Self {
             start: parser.next_span(),
@@ -125,7 +124,7 @@ impl<'p, 't> Reader<'p, 't> {
     fn sequence(&mut self) -> bool {
         let is_directive = self.parser.at(Kind::Directive);
         let open = self.parser.bump();
-        self.parser.push_newlines(Newlines::Blank);
+        self.parser.push_newlines(Newlines::Ignored);
         let keyword = is_directive.then(|| self.next_text());
         let event = match keyword {
             None => Ok(Event::Output(self.parser.expr())),
@@ -173,7 +172,7 @@ impl<'p, 't> Reader<'p, 't> {
     fn missing_brace(&mut self, keyword: Option<&str>) -> Abort {
         let parser = &mut *self.parser;
         let container = match (keyword, parser.peek().kind, self.closer) {
-            _ if parser.recovery => return Abort,
+            _ if parser.recovering => return Abort,
             (None, Kind::End, _) => "file",
             (None, Kind::OpenQuote | Kind::CloseQuote, Kind::CloseQuote) => "string",
             (None, ..) => return parser.unexpected(Some(self.start), EXTRA_INPUT),

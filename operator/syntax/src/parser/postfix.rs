@@ -8,13 +8,12 @@ use std::mem;
 
 use ashlar_diag::Span;
 
-use crate::{
-    ast::{Expr, ExprKind, Literal, Step, Traversal},
+use super::{
+    Newlines, Parser, between, broken,
     expect::{Abort, Message},
     literal,
-    parser::{Newlines, Parser, between, broken},
-    token::Kind,
 };
+use crate::{Expr, ExprKind, Literal, Step, Traversal, token::Kind};
 
 const MISSING_NAME: Message = (
     "Invalid attribute name",
@@ -104,7 +103,7 @@ impl Chain {
                 let source = self.take();
                 self.splats.push(OpenSplat {
                     source,
-                    source_height: parser.measure(),
+                    source_height: parser.take_height(),
                     marker: span,
                     legacy_star,
                 });
@@ -121,15 +120,15 @@ impl Chain {
     fn abandon(&mut self, parser: &mut Parser<'_>, period: Span) -> Expr {
         match self.legacy_star() {
             None => parser.report(parser.next_span(), None, MISSING_NAME),
-            Some(_) if parser.recovery => {}
+            Some(_) if parser.recovering => {}
             Some(_) if parser.at(Kind::Star) => parser.report(parser.next_span(), None, NESTED_SPLAT),
             Some(star) => parser.report(star, None, MISSING_NAME),
         }
-        parser.recovery = true;
+        parser.recovering = true;
         let Some(splat) = self.splats.pop_if(|splat| splat.legacy_star.is_some()) else {
-            return parser.broken_off(between(self.start(), period));
+            return parser.incomplete_expr(between(self.start(), period));
         };
-        parser.merge(splat.source_height);
+        parser.merge_height(splat.source_height);
         *splat.source
     }
 
@@ -141,7 +140,7 @@ impl Chain {
             _ => true,
         };
         while let Some(splat) = self.splats.pop_if(ends) {
-            parser.merge(splat.source_height);
+            parser.merge_height(splat.source_height);
             parser.leave(u32::from(splat.legacy_star.is_none()));
             let end = self.current.span;
             let kind = ExprKind::Splat {
@@ -156,7 +155,7 @@ impl Chain {
 
 impl Parser<'_> {
     /// Parses all suffixes of `term`.
-    pub(crate) fn postfix(&mut self, term: Expr) -> Expr {
+    pub(super) fn postfix(&mut self, term: Expr) -> Expr {
         let mut chain = Chain {
             term: term.span,
             current: term,
@@ -215,7 +214,7 @@ impl Parser<'_> {
                 between(open, self.end_suffix(mark, UNCLOSED_SPLAT)),
             );
         }
-        self.push_newlines(Newlines::Blank);
+        self.push_newlines(Newlines::Ignored);
         let key = self.expr();
         let span = between(open, self.end_suffix(mark, UNCLOSED_INDEX));
         self.pop_newlines();
@@ -227,7 +226,7 @@ impl Parser<'_> {
 
     /// Consumes `]`. Terraform reports a missing bracket at the token where parsing resumes.
     fn end_suffix(&mut self, mark: usize, message: Message<'_>) -> Span {
-        let was_recovering = self.recovery;
+        let was_recovering = self.recovering;
         let result = self.check_since(mark).and_then(|()| {
             let token = self.read();
             (was_recovering || token.kind == Kind::CloseBracket)
@@ -235,7 +234,7 @@ impl Parser<'_> {
                 .ok_or(Abort)
         });
         let close = self.close(Kind::CloseBracket, result);
-        if self.recovery && !was_recovering {
+        if self.recovering && !was_recovering {
             self.report(close, None, message);
         }
         close

@@ -1,21 +1,22 @@
-//! Bodies: arguments and blocks.
-//!
-//! The top of the grammar. A fault in one item leaves the others to be read: the body that comes out holds what could
-//! be understood.
+//! Parses bodies, which consist of arguments and blocks. After an invalid item, parsing continues with the next one.
 
 use std::{collections::HashSet, sync::Arc};
 
 use ashlar_diag::Span;
 use foldhash::fast::RandomState;
 
+use super::{Parser, between, expect::Message};
 use crate::{
-    ast::{Attribute, Block, Body, Ident},
-    parser::{Parser, between},
+    Attribute, Block, Body, Ident,
     token::{Kind, Token},
 };
 
-const ITEM_NEEDED: &str = "Argument or block definition required";
-const ONE_LINE: &str = "Invalid single-argument block definition";
+const UNCLOSED: Message = (
+    "Unclosed configuration block",
+    "The file ends before this block is closed. Check for unbalanced braces.",
+);
+const ITEM_REQUIRED: &str = "Argument or block definition required";
+const INVALID_INLINE: &str = "Invalid single-argument block definition";
 
 /// A body whose end has not been read yet.
 struct OpenBody {
@@ -90,7 +91,7 @@ impl Parser<'_> {
         let mut last = self.span(found);
         if found.kind != expected {
             last = self.last_span();
-            if !self.recovery {
+            if !self.recovering {
                 self.unexpected_in_body(found, open.start, expected);
             }
             self.recover(expected);
@@ -108,23 +109,14 @@ impl Parser<'_> {
         let at = self.span(token);
         match token.kind {
             Kind::OpenQuote => {
-                self.error(
-                    at,
-                    None,
-                    "Invalid argument name",
-                    "Remove the quotes around the argument name.",
-                );
+                let detail = "Remove the quotes around the argument name.";
+                self.error(at, None, "Invalid argument name", detail);
             }
-            Kind::End if end == Kind::CloseBrace => {
-                let detail = "The file ends before this block is closed. Check for unbalanced braces.";
-                self.error(start, None, "Unclosed configuration block", detail);
+            Kind::End if end == Kind::CloseBrace => self.report(start, None, UNCLOSED),
+            _ => {
+                let detail = "Expected an argument name or a block type.";
+                self.error(at, None, ITEM_REQUIRED, detail);
             }
-            _ => self.error(
-                at,
-                None,
-                ITEM_NEEDED,
-                "Expected an argument name or a block type.",
-            ),
         }
     }
 
@@ -140,25 +132,22 @@ impl Parser<'_> {
             ),
             (Kind::Ident, _) => (
                 span,
-                ITEM_NEEDED,
+                ITEM_REQUIRED,
                 "Expected an equals sign and a value to set an argument, or braces to define a block.",
             ),
-            _ => (span, ITEM_NEEDED, "Expected an argument name."),
+            _ => (span, ITEM_REQUIRED, "Expected an argument name."),
         };
         self.error(span, None, summary, detail);
         self.recover_after_item();
     }
 
     /// Requires a line break after the item that begins at `start`.
-    fn end_line(&mut self, start: Span, (summary, detail): (&'static str, &'static str)) {
+    fn end_line(&mut self, start: Span, message: Message<'_>) {
         if matches!(self.peek().kind, Kind::Newline | Kind::End) {
             self.read();
             return;
         }
-        if !self.recovery {
-            let span = self.next_span();
-            self.error(span, Some(between(start, span)), summary, detail);
-        }
+        self.unexpected(Some(start), message);
         self.recover_after_item();
     }
 
@@ -171,7 +160,7 @@ impl Parser<'_> {
             expr: self.expr(),
             span: between(self.span(name), self.last_span()),
         };
-        let skipped = self.lost_since(mark);
+        let skipped = self.failed_since(mark);
         if skipped {
             self.recover_after_item();
         }
@@ -234,7 +223,7 @@ impl Parser<'_> {
             block.open = self.next_span();
             self.read();
         } else {
-            self.bad_header(block.kind.span, self.peek());
+            self.report_invalid_header(block.kind.span, self.peek());
             self.recover_after_item();
         }
         present
@@ -249,13 +238,13 @@ impl Parser<'_> {
         );
     }
 
-    fn bad_header(&mut self, kind: Span, token: Token) {
+    fn report_invalid_header(&mut self, kind: Span, token: Token) {
         let detail = match token.kind {
             Kind::Assign => {
                 "A block header cannot contain an equals sign. Remove it, or remove the labels to set an argument."
             }
             Kind::Newline => "The opening brace must be on the same line as the block type and labels.",
-            _ if self.recovery => return,
+            _ if self.recovering => return,
             _ => "Expected a quoted label or an opening brace after the block type.",
         };
         let at = self.span(token);
@@ -270,16 +259,16 @@ impl Parser<'_> {
             _ => self.reject_item(first),
         }
         // Terraform lists errors about the braces before errors about the contents.
-        let content_errors = self.take_since(mark);
-        self.close_one_line(block.kind.span, block.open);
-        self.tell(content_errors);
+        let content_errors = self.diags.split_off(mark);
+        self.close_inline_block(block.kind.span, block.open);
+        self.diags.extend(content_errors);
         self.end_block(block);
         let content = block.body.attributes.first().map(|attribute| attribute.span);
         block.body.span = Some(content.unwrap_or(between(block.open, block.close)));
         block.body.end = Some(content.map_or(block.close, |span| span.end_point()));
     }
 
-    fn close_one_line(&mut self, kind: Span, open: Span) {
+    fn close_inline_block(&mut self, kind: Span, open: Span) {
         let next = self.peek();
         let at = self.span(next);
         match next.kind {
@@ -290,26 +279,18 @@ impl Parser<'_> {
             Kind::Comma => {
                 let detail =
                     "A single-line block can contain only one argument. Put each argument on its own line.";
-                self.error(at, None, ONE_LINE, detail);
+                self.error(at, None, INVALID_INLINE, detail);
             }
             Kind::Newline => {
                 let detail =
                     "Close the block on this line, or move the argument to the line after the opening brace.";
-                self.error(at, None, ONE_LINE, detail);
+                self.error(at, None, INVALID_INLINE, detail);
             }
-            _ if self.recovery => {}
-            Kind::End => {
-                let detail = "The file ends before this block is closed. Check for unbalanced braces.";
-                self.error(
-                    open,
-                    Some(between(kind, open)),
-                    "Unclosed configuration block",
-                    detail,
-                );
-            }
+            _ if self.recovering => {}
+            Kind::End => self.report(open, Some(kind), UNCLOSED),
             _ => {
                 let detail = "Expected a closing brace after the argument of a single-line block.";
-                self.error(at, None, ONE_LINE, detail);
+                self.error(at, None, INVALID_INLINE, detail);
             }
         }
         self.recover(Kind::CloseBrace);

@@ -5,17 +5,14 @@
 
 use ashlar_diag::Span;
 
-use crate::{
-    ast::{Expr, ExprKind, For},
-    literal,
-    parser::{Parser, between, broken},
-};
+use super::{Parser, between, broken, literal};
+use crate::{Expr, ExprKind, For};
 
 /// The most tree levels that a directive adds above its body.
 const LEVELS_PER_BLOCK: u32 = 3;
 
 /// One element of a template.
-pub(crate) enum Event {
+pub(super) enum Event {
     /// Literal text or an interpolation.
     Output(Expr),
     Open(Block, Span),
@@ -23,7 +20,7 @@ pub(crate) enum Event {
 }
 
 /// A directive whose body is incomplete.
-pub(crate) enum Block {
+pub(super) enum Block {
     If(Box<Expr>),
     /// The condition and the completed first branch.
     Else(Box<Expr>, Box<Expr>),
@@ -32,7 +29,7 @@ pub(crate) enum Block {
 
 /// A directive that ends a body.
 #[derive(Clone, Copy)]
-pub(crate) enum Delimiter {
+pub(super) enum Delimiter {
     Else,
     EndIf,
     EndFor,
@@ -40,7 +37,7 @@ pub(crate) enum Delimiter {
 
 impl Delimiter {
     /// Returns the delimiter with this keyword.
-    pub(crate) fn from_keyword(word: &str) -> Option<Self> {
+    pub(super) fn from_keyword(word: &str) -> Option<Self> {
         [Self::Else, Self::EndIf, Self::EndFor]
             .into_iter()
             .find(|delimiter| delimiter.keyword() == word)
@@ -56,7 +53,7 @@ impl Delimiter {
 }
 
 /// Builds the template node. `start` and `end` are the first token inside the template and its closer.
-pub(crate) fn nest(
+pub(super) fn nest(
     parser: &mut Parser<'_>,
     events: impl Iterator<Item = Event>,
     start: Span,
@@ -99,7 +96,7 @@ pub(crate) fn nest(
         output.truncate(first);
         output.push(broken(end));
     }
-    parser.grow(u32::try_from(max_depth).map_or(u32::MAX, |depth| depth * LEVELS_PER_BLOCK));
+    parser.add_height(u32::try_from(max_depth).map_or(u32::MAX, |depth| depth * LEVELS_PER_BLOCK));
     body(output, start.end_point()).kind
 }
 

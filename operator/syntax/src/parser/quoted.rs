@@ -6,17 +6,14 @@ use std::borrow::Cow;
 
 use ashlar_diag::Span;
 
-use crate::{
-    literal,
-    parser::{Parser, between},
-    token::{Kind, Token},
-};
+use super::{Parser, between, literal};
+use crate::token::{Kind, Token};
 
 const INVALID: &str = "Invalid string literal";
 
 impl<'t> Parser<'t> {
     /// Parses a constant string and returns its text with a span that includes the quotes.
-    pub(crate) fn quoted_literal(&mut self) -> (String, Span) {
+    pub(super) fn quoted_literal(&mut self) -> (String, Span) {
         let open = self.bump();
         let pieces: Vec<Token> = std::iter::from_fn(|| self.string_piece()).collect();
         let last = self.read();
@@ -41,7 +38,7 @@ impl<'t> Parser<'t> {
 
     /// Consumes a text token or a whole template sequence, and returns its first token.
     fn string_piece(&mut self) -> Option<Token> {
-        let is_sequence = self.peek().kind.opposite() == Some(Kind::SequenceEnd);
+        let is_sequence = self.peek().kind.closer() == Some(Kind::SequenceEnd);
         let first = (is_sequence || self.at(Kind::QuotedText)).then(|| self.read());
         if is_sequence {
             self.recover(Kind::SequenceEnd);

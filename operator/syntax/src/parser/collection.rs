@@ -5,12 +5,11 @@
 
 use ashlar_diag::Span;
 
-use crate::{
-    ast::{Call, Expr, ExprKind, Ident, ObjectItem, ObjectKey},
+use super::{
+    Newlines, Parser, between,
     expect::{Abort, Message, Parsed},
-    parser::{Newlines, Parser, between},
-    token::Kind,
 };
+use crate::{Call, Expr, ExprKind, Ident, ObjectItem, ObjectKey, token::Kind};
 
 struct ListSyntax {
     closer: Kind,
@@ -25,14 +24,14 @@ struct ListSyntax {
 
 const TUPLE: ListSyntax = ListSyntax {
     closer: Kind::CloseBracket,
-    newlines: Newlines::Blank,
+    newlines: Newlines::Ignored,
     strict: false,
     missing_separator: ("Missing item separator", "Expected a comma between elements."),
     unterminated: "Unterminated tuple constructor expression",
 };
 const OBJECT: ListSyntax = ListSyntax {
     closer: Kind::CloseBrace,
-    newlines: Newlines::Count,
+    newlines: Newlines::Significant,
     strict: false,
     missing_separator: (
         "Missing attribute separator",
@@ -42,7 +41,7 @@ const OBJECT: ListSyntax = ListSyntax {
 };
 const ARGUMENTS: ListSyntax = ListSyntax {
     closer: Kind::CloseParen,
-    newlines: Newlines::Blank,
+    newlines: Newlines::Ignored,
     strict: true,
     missing_separator: (
         "Missing argument separator",
@@ -51,7 +50,7 @@ const ARGUMENTS: ListSyntax = ListSyntax {
     unterminated: "Unterminated function call",
 };
 
-const FILE_ENDS: &str =
+const UNEXPECTED_END: &str =
     "The file ends before this expression is closed. Check for unbalanced brackets, braces or parentheses.";
 const MISSING_NAME: Message = (
     "Missing function name",
@@ -97,7 +96,7 @@ impl Parser<'_> {
 
     fn invalid_separator(&mut self, syntax: &ListSyntax, open: Span, message: Message<'_>) -> Abort {
         let (at, from, message) = match self.peek().kind {
-            Kind::End => (open, None, (syntax.unterminated, FILE_ENDS)),
+            Kind::End => (open, None, (syntax.unterminated, UNEXPECTED_END)),
             _ => (self.next_span(), Some(open), message),
         };
         if !syntax.strict {
@@ -109,11 +108,11 @@ impl Parser<'_> {
     }
 
     /// Parses a term in square brackets or braces.
-    pub(crate) fn collection(&mut self) -> Expr {
+    pub(super) fn collection(&mut self) -> Expr {
         let is_object = self.at(Kind::OpenBrace);
         let syntax = if is_object { &OBJECT } else { &TUPLE };
         let open = self.bump();
-        self.push_newlines(Newlines::Blank);
+        self.push_newlines(Newlines::Ignored);
         let (kind, close) = if self.at_word("for") {
             self.for_expr(open, syntax.closer)
         } else if is_object {
@@ -152,17 +151,17 @@ impl Parser<'_> {
         let value = self.expr();
         let result = self.check_since(mark);
         // An unfinished reference or call, such as `var.`, stays in the partial tree.
-        if result.is_ok() || self.broke_off && matches!(value.kind, ExprKind::Broken) {
+        if result.is_ok() || self.last_was_incomplete && matches!(value.kind, ExprKind::Broken) {
             items.push(ObjectItem { key, value });
         }
         result
     }
 
     /// Parses a function call.
-    pub(crate) fn call(&mut self) -> Expr {
+    pub(super) fn call(&mut self) -> Expr {
         let name = match self.function_name() {
             Ok(name) => name,
-            Err(span) => return self.broken_off(span),
+            Err(span) => return self.incomplete_expr(span),
         };
         let open = self.bump();
         let mut args = Vec::new();

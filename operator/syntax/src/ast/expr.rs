@@ -1,126 +1,30 @@
-//! The tree that native and JSON syntax is read into.
-//!
-//! A body in JSON stays unread until a schema tells its arguments from its blocks ([`Unread`]). Node kinds and their ranges are those of hcl's `hclsyntax` package, since the places that diagnostics blame follow
-//! from them. The tree holds no evaluated value: numbers are kept as text, strings are NFC text.
+//! Expression nodes. Numbers are stored as source text, and strings are in NFC.
 
 use std::sync::Arc;
 
-use ashlar_diag::{Diag, Span};
+use ashlar_diag::Span;
 
-use crate::{JsonObject, JsonString, Unread};
+use super::{JsonObject, JsonString};
 
-/// A word with its place.
+/// An identifier or label with its span.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Ident {
-    /// The word.
+    /// The text.
     pub name: Arc<str>,
-    /// Its place.
+    /// The source range.
     pub span: Span,
 }
 
-/// The content of a file or block.
-#[derive(Clone, Debug, Default)]
-pub struct Body {
-    /// Arguments in source order; a name occurs once.
-    pub attributes: Vec<Attribute>,
-    /// Nested blocks in source order.
-    pub blocks: Vec<Block>,
-    /// From the opening brace to the closing one (one-line block: the argument; file: from the first token to the end).
-    pub span: Option<Span>,
-    /// The empty place behind the last token of `span`.
-    pub end: Option<Span>,
-    /// Where a missing argument is blamed, unless at the empty place at which the body begins.
-    pub missing: Option<Span>,
-    /// Faults found when the body was read by its schema.
-    pub faults: Vec<Diag>,
-    /// Items that the schema does not know, found at the same time.
-    pub unwanted: Vec<Diag>,
-    /// Set if the body of an override file was laid over it. Items that a schema does not know are then passed over, and
-    /// these arguments, which only the override sets, are still missing where they are required.
-    pub overridden: Option<Vec<Arc<str>>>,
-    /// A body in JSON that is not read yet; then there are no attributes and blocks.
-    pub unread: Option<Box<Unread>>,
-}
-
-impl Body {
-    /// The argument with this name.
-    pub fn attribute(&self, name: &str) -> Option<&Attribute> {
-        self.attributes
-            .iter()
-            .find(|attribute| &*attribute.name.name == name)
-    }
-
-    /// Where a missing argument is blamed (hcl `MissingItemRange`).
-    pub fn missing_item(&self) -> Option<Span> {
-        self.missing.or(self.span.map(|span| Span {
-            end: span.start,
-            ..span
-        }))
-    }
-
-    /// Does it hold no items at all?
-    pub fn is_empty(&self) -> bool {
-        let unread = self.unread.as_deref();
-        self.attributes.is_empty() && self.blocks.is_empty() && unread.is_none_or(Unread::is_empty)
-    }
-
-    /// All nested blocks of this type, in source order.
-    pub fn blocks_of<'a>(&'a self, kind: &'a str) -> impl Iterator<Item = &'a Block> {
-        self.blocks.iter().filter(move |block| &*block.kind.name == kind)
-    }
-}
-
-/// `name = expression`.
-#[derive(Clone, Debug)]
-pub struct Attribute {
-    /// The argument's name.
-    pub name: Ident,
-    /// The place of `=`.
-    pub equals: Span,
-    /// The value.
-    pub expr: Expr,
-    /// The whole item.
-    pub span: Span,
-}
-
-/// `type "label" { … }`.
-#[derive(Clone, Debug)]
-pub struct Block {
-    /// The block's type.
-    pub kind: Ident,
-    /// Its labels, quotes removed; a label's span includes its quotes.
-    pub labels: Vec<Ident>,
-    /// What stands in the braces.
-    pub body: Body,
-    /// The place of `{`.
-    pub open: Span,
-    /// The place of `}`.
-    pub close: Span,
-    /// The header in JSON, where it is the bracket that the value begins with.
-    pub bracket: Option<Span>,
-}
-
-impl Block {
-    /// The header: from the type to the last label (hcl `Block.DefRange`).
-    pub fn header(&self) -> Span {
-        self.bracket.unwrap_or_else(|| {
-            self.labels
-                .last()
-                .map_or(self.kind.span, |last| self.kind.span.to(last.span))
-        })
-    }
-}
-
-/// An expression with its place.
+/// An expression with its span.
 #[derive(Debug)]
 pub struct Expr {
-    /// What it is.
+    /// The node and its operands.
     pub kind: ExprKind,
-    /// Its whole range.
+    /// The range of the whole expression.
     pub span: Span,
 }
 
-/// The forms of expression. Names in brackets are hclsyntax's.
+/// The kinds of expression. The names in parentheses are the corresponding `hclsyntax` nodes.
 #[derive(Clone, Debug)]
 pub enum ExprKind {
     /// `null`, `true`, `1.5`, or a piece of template text (LiteralValueExpr).
@@ -129,14 +33,14 @@ pub enum ExprKind {
     Traversal(Traversal),
     /// Static steps on any other expression (RelativeTraversalExpr).
     Relative {
-        /// What the steps are taken from.
+        /// The expression that the steps apply to.
         source: Box<Expr>,
-        /// At least one.
+        /// The steps, of which there is at least one.
         steps: Vec<Step>,
     },
     /// `collection[key]` with a key that is not a literal (IndexExpr).
     Index {
-        /// What is indexed.
+        /// The indexed expression.
         collection: Box<Expr>,
         /// The key.
         key: Box<Expr>,
@@ -145,14 +49,14 @@ pub enum ExprKind {
     },
     /// `source.*…` or `source[*]…` (SplatExpr).
     Splat {
-        /// What is iterated.
+        /// The collection to iterate over.
         source: Box<Expr>,
         /// Applied to each element; its innermost source is [`ExprKind::Item`].
         each: Box<Expr>,
-        /// The place of `.*` or `[*]`.
+        /// The span of `.*` or `[*]`.
         marker: Span,
     },
-    /// The present element of the splat around it (AnonSymbolExpr).
+    /// The current element of the enclosing splat (AnonSymbolExpr).
     Item,
     /// `name(args…)` (FunctionCallExpr).
     Call(Call),
@@ -160,9 +64,9 @@ pub enum ExprKind {
     Conditional {
         /// The condition.
         condition: Box<Expr>,
-        /// Chosen when true.
+        /// The result if the condition is true.
         yes: Box<Expr>,
-        /// Chosen when false.
+        /// The result if the condition is false.
         no: Box<Expr>,
     },
     /// `left op right` (BinaryOpExpr).
@@ -180,7 +84,7 @@ pub enum ExprKind {
         op: UnaryOp,
         /// The operand.
         operand: Box<Expr>,
-        /// The operator's place.
+        /// The span of the operator.
         symbol: Span,
     },
     /// `( inner )` (ParenthesesExpr).
@@ -189,31 +93,31 @@ pub enum ExprKind {
     Tuple {
         /// The elements.
         items: Vec<Expr>,
-        /// The place of `[`.
+        /// The span of `[`.
         open: Span,
     },
     /// `{ k = v }` (ObjectConsExpr).
     Object {
         /// The items in source order, keys possibly repeated.
         items: Vec<ObjectItem>,
-        /// The place of `{`.
+        /// The span of `{`.
         open: Span,
     },
     /// `[for …]`, `{for …}` (ForExpr).
     For(Box<For>),
-    /// A quoted or heredoc template of other than exactly one interpolation (TemplateExpr).
+    /// A quoted or heredoc template, unless it consists of a single interpolation (TemplateExpr).
     Template(Vec<Expr>),
     /// `"${inner}"` (TemplateWrapExpr).
     Wrap(Box<Expr>),
     /// The body of `%{ for }`: a tuple whose elements are joined as text (TemplateJoinExpr).
     Join(Box<Expr>),
-    /// A number, `true`, `false` or `null` in JSON, which is no bare word.
+    /// A JSON number, bool or null. Unlike a native literal, it cannot be used as a keyword.
     JsonScalar(Literal),
     /// A string in JSON.
     JsonString(Box<JsonString>),
     /// An object in JSON.
     JsonObject(JsonObject),
-    /// A place where no expression could be read; a diagnostic told so (ExprSyntaxError).
+    /// A placeholder for invalid syntax, which has already been reported (ExprSyntaxError).
     Broken,
 }
 
@@ -224,9 +128,9 @@ pub enum Literal {
     Null,
     /// `true` or `false`.
     Bool(bool),
-    /// A number as it was written.
+    /// The source text of a number.
     Number(Arc<str>),
-    /// Text, escapes resolved, in NFC.
+    /// A string in NFC, with escapes decoded.
     String(Arc<str>),
 }
 
@@ -235,7 +139,7 @@ pub enum Literal {
 pub struct Traversal {
     /// The first name.
     pub root: Ident,
-    /// What follows.
+    /// The attribute accesses and indexes after the root.
     pub steps: Vec<Step>,
 }
 
@@ -268,7 +172,7 @@ pub enum Step {
 }
 
 impl Step {
-    /// The step's place.
+    /// The step's source range.
     pub fn span(&self) -> Span {
         match self {
             Step::Attr { span, .. } | Step::Index { span, .. } => *span,
@@ -279,15 +183,15 @@ impl Step {
 /// A function call.
 #[derive(Clone, Debug)]
 pub struct Call {
-    /// The name, namespaces joined with `::`, as written.
+    /// The function name, including any `::` namespaces.
     pub name: Ident,
     /// The arguments.
     pub args: Vec<Expr>,
-    /// Was the last argument followed by `...`?
+    /// Whether `...` follows the last argument.
     pub expand_last: bool,
-    /// The place of `(`.
+    /// The span of `(`.
     pub open: Span,
-    /// The place of `)`.
+    /// The span of `)`.
     pub close: Span,
 }
 
@@ -305,12 +209,12 @@ pub struct ObjectItem {
 pub struct ObjectKey {
     /// The expression as parsed: a bare name is a root-only traversal (or a keyword literal).
     pub expr: Expr,
-    /// Was it in parentheses, so that even a bare name is evaluated?
+    /// Whether the key is in parentheses, which makes a bare name a reference instead of a literal key.
     pub forced: bool,
 }
 
 impl ObjectKey {
-    /// The key as a bare word (`a`, `true`, `null`), which is then its text (hcl `ExprAsKeyword`).
+    /// Returns the key's text if it is a bare word, such as `a`, `true` or `null`.
     pub fn keyword(&self) -> Option<&str> {
         if self.forced { None } else { self.expr.keyword() }
     }
@@ -319,11 +223,11 @@ impl ObjectKey {
 /// A for expression.
 #[derive(Clone, Debug)]
 pub struct For {
-    /// The first of two names.
+    /// The key variable: `k` in `for k, v in`.
     pub key_name: Option<Ident>,
-    /// The only or second name.
+    /// The value variable: `v` in `for v in` or `for k, v in`.
     pub value_name: Ident,
-    /// What is iterated.
+    /// The collection to iterate over.
     pub collection: Expr,
     /// The key expression of `{for …}`; `None` in `[for …]`.
     pub key: Option<Expr>,
@@ -331,17 +235,17 @@ pub struct For {
     pub value: Expr,
     /// The `if` clause.
     pub condition: Option<Expr>,
-    /// Was the value followed by `...`?
+    /// Whether `...` follows the value, which groups the results by key.
     pub group: bool,
-    /// The place of the opening bracket.
+    /// The span of the opening bracket.
     pub open: Span,
-    /// The place of the closing bracket.
+    /// The span of the closing bracket.
     pub close: Span,
 }
 
-/// Operators of two operands.
+/// A binary operator.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-#[expect(missing_docs, reason = "each variant is its symbol's name")]
+#[expect(missing_docs, reason = "the variant names are self-explanatory")]
 pub enum BinaryOp {
     Or,
     And,
@@ -358,7 +262,7 @@ pub enum BinaryOp {
     Modulo,
 }
 
-/// Operators of one operand.
+/// A unary operator.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum UnaryOp {
     /// `-`
@@ -391,20 +295,29 @@ impl Clone for Expr {
 }
 
 impl Expr {
-    /// The expression as a bare word, as hcl's `ExprAsKeyword`: a traversal without steps, or a keyword literal; in JSON, a
-    /// string of it.
+    /// Returns the text of a bare word: a traversal without steps, `true`, `false`, `null`, or a JSON string that
+    /// contains one identifier.
     pub fn keyword(&self) -> Option<&str> {
         match &self.kind {
             ExprKind::Traversal(traversal) if traversal.steps.is_empty() => Some(&traversal.root.name),
             ExprKind::Literal(Literal::Bool(true)) => Some("true"),
             ExprKind::Literal(Literal::Bool(false)) => Some("false"),
             ExprKind::Literal(Literal::Null) => Some("null"),
-            ExprKind::JsonString(string) => string.word(),
+            ExprKind::JsonString(string) => string.keyword(),
             _ => None,
         }
     }
 
-    /// The place that hcl's `StartRange` gives: what a diagnostic blames that tells of an operand or argument.
+    /// Whether the expression came from JSON. An empty array returns false, because it is identical to an empty tuple.
+    pub fn is_json(&self) -> bool {
+        match &self.kind {
+            ExprKind::JsonScalar(_) | ExprKind::JsonString(_) | ExprKind::JsonObject(_) => true,
+            ExprKind::Tuple { items, .. } => items.first().is_some_and(Expr::is_json),
+            _ => false,
+        }
+    }
+
+    /// The part of the expression that a diagnostic about an operand or argument highlights, like HCL's `StartRange`.
     pub fn start(&self) -> Span {
         match &self.kind {
             ExprKind::Index { brackets, .. } => Span {

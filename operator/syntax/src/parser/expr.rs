@@ -6,13 +6,8 @@
 
 use ashlar_diag::Span;
 
-use crate::{
-    ast::{BinaryOp, Expr, ExprKind, Literal, Traversal, UnaryOp},
-    expect::Message,
-    literal,
-    parser::{Newlines, Parser, UNITS_PER_LEVEL, broken},
-    token::Kind,
-};
+use super::{Newlines, Parser, UNITS_PER_LEVEL, broken, expect::Message, literal};
+use crate::{BinaryOp, Expr, ExprKind, Literal, Traversal, UnaryOp, token::Kind};
 
 const EXTRA_INPUT: Message = (
     "Extra characters after expression",
@@ -75,7 +70,7 @@ enum State {
 
 impl Parser<'_> {
     /// Parses an expression that makes up the whole input.
-    pub(crate) fn whole(&mut self) -> Expr {
+    pub(crate) fn standalone_expr(&mut self) -> Expr {
         let expr = self.expr();
         if !self.at(Kind::End) {
             self.unexpected(None, EXTRA_INPUT);
@@ -84,11 +79,11 @@ impl Parser<'_> {
     }
 
     /// Parses one expression.
-    pub(crate) fn expr(&mut self) -> Expr {
+    pub(super) fn expr(&mut self) -> Expr {
         if !self.enter(1) {
             return broken(self.next_span());
         }
-        let (outer, mark) = (self.measure(), self.mark());
+        let (outer, mark) = (self.take_height(), self.mark());
         let mut stack = Vec::new();
         let mut state = State::ExpectTerm;
         loop {
@@ -97,7 +92,7 @@ impl Parser<'_> {
                 State::Term(term) => State::Operand(self.postfix(term)),
                 State::Operand(operand) => self.shift_or_reduce(&mut stack, operand, mark),
                 State::Done(expr) => {
-                    self.merge(outer);
+                    self.merge_height(outer);
                     self.leave(1);
                     return expr;
                 }
@@ -123,12 +118,12 @@ impl Parser<'_> {
     fn shift(&mut self, stack: &mut Vec<Frame>, pending: Pending) -> State {
         self.read();
         if matches!(pending, Pending::Group(_)) {
-            self.push_newlines(Newlines::Blank);
+            self.push_newlines(Newlines::Ignored);
         }
         stack.push(Frame {
             pending,
             mark: self.mark(),
-            height: self.measure(),
+            height: self.take_height(),
         });
         // At the nesting limit the input ends, which unwinds the stack.
         self.enter(1);
@@ -137,7 +132,7 @@ impl Parser<'_> {
 
     fn shift_or_reduce(&mut self, stack: &mut Vec<Frame>, operand: Expr, start_mark: usize) -> State {
         let top = stack.last();
-        if !self.lost_since(top.map_or(start_mark, |frame| frame.mark)) {
+        if !self.failed_since(top.map_or(start_mark, |frame| frame.mark)) {
             let minimum = top.and_then(Frame::min_precedence);
             let next = self.peek().kind;
             if let Some((op, precedence)) = binary_op(next)
@@ -166,12 +161,12 @@ impl Parser<'_> {
         let extends_chain =
             matches!(&pending, Pending::Infix(left, ..) if matches!(left.kind, ExprKind::Binary { .. }));
         // `node` adds a whole level, but a further operator in a chain counts as only one unit.
-        self.merge(height.saturating_sub(if extends_chain { UNITS_PER_LEVEL - 1 } else { 0 }));
+        self.merge_height(height.saturating_sub(if extends_chain { UNITS_PER_LEVEL - 1 } else { 0 }));
         let end = operand.span;
         let operand = Box::new(operand);
         let (start, kind) = match pending {
             Pending::Infix(first, ..) | Pending::Then(first) | Pending::Else(first, _)
-                if self.lost_since(mark) =>
+                if self.failed_since(mark) =>
             {
                 return State::Operand(*first);
             }
@@ -209,14 +204,14 @@ impl Parser<'_> {
     }
 
     fn close_group(&mut self, open: Span, inner: Box<Expr>, mark: usize) -> Expr {
-        if self.errors_since(mark) || self.is_halted() {
+        if self.errors_since(mark) || self.halted {
             self.recover(Kind::CloseParen);
             return *inner;
         }
         // Any other token is treated as a mistyped parenthesis.
         let close = self.eat(Kind::CloseParen).unwrap_or_else(|| {
             self.report(self.next_span(), Some(open), MISSING_PAREN);
-            self.recovery = true;
+            self.recovering = true;
             self.bump()
         });
         self.node(ExprKind::Parens(inner), open, close)
@@ -241,8 +236,8 @@ impl Parser<'_> {
                     INVALID_OPERAND
                 };
                 self.unexpected(None, message);
-                self.recovery = true;
-                self.broke_off = false;
+                self.recovering = true;
+                self.last_was_incomplete = false;
                 return broken(span);
             }
         };

@@ -2,13 +2,8 @@
 
 use ashlar_diag::Span;
 
-use crate::{
-    ast::{Literal, Step, Traversal},
-    expect::Message,
-    literal,
-    parser::{Parser, between},
-    token::Kind,
-};
+use super::{Parser, between, expect::Message, literal};
+use crate::{Literal, Step, Traversal, token::Kind};
 
 /// The part of a step that is expected next. Spans locate the step's first token.
 enum Expected {
@@ -47,7 +42,7 @@ impl Expected {
 
 impl Parser<'_> {
     /// Parses a reference that makes up the whole input. After an error, returns the steps that precede it.
-    pub(crate) fn path(&mut self) -> Option<Traversal> {
+    pub(crate) fn standalone_traversal(&mut self) -> Option<Traversal> {
         let root = self.ident(self.peek());
         let message = ("Variable name required", "A reference must start with a name.");
         self.require(Kind::Ident, None, message).ok()?;

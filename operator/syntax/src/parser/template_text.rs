@@ -8,11 +8,8 @@ use std::ops::Range;
 use ashlar_diag::Span;
 use unicode_segmentation::UnicodeSegmentation;
 
-use crate::{
-    ast::{Expr, ExprKind},
-    directive::Event,
-    literal,
-};
+use super::{directive::Event, literal};
+use crate::{Expr, ExprKind};
 
 /// The text between two template sequences.
 #[derive(Default)]
@@ -52,7 +49,7 @@ impl Run {
 }
 
 /// The content of a template in source order.
-pub(crate) struct Content {
+pub(super) struct Content {
     /// Each sequence with the text before it.
     sequences: Vec<(Run, Event)>,
     tail: Run,
@@ -73,7 +70,7 @@ impl Content {
     }
 
     /// Appends the text of one token. Blank lines do not affect the margin and keep their whitespace.
-    pub(crate) fn push_text(&mut self, text: &str, span: Span) {
+    pub(super) fn push_text(&mut self, text: &str, span: Span) {
         let ends_line = text.ends_with('\n');
         let run = &mut self.tail;
         if self.at_line_start && self.margin > 0 {
@@ -89,7 +86,7 @@ impl Content {
     }
 
     /// Appends an interpolation or directive.
-    pub(crate) fn push_sequence(&mut self, event: Event) {
+    pub(super) fn push_sequence(&mut self, event: Event) {
         if std::mem::take(&mut self.at_line_start) {
             self.margin = 0;
         }
@@ -97,7 +94,7 @@ impl Content {
     }
 
     /// Removes and returns the interpolated expression if the template contains nothing else.
-    pub(crate) fn take_sole_interpolation(&mut self) -> Option<Expr> {
+    pub(super) fn take_sole_interpolation(&mut self) -> Option<Expr> {
         let ([(Run { span: None, .. }, Event::Output(_))], None) =
             (self.sequences.as_slice(), self.tail.span)
         else {
@@ -110,7 +107,7 @@ impl Content {
     }
 
     /// Returns the literals, interpolations and directives in source order.
-    pub(crate) fn into_events(self) -> impl Iterator<Item = Event> {
+    pub(super) fn into_events(self) -> impl Iterator<Item = Event> {
         let margin = self.margin;
         self.sequences
             .into_iter()

@@ -1,0 +1,64 @@
+//! Maps offsets in parsed text to spans in its file. They differ if the text is the contents of a JSON string.
+
+use ashlar_diag::{FileId, Span, json::Escape};
+
+/// The location of the parsed text in its file.
+#[derive(Clone, Copy)]
+pub(crate) struct Origin<'t> {
+    file: FileId,
+    start: u32,
+    escapes: &'t [Escape],
+    /// The text, if its positions are shifted back by one character.
+    shifted_text: Option<&'t str>,
+}
+
+impl<'t> Origin<'t> {
+    /// The origin of a whole file.
+    pub(crate) fn file(file: FileId) -> Self {
+        Self::string(file, 0, &[])
+    }
+
+    /// The origin of a JSON string's contents. `start` is the offset after the opening quote.
+    pub(crate) fn string(file: FileId, start: u32, escapes: &'t [Escape]) -> Self {
+        Self {
+            file,
+            start,
+            escapes,
+            shifted_text: None,
+        }
+    }
+
+    /// Counts positions from the opening quote, as HCL does for a reference or type in a JSON string.
+    pub(crate) fn counted_from_quote(self, text: &'t str) -> Self {
+        Self {
+            shifted_text: Some(text),
+            ..self
+        }
+    }
+
+    fn file_offset(&self, mut offset: u32) -> u32 {
+        if let Some(text) = self.shifted_text {
+            let before = text
+                .get(..offset as usize)
+                .and_then(|before| before.char_indices().next_back());
+            match before {
+                Some((before, _)) => offset = u32::try_from(before).unwrap_or(offset),
+                None => return self.start.saturating_sub(1),
+            }
+        }
+        let preceding = self.escapes.partition_point(|escape| escape.end <= offset);
+        let last = preceding.checked_sub(1).and_then(|last| self.escapes.get(last));
+        offset
+            .saturating_add(self.start)
+            .saturating_add(last.map_or(0, |escape| escape.shift))
+    }
+
+    /// Converts a range of the text to a span in the file.
+    pub(crate) fn span(&self, start: u32, end: u32) -> Span {
+        Span {
+            file: self.file,
+            start: self.file_offset(start),
+            end: self.file_offset(end),
+        }
+    }
+}

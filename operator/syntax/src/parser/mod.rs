@@ -1,0 +1,397 @@
+//! The parser for native syntax. This file has the token cursor, error recovery and nesting limits, and the submodules
+//! have the grammar.
+//!
+//! Recovery follows `hclsyntax`: skip to the matching closing bracket, suppress likely follow-on errors, and continue
+//! with the next item of the body.
+
+mod body;
+mod collection;
+mod directive;
+mod expect;
+mod expr;
+mod for_expr;
+pub(crate) mod literal;
+mod postfix;
+mod quoted;
+mod template;
+mod template_text;
+#[cfg(test)]
+mod tests;
+mod traversal;
+
+use std::{borrow::Cow, cell::RefCell, collections::HashSet, sync::Arc};
+
+use ashlar_diag::{Diag, Span};
+use foldhash::fast::RandomState;
+
+use crate::{
+    ast::{Expr, ExprKind, Ident},
+    lexer::{self, StartMode},
+    origin::Origin,
+    token::{self, Kind, Token},
+};
+
+/// The maximum nesting of constructs and height of an expression tree (see [`UNITS_PER_LEVEL`]). It bounds the stack
+/// needed to parse, walk and drop a tree. Parsing uses less than 1.5 MiB in an unoptimized build.
+pub(crate) const DEPTH_LIMIT: u32 = 400;
+
+/// Heights are measured in units. An operator that extends a chain adds one unit, because only dropping a chain recurses.
+const UNITS_PER_LEVEL: u32 = 32;
+
+/// The state of one parse.
+pub(crate) struct Parser<'t> {
+    text: &'t str,
+    origin: Origin<'t>,
+    tokens: Vec<Token>,
+    next: usize,
+    newlines: Vec<bool>,
+    /// The identifiers and labels read so far. Equal ones share their text.
+    names: RefCell<HashSet<Arc<str>, RandomState>>,
+    /// Set by the first error recovery. Later input may be misparsed, so most further errors are suppressed.
+    recovering: bool,
+    /// Whether the last invalid expression came from [`Parser::incomplete_expr`].
+    last_was_incomplete: bool,
+    diags: Vec<Diag>,
+    /// How many constructs are open.
+    depth: u32,
+    /// The height of the tallest tree completed since [`Parser::take_height`].
+    height: u32,
+    /// Whether the nesting limit was reached, which ends parsing and error reporting.
+    halted: bool,
+    /// Lets tests check that parsing is linear.
+    #[cfg(test)]
+    tokens_examined: std::cell::Cell<usize>,
+}
+
+/// Whether line breaks end items or count as whitespace.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Newlines {
+    Significant,
+    Ignored,
+}
+
+impl<'t> Parser<'t> {
+    /// Tokenizes the text. Invalid tokens are reported before all other errors.
+    pub(crate) fn new(text: &'t str, origin: Origin<'t>, start: StartMode) -> Self {
+        let mut diags = Vec::new();
+        // Spans use 32-bit offsets.
+        let text = if u32::try_from(text.len()).is_ok() {
+            text
+        } else {
+            diags.push(Diag::error(
+                "File too large",
+                "A source file must be smaller than 4 GiB.",
+            ));
+            ""
+        };
+        let tokens = lexer::tokens(text, start);
+        diags.extend(token::errors(text, &origin, &tokens));
+        Self {
+            text,
+            origin,
+            tokens,
+            next: 0,
+            newlines: Vec::new(),
+            names: RefCell::default(),
+            recovering: false,
+            last_was_incomplete: false,
+            diags,
+            depth: 0,
+            height: 0,
+            halted: false,
+            #[cfg(test)]
+            tokens_examined: std::cell::Cell::default(),
+        }
+    }
+
+    /// The token boundaries next to a non-ASCII character. Column counting must not join a grapheme cluster across
+    /// them.
+    pub(crate) fn column_breaks(&self) -> Vec<u32> {
+        let is_non_ascii = |offset: Option<u32>| {
+            let byte = offset.and_then(|offset| self.text.as_bytes().get(offset as usize));
+            byte.is_some_and(|byte| !byte.is_ascii())
+        };
+        let starts = self.tokens.iter().map(|token| token.start);
+        starts
+            .filter(|start| is_non_ascii(Some(*start)) || is_non_ascii(start.checked_sub(1)))
+            .collect()
+    }
+
+    /// Returns the diagnostics in reporting order.
+    pub(crate) fn finish(self) -> Vec<Diag> {
+        self.diags
+    }
+
+    fn find(&self, mut index: usize) -> (Token, usize) {
+        let counting = self.newlines.last() != Some(&false);
+        while let Some(&token) = self.tokens.get(index) {
+            index += 1;
+            #[cfg(test)]
+            self.tokens_examined.set(self.tokens_examined.get() + 1);
+            match token.kind {
+                Kind::Newline if !counting => {}
+                Kind::Comment => {
+                    // A line comment includes its line break, which can end an item.
+                    if counting && self.token_text(token).ends_with('\n') {
+                        return (
+                            Token {
+                                kind: Kind::Newline,
+                                ..token
+                            },
+                            index,
+                        );
+                    }
+                }
+                _ => return (token, index),
+            }
+        }
+        let end = u32::try_from(self.text.len()).unwrap_or(u32::MAX);
+        (
+            Token {
+                kind: Kind::End,
+                start: end,
+                end,
+            },
+            self.tokens.len(),
+        )
+    }
+
+    /// Returns the next token without consuming it. Past the end of the input, this is always [`Kind::End`].
+    fn peek(&self) -> Token {
+        self.find(self.next).0
+    }
+
+    /// Returns the kind of the token after the next one.
+    fn peek_second(&self) -> Kind {
+        self.find(self.find(self.next).1).0.kind
+    }
+
+    fn at(&self, kind: Kind) -> bool {
+        self.peek().kind == kind
+    }
+
+    /// Whether the next token is the identifier `word`.
+    fn at_word(&self, word: &str) -> bool {
+        let next = self.peek();
+        next.kind == Kind::Ident && self.token_text(next) == word
+    }
+
+    /// Consumes the next token.
+    fn read(&mut self) -> Token {
+        let (token, next) = self.find(self.next);
+        self.next = next;
+        token
+    }
+
+    /// The span of the last consumed token, or of the next token if none has been consumed.
+    fn last_span(&self) -> Span {
+        match self.next.checked_sub(1).and_then(|index| self.tokens.get(index)) {
+            Some(token) => self.span(*token),
+            None => self.span(self.peek()),
+        }
+    }
+
+    fn span(&self, token: Token) -> Span {
+        self.origin.span(token.start, token.end)
+    }
+
+    /// Converts a byte range of the text to a span.
+    fn range_span(&self, start: usize, end: usize) -> Span {
+        let clamp = |index: usize| u32::try_from(index).unwrap_or(u32::MAX);
+        self.origin.span(clamp(start), clamp(end))
+    }
+
+    fn next_span(&self) -> Span {
+        self.span(self.peek())
+    }
+
+    fn token_text(&self, token: Token) -> &'t str {
+        self.text
+            .get(token.start as usize..token.end as usize)
+            .unwrap_or("")
+    }
+
+    fn ident(&self, token: Token) -> Ident {
+        Ident {
+            name: self.name(self.token_text(token)),
+            span: self.span(token),
+        }
+    }
+
+    /// Returns the shared copy of a name.
+    fn name(&self, text: &str) -> Arc<str> {
+        let mut names = self.names.borrow_mut();
+        names.get(text).cloned().unwrap_or_else(|| {
+            let name = Arc::<str>::from(text);
+            names.insert(name.clone());
+            name
+        })
+    }
+
+    /// Sets the treatment of line breaks until the matching [`Parser::pop_newlines`].
+    pub(crate) fn push_newlines(&mut self, newlines: Newlines) {
+        self.newlines.push(newlines == Newlines::Significant);
+    }
+
+    fn pop_newlines(&mut self) {
+        self.newlines.pop();
+    }
+
+    /// Reports an error, unless parsing has halted.
+    fn error(
+        &mut self,
+        at: Span,
+        context: Option<Span>,
+        summary: impl Into<Cow<'static, str>>,
+        detail: impl Into<String>,
+    ) {
+        if self.halted {
+            return;
+        }
+        let mut diag = Diag::error(summary, detail).at(at);
+        diag.context = context;
+        self.diags.push(diag);
+    }
+
+    /// Returns a checkpoint for [`Parser::errors_since`].
+    fn mark(&self) -> usize {
+        self.diags.len()
+    }
+
+    /// Whether any error was reported after the checkpoint.
+    fn errors_since(&self, mark: usize) -> bool {
+        self.diags.len() > mark
+    }
+
+    /// Whether the caller must abandon its construct, because an error after the checkpoint made the position
+    /// unreliable.
+    fn failed_since(&self, mark: usize) -> bool {
+        self.recovering && self.errors_since(mark) || self.halted
+    }
+
+    /// Enters recovery mode and discards tokens through the first that `is_last` accepts, which is returned.
+    fn skip_through(&mut self, mut is_last: impl FnMut(Kind) -> bool) -> Token {
+        self.recovering = true;
+        loop {
+            let token = self.read();
+            if token.kind == Kind::End || is_last(token.kind) {
+                return token;
+            }
+        }
+    }
+
+    /// Skips through the first unmatched `closer`.
+    fn recover(&mut self, closer: Kind) -> Token {
+        let mut balance = 0;
+        self.skip_through(|kind| {
+            balance += i64::from(kind.closer() == Some(closer)) - i64::from(kind == closer);
+            balance < 0
+        })
+    }
+
+    /// Skips through the next parenthesized list.
+    fn skip_arguments(&mut self) {
+        self.skip_through(|kind| kind == Kind::OpenParen);
+        self.recover(Kind::CloseParen);
+    }
+
+    /// Skips through the first line break outside brackets. A closer also ends any unclosed brackets inside it.
+    fn recover_after_item(&mut self) {
+        use Kind::{CloseBrace, CloseBracket, CloseHeredoc, CloseParen, CloseQuote, SequenceEnd};
+        let mut open_closers = Vec::new();
+        self.skip_through(|kind| {
+            if matches!(
+                kind,
+                CloseBrace | CloseBracket | CloseHeredoc | CloseParen | CloseQuote | SequenceEnd
+            ) {
+                open_closers.truncate(
+                    open_closers
+                        .iter()
+                        .rposition(|closer: &Kind| *closer == kind)
+                        .unwrap_or(0),
+                );
+            } else {
+                open_closers.extend(kind.closer());
+            }
+            kind == Kind::Newline && open_closers.is_empty()
+        });
+    }
+
+    /// Enters a nested construct, or halts and returns false at the nesting limit. Each successful call needs a
+    /// [`Parser::leave`] with the same `weight`, which exceeds 1 for constructs that use more stack.
+    fn enter(&mut self, weight: u32) -> bool {
+        if self.depth + weight > DEPTH_LIMIT {
+            self.halt();
+            return false;
+        }
+        self.depth += weight;
+        true
+    }
+
+    fn leave(&mut self, weight: u32) {
+        self.depth = self.depth.saturating_sub(weight);
+    }
+
+    /// Resets the height to measure a subtree. Pass the result to [`Parser::merge_height`] afterward.
+    fn take_height(&mut self) -> u32 {
+        std::mem::replace(&mut self.height, 0)
+    }
+
+    /// Combines the subtree's height with the one saved by [`Parser::take_height`].
+    fn merge_height(&mut self, outer: u32) {
+        self.height = self.height.max(outer);
+    }
+
+    /// Adds levels above the measured subtree, and halts if it becomes too tall.
+    fn add_height(&mut self, levels: u32) {
+        self.height = self.height.saturating_add(levels.saturating_mul(UNITS_PER_LEVEL));
+        if self.height > DEPTH_LIMIT * UNITS_PER_LEVEL {
+            self.halt();
+        }
+    }
+
+    /// Creates the parent of the measured expressions and counts it toward the height limit.
+    fn node(&mut self, kind: ExprKind, start: Span, end: Span) -> Expr {
+        self.add_height(1);
+        Expr {
+            kind,
+            span: between(start, end),
+        }
+    }
+
+    fn halt(&mut self) {
+        if !self.halted {
+            let at = self.next_span();
+            let detail = format!(
+                "Nesting is limited to {DEPTH_LIMIT} levels, and {UNITS_PER_LEVEL} chained operators count as one level. Move \
+                 parts of this expression into local values."
+            );
+            self.error(at, None, "Excessive nesting", detail);
+        }
+        self.halted = true;
+        self.recovering = true;
+        self.next = self.tokens.len();
+    }
+
+    /// Returns the placeholder for an expression with a valid start, such as `var.`.
+    fn incomplete_expr(&mut self, span: Span) -> Expr {
+        self.last_was_incomplete = true;
+        broken(span)
+    }
+}
+
+/// The span from the start of `from` to the end of `to`. It is empty if they are in reverse order.
+fn between(from: Span, to: Span) -> Span {
+    Span {
+        end: to.end.max(from.start),
+        ..from
+    }
+}
+
+/// Returns the placeholder for an invalid expression.
+pub(crate) fn broken(span: Span) -> Expr {
+    Expr {
+        kind: ExprKind::Broken,
+        span,
+    }
+}
