@@ -10,11 +10,11 @@ use crate::{
 /// An action in the configuration, without instance keys.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct ConfigAction {
-    /// The module that declares it.
+    /// The module that declares the action.
     pub module: Module,
-    /// The type.
+    /// The action type.
     pub kind: Arc<str>,
-    /// The name.
+    /// The action's name.
     pub name: Arc<str>,
 }
 
@@ -32,29 +32,28 @@ impl std::str::FromStr for ConfigAction {
 
     fn from_str(text: &str) -> Result<Self, ParseError> {
         let instance: ActionInstance = text.parse()?;
-        let is_keyed = |(_, key): &(Arc<str>, InstanceKey)| *key != InstanceKey::None;
-        if instance.key != InstanceKey::None || instance.module.0.iter().any(is_keyed) {
+        if instance.key != InstanceKey::None || instance.module.has_keys() {
             return Err(ParseError::new(text, 0, "instance keys are not allowed here"));
         }
         Ok(instance.config())
     }
 }
 
-/// One instance of an action: what is invoked.
+/// One instance of an action in a module instance.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct ActionInstance {
     /// The module instance.
     pub module: ModuleInstance,
-    /// The type.
+    /// The action type.
     pub kind: Arc<str>,
-    /// The name.
+    /// The action's name.
     pub name: Arc<str>,
-    /// Which of its instances.
+    /// The instance key.
     pub key: InstanceKey,
 }
 
 impl ActionInstance {
-    /// The action in the configuration.
+    /// The address without instance keys.
     pub fn config(&self) -> ConfigAction {
         ConfigAction {
             module: self.module.config(),
@@ -78,8 +77,9 @@ impl std::str::FromStr for ActionInstance {
 
     fn from_str(text: &str) -> Result<Self, ParseError> {
         let mut reader = Reader::new(text);
-        let module = reader.module_instance_prefix()?;
-        let (kind, name) = reader.action()?;
+        let module = ModuleInstance::read_prefix(&mut reader)?;
+        reader.require("action.", "an action address must start with `action.`")?;
+        let (kind, name) = reader.type_and_name()?;
         let key = reader.key()?;
         reader.finish(ActionInstance {
             module,

@@ -6,6 +6,9 @@
 //! - [`Target`] selects modules or resources for a partial run.
 //! - [`Version`] and [`Constraints`] select provider and module releases.
 //!
+//! Imports point from left to right: `target`; `action`, `provider` and `resource`; `module`; `parse`; `key`. The
+//! `version` module is independent.
+//!
 //! # Invariants
 //!
 //! - `Display` and `FromStr` are exact inverses for addresses. Only serialized formats store them as strings.
@@ -13,6 +16,8 @@
 //! - The crate does not check whether an addressed object exists.
 
 mod action;
+mod compat;
+mod key;
 mod module;
 mod parse;
 mod provider;
@@ -21,7 +26,8 @@ mod target;
 mod version;
 
 pub use action::{ActionInstance, ConfigAction};
-pub use module::{InstanceKey, Module, ModuleInstance};
+pub use key::InstanceKey;
+pub use module::{Module, ModuleInstance};
 pub use parse::ParseError;
 pub use provider::{LocalProvider, Provider, ProviderConfig};
 pub use resource::{AbsResource, ConfigResource, DeposedKey, Mode, Resource, ResourceInstance};

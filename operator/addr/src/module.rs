@@ -1,63 +1,10 @@
-//! Modules and instance keys.
+//! Addresses of modules and module instances.
 
 use std::{fmt, sync::Arc};
 
-use crate::parse::{ParseError, Reader};
+use crate::{InstanceKey, ParseError, parse::Reader};
 
-/// What tells the instances of one resource or module call apart.
-#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub enum InstanceKey {
-    /// The only instance, without count or for_each.
-    #[default]
-    None,
-    /// By `count`.
-    Int(i64),
-    /// By `for_each`.
-    String(Arc<str>),
-    /// `[*]`: stands for all instances while it is not known which there are. No object has it, and only
-    /// [`crate::ResourceInstance::parse_with_wildcards`] reads it.
-    Wildcard,
-}
-
-impl fmt::Display for InstanceKey {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            InstanceKey::None => Ok(()),
-            InstanceKey::Wildcard => f.write_str("[*]"),
-            InstanceKey::Int(at) => write!(f, "[{at}]"),
-            InstanceKey::String(key) => {
-                f.write_str("[\"")?;
-                let mut rest = &**key;
-                while let Some(c) = rest.chars().next() {
-                    match c {
-                        '"' => f.write_str("\\\"")?,
-                        '\\' => f.write_str("\\\\")?,
-                        '\n' => f.write_str("\\n")?,
-                        '\r' => f.write_str("\\r")?,
-                        '\t' => f.write_str("\\t")?,
-                        '$' | '%' if rest[1..].starts_with('{') => write!(f, "{c}{c}")?,
-                        c if is_printable(c) => write!(f, "{c}")?,
-                        '\0'..='\u{ffff}' => write!(f, "\\u{:04x}", u32::from(c))?,
-                        _ => write!(f, "\\U{:08x}", u32::from(c))?,
-                    }
-                    rest = &rest[c.len_utf8()..];
-                }
-                f.write_str("\"]")
-            }
-        }
-    }
-}
-
-/// Whether `c` is a letter, mark, number, punctuation, symbol or the ASCII space. Terraform escapes all other characters.
-pub(crate) fn is_printable(c: char) -> bool {
-    if c.is_ascii() {
-        return !c.is_ascii_control();
-    }
-    // `escape_debug` applies the same rule, except that it escapes a combining mark at the start of a string.
-    String::from_iter([' ', c]).escape_debug().count() == 2
-}
-
-/// A module in the configuration: names of calls from the root. The root has none.
+/// A module in the configuration, identified by the call names on the path from the root module.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Module(pub Arc<[Arc<str>]>);
 
@@ -67,18 +14,18 @@ impl Module {
         Self::default()
     }
 
-    /// Is this the root module?
+    /// Whether this is the root module.
     pub fn is_root(&self) -> bool {
         self.0.is_empty()
     }
 
-    /// The module called `name` from this one.
+    /// The child module for the call `name`.
     #[must_use]
     pub fn child(&self, name: impl Into<Arc<str>>) -> Self {
         Self(self.0.iter().cloned().chain([name.into()]).collect())
     }
 
-    /// The module that calls this one; the root module is called by none.
+    /// The calling module, or `None` for the root module.
     pub fn parent(&self) -> Option<Self> {
         let (_, parent) = self.0.split_last()?;
         Some(Self(parent.into()))
@@ -87,15 +34,15 @@ impl Module {
 
 impl fmt::Display for Module {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        for (at, name) in self.0.iter().enumerate() {
-            f.write_str(if at > 0 { ".module." } else { "module." })?;
+        for (index, name) in self.0.iter().enumerate() {
+            f.write_str(if index > 0 { ".module." } else { "module." })?;
             f.write_str(name)?;
         }
         Ok(())
     }
 }
 
-/// One instance of a module. The root has no steps.
+/// A module instance, identified by the call names and instance keys on the path from the root module.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct ModuleInstance(pub Arc<[(Arc<str>, InstanceKey)]>);
 
@@ -105,23 +52,37 @@ impl ModuleInstance {
         Self::default()
     }
 
-    /// Is this the root module?
+    /// Whether this is the root module.
     pub fn is_root(&self) -> bool {
         self.0.is_empty()
     }
 
-    /// Does it only stand for instances that are not known yet?
+    /// Whether the address contains a wildcard key, and so represents instances that are not yet known.
     pub fn is_placeholder(&self) -> bool {
         self.0.iter().any(|(_, key)| *key == InstanceKey::Wildcard)
     }
 
-    /// The instance `key` of the module called `name` from this one.
+    pub(crate) fn has_keys(&self) -> bool {
+        self.0.iter().any(|(_, key)| *key != InstanceKey::None)
+    }
+
+    /// Reads the module path at the start of a longer address, including its trailing period.
+    pub(crate) fn read_prefix(reader: &mut Reader<'_>) -> Result<Self, ParseError> {
+        let mut steps = Vec::new();
+        while reader.eat("module.") {
+            steps.push((reader.name()?, reader.key()?));
+            reader.dot()?;
+        }
+        Ok(Self(steps.into()))
+    }
+
+    /// The child instance for the call `name` with the given key.
     #[must_use]
     pub fn child(&self, name: impl Into<Arc<str>>, key: InstanceKey) -> Self {
         Self(self.0.iter().cloned().chain([(name.into(), key)]).collect())
     }
 
-    /// The module in the configuration.
+    /// The address without instance keys.
     pub fn config(&self) -> Module {
         if self.is_root() {
             return Module::root();
@@ -132,8 +93,8 @@ impl ModuleInstance {
 
 impl fmt::Display for ModuleInstance {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        for (at, (name, key)) in self.0.iter().enumerate() {
-            write!(f, "{}module.{name}{key}", if at > 0 { "." } else { "" })?;
+        for (index, (name, key)) in self.0.iter().enumerate() {
+            write!(f, "{}module.{name}{key}", if index > 0 { "." } else { "" })?;
         }
         Ok(())
     }
@@ -144,7 +105,14 @@ impl std::str::FromStr for ModuleInstance {
 
     fn from_str(text: &str) -> Result<Self, ParseError> {
         let mut reader = Reader::new(text);
-        let module = reader.module_instance()?;
-        reader.finish(module)
+        let mut steps = Vec::new();
+        while !reader.rest().is_empty() {
+            if !steps.is_empty() {
+                reader.dot()?;
+            }
+            reader.require("module.", "expected module.NAME")?;
+            steps.push((reader.name()?, reader.key()?));
+        }
+        Ok(Self(steps.into()))
     }
 }

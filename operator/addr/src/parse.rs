@@ -1,19 +1,17 @@
-//! The one grammar of all addresses.
+//! Parses the elements that all addresses share: names, quoted strings and instance keys.
 
 use std::{fmt, sync::Arc};
 
-use crate::{
-    InstanceKey, Mode, Module, ModuleInstance, Provider, ProviderConfig, Resource, module::is_printable,
-};
+use crate::key::{InstanceKey, is_printable};
 
-/// A text that is no address of the kind wanted.
+/// An invalid address.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ParseError {
-    /// The text.
+    /// The input.
     pub text: String,
-    /// The byte at which reading failed.
+    /// The byte offset of the error.
     pub at: usize,
-    /// What was wanted there.
+    /// The reason, which usually describes the expected syntax.
     pub wanted: &'static str,
 }
 
@@ -42,7 +40,7 @@ impl std::error::Error for ParseError {}
 /// Reads an address from left to right.
 pub(crate) struct Reader<'a> {
     text: &'a str,
-    at: usize,
+    offset: usize,
     wildcards: bool,
 }
 
@@ -50,12 +48,12 @@ impl<'a> Reader<'a> {
     pub(crate) fn new(text: &'a str) -> Self {
         Self {
             text,
-            at: 0,
+            offset: 0,
             wildcards: false,
         }
     }
 
-    /// The same, taking `[*]` for a key.
+    /// Also accepts `[*]` as an instance key.
     pub(crate) fn with_wildcards(self) -> Self {
         Self {
             wildcards: true,
@@ -63,15 +61,15 @@ impl<'a> Reader<'a> {
         }
     }
 
-    fn rest(&self) -> &'a str {
-        &self.text[self.at..]
+    pub(crate) fn rest(&self) -> &'a str {
+        &self.text[self.offset..]
     }
 
-    fn fail<T>(&self, wanted: &'static str) -> Result<T, ParseError> {
-        Err(ParseError::new(self.text, self.at, wanted))
+    fn fail<T>(&self, reason: &'static str) -> Result<T, ParseError> {
+        Err(ParseError::new(self.text, self.offset, reason))
     }
 
-    /// The result, if the text is used up.
+    /// Returns `result`, or fails if any input remains.
     pub(crate) fn finish<T>(&self, result: T) -> Result<T, ParseError> {
         if self.rest().is_empty() {
             Ok(result)
@@ -80,15 +78,23 @@ impl<'a> Reader<'a> {
         }
     }
 
-    fn eat(&mut self, word: &str) -> bool {
-        let found = self.rest().starts_with(word);
-        if found {
-            self.at += word.len();
+    pub(crate) fn eat(&mut self, prefix: &str) -> bool {
+        let matches = self.rest().starts_with(prefix);
+        if matches {
+            self.offset += prefix.len();
         }
-        found
+        matches
     }
 
-    fn name(&mut self) -> Result<Arc<str>, ParseError> {
+    pub(crate) fn require(&mut self, prefix: &str, reason: &'static str) -> Result<(), ParseError> {
+        if self.eat(prefix) {
+            Ok(())
+        } else {
+            self.fail(reason)
+        }
+    }
+
+    pub(crate) fn name(&mut self) -> Result<Arc<str>, ParseError> {
         let rest = self.rest();
         // Identifiers also contain combining marks and connectors. The configuration parser has the exact sets.
         let is_extended = |c: char| !c.is_ascii() && !c.is_numeric() && is_printable(c);
@@ -97,19 +103,15 @@ impl<'a> Reader<'a> {
             .unwrap_or(rest.len());
         match rest[..end].chars().next() {
             Some(first) if first.is_alphabetic() || first == '_' || is_extended(first) => {
-                self.at += end;
+                self.offset += end;
                 Ok(rest[..end].into())
             }
             _ => self.fail("expected a name"),
         }
     }
 
-    fn dot(&mut self) -> Result<(), ParseError> {
-        if self.eat(".") {
-            Ok(())
-        } else {
-            self.fail("expected a period")
-        }
+    pub(crate) fn dot(&mut self) -> Result<(), ParseError> {
+        self.require(".", "expected a period")
     }
 
     pub(crate) fn key(&mut self) -> Result<InstanceKey, ParseError> {
@@ -123,11 +125,8 @@ impl<'a> Reader<'a> {
         } else {
             InstanceKey::Int(self.int()?)
         };
-        if self.eat("]") {
-            Ok(key)
-        } else {
-            self.fail("expected a closing bracket")
-        }
+        self.require("]", "expected a closing bracket")?;
+        Ok(key)
     }
 
     fn int(&mut self) -> Result<i64, ParseError> {
@@ -137,25 +136,26 @@ impl<'a> Reader<'a> {
             .unwrap_or(rest.len());
         match rest[..end].parse() {
             Ok(value) => {
-                self.at += end;
+                self.offset += end;
                 Ok(value)
             }
             Err(_) => self.fail("an instance key must be a whole number or a quoted string"),
         }
     }
 
-    fn quoted(&mut self) -> Result<String, ParseError> {
+    /// Reads a string after its opening quote.
+    pub(crate) fn quoted(&mut self) -> Result<String, ParseError> {
         let mut out = String::new();
         loop {
             let Some(c) = self.rest().chars().next() else {
                 return self.fail("expected a closing quote");
             };
-            self.at += c.len_utf8();
+            self.offset += c.len_utf8();
             match c {
                 '"' => return Ok(out),
                 '\\' => out.push(self.escape()?),
                 '$' | '%' if self.rest().starts_with(c) && self.rest()[1..].starts_with('{') => {
-                    self.at += 1;
+                    self.offset += 1;
                     out.push(c);
                 }
                 '$' | '%' if self.rest().starts_with('{') => {
@@ -176,7 +176,7 @@ impl<'a> Reader<'a> {
             'U' => 8,
             _ => return self.fail("unknown escape sequence"),
         };
-        self.at += c.len_utf8();
+        self.offset += c.len_utf8();
         if length == 0 {
             return Ok(match c {
                 'n' => '\n',
@@ -191,92 +191,18 @@ impl<'a> Reader<'a> {
             .and_then(char::from_u32)
         {
             Some(c) => {
-                self.at += length;
+                self.offset += length;
                 Ok(c)
             }
             None => self.fail("the escape sequence is not a valid Unicode character"),
         }
     }
 
-    /// All of a module instance.
-    pub(crate) fn module_instance(&mut self) -> Result<ModuleInstance, ParseError> {
-        let mut steps = Vec::new();
-        while !self.rest().is_empty() {
-            if !steps.is_empty() {
-                self.dot()?;
-            }
-            if !self.eat("module.") {
-                return self.fail("expected module.NAME");
-            }
-            steps.push((self.name()?, self.key()?));
-        }
-        Ok(ModuleInstance(steps.into()))
-    }
-
-    /// The module steps that something else follows.
-    pub(crate) fn module_instance_prefix(&mut self) -> Result<ModuleInstance, ParseError> {
-        let mut steps = Vec::new();
-        while self.eat("module.") {
-            steps.push((self.name()?, self.key()?));
-            self.dot()?;
-        }
-        Ok(ModuleInstance(steps.into()))
-    }
-
-    pub(crate) fn resource(&mut self) -> Result<Resource, ParseError> {
-        let mode = if self.eat("data.") {
-            Mode::Data
-        } else if self.eat("ephemeral.") {
-            Mode::Ephemeral
-        } else if self.eat("list.") {
-            Mode::List
-        } else {
-            self.eat("resource.");
-            Mode::Managed
-        };
-        let kind = self.name()?;
-        self.dot()?;
-        Ok(Resource {
-            mode,
-            kind,
-            name: self.name()?,
-        })
-    }
-
-    /// The type and the name of an action.
-    pub(crate) fn action(&mut self) -> Result<(Arc<str>, Arc<str>), ParseError> {
-        if !self.eat("action.") {
-            return self.fail("an action address must start with `action.`");
-        }
+    /// Reads `TYPE.NAME`.
+    pub(crate) fn type_and_name(&mut self) -> Result<(Arc<str>, Arc<str>), ParseError> {
         let kind = self.name()?;
         self.dot()?;
         Ok((kind, self.name()?))
-    }
-
-    pub(crate) fn provider_config(&mut self, module: Module) -> Result<ProviderConfig, ParseError> {
-        if !self.eat("provider[\"") {
-            return self.fail("expected provider[\"SOURCE\"]");
-        }
-        let at = self.at;
-        let provider: Provider = self
-            .quoted()?
-            .parse()
-            .map_err(|_| ParseError::new(self.text, at, "expected a provider source address"))?;
-        if !self.eat("]") {
-            return self.fail("expected a closing bracket");
-        }
-        let alias = if self.eat(".") { Some(self.name()?) } else { None };
-        // Only what has an alias can be repeated.
-        let key = match alias {
-            Some(_) => self.key()?,
-            None => InstanceKey::None,
-        };
-        Ok(ProviderConfig {
-            module,
-            provider,
-            alias,
-            key,
-        })
     }
 }
 
@@ -297,7 +223,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_printed_reads_back() {
+    fn addresses_round_trip() {
         check::<ResourceInstance>(&[
             "a_b.c",
             "data.a.b[0]",
@@ -318,7 +244,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_no_address_is_refused() {
+    fn invalid_addresses_are_rejected() {
         for text in [
             "",
             "a",
@@ -349,7 +275,7 @@ mod tests {
     }
 
     #[test]
-    fn a_short_source_means_the_default_host() {
+    fn a_short_source_uses_the_default_host() {
         let provider: Provider = "random".parse().unwrap();
         assert_eq!(provider.to_string(), "registry.terraform.io/hashicorp/random");
     }

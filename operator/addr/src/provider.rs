@@ -6,7 +6,7 @@ use std::{
 };
 
 use crate::{
-    InstanceKey, Module,
+    InstanceKey, Module, ModuleInstance,
     parse::{ParseError, Reader},
 };
 
@@ -22,7 +22,7 @@ pub struct Provider {
 }
 
 impl Provider {
-    /// The host meant where a source names none.
+    /// The registry host for a source address that omits it.
     pub const DEFAULT_HOST: &'static str = "registry.terraform.io";
 
     /// The namespace of providers in states from Terraform 0.12 and earlier, which had no source addresses.
@@ -33,7 +33,7 @@ impl Provider {
         &*self.namespace == Self::LEGACY_NAMESPACE
     }
 
-    /// The provider meant where a module says nothing of `name`.
+    /// The provider for a local name that has no `required_providers` entry.
     pub fn implied(name: &str) -> Self {
         if name == "terraform" {
             return Self::builtin();
@@ -45,7 +45,7 @@ impl Provider {
         }
     }
 
-    /// The provider that lives in the engine: `terraform_data` and kin.
+    /// The built-in provider, which implements `terraform_data` and `terraform_remote_state`.
     pub fn builtin() -> Self {
         static BUILTIN: LazyLock<Provider> = LazyLock::new(|| Provider {
             host: "terraform.io".into(),
@@ -55,12 +55,12 @@ impl Provider {
         BUILTIN.clone()
     }
 
-    /// Is it the one that lives in the engine?
+    /// Whether the address is in the built-in namespace.
     pub fn is_builtin(&self) -> bool {
         &*self.host == "terraform.io" && &*self.namespace == "builtin"
     }
 
-    /// For people: the default host is left out.
+    /// Formats the address for messages, omitting the default host.
     pub fn for_display(&self) -> String {
         if &*self.host == Self::DEFAULT_HOST {
             format!("{}/{}", self.namespace, self.name)
@@ -76,26 +76,22 @@ impl fmt::Display for Provider {
     }
 }
 
-/// Reads `name`, `namespace/name` or `host/namespace/name`.
+/// Parses `name`, `namespace/name` or `host/namespace/name`.
 impl std::str::FromStr for Provider {
     type Err = ParseError;
 
     fn from_str(text: &str) -> Result<Self, ParseError> {
-        // Letters are judged in lower case, as they are kept: some become more than one.
+        let reason = "a provider source must have the form [HOST/][NAMESPACE/]TYPE";
+        let invalid = || ParseError::new(text, 0, reason);
+        // Validate the lowercase form that is stored, because lowercasing can expand one character to several.
         let lower = text.to_lowercase();
         let parts: Vec<&str> = lower.split('/').collect();
         let (host, namespace, name) = match parts.as_slice() {
             [name] => (Self::DEFAULT_HOST, "hashicorp", *name),
             [namespace, name] => (Self::DEFAULT_HOST, *namespace, *name),
-            // As Terraform has it: the usual port says nothing.
+            // As in Terraform, the default HTTPS port is removed.
             [host, namespace, name] => (host.strip_suffix(":443").unwrap_or(host), *namespace, *name),
-            _ => {
-                return Err(ParseError::new(
-                    text,
-                    0,
-                    "a provider source must have the form [HOST/][NAMESPACE/]TYPE",
-                ));
-            }
+            _ => return Err(invalid()),
         };
         let valid_part = |part: &str| {
             !part.is_empty()
@@ -113,11 +109,7 @@ impl std::str::FromStr for Provider {
                 .all(|c| c.is_alphanumeric() || matches!(c, '.' | '-' | ':'));
         let is_legacy = (host, namespace) == (Self::DEFAULT_HOST, Self::LEGACY_NAMESPACE);
         if !(is_legacy || valid_part(namespace)) || !valid_part(name) || !valid_host {
-            return Err(ParseError::new(
-                text,
-                0,
-                "a provider source must have the form [HOST/][NAMESPACE/]TYPE",
-            ));
+            return Err(invalid());
         }
         Ok(Self {
             host: host.into(),
@@ -127,12 +119,12 @@ impl std::str::FromStr for Provider {
     }
 }
 
-/// A provider configuration as a module names it: `aws` or `aws.west`.
+/// A module-local reference to a provider configuration, such as `aws` or `aws.west`.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct LocalProvider {
     /// The local name.
     pub name: Arc<str>,
-    /// The alias.
+    /// The alias, or `None` for the default configuration.
     pub alias: Option<Arc<str>>,
 }
 
@@ -143,29 +135,29 @@ impl fmt::Display for LocalProvider {
     }
 }
 
-/// A provider configuration of a module in the configuration.
+/// The absolute address of a provider configuration.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct ProviderConfig {
-    /// The module it is declared in.
+    /// The module that declares the configuration.
     pub module: Module,
-    /// Which provider.
+    /// The provider's source address.
     pub provider: Provider,
-    /// The alias.
+    /// The alias, or `None` for the default configuration.
     pub alias: Option<Arc<str>>,
-    /// Which of several, where the configuration is repeated. (OpenTofu)
+    /// The instance key, if the `provider` block uses OpenTofu's `for_each`.
     pub key: InstanceKey,
 }
 
 impl ProviderConfig {
-    /// The one of a repeated configuration that has this key.
+    /// The address of this configuration's instance with the given key.
     #[must_use]
     pub fn with_key(&self, key: InstanceKey) -> Self {
         Self { key, ..self.clone() }
     }
 
-    /// The configuration without the key: all of those that it is repeated for.
+    /// The address of the `provider` block, without an instance key.
     #[must_use]
-    pub fn whole(&self) -> Self {
+    pub fn without_key(&self) -> Self {
         self.with_key(InstanceKey::None)
     }
 }
@@ -188,8 +180,25 @@ impl std::str::FromStr for ProviderConfig {
 
     fn from_str(text: &str) -> Result<Self, ParseError> {
         let mut reader = Reader::new(text);
-        let module = reader.module_instance_prefix()?.config();
-        let config = reader.provider_config(module)?;
-        reader.finish(config)
+        let module = ModuleInstance::read_prefix(&mut reader)?.config();
+        reader.require("provider[\"", "expected provider[\"SOURCE\"]")?;
+        let offset = text.len() - reader.rest().len();
+        let provider = reader
+            .quoted()?
+            .parse()
+            .map_err(|_| ParseError::new(text, offset, "expected a provider source address"))?;
+        reader.require("]", "expected a closing bracket")?;
+        // Only a configuration with an alias can have an instance key.
+        let (alias, key) = if reader.eat(".") {
+            (Some(reader.name()?), reader.key()?)
+        } else {
+            (None, InstanceKey::None)
+        };
+        reader.finish(Self {
+            module,
+            provider,
+            alias,
+            key,
+        })
     }
 }

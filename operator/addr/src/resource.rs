@@ -7,21 +7,21 @@ use crate::{
     parse::{ParseError, Reader},
 };
 
-/// How a resource is treated.
+/// The kind of block that declares a resource.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Mode {
-    /// `data`: only read.
+    /// A `data` block, which is only read.
     Data,
-    /// `resource`: created, updated, deleted.
+    /// A `resource` block, whose objects are created, updated and destroyed.
     Managed,
-    /// `ephemeral`: opened and closed, never kept.
+    /// An `ephemeral` block, which is opened and closed during a run and never stored.
     Ephemeral,
-    /// `list`: found by a query, never kept.
+    /// A `list` block, whose query results are never stored.
     List,
 }
 
 impl Mode {
-    /// As in state files and JSON plans.
+    /// The name used in state files and JSON plans.
     pub fn as_str(self) -> &'static str {
         match self {
             Mode::Data => "data",
@@ -29,6 +29,16 @@ impl Mode {
             Mode::Ephemeral => "ephemeral",
             Mode::List => "list",
         }
+    }
+
+    fn read(reader: &mut Reader<'_>) -> Self {
+        for mode in [Mode::Data, Mode::Ephemeral, Mode::List] {
+            if reader.eat(mode.prefix()) {
+                return mode;
+            }
+        }
+        reader.eat("resource.");
+        Mode::Managed
     }
 
     /// The text that precedes the type in an address.
@@ -47,9 +57,9 @@ impl Mode {
 pub struct Resource {
     /// Managed, data, ephemeral or list.
     pub mode: Mode,
-    /// The type.
+    /// The resource type.
     pub kind: Arc<str>,
-    /// The name.
+    /// The resource's name.
     pub name: Arc<str>,
 }
 
@@ -72,7 +82,7 @@ impl PartialOrd for Resource {
 }
 
 impl Resource {
-    /// A resource within its module.
+    /// Creates a module-relative address.
     pub fn new(mode: Mode, kind: impl Into<Arc<str>>, name: impl Into<Arc<str>>) -> Self {
         Self {
             mode,
@@ -81,12 +91,12 @@ impl Resource {
         }
     }
 
-    /// The local provider name that the type implies: what stands before the first `_`.
+    /// The default local name of the provider, which is the part of the type before the first `_`.
     pub fn implied_provider(&self) -> &str {
         self.kind.split('_').next().unwrap_or(&self.kind)
     }
 
-    /// As a resource of a module instance.
+    /// The address of this resource in a module instance.
     pub fn within(&self, module: ModuleInstance) -> AbsResource {
         AbsResource {
             module,
@@ -94,7 +104,7 @@ impl Resource {
         }
     }
 
-    /// As a resource of a module in the configuration.
+    /// The address of this resource in a module of the configuration.
     pub fn within_config(&self, module: Module) -> ConfigResource {
         ConfigResource {
             module,
@@ -113,18 +123,18 @@ impl fmt::Display for Resource {
 /// A resource in the configuration, without instance keys.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct ConfigResource {
-    /// The module that declares it.
+    /// The module that declares the resource.
     pub module: Module,
-    /// The resource within it.
+    /// The module-relative address.
     pub resource: Resource,
 }
 
 impl ConfigResource {
     /// Compares the printed addresses without printing them. The state lists dependencies in this order.
     pub fn cmp_printed(&self, other: &Self) -> Ordering {
-        let (own, others) = (&self.resource, &other.resource);
-        if (own.mode, &own.kind, &self.module) == (others.mode, &others.kind, &other.module) {
-            return own.name.cmp(&others.name);
+        let (left, right) = (&self.resource, &other.resource);
+        if (left.mode, &left.kind, &self.module) == (right.mode, &right.kind, &other.module) {
+            return left.name.cmp(&right.name);
         }
         let bytes = |address| Self::parts(address).flat_map(str::bytes);
         bytes(self).cmp(bytes(other))
@@ -153,14 +163,7 @@ impl std::str::FromStr for ConfigResource {
 
     fn from_str(text: &str) -> Result<Self, ParseError> {
         let instance: ResourceInstance = text.parse()?;
-        if instance.key != InstanceKey::None
-            || instance
-                .resource
-                .module
-                .0
-                .iter()
-                .any(|(_, key)| *key != InstanceKey::None)
-        {
+        if instance.key != InstanceKey::None || instance.resource.module.has_keys() {
             return Err(ParseError::new(text, 0, "instance keys are not allowed here"));
         }
         Ok(instance.resource.config())
@@ -172,12 +175,12 @@ impl std::str::FromStr for ConfigResource {
 pub struct AbsResource {
     /// The module instance.
     pub module: ModuleInstance,
-    /// The resource within it.
+    /// The module-relative address.
     pub resource: Resource,
 }
 
 impl AbsResource {
-    /// One instance of it.
+    /// The address of the instance with the given key.
     pub fn instance(&self, key: InstanceKey) -> ResourceInstance {
         ResourceInstance {
             resource: self.clone(),
@@ -185,7 +188,7 @@ impl AbsResource {
         }
     }
 
-    /// The resource in the configuration.
+    /// The address without module instance keys.
     pub fn config(&self) -> ConfigResource {
         ConfigResource {
             module: self.module.config(),
@@ -203,12 +206,12 @@ impl fmt::Display for AbsResource {
     }
 }
 
-/// One instance of a resource: what a provider call is about.
+/// The absolute address of one resource instance.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct ResourceInstance {
     /// The resource.
     pub resource: AbsResource,
-    /// Which of its instances.
+    /// The instance key.
     pub key: InstanceKey,
 }
 
@@ -233,8 +236,10 @@ impl ResourceInstance {
     }
 
     fn read(mut reader: Reader<'_>) -> Result<Self, ParseError> {
-        let module = reader.module_instance_prefix()?;
-        let resource = reader.resource()?;
+        let module = ModuleInstance::read_prefix(&mut reader)?;
+        let mode = Mode::read(&mut reader);
+        let (kind, name) = reader.type_and_name()?;
+        let resource = Resource { mode, kind, name };
         let key = reader.key()?;
         reader.finish(ResourceInstance {
             resource: resource.within(module),
@@ -257,12 +262,12 @@ impl std::str::FromStr for DeposedKey {
     type Err = ParseError;
 
     fn from_str(text: &str) -> Result<Self, ParseError> {
-        let plain = text.len() == 8
+        let is_canonical = text.len() == 8
             && text
                 .bytes()
                 .all(|byte| byte.is_ascii_digit() || (b'a'..=b'f').contains(&byte));
         match u32::from_str_radix(text, 16) {
-            Ok(key) if plain => Ok(Self(key)),
+            Ok(key) if is_canonical => Ok(Self(key)),
             _ => Err(ParseError::new(
                 text,
                 0,

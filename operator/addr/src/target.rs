@@ -1,15 +1,15 @@
-//! What a person points at: everything in a module, all instances of a resource, or one of them.
+//! The addresses that select part of a configuration, as in `-target`.
 //!
-//! Source: Terraform `internal/addrs/parse_target.go`, `target_contains.go` (`TargetContains`).
+//! Behavior reference: Terraform `internal/addrs/parse_target.go` and `TargetContains`.
 
 use std::fmt;
 
 use crate::{AbsResource, ConfigResource, InstanceKey, ModuleInstance, ResourceInstance, parse::ParseError};
 
-/// One or more objects, named by a person.
+/// A module, resource or resource instance selected by the user.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Target {
-    /// A module with all in it. Without a last key it is all instances of the module.
+    /// A module and its descendants. If the last call has no key, all its instances are selected.
     Module(ModuleInstance),
     /// All instances of a resource.
     Resource(AbsResource),
@@ -18,65 +18,61 @@ pub enum Target {
 }
 
 impl Target {
-    /// Is this instance, or what is at this address, part of it?
+    /// Whether the target includes a resource instance.
     pub fn contains(&self, instance: &ResourceInstance) -> bool {
         match self {
-            Target::Module(module) => holds(module, &instance.resource.module),
+            Target::Module(module) => module_contains(module, &instance.resource.module),
             Target::Resource(resource) => *resource == instance.resource,
-            Target::Instance(wanted) => wanted == instance,
+            Target::Instance(target) => target == instance,
         }
     }
 
-    /// Is all of this module instance part of it?
+    /// Whether the target includes an entire module instance.
     pub fn contains_module(&self, module: &ModuleInstance) -> bool {
-        matches!(self, Target::Module(outer) if holds(outer, module))
+        matches!(self, Target::Module(outer) if module_contains(outer, module))
     }
 
-    /// Is every instance of this resource part of it, whichever there are?
+    /// Whether the target includes every possible instance of a resource.
     pub fn contains_all(&self, resource: &ConfigResource) -> bool {
-        let is_plain = |module: &ModuleInstance| module.0.iter().all(|(_, key)| *key == InstanceKey::None);
         match self {
-            Target::Module(module) => is_plain(module) && resource.module.0.starts_with(&module.config().0),
-            Target::Resource(own) => is_plain(&own.module) && own.config() == *resource,
+            Target::Module(module) => !module.has_keys() && self.overlaps(resource),
+            Target::Resource(target) => !target.module.has_keys() && self.overlaps(resource),
             Target::Instance(_) => false,
         }
     }
 
-    /// Can some instance of this resource be part of it?
-    pub fn concerns(&self, resource: &ConfigResource) -> bool {
+    /// Whether the target can include any instance of a resource.
+    pub fn overlaps(&self, resource: &ConfigResource) -> bool {
         match self {
             Target::Module(module) => resource.module.0.starts_with(&module.config().0),
-            Target::Resource(of) | Target::Instance(ResourceInstance { resource: of, .. }) => {
-                of.config() == *resource
+            Target::Resource(target) | Target::Instance(ResourceInstance { resource: target, .. }) => {
+                target.config() == *resource
             }
         }
     }
 
-    /// Does a dependency, recorded without keys, lead to some of it? One on what is in a module with a key never does, as with
-    /// Terraform.
-    pub fn meets(&self, resource: &ConfigResource) -> bool {
+    /// Whether the target matches a dependency, which the state records without instance keys. As in Terraform, a
+    /// module target that has a key never matches.
+    pub fn matches_dependency(&self, resource: &ConfigResource) -> bool {
         match self {
-            Target::Module(module) => {
-                let plain = module.0.iter().all(|(_, key)| *key == InstanceKey::None);
-                plain && resource.module.0.starts_with(&module.config().0)
-            }
-            Target::Resource(of) | Target::Instance(ResourceInstance { resource: of, .. }) => {
-                of.config() == *resource
-            }
+            Target::Module(_) => self.contains_all(resource),
+            Target::Resource(_) | Target::Instance(_) => self.overlaps(resource),
         }
     }
 }
 
-/// Is `inner` the module `outer` or one inside it?
-fn holds(outer: &ModuleInstance, inner: &ModuleInstance) -> bool {
+/// Whether `inner` is `outer` or one of its descendants.
+fn module_contains(outer: &ModuleInstance, inner: &ModuleInstance) -> bool {
     let Some((last, parents)) = outer.0.split_last() else {
         return true;
     };
-    let Some((found, above)) = inner.0.get(..outer.0.len()).and_then(<[_]>::split_last) else {
+    let Some((inner_step, inner_parents)) = inner.0.get(..outer.0.len()).and_then(<[_]>::split_last) else {
         return false;
     };
-    // Only the last step may stand for all instances: a module with keys and one without is never the same call.
-    above == parents && last.0 == found.0 && (last.1 == InstanceKey::None || last.1 == found.1)
+    // A missing key matches all instances only in the last step. Earlier steps must be equal.
+    inner_parents == parents
+        && last.0 == inner_step.0
+        && (last.1 == InstanceKey::None || last.1 == inner_step.1)
 }
 
 impl fmt::Display for Target {
@@ -94,8 +90,8 @@ impl std::str::FromStr for Target {
 
     fn from_str(text: &str) -> Result<Self, ParseError> {
         if text.is_empty() {
-            let wanted = "expected a module or resource address";
-            return Err(ParseError::new(text, 0, wanted));
+            let reason = "expected a module or resource address";
+            return Err(ParseError::new(text, 0, reason));
         }
         if let Ok(module) = text.parse() {
             return Ok(Self::Module(module));
@@ -113,7 +109,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn what_is_printed_reads_back() {
+    fn targets_round_trip() {
         for text in [
             "module.a",
             "module.a[0].module.b[\"k\"]",
@@ -127,14 +123,14 @@ mod tests {
         }
     }
 
-    fn check(target: &str, instance: &str, want: bool) {
+    fn check(target: &str, instance: &str, expected: bool) {
         let (target, instance): (Target, ResourceInstance) =
             (target.parse().unwrap(), instance.parse().unwrap());
-        assert_eq!(target.contains(&instance), want, "{target} {instance}");
+        assert_eq!(target.contains(&instance), expected, "{target} {instance}");
     }
 
     #[test]
-    fn a_target_holds_what_is_in_it() {
+    fn a_target_contains_its_descendants() {
         check("a.b", "a.b", true);
         check("a.b", "a.b[0]", true);
         check("a.b[0]", "a.b[1]", false);
@@ -147,24 +143,24 @@ mod tests {
     }
 
     #[test]
-    fn recorded_dependencies_are_met_whatever_their_instance() {
-        let meets = |target: &str, resource: &str| {
+    fn dependencies_match_unless_a_module_target_has_a_key() {
+        let matches_dependency = |target: &str, resource: &str| {
             let target: Target = target.parse().unwrap();
-            target.meets(&resource.parse().unwrap())
+            target.matches_dependency(&resource.parse().unwrap())
         };
-        assert!(meets("module.m", "module.m.module.n.a.b"));
-        assert!(!meets("module.m[0]", "module.m.a.b"));
-        assert!(meets("a.b[0]", "a.b"));
-        assert!(!meets("module.m", "a.b"));
-        assert!(!meets("a.b", "module.m.a.b"));
+        assert!(matches_dependency("module.m", "module.m.module.n.a.b"));
+        assert!(!matches_dependency("module.m[0]", "module.m.a.b"));
+        assert!(matches_dependency("a.b[0]", "a.b"));
+        assert!(!matches_dependency("module.m", "a.b"));
+        assert!(!matches_dependency("a.b", "module.m.a.b"));
     }
 
     #[test]
-    fn of_a_resource_all_or_some_can_be_meant() {
+    fn a_target_selects_all_some_or_no_instances() {
         let check = |text: &str, some: bool, all: bool| {
             let resource = "module.m.a.b".parse().unwrap();
             let target: Target = text.parse().unwrap();
-            assert_eq!(target.concerns(&resource), some, "{text}");
+            assert_eq!(target.overlaps(&resource), some, "{text}");
             assert_eq!(target.contains_all(&resource), all, "{text}");
         };
         check("module.m", true, true);

@@ -1,9 +1,8 @@
 //! Version numbers and constraints on them.
 //!
-//! Terraform judges versions with two libraries whose rules differ, so [`Constraints`] has two questions: one for
-//! providers ([`Constraints::allow_provider`], the rules of apparentlymart/go-versions) and one for modules and for
-//! Terraform's own version ([`Constraints::allow`], the rules of hashicorp/go-version). Nothing here chooses among
-//! versions or knows where they come from.
+//! Terraform uses two libraries with different rules. [`Constraints::allow_provider`] follows
+//! apparentlymart/go-versions, for providers. [`Constraints::allow`] follows hashicorp/go-version, for modules and
+//! Terraform's own version.
 
 mod constraint;
 
@@ -11,16 +10,16 @@ use std::{cmp::Ordering, fmt, str::FromStr, sync::Arc};
 
 pub use self::constraint::Constraints;
 
-/// A text that is no version or no version constraint.
+/// An invalid version or version constraint.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct VersionError {
     text: String,
-    wanted: &'static str,
+    reason: &'static str,
 }
 
 impl fmt::Display for VersionError {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "cannot parse {:?}: {}", self.text, self.wanted)
+        write!(f, "cannot parse {:?}: {}", self.text, self.reason)
     }
 }
 
@@ -29,30 +28,26 @@ impl std::error::Error for VersionError {}
 /// A version. Ordered by precedence (semver); build metadata only breaks ties.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Version {
-    /// Three or more numbers, zeros filled in.
+    /// The numeric components, padded with zeros to at least three.
     numbers: Arc<[u64]>,
     pre: Arc<str>,
     build: Arc<str>,
 }
 
 impl Version {
-    /// Is it a prerelease, such as `1.0.0-beta1`?
+    /// Whether the version is a prerelease, such as `1.0.0-beta1`.
     pub fn is_prerelease(&self) -> bool {
         !self.pre.is_empty()
     }
 
-    /// Order by precedence: build metadata does not count.
+    /// Compares by semver precedence, which ignores build metadata.
     fn precedence(&self, other: &Self) -> Ordering {
         let longest = self.numbers.len().max(other.numbers.len());
-        let number = |version: &Self, at: usize| version.numbers.get(at).copied().unwrap_or(0);
+        let number = |version: &Self, index: usize| version.numbers.get(index).copied().unwrap_or(0);
         (0..longest)
-            .map(|at| number(self, at).cmp(&number(other, at)))
+            .map(|index| number(self, index).cmp(&number(other, index)))
             .find(|order| order.is_ne())
             .unwrap_or_else(|| compare_prereleases(&self.pre, &other.pre))
-    }
-
-    fn same_numbers(&self, other: &Self) -> bool {
-        self.numbers == other.numbers
     }
 }
 
@@ -70,7 +65,8 @@ impl PartialOrd for Version {
     }
 }
 
-/// A release follows its prereleases; numeric parts precede others; of equal beginnings the shorter comes first.
+/// Compares prerelease suffixes as semver does. A release sorts last, numeric parts sort before others, and a prefix
+/// sorts before its extensions.
 fn compare_prereleases(a: &str, b: &str) -> Ordering {
     match (a.is_empty(), b.is_empty()) {
         (true, true) => return Ordering::Equal,
@@ -101,7 +97,7 @@ fn is_number(part: &str) -> bool {
     !part.is_empty() && part.bytes().all(|byte| byte.is_ascii_digit())
 }
 
-/// Digits of any length.
+/// Compares decimal numbers of any length.
 fn compare_digits(a: &str, b: &str) -> Ordering {
     let (a, b) = (a.trim_start_matches('0'), b.trim_start_matches('0'));
     a.len().cmp(&b.len()).then_with(|| a.cmp(b))
@@ -109,8 +105,8 @@ fn compare_digits(a: &str, b: &str) -> Ordering {
 
 impl fmt::Display for Version {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        for (at, number) in self.numbers.iter().enumerate() {
-            write!(f, "{}{number}", if at > 0 { "." } else { "" })?;
+        for (index, number) in self.numbers.iter().enumerate() {
+            write!(f, "{}{number}", if index > 0 { "." } else { "" })?;
         }
         if !self.pre.is_empty() {
             write!(f, "-{}", self.pre)?;
@@ -122,7 +118,7 @@ impl fmt::Display for Version {
     }
 }
 
-/// Reads `[v]1[.2[.3…]][-pre][+build]`; missing numbers are zero.
+/// Parses `[v]1[.2[.3…]][-pre][+build]`. Missing components are zero.
 impl FromStr for Version {
     type Err = VersionError;
 
@@ -131,23 +127,23 @@ impl FromStr for Version {
             .map(|(version, _)| version)
             .ok_or_else(|| VersionError {
                 text: text.to_owned(),
-                wanted: "expected a version such as 1.2.3 or 1.2.3-beta1",
+                reason: "expected a version such as 1.2.3 or 1.2.3-beta1",
             })
     }
 }
 
-/// The version, and how many numbers were written out.
+/// Returns the version and the number of components that the text specifies.
 fn parse_version(text: &str) -> Option<(Version, usize)> {
     let body = text.strip_prefix('v').unwrap_or(text);
-    let (body, build) = split_extra(body, '+');
+    let (body, build) = split_suffix(body, '+');
     let digits = body
         .find(|c: char| !c.is_ascii_digit() && c != '.')
         .unwrap_or(body.len());
     let (numbers, pre) = body.split_at(digits);
-    // go-version takes a prerelease without its dash too.
+    // go-version also accepts a prerelease without the dash.
     let pre_text = pre.strip_prefix('-').unwrap_or(pre);
-    let valid = |extra: &str| {
-        extra.split('.').all(|part| {
+    let valid = |suffix: &str| {
+        suffix.split('.').all(|part| {
             !part.is_empty()
                 && part
                     .chars()
@@ -161,18 +157,18 @@ fn parse_version(text: &str) -> Option<(Version, usize)> {
         .split('.')
         .map(|number| is_number(number).then(|| number.parse().ok()).flatten())
         .collect::<Option<Vec<u64>>>()?;
-    let written = parsed.len();
-    parsed.resize(written.max(3), 0);
+    let components = parsed.len();
+    parsed.resize(components.max(3), 0);
     let version = Version {
         numbers: parsed.into(),
         pre: pre_text.into(),
         build: build.unwrap_or_default().into(),
     };
-    Some((version, written))
+    Some((version, components))
 }
 
-fn split_extra(text: &str, mark: char) -> (&str, Option<&str>) {
-    match text.split_once(mark) {
+fn split_suffix(text: &str, separator: char) -> (&str, Option<&str>) {
+    match text.split_once(separator) {
         Some((before, after)) => (before, Some(after)),
         None => (text, None),
     }

@@ -1,4 +1,4 @@
-//! Constraints on versions, with the two questions that Terraform's two libraries have.
+//! Parses, formats and evaluates version constraints.
 
 use std::{fmt, str::FromStr};
 
@@ -12,12 +12,12 @@ enum Operator {
     Less,
     AtLeast,
     AtMost,
-    /// `~>`: at least this, and only the last written number may grow.
+    /// `~>`, which allows only the last specified component to increase.
     Pessimistic,
 }
 
 impl Operator {
-    /// Longer ones first, so that a prefix test finds the right one.
+    /// Longer operators come first, so that `>=` is not parsed as `>`.
     const ALL: [(&'static str, Operator); 7] = [
         ("!=", Operator::NotEqual),
         (">=", Operator::AtLeast),
@@ -40,16 +40,16 @@ impl Operator {
 struct Constraint {
     operator: Operator,
     bound: Version,
-    /// How many numbers of the bound were written out.
-    written: usize,
+    /// The number of components that the constraint specifies, such as 2 for `1.2`.
+    components: usize,
 }
 
-/// Conditions that a version must meet all at once. None at all: any version.
+/// Constraints that a version must all satisfy.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Constraints(Vec<Constraint>);
 
 impl Constraints {
-    /// All conditions of both.
+    /// Adds the constraints of `other`, omitting duplicates.
     #[must_use]
     pub fn and(mut self, other: &Self) -> Self {
         for constraint in &other.0 {
@@ -60,47 +60,47 @@ impl Constraints {
         self
     }
 
-    /// In the form of lock files: in the order of versions, each once, and versions with all their numbers.
+    /// Formats the constraints for a lock file: sorted by version, deduplicated and padded with zero components.
     pub fn canonical(&self) -> String {
         let mut constraints: Vec<&Constraint> = self.0.iter().collect();
         constraints.sort_by_key(|constraint| (&constraint.bound, constraint.canonical_rank()));
-        let mut told: Vec<String> = constraints.into_iter().map(Constraint::canonical).collect();
-        told.dedup();
-        told.join(", ")
+        let mut parts: Vec<String> = constraints.into_iter().map(Constraint::canonical).collect();
+        parts.dedup();
+        parts.join(", ")
     }
 
-    /// Is there no condition?
+    /// Whether there are no constraints.
     pub fn is_empty(&self) -> bool {
         self.0.is_empty()
     }
 
-    /// Does any condition name a prerelease?
+    /// Whether any constraint names a prerelease.
     pub fn has_prerelease(&self) -> bool {
         self.0.iter().any(|constraint| constraint.bound.is_prerelease())
     }
 
-    /// May a provider of this version be used? A prerelease only if `=` names it; `~> 1` means below 2.
+    /// Whether a provider version is allowed. A prerelease requires an exact `=` constraint, and `~> 1` implies `< 2`.
     pub fn allow_provider(&self, version: &Version) -> bool {
-        let named =
+        let is_exact =
             |constraint: &Constraint| constraint.operator == Operator::Equal && constraint.bound == *version;
-        (!version.is_prerelease() || self.0.iter().any(named))
+        (!version.is_prerelease() || self.0.iter().any(is_exact))
             && self
                 .0
                 .iter()
-                .all(|constraint| constraint.holds_for_provider(version))
+                .all(|constraint| constraint.allows_provider(version))
     }
 
-    /// May a module or a Terraform of this version be used? A prerelease only beside conditions that hold a prerelease
-    /// of the same numbers; `~> 1` has no upper bound.
+    /// Whether a module or Terraform version is allowed. A prerelease satisfies a range only if its bound is a
+    /// prerelease of the same version. `~> 1` has no upper bound.
     pub fn allow(&self, version: &Version) -> bool {
-        self.0.iter().all(|constraint| constraint.holds(version))
+        self.0.iter().all(|constraint| constraint.allows(version))
     }
 }
 
 impl Constraint {
-    /// Does `~>` leave all but the first number open?
-    fn is_minor(&self) -> bool {
-        self.operator == Operator::Pessimistic && self.written < 3
+    /// Whether this is a `~>` constraint that fixes only the major version.
+    fn pins_major(&self) -> bool {
+        self.operator == Operator::Pessimistic && self.components < 3
     }
 
     fn canonical_rank(&self) -> u8 {
@@ -108,7 +108,7 @@ impl Constraint {
             Operator::Greater => 1,
             Operator::AtLeast => 2,
             Operator::Equal => 3,
-            Operator::Pessimistic => 4 + u8::from(self.is_minor()),
+            Operator::Pessimistic => 4 + u8::from(self.pins_major()),
             Operator::AtMost => 6,
             Operator::Less => 7,
             Operator::NotEqual => 8,
@@ -118,7 +118,7 @@ impl Constraint {
     fn canonical(&self) -> String {
         let bound = self.bound.to_string();
         let version = match bound.rsplit_once('.') {
-            Some((minor, _)) if self.is_minor() && !self.bound.is_prerelease() => minor,
+            Some((minor, _)) if self.pins_major() && !self.bound.is_prerelease() => minor,
             _ => &bound,
         };
         match self.operator {
@@ -127,7 +127,7 @@ impl Constraint {
         }
     }
 
-    fn holds_for_provider(&self, version: &Version) -> bool {
+    fn allows_provider(&self, version: &Version) -> bool {
         let order = version.precedence(&self.bound);
         match self.operator {
             Operator::Equal => order.is_eq() && version.build == self.bound.build,
@@ -138,9 +138,9 @@ impl Constraint {
             Operator::AtMost => order.is_le(),
             Operator::Pessimistic => {
                 // The upper limit is a release, so its own prereleases are below it.
-                let kept = if self.written >= 3 { 2 } else { 1 };
-                let number = |at: usize| match self.bound.numbers.get(at) {
-                    Some(number) if at < kept => number.saturating_add(u64::from(at + 1 == kept)),
+                let fixed = if self.components >= 3 { 2 } else { 1 };
+                let number = |index: usize| match self.bound.numbers.get(index) {
+                    Some(number) if index < fixed => number.saturating_add(u64::from(index + 1 == fixed)),
                     _ => 0,
                 };
                 let limit = Version {
@@ -153,10 +153,10 @@ impl Constraint {
         }
     }
 
-    fn holds(&self, version: &Version) -> bool {
+    fn allows(&self, version: &Version) -> bool {
         let order = version.precedence(&self.bound);
         let comparable = match (version.is_prerelease(), self.bound.is_prerelease()) {
-            (true, true) => version.same_numbers(&self.bound),
+            (true, true) => version.numbers == self.bound.numbers,
             (true, false) => false,
             (false, _) => true,
         };
@@ -168,39 +168,39 @@ impl Constraint {
             Operator::AtLeast => comparable && order.is_ge(),
             Operator::AtMost => comparable && order.is_le(),
             Operator::Pessimistic => {
-                let kept = self.written - 1;
+                let fixed = self.components - 1;
                 comparable
                     && (version.is_prerelease() || !self.bound.is_prerelease())
                     && order.is_ge()
                     && version
                         .numbers
                         .iter()
-                        .take(kept)
-                        .eq(self.bound.numbers.iter().take(kept))
+                        .take(fixed)
+                        .eq(self.bound.numbers.iter().take(fixed))
             }
         }
     }
 }
 
-/// As written, one space after each operator, `=` left out.
+/// Formats the constraints in their original order, with a space after each operator and without `=`.
 impl fmt::Display for Constraints {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        for (at, constraint) in self.0.iter().enumerate() {
-            if at > 0 {
+        for (index, constraint) in self.0.iter().enumerate() {
+            if index > 0 {
                 f.write_str(", ")?;
             }
             if constraint.operator != Operator::Equal {
                 write!(f, "{} ", constraint.operator.text())?;
             }
             if constraint.bound.pre.is_empty() && constraint.bound.build.is_empty() {
-                for (at, number) in constraint
+                for (index, number) in constraint
                     .bound
                     .numbers
                     .iter()
-                    .take(constraint.written)
+                    .take(constraint.components)
                     .enumerate()
                 {
-                    write!(f, "{}{number}", if at > 0 { "." } else { "" })?;
+                    write!(f, "{}{number}", if index > 0 { "." } else { "" })?;
                 }
             } else {
                 write!(f, "{}", constraint.bound)?;
@@ -210,7 +210,7 @@ impl fmt::Display for Constraints {
     }
 }
 
-/// Reads conditions with commas between them: `>= 1.2, < 2`. Without an operator `=` is meant.
+/// Parses comma-separated constraints, such as `>= 1.2, < 2`. The default operator is `=`.
 impl FromStr for Constraints {
     type Err = VersionError;
 
@@ -221,11 +221,11 @@ impl FromStr for Constraints {
                 .iter()
                 .find_map(|(sign, operator)| Some((*operator, part.strip_prefix(sign)?)))
                 .unwrap_or((Operator::Equal, part));
-            let (bound, written) = parse_version(rest.trim_start())?;
+            let (bound, components) = parse_version(rest.trim_start())?;
             Some(Constraint {
                 operator,
                 bound,
-                written,
+                components,
             })
         });
         constraints
@@ -233,7 +233,7 @@ impl FromStr for Constraints {
             .map(Self)
             .ok_or_else(|| VersionError {
                 text: text.to_owned(),
-                wanted: "expected comma-separated versions, each with an optional operator (=, !=, >, \
+                reason: "expected comma-separated versions, each with an optional operator (=, !=, >, \
                     >=, <, <= or ~>)",
             })
     }

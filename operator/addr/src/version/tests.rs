@@ -4,13 +4,13 @@ fn version(text: &str) -> Version {
     text.parse().unwrap()
 }
 
-/// `providers` and `others`: which of the candidates each question lets through.
+/// Checks which candidates are allowed under the rules for providers, and under those for modules and Terraform.
 fn check(constraints: &str, candidates: &str, providers: &str, others: &str) {
     let parsed: Constraints = constraints.parse().unwrap();
-    let allowed = |question: &dyn Fn(&Version) -> bool| {
+    let allowed = |allows: &dyn Fn(&Version) -> bool| {
         candidates
             .split_whitespace()
-            .filter(|candidate| question(&version(candidate)))
+            .filter(|candidate| allows(&version(candidate)))
             .collect::<Vec<_>>()
             .join(" ")
     };
@@ -23,7 +23,7 @@ fn check(constraints: &str, candidates: &str, providers: &str, others: &str) {
 }
 
 #[test]
-fn operators() {
+fn operators_select_the_expected_versions() {
     let all = "0.9.0 1.0.0 1.2.0 1.2.3 1.3.0 2.0.0";
     check("1.2.3", all, "1.2.3", "1.2.3");
     check("= 1.2", all, "1.2.0", "1.2.0");
@@ -38,7 +38,7 @@ fn operators() {
     check("<= 1.0.0", all, "0.9.0 1.0.0", "0.9.0 1.0.0");
     check("~> 1.2", all, "1.2.0 1.2.3 1.3.0", "1.2.0 1.2.3 1.3.0");
     check("~> 1.2.0", all, "1.2.0 1.2.3", "1.2.0 1.2.3");
-    // The two libraries part ways here.
+    // The two sets of rules differ here.
     check(
         "~> 1",
         all,
@@ -48,7 +48,7 @@ fn operators() {
 }
 
 #[test]
-fn prereleases() {
+fn prereleases_must_be_requested_explicitly() {
     let all = "1.0.0-beta1 1.0.0-beta2 1.0.0 1.1.0-rc.1 1.1.0";
     check(">= 0.1", all, "1.0.0 1.1.0", "1.0.0 1.1.0");
     check("1.0.0-beta1", all, "1.0.0-beta1", "1.0.0-beta1");
@@ -66,7 +66,7 @@ fn prereleases() {
 }
 
 #[test]
-fn order() {
+fn versions_sort_by_semver_precedence() {
     let texts = [
         "1.0.0-alpha",
         "1.0.0-alpha.1",
@@ -83,17 +83,17 @@ fn order() {
 }
 
 #[test]
-fn written_forms() {
-    for (text, shown) in [
+fn versions_and_constraints_are_parsed_and_normalized() {
+    for (text, formatted) in [
         ("v1.2", "1.2.0"),
         ("1.2.3.4", "1.2.3.4"),
         ("1.2.3beta", "1.2.3-beta"),
         ("1.2.3+x.1", "1.2.3+x.1"),
     ] {
-        assert_eq!(version(text).to_string(), shown);
+        assert_eq!(version(text).to_string(), formatted);
     }
-    let shown = |text: &str| text.parse::<Constraints>().unwrap().to_string();
-    assert_eq!(shown(">=1.2,<  2, =3"), ">= 1.2, < 2, 3");
+    let formatted = |text: &str| text.parse::<Constraints>().unwrap().to_string();
+    assert_eq!(formatted(">=1.2,<  2, =3"), ">= 1.2, < 2, 3");
     for bad in [
         "",
         "x",
