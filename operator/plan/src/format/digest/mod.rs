@@ -1,0 +1,310 @@
+//! The digest that identifies a plan for approval. Two plans with the same digest make the same changes.
+//!
+//! It covers the configuration, variables, providers, options, changes, steps, and the objects that apply evaluates.
+//! Values and private data enter as keyed hashes, so the digest reveals nothing about them without the key. It also
+//! covers the workspace's UID and the last plan whose apply began, so an approval can be used only once. It excludes
+//! the root source's revision, timestamps, serials, and objects that no planned change depends on.
+
+mod stream;
+
+use std::{collections::HashSet, fmt};
+
+use ashlar_addr::{ConfigResource, DeposedKey, Mode as ResourceMode, ResourceInstance, Target};
+use ashlar_state::Object;
+use ashlar_value::Value;
+use hmac::{Hmac, Mac};
+use serde_json::{Value as Json, json};
+use sha2::{Digest, Sha256};
+
+use crate::model::{Action, Change, Invocation, Mode, Op, Plan, Step, StepId, encoding::fingerprint_bytes};
+
+/// Increment this only when the same inputs would be evaluated or applied differently.
+const SEMANTICS_VERSION: u32 = 1;
+
+/// The inputs of the digest other than the plan.
+#[derive(Clone, Copy)]
+pub struct Seed<'a> {
+    /// The UID of the Workspace.
+    pub workspace_uid: &'a str,
+    /// The digest of the last plan whose apply began.
+    pub last_begun: Option<&'a str>,
+    /// The workspace's key for hashes of values.
+    pub key: &'a [u8],
+}
+
+/// Computes the digest: `sha256:` followed by 64 hex digits.
+pub fn digest(plan: &Plan, seed: Seed<'_>) -> String {
+    let hash = stream::hash(plan, seed.key, canonical_document(plan, seed));
+    format!("sha256:{}", hex::encode(hash))
+}
+
+/// The digest of the configuration's files.
+pub fn config_digest<'a>(files: impl IntoIterator<Item = (&'a str, &'a str)>) -> String {
+    let mut hash = Sha256::new();
+    for (name, text) in files {
+        for part in [name, text] {
+            hash.update((part.len() as u64).to_be_bytes());
+            hash.update(part.as_bytes());
+        }
+    }
+    format!("sha256:{}", hex::encode(hash.finalize()))
+}
+
+/// A keyed hash of a value: type, content and marks.
+pub fn keyed_hash(key: &[u8], value: &Value) -> String {
+    keyed_bytes(key, &fingerprint_bytes(value))
+}
+
+/// A keyed hash of bytes, 64 hex digits.
+pub fn keyed_bytes(key: &[u8], bytes: &[u8]) -> String {
+    match <Hmac<Sha256> as Mac>::new_from_slice(key) {
+        Ok(mut mac) => {
+            mac.update(bytes);
+            hex::encode(mac.finalize().into_bytes())
+        }
+        // Unreachable, because HMAC accepts keys of any length. The fallback still distinguishes values.
+        Err(_) => hex::encode(Sha256::digest([key, bytes].concat())),
+    }
+}
+
+/// The document that is hashed, without the `changes` and `steps` that [`stream`] adds. Object keys are sorted by
+/// `serde_json::Map`, which is a B-tree here, so the text is canonical.
+fn canonical_document(plan: &Plan, seed: Seed<'_>) -> Json {
+    let hash = |value: &Value| keyed_hash(seed.key, value);
+    let outputs: Vec<Json> = plan
+        .outputs
+        .iter()
+        .filter(|(_, output)| output.action != Action::NoOp)
+        .map(|(name, output)| {
+            json!({
+                "name": &**name,
+                "action": output.action.words(),
+                "before": hash(&output.before),
+                "after": hash(&output.after),
+                "sensitive": [output.sensitive.0, output.sensitive.1],
+            })
+        })
+        .collect();
+    let variables: Vec<Json> = plan
+        .variables
+        .iter()
+        .map(|(name, value)| json!([&**name, hash(value)]))
+        // Ephemeral variables are supplied again for apply, so only their names are covered.
+        .chain(plan.given_again.iter().map(|name| json!([&**name])))
+        .collect();
+    let modules: Vec<Json> = plan
+        .modules
+        .iter()
+        .map(|(path, directory)| json!([path.to_string(), &**directory]))
+        .collect();
+    let packages: Vec<Json> = plan
+        .packages
+        .iter()
+        .map(|(path, pin)| {
+            json!([
+                path.to_string(),
+                pin.source,
+                pin.version,
+                pin.revision,
+                pin.digest
+            ])
+        })
+        .collect();
+    let providers: Vec<Json> = plan
+        .providers
+        .iter()
+        .map(|pin| json!([pin.provider.to_string(), pin.version, pin.digest]))
+        .collect();
+    let invocations: Vec<Json> = plan
+        .invocations
+        .iter()
+        .map(|invocation| invocation_json(invocation, seed.key))
+        .collect();
+    // A refresh-only apply saves the refreshed objects, so the digest must cover them.
+    let drift = if plan.options.mode == Mode::RefreshOnly {
+        let managed = plan
+            .prior_state
+            .objects()
+            .filter(|(address, ..)| address.resource.resource.mode == ResourceMode::Managed);
+        let objects = managed.map(|(address, deposed, object)| {
+            let identity = object.identity.as_ref().map(|identity| &identity.json);
+            json!([
+                object_json(&address, deposed, object, seed.key),
+                keyed_bytes(seed.key, &object.private),
+                identity.map(|identity| keyed_bytes(seed.key, identity)),
+                object.create_before_destroy,
+            ])
+        });
+        let mut encoder = stream::ChangeEncoder::new(seed.key);
+        let changes = plan.drift.iter().filter(|change| change.is_effective());
+        let changes = changes.map(|change: &Change| json!(encoder.encode(change)));
+        changes.chain(objects).collect()
+    } else {
+        Vec::new()
+    };
+    let vanished: Vec<Json> = plan
+        .vanished()
+        .iter()
+        .map(|(address, deposed)| json!([stable_text(address), deposed.map(|key| key.to_string())]))
+        .collect();
+    let mut document = json!({
+        "semantics": SEMANTICS_VERSION,
+        "workspace": seed.workspace_uid,
+        "lastBegun": seed.last_begun,
+        "config": config_digest(plan.config.iter().map(|(name, text)| (&**name, &**text))),
+        "modules": modules,
+        "packages": packages,
+        "lookedAt": referenced_objects(plan, seed.key),
+        "functions": hex::encode(Sha256::digest(plan.functions.to_bytes())),
+        "variables": variables,
+        "providers": providers,
+        "options": {
+            "mode": match plan.options.mode {
+                Mode::Normal => "normal",
+                Mode::Destroy => "destroy",
+                Mode::RefreshOnly => "refresh-only",
+            },
+            "refresh": plan.options.refresh,
+            "replace": plan.options.replace.iter().map(stable_text).collect::<Vec<_>>(),
+            "workspace": plan.options.workspace,
+            "dialect": plan.options.dialect.name(),
+            "invoke": plan.options.invoke.iter().map(stable_text).collect::<Vec<_>>(),
+            "targets": addresses(&plan.options.selection.targets),
+            "excludes": addresses(&plan.options.selection.excludes),
+        },
+        "drift": drift,
+        "vanished": vanished,
+        "outputs": outputs,
+        "invocations": invocations,
+    });
+    if plan.options.allow_deferral {
+        // Deferred changes are not applied, so their values are not covered.
+        let deferred = plan.deferred.iter();
+        document["deferred"] = deferred
+            .map(|deferred| json!([stable_text(&deferred.change.address), deferred.reason.as_str()]))
+            .collect();
+    }
+    document
+}
+
+/// Formats text that contains addresses, and undoes the Unicode escapes of all but control characters.
+///
+/// Which characters an instance key escapes depends on the Unicode version, but the digest of a stored plan must not change.
+fn stable_text(addresses: &impl fmt::Display) -> String {
+    let text = addresses.to_string();
+    if !text.contains('\\') {
+        return text;
+    }
+    let (mut stable, mut rest) = (String::new(), text.as_str());
+    while let Some((before, escape)) = rest.split_once('\\') {
+        stable.push_str(before);
+        let length = match escape.as_bytes().first() {
+            Some(b'u') => 5,
+            Some(b'U') => 9,
+            _ => 1,
+        };
+        let (sequence, after) = escape.split_at_checked(length).unwrap_or(("", escape));
+        let code = sequence
+            .get(1..)
+            .and_then(|digits| u32::from_str_radix(digits, 16).ok());
+        match code.and_then(char::from_u32).filter(|c| !c.is_control()) {
+            Some(c) => stable.push(c),
+            None => stable.extend(["\\", sequence]),
+        }
+        rest = after;
+    }
+    stable + rest
+}
+
+fn addresses(targets: &[Target]) -> Vec<String> {
+    targets.iter().map(stable_text).collect()
+}
+
+/// The stored objects that can affect expressions that apply evaluates again.
+///
+/// These are the transitive dependencies of provider configurations, resource changes, reads, ephemeral resources,
+/// actions and changed outputs, including dependencies that only order such steps.
+fn referenced_objects(plan: &Plan, key: &[u8]) -> Vec<Json> {
+    if plan.prior_state.resources.is_empty() {
+        return Vec::new();
+    }
+    let has_effect = |op: &Op| match op {
+        Op::Configure(_)
+        | Op::Write(_)
+        | Op::Read(_)
+        | Op::Delete(_)
+        | Op::Invoke(_)
+        | Op::Action(_)
+        | Op::Open(_) => true,
+        Op::Output(module, name) => {
+            let change = plan.outputs.get(name).filter(|_| module.is_root());
+            change.is_some_and(|change| change.action != Action::NoOp)
+        }
+        _ => false,
+    };
+    // These steps produce no value, so the search stops at them.
+    let is_ordering_only = |op: &Op| {
+        matches!(
+            op,
+            Op::Delete(_) | Op::Drop(_) | Op::Forget(_) | Op::Join(_) | Op::Close(_) | Op::Release(_)
+        )
+    };
+    let numbered = (0..).map(StepId).zip(&plan.steps);
+    let mut stack: Vec<(StepId, &Step)> = numbered.filter(|(_, step)| has_effect(&step.op)).collect();
+    let mut seen: HashSet<StepId> = stack.iter().map(|(id, _)| *id).collect();
+    let mut resources: HashSet<ConfigResource> = HashSet::new();
+    while let Some((_, step)) = stack.pop() {
+        if let Op::Settle(resource) = &step.op {
+            resources.insert(resource.clone());
+        }
+        for id in &step.after {
+            let dependency = plan
+                .steps
+                .get(id.0 as usize)
+                .filter(|step| !is_ordering_only(&step.op));
+            // A dependency on one instance is a reference by key, which can match in several module instances.
+            if let Some(Op::Write(at) | Op::Read(at) | Op::Assert(at)) = dependency.map(|step| &step.op) {
+                let change = plan.changes.get(*at);
+                resources.extend(change.map(|change| change.address.resource.config()));
+            }
+            if let Some(dependency) = dependency.filter(|_| seen.insert(*id)) {
+                stack.push((*id, dependency));
+            }
+        }
+    }
+    let objects = plan.prior_state.objects();
+    let referenced_objects = objects.filter(|(address, ..)| resources.contains(&address.resource.config()));
+    referenced_objects
+        .map(|(address, deposed, object)| object_json(&address, deposed, object, key))
+        .collect()
+}
+
+fn object_json(address: &ResourceInstance, deposed: Option<DeposedKey>, object: &Object, key: &[u8]) -> Json {
+    let deposed = deposed.map(|key| key.to_string());
+    // Normalize the JSON, whose formatting depends on the program that wrote the state.
+    let attributes = match serde_json::from_slice::<Json>(&object.attributes) {
+        Ok(parsed) => keyed_bytes(key, parsed.to_string().as_bytes()),
+        Err(_) => keyed_bytes(key, &object.attributes),
+    };
+    json!([stable_text(address), deposed, attributes])
+}
+
+fn invocation_json(invocation: &Invocation, key: &[u8]) -> Json {
+    let trigger = invocation.trigger.as_ref().map(|trigger| {
+        json!([
+            stable_text(&trigger.resource),
+            trigger.block,
+            trigger.at,
+            trigger.event.word()
+        ])
+    });
+    json!({
+        "action": stable_text(&invocation.action),
+        "trigger": trigger,
+        "provider": stable_text(&invocation.provider),
+        "config": keyed_hash(key, &invocation.config),
+    })
+}
+
+#[cfg(test)]
+mod tests;

@@ -1,0 +1,161 @@
+//! The `provider_config` object of a JSON plan, keyed by `[MODULE:]NAME[.ALIAS]`.
+//!
+//! Each module binds local names to providers. A binding either refers to a configuration of the parent module or
+//! has an entry of its own. Behavior reference: Terraform `command/jsonconfig/config.go`.
+
+use std::collections::BTreeMap;
+
+use ashlar_addr::{Constraints, LocalProvider, Module as ModuleAddr, Provider};
+use ashlar_config::{Module, ModuleCall, ProviderBlock, Tree};
+use serde_json::{Value as Json, json};
+
+use super::{expression::arguments, set_nonempty};
+use crate::Schemas;
+
+/// The provider configurations of all modules.
+#[derive(Default)]
+pub(super) struct Providers {
+    /// For each key, the provider and the key of the entry that it resolves to.
+    resolved: BTreeMap<String, (Provider, String)>,
+    entries: BTreeMap<String, Json>,
+}
+
+/// The declaration that introduces a local name.
+enum Binding<'t> {
+    Implied,
+    Required,
+    Alias(&'t str),
+    Passed(&'t LocalProvider),
+    Block(&'t LocalProvider, &'t ProviderBlock),
+}
+
+/// The key for a provider's local name in a module.
+pub(super) fn key_of(name: &str, module: &ModuleAddr) -> String {
+    if module.is_root() {
+        name.to_owned()
+    } else {
+        format!("{module}:{name}")
+    }
+}
+
+/// Returns a module's bindings by local name. Later declarations take precedence.
+fn bindings<'t>(
+    module: &'t Module,
+    call: Option<&'t ModuleCall>,
+) -> BTreeMap<String, (Provider, Binding<'t>)> {
+    let bind = |local: &LocalProvider, binding| (local.to_string(), (module.source_of(&local.name), binding));
+    let implied = module
+        .requirements()
+        .into_keys()
+        .rev()
+        .map(|source| (source.name.to_string(), (source, Binding::Implied)));
+    let required = module.required_providers.iter().flat_map(|(name, entry)| {
+        let aliases = entry
+            .aliases
+            .iter()
+            .flatten()
+            .map(move |alias| (format!("{name}.{alias}"), Binding::Alias(name)));
+        aliases
+            .chain([(name.to_string(), Binding::Required)])
+            .map(|(local, binding)| (local, (entry.source.clone(), binding)))
+    });
+    let passed = call
+        .into_iter()
+        .flat_map(|call| &call.providers)
+        .map(|passed| bind(&passed.child.local, Binding::Passed(&passed.parent.local)));
+    let blocks = module
+        .providers
+        .iter()
+        .map(|(local, block)| bind(local, Binding::Block(local, block)));
+    implied.chain(required).chain(passed).chain(blocks).collect()
+}
+
+impl Providers {
+    pub(super) fn of(tree: &Tree, schemas: &Schemas) -> Self {
+        let mut result = Self::default();
+        let mut members: Vec<_> = tree.members.iter().collect();
+        // Parents are resolved first, so one lookup finds the final entry.
+        members.sort_by_key(|(path, _)| path.0.len());
+        for (path, member) in members {
+            let versions = member.module.requirements();
+            for (local, (provider, binding)) in
+                bindings(&member.module, tree.call(path).map(|(_, call)| call))
+            {
+                let key = key_of(&local, path);
+                let target = result
+                    .inherited(path, &local, &provider, &binding)
+                    .unwrap_or_else(|| {
+                        result.entries.insert(
+                            key.clone(),
+                            binding.entry(path, &local, &provider, versions.get(&provider), schemas),
+                        );
+                        key.clone()
+                    });
+                result.resolved.insert(key, (provider, target));
+            }
+        }
+        result
+    }
+
+    fn inherited(
+        &self,
+        path: &ModuleAddr,
+        local: &str,
+        provider: &Provider,
+        binding: &Binding<'_>,
+    ) -> Option<String> {
+        let in_parent = match binding {
+            Binding::Implied | Binding::Required => local.to_owned(),
+            Binding::Passed(name) => name.to_string(),
+            Binding::Alias(_) | Binding::Block(..) => return None,
+        };
+        let (source, target) = self.resolved.get(&key_of(&in_parent, &path.parent()?))?;
+        (source == provider).then(|| target.clone())
+    }
+
+    /// Returns the key of the entry that a module's local name resolves to.
+    pub(super) fn key(&self, name: &str, module: &ModuleAddr) -> String {
+        let key = key_of(name, module);
+        self.resolved.get(&key).map_or(key, |(_, target)| target.clone())
+    }
+
+    pub(super) fn into_json(self) -> Json {
+        Json::Object(self.entries.into_iter().collect())
+    }
+}
+
+impl Binding<'_> {
+    fn entry(
+        &self,
+        path: &ModuleAddr,
+        local: &str,
+        provider: &Provider,
+        versions: Option<&Constraints>,
+        schemas: &Schemas,
+    ) -> Json {
+        let (name, alias, versions) = match self {
+            Self::Implied | Self::Passed(_) => (local, None, None),
+            Self::Required => (local, None, versions),
+            Self::Alias(name) => (*name, None, versions),
+            Self::Block(local, _) => (&*local.name, local.alias.as_deref(), versions),
+        };
+        let mut out = json!({});
+        set_nonempty(&mut out, "name", name.into());
+        set_nonempty(&mut out, "full_name", provider.to_string().into());
+        set_nonempty(&mut out, "alias", alias.into());
+        set_nonempty(
+            &mut out,
+            "version_constraint",
+            versions.map(Constraints::canonical).into(),
+        );
+        set_nonempty(&mut out, "module_address", path.to_string().into());
+        if let (Self::Block(_, block), Some(schema)) = (self, schemas.get(provider)) {
+            set_nonempty(
+                &mut out,
+                "expressions",
+                arguments(&block.body, &schema.provider.block),
+            );
+        }
+        out
+    }
+}
