@@ -1,7 +1,8 @@
-//! The hashes by which lock files and mirrors name a package: `h1:` of its files, `zh:` of its archive.
+//! The package hashes in lock files and mirrors: `h1:` covers the files, and `zh:` covers the archive.
 //!
-//! Source: Terraform `internal/getproviders/hash.go`, Go `golang.org/x/mod/sumdb/dirhash` (`Hash1`). A hash of another scheme is
-//! kept, as it may mean something to others, and nothing has it.
+//! A hash with another scheme is preserved for other tools, but never matches a package.
+//!
+//! Behavior reference: Terraform `internal/getproviders/hash.go`, and Go `golang.org/x/mod/sumdb/dirhash`.
 
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -16,59 +17,59 @@ use sha2::{Digest, Sha256};
 /// Bytes per read or write of a package's file. A provider can exceed a gigabyte.
 pub(crate) const BUFFER_SIZE: usize = 128 << 10;
 
-/// Hashes, each with its scheme.
+/// A set of hashes in the form `SCHEME:VALUE`.
 pub type Hashes = BTreeSet<String>;
 
-/// `h1:` of a folder. `digest` gives the SHA-256 of a file in 64 hex digits.
-pub(crate) fn of_folder(
-    folder: &Path,
-    mut digest: impl FnMut(&Path) -> io::Result<String>,
-) -> io::Result<String> {
-    // A mirror may have linked the folder itself.
-    let folder = folder.canonicalize()?;
+/// Computes the `h1:` hash of a directory. `digest` returns the hexadecimal SHA-256 of a file.
+pub(crate) fn dir_h1(dir: &Path, mut digest: impl FnMut(&Path) -> io::Result<String>) -> io::Result<String> {
+    // In a mirror, the directory itself may be a symbolic link.
+    let dir = dir.canonicalize()?;
     let mut files = Vec::new();
-    files_below(&folder, "", &mut files)?;
+    collect_files(&dir, "", &mut files)?;
     files.sort();
-    let mut hash = Sha256::new();
+    let mut sums = Vec::new();
     for file in files {
-        let sum = digest(&folder.join(&file))?;
-        hash.update(format!("{sum}  {file}\n"));
+        let sum = digest(&dir.join(&file))?;
+        sums.push((file, sum));
     }
-    Ok(format!("h1:{}", BASE64_STANDARD.encode(hash.finalize())))
+    Ok(h1(sums))
 }
 
-/// `h1:` of the files in an archive, which need not be unpacked for it.
-pub(crate) fn of_files_in(archive: &File) -> io::Result<String> {
+/// Computes the `h1:` hash of a zip archive without unpacking it to disk.
+pub(crate) fn archive_h1(archive: &File) -> io::Result<String> {
     let mut zip = zip::ZipArchive::new(io::BufReader::new(archive))?;
     let mut sums = BTreeMap::new();
-    for at in 0..zip.len() {
-        let mut entry = zip.by_index(at)?;
+    for index in 0..zip.len() {
+        let mut entry = zip.by_index(index)?;
         if entry.is_file() {
             sums.insert(entry.name().to_owned(), sha256(&mut entry)?);
         }
     }
+    Ok(h1(sums))
+}
+
+/// Hashes pairs of a path and its SHA-256, which must be sorted by path.
+fn h1(sums: impl IntoIterator<Item = (String, String)>) -> String {
     let mut hash = Sha256::new();
     for (name, sum) in sums {
         hash.update(format!("{sum}  {name}\n"));
     }
-    Ok(format!("h1:{}", BASE64_STANDARD.encode(hash.finalize())))
+    format!("h1:{}", BASE64_STANDARD.encode(hash.finalize()))
 }
 
-/// `zh:` of an archive, which is at its beginning after that.
-pub(crate) fn of_archive(file: &mut File) -> io::Result<String> {
+/// Computes the `zh:` hash of an archive, and rewinds the file.
+pub(crate) fn archive_zh(file: &mut File) -> io::Result<String> {
     file.rewind()?;
     let sum = sha256(&*file)?;
     file.rewind()?;
-    Ok(of_sum(&sum))
+    Ok(zh_from_hex(&sum))
 }
 
-/// `zh:` of an archive whose SHA-256 is known, in hex digits.
-pub(crate) fn of_sum(sum: &str) -> String {
+pub(crate) fn zh_from_hex(sum: &str) -> String {
     format!("zh:{}", sum.to_ascii_lowercase())
 }
 
-/// The SHA-256 of a file, in hex digits.
-pub(crate) fn sum_of(path: &Path) -> io::Result<String> {
+pub(crate) fn file_sha256(path: &Path) -> io::Result<String> {
     sha256(File::open(path)?)
 }
 
@@ -78,28 +79,27 @@ fn sha256(reader: impl io::Read) -> io::Result<String> {
     Ok(hex::encode(hash.finalize()))
 }
 
-/// Is it a hash that can be checked here?
-pub(crate) fn is_known(hash: &str) -> bool {
+/// Whether `hash` is a well-formed `h1:` or `zh:` hash.
+pub(crate) fn is_supported(hash: &str) -> bool {
     if let Some(sum) = hash.strip_prefix("zh:") {
-        return is_sum(sum);
+        return is_sha256_hex(sum);
     }
     hash.strip_prefix("h1:")
         .and_then(|sum| BASE64_STANDARD.decode(sum).ok())
         .is_some_and(|sum| sum.len() == 32)
 }
 
-/// Is it a SHA-256 in hex digits?
-pub(crate) fn is_sum(text: &str) -> bool {
+pub(crate) fn is_sha256_hex(text: &str) -> bool {
     text.len() == 64 && text.bytes().all(|byte| byte.is_ascii_hexdigit())
 }
 
-/// The files in a folder and below, by their paths from there.
-fn files_below(folder: &Path, prefix: &str, files: &mut Vec<String>) -> io::Result<()> {
-    for entry in fs::read_dir(folder)? {
+/// Appends the relative paths of all files under `dir`.
+fn collect_files(dir: &Path, prefix: &str, files: &mut Vec<String>) -> io::Result<()> {
+    for entry in fs::read_dir(dir)? {
         let entry = entry?;
         let name = format!("{prefix}{}", entry.file_name().to_string_lossy());
         if entry.file_type()?.is_dir() {
-            files_below(&entry.path(), &format!("{name}/"), files)?;
+            collect_files(&entry.path(), &format!("{name}/"), files)?;
         } else {
             files.push(name);
         }
@@ -112,7 +112,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_folder_has_the_hash_that_go_gives_it() {
+    fn the_directory_hash_matches_gos_dirhash() {
         let root = tempfile::tempdir().unwrap();
         fs::create_dir(root.path().join("docs")).unwrap();
         fs::write(root.path().join("b"), "two\n").unwrap();
@@ -123,23 +123,23 @@ mod tests {
              2c8b08da5ce60398e1f19af0e5dccc744df274b826abe585eaba68c525434806  docs/a\n",
         );
         assert_eq!(
-            of_folder(root.path(), sum_of).unwrap(),
+            dir_h1(root.path(), file_sha256).unwrap(),
             format!("h1:{}", BASE64_STANDARD.encode(want))
         );
     }
 
     #[test]
-    fn hashes_are_known_by_their_form() {
+    fn only_well_formed_h1_and_zh_hashes_are_supported() {
         let h1 = format!("h1:{}", BASE64_STANDARD.encode([7; 32]));
         for (hash, want) in [
             (&*h1, true),
-            (&*of_sum(&"AB".repeat(32)), true),
+            (&*zh_from_hex(&"AB".repeat(32)), true),
             ("h1:short", false),
             ("zh:12", false),
             ("h2:x", false),
             ("", false),
         ] {
-            assert_eq!(is_known(hash), want, "{hash}");
+            assert_eq!(is_supported(hash), want, "{hash}");
         }
     }
 }

@@ -8,48 +8,58 @@
 //! All HTTP requests use `ashlar_sources`, with its address checks, proxy support and retries. This crate does not
 //! start providers or write the dependency lock file.
 //!
+//! | Module | Responsibility |
+//! |---|---|
+//! | `installer` | Selects a version, tries the methods in order, and verifies and caches the package |
+//! | `config` | Parses the CLI configuration |
+//! | `remote` | The protocols of registries, network mirrors and OCI mirrors |
+//! | `mirror` | Reads and writes filesystem mirrors |
+//! | `method` | Installation methods, provider patterns and OCI repository templates |
+//! | `error` | [`InstallError`] and its diagnostics |
+//! | `cache` | Unpacks archives into the provider cache, within its size limit |
+//! | `checksum_file`, `signature`, `digests` | `SHA256SUMS`, its OpenPGP signature, and cached file digests |
+//! | `hash`, `platform` | `h1:` and `zh:` hashes, and platform names |
+//!
+//! A module imports only modules below it in this table.
+//!
 //! # Invariants
 //!
-//! - A registry's checksums are trusted only after their signature is verified.
+//! - A registry's checksums are trusted only after their signature is verified, unless OpenTofu's registry has no key.
 //! - A package enters the cache atomically, and only after its checksum matches.
 //! - A failing method is an error. The next method is not tried, because it might supply a different package.
 //! - Cache space is reserved before unpacking, and no file may exceed its declared size.
 
 mod cache;
-mod cli_config;
+mod checksum_file;
+mod compat;
+mod config;
 mod digests;
 mod error;
 mod hash;
-mod hcl1;
 mod installer;
-mod lay;
 mod method;
 mod mirror;
-mod network;
-mod node;
-mod oci;
-mod offer;
 mod platform;
-mod registry;
 mod remote;
-mod room;
 mod signature;
-mod sums;
-mod template;
-mod unpack;
-mod wanted;
 
-pub use cache::{Cache, InUse};
-pub use cli_config::{CliConfig, ConfigError};
+pub use cache::{Cache, InUse, unpack::UnpackError};
+pub use checksum_file::ChecksumFileError;
+#[doc(hidden)]
+pub use compat::*;
+pub use config::{CliConfig, ConfigError};
 pub use digests::Digests;
-pub use error::InstallError;
+pub use error::{
+    InstallError,
+    mirror::{MirrorError, MirrorWriteError},
+};
 pub use hash::Hashes;
-pub use installer::{Installed, Installer, Notice, opentofu_address, portable_hashes};
-pub use lay::{LayError, write_index};
-pub use method::{Installation, Location, Method, Pattern, PatternError};
-pub use mirror::{MirrorError, Mirrors, Package, providers_in};
+pub use installer::{InstallEvent, Installed, Installer, opentofu_address, portable_hashes};
+pub use method::{
+    Installation, Location, Method,
+    pattern::{Pattern, PatternError},
+    template::Template,
+};
+pub use mirror::{Mirrors, Package, providers_in, write::write_index};
 pub use platform::{Platform, PlatformError};
 pub use signature::SignatureError;
-pub use sums::SumsError;
-pub use template::Template;
-pub use unpack::UnpackError;

@@ -1,19 +1,19 @@
-//! Platforms in Go's words: `linux_amd64`.
+//! Platform names in Go's convention, such as `linux_amd64`.
 
 use std::{fmt, str::FromStr};
 
 /// An operating system and an architecture.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Platform {
-    /// As in `linux`.
+    /// The operating system, such as `linux`.
     pub os: String,
-    /// As in `amd64`.
+    /// The architecture, such as `amd64`.
     pub arch: String,
 }
 
 impl Platform {
-    /// This machine.
-    pub fn here() -> Self {
+    /// The platform of this process.
+    pub fn current() -> Self {
         let os = match std::env::consts::OS {
             "macos" => "darwin",
             os => os,
@@ -37,7 +37,7 @@ impl fmt::Display for Platform {
     }
 }
 
-/// A text that is no platform.
+/// An invalid [`Platform`] name.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("invalid platform {0:?}; expected OS_ARCH, such as linux_amd64")]
 pub struct PlatformError(String);
@@ -46,11 +46,11 @@ impl FromStr for Platform {
     type Err = PlatformError;
 
     fn from_str(text: &str) -> Result<Self, PlatformError> {
-        let sound = |part: &&str| {
+        let is_valid = |part: &&str| {
             !part.is_empty() && part.bytes().all(|b| b.is_ascii_lowercase() || b.is_ascii_digit())
         };
         text.split_once('_')
-            .filter(|(os, arch)| sound(os) && sound(arch))
+            .filter(|(os, arch)| is_valid(os) && is_valid(arch))
             .map(|(os, arch)| Self {
                 os: os.to_owned(),
                 arch: arch.to_owned(),
@@ -64,14 +64,14 @@ mod tests {
     use super::*;
 
     #[test]
-    fn platforms_are_read_and_shown() {
+    fn platforms_are_parsed_and_displayed() {
         let linux: Platform = "linux_amd64".parse().unwrap();
         assert_eq!((&*linux.os, &*linux.arch), ("linux", "amd64"));
         assert_eq!(linux.to_string(), "linux_amd64");
         for text in ["", "linux", "_", "linux_", "a_b_c", "Linux_amd64", "../x_y"] {
             assert!(text.parse::<Platform>().is_err(), "{text}");
         }
-        let here = Platform::here();
-        assert_eq!(here.to_string().parse(), Ok(here));
+        let current = Platform::current();
+        assert_eq!(current.to_string().parse(), Ok(current));
     }
 }

@@ -1,8 +1,8 @@
-//! OpenPGP signatures of checksum lists.
+//! Verifies the OpenPGP signature of a checksum file against the keys that a registry lists.
 //!
-//! Source: Terraform `internal/getproviders/package_authentication.go`: one of the keys that the registry names must have
-//! signed the list; a key that has expired since still vouches for what it signed, and a key that was revoked does not. Which
-//! registry is trusted is not decided here.
+//! An expired key is accepted, and a revoked key is not.
+//!
+//! Behavior reference: Terraform `internal/getproviders/package_authentication.go`.
 
 use pgp::{
     composed::{Deserializable, DetachedSignature, SignedPublicKey, SignedPublicSubKey},
@@ -10,19 +10,19 @@ use pgp::{
     types::KeyDetails,
 };
 
-/// Largest key that is read; registries' keys have some kilobytes.
-const LARGEST_KEY: usize = 1 << 20;
+/// Real keys have a few kilobytes.
+const MAX_KEY_BYTES: usize = 1 << 20;
 
-/// Why a list is not to be trusted.
+/// A failure to verify the signature of a checksum file.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum SignatureError {
-    /// The signature is none.
+    /// The signature cannot be parsed.
     #[error("failed to parse the signature of the checksum file: {0}")]
     Malformed(String),
-    /// A key is none.
+    /// A signing key cannot be parsed.
     #[error("failed to parse a signing key from the registry: {0}")]
     Key(String),
-    /// None of the keys made it.
+    /// The signature's issuer is not among the listed keys.
     #[error("the checksum file is not signed by any key that the registry lists")]
     Unknown,
     /// The registry has no key for the provider, and unsigned providers are not allowed.
@@ -33,17 +33,17 @@ pub enum SignatureError {
     /// The key was revoked.
     #[error("the checksum file is signed by the revoked key {0}")]
     Revoked(String),
-    /// It is not the signature of this list.
+    /// The signature does not verify with its issuer's key.
     #[error("the signature of the checksum file does not verify with key {key}: {why}")]
     Wrong {
-        /// By which key it claims to be.
+        /// The ID of the issuer's key.
         key: String,
-        /// What is wrong.
+        /// The verification error.
         why: String,
     },
 }
 
-/// Checks that one of the keys, each in ASCII armour, signed the list. Gives the key's id.
+/// Checks that one of the ASCII-armored keys signed `list`, and returns that key's ID.
 pub(crate) fn check(list: &[u8], signature: &[u8], keys: &[String]) -> Result<String, SignatureError> {
     let malformed = |error: pgp::errors::Error| SignatureError::Malformed(error.to_string());
     let parsed = if signature.trim_ascii_start().starts_with(b"-----BEGIN PGP") {
@@ -53,24 +53,23 @@ pub(crate) fn check(list: &[u8], signature: &[u8], keys: &[String]) -> Result<St
     } else {
         DetachedSignature::from_bytes(signature).map_err(malformed)?
     };
-    let over_list = matches!(
+    let signs_document = matches!(
         parsed.signature.typ(),
         Some(SignatureType::Binary | SignatureType::Text)
     );
-    if !over_list {
+    if !signs_document {
         let why = "it is not a document signature".to_owned();
         return Err(SignatureError::Malformed(why));
     }
-    for armour in keys {
-        if armour.len() > LARGEST_KEY {
+    for armored in keys {
+        if armored.len() > MAX_KEY_BYTES {
             return Err(SignatureError::Key("the key exceeds the size limit".to_owned()));
         }
         let unreadable = |error: pgp::errors::Error| SignatureError::Key(error.to_string());
-        // Names go into no pattern: comments between the armour's lines may be in any encoding.
-        let (found, _) = SignedPublicKey::from_armor_many(armour.as_bytes()).map_err(unreadable)?;
-        for key in found {
+        let (parsed_keys, _) = SignedPublicKey::from_armor_many(armored.as_bytes()).map_err(unreadable)?;
+        for key in parsed_keys {
             let key = key.map_err(unreadable)?;
-            if let Some(verdict) = by_key(list, &parsed, &key) {
+            if let Some(verdict) = verify_with_key(list, &parsed, &key) {
                 return verdict;
             }
         }
@@ -78,27 +77,27 @@ pub(crate) fn check(list: &[u8], signature: &[u8], keys: &[String]) -> Result<St
     Err(SignatureError::Unknown)
 }
 
-/// The verdict of a key and its subkeys; none if the signature does not claim to be by one of them.
-fn by_key(
+/// Returns `None` if the signature's issuer is neither this key nor one of its subkeys.
+fn verify_with_key(
     list: &[u8],
     signature: &DetachedSignature,
     key: &SignedPublicKey,
 ) -> Option<Result<String, SignatureError>> {
     let name = hex::encode_upper(key.legacy_key_id().as_ref());
-    let wrong = |error: pgp::errors::Error| SignatureError::Wrong {
+    let invalid = |error: pgp::errors::Error| SignatureError::Wrong {
         key: name.clone(),
         why: error.to_string(),
     };
-    let signed = if claims(&signature.signature, &key.primary_key) {
-        signature.verify(&key.primary_key, list).map_err(wrong)
+    let signed = if names_issuer(&signature.signature, &key.primary_key) {
+        signature.verify(&key.primary_key, list).map_err(invalid)
     } else {
         let subkey = key
             .public_subkeys
             .iter()
-            .find(|subkey| claims(&signature.signature, &subkey.key))?;
-        may_sign(key, subkey)
+            .find(|subkey| names_issuer(&signature.signature, &subkey.key))?;
+        check_signing_subkey(key, subkey)
             .and_then(|()| signature.verify(&subkey.key, list))
-            .map_err(wrong)
+            .map_err(invalid)
     };
     let revoked = key.details.revocation_signatures.iter();
     let revoked = revoked
@@ -113,26 +112,26 @@ fn by_key(
     }))
 }
 
-/// Does a signature say that it is by this key?
-fn claims(signature: &Signature, key: &impl KeyDetails) -> bool {
-    let by_print = signature
+/// Whether the signature names `key` as its issuer. This does not verify it.
+fn names_issuer(signature: &Signature, key: &impl KeyDetails) -> bool {
+    let by_fingerprint = signature
         .issuer_fingerprint()
         .into_iter()
-        .any(|print| *print == key.fingerprint());
-    by_print
+        .any(|fingerprint| *fingerprint == key.fingerprint());
+    by_fingerprint
         || signature
             .issuer_key_id()
             .into_iter()
             .any(|id| *id == key.legacy_key_id())
 }
 
-/// Is a subkey bound to its key by both, for signing, and not revoked?
-fn may_sign(key: &SignedPublicKey, subkey: &SignedPublicSubKey) -> pgp::errors::Result<()> {
-    let refuse = |why: &str| {
+/// Requires a subkey that is bound to its primary key in both directions, may sign, and is not revoked.
+fn check_signing_subkey(key: &SignedPublicKey, subkey: &SignedPublicSubKey) -> pgp::errors::Result<()> {
+    let reject = |why: &str| {
         let error = std::io::Error::other(why.to_owned());
         Err(pgp::errors::Error::from(error))
     };
-    let mut may = false;
+    let mut can_sign = false;
     for binding in &subkey.signatures {
         match binding.typ() {
             Some(SignatureType::SubkeyRevocation)
@@ -140,23 +139,23 @@ fn may_sign(key: &SignedPublicKey, subkey: &SignedPublicSubKey) -> pgp::errors::
                     .verify_subkey_binding(&key.primary_key, &subkey.key)
                     .is_ok() =>
             {
-                return refuse("the subkey was revoked");
+                return reject("the subkey was revoked");
             }
             Some(SignatureType::SubkeyBinding) if binding.key_flags().sign() => {
                 binding.verify_subkey_binding(&key.primary_key, &subkey.key)?;
-                // Without it anybody could claim the subkeys of others.
-                if let Some(back) = binding.embedded_signature() {
-                    back.verify_primary_key_binding(&subkey.key, &key.primary_key)?;
-                    may = true;
+                // Without the back signature, anyone could attach another person's subkey to their own key.
+                if let Some(back_signature) = binding.embedded_signature() {
+                    back_signature.verify_primary_key_binding(&subkey.key, &key.primary_key)?;
+                    can_sign = true;
                 }
             }
             _ => {}
         }
     }
-    if may {
+    if can_sign {
         Ok(())
     } else {
-        refuse("the subkey is not authorized for signing")
+        reject("the subkey is not authorized for signing")
     }
 }
 

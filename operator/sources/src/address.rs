@@ -7,7 +7,7 @@ use std::fmt;
 use percent_encoding::{AsciiSet, NON_ALPHANUMERIC, percent_decode_str, utf8_percent_encode};
 use url::{Host, Url};
 
-use crate::fault::Fault;
+use crate::error::{FetchError, Result};
 
 /// A scheme without special rules in `url`, which would otherwise drop default ports and treat `\` as `/`.
 const GENERIC_SCHEME: &str = "source";
@@ -17,7 +17,7 @@ const RESERVED: &AsciiSet = &NON_ALPHANUMERIC
     .remove(b'_')
     .remove(b'~');
 
-/// A URL.
+/// A parsed URL.
 #[derive(Clone, PartialEq, Eq, Hash)]
 pub(crate) struct Address {
     /// In lower case.
@@ -27,17 +27,17 @@ pub(crate) struct Address {
     /// In lower case; an IPv6 address without brackets. Empty for files.
     pub(crate) host: String,
     pub(crate) port: Option<u16>,
-    /// With its first slash; still percent-encoded.
+    /// Percent-encoded, with a leading slash.
     pub(crate) path: String,
     /// Without the question mark.
     pub(crate) query: Option<String>,
 }
 
-/// Scheme, host and port: whom a credential is for.
+/// Scheme, host and port: the scope of a credential.
 pub(crate) type Origin = (String, String, u16);
 
 impl Address {
-    pub(crate) fn parse(text: &str) -> Result<Self, Fault> {
+    pub(crate) fn parse(text: &str) -> Result<Self> {
         if text.chars().any(|c| c.is_control() || c == ' ') {
             return Err(invalid("it contains a space or a control character"));
         }
@@ -63,9 +63,7 @@ impl Address {
             None => return Err(invalid("it has no host")),
         };
         let rest = rest.split('#').next().unwrap_or_default();
-        let (rest, query) = rest
-            .split_once('?')
-            .map_or((rest, None), |(rest, query)| (rest, Some(query)));
+        let (rest, query) = split_query(rest);
         let decoded = |part: &str| (!part.is_empty()).then(|| decode(part));
         Ok(Self {
             scheme,
@@ -79,16 +77,19 @@ impl Address {
     }
 
     /// The normalized URL that is requested. Address checks and signatures must use this form.
-    pub(crate) fn http_url(&self) -> Result<Url, Fault> {
+    pub(crate) fn http_url(&self) -> Result<Url> {
         if !matches!(&*self.scheme, "http" | "https") {
-            return Err(Fault::asked(format!("{self} is not an HTTP or HTTPS URL.")));
+            return Err(FetchError::invalid(format!(
+                "{self} is not an HTTP or HTTPS URL."
+            )));
         }
-        Url::parse(&self.without_account())
-            .map_err(|error| Fault::asked(format!("Invalid URL {self}: {error}.")))
+        Url::parse(&self.without_userinfo())
+            .map_err(|error| FetchError::invalid(format!("Invalid URL {self}: {error}.")))
     }
 
-    /// The address that a redirect or a registry names from here.
-    pub(crate) fn join(&self, text: &str) -> Result<Self, Fault> {
+    /// Resolves an absolute or relative URL, such as a redirect target. The result does not inherit the user or
+    /// password.
+    pub(crate) fn join(&self, text: &str) -> Result<Self> {
         if text
             .split_once("://")
             .is_some_and(|(scheme, _)| is_scheme(scheme))
@@ -108,12 +109,21 @@ impl Address {
         };
         let joined = base.join(&format!("{prefix}{text}")).map_err(invalid)?;
         Ok(Self {
-            user: None,
-            password: None,
             path: joined.path().to_owned(),
             query: joined.query().map(str::to_owned),
-            ..self.clone()
+            ..self.root()
         })
+    }
+
+    /// The root URL of the same server, without credentials or query.
+    pub(crate) fn root(&self) -> Self {
+        Self {
+            user: None,
+            password: None,
+            path: "/".to_owned(),
+            query: None,
+            ..self.clone()
+        }
     }
 
     pub(crate) fn port(&self) -> u16 {
@@ -141,7 +151,7 @@ impl Address {
         }
     }
 
-    /// `HOST`, and the port where it is not the usual one of HTTPS.
+    /// `HOST`, or `HOST:PORT` if the port is not 443.
     pub(crate) fn host_and_port(&self) -> String {
         match self.port() {
             443 => self.host.clone(),
@@ -149,8 +159,8 @@ impl Address {
         }
     }
 
-    /// All of it but the account: what is connected to.
-    pub(crate) fn without_account(&self) -> String {
+    /// The URL with its query, but without the user and password.
+    pub(crate) fn without_userinfo(&self) -> String {
         let query = self
             .query
             .as_ref()
@@ -158,28 +168,28 @@ impl Address {
         format!("{}://{}{}{query}", self.scheme, self.authority(), self.path)
     }
 
-    /// All of it, account included: not to be shown.
-    pub(crate) fn with_account(&self) -> String {
-        let text = self.without_account();
+    /// The complete URL. It may contain a password, so it must not appear in messages.
+    pub(crate) fn with_userinfo(&self) -> String {
+        let text = self.without_userinfo();
         let Some(user) = &self.user else { return text };
-        let account = match &self.password {
+        let userinfo = match &self.password {
             Some(password) => format!("{}:{}", encode(user), encode(password)),
             None => encode(user),
         };
-        text.replacen("://", &format!("://{account}@"), 1)
+        text.replacen("://", &format!("://{userinfo}@"), 1)
     }
 
-    /// A parameter of the query, decoded.
+    /// The decoded value of a query parameter.
     pub(crate) fn parameter(&self, name: &str) -> Option<String> {
         let query = self.query.as_deref()?;
-        let pairs = query
+        let mut pairs = query
             .split('&')
             .map(|pair| pair.split_once('=').unwrap_or((pair, "")));
-        let mut found = pairs.filter(|(key, _)| *key == name);
-        found.next().map(|(_, value)| decode(&value.replace('+', " ")))
+        let (_, value) = pairs.find(|(key, _)| *key == name)?;
+        Some(decode(&value.replace('+', " ")))
     }
 
-    /// Takes a parameter out of the query.
+    /// Removes a parameter from the query and returns its value.
     pub(crate) fn take_parameter(&mut self, name: &str) -> Option<String> {
         let value = self.parameter(name)?;
         let query = self.query.take().unwrap_or_default();
@@ -192,7 +202,7 @@ impl Address {
     }
 }
 
-/// For people: without password and query, in which signatures and tokens are sent.
+/// Omits the password and the query, which may contain signatures and tokens.
 impl fmt::Display for Address {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "{}://", self.scheme)?;
@@ -209,7 +219,7 @@ impl fmt::Debug for Address {
     }
 }
 
-/// An address from a configuration or an object, fit to be shown: without account and query.
+/// Formats a source URL for messages, without its credentials and query.
 pub fn redacted(text: &str) -> String {
     let (getter, rest) = match text.split_once("::") {
         Some((getter, rest)) if rest.contains("://") => (format!("{getter}::"), rest),
@@ -221,14 +231,19 @@ pub fn redacted(text: &str) -> String {
     }
 }
 
+pub(crate) fn split_query(text: &str) -> (&str, Option<&str>) {
+    text.split_once('?')
+        .map_or((text, None), |(rest, query)| (rest, Some(query)))
+}
+
 fn is_scheme(text: &str) -> bool {
-    let sound = |c: char| c.is_ascii_alphanumeric() || "+-.".contains(c);
-    text.starts_with(|c: char| c.is_ascii_alphabetic()) && text.chars().all(sound)
+    let is_allowed = |c: char| c.is_ascii_alphanumeric() || "+-.".contains(c);
+    text.starts_with(|c: char| c.is_ascii_alphabetic()) && text.chars().all(is_allowed)
 }
 
 /// Omits the URL, which may contain a password.
-fn invalid(reason: impl fmt::Display) -> Fault {
-    Fault::asked(format!("Invalid source URL: {reason}."))
+fn invalid(reason: impl fmt::Display) -> FetchError {
+    FetchError::invalid(format!("Invalid source URL: {reason}."))
 }
 
 /// Decodes percent escapes, leaving invalid ones unchanged.
@@ -241,16 +256,21 @@ pub(crate) fn encode(text: &str) -> String {
     utf8_percent_encode(text, RESERVED).to_string()
 }
 
+/// Percent-encodes each path segment, as AWS signatures require.
+pub(crate) fn encode_path(path: &str) -> String {
+    path.split('/').map(encode).collect::<Vec<_>>().join("/")
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
 
     #[test]
-    fn addresses_are_taken_apart_and_shown_without_secrets() {
-        let check = |text: &str, shown: &str, sent: &str| {
+    fn urls_are_parsed_and_displayed_without_secrets() {
+        let check = |text: &str, displayed: &str, sent: &str| {
             let address = Address::parse(text).unwrap();
-            assert_eq!(address.to_string(), shown, "{text}");
-            assert_eq!(address.without_account(), sent, "{text}");
+            assert_eq!(address.to_string(), displayed, "{text}");
+            assert_eq!(address.without_userinfo(), sent, "{text}");
         };
         check("HTTPS://Host.test", "https://host.test/", "https://host.test/");
         check(
@@ -288,13 +308,13 @@ mod tests {
             "https://h\n/",
             "https://a\\b/",
         ] {
-            let fault = Address::parse(text).unwrap_err();
-            assert!(!fault.text.contains(text), "{fault}");
+            let error = Address::parse(text).unwrap_err();
+            assert!(!error.text.contains(text), "{error}");
         }
     }
 
     #[test]
-    fn addresses_are_followed() {
+    fn relative_urls_are_resolved() {
         let base = Address::parse("https://me:pw@host.test/a/b?x=1").unwrap();
         for (to, want) in [
             ("c", "https://host.test/a/c"),
@@ -310,18 +330,18 @@ mod tests {
             ),
         ] {
             let joined = base.join(to).unwrap();
-            assert_eq!(joined.without_account(), want, "{to}");
+            assert_eq!(joined.without_userinfo(), want, "{to}");
             assert_eq!(joined.user, None);
         }
     }
 
     #[test]
-    fn parameters_are_taken_out() {
+    fn take_parameter_removes_it_from_the_query() {
         let mut address = Address::parse("https://h.test/a?ref=v1%2B2&x=1&depth=1").unwrap();
         assert_eq!(address.take_parameter("ref").as_deref(), Some("v1+2"));
         assert_eq!(address.take_parameter("depth").as_deref(), Some("1"));
         assert_eq!(address.take_parameter("nothing"), None);
-        assert_eq!(address.without_account(), "https://h.test/a?x=1");
+        assert_eq!(address.without_userinfo(), "https://h.test/a?x=1");
         assert_eq!(
             redacted("git::https://u:p@h.test/a?ref=x"),
             "git::https://h.test/a"

@@ -2,11 +2,28 @@
 //!
 //! [`Fetcher`] resolves a source to a revision, downloads it, unpacks it into a temporary directory and moves the
 //! result into a content-addressed cache. It returns [`Content`] and, for a module, a [`Pin`] that detects later
-//! changes. [`Client`] exposes the same HTTP client to the provider installer, and [`shelf`] is the storage of both
+//! changes. [`Client`] exposes the same HTTP client to the provider installer, and [`content_store`] backs both
 //! caches. [`BackendClient`] downloads states from the `s3` and `http` backends for `terraform_remote_state`.
 //!
-//! Callers pass [`Limits`], an egress policy ([`Reach`]) and [`Credentials`] or a [`Keyring`]. Proxy and CA
-//! settings come from the process environment. Errors are [`Fault`]s, classified by [`FaultKind`].
+//! Callers pass [`Limits`], an [`EgressPolicy`] and [`Credentials`] or a [`Keyring`]. Proxy and CA
+//! settings come from the process environment. Errors are [`FetchError`]s, classified by [`FetchErrorKind`].
+//!
+//! | Module | Responsibility |
+//! |---|---|
+//! | `fetcher`, `client`, `backend` | The entry points for sources, provider downloads and remote states |
+//! | `module` | Terraform's module sources: registries, package addresses, subdirectories and pins |
+//! | `git`, `oci`, `bucket`, `flux` | One download protocol each |
+//! | `context` | The HTTP client, cache and deadline of one download |
+//! | `cache` | The content-addressed cache |
+//! | `archive` | Reads tar and zip archives |
+//! | `tree` | Writes untrusted files safely, and computes their digest |
+//! | `registry` | Service discovery and the choice of public registry |
+//! | `http`, `ssh` | Connections: proxies, TLS, redirects, retries and host keys |
+//! | `auth` | Credentials and their scope |
+//! | `address`, `egress`, `hash`, `limits`, `semver_range` | URLs, the egress policy and other basic types |
+//! | `error` | [`FetchError`] |
+//!
+//! A module imports only modules below it in this table.
 //!
 //! # Invariants
 //!
@@ -19,51 +36,50 @@
 
 mod address;
 mod archive;
-mod artifact;
+mod auth;
 mod backend;
 mod bucket;
 mod cache;
-mod checksum;
 mod client;
-mod credentials;
-mod discovery;
-mod download;
-mod fault;
+mod compat;
+mod context;
+mod egress;
+mod error;
 mod fetcher;
-mod folder;
+mod flux;
 mod git;
+mod hash;
 mod http;
 mod limits;
 mod module;
 mod oci;
-mod omitted;
-mod package;
-mod pin;
-mod public_registry;
-mod range;
-mod reach;
 mod registry;
-pub mod shelf;
-mod sigv4;
-mod subfolder;
+mod semver_range;
+mod ssh;
 mod tree;
 
 pub use address::redacted;
-pub use archive::{check_zip, unpack_into};
-pub use artifact::OciRepository;
+pub use archive::{unpack_into, zip::check_zip};
+pub use auth::{Credentials, GitHubApp, Keyring, rsa_key};
 pub use backend::{BackendClient, BackendEnvironment};
-pub use cache::Content;
-pub use client::{Client, Endpoint, Reply};
-pub use credentials::{Credentials, Keyring};
-pub use fault::{Fault, FaultKind};
-pub use fetcher::Fetcher;
-pub use git::{GitHubApp, GitPlace, Reference, rsa_key};
+pub use cache::{Content, content_store};
+pub use client::{Client, Endpoint, Reply, oci::OciRepository};
+#[doc(hidden)]
+pub use compat::*;
+pub use egress::EgressPolicy;
+pub use error::{FetchError, FetchErrorKind};
+pub use fetcher::{Fetcher, module::DownloadCallback};
+pub use git::{GitSource, refs::Reference};
 pub use http::kubernetes_proxy;
 pub use limits::Limits;
-pub use module::{ModuleFault, Notice, Summary, package_name};
-pub use oci::{OciPlace, OciReference};
-pub use omitted::{check_unpacked, missing_submodules, omitted_entries};
-pub use pin::Pin;
-pub use public_registry::PublicRegistry;
-pub use reach::Reach;
-pub use tree::digest as digest_of_files;
+pub use module::{
+    error::{ModuleError, ModuleErrorKind},
+    pin::{Pin, package_name},
+};
+pub use oci::{OciReference, OciSource};
+pub use registry::public::PublicRegistry;
+pub use tree::{
+    digest::digest_of_files,
+    gitmodules::missing_submodules,
+    omitted::{check_unpacked, omitted_entries},
+};

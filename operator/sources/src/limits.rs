@@ -1,30 +1,31 @@
-//! How much a fetch may take.
+//! Size and time limits, and the errors that report them.
 
 use std::time::Duration;
 
-/// How much a fetch may take, and how much is kept. No module comes near the defaults; what crosses one is refused with an
-/// error that names it.
+use crate::error::FetchError;
+
+/// The limits for one download and for the cache. The defaults are far above the needs of ordinary modules.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Limits {
-    /// Bytes of a package as it is sent.
+    /// The maximum download size of a package, in bytes.
     pub package_bytes: u64,
-    /// Bytes of all its files together.
+    /// The maximum total size of its unpacked files, in bytes.
     pub unpacked_bytes: u64,
-    /// Its files, folders and links.
+    /// The maximum number of files, directories and links in a package.
     pub files: usize,
-    /// Bytes of one file.
+    /// The maximum size of one file, in bytes.
     pub file_bytes: u64,
-    /// Folders inside each other.
+    /// The maximum number of components in a path.
     pub path_depth: usize,
-    /// Bytes that a git server may send.
+    /// The maximum size of a git pack, in bytes.
     pub git_bytes: u64,
-    /// Objects that a git server may send.
+    /// The maximum number of objects in a git pack.
     pub git_objects: u64,
-    /// Time for one fetch, all its requests together.
+    /// The time limit for all requests of one download.
     pub time: Duration,
-    /// Redirects, those of `X-Terraform-Get` included.
+    /// The maximum number of HTTP redirects, and of `X-Terraform-Get` redirects.
     pub redirects: usize,
-    /// Bytes of the cache. What is in use stays, even if it is more.
+    /// The target size of the cache, in bytes. Entries in use are never evicted, even if they exceed it.
     pub cache_bytes: u64,
 }
 
@@ -45,12 +46,31 @@ impl Default for Limits {
     }
 }
 
-/// A number of bytes for people.
-pub(crate) fn bytes(count: u64) -> String {
+/// Formats a size with the largest binary unit that divides it exactly.
+pub(crate) fn format_bytes(count: u64) -> String {
     for (size, unit) in [(1 << 30, "GiB"), (1 << 20, "MiB"), (1 << 10, "KiB")] {
         if count >= size && count.is_multiple_of(size) {
             return format!("{} {unit}", count / size);
         }
     }
     format!("{count} bytes")
+}
+
+pub(crate) fn unpacked_size_error(limits: &Limits) -> FetchError {
+    let limit = format_bytes(limits.unpacked_bytes);
+    FetchError::refused(format!("The unpacked package exceeds the limit of {limit}."))
+}
+
+pub(crate) fn timeout_error(limits: &Limits) -> FetchError {
+    let seconds = limits.time.as_secs_f64();
+    FetchError::unreachable(format!(
+        "The download took longer than the limit of {seconds} seconds."
+    ))
+}
+
+pub(crate) fn file_count_error(limits: &Limits) -> FetchError {
+    let limit = limits.files;
+    FetchError::refused(format!(
+        "The package exceeds the limit of {limit} files, directories and links."
+    ))
 }

@@ -1,6 +1,6 @@
-#![allow(clippy::panic, reason = "a test that cannot go on has failed")]
+#![allow(clippy::panic, reason = "test helpers report failures by panicking")]
 
-use ashlar_sources::shelf::size_of;
+use ashlar_sources::content_store::disk_usage;
 use zip::{ZipWriter, write::SimpleFileOptions};
 
 use std::{io::Write, path::Path, time::SystemTime};
@@ -15,61 +15,64 @@ fn archive(content: &[u8]) -> (File, String) {
         .unwrap();
     writer.write_all(content).unwrap();
     let mut file = writer.finish().unwrap();
-    let sum = hash::of_archive(&mut file).unwrap();
-    (file, sum)
+    let archive_hash = hash::archive_zh(&mut file).unwrap();
+    (file, archive_hash)
 }
 
-fn names(folder: &Path, beginning: &str) -> Vec<String> {
-    let entries = fs::read_dir(folder).unwrap();
+fn names(dir: &Path, prefix: &str) -> Vec<String> {
+    let entries = fs::read_dir(dir).unwrap();
     let mut names: Vec<String> = entries
         .map(|entry| entry.unwrap().file_name().into_string().unwrap())
-        .filter(|name| name.starts_with(beginning) && !name.ends_with(".use"))
+        .filter(|name| name.starts_with(prefix) && !name.ends_with(".use"))
         .collect();
     names.sort();
     names
 }
 
 #[test]
-fn a_package_is_kept_by_its_content() {
+fn packages_are_cached_by_archive_hash() {
     let root = tempfile::tempdir().unwrap();
     let cache = Cache::new(root.path().join("c"), 1 << 20);
-    let (file, sum) = archive(b"one");
-    assert!(cache.find(&sum).unwrap().is_none());
-    let kept = cache.take_in(&file, &sum).unwrap();
-    assert_eq!(fs::read(kept.folder.join("program")).unwrap(), b"one");
-    let again = cache.find(&sum).unwrap().unwrap();
-    assert_eq!((again.folder, again.h1.clone()), (kept.folder.clone(), kept.h1));
+    let (file, archive_hash) = archive(b"one");
+    assert!(cache.find(&archive_hash).unwrap().is_none());
+    let cached = cache.insert(&file, &archive_hash).unwrap();
+    assert_eq!(fs::read(cached.dir.join("program")).unwrap(), b"one");
+    let again = cache.find(&archive_hash).unwrap().unwrap();
+    assert_eq!((again.dir, again.h1.clone()), (cached.dir.clone(), cached.h1));
     assert_eq!(
         again.h1.unwrap(),
-        hash::of_folder(&kept.folder, &hash::sum_of).unwrap()
+        hash::dir_h1(&cached.dir, &hash::file_sha256).unwrap()
     );
     assert!(cache.find("zh:../../etc").unwrap().is_none());
     assert!(names(&root.path().join("c"), "half-").is_empty());
 }
 
 #[test]
-fn an_archive_that_ends_too_soon_leaves_nothing() {
+fn a_truncated_archive_leaves_nothing() {
     let root = tempfile::tempdir().unwrap();
     let cache = Cache::new(root.path().to_owned(), 1 << 20);
     let (file, _) = archive(&[7; 100_000]);
     file.set_len(file.metadata().unwrap().len() - 30).unwrap();
     let mut file = file;
-    let sum = hash::of_archive(&mut file).unwrap();
-    assert!(matches!(cache.take_in(&file, &sum), Err(UnpackError::Zip(_))));
+    let archive_hash = hash::archive_zh(&mut file).unwrap();
+    assert!(matches!(
+        cache.insert(&file, &archive_hash),
+        Err(UnpackError::Zip(_))
+    ));
     assert_eq!(names(root.path(), ""), Vec::<String>::new());
-    assert!(cache.find(&sum).unwrap().is_none());
+    assert!(cache.find(&archive_hash).unwrap().is_none());
 }
 
 #[test]
-fn many_at_once_make_one() {
+fn concurrent_inserts_create_one_entry() {
     let root = tempfile::tempdir().unwrap();
     let cache = Cache::new(root.path().to_owned(), 1 << 20);
     std::thread::scope(|scope| {
         for _ in 0..8 {
             scope.spawn(|| {
-                let (file, sum) = archive(b"same");
-                let kept = cache.take_in(&file, &sum).unwrap();
-                assert_eq!(fs::read(kept.folder.join("program")).unwrap(), b"same");
+                let (file, archive_hash) = archive(b"same");
+                let cached = cache.insert(&file, &archive_hash).unwrap();
+                assert_eq!(fs::read(cached.dir.join("program")).unwrap(), b"same");
             });
         }
     });
@@ -78,89 +81,96 @@ fn many_at_once_make_one() {
 }
 
 #[test]
-fn what_was_not_used_for_longest_goes_first_and_what_is_in_use_stays() {
+fn the_oldest_unused_entry_is_evicted() {
     let root = tempfile::tempdir().unwrap();
-    // Room for two: each counts as a block.
+    // The cache fits two packages of one block each.
     let cache = Cache::new(root.path().to_owned(), 2 * 4096);
     let (one, two, three) = (archive(b"one"), archive(b"two"), archive(b"three"));
-    let used = cache.take_in(&one.0, &one.1).unwrap();
-    let old = |kept: &Kept, seconds: u64| {
-        let mark = File::options()
+    let used = cache.insert(&one.0, &one.1).unwrap();
+    let set_last_use = |cached: &CachedPackage, seconds: u64| {
+        let marker = File::options()
             .append(true)
-            .open(kept.folder.with_extension("use"))
+            .open(cached.dir.with_extension("use"))
             .unwrap();
-        mark.set_modified(SystemTime::UNIX_EPOCH + std::time::Duration::from_secs(seconds))
+        marker
+            .set_modified(SystemTime::UNIX_EPOCH + std::time::Duration::from_secs(seconds))
             .unwrap();
     };
-    let unused = cache.take_in(&two.0, &two.1).unwrap();
-    old(&used, 1);
-    old(&unused, 2);
+    let unused = cache.insert(&two.0, &two.1).unwrap();
+    set_last_use(&used, 1);
+    set_last_use(&unused, 2);
     drop(unused);
-    let third = cache.take_in(&three.0, &three.1).unwrap();
-    assert!(cache.find(&one.1).unwrap().is_some(), "it is in use");
-    assert!(cache.find(&two.1).unwrap().is_none(), "nobody used it");
-    assert!(third.folder.is_dir());
+    let third = cache.insert(&three.0, &three.1).unwrap();
+    assert!(
+        cache.find(&one.1).unwrap().is_some(),
+        "a package in use must stay"
+    );
+    assert!(
+        cache.find(&two.1).unwrap().is_none(),
+        "the unused package must be evicted"
+    );
+    assert!(third.dir.is_dir());
     assert_eq!(names(root.path(), "sha256-").len(), 2);
 }
 
 #[test]
-fn what_a_source_had_is_remembered() {
+fn index_entries_are_read_back_by_key() {
     let root = tempfile::tempdir().unwrap();
     let cache = Cache::new(root.path().to_owned(), 1 << 20);
-    let known = Known {
-        archive: hash::of_sum(&"ab".repeat(32)),
-        vouched: ["zh:x".to_owned()].into(),
+    let entry = IndexEntry {
+        archive: hash::zh_from_hex(&"ab".repeat(32)),
+        trusted_hashes: ["zh:x".to_owned()].into(),
         key: Some("K".to_owned()),
     };
-    assert_eq!(cache.recall(&["r", "p"]), None);
-    cache.remember(&["r", "p"], &known).unwrap();
-    assert_eq!(cache.recall(&["r", "p"]), Some(known));
-    assert_eq!(cache.recall(&["rp", ""]), None);
-    let noted = fs::read_dir(root.path().join("known")).unwrap().next().unwrap();
-    fs::write(noted.unwrap().path(), "{").unwrap();
-    assert_eq!(cache.recall(&["r", "p"]), None);
+    assert_eq!(cache.read_index(&["r", "p"]), None);
+    cache.write_index(&["r", "p"], &entry).unwrap();
+    assert_eq!(cache.read_index(&["r", "p"]), Some(entry));
+    assert_eq!(cache.read_index(&["rp", ""]), None);
+    let index_entry = fs::read_dir(root.path().join("known")).unwrap().next().unwrap();
+    fs::write(index_entry.unwrap().path(), "{").unwrap();
+    assert_eq!(cache.read_index(&["r", "p"]), None);
 }
 
 #[test]
-fn a_damaged_package_makes_room() {
+fn a_discarded_package_can_be_inserted_again() {
     let root = tempfile::tempdir().unwrap();
     let cache = Cache::new(root.path().to_owned(), 1 << 20);
-    let (file, sum) = archive(b"one");
-    let kept = cache.take_in(&file, &sum).unwrap();
-    fs::write(kept.folder.join("program"), "other").unwrap();
-    cache.discard(&kept).unwrap();
-    cache.discard(&kept).unwrap();
-    assert!(cache.find(&sum).unwrap().is_none());
-    let kept = cache.take_in(&file, &sum).unwrap();
-    assert_eq!(fs::read(kept.folder.join("program")).unwrap(), b"one");
+    let (file, archive_hash) = archive(b"one");
+    let cached = cache.insert(&file, &archive_hash).unwrap();
+    fs::write(cached.dir.join("program"), "other").unwrap();
+    cache.discard(&cached).unwrap();
+    cache.discard(&cached).unwrap();
+    assert!(cache.find(&archive_hash).unwrap().is_none());
+    let cached = cache.insert(&file, &archive_hash).unwrap();
+    assert_eq!(fs::read(cached.dir.join("program")).unwrap(), b"one");
 }
 
 #[test]
-fn no_more_is_unpacked_than_is_allowed() {
+fn a_package_over_the_unpack_limit_is_rejected() {
     let root = tempfile::tempdir().unwrap();
-    let cache = Cache::new(root.path().to_owned(), 16 << 20).with_unpacked(3 << 20);
-    let (file, sum) = archive(&vec![0; (3 << 20) + 1]);
-    let refused = cache.take_in(&file, &sum).unwrap_err().to_string();
+    let cache = Cache::new(root.path().to_owned(), 16 << 20).with_unpack_limit(3 << 20);
+    let (file, archive_hash) = archive(&vec![0; (3 << 20) + 1]);
+    let error = cache.insert(&file, &archive_hash).unwrap_err().to_string();
     assert!(
-        refused.starts_with("the package unpacks to 4 MiB, but the limit is 3 MiB"),
-        "{refused}"
+        error.starts_with("the package unpacks to 4 MiB, but the limit is 3 MiB"),
+        "{error}"
     );
     assert_eq!(names(root.path(), ""), Vec::<String>::new());
-    let (file, sum) = archive(&vec![0; 3 << 20]);
-    cache.take_in(&file, &sum).unwrap();
+    let (file, archive_hash) = archive(&vec![0; 3 << 20]);
+    cache.insert(&file, &archive_hash).unwrap();
 }
 
 #[test]
-fn zeros_that_many_unpack_at_once_never_take_more_than_the_cache_may_have() {
+fn concurrent_unpacking_stays_within_the_cache_limit() {
     let root = tempfile::tempdir().unwrap();
-    let most = 8 << 20;
-    let cache = Cache::new(root.path().to_owned(), most).with_unpacked(3 << 20);
+    let limit = 8 << 20;
+    let cache = Cache::new(root.path().to_owned(), limit).with_unpack_limit(3 << 20);
     let done = std::sync::atomic::AtomicBool::new(false);
     let watch = || {
         let mut largest = 0;
         while !done.load(std::sync::atomic::Ordering::Relaxed) {
-            // What goes away meanwhile is not counted.
-            largest = largest.max(size_of(root.path()).unwrap_or(0));
+            // The scan fails if a file is removed during it.
+            largest = largest.max(disk_usage(root.path()).unwrap_or(0));
             std::thread::yield_now();
         }
         largest
@@ -168,11 +178,11 @@ fn zeros_that_many_unpack_at_once_never_take_more_than_the_cache_may_have() {
     let largest = std::thread::scope(|scope| {
         let watching = scope.spawn(watch);
         let unpacking: Vec<_> = (0..8u8)
-            .map(|at| {
+            .map(|byte| {
                 let cache = &cache;
                 scope.spawn(move || {
-                    let (file, sum) = archive(&vec![at; 2 << 20]);
-                    cache.take_in(&file, &sum).map(drop)
+                    let (file, archive_hash) = archive(&vec![byte; 2 << 20]);
+                    cache.insert(&file, &archive_hash).map(drop)
                 })
             })
             .collect();
@@ -182,55 +192,58 @@ fn zeros_that_many_unpack_at_once_never_take_more_than_the_cache_may_have() {
         done.store(true, std::sync::atomic::Ordering::Relaxed);
         watching.join().unwrap()
     });
-    // What gets its name while it is looked for is seen twice, and marks take a little beside it.
-    assert!(largest < most + (3 << 20), "{largest}");
+    // A package that is renamed during a scan counts twice, and the markers add a little.
+    assert!(largest < limit + (3 << 20), "{largest}");
     assert!(names(root.path(), "sha256-").len() <= 4);
 }
 
 #[test]
-fn what_finds_no_room_beside_what_is_in_use_is_refused_with_the_figures() {
+fn a_full_cache_rejects_a_package_and_reports_the_sizes() {
     let root = tempfile::tempdir().unwrap();
     let cache = Cache::new(root.path().to_owned(), 4 << 20);
-    let (file, sum) = archive(&vec![1; 3 << 20]);
-    let used = cache.take_in(&file, &sum).unwrap();
+    let (file, archive_hash) = archive(&vec![1; 3 << 20]);
+    let used = cache.insert(&file, &archive_hash).unwrap();
     let (next, next_sum) = archive(&vec![2; 2 << 20]);
-    let refused = cache.take_in(&next, &next_sum).unwrap_err();
-    let UnpackError::Full { wanted, most, taken } = refused else {
-        panic!("{refused}");
+    let error = cache.insert(&next, &next_sum).unwrap_err();
+    let UnpackError::Full { wanted, most, taken } = error else {
+        panic!("{error}");
     };
     assert_eq!((wanted, most, taken), (2 << 20, 4 << 20, 3 << 20));
     assert_eq!(
         names(root.path(), ""),
-        [used.folder.file_name().unwrap().to_str().unwrap()]
+        [used.dir.file_name().unwrap().to_str().unwrap()]
     );
     drop(used);
-    cache.take_in(&next, &next_sum).unwrap();
-    assert!(cache.find(&sum).unwrap().is_none(), "it made room");
+    cache.insert(&next, &next_sum).unwrap();
+    assert!(
+        cache.find(&archive_hash).unwrap().is_none(),
+        "the unused package must be evicted"
+    );
 }
 
 #[test]
-fn what_broken_off_work_left_takes_room() {
+fn abandoned_staging_directories_count_until_they_expire() {
     let root = tempfile::tempdir().unwrap();
     let cache = Cache::new(root.path().to_owned(), 4 << 20);
-    let left = root.path().join("half-left");
-    fs::create_dir(&left).unwrap();
-    fs::write(left.join("zeros"), vec![0; 3 << 20]).unwrap();
-    let (file, sum) = archive(&vec![2; 2 << 20]);
-    let refused = cache.take_in(&file, &sum).unwrap_err();
-    assert!(matches!(refused, UnpackError::Full { .. }), "{refused}");
-    let long_ago = SystemTime::now() - std::time::Duration::from_secs(ABANDONED + 60);
-    File::open(&left).unwrap().set_modified(long_ago).unwrap();
-    cache.take_in(&file, &sum).unwrap();
-    assert!(!left.exists());
+    let abandoned = root.path().join("half-left");
+    fs::create_dir(&abandoned).unwrap();
+    fs::write(abandoned.join("zeros"), vec![0; 3 << 20]).unwrap();
+    let (file, archive_hash) = archive(&vec![2; 2 << 20]);
+    let error = cache.insert(&file, &archive_hash).unwrap_err();
+    assert!(matches!(error, UnpackError::Full { .. }), "{error}");
+    let long_ago = SystemTime::now() - std::time::Duration::from_secs(STAGING_TTL_SECONDS + 60);
+    File::open(&abandoned).unwrap().set_modified(long_ago).unwrap();
+    cache.insert(&file, &archive_hash).unwrap();
+    assert!(!abandoned.exists());
 }
 
 #[test]
-fn a_draft_that_is_not_kept_leaves_nothing() {
+fn an_uncommitted_package_leaves_nothing() {
     let root = tempfile::tempdir().unwrap();
     let cache = Cache::new(root.path().to_owned(), 1 << 20);
-    let (file, sum) = archive(b"one");
-    let draft = cache.unpack(&file, &sum).unwrap();
-    assert!(draft.h1.starts_with("h1:"));
-    drop(draft);
+    let (file, archive_hash) = archive(b"one");
+    let staged = cache.unpack(&file, &archive_hash).unwrap();
+    assert!(staged.h1.starts_with("h1:"));
+    drop(staged);
     assert_eq!(names(root.path(), ""), Vec::<String>::new());
 }

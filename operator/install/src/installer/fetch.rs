@@ -1,5 +1,4 @@
-//! Fetches a package from a method with a network, or takes what was fetched earlier. Nothing is unpacked that its archive's checksum
-//! tells to be wrong, and nothing has a name in the cache before its checksum is right.
+//! Installs from a remote method: reuses a cached package, or downloads and verifies one.
 
 use std::{
     path::{Path, PathBuf},
@@ -9,64 +8,85 @@ use std::{
 
 use ashlar_addr::{Provider, Version};
 
-use super::{Installed, Installer, Notice, blocking, lock};
+use super::{
+    InstallEvent, Installed, Installer,
+    request::{IndexKey, PackageRequest},
+    run_blocking,
+};
 use crate::{
-    cache::{Kept, Known},
-    error::InstallError,
+    cache::{CachedPackage, IndexEntry},
+    error::{InstallError, Result},
     hash::{self, Hashes},
-    lay,
     method::Location,
-    offer::{Offer, Proof},
+    mirror::write::write_archive,
     platform::Platform,
-    remote::Remote,
+    remote::{
+        Remote,
+        metadata::{ExpectedHashes, PackageMetadata},
+    },
     signature::SignatureError,
-    wanted::{Source, Wanted},
 };
 
-/// An archive that was fetched, with the permit to have one in the cache's folder: the file goes first.
-pub(super) struct Archive {
+/// A downloaded archive and its download slot. The field order closes the file before the slot is released.
+struct Archive {
     file: std::fs::File,
     _permit: tokio::sync::OwnedSemaphorePermit,
 }
 
 impl Installer {
-    /// Lays the archive of a version for a platform into a folder as mirrors have it, fetched anew from the first method with a network that
-    /// has it; checked as for an installation.
-    pub async fn lay_out(
+    pub(super) async fn install_remote(
         &self,
-        folder: &Path,
+        location: &Location,
+        request: &PackageRequest,
+    ) -> Result<Installed> {
+        let request = self.request_at(location, request);
+        let mutex = self.package_lock(&IndexKey::new(location, &request).0.join("\n"));
+        // A concurrent install of the same package waits here, and then finds it in the cache.
+        let _guard = mutex.lock().await;
+        let (installer, source, lookup) = (self.clone(), location.clone(), request.clone());
+        match run_blocking(move || Ok(installer.find_cached(&source, &lookup))).await? {
+            Some(installed) => Ok(installed),
+            None => Ok(self.fetch(location, &request).await?.0),
+        }
+    }
+
+    /// Downloads an archive from the first remote method that has it, verifies it as for an install, and writes it to
+    /// the filesystem mirror in `dir`.
+    pub async fn download_to_mirror(
+        &self,
+        dir: &Path,
         provider: &Provider,
         version: &Version,
         platform: &Platform,
-        settled: &Hashes,
-    ) -> Result<PathBuf, InstallError> {
-        let wanted = Wanted::new(provider, version, platform, settled);
-        self.of_first(&wanted, Location::is_remote, |location| {
-            self.lay_from(location, folder, &wanted)
+        locked: &Hashes,
+    ) -> Result<PathBuf> {
+        let request = PackageRequest::new(provider, version, platform, locked);
+        self.try_methods(&request, Location::is_remote, |location| {
+            self.mirror_from(location, dir, &request)
         })
         .await
     }
 
-    async fn lay_from(
+    async fn mirror_from(
         &self,
         location: &Location,
-        folder: &Path,
-        wanted: &Wanted,
-    ) -> Result<PathBuf, InstallError> {
-        let requested = self.wanted_at(location, wanted);
-        let source = Source::of(location, &requested);
-        let (_, archive) = self.fetch(&source, location, &requested).await?;
-        let (folder, wanted) = (folder.to_owned(), wanted.clone());
-        blocking(move || {
-            // All of it, so that its permit is held as long as its file.
+        dir: &Path,
+        request: &PackageRequest,
+    ) -> Result<PathBuf> {
+        let requested = self.request_at(location, request);
+        let (_, archive) = self.fetch(location, &requested).await?;
+        let (dir, request) = (dir.to_owned(), request.clone());
+        run_blocking(move || {
+            // Capture the whole struct, so that the slot is held for as long as the file.
             let mut archive = archive;
-            let Wanted {
+            let (provider, version, platform) = (&request.provider, &request.version, &request.platform);
+            Ok(write_archive(
+                &dir,
                 provider,
                 version,
                 platform,
-                settled: _,
-            } = &wanted;
-            Ok(lay::put(&folder, provider, version, platform, &mut archive.file)?)
+                &mut archive.file,
+            )?)
         })
         .await
     }
@@ -75,169 +95,142 @@ impl Installer {
         self.0.requires_signatures && *location == Location::Direct
     }
 
-    /// Whoever fetches this: one at a time.
-    pub(super) fn one(&self, key: &str) -> Arc<tokio::sync::Mutex<()>> {
-        let mut busy = lock(&self.0.busy);
-        busy.retain(|_, one| one.strong_count() > 0);
-        if let Some(one) = busy.get(key).and_then(Weak::upgrade) {
-            return one;
+    fn package_lock(&self, key: &str) -> Arc<tokio::sync::Mutex<()>> {
+        let mut package_locks = self.0.package_locks.lock();
+        package_locks.retain(|_, mutex| mutex.strong_count() > 0);
+        if let Some(mutex) = package_locks.get(key).and_then(Weak::upgrade) {
+            return mutex;
         }
-        let one = Arc::default();
-        busy.insert(key.to_owned(), Arc::downgrade(&one));
-        one
+        let mutex = Arc::default();
+        package_locks.insert(key.to_owned(), Arc::downgrade(&mutex));
+        mutex
     }
 
-    /// What was fetched earlier, if it is still there, sound, and what is settled.
-    pub(super) async fn kept(
-        &self,
-        source: &Source,
-        location: &Location,
-        wanted: &Wanted,
-    ) -> Result<Option<Installed>, InstallError> {
-        let needs_signature = self.needs_signature(location);
-        let (own, source, wanted) = (self.clone(), source.clone(), wanted.clone());
-        blocking(move || {
-            if let Some(found) = own.in_plugin_cache(&wanted) {
-                return Ok(Some(found));
-            }
-            let cache = &own.0.cache;
-            let known = cache.recall(&source.parts());
-            let Some(known) = known.filter(|known| known.key.is_some() || !needs_signature) else {
-                return Ok(None);
-            };
-            // A cache that cannot be read is one without the package.
-            let Ok(Some(kept)) = cache.find(&known.archive) else {
-                return Ok(None);
-            };
-            let Ok(h1) = own.h1(&kept.folder) else {
-                return Ok(None);
-            };
-            if kept.h1.as_deref() != Some(&*h1) {
-                tracing::warn!(folder = %kept.folder.display(), "cached provider package is corrupt; replacing it");
-                let _ = cache.discard(&kept);
-                return Ok(None);
-            }
-            let hashes = Hashes::from([h1, known.archive]);
-            if wanted.check(&hashes).is_err() {
-                return Ok(None);
-            }
-            Ok(Some(wanted.installed(kept.folder, hashes, known.vouched, Some(kept.in_use))))
-        })
-        .await
+    /// Returns an earlier download if it is still cached, is intact, and matches the locked hashes.
+    fn find_cached(&self, location: &Location, request: &PackageRequest) -> Option<Installed> {
+        if let Some(installed) = self.find_in_plugin_cache(request) {
+            return Some(installed);
+        }
+        let cache = &self.0.cache;
+        let entry = cache.read_index(&IndexKey::new(location, request).parts());
+        let entry = entry.filter(|entry| entry.key.is_some() || !self.needs_signature(location))?;
+        // Treat an unreadable cache as a miss.
+        let cached = cache.find(&entry.archive).ok()??;
+        let h1 = self.h1(&cached.dir).ok()?;
+        if cached.h1.as_deref() != Some(&*h1) {
+            tracing::warn!(folder = %cached.dir.display(), "cached provider package is corrupt; replacing it");
+            let _ = cache.discard(&cached);
+            return None;
+        }
+        let hashes = Hashes::from([h1, entry.archive]);
+        request.check(&hashes).ok()?;
+        Some(request.installed(cached.dir, hashes, entry.trusted_hashes, Some(cached.in_use)))
     }
 
-    /// Fetches what a method offers, checks it and keeps it; with the archive.
-    pub(super) async fn fetch(
-        &self,
-        source: &Source,
-        location: &Location,
-        wanted: &Wanted,
-    ) -> Result<(Installed, Archive), InstallError> {
-        let (provider, version) = (&wanted.provider, &wanted.version);
-        let client = self.client(provider)?;
+    /// Downloads, verifies and caches a package. Also returns its archive.
+    async fn fetch(&self, location: &Location, request: &PackageRequest) -> Result<(Installed, Archive)> {
+        let (provider, version) = (&request.provider, &request.version);
+        let client = self.metadata_client(provider)?;
         let remote = Remote::open(&client, location, provider).await?;
-        let Offer { package, proof } = remote.offer(version, &wanted.platform).await?;
-        if self.needs_signature(location) && proof.key().is_none() {
+        let PackageMetadata { package, expected } = remote.metadata(version, &request.platform).await?;
+        if self.needs_signature(location) && expected.key().is_none() {
             return Err(InstallError::Signature {
                 provider: provider.clone(),
                 version: version.clone(),
                 error: SignatureError::Required,
             });
         }
-        let place = location.place(provider);
-        let tell = |notice| (self.0.teller)(notice);
-        let permit = self.0.fetches.clone().acquire_owned().await;
+        let origin = location.describe(provider);
+        let notify = |event| (self.0.listener)(event);
+        let permit = self.0.download_slots.clone().acquire_owned().await;
         let permit = permit.map_err(|error| InstallError::Broken(error.to_string()))?;
-        tell(Notice::Fetching(provider.clone(), version.clone(), place.clone()));
-        let unfetched = |fault| InstallError::Fetch {
+        notify(InstallEvent::Fetching(provider.clone(), version.clone(), origin));
+        let download_error = |error| InstallError::Fetch {
             provider: provider.clone(),
             version: version.clone(),
-            fault,
+            fault: error,
         };
-        let unkept = |error| wanted.unkept(self.0.cache.unwritable(error));
+        let cache_error = |error| request.cache_error(self.0.cache.write_error(error));
         let mut archive = Archive {
-            file: self.0.cache.scratch().map_err(unkept)?,
+            file: self.0.cache.temp_file().map_err(cache_error)?,
             _permit: permit,
         };
-        let begun = Instant::now();
-        let network = self.network(provider)?;
+        let started = Instant::now();
+        let client = self.download_client(provider)?;
         package
-            .save(network, &mut archive.file)
+            .save(client, &mut archive.file)
             .await
-            .map_err(unfetched)?;
-        tracing::debug!(%provider, %version, seconds = begun.elapsed().as_secs_f64(), "downloaded provider");
-        let (own, source, owned) = (self.clone(), source.clone(), wanted.clone());
-        let key = proof.key();
-        // Whoever waits for it may go away; the archive and its permit stay until it is unpacked.
-        let done = blocking(move || {
-            let installed = own.take_in(&source, &mut archive.file, &proof, &place, &owned)?;
+            .map_err(download_error)?;
+        tracing::debug!(%provider, %version, seconds = started.elapsed().as_secs_f64(), "downloaded provider");
+        let (installer, location, request) = (self.clone(), location.clone(), request.clone());
+        let key = expected.key();
+        // The task owns the archive, so the slot is held until unpacking ends even if the caller is canceled.
+        let result = run_blocking(move || {
+            let installed = installer.verify_and_cache(&mut archive.file, &expected, &location, &request)?;
             Ok((installed, archive))
         });
-        let done = done.await?;
-        tell(Notice::Fetched(provider.clone(), version.clone(), key));
-        Ok(done)
+        let result = result.await?;
+        notify(InstallEvent::Fetched(provider.clone(), version.clone(), key));
+        Ok(result)
     }
 
-    fn take_in(
+    fn verify_and_cache(
         &self,
-        source: &Source,
         file: &mut std::fs::File,
-        proof: &Proof,
-        place: &str,
-        wanted: &Wanted,
-    ) -> Result<Installed, InstallError> {
-        let unread = |error| wanted.unkept(self.0.cache.unwritable(error));
-        let archive = hash::of_archive(file).map_err(unread)?;
-        let mismatch = |found: &str| {
-            let (place, found) = (place.to_owned(), found.to_owned());
-            move |promised: String| InstallError::Checksum {
-                provider: wanted.provider.clone(),
-                version: wanted.version.clone(),
-                place,
-                found,
-                wanted: promised,
-            }
+        expected: &ExpectedHashes,
+        location: &Location,
+        request: &PackageRequest,
+    ) -> Result<Installed> {
+        let cache_error = |error| request.cache_error(self.0.cache.write_error(error));
+        let archive = hash::archive_zh(file).map_err(cache_error)?;
+        let mismatch = |expected| InstallError::Checksum {
+            provider: request.provider.clone(),
+            version: request.version.clone(),
+            place: location.describe(&request.provider),
+            found: archive.clone(),
+            wanted: expected,
         };
-        // Before it is unpacked; where only its files' hash is known, before it has a name in the cache.
-        proof.judge_archive(&archive).map_err(mismatch(&archive))?;
-        wanted.check_archive(&archive)?;
+        // Check `zh:` hashes before unpacking. An `h1:` hash needs the files, so it is checked before the commit.
+        expected.verify_archive(&archive).map_err(mismatch)?;
+        request.check_archive(&archive)?;
         let cache = &self.0.cache;
-        let judge = |h1: &str| {
+        let verify = |h1: &str| {
             let hashes = Hashes::from([h1.to_owned(), archive.clone()]);
-            proof.judge(&hashes).map_err(mismatch(&archive))?;
-            wanted.check(&hashes)?;
+            expected.verify(&hashes).map_err(mismatch)?;
+            request.check(&hashes)?;
             Ok::<_, InstallError>(hashes)
         };
-        let keep = || {
-            let draft = cache
+        let unpack = || {
+            let staged = cache
                 .unpack(file, &archive)
-                .map_err(|error| wanted.unkept(error))?;
-            let hashes = judge(&draft.h1)?;
-            let kept = cache.keep(draft).map_err(|error| wanted.unkept(error))?;
-            kept.share_digests(&self.0.digests);
-            Ok::<_, InstallError>((kept, hashes))
+                .map_err(|error| request.cache_error(error))?;
+            let hashes = verify(&staged.h1)?;
+            let cached = cache.commit(staged).map_err(|error| request.cache_error(error))?;
+            cached.share_digests(&self.0.digests);
+            Ok::<_, InstallError>((cached, hashes))
         };
-        let (kept, hashes) = match cache.find(&archive).map_err(unread)? {
-            None => keep()?,
-            Some(kept) => {
-                let h1 = self.h1(&kept.folder).map_err(unread)?;
-                if kept.h1.as_deref() == Some(&*h1) {
-                    (kept, judge(&h1)?)
+        let (cached, hashes) = match cache.find(&archive).map_err(cache_error)? {
+            None => unpack()?,
+            Some(cached) => {
+                let h1 = self.h1(&cached.dir).map_err(cache_error)?;
+                if cached.h1.as_deref() == Some(&*h1) {
+                    (cached, verify(&h1)?)
                 } else {
-                    // What lay there was damaged.
-                    cache.discard(&kept).map_err(unread)?;
-                    keep()?
+                    // The cached copy is corrupt.
+                    cache.discard(&cached).map_err(cache_error)?;
+                    unpack()?
                 }
             }
         };
-        let known = Known {
+        let entry = IndexEntry {
             archive,
-            vouched: proof.vouched(),
-            key: proof.key(),
+            trusted_hashes: expected.trusted_hashes(),
+            key: expected.key(),
         };
-        self.0.cache.remember(&source.parts(), &known).map_err(unread)?;
-        self.lay_in_plugin_cache(&kept, wanted);
-        let Kept { folder, in_use, .. } = kept;
-        Ok(wanted.installed(folder, hashes, known.vouched, Some(in_use)))
+        let key = IndexKey::new(location, request);
+        cache.write_index(&key.parts(), &entry).map_err(cache_error)?;
+        self.copy_to_plugin_cache(&cached, request);
+        let CachedPackage { dir, in_use, .. } = cached;
+        Ok(request.installed(dir, hashes, entry.trusted_hashes, Some(in_use)))
     }
 }

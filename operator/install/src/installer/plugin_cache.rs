@@ -1,60 +1,59 @@
-//! The folder that Terraform calls `plugin_cache_dir`, as Terraform lays it out.
+//! Reads and writes `plugin_cache_dir`, in Terraform's layout.
 
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 
-use ashlar_addr::Provider;
-
-use super::{Installed, Installer};
-use crate::{
-    cache::Kept,
-    hash::Hashes,
-    wanted::{Wanted, copy},
-};
+use super::{Installed, Installer, request::PackageRequest};
+use crate::{cache::CachedPackage, hash::Hashes, mirror::provider_dir};
 
 impl Installer {
-    fn plugin_cache_of(&self, wanted: &Wanted) -> Option<PathBuf> {
-        let Provider {
-            host,
-            namespace,
-            name,
-        } = &wanted.provider;
-        let folder = self.0.plugin_cache.as_ref()?;
-        let folder = folder.join(&**host).join(&**namespace).join(&**name);
-        Some(
-            folder
-                .join(wanted.version.to_string())
-                .join(wanted.platform.to_string()),
-        )
+    fn plugin_cache_path(&self, request: &PackageRequest) -> Option<PathBuf> {
+        let dir = provider_dir(self.0.plugin_cache.as_ref()?, &request.provider);
+        Some(dir.join(format!("{}/{}", request.version, request.platform)))
     }
 
-    /// As Terraform does it, only what is settled: nothing else says what should lie there.
-    pub(super) fn in_plugin_cache(&self, wanted: &Wanted) -> Option<Installed> {
-        let folder = self.plugin_cache_of(wanted).filter(|folder| folder.is_dir())?;
-        let hashes = Hashes::from([self.h1(&folder).ok()?]);
-        if wanted.settled.is_disjoint(&hashes) {
+    /// As in Terraform, an entry is used only if it matches a locked hash, because nothing else can verify it.
+    pub(super) fn find_in_plugin_cache(&self, request: &PackageRequest) -> Option<Installed> {
+        let dir = self.plugin_cache_path(request).filter(|dir| dir.is_dir())?;
+        let hashes = Hashes::from([self.h1(&dir).ok()?]);
+        if request.locked.is_disjoint(&hashes) {
             return None;
         }
-        Some(wanted.installed(folder, hashes, Hashes::new(), None))
+        Some(request.installed(dir, hashes, Hashes::new(), None))
     }
 
-    /// Lays what was fetched where Terraform finds it. That it cannot be laid there stops nobody.
-    pub(super) fn lay_in_plugin_cache(&self, kept: &Kept, wanted: &Wanted) {
-        let Some(target) = self.plugin_cache_of(wanted).filter(|target| !target.exists()) else {
+    /// Shares a download with Terraform. A failure is only logged.
+    pub(super) fn copy_to_plugin_cache(&self, cached: &CachedPackage, request: &PackageRequest) {
+        let Some(target) = self.plugin_cache_path(request).filter(|target| !target.exists()) else {
             return;
         };
-        let lay = || {
+        let attempt = || {
             let parent = target.parent().unwrap_or(&target);
             std::fs::create_dir_all(parent)?;
-            let half = tempfile::Builder::new().prefix(".half-").tempdir_in(parent)?;
-            let files = half.path().join("files");
-            copy(&kept.folder, &files)?;
+            let staging = tempfile::Builder::new().prefix(".half-").tempdir_in(parent)?;
+            let files = staging.path().join("files");
+            link_or_copy_dir(&cached.dir, &files)?;
             match std::fs::rename(&files, &target) {
                 Err(_) if target.is_dir() => Ok(()),
                 renamed => renamed,
             }
         };
-        if let Err(error) = lay() {
+        if let Err(error) = attempt() {
             tracing::warn!(%error, folder = %target.display(), "failed to copy a provider to plugin_cache_dir");
         }
     }
+}
+
+/// Recreates a directory tree with hard links, and copies the files that cannot be linked.
+fn link_or_copy_dir(from: &Path, to: &Path) -> std::io::Result<()> {
+    std::fs::create_dir(to)?;
+    for entry in std::fs::read_dir(from)? {
+        let entry = entry?;
+        let target = to.join(entry.file_name());
+        if entry.file_type()?.is_dir() {
+            link_or_copy_dir(&entry.path(), &target)?;
+        } else if std::fs::hard_link(entry.path(), &target).is_err() {
+            std::fs::copy(entry.path(), &target)?;
+        }
+    }
+    Ok(())
 }

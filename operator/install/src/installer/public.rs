@@ -2,13 +2,11 @@
 //!
 //! Only the `direct` method is redirected. Mirrors, `include` and `exclude` patterns, and states use the original address.
 
-use std::borrow::Cow;
-
 use ashlar_addr::{Provider, Version};
 use ashlar_sources::PublicRegistry;
 
-use super::{Installed, Installer};
-use crate::{error::InstallError, hash::Hashes, method::Location, platform::Platform, wanted::Wanted};
+use super::{Installed, Installer, request::PackageRequest};
+use crate::{error::Result, hash::Hashes, method::Location, platform::Platform};
 
 /// The address under which OpenTofu knows a provider on the default host.
 pub fn opentofu_address(provider: &Provider) -> Option<Provider> {
@@ -54,11 +52,13 @@ impl Installer {
         version: &Version,
         platform: &Platform,
         hashes: &Hashes,
-    ) -> Result<Installed, InstallError> {
-        let wanted = Wanted::new(provider, version, platform, hashes);
+    ) -> Result<Installed> {
+        let request = PackageRequest::new(provider, version, platform, hashes);
         let is_mirror = |location: &Location| *location != Location::Direct;
-        self.of_first(&wanted, is_mirror, |location| self.at(location, &wanted))
-            .await
+        self.try_methods(&request, is_mirror, |location| {
+            self.install_from(location, &request)
+        })
+        .await
     }
 
     /// The address to request from a location.
@@ -73,12 +73,12 @@ impl Installer {
     }
 
     /// The package to request from a location.
-    pub(super) fn wanted_at<'a>(&self, location: &Location, wanted: &'a Wanted) -> Cow<'a, Wanted> {
-        let provider = self.address_at(location, &wanted.provider);
-        if provider == wanted.provider {
-            return Cow::Borrowed(wanted);
+    pub(super) fn request_at(&self, location: &Location, request: &PackageRequest) -> PackageRequest {
+        let provider = self.address_at(location, &request.provider);
+        if provider == request.provider {
+            return request.clone();
         }
-        let hashes = portable_hashes(&provider, &wanted.settled);
-        Cow::Owned(Wanted::new(&provider, &wanted.version, &wanted.platform, &hashes))
+        let hashes = portable_hashes(&provider, &request.locked);
+        PackageRequest::new(&provider, &request.version, &request.platform, &hashes)
     }
 }

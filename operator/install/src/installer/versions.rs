@@ -1,64 +1,57 @@
-//! Which versions there are, by all methods that serve a provider, and which of them is taken.
+//! Lists the versions of a provider across all methods, and selects one.
 
 use std::{
-    collections::{BTreeMap, HashMap},
-    path::PathBuf,
+    collections::{BTreeSet, HashMap},
     sync::Arc,
     time::{Duration, Instant},
 };
 
 use ashlar_addr::{Constraints, Provider, Version};
 
-use super::{Installer, Notice, blocking, lock};
+use super::{InstallEvent, Installer, run_blocking};
 use crate::{
-    error::InstallError,
+    error::{InstallError, Result, mirror::MirrorError},
     method::{Location, Method},
-    mirror::MirrorError,
-    offer::Listed,
-    remote::Remote,
+    remote::{Remote, metadata::VersionList},
 };
 
-/// How long a list of versions is taken for true. A process that plans every minute does not ask every minute.
-const FRESH: Duration = Duration::from_secs(300);
+/// How long a version list is cached, so that frequent plans do not each query the registry.
+const VERSION_LIST_TTL: Duration = Duration::from_secs(300);
 
-/// Most lists of versions that are remembered.
-const MOST_LISTS: usize = 128;
-/// Most warnings of a registry that are told, and most letters of one.
-const MOST_WARNINGS: usize = 10;
-const LONGEST_WARNING: usize = 500;
+const MAX_CACHED_LISTS: usize = 128;
+/// Limits on the untrusted warnings in a registry response.
+const MAX_WARNINGS: usize = 10;
+const MAX_WARNING_CHARS: usize = 500;
 
-/// What each method had, and when it was asked.
-pub(super) type Lists = HashMap<(usize, Provider), (Instant, Arc<Listed>)>;
+/// Version lists and their download times, by method index and provider.
+pub(super) type VersionCache = HashMap<(usize, Provider), (Instant, Arc<VersionList>)>;
 
 impl Installer {
-    /// All versions that there are, the oldest first.
-    pub async fn versions(&self, provider: &Provider) -> Result<Vec<Version>, InstallError> {
-        let mut all = BTreeMap::new();
+    /// Lists the available versions, oldest first.
+    pub async fn versions(&self, provider: &Provider) -> Result<Vec<Version>> {
+        let mut versions = BTreeSet::new();
         let mut unknown = None;
-        for (at, method) in self.methods(provider) {
-            match self.listed(at, method, provider).await {
-                Ok(listed) => all.extend(listed.versions.keys().map(|version| (version.clone(), ()))),
-                Err(error) if error.is_absence() => {
-                    if let InstallError::Unknown { .. } = error {
-                        unknown = Some(error);
-                    }
-                }
+        for (method_index, method) in self.methods(provider) {
+            match self.list_versions(method_index, method, provider).await {
+                Ok(listed) => versions.extend(listed.versions.keys().cloned()),
+                Err(error @ InstallError::Unknown { .. }) => unknown = Some(error),
+                Err(error) if error.is_not_found() => {}
                 Err(error) => return Err(error),
             }
         }
-        if all.is_empty() {
-            return Err(unknown.unwrap_or_else(|| self.absent(provider)));
+        if versions.is_empty() {
+            return Err(unknown.unwrap_or_else(|| self.not_found(provider)));
         }
-        Ok(all.into_keys().collect())
+        Ok(versions.into_iter().collect())
     }
 
-    /// The newest version that is allowed. `asks`: who asks for what, for people.
-    pub async fn choose(
+    /// Selects the newest matching version. `requirements` describes each module's constraint for the error message.
+    pub async fn select_version(
         &self,
         provider: &Provider,
         constraints: &Constraints,
-        asks: &[String],
-    ) -> Result<Version, InstallError> {
+        requirements: &[String],
+    ) -> Result<Version> {
         let versions = self.versions(provider).await?;
         let newest = versions
             .iter()
@@ -67,71 +60,61 @@ impl Installer {
         newest.cloned().ok_or_else(|| InstallError::NoVersion {
             provider: provider.clone(),
             constraints: constraints.to_string(),
-            asks: asks.to_vec(),
+            asks: requirements.to_vec(),
             versions: versions.clone(),
         })
     }
 
-    pub(super) fn absent(&self, provider: &Provider) -> InstallError {
-        let folders: Option<Vec<PathBuf>> = self
-            .methods(provider)
-            .map(|(_, method)| match &method.location {
-                Location::Filesystem(folder) => Some(folder.clone()),
-                _ => None,
-            })
-            .collect();
-        match folders {
-            Some(folders) => InstallError::Mirror(MirrorError::Absent {
+    pub(super) fn not_found(&self, provider: &Provider) -> InstallError {
+        let dirs = self.methods(provider).map(|(_, method)| method.mirror_dir());
+        match dirs.collect() {
+            Some(dirs) => InstallError::Mirror(MirrorError::Absent {
                 provider: provider.clone(),
-                folders,
+                folders: dirs,
             }),
             None => InstallError::NotFound {
                 provider: provider.clone(),
-                places: self.places(provider),
+                places: self.describe_locations(provider),
             },
         }
     }
 
-    async fn listed(
+    async fn list_versions(
         &self,
-        at: usize,
+        method_index: usize,
         method: &Method,
         provider: &Provider,
-    ) -> Result<Arc<Listed>, InstallError> {
-        if let Location::Filesystem(folder) = &method.location {
-            let (mirrors, provider) = (self.mirrors(folder), provider.clone());
-            let packages = blocking(move || Ok(mirrors.packages(&provider)?)).await?;
-            let versions = packages.into_keys().map(|version| (version, Vec::new()));
-            return Ok(Arc::new(Listed {
-                versions: versions.collect(),
-                warnings: Vec::new(),
-            }));
+    ) -> Result<Arc<VersionList>> {
+        if let Location::Filesystem(dir) = &method.location {
+            let (mirrors, provider) = (self.mirrors(dir), provider.clone());
+            let packages = run_blocking(move || Ok(mirrors.packages(&provider)?)).await?;
+            return Ok(Arc::new(packages.into_keys().collect()));
         }
         let provider = &self.address_at(&method.location, provider);
-        let key = (at, provider.clone());
-        if let Some((when, listed)) = lock(&self.0.lists).get(&key)
-            && when.elapsed() < FRESH
+        let key = (method_index, provider.clone());
+        if let Some((fetched_at, listed)) = self.0.version_lists.lock().get(&key)
+            && fetched_at.elapsed() < VERSION_LIST_TTL
         {
             return Ok(listed.clone());
         }
-        let (client, location) = (self.client(provider)?, &method.location);
+        let (client, location) = (self.metadata_client(provider)?, &method.location);
         let listed = Remote::open(&client, location, provider)
             .await?
             .versions()
             .await?;
-        for warning in listed.warnings.iter().take(MOST_WARNINGS) {
-            let warning = warning.chars().take(LONGEST_WARNING).collect();
-            (self.0.teller)(Notice::Warning(provider.clone(), warning));
+        for warning in listed.warnings.iter().take(MAX_WARNINGS) {
+            let warning = warning.chars().take(MAX_WARNING_CHARS).collect();
+            (self.0.listener)(InstallEvent::Warning(provider.clone(), warning));
         }
         let listed = Arc::new(listed);
-        let mut lists = lock(&self.0.lists);
-        // Anybody may name any address.
-        lists.retain(|_, (when, _)| when.elapsed() < FRESH);
-        if lists.len() >= MOST_LISTS {
-            lists.clear();
+        let mut version_lists = self.0.version_lists.lock();
+        // Bound the cache, because tenants can request arbitrary providers.
+        version_lists.retain(|_, (fetched_at, _)| fetched_at.elapsed() < VERSION_LIST_TTL);
+        if version_lists.len() >= MAX_CACHED_LISTS {
+            version_lists.clear();
         }
-        lists.insert(key, (Instant::now(), listed.clone()));
-        drop(lists);
+        version_lists.insert(key, (Instant::now(), listed.clone()));
+        drop(version_lists);
         Ok(listed)
     }
 }

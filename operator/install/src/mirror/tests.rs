@@ -6,13 +6,13 @@ fn kiln() -> Provider {
     "forge.test/studio/kiln".parse().unwrap()
 }
 
-fn program(path: &Path) {
+fn write_executable(path: &Path) {
     fs::create_dir_all(path.parent().unwrap()).unwrap();
     fs::write(path, "#!/bin/sh\n").unwrap();
     fs::set_permissions(path, fs::Permissions::from_mode(0o755)).unwrap();
 }
 
-fn packed(path: &Path, files: &[(&str, &str)]) {
+fn write_zip(path: &Path, files: &[(&str, &str)]) {
     fs::create_dir_all(path.parent().unwrap()).unwrap();
     let mut zip = zip::ZipWriter::new(fs::File::create(path).unwrap());
     for (name, content) in files {
@@ -24,14 +24,14 @@ fn packed(path: &Path, files: &[(&str, &str)]) {
 }
 
 /// Two mirrors: the first holds 0.9.0 and 1.0.0 unpacked, the second 1.0.0 and 1.1.0 packed and a prerelease unpacked.
-fn lay(root: &Path) -> Mirrors {
-    let (platform, place) = (Platform::here().to_string(), "forge.test/studio/kiln");
+fn create_mirrors(root: &Path) -> Mirrors {
+    let (platform, address) = (Platform::current().to_string(), "forge.test/studio/kiln");
     for (mirror, version) in [("a", "0.9.0"), ("a", "1.0.0"), ("b", "2.0.0-rc1")] {
         let name = format!("terraform-provider-kiln_v{version}");
-        program(
+        write_executable(
             &root
                 .join(mirror)
-                .join(place)
+                .join(address)
                 .join(version)
                 .join(&platform)
                 .join(name),
@@ -40,9 +40,9 @@ fn lay(root: &Path) -> Mirrors {
     for version in ["1.0.0", "1.1.0"] {
         let zip = root
             .join("b")
-            .join(place)
+            .join(address)
             .join(format!("terraform-provider-kiln_{version}_{platform}.zip"));
-        packed(
+        write_zip(
             &zip,
             &[
                 ("LICENSE", "free"),
@@ -50,8 +50,8 @@ fn lay(root: &Path) -> Mirrors {
             ],
         );
     }
-    fs::create_dir_all(root.join("b").join(place).join("3.0.0/plan9_mips")).unwrap();
-    fs::write(root.join("b").join(place).join("notes.txt"), "").unwrap();
+    fs::create_dir_all(root.join("b").join(address).join("3.0.0/plan9_mips")).unwrap();
+    fs::write(root.join("b").join(address).join("notes.txt"), "").unwrap();
     Mirrors {
         folders: vec![root.join("a"), root.join("missing"), root.join("b")],
         cache: Cache::new(root.join("cache"), 1 << 30),
@@ -60,7 +60,7 @@ fn lay(root: &Path) -> Mirrors {
 
 fn check(constraints: &str, expected: Result<&str, &str>) {
     let root = tempfile::tempdir().unwrap();
-    let mirrors = lay(root.path());
+    let mirrors = create_mirrors(root.path());
     let constraints = constraints.parse().unwrap();
     let got = mirrors
         .select(&kiln(), &constraints)
@@ -79,7 +79,7 @@ fn check(constraints: &str, expected: Result<&str, &str>) {
     let cache = cache.unwrap_or_default();
     let expected = expected
         .map(|path| {
-            path.replace("PLATFORM", &Platform::here().to_string())
+            path.replace("PLATFORM", &Platform::current().to_string())
                 .replace("HASH", &cache)
         })
         .map_err(str::to_owned);
@@ -87,7 +87,7 @@ fn check(constraints: &str, expected: Result<&str, &str>) {
 }
 
 #[test]
-fn selection() {
+fn the_newest_matching_version_comes_from_the_first_mirror() {
     check(">= 0.1", Ok("cache/HASH/terraform-provider-kiln_v1.1.0_x5"));
     check(
         "1.0.0",
@@ -112,9 +112,9 @@ fn selection() {
 }
 
 #[test]
-fn absent() {
+fn a_missing_provider_error_lists_the_mirrors() {
     let root = tempfile::tempdir().unwrap();
-    let mirrors = lay(root.path());
+    let mirrors = create_mirrors(root.path());
     let other: Provider = "forge.test/studio/other".parse().unwrap();
     let error = mirrors
         .select(&other, &Constraints::default())
@@ -130,20 +130,20 @@ fn absent() {
 }
 
 #[test]
-fn a_package_without_a_program() {
+fn a_package_without_an_executable_is_an_error() {
     let root = tempfile::tempdir().unwrap();
     let mirrors = Mirrors {
         folders: vec![root.path().join("m")],
         cache: Cache::new(root.path().join("cache"), 1 << 30),
     };
-    let folder = root
+    let dir = root
         .path()
         .join("m/forge.test/studio/kiln/1.0.0")
-        .join(Platform::here().to_string());
-    fs::create_dir_all(&folder).unwrap();
-    // Not executable, and the program of a provider whose name only begins alike.
-    fs::write(folder.join("terraform-provider-kiln"), "").unwrap();
-    program(&folder.join("terraform-provider-kilnv5"));
+        .join(Platform::current().to_string());
+    fs::create_dir_all(&dir).unwrap();
+    // The first file is not executable, and the second belongs to a provider with a longer name.
+    fs::write(dir.join("terraform-provider-kiln"), "").unwrap();
+    write_executable(&dir.join("terraform-provider-kilnv5"));
     let package = mirrors.select(&kiln(), &Constraints::default()).unwrap();
     assert!(matches!(
         mirrors.binary(&kiln(), &package),

@@ -1,4 +1,4 @@
-//! Keys and signatures here were made by GnuPG.
+//! The keys and signatures were generated with GnuPG.
 
 use super::*;
 
@@ -10,56 +10,56 @@ macro_rules! keys {
     };
 }
 
-macro_rules! seal {
+macro_rules! signature {
     ($name:literal) => {
         include_bytes!(concat!("../../tests/keys/", $name, ".sig"))
     };
 }
 
 #[test]
-fn what_one_of_the_keys_signed_is_trusted() {
-    let check = |seal: &[u8], keys: &[String], want: &str| {
-        assert_eq!(check(LIST, seal, keys).as_deref(), Ok(want));
+fn a_signature_by_a_listed_key_is_accepted() {
+    let check = |signature: &[u8], keys: &[String], want: &str| {
+        assert_eq!(check(LIST, signature, keys).as_deref(), Ok(want));
     };
-    check(seal!("plain"), keys!("plain"), "7A78A1C97D0B0B28");
+    check(signature!("plain"), keys!("plain"), "7A78A1C97D0B0B28");
     check(
-        seal!("plain.armoured"),
+        signature!("plain.armoured"),
         keys!("other", "plain"),
         "7A78A1C97D0B0B28",
     );
-    check(seal!("other"), keys!("plain", "other"), "7C2288E450E26DAF");
-    // By its subkey, and named by the key itself.
-    check(seal!("sub"), keys!("sub"), "11498B020482CCC7");
-    // It was good when it was used.
-    check(seal!("expired"), keys!("expired"), "9D23951DC9CA611F");
+    check(signature!("other"), keys!("plain", "other"), "7C2288E450E26DAF");
+    // A subkey's signature reports the ID of the primary key.
+    check(signature!("sub"), keys!("sub"), "11498B020482CCC7");
+    // The key was valid when it signed.
+    check(signature!("expired"), keys!("expired"), "9D23951DC9CA611F");
 }
 
 #[test]
-fn all_else_is_not() {
-    let told = |list: &[u8], seal: &[u8], keys: &[String]| check(list, seal, keys).unwrap_err();
+fn other_signatures_are_rejected() {
+    let error_of = |list: &[u8], signature: &[u8], keys: &[String]| check(list, signature, keys).unwrap_err();
     assert_eq!(
-        told(LIST, seal!("other"), keys!("plain")),
+        error_of(LIST, signature!("other"), keys!("plain")),
         SignatureError::Unknown
     );
-    assert_eq!(told(LIST, seal!("other"), &[]), SignatureError::Unknown);
+    assert_eq!(error_of(LIST, signature!("other"), &[]), SignatureError::Unknown);
     let changed = [LIST, b"\n"].concat();
-    for (seal, keys) in [
-        (&seal!("plain")[..], keys!("plain")),
-        (&seal!("sub")[..], keys!("sub")),
+    for (signature, keys) in [
+        (&signature!("plain")[..], keys!("plain")),
+        (&signature!("sub")[..], keys!("sub")),
     ] {
-        let told = told(&changed, seal, keys);
-        assert!(matches!(told, SignatureError::Wrong { .. }), "{told}");
+        let error = error_of(&changed, signature, keys);
+        assert!(matches!(error, SignatureError::Wrong { .. }), "{error}");
     }
-    let revoked = told(LIST, seal!("revoked"), keys!("revoked"));
+    let revoked = error_of(LIST, signature!("revoked"), keys!("revoked"));
     assert!(matches!(revoked, SignatureError::Revoked(_)), "{revoked}");
-    for seal in [
+    for signature in [
         &b""[..],
         b"not a signature",
         b"-----BEGIN PGP SIGNATURE-----\n\nx",
     ] {
-        let told = told(LIST, seal, keys!("plain"));
-        assert!(matches!(told, SignatureError::Malformed(_)), "{told}");
+        let error = error_of(LIST, signature, keys!("plain"));
+        assert!(matches!(error, SignatureError::Malformed(_)), "{error}");
     }
-    let told = told(LIST, seal!("plain"), &["no key".to_owned()]);
-    assert!(matches!(told, SignatureError::Key(_)), "{told}");
+    let error = error_of(LIST, signature!("plain"), &["no key".to_owned()]);
+    assert!(matches!(error, SignatureError::Key(_)), "{error}");
 }

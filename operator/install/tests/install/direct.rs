@@ -1,15 +1,15 @@
-//! One method alone: what it has, and all that may be wrong with it.
+//! Installs with a single method, from correct and misbehaving servers.
 
 use ashlar_addr::Version;
-use ashlar_install::{Hashes, InstallError, Installer, Notice, Platform};
+use ashlar_install::{Hashes, InstallError, InstallEvent, Installer, Platform};
 
-use crate::site::{World, noting, package, sign, sum};
+use crate::site::{World, package, record_events, sign, sum};
 
 fn version(text: &str) -> Version {
     text.parse().unwrap()
 }
 
-async fn told(installer: &Installer, world: &World) -> InstallError {
+async fn install_error(installer: &Installer, world: &World) -> InstallError {
     let installed = installer
         .install(&world.provider, &version("1.1.0"), &Hashes::new())
         .await;
@@ -19,10 +19,10 @@ async fn told(installer: &Installer, world: &World) -> InstallError {
 #[tokio::test(flavor = "multi_thread")]
 async fn a_registry_has_versions_and_signed_packages() {
     let world = World::new().await;
-    let (installer, notes) = noting(world.direct());
+    let (installer, events) = record_events(world.direct());
     let provider = &world.provider;
     let newest = installer
-        .choose(provider, &">= 1.0".parse().unwrap(), &[])
+        .select_version(provider, &">= 1.0".parse().unwrap(), &[])
         .await
         .unwrap();
     assert_eq!(newest, version("1.1.0"));
@@ -35,15 +35,15 @@ async fn a_registry_has_versions_and_signed_packages() {
     let zh = format!("zh:{}", sum(&package("1.1.0")));
     assert!(installed.hashes.contains(&zh) && installed.hashes.len() == 2);
     assert_eq!(installed.vouched, [zh, format!("zh:{}", sum(b"other"))].into());
-    let place = format!("the registry {}", provider.host);
+    let origin = format!("the registry {}", provider.host);
     assert_eq!(
-        *notes.lock().unwrap(),
+        *events.lock().unwrap(),
         [
-            Notice::Fetching(provider.clone(), newest.clone(), place),
-            Notice::Fetched(provider.clone(), newest, Some("7C2288E450E26DAF".to_owned())),
+            InstallEvent::Fetching(provider.clone(), newest.clone(), origin),
+            InstallEvent::Fetched(provider.clone(), newest, Some("7C2288E450E26DAF".to_owned())),
         ]
     );
-    // A second process finds it, with all that was signed, and asks nobody.
+    // A second installer finds the package and its signed hashes in the cache, without any request.
     let before = world.server.asked().len();
     let again = world
         .direct()
@@ -58,11 +58,11 @@ async fn a_registry_has_versions_and_signed_packages() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_mirror_vouches_for_what_it_hands_out_alone() {
+async fn a_mirror_supplies_no_hashes_for_other_platforms() {
     let world = World::new().await;
     let installer = world.mirrored();
     let newest = installer
-        .choose(&world.provider, &"< 1.1".parse().unwrap(), &[])
+        .select_version(&world.provider, &"< 1.1".parse().unwrap(), &[])
         .await
         .unwrap();
     let installed = installer
@@ -79,7 +79,7 @@ async fn a_mirror_vouches_for_what_it_hands_out_alone() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_mirror_that_vouches_for_nothing_must_be_encrypted() {
+async fn a_mirror_package_without_hashes_requires_https() {
     let (_reserved, closed) = crate::server::closed_port();
     let world = World::new().await;
     let index = format!("/m/{}/studio/kiln/1.1.0.json", world.server.host());
@@ -87,44 +87,47 @@ async fn a_mirror_that_vouches_for_nothing_must_be_encrypted() {
         let zip = format!("\"../../../..{}\"", World::zip("1.1.0"));
         site.edit(&index, &zip, &format!("\"http://{closed}/x.zip\""));
     });
-    let vouched = told(&world.mirrored(), &world).await;
-    assert!(matches!(vouched, InstallError::Fetch { .. }), "{vouched}");
+    let error = install_error(&world.mirrored(), &world).await;
+    assert!(matches!(error, InstallError::Fetch { .. }), "{error}");
     world.change(|site| site.edit(&index, "zh:", "xx:"));
-    let odd = told(&world.mirrored(), &world).await;
-    assert!(matches!(odd, InstallError::Fetch { .. }), "{odd}");
+    let unknown_scheme = install_error(&world.mirrored(), &world).await;
+    assert!(
+        matches!(unknown_scheme, InstallError::Fetch { .. }),
+        "{unknown_scheme}"
+    );
     world.change(|site| site.edit(&index, "hashes", "none"));
-    let refused = told(&world.mirrored(), &world).await;
-    assert!(matches!(refused, InstallError::Answer { .. }), "{refused}");
+    let error = install_error(&world.mirrored(), &world).await;
+    assert!(matches!(error, InstallError::Answer { .. }), "{error}");
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_hash_of_another_scheme_vouches_for_nothing() {
+async fn an_unsupported_hash_scheme_fails_verification() {
     let world = World::new().await;
     let index = format!("/m/{}/studio/kiln/1.1.0.json", world.server.host());
     world.change(|site| site.edit(&index, "zh:", "xx:"));
-    let refused = told(&world.mirrored(), &world).await;
-    assert!(matches!(refused, InstallError::Checksum { .. }), "{refused}");
+    let error = install_error(&world.mirrored(), &world).await;
+    assert!(matches!(error, InstallError::Checksum { .. }), "{error}");
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn none_that_fits_is_told_with_who_asks() {
+async fn an_unmatched_constraint_lists_the_requiring_modules() {
     let world = World::new().await;
-    let asks = ["the root module (main.tf line 3) asks for ~> 2.0".to_owned()];
-    let told = world
+    let requirements = ["the root module (main.tf line 3) asks for ~> 2.0".to_owned()];
+    let error = world
         .direct()
-        .choose(&world.provider, &"~> 2.0".parse().unwrap(), &asks)
+        .select_version(&world.provider, &"~> 2.0".parse().unwrap(), &requirements)
         .await;
-    let told = told.unwrap_err().to_string();
+    let error = error.unwrap_err().to_string();
     let want = format!(
         "no version of provider {} matches ~> 2.0. Available versions: 1.1.0, 1.0.0\n  - the root module \
          (main.tf line 3) asks for ~> 2.0",
         world.provider
     );
-    assert_eq!(told, want);
+    assert_eq!(error, want);
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn another_package_than_the_one_promised_is_not_used() {
+async fn a_package_with_the_wrong_checksum_is_rejected() {
     let world = World::new().await;
     world
         .site
@@ -133,8 +136,8 @@ async fn another_package_than_the_one_promised_is_not_used() {
         .files
         .insert(World::zip("1.1.0"), package("evil"));
     for installer in [world.direct(), world.mirrored()] {
-        let told = told(&installer, &world).await;
-        assert!(matches!(told, InstallError::Checksum { .. }), "{told}");
+        let error = install_error(&installer, &world).await;
+        assert!(matches!(error, InstallError::Checksum { .. }), "{error}");
     }
     let list = format!("{}  {}\n", sum(&package("evil")), "other.zip");
     world.change(|site| {
@@ -143,13 +146,16 @@ async fn another_package_than_the_one_promised_is_not_used() {
         site.files
             .insert("/files/1.1.0_SHA256SUMS".to_owned(), list.into_bytes());
     });
-    let told = told(&world.direct(), &world).await;
-    assert!(matches!(told, InstallError::Sums { .. }), "{told}");
-    assert!(world.kept().is_empty(), "nothing wrong is kept, by any name");
+    let error = install_error(&world.direct(), &world).await;
+    assert!(matches!(error, InstallError::Sums { .. }), "{error}");
+    assert!(
+        world.cache_entries().is_empty(),
+        "a rejected package must not be cached"
+    );
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn what_has_the_wrong_files_is_not_kept() {
+async fn a_package_with_the_wrong_h1_hash_is_not_cached() {
     let world = World::new().await;
     let installed = world
         .mirrored()
@@ -161,66 +167,73 @@ async fn what_has_the_wrong_files_is_not_kept() {
         .iter()
         .find(|hash| hash.starts_with("h1:"))
         .unwrap();
-    let before = world.kept();
-    // A mirror that tells hashes of files alone, as `terraform providers mirror` has them: of another package.
+    let before = world.cache_entries();
+    // The mirror lists only an `h1:` hash, as `terraform providers mirror` does, but it belongs to another package.
     let index = format!("/m/{}/studio/kiln/1.1.0.json", world.server.host());
     let zh = format!("zh:{}", sum(&package("1.1.0")));
     world.change(|site| site.edit(&index, &zh, h1));
-    let wrong = told(&world.mirrored(), &world).await;
-    assert!(matches!(wrong, InstallError::Checksum { .. }), "{wrong}");
-    assert_eq!(world.kept(), before);
-    // One that tells the right ones, of what the lock file does not settle.
+    let error = install_error(&world.mirrored(), &world).await;
+    assert!(matches!(error, InstallError::Checksum { .. }), "{error}");
+    assert_eq!(world.cache_entries(), before);
+    // The package now matches the mirror's hash, but not the lock file.
     world.change(|site| {
         site.files.insert(World::zip("1.1.0"), package("1.0.0"));
     });
-    for settled in ["h1:of another package", &zh] {
+    for locked_hashes in ["h1:of another package", &zh] {
         let locked = world
             .mirrored()
-            .install(&world.provider, &version("1.1.0"), &[settled.to_owned()].into())
+            .install(
+                &world.provider,
+                &version("1.1.0"),
+                &[locked_hashes.to_owned()].into(),
+            )
             .await
             .unwrap_err();
         assert!(matches!(locked, InstallError::Locked { .. }), "{locked}");
     }
     let world = World::new().await;
-    let settled = ["h1:of another package".to_owned()].into();
+    let locked_hashes = ["h1:of another package".to_owned()].into();
     let locked = world
         .direct()
-        .install(&world.provider, &version("1.1.0"), &settled)
+        .install(&world.provider, &version("1.1.0"), &locked_hashes)
         .await;
     assert!(matches!(locked, Err(InstallError::Locked { .. })));
-    assert!(world.kept().is_empty(), "what is not settled is not kept");
+    assert!(
+        world.cache_entries().is_empty(),
+        "a rejected package must not be cached"
+    );
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_list_that_nobody_signed_is_not_trusted() {
+async fn a_checksum_file_needs_a_valid_signature() {
     let world = World::new().await;
-    let seal = "/files/1.1.0_SHA256SUMS.sig".to_owned();
+    let signature = "/files/1.1.0_SHA256SUMS.sig".to_owned();
     world
         .site
         .lock()
         .unwrap()
         .files
-        .insert(seal.clone(), sign(b"another list"));
-    let wrong = told(&world.direct(), &world).await;
-    assert!(matches!(&wrong, InstallError::Signature { .. }), "{wrong}");
-    let diag = ashlar_diag::Diag::from(wrong);
+        .insert(signature.clone(), sign(b"another list"));
+    let error = install_error(&world.direct(), &world).await;
+    assert!(matches!(&error, InstallError::Signature { .. }), "{error}");
+    let diag = ashlar_diag::Diag::from(error);
     assert_eq!(diag.summary, "Failed to install provider");
     world
         .site
         .lock()
         .unwrap()
-        .edit(&World::told("1.1.0"), "gpg_public_keys", "no_keys");
-    let unknown = told(&world.direct(), &world).await;
+        .edit(&World::download_path("1.1.0"), "gpg_public_keys", "no_keys");
+    let unknown = install_error(&world.direct(), &world).await;
     assert!(unknown.to_string().contains("not signed by any key"), "{unknown}");
-    world.site.lock().unwrap().files.remove(&seal);
-    let gone = told(&world.direct(), &world).await;
-    assert!(matches!(gone, InstallError::Query { .. }), "{gone}");
+    world.site.lock().unwrap().files.remove(&signature);
+    let missing = install_error(&world.direct(), &world).await;
+    assert!(matches!(missing, InstallError::Query { .. }), "{missing}");
     assert_eq!(
         world.times(&World::zip("1.1.0")),
         0,
-        "the package was not even fetched"
+        "the package must not be downloaded"
     );
-    assert!(world.kept().is_empty());
+    assert!(world.cache_entries().is_empty());
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -233,19 +246,19 @@ async fn a_truncated_archive_leaves_nothing() {
         let index = format!("/m/{}/studio/kiln/1.1.0.json", world.server.host());
         site.edit(&index, "hashes", "none");
     });
-    let wrong = told(&world.direct(), &world).await;
-    assert!(matches!(wrong, InstallError::Checksum { .. }), "{wrong}");
-    // A mirror that promises nothing.
-    let wrong = told(&world.mirrored(), &world).await;
-    assert!(matches!(wrong, InstallError::Keep { .. }), "{wrong}");
-    assert!(world.kept().is_empty());
+    let error = install_error(&world.direct(), &world).await;
+    assert!(matches!(error, InstallError::Checksum { .. }), "{error}");
+    // The mirror lists no hashes, so the error comes from unpacking.
+    let error = install_error(&world.mirrored(), &world).await;
+    assert!(matches!(error, InstallError::Keep { .. }), "{error}");
+    assert!(world.cache_entries().is_empty());
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn an_interrupted_download_leaves_nothing_and_goes_well_later() {
+async fn an_interrupted_download_leaves_nothing_and_can_be_retried() {
     use tokio::io::{AsyncReadExt, AsyncWriteExt};
     let world = World::new().await;
-    // Promises more than it sends.
+    // This server sends less than its `Content-Length`.
     let listener = tokio::net::TcpListener::bind("127.0.0.1:0").await.unwrap();
     let port = listener.local_addr().unwrap().port();
     let task = tokio::spawn(async move {
@@ -256,16 +269,19 @@ async fn an_interrupted_download_leaves_nothing_and_goes_well_later() {
             stream.write_all(head).await.unwrap();
         }
     });
-    let (path, from) = (World::told("1.1.0"), format!("\"{}\"", World::zip("1.1.0")));
+    let (path, from) = (
+        World::download_path("1.1.0"),
+        format!("\"{}\"", World::zip("1.1.0")),
+    );
     let to = format!("\"http://127.0.0.1:{port}/x.zip\"");
     world.site.lock().unwrap().edit(&path, &from, &to);
     let installer = world.direct();
-    let broken = told(&installer, &world).await;
+    let error = install_error(&installer, &world).await;
     assert!(
-        broken.is_passing() && broken.to_string().contains("x.zip failed"),
-        "{broken}"
+        error.is_transient() && error.to_string().contains("x.zip failed"),
+        "{error}"
     );
-    assert!(world.kept().is_empty());
+    assert!(world.cache_entries().is_empty());
     task.abort();
     world.site.lock().unwrap().edit(&path, &to, &from);
     let installed = installer
@@ -273,13 +289,13 @@ async fn an_interrupted_download_leaves_nothing_and_goes_well_later() {
         .await
         .unwrap();
     assert_eq!(
-        world.kept(),
+        world.cache_entries(),
         [installed.folder.file_name().unwrap().to_str().unwrap()]
     );
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn redirects_are_followed_but_not_in_circles() {
+async fn redirects_are_followed_and_loops_fail() {
     let world = World::new().await;
     let (zip, other) = (World::zip("1.1.0"), World::zip("1.0.0"));
     world.change(|site| {
@@ -293,18 +309,18 @@ async fn redirects_are_followed_but_not_in_circles() {
         .install(&world.provider, &version("1.1.0"), &Hashes::new())
         .await
         .unwrap();
-    let circle = installer
+    let error = installer
         .install(&world.provider, &version("1.0.0"), &Hashes::new())
         .await
         .unwrap_err();
     assert!(
-        circle.to_string().contains("redirects more than 10 times"),
-        "{circle}"
+        error.to_string().contains("redirects more than 10 times"),
+        "{error}"
     );
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_busy_server_is_asked_again_when_it_wants_to_be() {
+async fn retries_honor_retry_after() {
     let world = World::new().await;
     let versions = "/p/studio/kiln/versions".to_owned();
     let installer = world.direct();
@@ -312,20 +328,20 @@ async fn a_busy_server_is_asked_again_when_it_wants_to_be() {
         .site
         .lock()
         .unwrap()
-        .first
+        .failures
         .insert(versions.clone(), vec![(429, Some("1"))]);
     world
         .site
         .lock()
         .unwrap()
-        .first
+        .failures
         .insert(World::zip("1.1.0"), vec![(503, Some("0"))]);
-    let begun = std::time::Instant::now();
+    let started = std::time::Instant::now();
     installer
-        .choose(&world.provider, &"1.1.0".parse().unwrap(), &[])
+        .select_version(&world.provider, &"1.1.0".parse().unwrap(), &[])
         .await
         .unwrap();
-    assert!(begun.elapsed().as_millis() >= 1000, "it was not waited for");
+    assert!(started.elapsed().as_millis() >= 1000, "Retry-After was ignored");
     installer
         .install(&world.provider, &version("1.1.0"), &Hashes::new())
         .await
@@ -334,52 +350,64 @@ async fn a_busy_server_is_asked_again_when_it_wants_to_be() {
         (world.times(&versions), world.times(&World::zip("1.1.0"))),
         (2, 2)
     );
-    // Too long, and too often.
-    for (first, want) in [
+    // Retries stop if the delay is too long or the attempts run out.
+    for (failures, want) in [
         (vec![(503, Some("3600"))], "Try again in 3600 seconds"),
         (vec![(429, Some("0")); 3], "429 Too Many Requests"),
     ] {
         let fresh = world.direct();
-        world.site.lock().unwrap().first.insert(versions.clone(), first);
-        let told = fresh.versions(&world.provider).await.unwrap_err();
-        assert!(told.to_string().contains(want) && told.is_passing(), "{told}");
+        world
+            .site
+            .lock()
+            .unwrap()
+            .failures
+            .insert(versions.clone(), failures);
+        let error = fresh.versions(&world.provider).await.unwrap_err();
+        assert!(
+            error.to_string().contains(want) && error.is_transient(),
+            "{error}"
+        );
     }
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_token_is_shown_to_the_registry_and_nobody_else() {
+async fn a_token_is_sent_only_to_the_registry() {
     let world = World::new().await;
     world.site.lock().unwrap().token = Some("Bearer s3cret".to_owned());
-    let refused = world.direct().versions(&world.provider).await.unwrap_err();
-    assert!(refused.to_string().contains("401"), "{refused}");
-    let wrong = world
-        .installer_of(direct(), Some("wr0ng"))
+    let error = world.direct().versions(&world.provider).await.unwrap_err();
+    assert!(error.to_string().contains("401"), "{error}");
+    let error = world
+        .installer(direct(), Some("wr0ng"))
         .versions(&world.provider)
         .await
         .unwrap_err();
-    assert!(!format!("{wrong} {wrong:?}").contains("wr0ng"), "{wrong}");
-    // Packages elsewhere are not shown it: here, under another name of the same machine.
-    let elsewhere = crate::server::Server::start(|_| crate::server::answer(200, package("1.1.0"))).await;
+    assert!(!format!("{error} {error:?}").contains("wr0ng"), "{error}");
+    // A package on another origin is requested without the token.
+    let package_server = crate::server::Server::start(|_| crate::server::answer(200, package("1.1.0"))).await;
     let from = format!("\"{}\"", World::zip("1.1.0"));
-    let to = format!("\"{}\"", elsewhere.url("/x.zip"));
-    world.site.lock().unwrap().edit(&World::told("1.1.0"), &from, &to);
-    let installer = world.installer_of(direct(), Some("s3cret"));
+    let to = format!("\"{}\"", package_server.url("/x.zip"));
+    world
+        .site
+        .lock()
+        .unwrap()
+        .edit(&World::download_path("1.1.0"), &from, &to);
+    let installer = world.installer(direct(), Some("s3cret"));
     installer
         .install(&world.provider, &version("1.1.0"), &Hashes::new())
         .await
         .unwrap();
-    assert_eq!(elsewhere.asked().len(), 1);
-    assert_eq!(elsewhere.asked()[0].header("authorization"), None);
+    assert_eq!(package_server.asked().len(), 1);
+    assert_eq!(package_server.asked()[0].header("authorization"), None);
 }
 
 fn direct() -> Vec<ashlar_install::Method> {
-    vec![ashlar_install::Method::of(ashlar_install::Location::Direct)]
+    vec![ashlar_install::Method::new(ashlar_install::Location::Direct)]
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn what_cannot_be_used_here_is_told() {
+async fn incompatible_providers_and_invalid_registries_have_specific_errors() {
     let world = World::new().await;
-    let path = World::told("1.1.0");
+    let path = World::download_path("1.1.0");
     let summary = |error: InstallError| ashlar_diag::Diag::from(error).summary.into_owned();
     world.site.lock().unwrap().edit(&path, "5.0", "7.0");
     let (from, to) = (
@@ -391,7 +419,9 @@ async fn what_cannot_be_used_here_is_told() {
         .lock()
         .unwrap()
         .edit("/p/studio/kiln/versions", from, to);
-    let protocol = told(&world.direct(), &world).await.asked(">= 1.0");
+    let protocol = install_error(&world.direct(), &world)
+        .await
+        .with_constraints(">= 1.0");
     let want = "The nearest compatible version is the older 1.0.0; select it with version = \"1.0.0\" \
                 (current constraint: >= 1.0)";
     assert!(protocol.to_string().ends_with(want), "{protocol}");
@@ -424,18 +454,18 @@ async fn what_cannot_be_used_here_is_told() {
         .lock()
         .unwrap()
         .edit("/.well-known/terraform.json", "modules.v1", "providers.v1");
-    let nonsense = world.direct().versions(&world.provider).await.unwrap_err();
-    assert!(matches!(nonsense, InstallError::Answer { .. }), "{nonsense}");
+    let invalid = world.direct().versions(&world.provider).await.unwrap_err();
+    assert!(matches!(invalid, InstallError::Answer { .. }), "{invalid}");
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn what_is_settled_is_obeyed() {
+async fn locked_hashes_are_enforced() {
     let world = World::new().await;
     let installer = world.direct();
-    let install = async |settled: &[&str]| {
-        let settled: Hashes = settled.iter().map(ToString::to_string).collect();
+    let install = async |locked_hashes: &[&str]| {
+        let locked_hashes: Hashes = locked_hashes.iter().map(ToString::to_string).collect();
         installer
-            .install(&world.provider, &version("1.1.0"), &settled)
+            .install(&world.provider, &version("1.1.0"), &locked_hashes)
             .await
     };
     let zh = format!("zh:{}", sum(&package("1.1.0")));
@@ -446,12 +476,12 @@ async fn what_is_settled_is_obeyed() {
         .find(|hash| hash.starts_with("h1:"))
         .unwrap();
     install(&[h1, "zh:of another platform"]).await.unwrap();
-    let refused = install(&["h1:of another package"]).await.unwrap_err();
-    assert!(matches!(refused, InstallError::Locked { .. }), "{refused}");
+    let error = install(&["h1:of another package"]).await.unwrap_err();
+    assert!(matches!(error, InstallError::Locked { .. }), "{error}");
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_damaged_package_in_the_cache_is_fetched_anew() {
+async fn a_corrupt_cached_package_is_downloaded_again() {
     let world = World::new().await;
     let install = async || {
         let installed = world
@@ -471,16 +501,16 @@ async fn a_damaged_package_in_the_cache_is_fetched_anew() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn who_is_offline_is_told_at_once() {
+async fn a_refused_connection_fails_without_retries() {
     let world = World::new().await;
     let installer = world.direct();
-    // Nobody listens there.
-    let provider = "127.0.0.1:9/studio/kiln".parse().unwrap();
-    let begun = std::time::Instant::now();
-    let told = installer.versions(&provider).await.unwrap_err();
-    assert!(begun.elapsed().as_millis() < 900, "it was tried again");
+    let (_reserved, closed) = crate::server::closed_port();
+    let provider = format!("{closed}/studio/kiln").parse().unwrap();
+    let started = std::time::Instant::now();
+    let error = installer.versions(&provider).await.unwrap_err();
+    assert!(started.elapsed().as_millis() < 900, "the request was retried");
     assert!(
-        matches!(told, InstallError::Host { .. }) && told.is_passing(),
-        "{told}"
+        matches!(error, InstallError::Host { .. }) && error.is_transient(),
+        "{error}"
     );
 }

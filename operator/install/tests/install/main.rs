@@ -1,9 +1,9 @@
-//! Installing from servers on this machine that speak the public protocols, over TLS, and from ones that do it wrong.
+//! Installs providers from mock registries and mirrors on loopback.
 
 #![allow(
     clippy::unwrap_used,
     clippy::panic,
-    reason = "a test that cannot go on has failed"
+    reason = "test helpers report failures by panicking"
 )]
 
 #[path = "../../../sources/tests/sources/server.rs"]

@@ -1,4 +1,4 @@
-//! Several methods, several installs at once, and Terraform's own cache.
+//! Multiple methods, concurrent installs, OCI mirrors and `plugin_cache_dir`.
 
 use std::{
     fs,
@@ -7,7 +7,9 @@ use std::{
 };
 
 use ashlar_addr::Version;
-use ashlar_install::{Hashes, InstallError, Installer, Location, Method, MirrorError, Notice, Platform};
+use ashlar_install::{
+    Hashes, InstallError, InstallEvent, Installer, Location, Method, MirrorError, Platform,
+};
 
 use crate::{
     server::{Server, answer},
@@ -18,40 +20,43 @@ fn version(text: &str) -> Version {
     text.parse().unwrap()
 }
 
-/// A folder as a mirror, with these versions unpacked.
-fn folder(world: &World, versions: &[&str]) -> Method {
+/// Creates a filesystem mirror with these versions in the unpacked layout.
+fn filesystem_mirror(world: &World, versions: &[&str]) -> Method {
     let root = world.root.path().join("mirror");
     fs::create_dir_all(&root).unwrap();
     for version in versions {
-        let place = root
+        let package_dir = root
             .join(world.provider.to_string())
             .join(version)
-            .join(Platform::here().to_string());
-        fs::create_dir_all(&place).unwrap();
-        let program = place.join("terraform-provider-kiln");
-        fs::write(&program, "from the folder").unwrap();
+            .join(Platform::current().to_string());
+        fs::create_dir_all(&package_dir).unwrap();
+        let binary = package_dir.join("terraform-provider-kiln");
+        fs::write(&binary, "from the mirror").unwrap();
         use std::os::unix::fs::PermissionsExt;
-        fs::set_permissions(program, fs::Permissions::from_mode(0o755)).unwrap();
+        fs::set_permissions(binary, fs::Permissions::from_mode(0o755)).unwrap();
     }
-    Method::of(Location::Filesystem(root))
+    Method::new(Location::Filesystem(root))
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn versions_of_all_methods_count_and_the_first_that_has_one_gives_it() {
+async fn versions_are_merged_and_the_first_method_supplies_the_package() {
     let world = World::new().await;
-    let methods = vec![folder(&world, &["1.0.0", "0.9.0"]), Method::of(Location::Direct)];
-    let installer = world.installer_of(methods, None);
-    let shown: Vec<String> = installer
+    let methods = vec![
+        filesystem_mirror(&world, &["1.0.0", "0.9.0"]),
+        Method::new(Location::Direct),
+    ];
+    let installer = world.installer(methods, None);
+    let versions: Vec<String> = installer
         .versions(&world.provider)
         .await
         .unwrap()
         .iter()
         .map(ToString::to_string)
         .collect();
-    assert_eq!(shown, ["0.9.0", "1.0.0", "1.1.0"]);
-    for (wanted, want) in [("1.0.0", "from the folder"), ("1.1.0", "1.1.0")] {
+    assert_eq!(versions, ["0.9.0", "1.0.0", "1.1.0"]);
+    for (requested, want) in [("1.0.0", "from the mirror"), ("1.1.0", "1.1.0")] {
         let installed = installer
-            .install(&world.provider, &version(wanted), &Hashes::new())
+            .install(&world.provider, &version(requested), &Hashes::new())
             .await
             .unwrap();
         assert_eq!(fs::read_to_string(installed.binary().unwrap()).unwrap(), want);
@@ -59,62 +64,74 @@ async fn versions_of_all_methods_count_and_the_first_that_has_one_gives_it() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_method_that_fails_is_not_passed_over() {
+async fn a_failing_method_is_not_skipped() {
     let (_reserved, closed) = crate::server::closed_port();
     let world = World::new().await;
-    let broken = Method::of(Location::Network(format!("https://{closed}/")));
-    let installer = world.installer_of(vec![broken.clone(), Method::of(Location::Direct)], None);
-    let told = installer.versions(&world.provider).await.unwrap_err();
-    assert!(matches!(told, InstallError::Query { .. }), "{told}");
+    let broken = Method::new(Location::Network(format!("https://{closed}/")));
+    let installer = world.installer(vec![broken.clone(), Method::new(Location::Direct)], None);
+    let error = installer.versions(&world.provider).await.unwrap_err();
+    assert!(matches!(error, InstallError::Query { .. }), "{error}");
     let other = Method {
         exclude: vec![(&world.provider).into()],
         ..broken
     };
-    let installer = world.installer_of(vec![other, Method::of(Location::Direct)], None);
+    let installer = world.installer(vec![other, Method::new(Location::Direct)], None);
     assert_eq!(installer.versions(&world.provider).await.unwrap().len(), 2);
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn nothing_for_a_provider_names_where_it_was_sought() {
+async fn a_missing_provider_error_lists_the_searched_locations() {
     let world = World::new().await;
-    let installer = world.installer_of(
-        vec![folder(&world, &[]), Method::of(Location::Network(world.mirror()))],
+    let installer = world.installer(
+        vec![
+            filesystem_mirror(&world, &[]),
+            Method::new(Location::Network(world.mirror())),
+        ],
         None,
     );
     let other = "forge.test/studio/kiln".parse().unwrap();
-    let told = installer.versions(&other).await.unwrap_err().to_string();
+    let error = installer.versions(&other).await.unwrap_err().to_string();
     assert!(
-        told.contains("the directory /") && told.contains("the provider mirror at https://localhost"),
-        "{told}"
+        error.contains("the directory /") && error.contains("the provider mirror at https://localhost"),
+        "{error}"
     );
-    let folders = world.installer_of(vec![folder(&world, &[])], None);
-    let told = folders.versions(&other).await.unwrap_err();
+    let local_only = world.installer(vec![filesystem_mirror(&world, &[])], None);
+    let error = local_only.versions(&other).await.unwrap_err();
     assert!(
-        matches!(told, InstallError::Mirror(MirrorError::Absent { .. })),
-        "{told}"
+        matches!(error, InstallError::Mirror(MirrorError::Absent { .. })),
+        "{error}"
     );
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn two_installs_at_once_make_one() {
+async fn concurrent_installs_share_one_cache_entry() {
     let world = World::new().await;
     let (one, other) = (world.direct(), world.direct());
-    let wanted = version("1.1.0");
+    let requested = version("1.1.0");
     let none = Hashes::new();
     let install = |installer: &Installer| {
-        let (installer, provider, wanted, none) = (
+        let (installer, provider, requested, none) = (
             installer.clone(),
             world.provider.clone(),
-            wanted.clone(),
+            requested.clone(),
             none.clone(),
         );
-        tokio::spawn(async move { installer.install(&provider, &wanted, &none).await.unwrap().folder })
+        tokio::spawn(async move {
+            installer
+                .install(&provider, &requested, &none)
+                .await
+                .unwrap()
+                .folder
+        })
     };
-    // Two of one process, and one of another.
+    // The second installer simulates another process.
     let (a, b, c) = (install(&one), install(&one), install(&other));
     let (a, b, c) = (a.await.unwrap(), b.await.unwrap(), c.await.unwrap());
     assert!(a == b && b == c);
-    assert_eq!(world.kept(), [format!("sha256-{}", sum(&package("1.1.0")))]);
+    assert_eq!(
+        world.cache_entries(),
+        [format!("sha256-{}", sum(&package("1.1.0")))]
+    );
     assert!(
         world.times(&World::zip("1.1.0")) <= 2,
         "a process fetches a package once"
@@ -122,7 +139,7 @@ async fn two_installs_at_once_make_one() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn terraforms_cache_is_used_for_what_is_settled() {
+async fn the_plugin_cache_is_used_only_with_locked_hashes() {
     let world = World::new().await;
     let plugins = world.root.path().join("plugins");
     let installer = world.direct().with_plugin_cache(Some(plugins.clone()));
@@ -130,17 +147,17 @@ async fn terraforms_cache_is_used_for_what_is_settled() {
         .install(&world.provider, &version("1.1.0"), &Hashes::new())
         .await
         .unwrap();
-    let place = plugins
+    let package_dir = plugins
         .join(world.provider.to_string())
         .join("1.1.0")
-        .join(Platform::here().to_string());
-    assert_eq!(fs::read_dir(&place).unwrap().count(), 1);
+        .join(Platform::current().to_string());
+    assert_eq!(fs::read_dir(&package_dir).unwrap().count(), 1);
     let second = installer
         .install(&world.provider, &version("1.1.0"), &first.hashes)
         .await
         .unwrap();
-    assert_eq!(second.folder, place);
-    // Nothing says what it should be.
+    assert_eq!(second.folder, package_dir);
+    // Without locked hashes, the plugin cache cannot be verified.
     let third = installer
         .install(&world.provider, &version("1.1.0"), &Hashes::new())
         .await
@@ -148,9 +165,9 @@ async fn terraforms_cache_is_used_for_what_is_settled() {
     assert_eq!(third.folder, first.folder);
 }
 
-/// A registry of OCI with version 1.1.0 of the provider.
+/// Starts an OCI registry with version 1.1.0. A nonempty `layer` replaces the archive.
 async fn oci(layer: &'static [u8]) -> Server {
-    let (zip, here) = (package("1.1.0"), Platform::here());
+    let (zip, platform) = (package("1.1.0"), Platform::current());
     let zip_digest = format!("sha256:{}", sum(&zip));
     let target = serde_json::json!({
         "mediaType": "application/vnd.oci.image.manifest.v1+json",
@@ -166,18 +183,18 @@ async fn oci(layer: &'static [u8]) -> Server {
             "mediaType": "application/vnd.oci.image.manifest.v1+json",
             "artifactType": "application/vnd.opentofu.provider-target",
             "digest": target_digest, "size": target.len(),
-            "platform": {"os": here.os, "architecture": here.arch},
+            "platform": {"os": platform.os, "architecture": platform.arch},
         }],
     })
     .to_string();
-    Server::start(move |asked| {
+    Server::start(move |request| {
         let blob = if layer.is_empty() {
             zip.clone()
         } else {
             layer.to_vec()
         };
         let base = "/v2/providers/studio/kiln/";
-        match asked.path.strip_prefix(base) {
+        match request.path.strip_prefix(base) {
             Some("tags/list") => answer(200, r#"{"tags": ["1.1.0", "1.2.0_x", "latest"]}"#),
             Some("manifests/1.1.0") => answer(200, index.clone()),
             Some(path) if path == format!("manifests/{target_digest}") => answer(200, target.clone()),
@@ -191,19 +208,19 @@ async fn oci(layer: &'static [u8]) -> Server {
 #[tokio::test(flavor = "multi_thread")]
 async fn an_oci_mirror_has_versions_as_tags_and_packages_by_platform() {
     let world = World::new().await;
-    for (layer, sound) in [(&b""[..], true), (&b"evil"[..], false)] {
+    for (layer, is_valid) in [(&b""[..], true), (&b"evil"[..], false)] {
         let server = oci(layer).await;
         let include = [ashlar_install::Pattern::from(&world.provider)];
         let template = format!("{}/providers/${{namespace}}/${{type}}", server.address);
         let template = ashlar_install::Template::parse(&template, &include).unwrap();
-        let installer = world.installer_of(vec![Method::of(Location::Oci(template))], None);
-        let shown = installer.versions(&world.provider).await.unwrap();
-        let shown: Vec<String> = shown.iter().map(ToString::to_string).collect();
-        assert_eq!(shown, ["1.1.0", "1.2.0+x"]);
+        let installer = world.installer(vec![Method::new(Location::Oci(template))], None);
+        let versions = installer.versions(&world.provider).await.unwrap();
+        let versions: Vec<String> = versions.iter().map(ToString::to_string).collect();
+        assert_eq!(versions, ["1.1.0", "1.2.0+x"]);
         let installed = installer
             .install(&world.provider, &version("1.1.0"), &Hashes::new())
             .await;
-        if sound {
+        if is_valid {
             let installed = installed.unwrap();
             assert_eq!(fs::read_to_string(installed.binary().unwrap()).unwrap(), "1.1.0");
             assert!(
@@ -213,71 +230,76 @@ async fn an_oci_mirror_has_versions_as_tags_and_packages_by_platform() {
             );
             fs::remove_dir_all(world.root.path().join("cache")).unwrap();
         } else {
-            let refused = installed.unwrap_err();
+            let error = installed.unwrap_err();
             assert!(
-                matches!(refused, InstallError::Checksum { .. } | InstallError::Keep { .. }),
-                "{refused}"
+                matches!(error, InstallError::Checksum { .. } | InstallError::Keep { .. }),
+                "{error}"
             );
         }
         let other = "forge.test/studio/none".parse().unwrap();
-        let told = installer.versions(&other).await.unwrap_err();
-        assert!(matches!(told, InstallError::NotFound { .. }), "{told}");
+        let error = installer.versions(&other).await.unwrap_err();
+        assert!(matches!(error, InstallError::NotFound { .. }), "{error}");
     }
 }
 
-/// What the fetches of a test have told.
+/// Counts the download events.
 #[derive(Default)]
-struct Told {
+struct Progress {
     fetching: usize,
     fetched: usize,
-    /// Were more begun than may be?
-    verdict: Option<bool>,
+    /// Whether another download started while all slots were held. `None` until that is known.
+    exceeded_limit: Option<bool>,
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 12)]
-async fn no_more_archives_lie_here_than_may_be_fetched_at_once() {
+async fn concurrent_downloads_are_limited() {
     let world = World::new().await;
-    let told = Arc::new((Mutex::new(Told::default()), Condvar::new()));
-    let own = told.clone();
-    // As many as may be stand still with their archives, until the last of them has seen whether another begins.
-    let installer = world.direct().telling(move |notice| {
-        let (told, changed) = &*own;
-        let mut told = told.lock().unwrap();
-        match notice {
-            Notice::Fetching(..) => told.fetching += 1,
-            Notice::Fetched(..) => told.fetched += 1,
-            Notice::Warning(..) => {}
+    let progress = Arc::new((Mutex::new(Progress::default()), Condvar::new()));
+    let shared = progress.clone();
+    // Each finished download holds its slot until the last one has checked whether another download starts.
+    let installer = world.direct().with_listener(move |event| {
+        let (progress, changed) = &*shared;
+        let mut progress = progress.lock().unwrap();
+        match event {
+            InstallEvent::Fetching(..) => progress.fetching += 1,
+            InstallEvent::Fetched(..) => progress.fetched += 1,
+            InstallEvent::Warning(..) => {}
         }
         changed.notify_all();
-        if !matches!(notice, Notice::Fetched(..)) {
+        if !matches!(event, InstallEvent::Fetched(..)) {
             return;
         }
-        if told.fetched == Installer::FETCHES {
-            let more = |told: &mut Told| told.fetching <= Installer::FETCHES;
-            let waited = changed.wait_timeout_while(told, Duration::from_millis(300), more);
-            told = waited.unwrap().0;
-            told.verdict = Some(told.fetching > Installer::FETCHES);
+        if progress.fetched == Installer::MAX_CONCURRENT_DOWNLOADS {
+            let within_limit =
+                |progress: &mut Progress| progress.fetching <= Installer::MAX_CONCURRENT_DOWNLOADS;
+            let waited = changed.wait_timeout_while(progress, Duration::from_millis(300), within_limit);
+            progress = waited.unwrap().0;
+            progress.exceeded_limit = Some(progress.fetching > Installer::MAX_CONCURRENT_DOWNLOADS);
             changed.notify_all();
         }
         // The other downloads may be queued on this worker.
         tokio::task::block_in_place(|| {
-            drop(changed.wait_while(told, |told| told.verdict.is_none()).unwrap())
+            drop(
+                changed
+                    .wait_while(progress, |progress| progress.exceeded_limit.is_none())
+                    .unwrap(),
+            )
         });
     });
-    let lay = |at: usize| {
+    let download = |index: usize| {
         let (installer, provider) = (installer.clone(), world.provider.clone());
-        let folder = world.root.path().join(format!("laid-{at}"));
+        let dir = world.root.path().join(format!("mirror-{index}"));
         tokio::spawn(async move {
-            let (version, here, none) = (version("1.1.0"), Platform::here(), Hashes::new());
-            let laid = installer
-                .lay_out(&folder, &provider, &version, &here, &none)
+            let (version, platform, none) = (version("1.1.0"), Platform::current(), Hashes::new());
+            let downloaded = installer
+                .download_to_mirror(&dir, &provider, &version, &platform, &none)
                 .await;
-            laid.unwrap()
+            downloaded.unwrap()
         })
     };
-    let laid: Vec<_> = (0..=Installer::FETCHES).map(lay).collect();
-    for laid in laid {
-        assert_eq!(fs::read(laid.await.unwrap()).unwrap(), package("1.1.0"));
+    let downloaded: Vec<_> = (0..=Installer::MAX_CONCURRENT_DOWNLOADS).map(download).collect();
+    for downloaded in downloaded {
+        assert_eq!(fs::read(downloaded.await.unwrap()).unwrap(), package("1.1.0"));
     }
-    assert_eq!(told.0.lock().unwrap().verdict, Some(false));
+    assert_eq!(progress.0.lock().unwrap().exceeded_limit, Some(false));
 }

@@ -13,12 +13,12 @@ async fn install(installer: &Installer, address: &str) -> Result<Installed, Inst
 }
 
 fn direct(world: &World) -> Installer {
-    world.public(vec![Method::of(Location::Direct)])
+    world.public(vec![Method::new(Location::Direct)])
 }
 
 fn set_keys(world: &World, keys: Value) {
     world.change(|site| {
-        let body = site.files.get_mut(&World::told("1.1.0")).unwrap();
+        let body = site.files.get_mut(&World::download_path("1.1.0")).unwrap();
         let mut response: Value = serde_json::from_slice(body).unwrap();
         response["signing_keys"] = keys;
         *body = response.to_string().into_bytes();
@@ -77,14 +77,19 @@ async fn a_listed_key_and_the_checksum_are_still_verified() {
 async fn the_public_registry_redirects_only_the_direct_method() {
     let world = World::new().await;
     let default = "registry.terraform.io/studio/kiln";
-    assert!(install(&direct(&world), default).await.unwrap_err().is_absence());
+    assert!(
+        install(&direct(&world), default)
+            .await
+            .unwrap_err()
+            .is_not_found()
+    );
 
     let only_default = Method {
         include: vec!["studio/*".parse().unwrap()],
-        ..Method::of(Location::Direct)
+        ..Method::new(Location::Direct)
     };
     let installer = world
-        .public(vec![Method::of(Location::Network(world.mirror())), only_default])
+        .public(vec![Method::new(Location::Network(world.mirror())), only_default])
         .with_public_registry(ashlar_sources::PublicRegistry::OpenTofu);
     let provider = default.parse().unwrap();
     assert_eq!(installer.versions(&provider).await.unwrap().len(), 2);

@@ -1,4 +1,4 @@
-//! A server that speaks the protocols of registries and network mirrors, with one provider, and whatever is wrong with it.
+//! A mock provider registry and network mirror with one provider.
 
 use std::{
     collections::BTreeMap,
@@ -7,8 +7,8 @@ use std::{
 };
 
 use ashlar_addr::Provider;
-use ashlar_install::{Cache, Installation, Installer, Location, Method, Notice, Platform};
-use ashlar_sources::{Client, Credentials, Keyring, Limits, Reach};
+use ashlar_install::{Cache, InstallEvent, Installation, Installer, Location, Method, Platform};
+use ashlar_sources::{Client, Credentials, EgressPolicy, Keyring, Limits};
 use pgp::{
     composed::{Deserializable, DetachedSignature, SignedSecretKey},
     crypto::hash::HashAlgorithm,
@@ -21,48 +21,51 @@ use sha2::{Digest, Sha256};
 use tempfile::TempDir;
 use zip::{ZipWriter, write::SimpleFileOptions};
 
-use crate::server::{Answer, Asked, Server, answer, redirect, with};
+use crate::server::{MockResponse, RecordedRequest, Server, answer, redirect, with};
 
-/// Made by GnuPG.
+/// Generated with GnuPG.
 const KEY: &str = include_str!("../keys/other.asc");
 const SECRET: &str = include_str!("../keys/other.secret.asc");
 
-/// What the server has. Tests spoil it.
+/// The server's content, which tests modify to inject errors.
 #[derive(Default)]
 pub(crate) struct Site {
-    /// By path: what is there. JSON by its name.
+    /// Response bodies by path.
     pub(crate) files: BTreeMap<String, Vec<u8>>,
-    /// By path: what is answered first, in this order, instead.
-    pub(crate) first: BTreeMap<String, Vec<(u16, Option<&'static str>)>>,
-    /// By path: where it redirects to.
+    /// The statuses and `Retry-After` values to return first, by path.
+    pub(crate) failures: BTreeMap<String, Vec<(u16, Option<&'static str>)>>,
+    /// Redirect targets by path.
     pub(crate) redirects: BTreeMap<String, String>,
-    /// Without it nothing is shown.
+    /// The `Authorization` header that the registry requires, if any.
     pub(crate) token: Option<String>,
 }
 
 impl Site {
-    fn answer(&mut self, asked: &Asked) -> Answer {
+    fn answer(&mut self, request: &RecordedRequest) -> MockResponse {
         if let Some((status, wait)) = self
-            .first
-            .get_mut(&asked.path)
-            .filter(|first| !first.is_empty())
-            .map(|first| first.remove(0))
+            .failures
+            .get_mut(&request.path)
+            .filter(|failures| !failures.is_empty())
+            .map(|failures| failures.remove(0))
         {
-            let answer = answer(status, "not now");
+            let response = answer(status, "not now");
             return match wait {
-                Some(wait) => with(answer, "retry-after", wait),
-                None => answer,
+                Some(wait) => with(response, "retry-after", wait),
+                None => response,
             };
         }
-        let guarded = self.token.as_ref().is_some_and(|_| asked.path.starts_with("/p/"));
-        if guarded && asked.header("authorization") != self.token.as_deref() {
+        let needs_token = self
+            .token
+            .as_ref()
+            .is_some_and(|_| request.path.starts_with("/p/"));
+        if needs_token && request.header("authorization") != self.token.as_deref() {
             return answer(401, "who are you");
         }
-        if let Some(to) = self.redirects.get(&asked.path) {
+        if let Some(to) = self.redirects.get(&request.path) {
             return redirect(to);
         }
-        match self.files.get(&asked.path) {
-            Some(body) if asked.path.ends_with(".zip") || asked.path.contains("SHA256SUMS") => {
+        match self.files.get(&request.path) {
+            Some(body) if request.path.ends_with(".zip") || request.path.contains("SHA256SUMS") => {
                 answer(200, body.clone())
             }
             Some(body) => with(answer(200, body.clone()), "content-type", "application/json"),
@@ -79,7 +82,7 @@ impl Site {
     }
 }
 
-/// A server with a registry and a mirror, and a cache of one's own.
+/// The test fixture: a running server and a temporary directory for the cache.
 pub(crate) struct World {
     pub(crate) root: TempDir,
     pub(crate) server: Server,
@@ -88,7 +91,7 @@ pub(crate) struct World {
     pub(crate) authority: Vec<u8>,
 }
 
-/// A provider's archive, always the same bytes.
+/// Builds a reproducible provider archive.
 pub(crate) fn package(content: &str) -> Vec<u8> {
     let mut writer = ZipWriter::new(Cursor::new(Vec::new()));
     let options = SimpleFileOptions::default().unix_permissions(0o755);
@@ -101,7 +104,7 @@ pub(crate) fn sum(bytes: &[u8]) -> String {
     hex::encode(Sha256::digest(bytes))
 }
 
-/// A signature, as whoever publishes a provider makes it.
+/// Creates a detached signature with the publisher's key.
 pub(crate) fn sign(list: &[u8]) -> Vec<u8> {
     let (key, _) = SignedSecretKey::from_string(SECRET).unwrap();
     let key = &key.primary_key;
@@ -119,11 +122,12 @@ pub(crate) fn sign(list: &[u8]) -> Vec<u8> {
 }
 
 impl World {
-    /// With versions 1.0.0 and 1.1.0 of `localhost:PORT/studio/kiln`.
+    /// Publishes versions 1.0.0 and 1.1.0 of `localhost:PORT/studio/kiln`.
     pub(crate) async fn new() -> Self {
         let site = Arc::new(Mutex::new(Site::default()));
         let shared = site.clone();
-        let (server, authority) = Server::start_tls(move |asked| shared.lock().unwrap().answer(asked)).await;
+        let (server, authority) =
+            Server::start_tls(move |request| shared.lock().unwrap().answer(request)).await;
         let provider: Provider = format!("{}/studio/kiln", server.host()).parse().unwrap();
         let world = Self {
             root: tempfile::tempdir().unwrap(),
@@ -142,7 +146,7 @@ impl World {
         let put_json = |put: &mut dyn FnMut(&str, Vec<u8>), path: &str, body: serde_json::Value| {
             put(path, body.to_string().into_bytes());
         };
-        let here = Platform::here();
+        let platform = Platform::current();
         put_json(
             &mut put,
             "/.well-known/terraform.json",
@@ -164,7 +168,7 @@ impl World {
         );
         for version in ["1.0.0", "1.1.0"] {
             let zip = package(version);
-            let name = format!("terraform-provider-kiln_{version}_{here}.zip");
+            let name = format!("terraform-provider-kiln_{version}_{platform}.zip");
             let list = format!(
                 "{}  {name}\n{}  terraform-provider-kiln_{version}_plan9_mips.zip\n",
                 sum(&zip),
@@ -172,9 +176,12 @@ impl World {
             );
             put_json(
                 &mut put,
-                &format!("/p/studio/kiln/{version}/download/{}/{}", here.os, here.arch),
+                &format!(
+                    "/p/studio/kiln/{version}/download/{}/{}",
+                    platform.os, platform.arch
+                ),
                 json!({
-                    "protocols": ["5.0"], "os": here.os, "arch": here.arch, "filename": name,
+                    "protocols": ["5.0"], "os": platform.os, "arch": platform.arch, "filename": name,
                     "download_url": format!("/files/{name}"), "shasum": sum(&zip),
                     "shasums_url": format!("/files/{version}_SHA256SUMS"),
                     "shasums_signature_url": format!("/files/{version}_SHA256SUMS.sig"),
@@ -184,7 +191,7 @@ impl World {
             put_json(
                 &mut put,
                 &format!("{mirror}/{version}.json"),
-                json!({"archives": {here.to_string(): {"url": format!("../../../../files/{name}"), "hashes": [format!("zh:{}", sum(&zip))]}}}),
+                json!({"archives": {platform.to_string(): {"url": format!("../../../../files/{name}"), "hashes": [format!("zh:{}", sum(&zip))]}}}),
             );
             put(&format!("/files/{version}_SHA256SUMS.sig"), sign(list.as_bytes()));
             put(&format!("/files/{version}_SHA256SUMS"), list.into_bytes());
@@ -192,23 +199,26 @@ impl World {
         }
     }
 
-    /// Spoils what the server has.
+    /// Modifies the server's content.
     pub(crate) fn change(&self, change: impl FnOnce(&mut Site)) {
         change(&mut self.site.lock().unwrap());
     }
 
-    /// Where the package of a version is.
+    /// The URL path of a version's archive.
     pub(crate) fn zip(version: &str) -> String {
         format!(
             "/files/terraform-provider-kiln_{version}_{}.zip",
-            Platform::here()
+            Platform::current()
         )
     }
 
-    /// Where the registry tells of the package of a version.
-    pub(crate) fn told(version: &str) -> String {
-        let here = Platform::here();
-        format!("/p/studio/kiln/{version}/download/{}/{}", here.os, here.arch)
+    /// The URL path of the registry's download metadata for a version.
+    pub(crate) fn download_path(version: &str) -> String {
+        let platform = Platform::current();
+        format!(
+            "/p/studio/kiln/{version}/download/{}/{}",
+            platform.os, platform.arch
+        )
     }
 
     pub(crate) fn mirror(&self) -> String {
@@ -216,27 +226,27 @@ impl World {
     }
 
     pub(crate) fn cache(&self) -> Cache {
-        Cache::new(self.root.path().join("cache"), Cache::USUAL_BYTES)
+        Cache::new(self.root.path().join("cache"), Cache::DEFAULT_MAX_BYTES)
     }
 
     fn client(&self, token: Option<&str>) -> Client {
-        let mut ring = Keyring::default();
-        let trusting = Credentials {
+        let mut keyring = Keyring::default();
+        let ca_only = Credentials {
             authorities: Some(self.authority.clone()),
             ..Credentials::default()
         };
-        ring.add(&self.server.host(), trusting);
+        keyring.add(&self.server.host(), ca_only);
         let token = token.map(str::to_owned);
-        let ring = ring.with_tokens(move |_| token.clone());
-        let reach = Reach::guarded(
+        let keyring = keyring.with_tokens(move |_| token.clone());
+        let egress = EgressPolicy::restricted(
             ["127.0.0.0/8", "::1/128"]
                 .map(|network| network.parse().unwrap())
                 .to_vec(),
         );
-        Client::new(Limits::default(), reach, ring).unwrap()
+        Client::new(Limits::default(), egress, keyring).unwrap()
     }
 
-    pub(crate) fn installer_of(&self, methods: Vec<Method>, token: Option<&str>) -> Installer {
+    pub(crate) fn installer(&self, methods: Vec<Method>, token: Option<&str>) -> Installer {
         let installation = Installation {
             methods,
             ..Installation::default()
@@ -256,14 +266,14 @@ impl World {
                 [("providers.v1".to_owned(), self.server.url(path))].into(),
             )
         });
-        let trusting = Credentials {
+        let ca_only = Credentials {
             authorities: Some(self.authority.clone()),
             ..Credentials::default()
         };
         let keyring = Keyring::default()
-            .with_fallback(move |_| Some(trusting.clone()))
+            .with_fallback(move |_| Some(ca_only.clone()))
             .with_services(services.into());
-        let client = Client::new(Limits::default(), Reach::everything(), keyring).unwrap();
+        let client = Client::new(Limits::default(), EgressPolicy::unrestricted(), keyring).unwrap();
         let installation = Installation {
             methods,
             ..Installation::default()
@@ -271,27 +281,27 @@ impl World {
         Installer::new(installation, self.cache(), Some(client))
     }
 
-    /// From the registry.
+    /// An installer that uses the registry.
     pub(crate) fn direct(&self) -> Installer {
-        self.installer_of(vec![Method::of(Location::Direct)], None)
+        self.installer(vec![Method::new(Location::Direct)], None)
     }
 
-    /// From the mirror.
+    /// An installer that uses the network mirror.
     pub(crate) fn mirrored(&self) -> Installer {
-        self.installer_of(vec![Method::of(Location::Network(self.mirror()))], None)
+        self.installer(vec![Method::new(Location::Network(self.mirror()))], None)
     }
 
-    /// How often something was asked for.
+    /// Counts the requests for a path.
     pub(crate) fn times(&self, path: &str) -> usize {
         self.server
             .asked()
             .iter()
-            .filter(|asked| asked.path == path)
+            .filter(|request| request.path == path)
             .count()
     }
 
-    /// The packages in the cache, and what is left of others.
-    pub(crate) fn kept(&self) -> Vec<String> {
+    /// The names of the packages and staging directories in the cache.
+    pub(crate) fn cache_entries(&self) -> Vec<String> {
         let Ok(entries) = std::fs::read_dir(self.root.path().join("cache")) else {
             return Vec::new();
         };
@@ -304,12 +314,11 @@ impl World {
     }
 }
 
-/// Notices as they came.
-pub(crate) fn noting(installer: Installer) -> (Installer, Arc<Mutex<Vec<Notice>>>) {
-    let notes = Arc::new(Mutex::new(Vec::new()));
-    let own = notes.clone();
+pub(crate) fn record_events(installer: Installer) -> (Installer, Arc<Mutex<Vec<InstallEvent>>>) {
+    let events = Arc::new(Mutex::new(Vec::new()));
+    let shared = events.clone();
     (
-        installer.telling(move |notice| own.lock().unwrap().push(notice)),
-        notes,
+        installer.with_listener(move |event| shared.lock().unwrap().push(event)),
+        events,
     )
 }

@@ -4,27 +4,27 @@ use std::{
     time::{Duration, Instant},
 };
 
-use tar::{Builder, Header};
+use tar::{Builder, EntryType, Header};
 
-use super::*;
+use super::{ArchiveFormat, Compression, Limits, TreeBuilder, unpack};
 
-fn unpacked(bytes: &[u8], kind: Kind, limits: &Limits) -> Result<Vec<String>, String> {
-    let place = tempfile::tempdir().unwrap();
-    let folder = place.path().join("tree");
-    fs::create_dir(&folder).unwrap();
+fn unpack_and_list(bytes: &[u8], kind: ArchiveFormat, limits: &Limits) -> Result<Vec<String>, String> {
+    let root = tempfile::tempdir().unwrap();
+    let dir = root.path().join("tree");
+    fs::create_dir(&dir).unwrap();
     let mut file = tempfile::tempfile().unwrap();
     file.write_all(bytes).unwrap();
     file.seek(SeekFrom::Start(0)).unwrap();
-    let mut tree = Tree::new(&folder, limits, Instant::now() + Duration::from_secs(60));
-    let outcome = unpack(file, kind, limits, &mut tree).and_then(|()| tree.finish());
+    let mut tree = TreeBuilder::new(&dir, limits, Instant::now() + Duration::from_secs(60));
+    let outcome = unpack(file, kind, &mut tree).and_then(|()| tree.finish());
     assert_eq!(
-        fs::read_dir(place.path()).unwrap().count(),
+        fs::read_dir(root.path()).unwrap().count(),
         1,
-        "nothing lies beside"
+        "nothing may be written outside the tree"
     );
-    let outcome = outcome.and_then(|_| crate::check_unpacked(&folder));
-    outcome.map_err(|fault| fault.text)?;
-    let mut names: Vec<String> = fs::read_dir(&folder)
+    let outcome = outcome.and_then(|_| crate::check_unpacked(&dir));
+    outcome.map_err(|error| error.text)?;
+    let mut names: Vec<String> = fs::read_dir(&dir)
         .unwrap()
         .map(|entry| entry.unwrap().file_name().into_string().unwrap())
         .collect();
@@ -32,7 +32,7 @@ fn unpacked(bytes: &[u8], kind: Kind, limits: &Limits) -> Result<Vec<String>, St
     Ok(names)
 }
 
-const TAR: Kind = Kind::Tar(Packing::None);
+const TAR: ArchiveFormat = ArchiveFormat::Tar(Compression::None);
 
 fn header(kind: EntryType, size: u64) -> Header {
     let mut header = Header::new_gnu();
@@ -42,8 +42,8 @@ fn header(kind: EntryType, size: u64) -> Header {
     header
 }
 
-/// A tar with one entry whose name is not checked on the way in.
-fn one(name: &str, kind: EntryType, link: &str, content: &[u8]) -> Vec<u8> {
+/// Builds a tar archive with one entry, bypassing the builder's path validation.
+fn single_entry_tar(name: &str, kind: EntryType, link: &str, content: &[u8]) -> Vec<u8> {
     let mut tar = Builder::new(Vec::new());
     let mut header = header(kind, content.len() as u64);
     let old = header.as_old_mut();
@@ -54,34 +54,45 @@ fn one(name: &str, kind: EntryType, link: &str, content: &[u8]) -> Vec<u8> {
     tar.into_inner().unwrap()
 }
 
-fn refused(bytes: &[u8], kind: Kind, part: &str) {
-    let told = unpacked(bytes, kind, &Limits::default()).unwrap_err();
-    assert!(told.contains(part), "{told}");
+fn assert_rejected(bytes: &[u8], kind: ArchiveFormat, part: &str) {
+    let message = unpack_and_list(bytes, kind, &Limits::default()).unwrap_err();
+    assert!(message.contains(part), "{message}");
 }
 
 #[test]
-fn hostile_tars_are_refused() {
-    let file = |name: &str| one(name, EntryType::Regular, "", b"x");
-    assert_eq!(unpacked(&file("./a"), TAR, &Limits::default()).unwrap(), ["a"]);
-    refused(&file("../../evil"), TAR, "outside the package");
-    refused(&file("/evil"), TAR, "absolute");
-    refused(
-        &one("a", EntryType::Symlink, "/etc/passwd", b""),
+fn malicious_tars_are_rejected() {
+    let file = |name: &str| single_entry_tar(name, EntryType::Regular, "", b"x");
+    assert_eq!(
+        unpack_and_list(&file("./a"), TAR, &Limits::default()).unwrap(),
+        ["a"]
+    );
+    assert_rejected(&file("../../evil"), TAR, "outside the package");
+    assert_rejected(&file("/evil"), TAR, "absolute");
+    assert_rejected(
+        &single_entry_tar("a", EntryType::Symlink, "/etc/passwd", b""),
         TAR,
         "outside the package",
     );
-    refused(
-        &one("a", EntryType::Symlink, "../../x", b""),
+    assert_rejected(
+        &single_entry_tar("a", EntryType::Symlink, "../../x", b""),
         TAR,
         "outside the package",
     );
-    refused(&one("a", EntryType::Link, "/etc/passwd", b""), TAR, "a hard link");
-    refused(&one("a", EntryType::Char, "", b""), TAR, "a device");
-    refused(&one("a", EntryType::Block, "", b""), TAR, "a device");
-    refused(&one("a", EntryType::Fifo, "", b""), TAR, "a pipe");
-    refused(&one("a", EntryType::GNUSparse, "", b""), TAR, "a sparse file");
-    refused(b"no tar at all, but long enough to be looked at", TAR, "corrupt");
-    refused(&file("a")[..600], TAR, "corrupt");
+    assert_rejected(
+        &single_entry_tar("a", EntryType::Link, "/etc/passwd", b""),
+        TAR,
+        "a hard link",
+    );
+    assert_rejected(&single_entry_tar("a", EntryType::Char, "", b""), TAR, "a device");
+    assert_rejected(&single_entry_tar("a", EntryType::Block, "", b""), TAR, "a device");
+    assert_rejected(&single_entry_tar("a", EntryType::Fifo, "", b""), TAR, "a pipe");
+    assert_rejected(
+        &single_entry_tar("a", EntryType::GNUSparse, "", b""),
+        TAR,
+        "a sparse file",
+    );
+    assert_rejected(b"no tar at all, but long enough to be looked at", TAR, "corrupt");
+    assert_rejected(&file("a")[..600], TAR, "corrupt");
 }
 
 #[test]
@@ -91,7 +102,7 @@ fn long_names_and_pax_headers_are_read_within_limits() {
     let mut plain = header(EntryType::Regular, 1);
     tar.append_data(&mut plain, &long, &b"x"[..]).unwrap();
     assert_eq!(
-        unpacked(&tar.into_inner().unwrap(), TAR, &Limits::default()).unwrap(),
+        unpack_and_list(&tar.into_inner().unwrap(), TAR, &Limits::default()).unwrap(),
         ["n".repeat(200)]
     );
 
@@ -106,83 +117,101 @@ fn long_names_and_pax_headers_are_read_within_limits() {
         tar.into_inner().unwrap()
     };
     let named = with_pax(&[("path", b"from-pax")], 1);
-    assert_eq!(unpacked(&named, TAR, &Limits::default()).unwrap(), ["from-pax"]);
-    refused(&with_pax(&[("path", b"../out")], 1), TAR, "outside the package");
-    refused(&with_pax(&[("size", b"2")], 1), TAR, "two different sizes");
-    refused(&with_pax(&[("GNU.sparse.major", b"1")], 1), TAR, "a sparse file");
-    refused(&with_pax(&[("path", &vec![b'n'; 70_000])], 1), TAR, "64 KiB");
-    refused(&one("x", EntryType::XHeader, "", b"9999 path=x\n"), TAR, "pax");
-    refused(
-        &one("x", EntryType::GNULongName, "", &vec![b'n'; 70_000]),
+    assert_eq!(
+        unpack_and_list(&named, TAR, &Limits::default()).unwrap(),
+        ["from-pax"]
+    );
+    assert_rejected(&with_pax(&[("path", b"../out")], 1), TAR, "outside the package");
+    assert_rejected(&with_pax(&[("size", b"2")], 1), TAR, "two different sizes");
+    assert_rejected(&with_pax(&[("GNU.sparse.major", b"1")], 1), TAR, "a sparse file");
+    assert_rejected(&with_pax(&[("path", &vec![b'n'; 70_000])], 1), TAR, "64 KiB");
+    assert_rejected(
+        &single_entry_tar("x", EntryType::XHeader, "", b"9999 path=x\n"),
+        TAR,
+        "pax",
+    );
+    assert_rejected(
+        &single_entry_tar("x", EntryType::GNULongName, "", &vec![b'n'; 70_000]),
         TAR,
         "64 KiB",
     );
 }
 
 #[test]
-fn bombs_end_at_the_limit() {
+fn decompression_bombs_stop_at_the_size_limit() {
     let limits = Limits {
         unpacked_bytes: 1 << 20,
         files: 100,
         ..Limits::default()
     };
     let zeros = vec![0; 3 << 20];
-    let mut packed = flate2::write::GzEncoder::new(Vec::new(), flate2::Compression::fast());
-    packed
-        .write_all(&one("zeros", EntryType::Regular, "", &zeros))
+    let mut encoder = flate2::write::GzEncoder::new(Vec::new(), flate2::Compression::fast());
+    encoder
+        .write_all(&single_entry_tar("zeros", EntryType::Regular, "", &zeros))
         .unwrap();
-    let told = unpacked(&packed.finish().unwrap(), Kind::Tar(Packing::Gzip), &limits).unwrap_err();
+    let message = unpack_and_list(
+        &encoder.finish().unwrap(),
+        ArchiveFormat::Tar(Compression::Gzip),
+        &limits,
+    )
+    .unwrap_err();
     assert!(
-        told.contains("unpacked package exceeds the limit of 1 MiB"),
-        "{told}"
+        message.contains("unpacked package exceeds the limit of 1 MiB"),
+        "{message}"
     );
-    // What is no file at all: it has no end either.
-    let mut packed = flate2::write::GzEncoder::new(Vec::new(), flate2::Compression::fast());
-    packed
-        .write_all(&one("g", EntryType::XGlobalHeader, "", &zeros))
+    // The limit also applies to entries that are not files.
+    let mut encoder = flate2::write::GzEncoder::new(Vec::new(), flate2::Compression::fast());
+    encoder
+        .write_all(&single_entry_tar("g", EntryType::XGlobalHeader, "", &zeros))
         .unwrap();
-    let told = unpacked(&packed.finish().unwrap(), Kind::Tar(Packing::Gzip), &limits).unwrap_err();
+    let message = unpack_and_list(
+        &encoder.finish().unwrap(),
+        ArchiveFormat::Tar(Compression::Gzip),
+        &limits,
+    )
+    .unwrap_err();
     assert!(
-        told.contains("unpacked package exceeds the limit of 1 MiB"),
-        "{told}"
+        message.contains("unpacked package exceeds the limit of 1 MiB"),
+        "{message}"
     );
     let mut zip = zip::ZipWriter::new(Cursor::new(Vec::new()));
     zip.start_file("zeros", zip::write::SimpleFileOptions::default())
         .unwrap();
     zip.write_all(&zeros).unwrap();
-    let told = unpacked(&zip.finish().unwrap().into_inner(), Kind::Zip, &limits).unwrap_err();
+    let message =
+        unpack_and_list(&zip.finish().unwrap().into_inner(), ArchiveFormat::Zip, &limits).unwrap_err();
     assert!(
-        told.contains("unpacked package exceeds the limit of 1 MiB"),
-        "{told}"
+        message.contains("unpacked package exceeds the limit of 1 MiB"),
+        "{message}"
     );
 }
 
 #[test]
-fn hostile_zips_are_refused() {
+fn malicious_zips_are_rejected() {
     type Zip = zip::ZipWriter<Cursor<Vec<u8>>>;
-    let make = |build: &dyn Fn(&mut Zip)| {
+    let zip_with = |build: &dyn Fn(&mut Zip)| {
         let mut zip = zip::ZipWriter::new(Cursor::new(Vec::new()));
         build(&mut zip);
         zip.finish().unwrap().into_inner()
     };
     let options = zip::write::SimpleFileOptions::default();
     let file = |name: &'static str| {
-        make(&move |zip| {
+        zip_with(&move |zip| {
             zip.start_file(name, options).unwrap();
             zip.write_all(b"x").unwrap();
         })
     };
     assert_eq!(
-        unpacked(&file("a"), Kind::Zip, &Limits::default()).unwrap(),
+        unpack_and_list(&file("a"), ArchiveFormat::Zip, &Limits::default()).unwrap(),
         ["a"]
     );
-    refused(&file("../evil"), Kind::Zip, "outside the package");
-    refused(&file("/evil"), Kind::Zip, "absolute");
-    let link = |target: &'static str| make(&move |zip| zip.add_symlink("l", target, options).unwrap());
-    refused(&link("/etc/passwd"), Kind::Zip, "outside the package");
-    refused(&link("../x"), Kind::Zip, "outside the package");
-    refused(b"no zip", Kind::Zip, "not a valid zip");
-    let many = make(&|zip| {
+    assert_rejected(&file("../evil"), ArchiveFormat::Zip, "outside the package");
+    assert_rejected(&file("/evil"), ArchiveFormat::Zip, "absolute");
+    let link = |target: &'static str| zip_with(&move |zip| zip.add_symlink("l", target, options).unwrap());
+    assert_rejected(&link("/etc/passwd"), ArchiveFormat::Zip, "outside the package");
+    assert_rejected(&link("../x"), ArchiveFormat::Zip, "outside the package");
+    assert_rejected(b"no zip", ArchiveFormat::Zip, "not a valid zip");
+    let many = zip_with(&|zip| {
         for n in 0..20 {
             zip.start_file(n.to_string(), options).unwrap();
         }
@@ -191,9 +220,9 @@ fn hostile_zips_are_refused() {
         files: 10,
         ..Limits::default()
     };
-    let told = unpacked(&many, Kind::Zip, &limits).unwrap_err();
-    assert!(told.contains("limit of 10 files"), "{told}");
-    // A list that says of itself that it is longer is not even read.
+    let message = unpack_and_list(&many, ArchiveFormat::Zip, &limits).unwrap_err();
+    assert!(message.contains("limit of 10 files"), "{message}");
+    // A central directory that declares too many entries is rejected before it is read.
     let mut long = many.clone();
     let record = long.len() as u64;
     long.extend(b"PK\x06\x06");
@@ -205,31 +234,38 @@ fn hostile_zips_are_refused() {
     long.extend(record.to_le_bytes());
     long.extend([1, 0, 0, 0]);
     long.extend(b"PK\x05\x06\0\0\0\0\xff\xff\xff\xff\xff\xff\xff\xff\xff\xff\xff\xff\0\0");
-    refused(&long, Kind::Zip, "limit of 50000 files");
-    // Neither is one in front of an end that is not the last thing in the file, or that is not to be read.
-    refused(&[&long[..], b"more"].concat(), Kind::Zip, "trailing data");
-    let mut broken = file("a");
-    let length = broken.len();
-    broken[length - 18] = 1;
-    let sound = [file("b"), broken].concat();
-    refused(&sound, Kind::Zip, "not a valid zip");
-    let mut claims = file("a");
+    assert_rejected(&long, ArchiveFormat::Zip, "limit of 50000 files");
+    // The end record must be valid and must be last in the file.
+    assert_rejected(
+        &[&long[..], b"more"].concat(),
+        ArchiveFormat::Zip,
+        "trailing data",
+    );
+    let mut corrupt = file("a");
+    let length = corrupt.len();
+    corrupt[length - 18] = 1;
+    let combined = [file("b"), corrupt].concat();
+    assert_rejected(&combined, ArchiveFormat::Zip, "not a valid zip");
+    let mut wrong_count = file("a");
     for at in [14, 12] {
-        claims[length - at..length - at + 2].copy_from_slice(&9999_u16.to_le_bytes());
+        wrong_count[length - at..length - at + 2].copy_from_slice(&9999_u16.to_le_bytes());
     }
-    refused(&claims, Kind::Zip, "invalid offset or size");
+    assert_rejected(&wrong_count, ArchiveFormat::Zip, "invalid offset or size");
     let named = file("PK\x05\x06");
-    refused(&named, Kind::Zip, "more than one end");
-    // A program may stand in front of a zip, and a comment behind it.
-    let mut sound = [b"#!/bin/sh\n", &file("a")[..]].concat();
-    let length = sound.len();
-    sound[length - 2] = 4;
-    sound.extend(b"text");
-    assert_eq!(unpacked(&sound, Kind::Zip, &Limits::default()).unwrap(), ["a"]);
-    let many = make(&|zip| {
+    assert_rejected(&named, ArchiveFormat::Zip, "more than one end");
+    // A zip file may have an executable prefix and a trailing comment.
+    let mut combined = [b"#!/bin/sh\n", &file("a")[..]].concat();
+    let length = combined.len();
+    combined[length - 2] = 4;
+    combined.extend(b"text");
+    assert_eq!(
+        unpack_and_list(&combined, ArchiveFormat::Zip, &Limits::default()).unwrap(),
+        ["a"]
+    );
+    let many = zip_with(&|zip| {
         for n in 0..70_000 {
             zip.start_file(n.to_string(), options).unwrap();
         }
     });
-    refused(&many, Kind::Zip, "limit of 50000 files");
+    assert_rejected(&many, ArchiveFormat::Zip, "limit of 50000 files");
 }

@@ -5,10 +5,9 @@ use http::{HeaderName, HeaderValue};
 
 use super::{BackendClient, BackendEnvironment, parse_url};
 use crate::{
-    credentials::{Credentials, Wallet},
-    fault::Fault,
+    auth::{CredentialScope, Credentials},
+    error::{FetchError, Result, quoted},
     http::Request,
-    tree::shown,
 };
 
 impl BackendClient {
@@ -18,15 +17,15 @@ impl BackendClient {
         backend: &HttpBackend,
         workspace: &str,
         environment: &dyn BackendEnvironment,
-    ) -> Result<Option<Vec<u8>>, Fault> {
+    ) -> Result<Option<Vec<u8>>> {
         if workspace != "default" {
-            return Err(Fault::asked(
+            return Err(FetchError::invalid(
                 "The http backend has only the default workspace. Remove the workspace argument.",
             ));
         }
         let variable = |name: &str| environment.variable(&format!("TF_HTTP_{name}"));
         if variable("CLIENT_CERTIFICATE_PEM").is_some() {
-            return Err(Fault::asked(
+            return Err(FetchError::invalid(
                 "TF_HTTP_CLIENT_CERTIFICATE_PEM is not supported. Authenticate with a username and password instead.",
             ));
         }
@@ -34,7 +33,9 @@ impl BackendClient {
         let url = url
             .or_else(|| variable("ADDRESS").map(SecretString))
             .ok_or_else(|| {
-                Fault::asked("The http backend has no address. Set the address argument or TF_HTTP_ADDRESS.")
+                FetchError::invalid(
+                    "The http backend has no address. Set the address argument or TF_HTTP_ADDRESS.",
+                )
             })?;
         let mut address = parse_url(&url, "address of the http backend")?;
         let in_url = (address.user.take(), address.password.take());
@@ -55,19 +56,21 @@ impl BackendClient {
             ..Credentials::default()
         };
         self.check_authorities(&credentials, "client_ca_certificate_pem")?;
-        let wallet = Wallet::place(&address, credentials);
+        let auth = CredentialScope::for_origin(&address, credentials);
         let client = self.with_retries(backend.retries.or_else(|| variable("RETRY_MAX")?.parse().ok()));
         let request = with_headers(Request::get(self.deadline()), backend)?;
-        // Unlike the wallet's credentials, custom headers would follow a redirect to another host.
+        // Unlike scoped credentials, custom headers would follow a redirect to another host.
         let mut response = if backend.headers.is_empty() {
-            client.send(&address, &wallet, request).await?
+            client.send(&address, &auth, request).await?
         } else {
-            client.send_without_redirects(&address, &wallet, &request).await?
+            client.send_without_redirects(&address, &auth, &request).await?
         };
         match response.status.as_u16() {
-            200 => Ok(Some(response.small(self.max_state_bytes()).await?).filter(|body| !body.is_empty())),
+            200 => Ok(
+                Some(response.read_limited(self.max_state_bytes()).await?).filter(|body| !body.is_empty())
+            ),
             204 | 404 => Ok(None),
-            300..=399 if !backend.headers.is_empty() => Err(Fault::refused(format!(
+            300..=399 if !backend.headers.is_empty() => Err(FetchError::refused(format!(
                 "{address} redirects, but requests with custom headers do not follow redirects. Set the address \
                  to the final URL."
             ))),
@@ -76,7 +79,7 @@ impl BackendClient {
     }
 }
 
-fn with_headers(mut request: Request, backend: &HttpBackend) -> Result<Request, Fault> {
+fn with_headers(mut request: Request, backend: &HttpBackend) -> Result<Request> {
     for (name, value) in &backend.headers {
         let parsed = HeaderName::try_from(name)
             .ok()
@@ -93,9 +96,9 @@ fn with_headers(mut request: Request, backend: &HttpBackend) -> Result<Request, 
             .contains(&name.as_str())
         };
         let Some((name, mut value)) = parsed.filter(|(name, _)| !is_reserved(name)) else {
-            return Err(Fault::asked(format!(
+            return Err(FetchError::invalid(format!(
                 "The header {} of the http backend is reserved or contains an invalid character.",
-                shown(name)
+                quoted(name)
             )));
         };
         value.set_sensitive(true);

@@ -10,7 +10,12 @@ use std::time::Instant;
 use ashlar_port::SecretString;
 
 use crate::{
-    address::Address, credentials::Credentials, fault::Fault, http::HttpClient, limits::Limits, reach::Reach,
+    address::Address,
+    auth::Credentials,
+    egress::EgressPolicy,
+    error::{FetchError, Result},
+    http::HttpClient,
+    limits::Limits,
 };
 
 /// Upper bound for `max_retries` and `retry_max`.
@@ -35,9 +40,9 @@ pub struct BackendClient {
 
 impl BackendClient {
     /// `limits.package_bytes` limits the size of a state, and `limits.time` all requests for one state.
-    pub fn new(limits: Limits, reach: Reach) -> Result<Self, Fault> {
+    pub fn new(limits: Limits, egress: EgressPolicy) -> Result<Self> {
         Ok(Self {
-            http: HttpClient::new(reach, limits)?,
+            http: HttpClient::new(egress, limits)?,
         })
     }
 
@@ -48,9 +53,9 @@ impl BackendClient {
     }
 
     /// The HTTP client's own error would refer to a Secret key instead of `setting`.
-    fn check_authorities(&self, credentials: &Credentials, setting: &str) -> Result<(), Fault> {
+    fn check_authorities(&self, credentials: &Credentials, setting: &str) -> Result<()> {
         match &credentials.authorities {
-            Some(pem) if !self.http.accepts_authorities(pem) => Err(Fault::asked(format!(
+            Some(pem) if !self.http.accepts_authorities(pem) => Err(FetchError::invalid(format!(
                 "{setting} must contain valid PEM certificates."
             ))),
             _ => Ok(()),
@@ -67,9 +72,9 @@ impl BackendClient {
 }
 
 /// The error omits the URL, which may contain a password.
-fn parse_url(url: &SecretString, setting: &str) -> Result<Address, Fault> {
+fn parse_url(url: &SecretString, setting: &str) -> Result<Address> {
     let address = Address::parse(&url.0).ok();
     address
         .filter(|address| address.http_url().is_ok())
-        .ok_or_else(|| Fault::asked(format!("The {setting} is not a valid HTTP or HTTPS URL.")))
+        .ok_or_else(|| FetchError::invalid(format!("The {setting} is not a valid HTTP or HTTPS URL.")))
 }

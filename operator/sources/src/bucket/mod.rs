@@ -1,185 +1,149 @@
-//! Packages in buckets: one object that is an archive, or all objects below a name.
+//! Downloads a package from S3 or Google Cloud Storage: either one archive, or all objects under a prefix.
 
-mod google;
-mod google_token;
-mod s3;
+pub(crate) mod gcs;
+mod gcs_token;
+pub(crate) mod s3;
 
+use std::io::Seek;
+
+use self::{gcs::GcsBucket, s3::S3Bucket};
 use crate::{
-    address::{Address, decode, encode},
-    archive::{self, Kind},
+    address::decode,
+    archive::ArchiveFormat,
     cache::Content,
-    fault::Fault,
-    fetcher::{blocking, digest_of, unkept},
+    context::{FetchContext, run_blocking},
+    error::{FetchError, Result, quoted, storage_error},
+    hash::file_digest,
     http::Response,
-    limits::bytes,
-    package::Package,
-    tree::Tree,
+    limits::format_bytes,
 };
 
-/// Largest page of a list of objects.
-const LARGEST_PAGE: usize = 8 << 20;
+/// Size limit for one page of an object listing.
+const MAX_PAGE_BYTES: usize = 8 << 20;
 
-/// A place for objects.
-enum Store {
-    S3(Box<s3::Bucket>),
-    Google(Box<google::Bucket>),
+pub(crate) enum Bucket {
+    S3(Box<S3Bucket>),
+    Gcs(Box<GcsBucket>),
 }
 
-impl Package<'_> {
-    pub(crate) async fn s3(&mut self, address: Address) -> Result<Content, Fault> {
-        let (bucket, archive) = s3::Bucket::open(self, address)?;
-        self.objects(Store::S3(Box::new(bucket)), archive.as_deref())
-            .await
-    }
-
-    pub(crate) async fn gcs(&mut self, address: Address) -> Result<Content, Fault> {
-        let (bucket, archive) = google::Bucket::open(self, address).await?;
-        self.objects(Store::Google(Box::new(bucket)), archive.as_deref())
-            .await
-    }
-
-    async fn objects(&mut self, store: Store, archive: Option<&str>) -> Result<Content, Fault> {
-        let key = store.key().to_owned();
-        let kind = match archive {
-            Some("false" | "0") => None,
-            Some(name) => Some(Kind::named(name).ok_or_else(|| {
-                Fault::asked(format!(
-                    "Unsupported archive format {name:?}. Use zip, tar, tar.gz, tar.bz2, tar.xz or tar.zst."
-                ))
-            })?),
-            None => Kind::of_path(&key),
-        };
-        let half = self.fetcher.cache.half()?;
-        let (cache, limits, deadline) = (
-            self.fetcher.cache.clone(),
-            self.fetcher.web.limits.clone(),
-            self.deadline,
-        );
-        if let Some(kind) = kind {
-            let mut file = tempfile::tempfile_in(half.scratch()).map_err(|error| unkept(&error))?;
-            store.get(self, &key, true).await?.save(&mut file).await?;
-            return blocking(move || {
-                let revision = digest_of(&mut file)?;
-                let mut tree = Tree::new(&half.folder, &limits, deadline);
-                archive::unpack(file, kind, &limits, &mut tree)?;
-                let digest = tree.finish()?;
-                cache.keep(&half, &digest, &revision)
-            })
-            .await;
-        }
-        let prefix = match key.trim_end_matches('/') {
-            "" => String::new(),
-            key => format!("{key}/"),
-        };
-        let keys = store.list(self, &prefix).await?;
-        if keys.is_empty() {
-            return Err(Fault::absent(format!(
-                "No objects were found at {store}. Check the path and the credentials."
-            )));
-        }
-        let mut tree = Tree::new(&half.folder, &limits, deadline);
-        let mut left = limits.package_bytes;
-        for key in keys {
-            let mut file = tempfile::tempfile_in(half.scratch()).map_err(|error| unkept(&error))?;
-            store.get(self, &key, false).await?.save(&mut file).await?;
-            let size = file.metadata().map_err(|error| unkept(&error))?.len();
-            left = left.checked_sub(size).ok_or_else(|| {
-                let limit = bytes(limits.package_bytes);
-                Fault::refused(format!("The package at {store} exceeds the limit of {limit}."))
-            })?;
-            let name = key.strip_prefix(&prefix).unwrap_or(&key).to_owned();
-            tree = blocking(move || {
-                digest_of(&mut file)?;
-                tree.file(&name, false, &mut file)?;
-                Ok(tree)
-            })
-            .await?;
-        }
-        blocking(move || {
-            let digest = tree.finish()?;
-            cache.keep(&half, &digest, &digest)
+/// Downloads the package into the cache. `archive` is the source's `archive` parameter.
+pub(crate) async fn fetch(context: &FetchContext, bucket: Bucket, archive: Option<&str>) -> Result<Content> {
+    let key = bucket.key().to_owned();
+    let format = match archive {
+        Some("false" | "0") => None,
+        Some(name) => Some(ArchiveFormat::parse(name)?),
+        None => ArchiveFormat::from_path(&key),
+    };
+    let staging = context.cache.staging()?;
+    let limits = &context.http.limits;
+    if let Some(format) = format {
+        let mut file = staging.temp_file()?;
+        bucket.get(&key, true).await?.save(&mut file).await?;
+        return run_blocking(context, move |context| {
+            let revision = file_digest(&mut file)?;
+            context.store_archive(&staging, file, format, &revision)
         })
-        .await
+        .await;
     }
+    let prefix = match key.trim_end_matches('/') {
+        "" => String::new(),
+        key => format!("{key}/"),
+    };
+    let keys = bucket.list(&prefix, limits.files).await?;
+    if keys.is_empty() {
+        return Err(FetchError::absent(format!(
+            "No objects were found at {bucket}. Check the path and the credentials."
+        )));
+    }
+    let mut tree = context.tree_builder(&staging);
+    let mut remaining = limits.package_bytes;
+    for key in keys {
+        let mut file = staging.temp_file()?;
+        bucket.get(&key, false).await?.save(&mut file).await?;
+        let size = file.metadata().map_err(storage_error)?.len();
+        remaining = remaining.checked_sub(size).ok_or_else(|| {
+            let limit = format_bytes(limits.package_bytes);
+            FetchError::refused(format!("The package at {bucket} exceeds the limit of {limit}."))
+        })?;
+        let name = key.strip_prefix(&prefix).unwrap_or(&key).to_owned();
+        tree = run_blocking(context, move |_| {
+            file.rewind().map_err(storage_error)?;
+            tree.add_file(&name, false, &mut file)?;
+            Ok(tree)
+        })
+        .await?;
+    }
+    run_blocking(context, move |context| {
+        let digest = tree.finish()?;
+        context.cache.insert(&staging, &digest, &digest)
+    })
+    .await
 }
 
-impl Store {
+impl Bucket {
     fn key(&self) -> &str {
         match self {
             Self::S3(bucket) => &bucket.key,
-            Self::Google(bucket) => &bucket.key,
+            Self::Gcs(bucket) => &bucket.key,
         }
     }
 
-    /// An object's content. `named`: the one that the address names, in the version that it names.
-    async fn get(&self, package: &Package<'_>, key: &str, named: bool) -> Result<Response, Fault> {
+    /// Requests an object. If `use_version` is set, the S3 object version in the source URL applies.
+    async fn get(&self, key: &str, use_version: bool) -> Result<Response> {
         // URL normalization would select another object. Google keys are encoded as a single path segment.
         let is_dots = |segment: &str| matches!(segment, "." | "..");
         if is_dots(key) || (matches!(self, Self::S3(_)) && key.split('/').any(is_dots)) {
-            return Err(Fault::refused(format!(
+            return Err(FetchError::refused(format!(
                 "The object key {} contains a \".\" or \"..\" segment. Rename the object.",
-                crate::tree::shown(key)
+                quoted(key)
             )));
         }
-        let answer = match self {
-            Self::S3(bucket) => bucket.get(package, key, named).await?,
-            Self::Google(bucket) => bucket.get(package, key).await?,
+        let response = match self {
+            Self::S3(bucket) => bucket.get(key, use_version).await?,
+            Self::Gcs(bucket) => bucket.get(key).await?,
         };
-        if answer.status.is_success() {
-            Ok(answer)
-        } else {
-            Err(answer.failure())
-        }
+        response.error_for_status()
     }
 
-    /// The names of all objects that begin so; what stands for folders is left out.
-    async fn list(&self, package: &Package<'_>, prefix: &str) -> Result<Vec<String>, Fault> {
-        let most = package.fetcher.web.limits.files;
+    /// Lists the keys with a prefix, excluding directory placeholders.
+    async fn list(&self, prefix: &str, limit: usize) -> Result<Vec<String>> {
         let mut keys = Vec::new();
-        let mut next = None;
+        let mut page_token = None;
         loop {
-            let mut answer = match self {
-                Self::S3(bucket) => bucket.page(package, prefix, next.as_deref()).await?,
-                Self::Google(bucket) => bucket.page(package, prefix, next.as_deref()).await?,
+            let response = match self {
+                Self::S3(bucket) => bucket.list_page(prefix, page_token.as_deref()).await?,
+                Self::Gcs(bucket) => bucket.list_page(prefix, page_token.as_deref()).await?,
             };
-            if !answer.status.is_success() {
-                return Err(answer.failure());
-            }
-            let body = answer.small(LARGEST_PAGE).await?;
-            let (found, more) = match self {
-                Self::S3(_) => s3::read_page(&body)?,
-                Self::Google(_) => google::read_page(&body)?,
+            let body = response.error_for_status()?.read_limited(MAX_PAGE_BYTES).await?;
+            let (page, next_token) = match self {
+                Self::S3(_) => s3::parse_page(&body)?,
+                Self::Gcs(_) => gcs::parse_page(&body)?,
             };
-            keys.extend(found.into_iter().filter(|key| !key.ends_with('/')));
-            if keys.len() > most {
-                return Err(Fault::refused(format!(
-                    "The package at {self} exceeds the limit of {most} files."
+            keys.extend(page.into_iter().filter(|key| !key.ends_with('/')));
+            if keys.len() > limit {
+                return Err(FetchError::refused(format!(
+                    "The package at {self} exceeds the limit of {limit} files."
                 )));
             }
-            match more {
-                Some(more) if next.as_ref() != Some(&more) => next = Some(more),
+            match next_token {
+                Some(next_token) if page_token.as_ref() != Some(&next_token) => page_token = Some(next_token),
                 _ => return Ok(keys),
             }
         }
     }
 }
 
-impl std::fmt::Display for Store {
+impl std::fmt::Display for Bucket {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         match self {
             Self::S3(bucket) => write!(f, "s3://{}/{}", bucket.name, bucket.key),
-            Self::Google(bucket) => write!(f, "gs://{}/{}", bucket.name, bucket.key),
+            Self::Gcs(bucket) => write!(f, "gs://{}/{}", bucket.name, bucket.key),
         }
     }
 }
 
-/// A path with its parts encoded as signatures want them.
-pub(crate) fn encode_path(path: &str) -> String {
-    path.split('/').map(encode).collect::<Vec<_>>().join("/")
-}
-
-/// The parts of a path, decoded.
-fn split(path: &str, parts: usize) -> Vec<String> {
+/// Splits a path into at most `parts` decoded segments.
+fn path_segments(path: &str, parts: usize) -> Vec<String> {
     path.trim_start_matches('/')
         .splitn(parts, '/')
         .map(decode)

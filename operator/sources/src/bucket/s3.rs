@@ -2,18 +2,18 @@
 
 use serde::Deserialize;
 
+use super::path_segments;
 use crate::{
-    address::{Address, encode},
-    bucket::{encode_path, split},
-    credentials::{Credentials, Wallet},
-    fault::Fault,
-    http::{Request, Response},
-    package::Package,
-    sigv4::sign,
+    address::{Address, encode, encode_path},
+    auth::{CredentialScope, Credentials},
+    context::FetchContext,
+    error::{FetchError, Result},
+    http::{Request, Response, sigv4::sign},
 };
 
-/// A bucket and what is meant in it.
-pub(crate) struct Bucket {
+/// A bucket, with the key or prefix to download.
+pub(crate) struct S3Bucket {
+    context: FetchContext,
     /// Scheme, host and port.
     endpoint: Address,
     region: String,
@@ -23,195 +23,142 @@ pub(crate) struct Bucket {
     credentials: Credentials,
 }
 
-impl Bucket {
-    /// Reads an address; with the kind of archive that it names.
-    pub(crate) fn open(package: &Package<'_>, mut address: Address) -> Result<(Self, Option<String>), Fault> {
-        let mut credentials = package.ring.of(&address);
-        let archive = address.take_parameter("archive");
-        let given = ["aws_access_key_id", "aws_access_key_secret", "aws_access_token"]
+impl S3Bucket {
+    /// Parses an S3 source URL. An access key in its query takes precedence over `credentials`.
+    pub(crate) fn open(
+        context: &FetchContext,
+        mut address: Address,
+        mut credentials: Credentials,
+    ) -> Result<Self> {
+        let from_url = ["aws_access_key_id", "aws_access_key_secret", "aws_access_token"]
             .map(|name| address.take_parameter(name).filter(|value| !value.is_empty()));
-        if let [Some(key), Some(secret), token] = given {
+        if let [Some(key), Some(secret), token] = from_url {
             credentials.access_key = Some((key, secret, token));
         }
         if address.take_parameter("aws_profile").is_some() {
-            return Err(Fault::asked(format!(
+            return Err(FetchError::invalid(format!(
                 "The aws_profile parameter of {address} is not supported. Provide an access key instead."
             )));
         }
         let version = address.take_parameter("version");
         let region = address.take_parameter("region");
-        let place = place(&address.host, &address.path).ok_or_else(|| {
-            Fault::asked(format!(
+        let location = parse_location(&address.host, &address.path).ok_or_else(|| {
+            FetchError::invalid(format!(
                 "{address} is not an S3 URL. Use a URL such as \
                  https://s3.eu-central-1.amazonaws.com/BUCKET/KEY."
             ))
         })?;
         let endpoint = Address {
-            host: place.host.unwrap_or_else(|| address.host.clone()),
-            path: "/".to_owned(),
-            user: None,
-            password: None,
-            query: None,
-            ..address
+            host: location.host.unwrap_or_else(|| address.host.clone()),
+            ..address.root()
         };
-        let bucket = Self {
+        Ok(Self {
+            context: context.clone(),
             endpoint,
-            region: region.or(place.region).unwrap_or_else(|| "us-east-1".to_owned()),
-            name: place.bucket,
-            key: place.key,
+            region: region
+                .or(location.region)
+                .unwrap_or_else(|| "us-east-1".to_owned()),
+            name: location.bucket,
+            key: location.key,
             version,
             credentials,
-        };
-        Ok((bucket, archive))
+        })
     }
 
-    pub(crate) async fn get(&self, package: &Package<'_>, key: &str, named: bool) -> Result<Response, Fault> {
+    pub(crate) async fn get(&self, key: &str, use_version: bool) -> Result<Response> {
         let path = format!("/{}/{}", encode(&self.name), encode_path(key));
-        let query = match self.version.as_ref().filter(|_| named) {
-            Some(version) => vec![("versionId", version.clone())],
-            None => Vec::new(),
-        };
-        self.ask(package, path, query).await
+        let version = self.version.as_ref().filter(|_| use_version);
+        let query = version.map(|version| format!("versionId={}", encode(version)));
+        self.send(path, query).await
     }
 
-    pub(crate) async fn page(
-        &self,
-        package: &Package<'_>,
-        prefix: &str,
-        next: Option<&str>,
-    ) -> Result<Response, Fault> {
-        let mut query = vec![("list-type", "2".to_owned()), ("prefix", prefix.to_owned())];
-        if let Some(next) = next {
-            query.push(("continuation-token", next.to_owned()));
+    pub(crate) async fn list_page(&self, prefix: &str, page_token: Option<&str>) -> Result<Response> {
+        let mut query = format!("list-type=2&prefix={}", encode(prefix));
+        if let Some(page_token) = page_token {
+            query = format!("continuation-token={}&{query}", encode(page_token));
         }
-        self.ask(package, format!("/{}", encode(&self.name)), query).await
+        self.send(format!("/{}", encode(&self.name)), Some(query)).await
     }
 
-    async fn ask(
-        &self,
-        package: &Package<'_>,
-        path: String,
-        query: Vec<(&str, String)>,
-    ) -> Result<Response, Fault> {
-        let mut pairs: Vec<String> = query
-            .iter()
-            .map(|(name, value)| format!("{}={}", encode(name), encode(value)))
-            .collect();
-        pairs.sort();
+    async fn send(&self, path: String, query: Option<String>) -> Result<Response> {
         let address = Address {
             path,
-            query: Some(pairs.join("&")).filter(|query| !query.is_empty()),
+            query,
             ..self.endpoint.clone()
         };
-        let mut ask = Request::get(package.deadline);
-        if let Some(account) = &self.credentials.access_key {
-            sign(&mut ask, &address, "s3", &self.region, account.clone()).await?;
+        let mut request = Request::get(self.context.deadline);
+        if let Some(access_key) = &self.credentials.access_key {
+            sign(&mut request, &address, "s3", &self.region, access_key.clone()).await?;
         }
-        let wallet = Wallet::place(
-            &address,
-            Credentials {
-                authorities: self.credentials.authorities.clone(),
-                ..Credentials::default()
-            },
-        );
-        // A signature is for one address alone, so no redirect is followed.
-        let answer = package
-            .fetcher
-            .web
-            .send_without_redirects(&address, &wallet, &ask)
+        let auth = CredentialScope::for_origin(&address, self.credentials.ca_only());
+        // The signature is valid only for this URL, so redirects are not followed.
+        let response = self
+            .context
+            .http
+            .send_without_redirects(&address, &auth, &request)
             .await?;
-        if answer.status.is_redirection() {
-            let region = answer
-                .headers
-                .get("x-amz-bucket-region")
-                .and_then(|region| region.to_str().ok());
+        if response.status.is_redirection() {
+            let region = response.header("x-amz-bucket-region");
             let region = region.map_or(String::new(), |region| format!(" (S3 reports {region})"));
-            return Err(Fault::asked(format!(
+            return Err(FetchError::invalid(format!(
                 "Bucket {} is not in region {}{region}. Set the correct region in the URL.",
                 self.name, self.region
             )));
         }
-        Ok(answer)
+        Ok(response)
     }
 }
 
-struct Place {
-    /// Where another host than the address' own is asked.
+struct ObjectLocation {
+    /// The regional endpoint, if it replaces the host in the URL.
     host: Option<String>,
     region: Option<String>,
     bucket: String,
     key: String,
 }
 
-/// Which bucket and key an address means: Amazon's hosts name region and maybe bucket, others have the bucket in the path.
-fn place(host: &str, path: &str) -> Option<Place> {
+/// An AWS host name contains the region and optionally the bucket. For any other host, the path starts with the bucket.
+fn parse_location(host: &str, path: &str) -> Option<ObjectLocation> {
     let suffix = ["amazonaws.com", "amazonaws.com.cn"]
         .into_iter()
         .find(|suffix| host.strip_suffix(suffix).is_some_and(|rest| rest.ends_with('.')));
-    let in_path = |region: Option<String>, host: Option<String>| {
-        let mut parts = split(path, 2).into_iter();
-        let (bucket, key) = (parts.next()?, parts.next()?);
-        (!bucket.is_empty()).then_some(Place {
-            host,
-            region,
-            bucket,
-            key,
-        })
-    };
     let Some(suffix) = suffix else {
-        return in_path(None, None);
+        return path_style(path, None, None);
     };
-    let parts: Vec<&str> = host
-        .strip_suffix(suffix)?
-        .trim_end_matches('.')
-        .split('.')
-        .collect();
-    let regional = |part: &str| {
-        let region = part.strip_prefix("s3")?.trim_start_matches('-');
-        Some(if region.is_empty() {
-            "us-east-1".to_owned()
-        } else {
-            region.to_owned()
-        })
+    let prefix = host.strip_suffix(suffix)?.trim_end_matches('.');
+    let labels: Vec<&str> = prefix.split('.').collect();
+    let (bucket, region) = match &*labels {
+        [bucket @ .., "s3", region] => (bucket, *region),
+        [bucket @ .., service] => match service.strip_prefix("s3")?.trim_start_matches('-') {
+            "" => (bucket, "us-east-1"),
+            region => (bucket, region),
+        },
+        [] => return None,
     };
-    let endpoint = |region: &str| Some(format!("s3.{region}.{suffix}"));
-    match &*parts {
-        [service] => {
-            let region = regional(service)?;
-            in_path(Some(region.clone()), endpoint(&region))
-        }
-        ["s3", region] => in_path(Some((*region).to_owned()), endpoint(region)),
-        [.., "s3", region] => {
-            let bucket = parts.get(..parts.len() - 2)?.join(".");
-            let host = endpoint(region);
-            let key = split(path, 1).into_iter().next()?;
-            let region = Some((*region).to_owned());
-            Some(Place {
-                host,
-                region,
-                bucket,
-                key,
-            })
-        }
-        [.., service] => {
-            let region = regional(service)?;
-            let bucket = parts.get(..parts.len() - 1)?.join(".");
-            let host = endpoint(&region);
-            let key = split(path, 1).into_iter().next()?;
-            let region = Some(region);
-            Some(Place {
-                host,
-                region,
-                bucket,
-                key,
-            })
-        }
-        [] => None,
+    let (host, region) = (Some(format!("s3.{region}.{suffix}")), Some(region.to_owned()));
+    if bucket.is_empty() {
+        return path_style(path, host, region);
     }
+    Some(ObjectLocation {
+        host,
+        region,
+        bucket: bucket.join("."),
+        key: path_segments(path, 1).pop()?,
+    })
+}
+
+fn path_style(path: &str, host: Option<String>, region: Option<String>) -> Option<ObjectLocation> {
+    let [bucket, key] = <[String; 2]>::try_from(path_segments(path, 2)).ok()?;
+    (!bucket.is_empty()).then_some(ObjectLocation {
+        host,
+        region,
+        bucket,
+        key,
+    })
 }
 
 /// Parses a `ListObjectsV2` response into its keys and continuation token.
-pub(crate) fn read_page(xml: &[u8]) -> Result<(Vec<String>, Option<String>), Fault> {
+pub(crate) fn parse_page(xml: &[u8]) -> Result<(Vec<String>, Option<String>)> {
     #[derive(Default, Deserialize)]
     #[serde(default, rename_all = "PascalCase")]
     struct Page {
@@ -225,7 +172,7 @@ pub(crate) fn read_page(xml: &[u8]) -> Result<(Vec<String>, Option<String>), Fau
         key: String,
     }
     let page: Page = quick_xml::de::from_reader(xml).map_err(|_| {
-        Fault::refused("The server returned an invalid S3 object listing. Check the endpoint URL.")
+        FetchError::refused("The server returned an invalid S3 object listing. Check the endpoint URL.")
     })?;
     let keys = page.contents.into_iter().map(|object| object.key).collect();
     Ok((keys, page.next_continuation_token.filter(|_| page.is_truncated)))
@@ -236,10 +183,10 @@ mod tests {
     use super::*;
 
     #[test]
-    fn addresses_mean_buckets() {
+    fn urls_resolve_to_a_region_bucket_and_key() {
         let check = |host: &str, path: &str, want: Option<(&str, &str, &str)>| {
-            let got =
-                place(host, path).map(|place| (place.region.unwrap_or_default(), place.bucket, place.key));
+            let got = parse_location(host, path)
+                .map(|location| (location.region.unwrap_or_default(), location.bucket, location.key));
             let want =
                 want.map(|(region, bucket, key)| (region.to_owned(), bucket.to_owned(), key.to_owned()));
             assert_eq!(got, want, "{host}{path}");
@@ -276,13 +223,13 @@ mod tests {
     }
 
     #[test]
-    fn lists_are_read() {
+    fn object_listings_are_parsed() {
         let xml = "<?xml version='1.0'?>\
                    <ListBucketResult><IsTruncated>true</IsTruncated><Contents><Key>a/b&amp;c.tf</Key></Contents>\
                    <Contents><Key>a/&#x64; </Key></Contents>\
                    <NextContinuationToken>t</NextContinuationToken></ListBucketResult>";
         let want = vec!["a/b&c.tf".to_owned(), "a/d ".to_owned()];
-        assert_eq!(read_page(xml.as_bytes()).unwrap(), (want, Some("t".to_owned())));
-        assert!(read_page(b"<ListBucketResult><Contents><Key>open").is_err());
+        assert_eq!(parse_page(xml.as_bytes()).unwrap(), (want, Some("t".to_owned())));
+        assert!(parse_page(b"<ListBucketResult><Contents><Key>open").is_err());
     }
 }

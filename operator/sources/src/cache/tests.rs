@@ -1,27 +1,27 @@
 use std::time::{Duration, Instant, SystemTime};
 
 use super::*;
-use crate::tree::Tree;
+use crate::tree::TreeBuilder;
 
-fn cache(folder: &Path, cache_bytes: u64) -> Cache {
+fn cache(dir: &Path, cache_bytes: u64) -> Cache {
     let limits = Limits {
         cache_bytes,
         ..Limits::default()
     };
-    Cache::new(folder.to_owned(), limits).unwrap()
+    Cache::new(dir.to_owned(), limits).unwrap()
 }
 
-fn keep(cache: &Cache, text: &str) -> Content {
-    let half = cache.half().unwrap();
+fn insert(cache: &Cache, text: &str) -> Content {
+    let staging = cache.staging().unwrap();
     let deadline = Instant::now() + Duration::from_secs(60);
-    let mut tree = Tree::new(&half.folder, &Limits::default(), deadline);
-    tree.file("sub/a", false, &mut text.as_bytes()).unwrap();
+    let mut tree = TreeBuilder::new(&staging.tree_dir, &Limits::default(), deadline);
+    tree.add_file("sub/a", false, &mut text.as_bytes()).unwrap();
     let digest = tree.finish().unwrap();
-    cache.keep(&half, &digest, text).unwrap()
+    cache.insert(&staging, &digest, text).unwrap()
 }
 
-/// Pretends that it was used so long ago.
-fn age(content: &Content, seconds: u64) {
+/// Sets the time of the entry's last use to `seconds` ago.
+fn backdate(content: &Content, seconds: u64) {
     let mark = File::options()
         .append(true)
         .open(content.folder.with_extension("use"))
@@ -31,63 +31,67 @@ fn age(content: &Content, seconds: u64) {
 }
 
 #[test]
-fn content_is_found_again_by_digest_and_by_source() {
-    let place = tempfile::tempdir().unwrap();
-    let one = cache(place.path(), u64::MAX);
-    let content = keep(&one, "x");
-    one.remember(&["git", "r", "c"], &content).unwrap();
-    // As another process would.
-    let other = cache(place.path(), u64::MAX);
+fn content_is_found_by_digest_and_by_key() {
+    let root = tempfile::tempdir().unwrap();
+    let first = cache(root.path(), u64::MAX);
+    let content = insert(&first, "x");
+    first.write_index(&["git", "r", "c"], &content).unwrap();
+    // Simulate another process.
+    let other = cache(root.path(), u64::MAX);
     let found = other.find(&content.digest, "r").unwrap().unwrap();
     assert_eq!((found.folder, &*found.revision), (content.folder.clone(), "r"));
-    let found = other.recall(&["git", "r", "c"]).unwrap().unwrap();
+    let found = other.read_index(&["git", "r", "c"]).unwrap().unwrap();
     assert_eq!((found.digest, &*found.revision), (content.digest.clone(), "x"));
-    // Parts that join to the same text are other parts.
-    assert!(other.recall(&["git", "rc"]).unwrap().is_none());
-    assert!(other.recall(&["gitr", "", "c"]).unwrap().is_none());
-    assert!(one.find("sha256:../../etc", "r").is_err());
+    // Keys with the same concatenation are still distinct.
+    assert!(other.read_index(&["git", "rc"]).unwrap().is_none());
+    assert!(other.read_index(&["gitr", "", "c"]).unwrap().is_none());
+    assert!(first.find("sha256:../../etc", "r").is_err());
     assert!(
-        one.find(&format!("sha256:{}", "0".repeat(64)), "r")
+        first
+            .find(&format!("sha256:{}", "0".repeat(64)), "r")
             .unwrap()
             .is_none()
     );
 }
 
 #[test]
-fn what_is_damaged_is_noticed_and_replaced() {
-    let place = tempfile::tempdir().unwrap();
-    let cache = cache(place.path(), u64::MAX);
-    let content = keep(&cache, "x");
-    cache.remember(&["s"], &content).unwrap();
+fn corrupt_entries_are_detected_and_replaced() {
+    let root = tempfile::tempdir().unwrap();
+    let cache = cache(root.path(), u64::MAX);
+    let content = insert(&cache, "x");
+    cache.write_index(&["s"], &content).unwrap();
     for damage in [
-        |folder: &Path| fs::write(folder.join("sub/a"), "y").unwrap(),
-        |folder: &Path| fs::write(folder.join("new"), "").unwrap(),
-        |folder: &Path| fs::remove_file(folder.join("sub/a")).unwrap(),
-        |folder: &Path| std::os::unix::fs::symlink("/etc", folder.join("link")).unwrap(),
+        |dir: &Path| fs::write(dir.join("sub/a"), "y").unwrap(),
+        |dir: &Path| fs::write(dir.join("new"), "").unwrap(),
+        |dir: &Path| fs::remove_file(dir.join("sub/a")).unwrap(),
+        |dir: &Path| std::os::unix::fs::symlink("/etc", dir.join("link")).unwrap(),
     ] {
         damage(&content.folder);
-        // By another process: each looks once.
-        let other = self::cache(place.path(), u64::MAX);
+        // Use a new cache instance, because each instance verifies an entry only once.
+        let other = self::cache(root.path(), u64::MAX);
         assert!(other.find(&content.digest, "x").unwrap().is_none());
-        assert!(other.recall(&["s"]).unwrap().is_none());
-        let again = keep(&cache, "x");
+        assert!(other.read_index(&["s"]).unwrap().is_none());
+        let again = insert(&cache, "x");
         assert_eq!(fs::read_to_string(again.folder.join("sub/a")).unwrap(), "x");
-        assert!(other.recall(&["s"]).unwrap().is_some());
+        assert!(other.read_index(&["s"]).unwrap().is_some());
         fs::write(again.folder.join("sub/a"), "y").unwrap();
-        assert!(other.recall(&["s"]).unwrap().is_some(), "it is not read again");
+        assert!(
+            other.read_index(&["s"]).unwrap().is_some(),
+            "a verified entry is not read again"
+        );
     }
-    let known = fs::read_dir(place.path().join("known")).unwrap().next().unwrap();
-    fs::write(known.unwrap().path(), "{\"digest\":\"sha256:../..\",").unwrap();
-    assert!(cache.recall(&["s"]).unwrap().is_none());
+    let index_entry = fs::read_dir(root.path().join("known")).unwrap().next().unwrap();
+    fs::write(index_entry.unwrap().path(), "{\"digest\":\"sha256:../..\",").unwrap();
+    assert!(cache.read_index(&["s"]).unwrap().is_none());
 }
 
 #[test]
-fn the_oldest_makes_room_but_not_what_is_in_use() {
-    let place = tempfile::tempdir().unwrap();
-    // Room for two: each file takes 4 KiB at least.
-    let cache = cache(place.path(), 9000);
+fn the_oldest_unused_entry_is_evicted() {
+    let root = tempfile::tempdir().unwrap();
+    // The cache fits two entries, because each file counts as at least 4 KiB.
+    let cache = cache(root.path(), 9000);
     let names = || {
-        let mut names: Vec<String> = fs::read_dir(place.path().join("content"))
+        let mut names: Vec<String> = fs::read_dir(root.path().join("content"))
             .unwrap()
             .map(|entry| entry.unwrap().path())
             .filter(|path| path.is_dir())
@@ -96,61 +100,61 @@ fn the_oldest_makes_room_but_not_what_is_in_use() {
         names.sort();
         names.concat()
     };
-    let in_use = keep(&cache, "a");
-    age(&in_use, 1000);
-    let old = keep(&cache, "b");
-    age(&old, 500);
+    let in_use = insert(&cache, "a");
+    backdate(&in_use, 1000);
+    let old = insert(&cache, "b");
+    backdate(&old, 500);
     drop(old);
-    let newer = keep(&cache, "c");
-    assert_eq!(names(), "ac", "the oldest that nobody uses goes");
-    age(&newer, 100);
+    let newer = insert(&cache, "c");
+    assert_eq!(names(), "ac", "the oldest unused entry must be evicted");
+    backdate(&newer, 100);
     drop(newer);
-    let _other = keep(&cache, "d");
+    let _other = insert(&cache, "d");
     assert_eq!(names(), "ad");
-    let _more = keep(&cache, "e");
-    assert_eq!(names(), "ade", "what is in use stays, even if it is too much");
-    // A reader in another process holds it as well.
+    let _more = insert(&cache, "e");
+    assert_eq!(names(), "ade", "entries in use may exceed the limit");
+    // A reader in another process also prevents eviction.
     drop(in_use);
-    let there = Cache::new(place.path().to_owned(), Limits::default()).unwrap();
-    let digest = keep(&there, "a").digest;
-    let held = there.find(&digest, "a").unwrap().unwrap();
-    age(&held, 1000);
-    let _last = keep(&cache, "f");
+    let other_process = Cache::new(root.path().to_owned(), Limits::default()).unwrap();
+    let digest = insert(&other_process, "a").digest;
+    let held = other_process.find(&digest, "a").unwrap().unwrap();
+    backdate(&held, 1000);
+    let _last = insert(&cache, "f");
     assert!(names().contains('a'));
     drop(held);
 }
 
 #[test]
-fn work_that_broke_off_is_cleared_away_and_work_in_progress_is_not() {
-    let place = tempfile::tempdir().unwrap();
-    let cache = cache(place.path(), u64::MAX);
-    let old = place.path().join("half-old");
+fn only_abandoned_staging_directories_are_removed() {
+    let root = tempfile::tempdir().unwrap();
+    let cache = cache(root.path(), u64::MAX);
+    let old = root.path().join("half-old");
     fs::create_dir(&old).unwrap();
     let before = SystemTime::now() - Duration::from_secs(3600);
-    let progress = cache.half().unwrap();
-    for folder in [old.as_path(), progress.scratch()] {
-        File::open(folder).unwrap().set_modified(before).unwrap();
+    let active = cache.staging().unwrap();
+    for dir in [old.as_path(), active.scratch()] {
+        File::open(dir).unwrap().set_modified(before).unwrap();
     }
-    keep(&cache, "x");
-    assert!(!old.exists() && progress.folder.exists());
-    let scratch = progress.scratch().to_owned();
-    drop(progress);
+    insert(&cache, "x");
+    assert!(!old.exists() && active.tree_dir.exists());
+    let scratch = active.scratch().to_owned();
+    drop(active);
     assert!(!scratch.exists());
 }
 
 #[test]
-fn many_at_once_end_with_one_sound_content() {
-    let place = tempfile::tempdir().unwrap();
+fn concurrent_inserts_leave_valid_content() {
+    let root = tempfile::tempdir().unwrap();
     std::thread::scope(|scope| {
         for n in 0..8 {
-            let folder = place.path();
+            let dir = root.path();
             scope.spawn(move || {
-                let cache = cache(folder, 5000);
+                let cache = cache(dir, 5000);
                 for _ in 0..10 {
-                    let content = keep(&cache, "same");
+                    let content = insert(&cache, "same");
                     assert_eq!(fs::read_to_string(content.folder.join("sub/a")).unwrap(), "same");
                     drop(content);
-                    drop(keep(&cache, &format!("other {n}")));
+                    drop(insert(&cache, &format!("other {n}")));
                 }
             });
         }

@@ -1,15 +1,14 @@
-//! Git over HTTP: what the protocol needs of HTTP, on top of this crate's own client.
+//! Implements the HTTP transport of `gix` with this crate's client.
 //!
-//! The protocol's library blocks; it runs on a thread for that, from which requests are handed to the runtime.
+//! `gix` is synchronous, so it runs on a blocking thread that submits requests to the Tokio runtime.
 
 use std::{
-    io::{self, BufRead, Cursor, Read, Write},
-    sync::{Arc, Mutex, PoisonError},
-    time::Instant,
+    io::{self, BufRead, Read, Write},
+    sync::Arc,
 };
 
 use bytes::{Buf, Bytes};
-use gix_error::{ErrorExt, Result};
+use gix_error::ErrorExt;
 use gix_transport::{
     Protocol,
     client::blocking_io::{
@@ -18,128 +17,118 @@ use gix_transport::{
     },
 };
 use http::{HeaderName, HeaderValue, Method};
-use tokio::runtime::Handle;
+use parking_lot::Mutex;
 
+use super::monitor::TransferMonitor;
 use crate::{
     address::Address,
-    credentials::Wallet,
-    fault::Fault,
-    git::remote::Meter,
+    auth::CredentialScope,
+    error::{FetchError, Result},
     http::{HttpClient, Request, Response},
 };
 
-/// A transport to a repository.
 pub(crate) fn transport(
-    web: &HttpClient,
-    wallet: &Wallet,
+    http: &HttpClient,
+    auth: &CredentialScope,
     address: &Address,
-    deadline: Instant,
-    handle: &Handle,
-    meter: &Meter,
-) -> std::result::Result<Box<dyn Transport + Send>, Fault> {
+    monitor: &TransferMonitor,
+) -> Result<Box<dyn Transport + Send>> {
     let client = Connection {
-        web: web.clone(),
-        wallet: wallet.clone(),
-        account: address.clone(),
-        deadline,
-        handle: handle.clone(),
-        meter: meter.clone(),
+        http: http.clone(),
+        auth: auth.clone(),
+        repository: address.clone(),
+        monitor: monitor.clone(),
         base: None,
     };
-    let plain = Address {
-        user: None,
-        password: None,
-        ..address.clone()
-    };
-    let url = gix_url::parse(gix_error::bstr::BStr::new(&plain.without_account()))
-        .map_err(|_| Fault::asked(format!("{address} is not a valid git repository URL.")))?;
-    Ok(Box::new(HttpTransport::new_http(
-        client,
-        url,
-        Protocol::V2,
-        false,
-    )))
+    let url = gix_url::parse(gix_error::bstr::BStr::new(&address.without_userinfo()))
+        .map_err(|_| FetchError::invalid(format!("{address} is not a valid git repository URL.")))?;
+    let transport = HttpTransport::new_http(client, url, Protocol::V2, false);
+    Ok(Box::new(transport))
 }
 
+#[derive(Clone)]
 struct Connection {
-    web: HttpClient,
-    wallet: Wallet,
-    /// The address with the account that it may carry, for the place that it is for.
-    account: Address,
-    deadline: Instant,
-    handle: Handle,
-    meter: Meter,
-    /// Where a redirect led.
+    http: HttpClient,
+    auth: CredentialScope,
+    /// The repository URL. Its user and password are sent only to its origin.
+    repository: Address,
+    monitor: TransferMonitor,
+    /// The repository URL after a redirect.
     base: Option<String>,
 }
 
 impl Connection {
-    fn ask(&self, method: Method, headers: impl IntoIterator<Item = impl AsRef<str>>) -> Request {
-        let mut ask = Request::get(self.deadline);
-        ask.method = method;
+    fn request(&self, method: Method, headers: impl IntoIterator<Item = impl AsRef<str>>) -> Request {
+        let mut request = Request::get(self.monitor.deadline);
+        request.method = method;
         for line in headers {
             if let Some((name, value)) = line.as_ref().split_once(':')
                 && let Ok(name) = HeaderName::from_bytes(name.as_bytes())
                 && let Ok(value) = HeaderValue::from_str(value.trim())
             {
-                ask.headers.insert(name, value);
+                request.headers.insert(name, value);
             }
         }
-        ask
+        request
     }
 
-    fn address(&self, url: &str) -> std::result::Result<Address, Fault> {
+    fn address(&self, url: &str) -> Result<Address> {
         let mut address = Address::parse(url)?;
-        if address.origin() == self.account.origin() {
-            address.user.clone_from(&self.account.user);
-            address.password.clone_from(&self.account.password);
+        if address.origin() == self.repository.origin() {
+            address.user.clone_from(&self.repository.user);
+            address.password.clone_from(&self.repository.password);
         }
         Ok(address)
     }
 
-    fn get_now(&mut self, url: &str, base: &str, ask: Request) -> std::result::Result<Response, Fault> {
+    fn exchange(&self, unsent: Option<(Address, Request)>, response: Option<Response>) -> SharedExchange {
+        Arc::new(Mutex::new(Exchange {
+            connection: self.clone(),
+            unsent,
+            request_body: Vec::new(),
+            response,
+        }))
+    }
+
+    fn get_blocking(&mut self, url: &str, base: &str, request: Request) -> Result<Response> {
         let address = self.address(url)?;
-        let answer = self.handle.block_on(self.web.send(&address, &self.wallet, ask))?;
-        if !answer.status.is_success() {
-            return Err(answer.failure());
-        }
-        let (end, tail) = (
-            answer.address.without_account(),
-            url.strip_prefix(base).unwrap_or(url),
-        );
-        if end != address.without_account() {
-            let base = end.strip_suffix(tail).ok_or_else(|| {
-                Fault::refused(format!(
+        let sending = self.http.send(&address, &self.auth, request);
+        let response = self.monitor.handle.block_on(sending)?.error_for_status()?;
+        let final_url = response.address.without_userinfo();
+        let tail = url.strip_prefix(base).unwrap_or(url);
+        if final_url != address.without_userinfo() {
+            let base = final_url.strip_suffix(tail).ok_or_else(|| {
+                FetchError::refused(format!(
                     "{address} redirects to {}, which is not a git repository. Check the URL and the \
                      credentials.",
-                    answer.address
+                    response.address
                 ))
             })?;
             self.base = Some(base.to_owned());
         }
-        Ok(answer)
+        Ok(response)
     }
 }
 
 impl Http for Connection {
-    type Headers = Headers;
-    type ResponseBody = Body;
-    type PostBody = Outgoing;
+    type Headers = Reader;
+    type ResponseBody = Reader;
+    type PostBody = RequestBody;
 
     fn get(
         &mut self,
         url: &str,
         base_url: &str,
         headers: impl IntoIterator<Item = impl AsRef<str>>,
-    ) -> Result<GetResponse<Headers, Body>> {
-        let ask = self.ask(Method::GET, headers);
-        let answer = self
-            .get_now(url, base_url, ask)
-            .map_err(|fault| self.meter.fail(fault).raise())?;
-        let exchange = Exchange::answered(answer, &self.handle, &self.meter);
+    ) -> gix_error::Result<GetResponse<Reader, Reader>> {
+        let request = self.request(Method::GET, headers);
+        let response = self
+            .get_blocking(url, base_url, request)
+            .map_err(|error| self.monitor.fail(error).raise())?;
+        let exchange = self.exchange(None, Some(response));
         Ok(GetResponse {
-            headers: Headers(exchange.clone(), None),
-            body: Body(exchange, Bytes::new()),
+            headers: Reader::new(&exchange, Exchange::take_headers),
+            body: Reader::new(&exchange, Exchange::next_chunk),
         })
     }
 
@@ -149,29 +138,20 @@ impl Http for Connection {
         _: &str,
         headers: impl IntoIterator<Item = impl AsRef<str>>,
         _: PostBodyDataKind,
-    ) -> Result<PostResponse<Headers, Body, Outgoing>> {
-        let ask = self.ask(Method::POST, headers);
+    ) -> gix_error::Result<PostResponse<Reader, Reader, RequestBody>> {
+        let request = self.request(Method::POST, headers);
         let address = self
             .address(url)
-            .map_err(|fault| self.meter.fail(fault).raise())?;
-        let exchange = Exchange {
-            state: Arc::new(Mutex::new(State::Asking(Box::new(Asking {
-                address,
-                ask,
-                body: Vec::new(),
-            })))),
-            web: Some((self.web.clone(), self.wallet.clone())),
-            handle: self.handle.clone(),
-            meter: self.meter.clone(),
-        };
+            .map_err(|error| self.monitor.fail(error).raise())?;
+        let exchange = self.exchange(Some((address, request)), None);
         Ok(PostResponse {
-            post_body: Outgoing(exchange.clone()),
-            headers: Headers(exchange.clone(), None),
-            body: Body(exchange, Bytes::new()),
+            headers: Reader::new(&exchange, Exchange::take_headers),
+            body: Reader::new(&exchange, Exchange::next_chunk),
+            post_body: RequestBody(exchange),
         })
     }
 
-    fn configure(&mut self, _: &dyn std::any::Any) -> Result {
+    fn configure(&mut self, _: &dyn std::any::Any) -> gix_error::Result {
         Ok(())
     }
 
@@ -180,85 +160,64 @@ impl Http for Connection {
     }
 }
 
-/// A request and its answer, shared by those who write the one and read the other.
-#[derive(Clone)]
+type SharedExchange = Arc<Mutex<Exchange>>;
+
+/// A request and its response, shared by the body writer and the response readers.
 struct Exchange {
-    state: Arc<Mutex<State>>,
-    web: Option<(HttpClient, Wallet)>,
-    handle: Handle,
-    meter: Meter,
-}
-
-enum State {
-    /// Is being written; sent once somebody reads.
-    Asking(Box<Asking>),
-    Answered(Box<Response>),
-    Over,
-}
-
-struct Asking {
-    address: Address,
-    ask: Request,
-    body: Vec<u8>,
+    connection: Connection,
+    /// A POST request whose body is being written. The first read of the response sends it.
+    unsent: Option<(Address, Request)>,
+    request_body: Vec<u8>,
+    /// `None` before the request is sent, and after it has failed.
+    response: Option<Response>,
 }
 
 impl Exchange {
-    fn answered(answer: Response, handle: &Handle, meter: &Meter) -> Self {
-        Self {
-            state: Arc::new(Mutex::new(State::Answered(Box::new(answer)))),
-            web: None,
-            handle: handle.clone(),
-            meter: meter.clone(),
+    fn send(&mut self) -> io::Result<()> {
+        if let Some((address, mut request)) = self.unsent.take() {
+            let (connection, monitor) = (&self.connection, &self.connection.monitor);
+            request.body = std::mem::take(&mut self.request_body).into();
+            // Only the initial GET request of a fetch may be redirected.
+            let sending = connection
+                .http
+                .send_without_redirects(&address, &connection.auth, &request);
+            let response = monitor
+                .handle
+                .block_on(sending)
+                .and_then(Response::error_for_status);
+            self.response = Some(response.map_err(|error| monitor.fail(error))?);
         }
+        Ok(())
     }
 
-    fn with<T>(
-        &self,
-        act: impl FnOnce(&mut Response) -> std::result::Result<T, Fault>,
-        none: T,
-    ) -> io::Result<T> {
-        let mut state = self.state.lock().unwrap_or_else(PoisonError::into_inner);
-        if let State::Asking(asking) = &mut *state
-            && let Some((web, wallet)) = &self.web
-        {
-            let Asking { address, ask, body } = &mut **asking;
-            ask.body = std::mem::take(body).into();
-            // Only the first request of a conversation is redirected.
-            let answer = self
-                .handle
-                .block_on(web.send_without_redirects(address, wallet, ask));
-            let answer = answer.and_then(|answer| {
-                if answer.status.is_success() {
-                    Ok(answer)
-                } else {
-                    Err(answer.failure())
-                }
-            });
-            match answer {
-                Ok(answer) => *state = State::Answered(Box::new(answer)),
-                Err(fault) => {
-                    *state = State::Over;
-                    return Err(self.meter.fail(fault));
-                }
+    /// Returns the response headers as lines. Later calls return nothing.
+    fn take_headers(&mut self) -> io::Result<Bytes> {
+        let mut lines = Vec::new();
+        if let Some(response) = &mut self.response {
+            for (name, value) in &std::mem::take(&mut response.headers) {
+                lines.extend([name.as_str().as_bytes(), b": ", value.as_bytes(), b"\n"].concat());
             }
         }
-        match &mut *state {
-            State::Answered(answer) => act(answer).map_err(|fault| self.meter.fail(fault)),
-            _ => Ok(none),
-        }
+        Ok(lines.into())
+    }
+
+    fn next_chunk(&mut self) -> io::Result<Bytes> {
+        let Some(response) = &mut self.response else {
+            return Ok(Bytes::new());
+        };
+        let monitor = &self.connection.monitor;
+        let chunk = monitor.handle.block_on(response.chunk());
+        let chunk = chunk.map_err(|error| monitor.fail(error))?.unwrap_or_default();
+        monitor.count(chunk.len() as u64)?;
+        Ok(chunk)
     }
 }
 
-/// The body of a request.
-struct Outgoing(Exchange);
+struct RequestBody(SharedExchange);
 
-impl Write for Outgoing {
+impl Write for RequestBody {
     fn write(&mut self, data: &[u8]) -> io::Result<usize> {
-        let mut state = self.0.state.lock().unwrap_or_else(PoisonError::into_inner);
-        if let State::Asking(asking) = &mut *state {
-            asking.body.extend_from_slice(data);
-        }
-        Ok(data.len())
+        self.0.lock().request_body.write(data)
     }
 
     fn flush(&mut self) -> io::Result<()> {
@@ -266,50 +225,24 @@ impl Write for Outgoing {
     }
 }
 
-/// The headers of an answer, as lines.
-struct Headers(Exchange, Option<Cursor<Vec<u8>>>);
-
-impl Headers {
-    fn lines(&mut self) -> io::Result<&mut Cursor<Vec<u8>>> {
-        if self.1.is_none() {
-            let list = |answer: &mut Response| {
-                let mut text = Vec::new();
-                for (name, value) in &answer.headers {
-                    text.extend_from_slice(name.as_str().as_bytes());
-                    text.extend_from_slice(b": ");
-                    text.extend_from_slice(value.as_bytes());
-                    text.push(b'\n');
-                }
-                Ok(text)
-            };
-            self.1 = Some(Cursor::new(self.0.with(list, Vec::new())?));
-        }
-        Ok(self.1.get_or_insert_default())
-    }
+/// Reads the headers or the body of a response, depending on `refill`.
+struct Reader {
+    exchange: SharedExchange,
+    refill: fn(&mut Exchange) -> io::Result<Bytes>,
+    unread: Bytes,
 }
 
-impl Read for Headers {
-    fn read(&mut self, buffer: &mut [u8]) -> io::Result<usize> {
-        self.lines()?.read(buffer)
-    }
-}
-
-impl BufRead for Headers {
-    fn fill_buf(&mut self) -> io::Result<&[u8]> {
-        self.lines()?.fill_buf()
-    }
-
-    fn consume(&mut self, count: usize) {
-        if let Some(lines) = &mut self.1 {
-            lines.consume(count);
+impl Reader {
+    fn new(exchange: &SharedExchange, refill: fn(&mut Exchange) -> io::Result<Bytes>) -> Self {
+        Self {
+            exchange: exchange.clone(),
+            refill,
+            unread: Bytes::new(),
         }
     }
 }
 
-/// The body of an answer.
-struct Body(Exchange, Bytes);
-
-impl Read for Body {
+impl Read for Reader {
     fn read(&mut self, buffer: &mut [u8]) -> io::Result<usize> {
         let count = self.fill_buf()?.read(buffer)?;
         self.consume(count);
@@ -317,18 +250,17 @@ impl Read for Body {
     }
 }
 
-impl BufRead for Body {
+impl BufRead for Reader {
     fn fill_buf(&mut self) -> io::Result<&[u8]> {
-        if self.1.is_empty() {
-            let Exchange { handle, .. } = &self.0;
-            let next = self.0.with(|answer| handle.block_on(answer.chunk()), None)?;
-            self.1 = next.unwrap_or_default();
-            self.0.meter.count(self.1.len() as u64)?;
+        if self.unread.is_empty() {
+            let mut exchange = self.exchange.lock();
+            exchange.send()?;
+            self.unread = (self.refill)(&mut exchange)?;
         }
-        Ok(&self.1)
+        Ok(&self.unread)
     }
 
     fn consume(&mut self, count: usize) {
-        self.1.advance(count.min(self.1.len()));
+        self.unread.advance(count.min(self.unread.len()));
     }
 }

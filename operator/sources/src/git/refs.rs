@@ -1,13 +1,16 @@
-//! Which commit a reference means, of those that a server tells.
+//! Resolves a reference against those that a server advertises.
 
 use gix_hash::ObjectId;
 
-use crate::{fault::Fault, range::Range, tree::shown};
+use crate::{
+    error::{FetchError, Result, quoted},
+    semver_range::SemverRange,
+};
 
-/// What of a repository is meant.
+/// Selects a commit in a git repository.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Reference {
-    /// The branch that the server has for its main one.
+    /// The default branch.
     Head,
     /// A branch.
     Branch(String),
@@ -15,13 +18,13 @@ pub enum Reference {
     Tag(String),
     /// A commit: 40 hex digits.
     Commit(String),
-    /// The newest version, as tags tell them, in a range as Flux has them: `>=1.0.0 <2.0.0`.
+    /// The newest tag in a semantic version range, in Flux's syntax: `>=1.0.0 <2.0.0`.
     Semver(String),
     /// The `ref` parameter of a module source: a commit, or a name that `git checkout` resolves in a new clone.
     Name(String),
 }
 
-/// What a server tells.
+/// The references that a server advertises.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Refs(pub(crate) Vec<Ref>);
 
@@ -29,23 +32,23 @@ pub(crate) struct Refs(pub(crate) Vec<Ref>);
 pub(crate) struct Ref {
     pub(crate) name: String,
     pub(crate) id: ObjectId,
-    /// Where an annotated tag leads.
+    /// The target of an annotated tag.
     pub(crate) peeled: Option<ObjectId>,
 }
 
-/// What is to be fetched.
+/// The object to request from the server.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) enum Wanted {
-    /// An object that the server tells of, and the commit that it leads to.
-    Told { id: ObjectId, commit: ObjectId },
-    /// A commit that it may not tell of.
+pub(crate) enum FetchTarget {
+    /// An advertised commit or tag, and the commit that it points to.
+    Advertised { id: ObjectId, commit: ObjectId },
+    /// A commit that the server did not advertise.
     Commit(ObjectId),
-    /// A commit by the first digits of its name.
-    Short(String),
+    /// An abbreviated commit ID.
+    CommitPrefix(String),
 }
 
 impl Reference {
-    /// The names to ask the server for.
+    /// The reference prefixes to list on the server.
     pub(crate) fn prefixes(&self) -> Vec<String> {
         match self {
             Self::Head | Self::Commit(_) => vec!["HEAD".to_owned()],
@@ -57,88 +60,89 @@ impl Reference {
         }
     }
 
-    /// Can it be asked for at all?
-    pub(crate) fn check(&self) -> Result<(), Fault> {
+    /// Rejects a malformed reference, including a name that `git` would read as an option.
+    pub(crate) fn validate(&self) -> Result<()> {
         let name = match self {
             Self::Head => return Ok(()),
-            Self::Semver(range) => return Range::parse(range).map(|_| ()),
+            Self::Semver(range) => return SemverRange::parse(range).map(|_| ()),
+            Self::Commit(id) if parse_commit_id(id).is_some() => return Ok(()),
             Self::Commit(id) => {
-                return match full_id(id) {
-                    Some(_) => Ok(()),
-                    None => Err(Fault::asked(format!(
-                        "Invalid commit ID {}. Expected 40 hexadecimal digits.",
-                        shown(id)
-                    ))),
-                };
+                let text = format!(
+                    "Invalid commit ID {}. Expected 40 hexadecimal digits.",
+                    quoted(id)
+                );
+                return Err(FetchError::invalid(text));
             }
             Self::Branch(name) | Self::Tag(name) | Self::Name(name) => name,
         };
-        let sound = !name.is_empty()
+        let is_valid = !name.is_empty()
             && !name.starts_with('-')
             && !name.contains("..")
             && !name.chars().any(|c| c.is_control() || " ~^:?*[\\".contains(c));
-        if sound {
+        if is_valid {
             Ok(())
         } else {
-            Err(Fault::asked(format!(
+            Err(FetchError::invalid(format!(
                 "{} is not a valid git reference name.",
-                shown(name)
+                quoted(name)
             )))
         }
     }
 }
 
 impl Refs {
-    /// What a reference means.
-    pub(crate) fn choose(&self, reference: &Reference, place: &str) -> Result<Wanted, Fault> {
-        let absent = |what: String| Fault::absent(format!("The repository {place} has no {what}."));
+    pub(crate) fn resolve(&self, reference: &Reference, repository: &str) -> Result<FetchTarget> {
+        let absent = |description: String| {
+            FetchError::absent(format!("The repository {repository} has no {description}."))
+        };
         match reference {
             Reference::Head => self
                 .find("HEAD")
                 .ok_or_else(|| absent("default branch (it may be empty)".to_owned())),
             Reference::Branch(name) => self
                 .find(&format!("refs/heads/{name}"))
-                .ok_or_else(|| absent(format!("branch {}", shown(name)))),
+                .ok_or_else(|| absent(format!("branch {}", quoted(name)))),
             Reference::Tag(name) => self
                 .find(&format!("refs/tags/{name}"))
-                .ok_or_else(|| absent(format!("tag {}", shown(name)))),
-            Reference::Commit(id) => full_id(id)
+                .ok_or_else(|| absent(format!("tag {}", quoted(name)))),
+            Reference::Commit(id) => parse_commit_id(id)
                 .map(|id| self.by_id(id))
-                .ok_or_else(|| absent(format!("commit {}", shown(id)))),
+                .ok_or_else(|| absent(format!("commit {}", quoted(id)))),
             Reference::Semver(range) => {
                 let names = self
                     .0
                     .iter()
-                    .filter_map(|one| one.name.strip_prefix("refs/tags/"));
-                Range::parse(range)?
+                    .filter_map(|entry| entry.name.strip_prefix("refs/tags/"));
+                SemverRange::parse(range)?
                     .newest(names)
                     .and_then(|name| self.find(&format!("refs/tags/{name}")))
                     .ok_or_else(|| absent(format!("tag with a version in the range {range:?}")))
             }
-            Reference::Name(name) => full_id(name)
+            Reference::Name(name) => parse_commit_id(name)
                 .map(|id| self.by_id(id))
                 .or_else(|| full_names(name).iter().find_map(|name| self.find(name)))
                 .or_else(|| {
-                    let short = (4..40).contains(&name.len()) && name.bytes().all(|b| b.is_ascii_hexdigit());
-                    short.then(|| Wanted::Short(name.to_ascii_lowercase()))
+                    let is_prefix =
+                        (4..40).contains(&name.len()) && name.bytes().all(|b| b.is_ascii_hexdigit());
+                    is_prefix.then(|| FetchTarget::CommitPrefix(name.to_ascii_lowercase()))
                 })
-                .ok_or_else(|| absent(format!("tag or branch {}", shown(name)))),
+                .ok_or_else(|| absent(format!("tag or branch {}", quoted(name)))),
         }
     }
 
-    fn find(&self, name: &str) -> Option<Wanted> {
-        let found = self.0.iter().find(|one| one.name == name)?;
-        Some(Wanted::Told {
-            id: found.id,
-            commit: found.peeled.unwrap_or(found.id),
+    fn find(&self, name: &str) -> Option<FetchTarget> {
+        let entry = self.0.iter().find(|entry| entry.name == name)?;
+        Some(FetchTarget::Advertised {
+            id: entry.id,
+            commit: entry.peeled.unwrap_or(entry.id),
         })
     }
 
-    fn by_id(&self, id: ObjectId) -> Wanted {
-        if self.0.iter().any(|one| one.id == id) {
-            Wanted::Told { id, commit: id }
+    fn by_id(&self, id: ObjectId) -> FetchTarget {
+        if self.0.iter().any(|entry| entry.id == id) {
+            FetchTarget::Advertised { id, commit: id }
         } else {
-            Wanted::Commit(id)
+            FetchTarget::Commit(id)
         }
     }
 }
@@ -166,8 +170,8 @@ fn full_names(name: &str) -> Vec<String> {
     names
 }
 
-/// A whole name of a commit.
-pub(crate) fn full_id(text: &str) -> Option<ObjectId> {
+/// Parses a full, 40-digit commit ID.
+pub(crate) fn parse_commit_id(text: &str) -> Option<ObjectId> {
     ObjectId::from_hex(text.as_bytes())
         .ok()
         .filter(|_| text.len() == 40)
@@ -178,64 +182,70 @@ mod tests {
     use super::*;
 
     #[test]
-    fn references_mean_what_git_has_them_mean() {
+    fn references_resolve_as_in_git() {
         let id = |digit: &str| ObjectId::from_hex(digit.repeat(40).as_bytes()).unwrap();
-        let one = |name: &str, at: &str, peeled: Option<&str>| Ref {
+        let entry = |name: &str, digit: &str, peeled: Option<&str>| Ref {
             name: name.to_owned(),
-            id: id(at),
+            id: id(digit),
             peeled: peeled.map(id),
         };
         let refs = Refs(vec![
-            one("HEAD", "a", None),
-            one("refs/heads/main", "a", None),
-            one("refs/heads/v1.0.0", "b", None),
-            one("refs/tags/v1.0.0", "c", Some("d")),
-            one("refs/tags/v1.1.0-rc.1", "e", None),
-            one("refs/pull/1/head", "f", None),
+            entry("HEAD", "a", None),
+            entry("refs/heads/main", "a", None),
+            entry("refs/heads/v1.0.0", "b", None),
+            entry("refs/tags/v1.0.0", "c", Some("d")),
+            entry("refs/tags/v1.1.0-rc.1", "e", None),
+            entry("refs/pull/1/head", "f", None),
         ]);
-        let told = |at: &str, commit: &str| {
-            Ok(Wanted::Told {
-                id: id(at),
+        let advertised = |digit: &str, commit: &str| {
+            Ok(FetchTarget::Advertised {
+                id: id(digit),
                 commit: id(commit),
             })
         };
-        let check = |reference: Reference, want: Result<Wanted, &str>| {
-            reference.check().unwrap();
-            let got = refs.choose(&reference, "R").map_err(|fault| fault.text);
+        let check = |reference: Reference, want: Result<FetchTarget, &str>| {
+            reference.validate().unwrap();
+            let got = refs.resolve(&reference, "R").map_err(|error| error.text);
             assert_eq!(got, want.map_err(str::to_owned), "{reference:?}");
         };
         let name = |text: &str| Reference::Name(text.to_owned());
-        check(Reference::Head, told("a", "a"));
-        check(Reference::Branch("v1.0.0".into()), told("b", "b"));
+        check(Reference::Head, advertised("a", "a"));
+        check(Reference::Branch("v1.0.0".into()), advertised("b", "b"));
         check(
             Reference::Branch("v1".into()),
             Err("The repository R has no branch \"v1\"."),
         );
-        check(Reference::Tag("v1.0.0".into()), told("c", "d"));
+        check(Reference::Tag("v1.0.0".into()), advertised("c", "d"));
         check(
             Reference::Tag("main".into()),
             Err("The repository R has no tag \"main\"."),
         );
-        check(Reference::Semver("1.x".into()), told("c", "d"));
-        check(Reference::Semver(">=1.1.0-0".into()), told("e", "e"));
+        check(Reference::Semver("1.x".into()), advertised("c", "d"));
+        check(Reference::Semver(">=1.1.0-0".into()), advertised("e", "e"));
         check(
             Reference::Semver("2.x".into()),
             Err("The repository R has no tag with a version in the range \"2.x\"."),
         );
-        check(Reference::Commit("a".repeat(40)), told("a", "a"));
-        check(Reference::Commit("9".repeat(40)), Ok(Wanted::Commit(id("9"))));
-        check(name("v1.0.0"), told("c", "d"));
-        check(name("main"), told("a", "a"));
-        check(name("refs/pull/1/head"), told("f", "f"));
-        check(name(&"9".repeat(40)), Ok(Wanted::Commit(id("9"))));
-        check(name("9999999"), Ok(Wanted::Short("9999999".to_owned())));
+        check(Reference::Commit("a".repeat(40)), advertised("a", "a"));
+        check(
+            Reference::Commit("9".repeat(40)),
+            Ok(FetchTarget::Commit(id("9"))),
+        );
+        check(name("v1.0.0"), advertised("c", "d"));
+        check(name("main"), advertised("a", "a"));
+        check(name("refs/pull/1/head"), advertised("f", "f"));
+        check(name(&"9".repeat(40)), Ok(FetchTarget::Commit(id("9"))));
+        check(
+            name("9999999"),
+            Ok(FetchTarget::CommitPrefix("9999999".to_owned())),
+        );
         check(
             name("nothing"),
             Err("The repository R has no tag or branch \"nothing\"."),
         );
         for bad in ["", "--upload-pack=x", "a b", "a..b", "a\nb", "a:b"] {
-            assert!(name(bad).check().is_err(), "{bad}");
+            assert!(name(bad).validate().is_err(), "{bad}");
         }
-        assert!(Reference::Commit("abc".into()).check().is_err());
+        assert!(Reference::Commit("abc".into()).validate().is_err());
     }
 }

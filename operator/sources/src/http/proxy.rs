@@ -9,13 +9,16 @@ use http::Uri;
 use ipnet::IpNet;
 use url::Url;
 
-use crate::{address::Address, fault::Fault};
+use crate::{
+    address::Address,
+    error::{FetchError, Result},
+};
 
 /// The proxy settings. An invalid proxy URL is reported only when a request needs it.
 #[derive(Default)]
 pub(super) struct Proxies {
-    pub(super) http: Option<Result<Address, Fault>>,
-    pub(super) https: Option<Result<Address, Fault>>,
+    pub(super) http: Option<Result<Address>>,
+    pub(super) https: Option<Result<Address>>,
     no_proxy: String,
 }
 
@@ -36,7 +39,7 @@ impl Proxies {
     }
 
     /// Returns the proxy for a URL, or `None` for a direct connection.
-    pub(super) fn select(&self, url: &Url) -> Result<Option<Address>, Fault> {
+    pub(super) fn select(&self, url: &Url) -> Result<Option<Address>> {
         let (host, port) = (
             bare_host(url.host_str().unwrap_or_default()),
             url.port_or_known_default(),
@@ -60,11 +63,11 @@ impl Proxies {
 ///
 /// `kube` reads `HTTPS_PROXY` but does not apply `NO_PROXY` as `kubectl` does. A different proxy from the kubeconfig
 /// is returned unchanged, and the API server of the Pod's own cluster is contacted directly.
-pub fn kubernetes_proxy(cluster_url: &Uri, configured: Option<Uri>) -> Result<Option<Uri>, Fault> {
+pub fn kubernetes_proxy(cluster_url: &Uri, configured: Option<Uri>) -> Result<Option<Uri>> {
     select_for_cluster(&|name| std::env::var(name).ok(), cluster_url, configured)
 }
 
-fn select_for_cluster(env: Lookup<'_>, cluster: &Uri, configured: Option<Uri>) -> Result<Option<Uri>, Fault> {
+fn select_for_cluster(env: Lookup<'_>, cluster: &Uri, configured: Option<Uri>) -> Result<Option<Uri>> {
     let from_env = variable(env, "HTTPS_PROXY").and_then(|value| value.parse::<Uri>().ok());
     if configured.is_some() && configured != from_env {
         return Ok(configured);
@@ -74,7 +77,7 @@ fn select_for_cluster(env: Lookup<'_>, cluster: &Uri, configured: Option<Uri>) -
         Ok(url) if !is_own_cluster => Proxies::read(env).select(&url)?,
         _ => None,
     };
-    Ok(proxy.and_then(|proxy| proxy.with_account().parse().ok()))
+    Ok(proxy.and_then(|proxy| proxy.with_userinfo().parse().ok()))
 }
 
 /// The upper-case name takes precedence. An empty value counts as unset.
@@ -85,19 +88,19 @@ fn variable(env: Lookup<'_>, name: &str) -> Option<String> {
         .find(|value| !value.is_empty())
 }
 
-fn parse_proxy(name: &str, value: &str) -> Result<Address, Fault> {
+fn parse_proxy(name: &str, value: &str) -> Result<Address> {
     let scheme = if value.contains("://") { "" } else { "http://" };
     // An unescaped `/`, `?` or `#` in a password would turn part of it into the port, which messages show.
     let has_stray_delimiter = value
         .rsplit_once('@')
-        .is_some_and(|(account, _)| account.replacen("://", "", 1).contains(['/', '?', '#']));
+        .is_some_and(|(userinfo, _)| userinfo.replacen("://", "", 1).contains(['/', '?', '#']));
     Address::parse(&format!("{scheme}{value}"))
         .ok()
         .filter(|proxy| {
-            !has_stray_delimiter && proxy.http_url().is_ok() && proxy.with_account().parse::<Uri>().is_ok()
+            !has_stray_delimiter && proxy.http_url().is_ok() && proxy.with_userinfo().parse::<Uri>().is_ok()
         })
         .ok_or_else(|| {
-            Fault::asked(format!(
+            FetchError::invalid(format!(
                 "{name} is not a valid HTTP or HTTPS proxy URL. Use http://[USER:PASSWORD@]HOST:PORT, and \
                  percent-encode special characters in the credentials."
             ))
@@ -144,7 +147,7 @@ mod tests {
         }
     }
 
-    fn select(pairs: &[(&str, &str)], url: &str) -> Result<Option<String>, Fault> {
+    fn select(pairs: &[(&str, &str)], url: &str) -> Result<Option<String>, FetchError> {
         let proxy = Proxies::read(&env(pairs)).select(&url.parse().unwrap())?;
         Ok(proxy.map(|proxy| proxy.authority()))
     }

@@ -6,14 +6,13 @@ use std::{
 };
 
 use bytes::Bytes;
-use http::{HeaderMap, StatusCode};
+use http::{HeaderMap, StatusCode, header::AsHeaderName};
 
 use super::retry::{Attempts, retry_after};
 use crate::{
     address::Address,
-    fault::{Fault, FaultKind},
-    fetcher::unkept,
-    limits::bytes,
+    error::{FetchError, FetchErrorKind, Result, storage_error},
+    limits::format_bytes,
 };
 
 /// A response whose body has not been read yet.
@@ -27,7 +26,7 @@ pub(crate) struct Response {
 }
 
 impl Response {
-    pub(super) async fn receive(address: Address, mut attempts: Box<Attempts>) -> Result<Self, Fault> {
+    pub(super) async fn receive(address: Address, mut attempts: Box<Attempts>) -> Result<Self> {
         let body = attempts.send().await?;
         Ok(Self {
             address,
@@ -39,13 +38,13 @@ impl Response {
     }
 
     /// Returns the next chunk, or `None` at the end. The caller limits the size, and errors are not retried.
-    pub(crate) async fn chunk(&mut self) -> Result<Option<Bytes>, Fault> {
+    pub(crate) async fn chunk(&mut self) -> Result<Option<Bytes>> {
         let chunk = self.attempts.before_deadline(self.body.chunk()).await?;
         chunk.map_err(|error| self.attempts.explain(error))
     }
 
     /// Reads a body of at most `limit` bytes into memory.
-    pub(crate) async fn small(&mut self, limit: usize) -> Result<Vec<u8>, Fault> {
+    pub(crate) async fn read_limited(&mut self, limit: usize) -> Result<Vec<u8>> {
         loop {
             match self.read_body(limit).await {
                 Ok(body) => return Ok(body),
@@ -55,14 +54,14 @@ impl Response {
     }
 
     /// Writes a package to a file.
-    pub(crate) async fn save(&mut self, file: &mut File) -> Result<(), Fault> {
+    pub(crate) async fn save(&mut self, file: &mut File) -> Result<()> {
         self.save_part(file, self.attempts.limits.package_bytes)
             .await
             .map(drop)
     }
 
     /// Writes part of a package to a file and returns its size, which may not exceed `remaining`.
-    pub(crate) async fn save_part(&mut self, file: &mut File, remaining: u64) -> Result<u64, Fault> {
+    pub(crate) async fn save_part(&mut self, file: &mut File, remaining: u64) -> Result<u64> {
         // A pipe has no position, so a download into one cannot be restarted.
         let Ok(start) = file.stream_position() else {
             return self.write_body(file, remaining).await;
@@ -74,13 +73,13 @@ impl Response {
             }
             file.set_len(start)
                 .and_then(|()| file.seek(SeekFrom::Start(start)))
-                .map_err(|error| unkept(&error))?;
+                .map_err(storage_error)?;
         }
     }
 
     /// Requests the body again, or returns `error` if it cannot be retried.
-    async fn restart(&mut self, error: Fault) -> Result<(), Fault> {
-        if error.kind != FaultKind::Unreachable || !self.attempts.back_off(None).await {
+    async fn restart(&mut self, error: FetchError) -> Result<()> {
+        if error.kind != FetchErrorKind::Unreachable || !self.attempts.back_off(None).await {
             return Err(error);
         }
         let body = self.attempts.send().await?;
@@ -92,7 +91,7 @@ impl Response {
         Ok(())
     }
 
-    pub(super) async fn read_body(&mut self, limit: usize) -> Result<Vec<u8>, Fault> {
+    pub(super) async fn read_body(&mut self, limit: usize) -> Result<Vec<u8>> {
         let mut body = Vec::new();
         while let Some(chunk) = self.chunk().await? {
             if body.len() + chunk.len() > limit {
@@ -103,7 +102,7 @@ impl Response {
         Ok(body)
     }
 
-    async fn write_body(&mut self, file: &mut File, remaining: u64) -> Result<u64, Fault> {
+    async fn write_body(&mut self, file: &mut File, remaining: u64) -> Result<u64> {
         let limit = self.attempts.limits.package_bytes;
         if self
             .body
@@ -119,36 +118,49 @@ impl Response {
                 return Err(self.too_large("package", limit));
             }
             // Small writes to the page cache do not need a blocking thread.
-            file.write_all(&chunk).map_err(|error| unkept(&error))?;
+            file.write_all(&chunk).map_err(storage_error)?;
         }
         Ok(size)
     }
 
-    fn too_large(&self, subject: &str, limit: u64) -> Fault {
-        Fault::refused(format!(
+    fn too_large(&self, subject: &str, limit: u64) -> FetchError {
+        FetchError::refused(format!(
             "The {subject} from {} exceeds the limit of {}.",
             self.address,
-            bytes(limit)
+            format_bytes(limit)
         ))
     }
 
+    /// The value of a header, if it is present and is ASCII text.
+    pub(crate) fn header(&self, name: impl AsHeaderName) -> Option<&str> {
+        self.headers.get(name)?.to_str().ok()
+    }
+
+    pub(crate) fn error_for_status(self) -> Result<Self> {
+        if self.status.is_success() {
+            Ok(self)
+        } else {
+            Err(self.failure())
+        }
+    }
+
     /// Converts an unsuccessful status to an error.
-    pub(crate) fn failure(&self) -> Fault {
+    pub(crate) fn failure(&self) -> FetchError {
         let (kind, hint) = match self.status.as_u16() {
-            401 | 403 => (FaultKind::Denied, " Check the credentials for this host."),
-            407 => (FaultKind::Denied, " Check the credentials in the proxy URL."),
+            401 | 403 => (FetchErrorKind::Denied, " Check the credentials for this host."),
+            407 => (FetchErrorKind::Denied, " Check the credentials in the proxy URL."),
             404 | 410 => (
-                FaultKind::Absent,
+                FetchErrorKind::Absent,
                 " Check the URL, and the credentials if it is private.",
             ),
-            408 | 429 | 500..=599 => (FaultKind::Unreachable, ""),
-            _ => (FaultKind::Absent, ""),
+            408 | 429 | 500..=599 => (FetchErrorKind::Unreachable, ""),
+            _ => (FetchErrorKind::Absent, ""),
         };
         let hint = match retry_after(self.status, &self.headers).map(|delay| delay.as_secs()) {
             Some(seconds @ 2..) => format!(" Try again in {seconds} seconds."),
             _ => hint.to_owned(),
         };
-        Fault::new(
+        FetchError::new(
             kind,
             format!("{} returned {}.{hint}", self.attempts.target, self.status),
         )

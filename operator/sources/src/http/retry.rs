@@ -13,7 +13,10 @@ use http::{HeaderMap, HeaderValue, StatusCode, header};
 use url::Url;
 
 use super::Request;
-use crate::{fault::Fault, limits::Limits, tree::too_slow};
+use crate::{
+    error::{FetchError, Result},
+    limits::{Limits, timeout_error},
+};
 
 pub(super) const DEFAULT_RETRIES: u32 = 2;
 const FIRST_DELAY: Duration = Duration::from_millis(500);
@@ -32,7 +35,7 @@ pub(super) struct Attempts {
 }
 
 impl Attempts {
-    pub(super) async fn send(&mut self) -> Result<reqwest::Response, Fault> {
+    pub(super) async fn send(&mut self) -> Result<reqwest::Response> {
         loop {
             let mut request = reqwest::Request::new(self.request.method.clone(), self.url.clone());
             request.headers_mut().clone_from(&self.request.headers);
@@ -54,10 +57,10 @@ impl Attempts {
         }
     }
 
-    pub(super) async fn before_deadline<T>(&self, work: impl Future<Output = T>) -> Result<T, Fault> {
+    pub(super) async fn before_deadline<T>(&self, work: impl Future<Output = T>) -> Result<T> {
         tokio::time::timeout_at(self.request.deadline.into(), work)
             .await
-            .map_err(|_| too_slow(&self.limits))
+            .map_err(|_| timeout_error(&self.limits))
     }
 
     /// Consumes a retry and waits. Returns false immediately if no retry or too little time remains.
@@ -74,10 +77,10 @@ impl Attempts {
         true
     }
 
-    pub(super) fn explain(&self, error: reqwest::Error) -> Fault {
+    pub(super) fn explain(&self, error: reqwest::Error) -> FetchError {
         // The query may contain a token.
         let error = error.without_url();
-        if let Some(blocked) = find_cause::<Fault>(&error) {
+        if let Some(blocked) = find_cause::<FetchError>(&error) {
             return blocked.clone();
         }
         let cause = causes(&error).last().map(ToString::to_string).unwrap_or_default();
@@ -90,7 +93,7 @@ impl Attempts {
             _ if cause.starts_with("tunnel error") => " Check the proxy's credentials, access rules and log.",
             _ => "",
         };
-        Fault::unreachable(format!("The request to {} failed: {cause}.{hint}", self.target))
+        FetchError::unreachable(format!("The request to {} failed: {cause}.{hint}", self.target))
     }
 }
 

@@ -14,7 +14,7 @@ use rustls::{
 };
 use rustls_native_certs::load_native_certs;
 
-use crate::fault::Fault;
+use crate::error::{FetchError, Result};
 
 /// Standard WebPKI verification, which also accepts a trusted CA certificate as the server's own certificate.
 /// `openssl req -x509` creates such certificates by default.
@@ -46,8 +46,9 @@ impl TrustStore {
     }
 
     /// Returns a copy that also trusts the certificates in `pem`.
-    pub(super) fn with_pem(&self, pem: &[u8]) -> Result<Self, Fault> {
-        let invalid = || Fault::asked("The credentials key ca.crt must contain valid PEM certificates.");
+    pub(super) fn with_pem(&self, pem: &[u8]) -> Result<Self> {
+        let invalid =
+            || FetchError::invalid("The credentials key ca.crt must contain valid PEM certificates.");
         let mut store = self.clone();
         for certificate in CertificateDer::pem_slice_iter(pem) {
             let certificate = certificate.map_err(|_| invalid())?;

@@ -11,8 +11,8 @@ use url::{Host, Url};
 
 use super::{proxy::Proxies, tls::TrustStore};
 use crate::{
-    fault::{Fault, FaultKind, chain},
-    reach::{CONNECT_TIMEOUT, Reach},
+    egress::{CONNECT_TIMEOUT, EgressPolicy},
+    error::{FetchError, FetchErrorKind, Result, chain},
 };
 
 /// Time allowed for resolving the target of a proxied request. Networks with a proxy often drop external DNS queries.
@@ -21,13 +21,13 @@ const LOOKUP_TIMEOUT: Duration = Duration::from_secs(2);
 /// Two clients, so that exempting the proxy from the address checks does not exempt direct requests to its host.
 #[derive(Clone)]
 pub(super) struct Transport {
-    reach: Reach,
+    egress: EgressPolicy,
     direct: Client,
     proxied: Client,
 }
 
 impl Transport {
-    pub(super) fn new(reach: &Reach, proxies: &Proxies, trust: Arc<TrustStore>) -> Result<Self, Fault> {
+    pub(super) fn new(egress: &EgressPolicy, proxies: &Proxies, trust: Arc<TrustStore>) -> Result<Self> {
         let tls = trust.client_config().map_err(setup_failed)?;
         let builder = || {
             ClientBuilder::new()
@@ -40,27 +40,27 @@ impl Transport {
         };
         let mut proxied = builder();
         if let Some(Ok(proxy)) = &proxies.http {
-            proxied = proxied.proxy(Proxy::http(proxy.with_account()).map_err(setup_failed)?);
+            proxied = proxied.proxy(Proxy::http(proxy.with_userinfo()).map_err(setup_failed)?);
         }
         if let Some(Ok(proxy)) = &proxies.https {
-            proxied = proxied.proxy(Proxy::https(proxy.with_account()).map_err(setup_failed)?);
+            proxied = proxied.proxy(Proxy::https(proxy.with_userinfo()).map_err(setup_failed)?);
         }
-        let direct = builder().dns_resolver(CheckedResolver(reach.clone()));
+        let direct = builder().dns_resolver(CheckedResolver(egress.clone()));
         Ok(Self {
-            reach: reach.clone(),
+            egress: egress.clone(),
             direct: direct.build().map_err(setup_failed)?,
             proxied: proxied.build().map_err(setup_failed)?,
         })
     }
 
     /// Returns the client for a URL, after checking the targets that bypass [`CheckedResolver`].
-    pub(super) async fn client_for(&self, url: &Url, is_proxied: bool) -> Result<Client, Fault> {
+    pub(super) async fn client_for(&self, url: &Url, is_proxied: bool) -> Result<Client> {
         let addresses: Vec<IpAddr> = match url.host() {
             Some(Host::Ipv4(ip)) => vec![ip.into()],
             Some(Host::Ipv6(ip)) => vec![ip.into()],
-            Some(Host::Domain(name)) if is_proxied && self.reach.is_guarded() => {
+            Some(Host::Domain(name)) if is_proxied && self.egress.is_restricted() => {
                 match tokio::time::timeout(LOOKUP_TIMEOUT, tokio::net::lookup_host((name, 0))).await {
-                    Ok(Ok(found)) => found.map(|address| address.ip()).collect(),
+                    Ok(Ok(resolved)) => resolved.map(|address| address.ip()).collect(),
                     // Only the proxy can resolve this name, so its access rules decide.
                     _ => Vec::new(),
                 }
@@ -69,27 +69,27 @@ impl Transport {
         };
         // A proxy may choose any of the addresses, so all of them must be allowed.
         for ip in addresses {
-            self.reach.check(url.host_str().unwrap_or_default(), ip)?;
+            self.egress.check(url.host_str().unwrap_or_default(), ip)?;
         }
         Ok(if is_proxied { &self.proxied } else { &self.direct }.clone())
     }
 }
 
-fn setup_failed(error: impl std::error::Error) -> Fault {
-    Fault::new(
-        FaultKind::Local,
+fn setup_failed(error: impl std::error::Error) -> FetchError {
+    FetchError::new(
+        FetchErrorKind::Local,
         format!("Failed to create the HTTP client: {}.", chain(&error)),
     )
 }
 
 /// Returns only allowed addresses, so a name cannot change between the check and the connection.
-struct CheckedResolver(Reach);
+struct CheckedResolver(EgressPolicy);
 
 impl Resolve for CheckedResolver {
     fn resolve(&self, name: Name) -> Resolving {
-        let reach = self.0.clone();
+        let egress = self.0.clone();
         Box::pin(async move {
-            let allowed = reach.resolve(name.as_str(), 0).await?;
+            let allowed = egress.resolve(name.as_str(), 0).await?;
             Ok(Box::new(allowed.into_iter()) as Addrs)
         })
     }

@@ -1,4 +1,4 @@
-//! Which layers of an artifact are files, and how they become some: by what Flux, OpenTofu and oras call them.
+//! Selects the layers that contain files, using the media types and annotations of Flux, OpenTofu and ORAS.
 
 use std::collections::BTreeMap;
 
@@ -6,19 +6,18 @@ use serde::Deserialize;
 
 use crate::{
     address::Address,
-    archive::{Kind, Packing},
-    fault::Fault,
-    tree::shown,
+    archive::{ArchiveFormat, Compression},
+    error::{FetchError, Result, quoted},
 };
 
-/// Most layers that are files: each takes a request.
-const MOST_LAYERS: usize = 1000;
+/// Each selected layer costs one request.
+const MAX_LAYERS: usize = 1000;
 
 const FLUX_LAYER: &str = "application/vnd.cncf.flux.content.v1.tar+gzip";
 const TOFU_LAYER: &str = "archive/zip";
-/// By oras: the name of a file, and whether a layer is a folder packed.
-const TITLE: &str = "org.opencontainers.image.title";
-const UNPACK: &str = "io.deis.oras.content.unpack";
+/// The ORAS annotations for a file name, and for a layer that is an archived directory.
+const TITLE_ANNOTATION: &str = "org.opencontainers.image.title";
+const UNPACK_ANNOTATION: &str = "io.deis.oras.content.unpack";
 
 #[derive(Deserialize)]
 #[serde(rename_all = "camelCase")]
@@ -40,79 +39,74 @@ pub(super) struct Layer {
     pub(super) annotations: BTreeMap<String, String>,
 }
 
-/// How a layer becomes files.
-pub(super) enum Use {
-    Unpack(Kind),
-    Keep(String),
+pub(super) enum LayerAction {
+    Unpack(ArchiveFormat),
+    WriteFile(String),
 }
 
-/// Which layers are files, and how. `base`: the repository, to be told.
-pub(super) fn choose(base: &Address, manifest: &Manifest) -> Result<Vec<(Layer, Use)>, Fault> {
-    let zips: Vec<&Layer> = manifest
-        .layers
-        .iter()
-        .filter(|layer| layer.media_type == TOFU_LAYER)
-        .collect();
+/// Returns the layers to download and the action for each. `base` identifies the repository in errors.
+pub(super) fn select_layers(base: &Address, manifest: &Manifest) -> Result<Vec<(Layer, LayerAction)>> {
+    let of_type = |name| {
+        manifest
+            .layers
+            .iter()
+            .filter(move |layer| layer.media_type == name)
+    };
+    let untar = |compression| LayerAction::Unpack(ArchiveFormat::Tar(compression));
+    let zips: Vec<&Layer> = of_type(TOFU_LAYER).collect();
     match &*zips {
-        [zip] => return Ok(vec![((*zip).clone(), Use::Unpack(Kind::Zip))]),
+        [zip] => return Ok(vec![((*zip).clone(), LayerAction::Unpack(ArchiveFormat::Zip))]),
         [] => {}
         _ => {
-            return Err(Fault::asked(format!(
-                "{} has several layers of type {TOFU_LAYER}. Publish the module with exactly one.",
-                base
+            return Err(FetchError::invalid(format!(
+                "{base} has several layers of type {TOFU_LAYER}. Publish the module with exactly one."
             )));
         }
     }
-    if let Some(layer) = manifest
-        .layers
-        .iter()
-        .find(|layer| layer.media_type == FLUX_LAYER)
-    {
-        return Ok(vec![(layer.clone(), Use::Unpack(Kind::Tar(Packing::Gzip)))]);
+    if let Some(layer) = of_type(FLUX_LAYER).next() {
+        return Ok(vec![(layer.clone(), untar(Compression::Gzip))]);
     }
-    let mut chosen = Vec::new();
+    let mut selected = Vec::new();
     for layer in &manifest.layers {
-        let title = layer.annotations.get(TITLE);
-        let packed = layer
+        let title = layer.annotations.get(TITLE_ANNOTATION);
+        let is_archive = layer
             .annotations
-            .get(UNPACK)
+            .get(UNPACK_ANNOTATION)
             .is_some_and(|unpack| unpack == "true");
-        let action = match (tar(&layer.media_type), title) {
-            // A layer that is a tar and no file by name, as images have it and Flux takes it.
-            (Some(packing), None) => Use::Unpack(Kind::Tar(packing)),
-            (packing, Some(_)) if packed => Use::Unpack(Kind::Tar(packing.unwrap_or(Packing::Gzip))),
-            (_, Some(title)) => Use::Keep(title.clone()),
+        let action = match (tar_compression(&layer.media_type), title) {
+            // A tar layer without a title is an image layer, which Flux also unpacks.
+            (Some(compression), None) => untar(compression),
+            (compression, Some(_)) if is_archive => untar(compression.unwrap_or(Compression::Gzip)),
+            (_, Some(title)) => LayerAction::WriteFile(title.clone()),
             (None, None) => continue,
         };
-        chosen.push((layer.clone(), action));
+        selected.push((layer.clone(), action));
     }
-    if chosen.len() > MOST_LAYERS {
-        return Err(Fault::refused(format!(
-            "{} exceeds the limit of {MOST_LAYERS} layers with files.",
-            base
+    if selected.len() > MAX_LAYERS {
+        return Err(FetchError::refused(format!(
+            "{base} exceeds the limit of {MAX_LAYERS} layers with files."
         )));
     }
-    if chosen.is_empty() {
+    if selected.is_empty() {
         let kinds: Vec<&str> = manifest.layers.iter().map(|layer| &*layer.media_type).collect();
-        return Err(Fault::asked(format!(
-            "{} has no layer of a supported type (artifact type {}, layers {}). Publish it as a Flux \
+        return Err(FetchError::invalid(format!(
+            "{base} has no layer of a supported type (artifact type {}, layers {}). Publish it as a Flux \
              artifact or an OpenTofu module package.",
-            base,
-            shown(&manifest.artifact_type),
-            shown(&kinds.join(", "))
+            quoted(&manifest.artifact_type),
+            quoted(&kinds.join(", "))
         )));
     }
-    Ok(chosen)
+    Ok(selected)
 }
 
-fn tar(media_type: &str) -> Option<Packing> {
+fn tar_compression(media_type: &str) -> Option<Compression> {
     let kind = media_type.to_ascii_lowercase();
     if kind.ends_with("tar+gzip") || kind.ends_with("tar.gzip") || kind.ends_with("tar+gz") {
-        Some(Packing::Gzip)
+        Some(Compression::Gzip)
     } else if kind.ends_with("tar+zstd") {
-        Some(Packing::Zstd)
+        Some(Compression::Zstd)
     } else if kind.ends_with(".tar") || kind.ends_with("+tar") {
-        Some(Packing::None)
+        Some(Compression::None)
     } else {
         None
     }

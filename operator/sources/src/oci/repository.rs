@@ -1,141 +1,113 @@
-//! A conversation with a registry about one repository: what it is asked, and how one is known to it.
+//! The OCI distribution protocol: authentication, tags, manifests and blobs.
 
 use std::{collections::BTreeMap, fs::File};
 
-use http::{HeaderValue, StatusCode, header};
+use http::{StatusCode, header};
 use serde::Deserialize;
 use sha2::{Digest, Sha256};
 
 use super::{OciReference, layers::Manifest};
 use crate::{
     address::{Address, encode},
-    credentials::{Credentials, DOCKER_HUB, Wallet, registry_host},
-    fault::Fault,
+    auth::{CredentialScope, Credentials, DOCKER_HUB, registry_host},
+    error::{FetchError, Result, quoted},
+    hash::is_sha256_digest,
     http::{HttpClient, Request, Response},
-    range::Range,
-    tree::shown,
+    semver_range::SemverRange,
 };
 
-/// Largest manifest, as registries have to take; and largest list of tags, and token.
-const LARGEST_MANIFEST: usize = 4 << 20;
-/// Most pages of tags, and most tags.
-const MOST_PAGES: usize = 100;
-const MOST_TAGS: usize = 100_000;
+/// The manifest size that registries must support. It also limits tag lists and token responses.
+const MAX_DOCUMENT_BYTES: usize = 4 << 20;
+const MAX_TAG_PAGES: usize = 100;
+const MAX_TAGS: usize = 100_000;
 const MANIFEST: &str = "application/vnd.oci.image.manifest.v1+json";
 const DOCKER_MANIFEST: &str = "application/vnd.docker.distribution.manifest.v2+json";
 
-/// A conversation with a registry about one repository.
+/// A session with one repository of a registry.
 pub(crate) struct Repository<'a> {
-    web: &'a HttpClient,
+    http: &'a HttpClient,
     /// `https://HOST/v2/NAME/`
     pub(crate) base: Address,
     name: String,
     credentials: Credentials,
-    wallet: Wallet,
-    pub(super) deadline: std::time::Instant,
+    auth: CredentialScope,
+    deadline: std::time::Instant,
 }
 
 impl<'a> Repository<'a> {
     pub(crate) fn open(
-        web: &'a HttpClient,
+        http: &'a HttpClient,
         url: &str,
         credentials: &Credentials,
         deadline: std::time::Instant,
-    ) -> Result<Self, Fault> {
+    ) -> Result<Self> {
         let mut base = Address::parse(url)?;
         if base.scheme != "oci" {
-            return Err(Fault::asked(format!(
+            return Err(FetchError::invalid(format!(
                 "{base} is not an OCI repository URL. It must start with oci://."
             )));
         }
-        let credentials = credentials.with_account_of(&base);
+        let mut credentials = credentials.with_url_userinfo(&base);
         (base.user, base.password, base.query) = (None, None, None);
-        let name = base.path.trim_matches('/').to_owned();
-        let part = |part: &str| {
-            let sound = |c: char| c.is_ascii_lowercase() || c.is_ascii_digit() || "._-".contains(c);
-            part.starts_with(|c: char| c.is_ascii_alphanumeric()) && part.chars().all(sound)
+        let mut name = base.path.trim_matches('/').to_owned();
+        let is_valid_component = |part: &str| {
+            let is_allowed = |c: char| c.is_ascii_lowercase() || c.is_ascii_digit() || "._-".contains(c);
+            part.starts_with(|c: char| c.is_ascii_alphanumeric()) && part.chars().all(is_allowed)
         };
-        if name.is_empty() || !name.split('/').all(part) {
-            return Err(Fault::asked(format!(
+        if name.is_empty() || !name.split('/').all(is_valid_component) {
+            return Err(FetchError::invalid(format!(
                 "{base} has an invalid repository name. Use lowercase letters, digits, '.', '_' and '-', \
                  with '/' between components."
             )));
         }
-        // As all clients of registries have it: what is on this very machine has no certificate.
-        let is_here = base.host == "localhost"
+        // Like other registry clients, use plain HTTP for a registry on loopback.
+        let is_loopback = base.host == "localhost"
             || base
                 .host
                 .parse::<std::net::IpAddr>()
                 .is_ok_and(|ip| ip.is_loopback());
-        base.scheme = if is_here { "http" } else { "https" }.to_owned();
+        base.scheme = if is_loopback { "http" } else { "https" }.to_owned();
         let host = registry_host(&base.authority());
         let account = credentials.registries.get(&host).cloned();
-        let name = if host == DOCKER_HUB {
+        if host == DOCKER_HUB {
             base.host = "registry-1.docker.io".to_owned();
-            if name.contains('/') {
-                name
-            } else {
-                format!("library/{name}")
+            if !name.contains('/') {
+                name = format!("library/{name}");
             }
-        } else {
-            name
-        };
+        }
         base.path = format!("/v2/{name}/");
-        let credentials = match account {
-            Some((username, password)) => Credentials {
-                username: Some(username),
-                password: Some(password),
-                bearer_token: None,
-                ..credentials
-            },
-            None => credentials,
-        };
-        // Until the registry says how, nothing is shown to it.
-        let wallet = Wallet::place(
-            &base,
-            Credentials {
-                bearer_token: credentials.bearer_token.clone(),
-                authorities: credentials.authorities.clone(),
-                ..Credentials::default()
-            },
-        );
+        if let Some((username, password)) = account {
+            credentials.username = Some(username);
+            credentials.password = Some(password);
+            credentials.bearer_token = None;
+        }
+        // The user name and password are withheld until the registry sends a challenge.
+        let auth = CredentialScope::bearer(&base, credentials.bearer_token.clone(), &credentials);
         Ok(Self {
-            web,
+            http,
             name,
             credentials,
-            wallet,
+            auth,
             deadline,
             base,
         })
     }
 
-    async fn get(&mut self, path: &str, accept: &'static str) -> Result<Response, Fault> {
+    async fn get(&mut self, path: &str, accept: &'static str) -> Result<Response> {
         let address = self.base.join(path)?;
-        let ask = || Request::get(self.deadline).with(header::ACCEPT, accept);
-        let answer = self.web.send(&address, &self.wallet, ask()).await?;
-        let answer =
-            if answer.status == StatusCode::UNAUTHORIZED && answer.address.origin() == self.base.origin() {
-                let again = ask();
-                self.log_in(&answer).await?;
-                self.web.send(&address, &self.wallet, again).await?
-            } else {
-                answer
-            };
-        if answer.status.is_success() {
-            Ok(answer)
-        } else {
-            Err(answer.failure())
+        let request = Request::get(self.deadline).with(header::ACCEPT, accept);
+        let mut response = self.http.send(&address, &self.auth, request.clone()).await?;
+        if response.status == StatusCode::UNAUTHORIZED && response.address.origin() == self.base.origin() {
+            self.log_in(&response).await?;
+            response = self.http.send(&address, &self.auth, request).await?;
         }
+        response.error_for_status()
     }
 
-    /// Does what the registry asks for: an account at once, or a token from where it says.
-    async fn log_in(&mut self, refusal: &Response) -> Result<(), Fault> {
-        let challenge = refusal
-            .headers
-            .get(header::WWW_AUTHENTICATE)
-            .and_then(|value| value.to_str().ok());
-        let Some(challenge) = challenge else {
-            return Err(refusal.failure());
+    /// Answers a `WWW-Authenticate` challenge with Basic credentials, or with a token from the realm that it names.
+    async fn log_in(&mut self, unauthorized: &Response) -> Result<()> {
+        let Some(challenge) = unauthorized.header(header::WWW_AUTHENTICATE) else {
+            return Err(unauthorized.failure());
         };
         let (scheme, rest) = challenge.split_once(' ').unwrap_or((challenge, ""));
         let account = Credentials {
@@ -144,18 +116,18 @@ impl<'a> Repository<'a> {
         };
         if scheme.eq_ignore_ascii_case("basic") {
             if account.authorization().is_none() {
-                return Err(refusal.failure());
+                return Err(unauthorized.failure());
             }
-            self.wallet = Wallet::place(&self.base, account);
+            self.auth = CredentialScope::for_origin(&self.base, account);
             return Ok(());
         }
-        let parts = challenge_parts(rest);
+        let parts = parse_challenge(rest);
         let realm = parts
             .get("realm")
             .filter(|_| scheme.eq_ignore_ascii_case("bearer"));
-        let mut realm = Address::parse(realm.ok_or_else(|| refusal.failure())?)?;
+        let mut realm = Address::parse(realm.ok_or_else(|| unauthorized.failure())?)?;
         if realm.scheme != "https" && realm.origin() != self.base.origin() {
-            return Err(Fault::refused(format!(
+            return Err(FetchError::refused(format!(
                 "{} requests authentication at {realm}, which is not encrypted. The token service must use \
                  HTTPS.",
                 self.base
@@ -166,154 +138,142 @@ impl<'a> Repository<'a> {
             .get("service")
             .map(|service| format!("service={}&", encode(service)));
         realm.query = Some(format!("{}scope={}", service.unwrap_or_default(), encode(&scope)));
-        // It is the registry's own account that its own token server is shown.
-        let wallet = Wallet::place(&realm, account);
-        let mut answer = self
-            .web
-            .send(&realm, &wallet, Request::get(self.deadline))
-            .await?;
-        if !answer.status.is_success() {
-            return Err(answer.failure());
-        }
+        // The registry delegates authentication to this token service, which therefore receives its credentials.
+        let auth = CredentialScope::for_origin(&realm, account);
+        let mut response = self
+            .http
+            .send(&realm, &auth, Request::get(self.deadline))
+            .await?
+            .error_for_status()?;
         #[derive(Deserialize)]
         struct Token {
             token: Option<String>,
             access_token: Option<String>,
         }
-        let body = answer.small(LARGEST_MANIFEST).await?;
+        let body = response.read_limited(MAX_DOCUMENT_BYTES).await?;
         let token = serde_json::from_slice::<Token>(&body).ok();
         let token = token.and_then(|token| token.token.or(token.access_token));
         let token = token.ok_or_else(|| {
-            Fault::denied(format!(
+            FetchError::denied(format!(
                 "{realm} returned no access token for {}. Check the registry credentials.",
                 self.base
             ))
         })?;
-        self.wallet = Wallet::place(
-            &self.base,
-            Credentials {
-                authorities: self.credentials.authorities.clone(),
-                ..Credentials::bearer(token)
-            },
-        );
+        self.auth = CredentialScope::bearer(&self.base, Some(token), &self.credentials);
         Ok(())
     }
 
-    /// A manifest with its digest.
-    pub(super) async fn manifest(&mut self, reference: &OciReference) -> Result<(String, Manifest), Fault> {
-        let (reference, promised) = match reference {
+    /// Downloads and parses a manifest, and returns it with its digest.
+    pub(super) async fn manifest(&mut self, reference: &OciReference) -> Result<(String, Manifest)> {
+        let (reference, expected) = match reference {
             OciReference::Tag(tag) => (tag.clone(), None),
             OciReference::Digest(digest) => (digest.clone(), Some(digest)),
             OciReference::Semver(range) => (self.newest(range).await?, None),
         };
-        let sound = |c: char| c.is_ascii_alphanumeric() || "._-:".contains(c);
-        if reference.is_empty() || reference.len() > 200 || !reference.chars().all(sound) {
-            let reference = shown(&reference);
-            return Err(Fault::asked(format!(
+        let is_allowed = |c: char| c.is_ascii_alphanumeric() || "._-:".contains(c);
+        if reference.is_empty() || reference.len() > 200 || !reference.chars().all(is_allowed) {
+            let reference = quoted(&reference);
+            return Err(FetchError::invalid(format!(
                 "{reference} is not a valid OCI tag or digest."
             )));
         }
         let accept = "application/vnd.oci.image.manifest.v1+json, application/vnd.docker.distribution.manifest.v2+json";
         let (digest, bytes) = self.document(&reference, accept).await?;
-        if promised.is_some_and(|promised| *promised != digest) {
-            return Err(self.changed(&digest, &reference));
+        if expected.is_some_and(|expected| *expected != digest) {
+            return Err(self.digest_mismatch(&digest, &reference));
         }
         let manifest = serde_json::from_slice::<Manifest>(&bytes).map_err(|_| {
-            Fault::refused(format!(
+            FetchError::refused(format!(
                 "Manifest {reference} of {} is not a valid OCI manifest.",
                 self.base
             ))
         })?;
         let kind = &manifest.media_type;
         if !kind.is_empty() && kind != MANIFEST && kind != DOCKER_MANIFEST {
-            return Err(Fault::asked(format!(
+            return Err(FetchError::invalid(format!(
                 "Reference {reference} of {} has the unsupported media type {}. Refer to a single artifact \
                  manifest instead of an image index.",
                 self.base,
-                shown(kind)
+                quoted(kind)
             )));
         }
         Ok((digest, manifest))
     }
 
-    /// A manifest or an index as it came, with its digest.
+    /// Returns the digest and raw bytes of a manifest or index.
     pub(crate) async fn document(
         &mut self,
         reference: &str,
         accept: &'static str,
-    ) -> Result<(String, Vec<u8>), Fault> {
-        let mut answer = self.get(&format!("manifests/{reference}"), accept).await?;
-        let bytes = answer.small(LARGEST_MANIFEST).await?;
+    ) -> Result<(String, Vec<u8>)> {
+        let mut response = self.get(&format!("manifests/{reference}"), accept).await?;
+        let bytes = response.read_limited(MAX_DOCUMENT_BYTES).await?;
         Ok((format!("sha256:{}", hex::encode(Sha256::digest(&bytes))), bytes))
     }
 
-    pub(crate) fn changed(&self, digest: &str, reference: &str) -> Fault {
-        Fault::changed(format!(
+    pub(crate) fn digest_mismatch(&self, digest: &str, reference: &str) -> FetchError {
+        FetchError::changed(format!(
             "{} returned a manifest with digest {digest} instead of the requested {reference}.",
             self.base
         ))
     }
 
-    async fn newest(&mut self, range: &str) -> Result<String, Fault> {
-        let range_of = Range::parse(range)?;
+    async fn newest(&mut self, range: &str) -> Result<String> {
+        let parsed = SemverRange::parse(range)?;
         let tags = self.tags().await?;
-        range_of
+        parsed
             .newest(tags.iter().map(String::as_str))
             .map(str::to_owned)
             .ok_or_else(|| {
-                Fault::absent(format!(
+                FetchError::absent(format!(
                     "The repository {} has no tag with a version in the range {range:?}.",
                     self.base
                 ))
             })
     }
 
-    /// All tags.
-    pub(crate) async fn tags(&mut self) -> Result<Vec<String>, Fault> {
+    pub(crate) async fn tags(&mut self) -> Result<Vec<String>> {
         #[derive(Deserialize)]
         struct Page {
             tags: Option<Vec<String>>,
         }
         let mut tags = Vec::new();
         let mut next = Some("tags/list?n=1000".to_owned());
-        for _ in 0..MOST_PAGES {
+        for _ in 0..MAX_TAG_PAGES {
             let Some(path) = next.take() else { break };
-            let mut answer = self.get(&path, "application/json").await?;
-            let body = answer.small(LARGEST_MANIFEST).await?;
+            let mut response = self.get(&path, "application/json").await?;
+            let body = response.read_limited(MAX_DOCUMENT_BYTES).await?;
             let page: Page = serde_json::from_slice(&body)
-                .map_err(|_| Fault::refused(format!("{} returned an invalid tag list.", self.base)))?;
+                .map_err(|_| FetchError::refused(format!("{} returned an invalid tag list.", self.base)))?;
             tags.extend(page.tags.unwrap_or_default());
-            if tags.len() > MOST_TAGS {
-                return Err(Fault::refused(format!(
-                    "{} exceeds the limit of {MOST_TAGS} tags.",
+            if tags.len() > MAX_TAGS {
+                return Err(FetchError::refused(format!(
+                    "{} exceeds the limit of {MAX_TAGS} tags.",
                     self.base
                 )));
             }
-            next = next_page(answer.headers.get(header::LINK));
+            next = next_page(response.header(header::LINK));
         }
         Ok(tags)
     }
 
-    pub(crate) async fn blob(&mut self, digest: &str, file: &mut File, left: &mut u64) -> Result<(), Fault> {
-        let sound = digest
-            .strip_prefix("sha256:")
-            .is_some_and(|hex| hex.len() == 64 && hex.bytes().all(|b| b.is_ascii_hexdigit()));
-        if !sound {
-            return Err(Fault::asked(format!(
+    pub(crate) async fn blob(&mut self, digest: &str, file: &mut File, remaining: &mut u64) -> Result<()> {
+        if !is_sha256_digest(digest) {
+            return Err(FetchError::invalid(format!(
                 "{} has a layer with the unsupported digest {}. Only sha256 is supported.",
                 self.base,
-                shown(digest)
+                quoted(digest)
             )));
         }
-        let mut answer = self.get(&format!("blobs/{digest}"), "*/*").await?;
-        // What came counts, not what was said of it.
-        *left -= answer.save_part(file, *left).await?;
+        let mut response = self.get(&format!("blobs/{digest}"), "*/*").await?;
+        // Count the bytes received, because the size in the manifest is untrusted.
+        *remaining -= response.save_part(file, *remaining).await?;
         Ok(())
     }
 }
 
-/// `NAME="VALUE",…` of a challenge.
-fn challenge_parts(text: &str) -> BTreeMap<String, String> {
+/// Parses the `NAME="VALUE",…` parameters of a challenge.
+fn parse_challenge(text: &str) -> BTreeMap<String, String> {
     let mut parts = BTreeMap::new();
     let mut rest = text;
     while let Some((name, after)) = rest.split_once('=') {
@@ -328,9 +288,8 @@ fn challenge_parts(text: &str) -> BTreeMap<String, String> {
     parts
 }
 
-/// The address in `<…>; rel="next"`.
-fn next_page(link: Option<&HeaderValue>) -> Option<String> {
-    let link = link?.to_str().ok()?;
-    let (address, rest) = link.strip_prefix('<')?.split_once('>')?;
+/// Extracts the URL from a `Link` header of the form `<…>; rel="next"`.
+fn next_page(link: Option<&str>) -> Option<String> {
+    let (address, rest) = link?.strip_prefix('<')?.split_once('>')?;
     rest.contains("next").then(|| address.to_owned())
 }

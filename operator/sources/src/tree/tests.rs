@@ -4,44 +4,44 @@ use std::{
 };
 
 use super::*;
-use crate::FaultKind;
+use crate::{FetchErrorKind, digest_of_files};
 
-struct Made {
-    _place: tempfile::TempDir,
-    outcome: Result<Vec<String>, Fault>,
+struct BuiltTree {
+    root: tempfile::TempDir,
+    outcome: Result<Vec<String>, FetchError>,
     digest: String,
 }
 
-fn make_with(limits: &Limits, build: impl FnOnce(&mut Tree) -> Result<(), Fault>) -> Made {
-    let place = tempfile::tempdir().unwrap();
-    let folder = place.path().join("tree");
-    fs::create_dir(&folder).unwrap();
-    let mut tree = Tree::new(&folder, limits, Instant::now() + Duration::from_secs(60));
+fn build_with_limits(
+    limits: &Limits,
+    build: impl FnOnce(&mut TreeBuilder) -> Result<(), FetchError>,
+) -> BuiltTree {
+    let root = tempfile::tempdir().unwrap();
+    let dir = root.path().join("tree");
+    fs::create_dir(&dir).unwrap();
+    let mut tree = TreeBuilder::new(&dir, limits, Instant::now() + Duration::from_secs(60));
     let built = build(&mut tree).and_then(|()| tree.finish());
-    // Whatever it was, nothing lies beside the folder.
-    assert_eq!(fs::read_dir(place.path()).unwrap().count(), 1);
-    let found = digest(&folder).unwrap();
+    // Nothing may be written outside the tree, even after an error.
+    assert_eq!(fs::read_dir(root.path()).unwrap().count(), 1);
+    let on_disk = digest_of_files(&dir).unwrap();
     if let Ok(built) = &built {
-        assert_eq!(*built, found, "the digest is that of what lies there");
+        assert_eq!(*built, on_disk, "the digest must match the files on disk");
     }
     let mut names = Vec::new();
-    list(&folder, "", &mut names);
-    Made {
-        _place: place,
-        outcome: built.and_then(|_| crate::check_unpacked(&folder)).map(|()| names),
-        digest: found,
+    list(&dir, "", &mut names);
+    BuiltTree {
+        root,
+        outcome: built.and_then(|_| crate::check_unpacked(&dir)).map(|()| names),
+        digest: on_disk,
     }
 }
 
-fn make(build: impl FnOnce(&mut Tree) -> Result<(), Fault>) -> Made {
-    make_with(&Limits::default(), build)
+fn build_tree(build: impl FnOnce(&mut TreeBuilder) -> Result<(), FetchError>) -> BuiltTree {
+    build_with_limits(&Limits::default(), build)
 }
 
-fn list(folder: &Path, prefix: &str, names: &mut Vec<String>) {
-    let mut entries: Vec<_> = fs::read_dir(folder)
-        .unwrap()
-        .map(|entry| entry.unwrap())
-        .collect();
+fn list(dir: &Path, prefix: &str, names: &mut Vec<String>) {
+    let mut entries: Vec<_> = fs::read_dir(dir).unwrap().map(|entry| entry.unwrap()).collect();
     entries.sort_by_key(fs::DirEntry::file_name);
     for entry in entries {
         let name = format!("{prefix}{}", entry.file_name().to_str().unwrap());
@@ -53,21 +53,23 @@ fn list(folder: &Path, prefix: &str, names: &mut Vec<String>) {
     }
 }
 
-fn sound(want: &[&str], build: impl FnOnce(&mut Tree) -> Result<(), Fault>) {
-    assert_eq!(make(build).outcome.unwrap(), want);
+fn assert_files(want: &[&str], build: impl FnOnce(&mut TreeBuilder) -> Result<(), FetchError>) {
+    assert_eq!(build_tree(build).outcome.unwrap(), want);
 }
 
-fn refused(part: &str, build: impl FnOnce(&mut Tree) -> Result<(), Fault>) {
-    let fault = make(build).outcome.unwrap_err();
+fn assert_rejected(part: &str, build: impl FnOnce(&mut TreeBuilder) -> Result<(), FetchError>) {
+    let error = build_tree(build).outcome.unwrap_err();
     assert!(
-        fault.kind == FaultKind::Refused && fault.text.contains(part),
-        "{fault:?}"
+        error.kind == FetchErrorKind::Refused && error.text.contains(part),
+        "{error:?}"
     );
 }
 
 #[test]
-fn names_stay_inside() {
-    sound(&["a/b/c"], |tree| tree.file("./a//b/./c", false, &mut &b"x"[..]));
+fn paths_cannot_leave_the_tree() {
+    assert_files(&["a/b/c"], |tree| {
+        tree.add_file("./a//b/./c", false, &mut &b"x"[..])
+    });
     for (name, part) in [
         ("../x", "outside the package"),
         ("a/../../x", "outside the package"),
@@ -77,82 +79,82 @@ fn names_stay_inside() {
         ("a\0b", "control character"),
         ("", "empty name"),
     ] {
-        refused(part, |tree| tree.file(name, false, &mut &b"x"[..]));
+        assert_rejected(part, |tree| tree.add_file(name, false, &mut &b"x"[..]));
     }
-    refused("255 bytes", |tree| {
-        tree.file(&"n".repeat(256), false, &mut &b"x"[..])
+    assert_rejected("255 bytes", |tree| {
+        tree.add_file(&"n".repeat(256), false, &mut &b"x"[..])
     });
-    refused("4096 bytes", |tree| {
-        tree.file(&"n/".repeat(3000), false, &mut &b"x"[..])
+    assert_rejected("4096 bytes", |tree| {
+        tree.add_file(&"n/".repeat(3000), false, &mut &b"x"[..])
     });
-    refused("outside the package", |tree| tree.folder("../x"));
-    refused("outside the package", |tree| tree.link("../x", "y"));
+    assert_rejected("outside the package", |tree| tree.add_dir("../x"));
+    assert_rejected("outside the package", |tree| tree.add_link("../x", "y"));
 }
 
 #[test]
-fn nothing_is_there_twice() {
-    let file = |tree: &mut Tree, name: &str| tree.file(name, false, &mut &b"x"[..]);
-    refused("twice", |tree| file(tree, "a").and_then(|()| file(tree, "a")));
-    refused("both as a directory", |tree| {
+fn duplicate_paths_are_rejected() {
+    let file = |tree: &mut TreeBuilder, name: &str| tree.add_file(name, false, &mut &b"x"[..]);
+    assert_rejected("twice", |tree| file(tree, "a").and_then(|()| file(tree, "a")));
+    assert_rejected("both as a directory", |tree| {
         file(tree, "a").and_then(|()| file(tree, "a/b"))
     });
-    refused("twice", |tree| file(tree, "a/b").and_then(|()| file(tree, "a")));
-    refused("both as a directory", |tree| {
-        tree.link("a", "b").and_then(|()| file(tree, "a/x"))
+    assert_rejected("twice", |tree| file(tree, "a/b").and_then(|()| file(tree, "a")));
+    assert_rejected("both as a directory", |tree| {
+        tree.add_link("a", "b").and_then(|()| file(tree, "a/x"))
     });
     if cfg!(target_os = "linux") {
-        sound(&["A/x", "a/X", "a/x"], |tree| {
+        assert_files(&["A/x", "a/X", "a/x"], |tree| {
             ["a/x", "a/X", "A/x"]
                 .into_iter()
                 .try_for_each(|name| file(tree, name))
         });
     }
-    sound(&["a/x", "a/y"], |tree| {
+    assert_files(&["a/x", "a/y"], |tree| {
         file(tree, "a/x").and_then(|()| file(tree, "a/y"))
     });
 }
 
 #[test]
-fn links_become_what_they_lead_to_inside() {
-    let file = |tree: &mut Tree, name: &str| tree.file(name, false, &mut &b"x"[..]);
-    sound(&["a", "b", "c", "d/e"], |tree| {
-        tree.link("b", "a")?;
-        tree.link("c", "b")?;
-        tree.link("d/e", ".././c")?;
+fn internal_links_become_copies_of_their_targets() {
+    let file = |tree: &mut TreeBuilder, name: &str| tree.add_file(name, false, &mut &b"x"[..]);
+    assert_files(&["a", "b", "c", "d/e"], |tree| {
+        tree.add_link("b", "a")?;
+        tree.add_link("c", "b")?;
+        tree.add_link("d/e", ".././c")?;
         file(tree, "a")
     });
-    // A folder with the links that are in it.
-    sound(&["a/x", "a/y", "b/x", "b/y"], |tree| {
-        tree.link("b", "a")?;
-        tree.link("a/y", "x")?;
+    // A linked directory is copied with the links inside it.
+    assert_files(&["a/x", "a/y", "b/x", "b/y"], |tree| {
+        tree.add_link("b", "a")?;
+        tree.add_link("a/y", "x")?;
         file(tree, "a/x")
     });
-    // To nothing, and to each other.
-    sound(&["a"], |tree| {
-        tree.link("b", "none")?;
-        tree.link("c", "d")?;
-        tree.link("d", "c")?;
+    // Dangling and circular links are dropped.
+    assert_files(&["a"], |tree| {
+        tree.add_link("b", "none")?;
+        tree.add_link("c", "d")?;
+        tree.add_link("d", "c")?;
         file(tree, "a")
     });
     for target in ["/etc/passwd", "../x", "a/../../x"] {
-        refused("outside the package", |tree| tree.link("b", target));
+        assert_rejected("outside the package", |tree| tree.add_link("b", target));
     }
-    refused("cycle", |tree| {
-        file(tree, "a/x").and_then(|()| tree.link("a/self", ".."))
+    assert_rejected("cycle", |tree| {
+        file(tree, "a/x").and_then(|()| tree.add_link("a/self", ".."))
     });
-    refused("cycle", |tree| {
-        file(tree, "a/x").and_then(|()| tree.link("a/self", "."))
+    assert_rejected("cycle", |tree| {
+        file(tree, "a/x").and_then(|()| tree.add_link("a/self", "."))
     });
-    // What links multiply counts.
+    // Copies count against the limits.
     let limits = Limits {
         files: 50,
         ..Limits::default()
     };
-    let bomb = make_with(&limits, |tree| {
+    let bomb = build_with_limits(&limits, |tree| {
         file(tree, "f0/x")?;
         for n in 0..20 {
-            tree.link(&format!("f{}/a", n + 1), &format!("../f{n}"))?;
-            tree.link(&format!("f{}/b", n + 1), &format!("../f{n}"))?;
+            tree.add_link(&format!("f{}/a", n + 1), &format!("../f{n}"))?;
+            tree.add_link(&format!("f{}/b", n + 1), &format!("../f{n}"))?;
         }
         Ok(())
     });
@@ -160,7 +162,7 @@ fn links_become_what_they_lead_to_inside() {
 }
 
 #[test]
-fn limits_hold_for_what_comes() {
+fn limits_apply_to_the_written_data() {
     let limits = Limits {
         unpacked_bytes: 100,
         file_bytes: 60,
@@ -168,88 +170,94 @@ fn limits_hold_for_what_comes() {
         path_depth: 3,
         ..Limits::default()
     };
-    let check = |part: &str, build: &dyn Fn(&mut Tree) -> Result<(), Fault>| {
-        let outcome = make_with(&limits, build).outcome;
+    let check = |part: &str, build: &dyn Fn(&mut TreeBuilder) -> Result<(), FetchError>| {
+        let outcome = build_with_limits(&limits, build).outcome;
         match part {
             "" => drop(outcome.unwrap()),
             part => assert!(outcome.as_ref().unwrap_err().text.contains(part), "{outcome:?}"),
         }
     };
-    check("", &|tree| tree.file("a/b/c", false, &mut &[0; 60][..]));
-    check("for one file", &|tree| tree.file("a", false, &mut &[0; 61][..]));
-    check("for one file", &|tree| tree.file("a", false, &mut io::repeat(0)));
+    check("", &|tree| tree.add_file("a/b/c", false, &mut &[0; 60][..]));
+    check("for one file", &|tree| {
+        tree.add_file("a", false, &mut &[0; 61][..])
+    });
+    check("for one file", &|tree| {
+        tree.add_file("a", false, &mut io::repeat(0))
+    });
     check("unpacked package exceeds", &|tree| {
-        tree.file("a", false, &mut &[0; 60][..])?;
-        tree.file("b", false, &mut &[0; 60][..])
+        tree.add_file("a", false, &mut &[0; 60][..])?;
+        tree.add_file("b", false, &mut &[0; 60][..])
     });
     check("limit of 3 files", &|tree| {
-        (0..4).try_for_each(|n| tree.folder(&n.to_string()))
+        (0..4).try_for_each(|n| tree.add_dir(&n.to_string()))
     });
-    check("limit of 3", &|tree| tree.file("a/b/c/d", false, &mut &b""[..]));
-    let slow = make_with(&limits, |tree| {
+    check("limit of 3", &|tree| {
+        tree.add_file("a/b/c/d", false, &mut &b""[..])
+    });
+    let slow = build_with_limits(&limits, |tree| {
         tree.deadline = Instant::now();
-        tree.file("a", false, &mut &b"x"[..])
+        tree.add_file("a", false, &mut &b"x"[..])
     });
     assert!(slow.outcome.unwrap_err().text.contains("longer than"));
 }
 
 #[test]
-fn the_digest_is_of_names_contents_and_programs() {
-    let one = |name: &str, text: &str, program: bool| {
-        make(|tree| tree.file(name, program, &mut text.as_bytes())).digest
+fn the_digest_covers_paths_contents_and_executable_bits() {
+    let digest_with = |name: &str, text: &str, executable: bool| {
+        build_tree(|tree| tree.add_file(name, executable, &mut text.as_bytes())).digest
     };
     let all = [
-        one("a", "x", false),
-        one("b", "x", false),
-        one("a", "y", false),
-        one("a", "x", true),
-        make(|_| Ok(())).digest,
+        digest_with("a", "x", false),
+        digest_with("b", "x", false),
+        digest_with("a", "y", false),
+        digest_with("a", "x", true),
+        build_tree(|_| Ok(())).digest,
     ];
     let different: std::collections::BTreeSet<&String> = all.iter().collect();
     assert_eq!(different.len(), all.len());
-    assert_eq!(one("a", "x", false), all[0]);
-    // Empty folders are no content.
-    let with_folder = make(|tree| {
-        tree.folder("empty")
-            .and_then(|()| tree.file("a", false, &mut &b"x"[..]))
+    assert_eq!(digest_with("a", "x", false), all[0]);
+    // Empty directories do not affect the digest.
+    let with_empty_dir = build_tree(|tree| {
+        tree.add_dir("empty")
+            .and_then(|()| tree.add_file("a", false, &mut &b"x"[..]))
     });
-    assert_eq!(with_folder.digest, all[0]);
+    assert_eq!(with_empty_dir.digest, all[0]);
 }
 
 #[test]
-fn folders_that_are_only_implied_are_counted_and_so_are_names() {
+fn implied_directories_and_path_lengths_count_against_limits() {
     let limits = Limits {
         files: 10,
         ..Limits::default()
     };
-    let fails = |build: &dyn Fn(&mut Tree) -> Result<(), Fault>| {
-        let made = make_with(&limits, build);
-        made.outcome.unwrap_err().text
+    let fails = |build: &dyn Fn(&mut TreeBuilder) -> Result<(), FetchError>| {
+        let built = build_with_limits(&limits, build);
+        built.outcome.unwrap_err().text
     };
-    let told = fails(&|tree| tree.file("a/b/c/d/e/f/g/h/i/j/k", false, &mut &b"x"[..]));
-    assert!(told.contains("limit of 10 files"), "{told}");
-    let made = make_with(&limits, |tree| {
-        tree.file("a/b/c/d/e/f/g/h/i/j", false, &mut &b"x"[..])
+    let message = fails(&|tree| tree.add_file("a/b/c/d/e/f/g/h/i/j/k", false, &mut &b"x"[..]));
+    assert!(message.contains("limit of 10 files"), "{message}");
+    let built = build_with_limits(&limits, |tree| {
+        tree.add_file("a/b/c/d/e/f/g/h/i/j", false, &mut &b"x"[..])
     });
-    assert_eq!(made.outcome.unwrap(), ["a/b/c/d/e/f/g/h/i/j"]);
+    assert_eq!(built.outcome.unwrap(), ["a/b/c/d/e/f/g/h/i/j"]);
     let long = vec!["n".repeat(250); 16].join("/");
-    let told = fails(&|tree| (0..5).try_for_each(|n| tree.link(&n.to_string(), &long)));
-    assert!(told.contains("combined length"), "{told}");
-    let told = fails(&|tree| tree.link("l", &"n/".repeat(3000)));
-    assert!(told.contains("longer than 4096 bytes"), "{told}");
+    let message = fails(&|tree| (0..5).try_for_each(|n| tree.add_link(&n.to_string(), &long)));
+    assert!(message.contains("combined length"), "{message}");
+    let message = fails(&|tree| tree.add_link("l", &"n/".repeat(3000)));
+    assert!(message.contains("longer than 4096 bytes"), "{message}");
 }
 
 #[test]
 fn an_omitted_entry_fails_only_the_directories_that_contain_it() {
-    let made = make(|tree| {
-        tree.file("good/main.tf", false, &mut &b"x"[..])?;
-        tree.file("icons/Icon\r", false, &mut &b"x"[..])?;
-        tree.link("shared/main.tf", "/opt/main.tf")?;
-        tree.link("chained/main.tf", "../shared/main.tf")?;
-        tree.link("copied", "shared")?;
-        tree.link("loop/up", "..")
+    let built = build_tree(|tree| {
+        tree.add_file("good/main.tf", false, &mut &b"x"[..])?;
+        tree.add_file("icons/Icon\r", false, &mut &b"x"[..])?;
+        tree.add_link("shared/main.tf", "/opt/main.tf")?;
+        tree.add_link("chained/main.tf", "../shared/main.tf")?;
+        tree.add_link("copied", "shared")?;
+        tree.add_link("loop/up", "..")
     });
-    let check = |directory: &str| crate::check_unpacked(&made._place.path().join("tree").join(directory));
+    let check = |directory: &str| crate::check_unpacked(&built.root.path().join("tree").join(directory));
     assert_eq!(check("good"), Ok(()));
     for (directory, part) in [
         ("icons", "control character"),
@@ -262,7 +270,7 @@ fn an_omitted_entry_fails_only_the_directories_that_contain_it() {
         assert!(error.text.contains(part), "{directory}: {error}");
     }
     assert_eq!(
-        crate::omitted_entries(&made._place.path().join("tree")).unwrap(),
+        crate::omitted_entries(&built.root.path().join("tree")).unwrap(),
         [
             "chained/main.tf",
             "copied",

@@ -1,7 +1,7 @@
 //! State backends over TLS with a private CA. The end-to-end tests compare the other settings with Terraform.
 
 use ashlar_port::{AccessKey, HttpBackend, S3Backend, SecretString};
-use ashlar_sources::{BackendClient, BackendEnvironment, Limits, Reach};
+use ashlar_sources::{BackendClient, BackendEnvironment, EgressPolicy, Limits};
 
 use crate::server::{Server, answer, redirect};
 
@@ -43,7 +43,7 @@ fn s3(endpoint: &str) -> S3Backend {
 }
 
 fn client() -> BackendClient {
-    BackendClient::new(Limits::default(), Reach::everything()).unwrap()
+    BackendClient::new(Limits::default(), EgressPolicy::unrestricted()).unwrap()
 }
 
 #[tokio::test]

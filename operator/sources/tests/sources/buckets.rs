@@ -1,21 +1,19 @@
-//! Stand-ins for S3 and for Google's storage, which check how they are asked.
+//! Bucket sources, against mocks of S3 and Google Cloud Storage that verify each request.
 
 use ashlar_addr::Constraints;
 use ashlar_config::source::ModuleSource;
-use ashlar_sources::{Credentials, FaultKind, Keyring};
+use ashlar_sources::{Credentials, FetchErrorKind, Keyring};
 use hmac::{Hmac, Mac};
 use sha2::{Digest, Sha256};
 
 use crate::{
-    files,
+    file_map, files, fixture,
     pack::zip,
-    place,
-    server::{Asked, Server, answer, with},
-    some,
+    server::{RecordedRequest, Server, answer, with},
 };
 
 /// Computes the SigV4 signature from the request as it was received, as S3 does.
-fn expected_signature(request: &Asked) -> String {
+fn expected_signature(request: &RecordedRequest) -> String {
     let names = "host;x-amz-content-sha256;x-amz-date;x-amz-security-token";
     let headers: Vec<_> = names
         .split(';')
@@ -44,19 +42,19 @@ fn expected_signature(request: &Asked) -> String {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn s3_is_asked_with_signatures() {
-    let place = place();
-    let server = Server::start(|asked| {
-        if let Some(authorization) = asked.header("authorization") {
-            assert!(authorization.ends_with(&expected_signature(asked)));
+async fn s3_requests_are_signed() {
+    let fixture = fixture();
+    let server = Server::start(|request| {
+        if let Some(authorization) = request.header("authorization") {
+            assert!(authorization.ends_with(&expected_signature(request)));
             assert!(authorization.starts_with("AWS4-HMAC-SHA256 Credential=KEY/"), "{authorization}");
             assert!(authorization.contains("/eu-test-1/s3/aws4_request, SignedHeaders=host;x-amz-content-sha256;x-amz-date;x-amz-security-token, "));
-            assert_eq!(asked.header("x-amz-security-token"), Some("TOKEN"));
-        } else if !asked.path.starts_with("/open/") {
+            assert_eq!(request.header("x-amz-security-token"), Some("TOKEN"));
+        } else if !request.path.starts_with("/open/") {
             return answer(403, "");
         }
         let key = "<Contents><Key>dir/";
-        match (&*asked.path, &*asked.query) {
+        match (&*request.path, &*request.query) {
             ("/bucket/dir/m.zip", "") | ("/open/m.zip", "") => answer(200, zip(&[("main.tf", "zip")])),
             ("/bucket/dir/m.zip", "versionId=7") => answer(200, zip(&[("main.tf", "seven")])),
             ("/bucket", "list-type=2&prefix=dir%2F") => answer(200, format!(
@@ -74,71 +72,76 @@ async fn s3_is_asked_with_signatures() {
         }
     })
     .await;
-    let mut ring = Keyring::default();
+    let mut keyring = Keyring::default();
     let account = Credentials {
         access_key: Some(("KEY".to_owned(), "SECRET".to_owned(), Some("TOKEN".to_owned()))),
         ..Credentials::default()
     };
-    ring.add(&server.address.to_string(), account);
-    let fetch = async |path: &str, ring: &Keyring| {
+    keyring.add(&server.address.to_string(), account);
+    let fetch = async |path: &str, keyring: &Keyring| {
         let source = ModuleSource::parse(&format!("s3::{}", server.url(path)), false).unwrap();
-        let fetched = place
+        let fetched = fixture
             .fetcher
-            .module(&source, &Constraints::default(), ring, None, &|_, _| {})
+            .module(&source, &Constraints::default(), keyring, None, &|_, _| {})
             .await;
         fetched
             .map(|(content, _)| files(&content))
-            .map_err(|fault| fault.fault)
+            .map_err(|error| error.fault)
     };
     let region = "region=eu-test-1";
-    let zip = fetch(&format!("/bucket/dir/m.zip?{region}"), &ring)
+    let zip = fetch(&format!("/bucket/dir/m.zip?{region}"), &keyring)
         .await
         .unwrap();
-    assert_eq!(zip, some(&[("main.tf", "zip")]));
-    let seven = fetch(&format!("/bucket/dir/m.zip?{region}&version=7"), &ring)
+    assert_eq!(zip, file_map(&[("main.tf", "zip")]));
+    let seven = fetch(&format!("/bucket/dir/m.zip?{region}&version=7"), &keyring)
         .await
         .unwrap();
-    assert_eq!(seven, some(&[("main.tf", "seven")]));
-    let folder = fetch(&format!("/bucket/dir?{region}"), &ring).await.unwrap();
-    assert_eq!(folder, some(&[("a b.tf", "ab"), ("sub/c.tf", "c")]));
-    let nobody = Keyring::default();
-    let open = fetch("/open/m.zip", &nobody).await.unwrap();
-    assert_eq!(open, some(&[("main.tf", "zip")]));
-    for (path, ring, kind, part) in [
-        ("/bucket/dir/m.zip", &nobody, FaultKind::Denied, "403"),
-        ("/open/a%2F..%2Fm.zip", &nobody, FaultKind::Refused, "a/../m.zip"),
+    assert_eq!(seven, file_map(&[("main.tf", "seven")]));
+    let dir = fetch(&format!("/bucket/dir?{region}"), &keyring).await.unwrap();
+    assert_eq!(dir, file_map(&[("a b.tf", "ab"), ("sub/c.tf", "c")]));
+    let anonymous = Keyring::default();
+    let open = fetch("/open/m.zip", &anonymous).await.unwrap();
+    assert_eq!(open, file_map(&[("main.tf", "zip")]));
+    for (path, keyring, kind, part) in [
+        ("/bucket/dir/m.zip", &anonymous, FetchErrorKind::Denied, "403"),
+        (
+            "/open/a%2F..%2Fm.zip",
+            &anonymous,
+            FetchErrorKind::Refused,
+            "a/../m.zip",
+        ),
         (
             "/away/m.zip?region=eu-test-1",
-            &ring,
-            FaultKind::Asked,
+            &keyring,
+            FetchErrorKind::Asked,
             "eu-north-1",
         ),
         (
             "/bucket/none?region=eu-test-1",
-            &ring,
-            FaultKind::Absent,
+            &keyring,
+            FetchErrorKind::Absent,
             "No objects were found at s3://bucket/none",
         ),
     ] {
-        let fault = fetch(path, ring).await.unwrap_err();
-        assert!(fault.kind == kind && fault.text.contains(part), "{fault:?}");
+        let error = fetch(path, keyring).await.unwrap_err();
+        assert!(error.kind == kind && error.text.contains(part), "{error:?}");
     }
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn googles_storage_is_asked_as_whoever_there_is() {
-    let place = place();
-    let server = Server::start(|asked| {
-        if asked.path == "/token" {
-            let body = String::from_utf8(asked.body.clone()).unwrap();
+async fn gcs_requests_use_a_service_account_or_a_token() {
+    let fixture = fixture();
+    let server = Server::start(|request| {
+        if request.path == "/token" {
+            let body = String::from_utf8(request.body.clone()).unwrap();
             let jwt = body.split("assertion=").nth(1).unwrap();
             assert_eq!(jwt.split('.').count(), 3);
             return answer(200, r#"{"access_token":"t"}"#);
         }
-        if asked.header("authorization") != Some("Bearer t") {
+        if request.header("authorization") != Some("Bearer t") {
             return answer(401, "");
         }
-        match (&*asked.path, &*asked.query) {
+        match (&*request.path, &*request.query) {
             ("/storage/v1/b/bucket/o/dir%2Fm.zip", "alt=media") => answer(200, zip(&[("main.tf", "zip")])),
             ("/storage/v1/b/bucket/o", "prefix=dir%2F") => answer(
                 200,
@@ -154,16 +157,16 @@ async fn googles_storage_is_asked_as_whoever_there_is() {
     })
     .await;
     let fetch = async |path: &str, credentials: Credentials| {
-        let mut ring = Keyring::default();
-        ring.add(&server.address.to_string(), credentials);
+        let mut keyring = Keyring::default();
+        keyring.add(&server.address.to_string(), credentials);
         let source = ModuleSource::parse(&format!("gcs::{}", server.url(path)), false).unwrap();
-        let fetched = place
+        let fetched = fixture
             .fetcher
-            .module(&source, &Constraints::default(), &ring, None, &|_, _| {})
+            .module(&source, &Constraints::default(), &keyring, None, &|_, _| {})
             .await;
         fetched
             .map(|(content, _)| files(&content))
-            .map_err(|fault| fault.fault)
+            .map_err(|error| error.fault)
     };
     let key = std::process::Command::new("openssl")
         .args(["genpkey", "-algorithm", "RSA", "-quiet"])
@@ -179,15 +182,15 @@ async fn googles_storage_is_asked_as_whoever_there_is() {
         ..Credentials::default()
     };
     let zip = fetch("/storage/v1/bucket/dir/m.zip", account).await.unwrap();
-    assert_eq!(zip, some(&[("main.tf", "zip")]));
-    let folder = fetch("/storage/v1/bucket/dir", Credentials::bearer("t"))
+    assert_eq!(zip, file_map(&[("main.tf", "zip")]));
+    let dir = fetch("/storage/v1/bucket/dir", Credentials::bearer("t"))
         .await
         .unwrap();
-    assert_eq!(folder, some(&[("a.tf", "a"), ("b/c.tf", "c")]));
-    let fault = fetch("/storage/v1/bucket/dir/m.zip", Credentials::default())
+    assert_eq!(dir, file_map(&[("a.tf", "a"), ("b/c.tf", "c")]));
+    let error = fetch("/storage/v1/bucket/dir/m.zip", Credentials::default())
         .await
         .unwrap_err();
-    assert_eq!(fault.kind, FaultKind::Denied, "{fault}");
-    let fault = fetch("/bucket/m.zip", Credentials::default()).await.unwrap_err();
-    assert_eq!(fault.kind, FaultKind::Asked, "{fault}");
+    assert_eq!(error.kind, FetchErrorKind::Denied, "{error}");
+    let error = fetch("/bucket/m.zip", Credentials::default()).await.unwrap_err();
+    assert_eq!(error.kind, FetchErrorKind::Asked, "{error}");
 }

@@ -1,4 +1,4 @@
-//! Repositories made by the real git, and the real git as their server over HTTP (as a CGI program).
+//! Creates repositories with `git`, and serves them over HTTP with `git http-backend`.
 
 use std::{
     fs,
@@ -7,20 +7,20 @@ use std::{
     process::{Command, Stdio},
 };
 
-use crate::server::{Answer, Asked, Server, answer};
+use crate::server::{MockResponse, RecordedRequest, Server, answer};
 
-/// A repository that is worked in.
+/// A repository with a working tree.
 pub(crate) struct Work {
-    pub(crate) folder: PathBuf,
+    pub(crate) dir: PathBuf,
 }
 
 impl Work {
-    pub(crate) fn new(folder: PathBuf) -> Self {
-        fs::create_dir_all(&folder).unwrap();
-        let work = Self { folder };
-        work.git(&["init", "--quiet", "--initial-branch=main"]);
-        work.git(&["config", "uploadpack.allowAnySHA1InWant", "false"]);
-        work
+    pub(crate) fn new(dir: PathBuf) -> Self {
+        fs::create_dir_all(&dir).unwrap();
+        let repo = Self { dir };
+        repo.git(&["init", "--quiet", "--initial-branch=main"]);
+        repo.git(&["config", "uploadpack.allowAnySHA1InWant", "false"]);
+        repo
     }
 
     pub(crate) fn git(&self, arguments: &[&str]) -> String {
@@ -34,22 +34,22 @@ impl Work {
                 "protocol.file.allow=always",
             ])
             .args(arguments)
-            .current_dir(&self.folder)
+            .current_dir(&self.dir)
             .env("GIT_CONFIG_GLOBAL", "/dev/null")
             .output()
             .unwrap();
-        let told = String::from_utf8_lossy(&output.stderr).into_owned();
-        assert!(output.status.success(), "git {arguments:?}: {told}");
+        let stderr = String::from_utf8_lossy(&output.stderr).into_owned();
+        assert!(output.status.success(), "git {arguments:?}: {stderr}");
         String::from_utf8(output.stdout).unwrap().trim().to_owned()
     }
 
     pub(crate) fn write(&self, name: &str, text: &str) {
-        let path = self.folder.join(name);
+        let path = self.dir.join(name);
         fs::create_dir_all(path.parent().unwrap()).unwrap();
         fs::write(path, text).unwrap();
     }
 
-    /// Commits all; gives the commit.
+    /// Commits all files and returns the commit ID.
     pub(crate) fn commit(&self) -> String {
         self.git(&["add", "--all"]);
         self.git(&["commit", "--quiet", "--allow-empty", "--message", "x"]);
@@ -57,27 +57,27 @@ impl Work {
     }
 }
 
-/// Serves the repositories in a folder; with an account that is wanted, if any.
+/// Serves the repositories in `root`. If `account` is set, requests must authenticate with that `USER:PASSWORD`.
 pub(crate) async fn serve(root: &Path, account: Option<&'static str>) -> Server {
     let root = root.to_owned();
-    Server::start(move |asked| {
+    Server::start(move |request| {
         if let Some(account) = account {
             use base64::Engine;
             let want = format!(
                 "Basic {}",
                 base64::engine::general_purpose::STANDARD.encode(account)
             );
-            if asked.header("authorization") != Some(&want) {
+            if request.header("authorization") != Some(&want) {
                 return crate::server::with(answer(401, "who?"), "www-authenticate", "Basic realm=\"x\"");
             }
         }
-        http_backend(&root, asked)
+        http_backend(&root, request)
     })
     .await
 }
 
-/// `git http-backend`.
-pub(crate) fn http_backend(root: &Path, asked: &Asked) -> Answer {
+/// Handles a request by running `git http-backend` as a CGI program.
+pub(crate) fn http_backend(root: &Path, request: &RecordedRequest) -> MockResponse {
     let mut child = Command::new("git")
         .arg("http-backend")
         .env("GIT_PROJECT_ROOT", root)
@@ -85,16 +85,16 @@ pub(crate) fn http_backend(root: &Path, asked: &Asked) -> Answer {
         .env("GIT_CONFIG_COUNT", "1")
         .env("GIT_CONFIG_KEY_0", "safe.directory")
         .env("GIT_CONFIG_VALUE_0", "*")
-        .env("PATH_INFO", &asked.path)
-        .env("QUERY_STRING", &asked.query)
-        .env("REQUEST_METHOD", &asked.method)
-        .env("CONTENT_TYPE", asked.header("content-type").unwrap_or_default())
-        .env("GIT_PROTOCOL", asked.header("git-protocol").unwrap_or_default())
+        .env("PATH_INFO", &request.path)
+        .env("QUERY_STRING", &request.query)
+        .env("REQUEST_METHOD", &request.method)
+        .env("CONTENT_TYPE", request.header("content-type").unwrap_or_default())
+        .env("GIT_PROTOCOL", request.header("git-protocol").unwrap_or_default())
         .stdin(Stdio::piped())
         .stdout(Stdio::piped())
         .spawn()
         .unwrap();
-    child.stdin.take().unwrap().write_all(&asked.body).unwrap();
+    child.stdin.take().unwrap().write_all(&request.body).unwrap();
     let output = child.wait_with_output().unwrap().stdout;
     let end = output.windows(4).position(|w| w == b"\r\n\r\n").unwrap();
     let (head, body) = output.split_at(end);
@@ -107,10 +107,10 @@ pub(crate) fn http_backend(root: &Path, asked: &Asked) -> Answer {
             _ => headers.push((name.to_owned(), value.to_owned())),
         }
     }
-    let mut answer = answer(status, body[4..].to_vec());
+    let mut response = answer(status, body[4..].to_vec());
     for (name, value) in headers {
         let name = http::HeaderName::from_bytes(name.as_bytes()).unwrap();
-        answer.headers_mut().insert(name, value.parse().unwrap());
+        response.headers_mut().insert(name, value.parse().unwrap());
     }
-    answer
+    response
 }

@@ -2,7 +2,7 @@
 
 use std::{fs, path::Path, process::Command};
 
-use ashlar_sources::{Credentials, FaultKind, GitPlace, Reference};
+use ashlar_sources::{Credentials, FetchErrorKind, GitSource, Reference};
 use base64::{
     Engine,
     engine::general_purpose::{STANDARD, URL_SAFE_NO_PAD},
@@ -10,9 +10,9 @@ use base64::{
 use serde_json::{Value, json};
 
 use crate::{
+    fixture,
     git_server::{Work, http_backend},
-    place,
-    server::{Asked, Server, answer},
+    server::{RecordedRequest, Server, answer},
 };
 
 fn openssl(directory: &Path, arguments: &str) -> bool {
@@ -22,7 +22,7 @@ fn openssl(directory: &Path, arguments: &str) -> bool {
 }
 
 /// Whether the request has a current token of app 7.
-fn is_from_app(directory: &Path, request: &Asked) -> bool {
+fn is_from_app(directory: &Path, request: &RecordedRequest) -> bool {
     let jwt = request
         .header("authorization")
         .unwrap()
@@ -51,11 +51,11 @@ fn is_from_app(directory: &Path, request: &Asked) -> bool {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn an_app_fetches_with_a_read_only_installation_token() {
-    let place = place();
-    let root = place.root.path().to_owned();
-    let work = Work::new(root.join("repos/r"));
-    work.write("main.tf", "");
-    let commit = work.commit();
+    let fixture = fixture();
+    let root = fixture.root.path().to_owned();
+    let repo = Work::new(root.join("repos/r"));
+    repo.write("main.tf", "");
+    let commit = repo.commit();
     assert!(openssl(&root, "genrsa -traditional -out key.pem 2048"));
     let key = fs::read(root.join("key.pem")).unwrap();
     let (server, authority) = Server::start_tls(move |request| {
@@ -85,8 +85,8 @@ async fn an_app_fetches_with_a_read_only_installation_token() {
             ("ca.crt", authority.clone()),
         ];
         let credentials = Credentials::from_secret(&data.map(|(key, value)| (key.to_owned(), value)).into());
-        let repository = GitPlace::new(server.url("/r/.git"), Reference::Head);
-        place.fetcher.git(&repository, &credentials.unwrap()).await
+        let repository = GitSource::new(server.url("/r/.git"), Reference::Head);
+        fixture.fetcher.git(&repository, &credentials.unwrap()).await
     };
     let (by_id, by_owner) = ("githubAppInstallationID", "githubAppInstallationOwner");
     for installation in [(by_id, "42"), (by_owner, "team"), (by_owner, "me")] {
@@ -98,7 +98,7 @@ async fn an_app_fetches_with_a_read_only_installation_token() {
         ("7", (by_owner, "other")),
     ] {
         let error = fetch(id, installation).await.unwrap_err();
-        assert_eq!(error.kind, FaultKind::Denied);
+        assert_eq!(error.kind, FetchErrorKind::Denied);
         assert!(
             error.text.contains("Failed to authenticate as a GitHub App"),
             "{error}"

@@ -1,58 +1,60 @@
-//! Servers that send without an end, too slowly, or not at all.
+//! Servers that respond endlessly, too slowly, or not at all.
 
 use std::time::{Duration, Instant};
 
 use ashlar_addr::Constraints;
 use ashlar_config::source::ModuleSource;
-use ashlar_sources::{Credentials, Fault, FaultKind, GitPlace, Keyring, Limits, Reference};
+use ashlar_sources::{Credentials, FetchError, FetchErrorKind, GitSource, Keyring, Limits, Reference};
 use tokio::{
     io::{AsyncReadExt, AsyncWriteExt},
     net::TcpListener,
     task::JoinHandle,
 };
 
-use crate::{place_with, server::Server, server::redirect};
+use crate::{fixture_with, server::Server, server::redirect};
 
-/// Says the head, then the same piece again and again, with a pause between.
-struct Raw {
+/// Sends a response head, then repeats one chunk with pauses.
+struct EndlessServer {
     address: std::net::SocketAddr,
     task: JoinHandle<()>,
 }
 
-impl Drop for Raw {
+impl Drop for EndlessServer {
     fn drop(&mut self) {
         self.task.abort();
     }
 }
 
-async fn raw(head: &str, piece: Vec<u8>, pause: Duration) -> Raw {
+async fn endless_server(head: &str, chunk: Vec<u8>, pause: Duration) -> EndlessServer {
     let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
     let address = listener.local_addr().unwrap();
     let head = head.to_owned();
     let task = tokio::spawn(async move {
         while let Ok((mut stream, _)) = listener.accept().await {
-            let (head, piece) = (head.clone(), piece.clone());
+            let (head, chunk) = (head.clone(), chunk.clone());
             tokio::spawn(async move {
-                let mut asked = [0; 4096];
-                if stream.read(&mut asked).await.is_err() || stream.write_all(head.as_bytes()).await.is_err()
+                let mut request = [0; 4096];
+                if stream.read(&mut request).await.is_err()
+                    || stream.write_all(head.as_bytes()).await.is_err()
                 {
                     return;
                 }
-                while stream.write_all(&piece).await.is_ok() {
+                while stream.write_all(&chunk).await.is_ok() {
                     tokio::time::sleep(pause).await;
                 }
             });
         }
     });
-    Raw { address, task }
+    EndlessServer { address, task }
 }
 
-const ENDLESS: &str = "HTTP/1.1 200 OK\r\ncontent-type: application/x-git-upload-pack-advertisement\r\n\r\n";
+const HEAD_WITHOUT_LENGTH: &str =
+    "HTTP/1.1 200 OK\r\ncontent-type: application/x-git-upload-pack-advertisement\r\n\r\n";
 
-async fn fetch(limits: Limits, path: &str, server: &str) -> Fault {
-    let place = place_with(limits);
+async fn fetch(limits: Limits, path: &str, server: &str) -> FetchError {
+    let fixture = fixture_with(limits);
     let source = ModuleSource::parse(&format!("{server}{path}"), false).unwrap();
-    let told = place
+    let result = fixture
         .fetcher
         .module(
             &source,
@@ -62,73 +64,76 @@ async fn fetch(limits: Limits, path: &str, server: &str) -> Fault {
             &|_, _| {},
         )
         .await;
-    let left = std::fs::read_dir(place.root.path().join("cache"))
+    let entries = std::fs::read_dir(fixture.root.path().join("cache"))
         .unwrap()
         .count();
-    assert_eq!(left, 2, "nothing half done is left");
-    told.unwrap_err().fault
+    assert_eq!(entries, 2, "no staging directory may remain");
+    result.unwrap_err().fault
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn an_endless_answer_is_cut_at_its_limit() {
-    let server = raw(ENDLESS, vec![b'x'; 64 << 10], Duration::ZERO).await;
+async fn an_endless_response_stops_at_the_size_limit() {
+    let server = endless_server(HEAD_WITHOUT_LENGTH, vec![b'x'; 64 << 10], Duration::ZERO).await;
     let url = format!("http://{}", server.address);
     let limits = || Limits {
         package_bytes: 1 << 20,
         ..Limits::default()
     };
     for (path, part) in [("/m.zip", "limit of 1 MiB"), ("/page", "limit of 1 MiB")] {
-        let fault = fetch(limits(), path, &url).await;
+        let error = fetch(limits(), path, &url).await;
         assert!(
-            fault.kind == FaultKind::Refused && fault.text.contains(part),
-            "{fault:?}"
+            error.kind == FetchErrorKind::Refused && error.text.contains(part),
+            "{error:?}"
         );
     }
-    // A length that is promised is not waited for.
-    let promising = raw(
+    // An excessive `Content-Length` fails without waiting for the body.
+    let oversized = endless_server(
         "HTTP/1.1 200 OK\r\ncontent-length: 999999999\r\n\r\n",
         vec![],
         Duration::from_secs(60),
     )
     .await;
-    let fault = fetch(limits(), "/m.zip", &format!("http://{}", promising.address)).await;
-    assert_eq!(fault.kind, FaultKind::Refused, "{fault:?}");
-    // A list of references without an end.
+    let error = fetch(limits(), "/m.zip", &format!("http://{}", oversized.address)).await;
+    assert_eq!(error.kind, FetchErrorKind::Refused, "{error:?}");
+    // An endless list of git references.
     let mut packet = b"fff0".to_vec();
     packet.extend(format!("{} refs/heads/", "a".repeat(40)).bytes());
     packet.resize(0xfff0, b'n');
-    let head = format!("{ENDLESS}0040{} HEAD\0side-band-64k\n", "a".repeat(40));
-    let endless = raw(&head, packet, Duration::ZERO).await;
-    let fault = fetch(limits(), "/r", &format!("git::http://{}", endless.address)).await;
-    assert_eq!(fault.kind, FaultKind::Refused, "{fault:?}");
+    let head = format!(
+        "{HEAD_WITHOUT_LENGTH}0040{} HEAD\0side-band-64k\n",
+        "a".repeat(40)
+    );
+    let endless = endless_server(&head, packet, Duration::ZERO).await;
+    let error = fetch(limits(), "/r", &format!("git::http://{}", endless.address)).await;
+    assert_eq!(error.kind, FetchErrorKind::Refused, "{error:?}");
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_slow_answer_ends_with_the_time() {
+async fn a_slow_response_times_out() {
     let limits = || Limits {
         time: Duration::from_millis(300),
         ..Limits::default()
     };
-    let drop_by_drop = raw(ENDLESS, vec![b'1'], Duration::from_millis(20)).await;
-    let silent = raw("", vec![], Duration::from_secs(60)).await;
-    for server in [&drop_by_drop, &silent] {
+    let slow = endless_server(HEAD_WITHOUT_LENGTH, vec![b'1'], Duration::from_millis(20)).await;
+    let silent = endless_server("", vec![], Duration::from_secs(60)).await;
+    for server in [&slow, &silent] {
         for (getter, path) in [
             ("", "/m.zip"),
             ("", "/page"),
             ("git::", "/r"),
             ("s3::", "/b/k.zip"),
         ] {
-            let begun = Instant::now();
-            let fault = fetch(limits(), path, &format!("{getter}http://{}", server.address)).await;
+            let started = Instant::now();
+            let error = fetch(limits(), path, &format!("{getter}http://{}", server.address)).await;
             assert!(
-                fault.text.contains("longer than the limit of 0.3 seconds"),
-                "{getter}{path}: {fault:?}"
+                error.text.contains("longer than the limit of 0.3 seconds"),
+                "{getter}{path}: {error:?}"
             );
-            assert!(begun.elapsed() < Duration::from_secs(5));
+            assert!(started.elapsed() < Duration::from_secs(5));
         }
     }
-    // So does a server of SSH that says nothing.
-    let place = place_with(limits());
+    // A silent SSH server also times out.
+    let fixture = fixture_with(limits());
     let credentials = Credentials {
         known_hosts: Some(format!(
             "* {}",
@@ -136,23 +141,23 @@ async fn a_slow_answer_ends_with_the_time() {
         )),
         ..Credentials::default()
     };
-    let repository = GitPlace::new(format!("ssh://git@{}/r", silent.address), Reference::Head);
-    let fault = place.fetcher.git(&repository, &credentials).await.unwrap_err();
+    let repository = GitSource::new(format!("ssh://git@{}/r", silent.address), Reference::Head);
+    let error = fixture.fetcher.git(&repository, &credentials).await.unwrap_err();
     assert!(
-        fault.text.contains("longer than the limit of 0.3 seconds"),
-        "{fault:?}"
+        error.text.contains("longer than the limit of 0.3 seconds"),
+        "{error:?}"
     );
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn redirects_have_an_end() {
-    let around = Server::start(|asked| redirect(&format!("{}x", asked.path))).await;
+async fn redirects_are_limited() {
+    let looping = Server::start(|request| redirect(&format!("{}x", request.path))).await;
     for path in ["/m.zip", "/page"] {
-        let fault = fetch(Limits::default(), path, &around.url("")).await;
+        let error = fetch(Limits::default(), path, &looping.url("")).await;
         assert!(
-            fault.kind == FaultKind::Refused && fault.text.contains("more than 10 times"),
-            "{fault:?}"
+            error.kind == FetchErrorKind::Refused && error.text.contains("more than 10 times"),
+            "{error:?}"
         );
     }
-    assert_eq!(around.asked().len(), 22);
+    assert_eq!(looping.asked().len(), 22);
 }

@@ -1,9 +1,9 @@
-//! Fetching from servers on this machine: real git over HTTP, SSH and files; the others are stand-ins that say so.
+//! Downloads from servers on loopback. The git tests use real git, and the other servers are mocks.
 
 #![allow(
     clippy::unwrap_used,
     clippy::panic,
-    reason = "a test that cannot go on has failed"
+    reason = "test helpers report failures by panicking"
 )]
 
 mod artifact;
@@ -22,43 +22,43 @@ mod ssh_server;
 
 use std::{collections::BTreeMap, fs, path::Path};
 
-use ashlar_sources::{Content, Fetcher, Limits, Reach};
+use ashlar_sources::{Content, EgressPolicy, Fetcher, Limits};
 use tempfile::TempDir;
 
-/// A folder for a test, with a fetcher that reaches this machine.
-struct Place {
+/// A temporary directory, and a fetcher that may connect to loopback.
+struct Fixture {
     root: TempDir,
     fetcher: Fetcher,
 }
 
-fn place() -> Place {
-    place_with(Limits::default())
+fn fixture() -> Fixture {
+    fixture_with(Limits::default())
 }
 
-fn place_with(limits: Limits) -> Place {
+fn fixture_with(limits: Limits) -> Fixture {
     let root = tempfile::tempdir().unwrap();
-    let reach = Reach::guarded(
+    let egress = EgressPolicy::restricted(
         ["127.0.0.0/8", "::1/128"]
             .map(|network| network.parse().unwrap())
             .to_vec(),
     );
-    let fetcher = Fetcher::new(root.path().join("cache"), limits, reach).unwrap();
-    Place { root, fetcher }
+    let fetcher = Fetcher::new(root.path().join("cache"), limits, egress).unwrap();
+    Fixture { root, fetcher }
 }
 
-/// The files of a content, with their texts.
+/// Reads the text of each downloaded file, by path.
 fn files(content: &Content) -> BTreeMap<String, String> {
     let mut all = BTreeMap::new();
-    gather(&content.folder, "", &mut all);
+    collect_files(&content.folder, "", &mut all);
     all
 }
 
-fn gather(folder: &Path, prefix: &str, all: &mut BTreeMap<String, String>) {
-    for entry in fs::read_dir(folder).unwrap() {
+fn collect_files(dir: &Path, prefix: &str, all: &mut BTreeMap<String, String>) {
+    for entry in fs::read_dir(dir).unwrap() {
         let entry = entry.unwrap();
         let name = format!("{prefix}{}", entry.file_name().to_str().unwrap());
         if entry.file_type().unwrap().is_dir() {
-            gather(&entry.path(), &format!("{name}/"), all);
+            collect_files(&entry.path(), &format!("{name}/"), all);
         } else {
             assert!(entry.file_type().unwrap().is_file(), "{name}");
             all.insert(name, fs::read_to_string(entry.path()).unwrap());
@@ -66,8 +66,7 @@ fn gather(folder: &Path, prefix: &str, all: &mut BTreeMap<String, String>) {
     }
 }
 
-/// Files as they are expected.
-fn some(files: &[(&str, &str)]) -> BTreeMap<String, String> {
+fn file_map(files: &[(&str, &str)]) -> BTreeMap<String, String> {
     files
         .iter()
         .map(|(name, text)| ((*name).to_owned(), (*text).to_owned()))

@@ -1,4 +1,4 @@
-//! Modules by their sources: from a stand-in for a registry of modules, from archives and from pages that name them.
+//! Module sources: registries, archives, redirect pages and pins.
 
 use std::sync::{
     Mutex,
@@ -7,50 +7,53 @@ use std::sync::{
 
 use ashlar_addr::Constraints;
 use ashlar_config::source::ModuleSource;
-use ashlar_sources::{Content, Credentials, FaultKind, Keyring, ModuleFault, Pin, Summary};
+use ashlar_sources::{Content, Credentials, FetchErrorKind, Keyring, ModuleError, ModuleErrorKind, Pin};
 
 use crate::{
-    Place, files,
+    Fixture, file_map, files, fixture,
     git_server::{Work, http_backend},
     pack::{tar, tar_gz, zip},
-    place,
     server::{Server, answer, redirect, with},
-    some,
 };
 
 async fn module(
-    place: &Place,
+    fixture: &Fixture,
     source: &str,
     version: &str,
-    ring: &Keyring,
+    keyring: &Keyring,
     pin: Option<&Pin>,
-) -> Result<(Content, Pin), ModuleFault> {
+) -> Result<(Content, Pin), ModuleError> {
     let constraints = match version {
         "" => Constraints::default(),
         version => version.parse().unwrap(),
     };
     let source = ModuleSource::parse(source, !version.is_empty()).unwrap();
-    place
+    fixture
         .fetcher
-        .module(&source, &constraints, ring, pin, &|_, _| {})
+        .module(&source, &constraints, keyring, pin, &|_, _| {})
         .await
 }
 
-fn faulty<T: std::fmt::Debug>(result: Result<T, ModuleFault>, summary: Summary, kind: FaultKind, part: &str) {
-    let fault = result.unwrap_err();
-    assert_eq!((fault.summary, fault.fault.kind), (summary, kind), "{fault:?}");
-    assert!(fault.fault.text.contains(part), "{fault:?}");
+fn assert_error<T: std::fmt::Debug>(
+    result: Result<T, ModuleError>,
+    summary: ModuleErrorKind,
+    kind: FetchErrorKind,
+    part: &str,
+) {
+    let error = result.unwrap_err();
+    assert_eq!((error.summary, error.fault.kind), (summary, kind), "{error:?}");
+    assert!(error.fault.text.contains(part), "{error:?}");
 }
 
-/// A stand-in for a registry of modules: the public one cannot be had here. It wants a token, and names packages by their
-/// address, by one beside its own, and in its answer's body.
+/// Starts a mock module registry that requires a token. It returns absolute and relative package locations, in a header
+/// or in the body.
 async fn registry(packages: String) -> (Server, Keyring) {
-    let (server, authority) = Server::start_tls(move |asked| {
+    let (server, authority) = Server::start_tls(move |request| {
         let json = |text: String| with(answer(200, text), "content-type", "application/json");
-        if asked.path != "/m.zip" && asked.header("authorization") != Some("Bearer t0ken") {
+        if request.path != "/m.zip" && request.header("authorization") != Some("Bearer t0ken") {
             return answer(401, "");
         }
-        match &*asked.path {
+        match &*request.path {
             "/.well-known/terraform.json" => json(r#"{"modules.v1":"/api/modules"}"#.to_owned()),
             "/api/modules/team/vpc/aws/versions" => {
                 let versions = [
@@ -72,12 +75,12 @@ async fn registry(packages: String) -> (Server, Keyring) {
             "/api/modules/team/empty/aws/versions" => json(r#"{"modules":[{"versions":[]}]}"#.to_owned()),
             "/api/modules/team/odd/aws/versions" => json("[]".to_owned()),
             "/api/modules/team/vpc/aws/0.8.0/download" => {
-                with(answer(204, ""), "x-terraform-get", "git::FILE:///etc")
+                with(answer(204, ""), "x-terraform-get", "git::FILE:///nonexistent")
             }
             "/api/modules/team/vpc/aws/0.9.0/download" => with(
                 answer(204, ""),
                 "x-terraform-get",
-                &format!("git::HTTP://{}/r", asked.header("host").unwrap()),
+                &format!("git::HTTP://{}/r", request.header("host").unwrap()),
             ),
             "/api/modules/team/vpc/aws/1.0.0/download" => {
                 with(answer(204, ""), "x-terraform-get", "../../../../../../m.zip")
@@ -91,11 +94,11 @@ async fn registry(packages: String) -> (Server, Keyring) {
                 json(r#"{"location":"/m.zip//*?archive=zip"}"#.to_owned())
             }
             "/api/modules/team/vpc/aws/2.0.0-beta1/download" => {
-                with(answer(204, ""), "x-terraform-get", "file:///etc")
+                with(answer(204, ""), "x-terraform-get", "file:///nonexistent")
             }
             "/m.zip" => {
                 assert_eq!(
-                    asked.header("authorization"),
+                    request.header("authorization"),
                     None,
                     "a registry's token is not for its packages"
                 );
@@ -105,34 +108,34 @@ async fn registry(packages: String) -> (Server, Keyring) {
         }
     })
     .await;
-    let mut ring = Keyring::default();
-    let trusting = Credentials {
+    let mut keyring = Keyring::default();
+    let ca_only = Credentials {
         authorities: Some(authority),
         ..Credentials::default()
     };
-    ring.add(&server.host(), trusting);
-    (server, ring.with_tokens(|_| Some("t0ken".to_owned())))
+    keyring.add(&server.host(), ca_only);
+    (server, keyring.with_tokens(|_| Some("t0ken".to_owned())))
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_registry_is_asked_for_the_newest_version_that_fits() {
-    let place = place();
-    let work = Work::new(place.root.path().join("repos/r"));
-    work.write("main.tf", "git");
-    let commit = work.commit();
-    work.git(&["tag", "v1.2.0"]);
-    let root = place.root.path().join("repos");
-    let (git, authority) = Server::start_tls(move |asked| http_backend(&root, asked)).await;
-    let (server, mut ring) = registry(format!("https://{}/r/.git", git.host())).await;
-    let trusting = Credentials {
+async fn the_newest_matching_registry_version_is_selected() {
+    let fixture = fixture();
+    let repo = Work::new(fixture.root.path().join("repos/r"));
+    repo.write("main.tf", "git");
+    let commit = repo.commit();
+    repo.git(&["tag", "v1.2.0"]);
+    let root = fixture.root.path().join("repos");
+    let (git, authority) = Server::start_tls(move |request| http_backend(&root, request)).await;
+    let (server, mut keyring) = registry(format!("https://{}/r/.git", git.host())).await;
+    let ca_only = Credentials {
         authorities: Some(authority),
         ..Credentials::default()
     };
-    ring.add(&git.host(), trusting);
+    keyring.add(&git.host(), ca_only);
     let host = server.host();
     let source = |name: &str| format!("{host}/team/{name}/aws");
 
-    let (content, pin) = module(&place, &source("vpc"), "1.0.0", &ring, None)
+    let (content, pin) = module(&fixture, &source("vpc"), "1.0.0", &keyring, None)
         .await
         .unwrap();
     assert_eq!(files(&content)["main.tf"], "zip");
@@ -140,127 +143,147 @@ async fn a_registry_is_asked_for_the_newest_version_that_fits() {
         (pin.source, pin.version.as_deref()),
         (source("vpc"), Some("1.0.0"))
     );
-    let (content, pin) = module(&place, &source("vpc"), "~> 1.2.0", &ring, None)
+    let (content, pin) = module(&fixture, &source("vpc"), "~> 1.2.0", &keyring, None)
         .await
         .unwrap();
-    assert_eq!(files(&content), some(&[("main.tf", "git")]));
+    assert_eq!(files(&content), file_map(&[("main.tf", "git")]));
     assert_eq!((pin.version.as_deref(), pin.revision), (Some("1.2.0"), commit));
-    let (_, pin) = module(&place, &format!("{}//sub", source("vpc")), ">= 1.0", &ring, None)
-        .await
-        .unwrap();
+    let (_, pin) = module(
+        &fixture,
+        &format!("{}//sub", source("vpc")),
+        ">= 1.0",
+        &keyring,
+        None,
+    )
+    .await
+    .unwrap();
     assert_eq!(
         (pin.version.as_deref(), &*pin.folder),
         (Some("1.10.0"), "top-1/sub")
     );
 
-    let check = async |name: &str, version: &str, summary: Summary, kind: FaultKind, part: &str| {
-        faulty(
-            module(&place, &source(name), version, &ring, None).await,
-            summary,
-            kind,
-            part,
-        );
-    };
+    let check =
+        async |name: &str, version: &str, summary: ModuleErrorKind, kind: FetchErrorKind, part: &str| {
+            assert_error(
+                module(&fixture, &source(name), version, &keyring, None).await,
+                summary,
+                kind,
+                part,
+            );
+        };
     check(
         "vpc",
         ">= 3.0",
-        Summary::NoneFits,
-        FaultKind::Absent,
+        ModuleErrorKind::NoneFits,
+        FetchErrorKind::Absent,
         "newest release is 1.10.0",
     )
     .await;
     check(
         "vpc",
         "2.0.0-beta1",
-        Summary::InvalidLocation,
-        FaultKind::Refused,
+        ModuleErrorKind::InvalidLocation,
+        FetchErrorKind::Refused,
         "local path",
     )
     .await;
     check(
         "vpc",
         "0.8.0",
-        Summary::InvalidLocation,
-        FaultKind::Refused,
+        ModuleErrorKind::InvalidLocation,
+        FetchErrorKind::Refused,
         "local path",
     )
     .await;
     check(
         "vpc",
         "0.9.0",
-        Summary::InvalidLocation,
-        FaultKind::Refused,
+        ModuleErrorKind::InvalidLocation,
+        FetchErrorKind::Refused,
         "not encrypted",
     )
     .await;
     check(
         "none",
         "1.0.0",
-        Summary::NotFound,
-        FaultKind::Absent,
+        ModuleErrorKind::NotFound,
+        FetchErrorKind::Absent,
         "team/none/aws",
     )
     .await;
     check(
         "empty",
         ">= 0.0.0",
-        Summary::NoVersions,
-        FaultKind::Absent,
+        ModuleErrorKind::NoVersions,
+        FetchErrorKind::Absent,
         "no release",
     )
     .await;
     check(
         "odd",
         "1.0.0",
-        Summary::InvalidResponse,
-        FaultKind::Refused,
+        ModuleErrorKind::InvalidResponse,
+        FetchErrorKind::Refused,
         "invalid version list",
     )
     .await;
-    let mut stranger = Keyring::default();
-    stranger.add(&host, ring_authority(&ring, &host));
-    let told = module(&place, &source("vpc"), "1.0.0", &stranger, None).await;
-    faulty(told, Summary::Inaccessible, FaultKind::Denied, "401");
+    let mut without_token = Keyring::default();
+    without_token.add(&host, ca_credentials(&keyring, &host));
+    let result = module(&fixture, &source("vpc"), "1.0.0", &without_token, None).await;
+    assert_error(
+        result,
+        ModuleErrorKind::Inaccessible,
+        FetchErrorKind::Denied,
+        "401",
+    );
 }
 
-/// What is trusted, without the token.
-fn ring_authority(ring: &Keyring, host: &str) -> Credentials {
+/// The host's CA certificate, without its token.
+fn ca_credentials(keyring: &Keyring, host: &str) -> Credentials {
     Credentials {
         bearer_token: None,
-        ..ring.for_host(host)
+        ..keyring.for_host(host)
     }
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_pin_brings_the_same_content_again_or_an_error() {
-    let first = place();
-    let work = Work::new(first.root.path().join("repos/r"));
-    work.write("main.tf", "one");
-    let commit = work.commit();
+async fn a_pin_yields_the_same_content_or_an_error() {
+    let first = fixture();
+    let repo = Work::new(first.root.path().join("repos/r"));
+    repo.write("main.tf", "one");
+    let commit = repo.commit();
     let root = first.root.path().join("repos");
-    let git = Server::start(move |asked| http_backend(&root, asked)).await;
+    let git = Server::start(move |request| http_backend(&root, request)).await;
     let source = format!("git::{}?ref=main", git.url("/r/.git"));
-    let ring = Keyring::default();
-    let (content, pin) = module(&first, &source, "", &ring, None).await.unwrap();
-    work.write("main.tf", "two");
-    work.commit();
-    // What is at hand is not asked for.
-    let asked = git.asked().len();
-    let (again, _) = module(&first, &source, "", &ring, Some(&pin)).await.unwrap();
-    assert_eq!((again.digest, git.asked().len()), (content.digest, asked));
-    // Elsewhere the commit is fetched, whatever the branch is now.
-    let second = place();
-    let (again, kept) = module(&second, &source, "", &ring, Some(&pin)).await.unwrap();
+    let keyring = Keyring::default();
+    let (content, pin) = module(&first, &source, "", &keyring, None).await.unwrap();
+    repo.write("main.tf", "two");
+    repo.commit();
+    // Cached content needs no request.
+    let requests_before = git.asked().len();
+    let (again, _) = module(&first, &source, "", &keyring, Some(&pin)).await.unwrap();
     assert_eq!(
-        (files(&again), &again.revision, &kept),
-        (some(&[("main.tf", "one")]), &commit, &pin)
+        (again.digest, git.asked().len()),
+        (content.digest, requests_before)
     );
-    let (new, _) = module(&second, &source, "", &ring, None).await.unwrap();
-    assert_eq!(files(&new), some(&[("main.tf", "two")]));
-    // Another reference is another source.
+    // With an empty cache, the pinned commit is fetched although the branch has moved.
+    let second = fixture();
+    let (again, new_pin) = module(&second, &source, "", &keyring, Some(&pin)).await.unwrap();
+    assert_eq!(
+        (files(&again), &again.revision, &new_pin),
+        (file_map(&[("main.tf", "one")]), &commit, &pin)
+    );
+    let (new, _) = module(&second, &source, "", &keyring, None).await.unwrap();
+    assert_eq!(files(&new), file_map(&[("main.tf", "two")]));
+    // The pin does not apply to a source with a different reference.
     let other = source.replace("ref=main", "ref=master");
-    let told = module(&second, &other, "", &ring, Some(&pin)).await;
-    faulty(told, Summary::Failed, FaultKind::Absent, "no tag or branch");
+    let result = module(&second, &other, "", &keyring, Some(&pin)).await;
+    assert_error(
+        result,
+        ModuleErrorKind::Failed,
+        FetchErrorKind::Absent,
+        "no tag or branch",
+    );
 
     let version = AtomicUsize::new(0);
     let archives = Server::start(move |_| {
@@ -269,27 +292,27 @@ async fn a_pin_brings_the_same_content_again_or_an_error() {
     })
     .await;
     let source = archives.url("/m.zip");
-    let (_, pin) = module(&first, &source, "", &ring, None).await.unwrap();
-    let told = module(&second, &source, "", &ring, Some(&pin)).await;
-    faulty(
-        told,
-        Summary::Failed,
-        FaultKind::Changed,
+    let (_, pin) = module(&first, &source, "", &keyring, None).await.unwrap();
+    let result = module(&second, &source, "", &keyring, Some(&pin)).await;
+    assert_error(
+        result,
+        ModuleErrorKind::Failed,
+        FetchErrorKind::Changed,
         "changed after it was pinned",
     );
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn archives_and_pages_are_packages() {
-    let place = place();
+async fn http_sources_resolve_archives_and_redirect_pages() {
+    let fixture = fixture();
     let plain = [("main.tf", "x"), ("sub/a.tf", "a")];
     let tarred = tar(&plain);
     let pack = |program: &str| {
-        let folder = tempfile::tempdir().unwrap();
-        std::fs::write(folder.path().join("f"), &tarred).unwrap();
+        let dir = tempfile::tempdir().unwrap();
+        std::fs::write(dir.path().join("f"), &tarred).unwrap();
         let output = std::process::Command::new(program)
             .arg("-c")
-            .arg(folder.path().join("f"))
+            .arg(dir.path().join("f"))
             .output()
             .unwrap();
         assert!(output.status.success(), "{program}");
@@ -305,12 +328,12 @@ async fn archives_and_pages_are_packages() {
     ];
     let sum = hex::encode(<sha2::Sha256 as sha2::Digest>::digest(&bodies[0].1));
     let list = format!("{sum}  m.zip\n");
-    let server = Server::start(move |asked| {
-        if let Some((_, body)) = bodies.iter().find(|(path, _)| *path == asked.path) {
+    let server = Server::start(move |request| {
+        if let Some((_, body)) = bodies.iter().find(|(path, _)| *path == request.path) {
             return answer(200, body.clone());
         }
-        match &*asked.path {
-            "/unnamed" if !asked.query.contains("terraform-get") => answer(200, bodies[0].1.clone()),
+        match &*request.path {
+            "/unnamed" if !request.query.contains("terraform-get") => answer(200, bodies[0].1.clone()),
             "/sums" => answer(200, list.clone()),
             "/page" => answer(
                 200,
@@ -325,8 +348,8 @@ async fn archives_and_pages_are_packages() {
         }
     })
     .await;
-    let ring = Keyring::default();
-    let fetch = async |path: &str| module(&place, &server.url(path), "", &ring, None).await;
+    let keyring = Keyring::default();
+    let fetch = async |path: &str| module(&fixture, &server.url(path), "", &keyring, None).await;
     for path in [
         "/m.zip",
         "/m.tar",
@@ -337,17 +360,17 @@ async fn archives_and_pages_are_packages() {
         "/unnamed?archive=zip",
     ] {
         let (content, _) = fetch(path).await.unwrap();
-        assert_eq!(files(&content), some(&plain), "{path}");
+        assert_eq!(files(&content), file_map(&plain), "{path}");
     }
     for path in ["/page", "/header"] {
         let (content, pin) = fetch(path).await.unwrap();
         assert_eq!(
             (files(&content), &*pin.folder),
-            (some(&[("a.tf", "a")]), ""),
+            (file_map(&[("a.tf", "a")]), ""),
             "{path}"
         );
     }
-    let (_, pin) = module(&place, &server.url("/m.zip//sub"), "", &ring, None)
+    let (_, pin) = module(&fixture, &server.url("/m.zip//sub"), "", &keyring, None)
         .await
         .unwrap();
     assert_eq!(pin.folder, "sub");
@@ -359,41 +382,42 @@ async fn archives_and_pages_are_packages() {
     for (path, kind, part) in [
         (
             &*format!("/m.zip?checksum={zeros}"),
-            FaultKind::Changed,
+            FetchErrorKind::Changed,
             "checksum",
         ),
         (
             &*format!("/m.tar?checksum=file:{sums}"),
-            FaultKind::Absent,
+            FetchErrorKind::Absent,
             "has no entry",
         ),
-        ("/m.zip?archive=rar", FaultKind::Asked, "rar"),
-        ("/m.gz", FaultKind::Asked, "single compressed file"),
-        ("/m.zip?archive=tar.gz", FaultKind::Refused, "corrupt"),
-        ("/loop", FaultKind::Refused, "redirect loop"),
-        ("/mute", FaultKind::Absent, "no module location"),
-        ("/nothing.zip", FaultKind::Absent, "404"),
-        ("/nothing", FaultKind::Absent, "404"),
+        ("/m.zip?archive=rar", FetchErrorKind::Asked, "rar"),
+        ("/m.gz", FetchErrorKind::Asked, "single compressed file"),
+        ("/m.zip?archive=tar.gz", FetchErrorKind::Refused, "corrupt"),
+        ("/loop", FetchErrorKind::Refused, "redirect loop"),
+        ("/mute", FetchErrorKind::Absent, "no module location"),
+        ("/nothing.zip", FetchErrorKind::Absent, "404"),
+        ("/nothing", FetchErrorKind::Absent, "404"),
     ] {
-        faulty(fetch(path).await, Summary::Failed, kind, part);
+        assert_error(fetch(path).await, ModuleErrorKind::Failed, kind, part);
     }
     let (_reserved, closed) = crate::server::closed_port();
+    let local = fixture.root.path().to_str().unwrap();
     for (source, part) in [
         (&*format!("hg::http://{closed}/x"), "Mercurial"),
         (&*format!("ssh://git@{closed}/x"), "git::"),
-        ("/etc", "local path"),
-        ("git::file:///etc", "local path"),
+        (local, "local path"),
+        (&*format!("git::file://{local}"), "local path"),
     ] {
-        let fault = module(&place, source, "", &ring, None).await.unwrap_err();
-        assert!(fault.fault.text.contains(part), "{fault:?}");
+        let error = module(&fixture, source, "", &keyring, None).await.unwrap_err();
+        assert!(error.fault.text.contains(part), "{error:?}");
     }
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn secrets_of_a_source_are_not_told() {
-    let place = place();
+async fn errors_and_callbacks_omit_secrets_in_the_source() {
+    let fixture = fixture();
     let server = Server::start(|_| answer(404, "")).await;
-    let ring = Keyring::default();
+    let keyring = Keyring::default();
     let notices = Mutex::new(Vec::new());
     for source in [
         server.url("/m.zip?token=s3cret").replace("//", "//me:s3cret@"),
@@ -409,19 +433,22 @@ async fn secrets_of_a_source_are_not_told() {
         let source = ModuleSource::parse(&source, false).unwrap();
         let notice =
             |name: &str, _: Option<&ashlar_addr::Version>| notices.lock().unwrap().push(name.to_owned());
-        let told = place
+        let result = fixture
             .fetcher
-            .module(&source, &Constraints::default(), &ring, None, &notice)
+            .module(&source, &Constraints::default(), &keyring, None, &notice)
             .await;
-        let told = format!("{:?} {:?}", told.unwrap_err(), notices.lock().unwrap());
-        assert!(!told.contains("s3cret") && !told.contains("czNjcmV0"), "{told}");
+        let result = format!("{:?} {:?}", result.unwrap_err(), notices.lock().unwrap());
+        assert!(
+            !result.contains("s3cret") && !result.contains("czNjcmV0"),
+            "{result}"
+        );
     }
     assert_eq!(notices.lock().unwrap().len(), 3);
 }
 
 #[tokio::test(flavor = "multi_thread")]
 async fn public_modules_can_come_from_opentofus_registry_with_the_same_pin() {
-    let (server, authority) = Server::start_tls(|asked| match asked.path.rsplit('/').next() {
+    let (server, authority) = Server::start_tls(|request| match request.path.rsplit('/').next() {
         Some("versions") => answer(200, r#"{"modules": [{"versions": [{"version": "1.0.0"}]}]}"#),
         Some("download") => answer(200, r#"{"location": "/m.tar.gz"}"#),
         _ => answer(200, tar_gz(&[("main.tf", "x")])),
@@ -433,23 +460,23 @@ async fn public_modules_can_come_from_opentofus_registry_with_the_same_pin() {
             [("modules.v1".to_owned(), server.url(&format!("/{host}/")))].into(),
         )
     });
-    let trusting = Credentials {
+    let ca_only = Credentials {
         authorities: Some(authority),
         ..Credentials::default()
     };
-    let ring = Keyring::default()
-        .with_fallback(move |_| Some(trusting.clone()))
+    let keyring = Keyring::default()
+        .with_fallback(move |_| Some(ca_only.clone()))
         .with_tokens(|host| Some(host.to_owned()))
         .with_services(services.into());
-    let (_, pin) = module(&place(), "team/vpc/aws", "1.0.0", &ring, None)
+    let (_, pin) = module(&fixture(), "team/vpc/aws", "1.0.0", &keyring, None)
         .await
         .unwrap();
 
-    let (mut opentofu, before) = (place(), server.asked().len());
+    let (mut opentofu, before) = (fixture(), server.asked().len());
     opentofu.fetcher = opentofu
         .fetcher
         .with_public_registry(ashlar_sources::PublicRegistry::OpenTofu);
-    let (_, again) = module(&opentofu, "team/vpc/aws", "1.0.0", &ring, Some(&pin))
+    let (_, again) = module(&opentofu, "team/vpc/aws", "1.0.0", &keyring, Some(&pin))
         .await
         .unwrap();
     assert_eq!(again, pin);

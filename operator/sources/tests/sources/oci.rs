@@ -1,16 +1,14 @@
-//! A stand-in for an OCI registry, with an account and tokens as registries have them.
+//! OCI sources, against a mock registry with token authentication.
 
 use std::collections::BTreeMap;
 
-use ashlar_sources::{Credentials, Fault, FaultKind, Limits, OciPlace, OciReference};
+use ashlar_sources::{Credentials, FetchError, FetchErrorKind, Limits, OciReference, OciSource};
 use sha2::{Digest, Sha256};
 
 use crate::{
-    Place, files,
+    Fixture, file_map, files, fixture, fixture_with,
     pack::{tar_gz, zip},
-    place, place_with,
     server::{Server, answer, redirect, with},
-    some,
 };
 
 const MANIFEST: &str = "application/vnd.oci.image.manifest.v1+json";
@@ -19,26 +17,26 @@ fn digest(bytes: &[u8]) -> String {
     format!("sha256:{}", hex::encode(Sha256::digest(bytes)))
 }
 
-/// Manifests by tag, and blobs; each layer with its media type and annotations.
+/// Manifests by tag or digest, and blobs by digest.
 #[derive(Default)]
-struct Store {
+struct MockRegistry {
     manifests: BTreeMap<String, Vec<u8>>,
     blobs: BTreeMap<String, Vec<u8>>,
 }
 
-impl Store {
+impl MockRegistry {
     fn push(&mut self, tag: &str, kind: &str, layers: &[(&str, &[u8], &str)]) -> String {
-        let mut told = Vec::new();
+        let mut descriptors = Vec::new();
         for (media_type, bytes, annotations) in layers {
             let (digest, size) = (digest(bytes), bytes.len());
-            told.push(format!(
+            descriptors.push(format!(
                 r#"{{"mediaType":"{media_type}","digest":"{digest}","size":{size},"annotations":{{{annotations}}}}}"#
             ));
             self.blobs.insert(digest, bytes.to_vec());
         }
         let manifest = format!(
             r#"{{"schemaVersion":2,"mediaType":"{kind}","artifactType":"x","layers":[{}]}}"#,
-            told.join(",")
+            descriptors.join(",")
         );
         let digest = digest(manifest.as_bytes());
         self.manifests
@@ -47,37 +45,37 @@ impl Store {
         digest
     }
 
-    /// Serves it; blobs come from elsewhere, where no token is to be seen.
+    /// Starts the registry and a separate blob server, which must never receive the token.
     async fn serve(self) -> (Server, Server) {
         let blobs = self.blobs;
-        let elsewhere = Server::start(move |asked| {
-            assert_eq!(asked.header("authorization"), None);
-            let blob = blobs.get(asked.path.trim_start_matches('/'));
+        let blob_server = Server::start(move |request| {
+            assert_eq!(request.header("authorization"), None);
+            let blob = blobs.get(request.path.trim_start_matches('/'));
             blob.map_or_else(|| answer(404, ""), |blob| answer(200, blob.clone()))
         })
         .await;
-        let place = elsewhere.url("/");
+        let blob_url = blob_server.url("/");
         let manifests = self.manifests;
-        let server = Server::start(move |asked| {
-            if asked.path == "/token" {
-                assert_eq!(asked.query, "service=s&scope=repository%3Ateam%2Fapp%3Apull");
-                return match asked.header("authorization") {
+        let server = Server::start(move |request| {
+            if request.path == "/token" {
+                assert_eq!(request.query, "service=s&scope=repository%3Ateam%2Fapp%3Apull");
+                return match request.header("authorization") {
                     Some("Basic bWU6czNjcmV0") => answer(200, r#"{"token":"t"}"#),
                     None => answer(200, r#"{"access_token":"anonymous"}"#),
                     Some(_) => answer(401, ""),
                 };
             }
-            if asked.header("authorization") != Some("Bearer t") {
-                let host = asked.header("host").unwrap();
+            if request.header("authorization") != Some("Bearer t") {
+                let host = request.header("host").unwrap();
                 let challenge = format!("Bearer realm=\"http://{host}/token\",service=\"s\",scope=\"x\"");
                 return with(answer(401, ""), "www-authenticate", &challenge);
             }
-            let path = asked.path.strip_prefix("/v2/team/app/").unwrap();
+            let path = request.path.strip_prefix("/v2/team/app/").unwrap();
             if let Some(reference) = path.strip_prefix("manifests/") {
-                let found = manifests.get(reference);
-                return found.map_or_else(|| answer(404, ""), |found| answer(200, found.clone()));
+                let manifest = manifests.get(reference);
+                return manifest.map_or_else(|| answer(404, ""), |manifest| answer(200, manifest.clone()));
             }
-            if path == "tags/list" && asked.query == "n=1000" {
+            if path == "tags/list" && request.query == "n=1000" {
                 let page = answer(200, r#"{"tags":["latest","v1.0.0"]}"#);
                 return with(
                     page,
@@ -88,55 +86,55 @@ impl Store {
             if path == "tags/list" {
                 return answer(200, r#"{"tags":["v1.1.0","v2.0.0"]}"#);
             }
-            redirect(&format!("{place}{}", path.strip_prefix("blobs/").unwrap()))
+            redirect(&format!("{blob_url}{}", path.strip_prefix("blobs/").unwrap()))
         })
         .await;
-        (server, elsewhere)
+        (server, blob_server)
     }
 }
 
 async fn fetch(
-    place: &Place,
+    fixture: &Fixture,
     server: &Server,
     reference: OciReference,
     account: &Credentials,
-) -> Result<(String, BTreeMap<String, String>), Fault> {
-    let artifact = OciPlace {
+) -> Result<(String, BTreeMap<String, String>), FetchError> {
+    let artifact = OciSource {
         url: format!("oci://{}/team/app", server.address),
         reference,
     };
-    let content = place.fetcher.oci(&artifact, account).await?;
+    let content = fixture.fetcher.oci(&artifact, account).await?;
     assert_eq!(
-        place.fetcher.oci_revision(&artifact, account).await?,
+        fixture.fetcher.oci_revision(&artifact, account).await?,
         content.revision
     );
     Ok((content.revision.clone(), files(&content)))
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn artifacts_of_several_makers_are_unpacked() {
-    let place = place();
+async fn flux_opentofu_and_oras_artifacts_are_unpacked() {
+    let fixture = fixture();
     let packed = tar_gz(&[("main.tf", "flux")]);
     let zipped = zip(&[("main.tf", "tofu")]);
-    let folder = tar_gz(&[("modules/a.tf", "a")]);
-    let mut store = Store::default();
-    let flux = store.push(
+    let dir = tar_gz(&[("modules/a.tf", "a")]);
+    let mut registry = MockRegistry::default();
+    let flux = registry.push(
         "v1.0.0",
         MANIFEST,
         &[("application/vnd.cncf.flux.content.v1.tar+gzip", &packed, "")],
     );
-    let tofu = store.push(
+    let tofu = registry.push(
         "v1.1.0",
         MANIFEST,
         &[("text/plain", b"x", ""), ("archive/zip", &zipped, "")],
     );
-    let oras = store.push(
+    let oras = registry.push(
         "oras",
         MANIFEST,
         &[
             (
                 "application/vnd.oci.image.layer.v1.tar+gzip",
-                &folder,
+                &dir,
                 r#""org.opencontainers.image.title":"modules","io.deis.oras.content.unpack":"true""#,
             ),
             (
@@ -146,24 +144,26 @@ async fn artifacts_of_several_makers_are_unpacked() {
             ),
         ],
     );
-    store.push("odd", MANIFEST, &[("application/json", b"{}", "")]);
-    store.push("index", "application/vnd.oci.image.index.v1+json", &[]);
-    store.push(
+    registry.push("odd", MANIFEST, &[("application/json", b"{}", "")]);
+    registry.push("index", "application/vnd.oci.image.index.v1+json", &[]);
+    registry.push(
         "out",
         MANIFEST,
         &[("text/plain", b"x", r#""org.opencontainers.image.title":"../x""#)],
     );
-    let (server, elsewhere) = store.serve().await;
-    let account = Credentials::account("me", "s3cret");
+    let (server, blob_server) = registry.serve().await;
+    let account = Credentials::basic("me", "s3cret");
     let tag = |tag: &str| OciReference::Tag(tag.to_owned());
     let check = async |reference: OciReference, revision: &str, want: &[(&str, &str)]| {
-        let (got, files) = fetch(&place, &server, reference.clone(), &account).await.unwrap();
-        assert_eq!((got.as_str(), files), (revision, some(want)), "{reference:?}");
+        let (got, files) = fetch(&fixture, &server, reference.clone(), &account)
+            .await
+            .unwrap();
+        assert_eq!((got.as_str(), files), (revision, file_map(want)), "{reference:?}");
     };
     check(tag("v1.0.0"), &flux, &[("main.tf", "flux")]).await;
-    let sent = elsewhere.asked().len();
+    let sent = blob_server.asked().len();
     check(OciReference::Digest(flux.clone()), &flux, &[("main.tf", "flux")]).await;
-    assert_eq!(elsewhere.asked().len(), sent, "what is there is not sent again");
+    assert_eq!(blob_server.asked().len(), sent, "the layer must be cached");
     check(
         OciReference::Semver("1.x".to_owned()),
         &tofu,
@@ -172,79 +172,83 @@ async fn artifacts_of_several_makers_are_unpacked() {
     .await;
     check(tag("oras"), &oras, &[("main.tf", "plain"), ("modules/a.tf", "a")]).await;
     for (reference, kind, part) in [
-        (tag("none"), FaultKind::Absent, "404"),
-        (tag("odd"), FaultKind::Asked, "no layer of a supported type"),
-        (tag("index"), FaultKind::Asked, "image index"),
-        (tag("out"), FaultKind::Refused, "outside the package"),
-        (tag("../x"), FaultKind::Asked, "not a valid OCI tag"),
+        (tag("none"), FetchErrorKind::Absent, "404"),
+        (tag("odd"), FetchErrorKind::Asked, "no layer of a supported type"),
+        (tag("index"), FetchErrorKind::Asked, "image index"),
+        (tag("out"), FetchErrorKind::Refused, "outside the package"),
+        (tag("../x"), FetchErrorKind::Asked, "not a valid OCI tag"),
         (
             OciReference::Semver("9.x".to_owned()),
-            FaultKind::Absent,
+            FetchErrorKind::Absent,
             "no tag",
         ),
     ] {
-        let fault = fetch(&place, &server, reference, &account).await.unwrap_err();
-        assert!(fault.kind == kind && fault.text.contains(part), "{fault:?}");
+        let error = fetch(&fixture, &server, reference, &account).await.unwrap_err();
+        assert!(error.kind == kind && error.text.contains(part), "{error:?}");
     }
-    for stranger in [Credentials::default(), Credentials::account("me", "other")] {
-        let fault = fetch(&place, &server, tag("v1.0.0"), &stranger)
+    for unauthorized in [Credentials::default(), Credentials::basic("me", "other")] {
+        let error = fetch(&fixture, &server, tag("v1.0.0"), &unauthorized)
             .await
             .unwrap_err();
-        assert_eq!(fault.kind, FaultKind::Denied, "{fault}");
+        assert_eq!(error.kind, FetchErrorKind::Denied, "{error}");
     }
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn what_is_sent_must_have_its_digest() {
-    let place = place();
-    let mut store = Store::default();
+async fn manifests_and_layers_must_match_their_digests() {
+    let fixture = fixture();
+    let mut registry = MockRegistry::default();
     let packed = tar_gz(&[("main.tf", "x")]);
     let layer = [("application/vnd.cncf.flux.content.v1.tar+gzip", &packed[..], "")];
-    let manifest = store.push("v1", MANIFEST, &layer);
-    store.blobs.insert(digest(&packed), tar_gz(&[("main.tf", "y")]));
-    let other = store.push("other", MANIFEST, &[]);
-    let swapped = store.manifests[&other].clone();
-    store.manifests.insert(manifest.clone(), swapped);
-    let (server, _elsewhere) = store.serve().await;
-    let account = Credentials::account("me", "s3cret");
+    let manifest = registry.push("v1", MANIFEST, &layer);
+    registry
+        .blobs
+        .insert(digest(&packed), tar_gz(&[("main.tf", "y")]));
+    let other = registry.push("other", MANIFEST, &[]);
+    let swapped = registry.manifests[&other].clone();
+    registry.manifests.insert(manifest.clone(), swapped);
+    let (server, _blob_server) = registry.serve().await;
+    let account = Credentials::basic("me", "s3cret");
     for reference in [OciReference::Tag("v1".to_owned()), OciReference::Digest(manifest)] {
-        let fault = fetch(&place, &server, reference, &account).await.unwrap_err();
-        assert_eq!(fault.kind, FaultKind::Changed, "{fault}");
+        let error = fetch(&fixture, &server, reference, &account).await.unwrap_err();
+        assert_eq!(error.kind, FetchErrorKind::Changed, "{error}");
     }
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn layers_count_as_they_come_and_may_not_be_too_many() {
-    let place = place_with(Limits {
+async fn layers_are_limited_by_received_size_and_by_count() {
+    let fixture = fixture_with(Limits {
         package_bytes: 10_000,
         ..Limits::default()
     });
-    let mut store = Store::default();
+    let mut registry = MockRegistry::default();
     let file = |name: &str| format!(r#""org.opencontainers.image.title":"{name}""#);
     let (one, two) = (vec![b'1'; 6000], vec![b'2'; 6000]);
     let (a, b) = (file("a"), file("b"));
     let layers = [("text/plain", &one[..], &*a), ("text/plain", &two[..], &*b)];
-    store.push("one", MANIFEST, &layers[..1]);
-    store.push("both", MANIFEST, &layers);
-    // It says that they are small.
-    let told = String::from_utf8(store.manifests["both"].clone()).unwrap();
-    let told = told.replace("\"size\":6000", "\"size\":1");
-    store.manifests.insert("both".to_owned(), told.into_bytes());
+    registry.push("one", MANIFEST, &layers[..1]);
+    registry.push("both", MANIFEST, &layers);
+    // The manifest understates the layer sizes.
+    let manifest = String::from_utf8(registry.manifests["both"].clone()).unwrap();
+    let manifest = manifest.replace("\"size\":6000", "\"size\":1");
+    registry
+        .manifests
+        .insert("both".to_owned(), manifest.into_bytes());
     let names: Vec<String> = (0..1001).map(|n| file(&n.to_string())).collect();
     let many: Vec<(&str, &[u8], &str)> = names
         .iter()
         .map(|name| ("text/plain", &b"x"[..], &**name))
         .collect();
-    store.push("many", MANIFEST, &many);
-    let (server, _elsewhere) = store.serve().await;
-    let account = Credentials::account("me", "s3cret");
+    registry.push("many", MANIFEST, &many);
+    let (server, _blob_server) = registry.serve().await;
+    let account = Credentials::basic("me", "s3cret");
     let tag = |tag: &str| OciReference::Tag(tag.to_owned());
-    fetch(&place, &server, tag("one"), &account).await.unwrap();
+    fetch(&fixture, &server, tag("one"), &account).await.unwrap();
     for (name, part) in [("both", "limit of 10000 bytes"), ("many", "limit of 1000 layers")] {
-        let fault = fetch(&place, &server, tag(name), &account).await.unwrap_err();
+        let error = fetch(&fixture, &server, tag(name), &account).await.unwrap_err();
         assert!(
-            fault.kind == FaultKind::Refused && fault.text.contains(part),
-            "{fault:?}"
+            error.kind == FetchErrorKind::Refused && error.text.contains(part),
+            "{error:?}"
         );
     }
 }

@@ -5,7 +5,7 @@ use std::sync::{
     atomic::{AtomicUsize, Ordering::SeqCst},
 };
 
-use ashlar_sources::{Client, Fault, FaultKind, Keyring, Limits, Reach};
+use ashlar_sources::{Client, EgressPolicy, FetchError, FetchErrorKind, Keyring, Limits};
 use tokio::{
     io::{AsyncBufReadExt, AsyncWriteExt, BufReader},
     net::TcpListener,
@@ -17,7 +17,11 @@ const DROPPED: &str = "";
 const BUSY: &str = "HTTP/1.0 429 Busy\r\nretry-after: 0\r\n\r\n";
 
 /// Returns the result of one download and the number of connections that it made.
-async fn download(host: &str, reach: Reach, script: &'static [&str]) -> (Result<String, Fault>, usize) {
+async fn download(
+    host: &str,
+    egress: EgressPolicy,
+    script: &'static [&str],
+) -> (Result<String, FetchError>, usize) {
     let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
     let url = format!(
         "http://{host}:{}/?token=s3cret",
@@ -38,7 +42,7 @@ async fn download(host: &str, reach: Reach, script: &'static [&str]) -> (Result<
             lines.get_mut().write_all(response.as_bytes()).await.unwrap();
         }
     });
-    let client = Client::new(Limits::default(), reach, Keyring::default()).unwrap();
+    let client = Client::new(Limits::default(), egress, Keyring::default()).unwrap();
     let result = async {
         let mut reply = client
             .get(&client.endpoint(&url)?, "*/*", client.deadline())
@@ -57,7 +61,7 @@ async fn download(host: &str, reach: Reach, script: &'static [&str]) -> (Result<
 async fn transient_failures_are_retried() {
     for script in [&[DROPPED, BUSY, OK], &[TRUNCATED, BUSY, OK]] {
         assert_eq!(
-            download("127.0.0.1", Reach::everything(), script).await,
+            download("127.0.0.1", EgressPolicy::unrestricted(), script).await,
             (Ok("ok".to_owned()), 3)
         );
     }
@@ -70,7 +74,7 @@ async fn retries_are_bounded_and_skip_permanent_failures() {
         (&["HTTP/1.0 404 Missing\r\n\r\n", OK], 1),
         (&["HTTP/1.0 503 Busy\r\nretry-after: 99\r\n\r\n", OK], 1),
     ] {
-        let (result, connections) = download("127.0.0.1", Reach::everything(), script).await;
+        let (result, connections) = download("127.0.0.1", EgressPolicy::unrestricted(), script).await;
         assert!(!result.unwrap_err().text.contains("s3cret"));
         assert_eq!(connections, attempts, "{script:?}");
     }
@@ -86,10 +90,10 @@ async fn every_spelling_of_a_blocked_address_is_rejected_before_connecting() {
         "0x7f.0.0.1",
         "[::ffff:127.0.0.1]",
     ] {
-        let (result, connections) = download(host, Reach::guarded(Vec::new()), &[OK]).await;
+        let (result, connections) = download(host, EgressPolicy::restricted(Vec::new()), &[OK]).await;
         assert_eq!(
             (result.unwrap_err().kind, connections),
-            (FaultKind::Refused, 0),
+            (FetchErrorKind::Refused, 0),
             "{host}"
         );
     }

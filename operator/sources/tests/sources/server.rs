@@ -1,4 +1,4 @@
-//! An HTTP server on loopback for one test, whose answers the test gives.
+//! An HTTP server on loopback that records requests and answers them with a test's handler.
 
 use std::{
     convert::Infallible,
@@ -12,9 +12,8 @@ use hyper_util::rt::TokioIo;
 use tokio::{net::TcpListener, task::JoinHandle};
 use tokio_rustls::TlsAcceptor;
 
-/// What was asked.
 #[derive(Clone, Debug)]
-pub(crate) struct Asked {
+pub(crate) struct RecordedRequest {
     pub(crate) method: String,
     pub(crate) path: String,
     pub(crate) query: String,
@@ -22,19 +21,19 @@ pub(crate) struct Asked {
     pub(crate) body: Vec<u8>,
 }
 
-impl Asked {
+impl RecordedRequest {
     pub(crate) fn header(&self, name: &str) -> Option<&str> {
         self.headers.get(name)?.to_str().ok()
     }
 }
 
-pub(crate) type Answer = Response<Full<bytes::Bytes>>;
+pub(crate) type MockResponse = Response<Full<bytes::Bytes>>;
 
 /// A running server.
 pub(crate) struct Server {
     pub(crate) address: SocketAddr,
     has_tls: bool,
-    asked: Arc<Mutex<Vec<Asked>>>,
+    requests: Arc<Mutex<Vec<RecordedRequest>>>,
     task: JoinHandle<()>,
 }
 
@@ -45,64 +44,66 @@ impl Drop for Server {
 }
 
 impl Server {
-    pub(crate) async fn start(answer: impl Fn(&Asked) -> Answer + Send + Sync + 'static) -> Self {
-        Self::listen(answer, None).await
+    pub(crate) async fn start(
+        handler: impl Fn(&RecordedRequest) -> MockResponse + Send + Sync + 'static,
+    ) -> Self {
+        Self::listen(handler, None).await
     }
 
-    /// With TLS; gives the authority to trust as well.
+    /// Starts an HTTPS server, and also returns its certificate in PEM format.
     pub(crate) async fn start_tls(
-        answer: impl Fn(&Asked) -> Answer + Send + Sync + 'static,
+        handler: impl Fn(&RecordedRequest) -> MockResponse + Send + Sync + 'static,
     ) -> (Self, Vec<u8>) {
-        let made =
+        let generated =
             rcgen::generate_simple_self_signed(["localhost", "origin.test"].map(String::from)).unwrap();
-        let pem = made.cert.pem().into_bytes();
-        let key = rustls::pki_types::PrivateKeyDer::try_from(made.signing_key.serialize_der()).unwrap();
+        let pem = generated.cert.pem().into_bytes();
+        let key = rustls::pki_types::PrivateKeyDer::try_from(generated.signing_key.serialize_der()).unwrap();
         let provider = Arc::new(rustls::crypto::ring::default_provider());
         let config = rustls::ServerConfig::builder_with_provider(provider)
             .with_safe_default_protocol_versions()
             .unwrap()
             .with_no_client_auth()
-            .with_single_cert(vec![made.cert.der().clone()], key)
+            .with_single_cert(vec![generated.cert.der().clone()], key)
             .unwrap();
         (
-            Self::listen(answer, Some(TlsAcceptor::from(Arc::new(config)))).await,
+            Self::listen(handler, Some(TlsAcceptor::from(Arc::new(config)))).await,
             pem,
         )
     }
 
     async fn listen(
-        answer: impl Fn(&Asked) -> Answer + Send + Sync + 'static,
+        handler: impl Fn(&RecordedRequest) -> MockResponse + Send + Sync + 'static,
         tls: Option<TlsAcceptor>,
     ) -> Self {
         let has_tls = tls.is_some();
         let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
         let address = listener.local_addr().unwrap();
-        let asked = Arc::<Mutex<Vec<Asked>>>::default();
-        let answer = Arc::new(answer);
-        let noted = asked.clone();
+        let requests = Arc::<Mutex<Vec<RecordedRequest>>>::default();
+        let handler = Arc::new(handler);
+        let log = requests.clone();
         let task = tokio::spawn(async move {
             while let Ok((stream, _)) = listener.accept().await {
-                let (answer, noted) = (answer.clone(), noted.clone());
+                let (handler, log) = (handler.clone(), log.clone());
                 let serve = service_fn(move |request: Request<Incoming>| {
-                    let (answer, noted) = (answer.clone(), noted.clone());
+                    let (handler, log) = (handler.clone(), log.clone());
                     async move {
                         let (head, body) = request.into_parts();
-                        let asked = Asked {
+                        let request = RecordedRequest {
                             method: head.method.to_string(),
                             path: head.uri.path().to_owned(),
                             query: head.uri.query().unwrap_or_default().to_owned(),
                             headers: head.headers,
                             body: body.collect().await.unwrap().to_bytes().to_vec(),
                         };
-                        noted.lock().unwrap().push(asked.clone());
-                        let answered = tokio::task::spawn_blocking(move || answer(&asked)).await;
-                        Ok::<_, Infallible>(answered.unwrap())
+                        log.lock().unwrap().push(request.clone());
+                        let response = tokio::task::spawn_blocking(move || handler(&request)).await;
+                        Ok::<_, Infallible>(response.unwrap())
                     }
                 });
                 let tls = tls.clone();
                 tokio::spawn(async move {
                     let http = hyper::server::conn::http1::Builder::new();
-                    // A client that goes away is none of the server's business.
+                    // Clients may disconnect at any time.
                     let _ = match tls {
                         None => http.serve_connection(TokioIo::new(stream), serve).await,
                         Some(tls) => match tls.accept(stream).await {
@@ -116,7 +117,7 @@ impl Server {
         Self {
             address,
             has_tls,
-            asked,
+            requests,
             task,
         }
     }
@@ -128,29 +129,29 @@ impl Server {
         format!("http://{}{path}", self.address)
     }
 
-    /// `HOST:PORT`, as its certificate has it.
+    /// `HOST:PORT`, with a host name that the certificate covers.
     pub(crate) fn host(&self) -> String {
         format!("localhost:{}", self.address.port())
     }
 
-    /// All that was asked so far.
-    pub(crate) fn asked(&self) -> Vec<Asked> {
-        self.asked.lock().unwrap().clone()
+    /// The requests received so far.
+    pub(crate) fn asked(&self) -> Vec<RecordedRequest> {
+        self.requests.lock().unwrap().clone()
     }
 }
 
-pub(crate) fn answer(status: u16, body: impl Into<bytes::Bytes>) -> Answer {
-    let mut answer = Response::new(Full::new(body.into()));
-    *answer.status_mut() = http::StatusCode::from_u16(status).unwrap();
-    answer
+pub(crate) fn answer(status: u16, body: impl Into<bytes::Bytes>) -> MockResponse {
+    let mut response = Response::new(Full::new(body.into()));
+    *response.status_mut() = http::StatusCode::from_u16(status).unwrap();
+    response
 }
 
-pub(crate) fn with(mut answer: Answer, name: &'static str, value: &str) -> Answer {
-    answer.headers_mut().insert(name, value.parse().unwrap());
-    answer
+pub(crate) fn with(mut response: MockResponse, name: &'static str, value: &str) -> MockResponse {
+    response.headers_mut().insert(name, value.parse().unwrap());
+    response
 }
 
-pub(crate) fn redirect(to: &str) -> Answer {
+pub(crate) fn redirect(to: &str) -> MockResponse {
     with(answer(302, ""), "location", to)
 }
 

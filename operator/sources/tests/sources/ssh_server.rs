@@ -27,15 +27,15 @@ impl Drop for SshServer {
     }
 }
 
-/// A key made for a test, by OpenSSH.
+/// Generates a key pair with `ssh-keygen`.
 pub(crate) fn key(kind: &str) -> (String, PublicKey) {
-    let folder = tempfile::tempdir().unwrap();
-    let path = folder.path().join("key");
-    let made = std::process::Command::new("ssh-keygen")
+    let dir = tempfile::tempdir().unwrap();
+    let path = dir.path().join("key");
+    let status = std::process::Command::new("ssh-keygen")
         .args(["-q", "-t", kind, "-N", "", "-f"])
         .arg(&path)
         .status();
-    assert!(made.unwrap().success());
+    assert!(status.unwrap().success());
     let public = std::fs::read_to_string(path.with_extension("pub")).unwrap();
     (
         std::fs::read_to_string(path).unwrap(),
@@ -44,12 +44,12 @@ pub(crate) fn key(kind: &str) -> (String, PublicKey) {
 }
 
 impl SshServer {
-    /// Lets in who has the key.
+    /// Starts a server that accepts only the `user` key.
     pub(crate) async fn start(user: PublicKey) -> Self {
         Self::with_host_key(user, "ed25519").await
     }
 
-    /// The same, with a host key of this type.
+    /// Like [`Self::start`], with a host key of the given type.
     pub(crate) async fn with_host_key(user: PublicKey, kind: &str) -> Self {
         let (host, public) = key(kind);
         let public = public.to_openssh().unwrap();
@@ -61,12 +61,12 @@ impl SshServer {
         let address = listener.local_addr().unwrap();
         let task = tokio::spawn(async move {
             while let Ok((stream, _)) = listener.accept().await {
-                let guest = Guest {
+                let handler = SessionHandler {
                     user: user.clone(),
                     channel: None,
                     protocol: String::new(),
                 };
-                let session = russh::server::run_stream(config.clone(), stream, guest);
+                let session = russh::server::run_stream(config.clone(), stream, handler);
                 tokio::spawn(async move {
                     if let Ok(session) = session.await {
                         let _ = session.await;
@@ -82,13 +82,13 @@ impl SshServer {
     }
 }
 
-struct Guest {
+struct SessionHandler {
     user: PublicKey,
     channel: Option<Channel<Msg>>,
     protocol: String,
 }
 
-impl Handler for Guest {
+impl Handler for SessionHandler {
     type Error = russh::Error;
 
     async fn auth_publickey(&mut self, _: &str, key: VerifiedPublicKey<'_>) -> Result<Auth, Self::Error> {
@@ -141,14 +141,14 @@ impl Handler for Guest {
             .spawn()
             .unwrap();
         tokio::spawn(async move {
-            // All of it, not its streams alone: it ends when it is dropped.
+            // Move the whole child into the task, because dropping it kills the process.
             let mut child = child;
             let (mut input, mut output) = (child.stdin.take().unwrap(), child.stdout.take().unwrap());
             let (mut read, write) = channel.split();
             let feed = tokio::spawn(async move {
                 while let Some(message) = read.wait().await {
                     match message {
-                        // What it no longer reads it needs no more.
+                        // The process may exit before it has read all input.
                         russh::ChannelMsg::Data { data } => drop(input.write_all(&data).await),
                         russh::ChannelMsg::Eof | russh::ChannelMsg::Close => break,
                         _ => {}
@@ -161,9 +161,9 @@ impl Handler for Guest {
                     break;
                 }
             }
-            let mut told = Vec::new();
-            let _ = child.stderr.take().unwrap().read_to_end(&mut told).await;
-            let _ = write.extended_data(1, &told[..]).await;
+            let mut stderr = Vec::new();
+            let _ = child.stderr.take().unwrap().read_to_end(&mut stderr).await;
+            let _ = write.extended_data(1, &stderr[..]).await;
             let _ = write.eof().await;
             let _ = write.close().await;
             feed.abort();

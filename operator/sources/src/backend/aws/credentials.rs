@@ -3,7 +3,10 @@
 use ashlar_port::{AccessKey, AssumeRole, S3Backend, SecretString, WebIdentityToken};
 
 use super::profiles::{Profile, Profiles};
-use crate::{backend::BackendEnvironment, fault::Fault, tree::shown};
+use crate::{
+    backend::BackendEnvironment,
+    error::{FetchError, Result, quoted},
+};
 
 const TOKEN_FILE: &str = "AWS_WEB_IDENTITY_TOKEN_FILE";
 /// Also ends a cycle of `source_profile` settings.
@@ -33,7 +36,7 @@ pub(super) fn resolve(
     backend: &S3Backend,
     environment: &dyn BackendEnvironment,
     profiles: &Profiles,
-) -> Result<CredentialChain, Fault> {
+) -> Result<CredentialChain> {
     let mut roles = Vec::new();
     let source = if let Some((role, token)) = &backend.web_identity {
         match token {
@@ -58,8 +61,8 @@ pub(super) fn resolve(
     Ok(CredentialChain { source, roles })
 }
 
-fn no_credentials() -> Fault {
-    Fault::denied(
+fn no_credentials() -> FetchError {
+    FetchError::denied(
         "No AWS credentials were found for the s3 backend. Set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, \
          AWS_ROLE_ARN and AWS_WEB_IDENTITY_TOKEN_FILE, or AWS_SHARED_CREDENTIALS_FILE. Instance and container \
          metadata services are never used.",
@@ -81,7 +84,7 @@ fn key_from_variables(environment: &dyn BackendEnvironment) -> Option<Credential
     access_key(|name| environment.variable(&name.to_ascii_uppercase())).map(CredentialSource::Key)
 }
 
-fn from_variables(environment: &dyn BackendEnvironment) -> Result<Option<CredentialSource>, Fault> {
+fn from_variables(environment: &dyn BackendEnvironment) -> Result<Option<CredentialSource>> {
     if let Some(key) = key_from_variables(environment) {
         return Ok(Some(key));
     }
@@ -89,9 +92,9 @@ fn from_variables(environment: &dyn BackendEnvironment) -> Result<Option<Credent
         return Ok(None);
     };
     let role = AssumeRole {
-        role_arn: environment
-            .variable("AWS_ROLE_ARN")
-            .ok_or_else(|| Fault::asked(format!("{TOKEN_FILE} is set, so AWS_ROLE_ARN must be set too.")))?,
+        role_arn: environment.variable("AWS_ROLE_ARN").ok_or_else(|| {
+            FetchError::invalid(format!("{TOKEN_FILE} is set, so AWS_ROLE_ARN must be set too."))
+        })?,
         session_name: environment.variable("AWS_ROLE_SESSION_NAME"),
         ..AssumeRole::default()
     };
@@ -104,7 +107,7 @@ fn from_profile(
     profiles: &Profiles,
     environment: &dyn BackendEnvironment,
     roles: &mut Vec<AssumeRole>,
-) -> Result<CredentialSource, Fault> {
+) -> Result<CredentialSource> {
     let profile = profiles.get(name)?;
     let key = access_key(|name| profile.get(name).cloned()).map(CredentialSource::Key);
     let role = profile_role(profile);
@@ -113,7 +116,7 @@ fn from_profile(
         Some(key) if role.is_none() || !roles.is_empty() => return Ok(key),
         key => key,
     };
-    let invalid = |problem: &str| Fault::asked(format!("The AWS profile {} {problem}.", shown(name)));
+    let invalid = |problem: &str| FetchError::invalid(format!("The AWS profile {} {problem}.", quoted(name)));
     let uses_variables = profile
         .get("credential_source")
         .is_some_and(|source| source == "Environment");
@@ -156,7 +159,7 @@ fn web_identity(
     environment: &dyn BackendEnvironment,
     path: &str,
     variable: Option<&str>,
-) -> Result<CredentialSource, Fault> {
+) -> Result<CredentialSource> {
     let token = read_required(environment, path, variable)?.trim().to_owned();
     Ok(CredentialSource::WebIdentity(role.into(), SecretString(token)))
 }
@@ -165,13 +168,15 @@ pub(super) fn read_required(
     environment: &dyn BackendEnvironment,
     path: &str,
     variable: Option<&str>,
-) -> Result<String, Fault> {
-    let text = environment.read_file(path, variable).map_err(Fault::asked)?;
+) -> Result<String> {
+    let text = environment
+        .read_file(path, variable)
+        .map_err(FetchError::invalid)?;
     text.ok_or_else(|| {
         let origin = variable.unwrap_or("the s3 backend's settings");
-        Fault::asked(format!(
+        FetchError::invalid(format!(
             "The file {} does not exist. Check the path in {origin}.",
-            shown(path)
+            quoted(path)
         ))
     })
 }

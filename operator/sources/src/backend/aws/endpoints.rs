@@ -6,11 +6,9 @@ use ashlar_port::{S3Backend, SecretString};
 
 use super::{is_identifier, profiles::Profile};
 use crate::{
-    address::{Address, encode},
+    address::{Address, encode, encode_path},
     backend::{BackendEnvironment, parse_url},
-    bucket::encode_path,
-    fault::Fault,
-    tree::shown,
+    error::{FetchError, Result, quoted},
 };
 
 pub(super) struct Endpoints {
@@ -26,15 +24,15 @@ impl Endpoints {
         workspace: &str,
         environment: &dyn BackendEnvironment,
         profile: Option<&Profile>,
-    ) -> Result<Self, Fault> {
+    ) -> Result<Self> {
         let variable = |name: &str| environment.variable(name);
         let region = backend.region.clone().or_else(|| variable("AWS_REGION"));
         let region = region.or_else(|| variable("AWS_DEFAULT_REGION")).ok_or_else(|| {
-            Fault::asked("The s3 backend has no region. Set the region argument or AWS_REGION.")
+            FetchError::invalid("The s3 backend has no region. Set the region argument or AWS_REGION.")
         })?;
         let sts_region = backend.sts_region.clone().unwrap_or_else(|| region.clone());
         if !is_identifier(&region) || !is_identifier(&sts_region) {
-            return Err(Fault::asked(
+            return Err(FetchError::invalid(
                 "The region of the s3 backend is invalid. Use a name such as eu-west-1.",
             ));
         }
@@ -63,7 +61,7 @@ impl Endpoints {
         };
         let has_endpoint = backend.s3_endpoint.is_some() || variable("AWS_ENDPOINT_URL_S3").is_some();
         if !has_endpoint && profile.is_some_and(|profile| profile.contains_key("services")) {
-            return Err(Fault::asked(
+            return Err(FetchError::invalid(
                 "The services setting of an AWS profile is not supported. Set the endpoints argument instead.",
             ));
         }
@@ -77,7 +75,7 @@ impl Endpoints {
     }
 }
 
-fn parse_endpoint(url: String, service: &str) -> Result<Address, Fault> {
+fn parse_endpoint(url: String, service: &str) -> Result<Address> {
     let url = if url.contains("://") {
         url
     } else {
@@ -107,7 +105,7 @@ fn aws_host(service: &str, region: &str, fips: bool, dualstack: bool) -> String 
     }
 }
 
-fn object_key(backend: &S3Backend, workspace: &str) -> Result<String, Fault> {
+fn object_key(backend: &S3Backend, workspace: &str) -> Result<String> {
     let key = match (workspace, &*backend.workspace_key_prefix) {
         ("default", _) => backend.key.clone(),
         (_, "") => format!("{workspace}/{}", backend.key),
@@ -116,10 +114,10 @@ fn object_key(backend: &S3Backend, workspace: &str) -> Result<String, Fault> {
     // URL normalization would select another object.
     let is_ambiguous = |segment: &str| matches!(segment, "" | "." | "..");
     if is_ambiguous(&backend.bucket) || key.split('/').any(is_ambiguous) {
-        return Err(Fault::asked(format!(
+        return Err(FetchError::invalid(format!(
             "The bucket or the object key {} has an empty, \".\" or \"..\" segment. Check the bucket, key and \
              workspace arguments.",
-            shown(&key)
+            quoted(&key)
         )));
     }
     Ok(key)
@@ -218,7 +216,7 @@ mod tests {
             };
             let endpoint = parse_endpoint(endpoint.to_owned(), "S3").unwrap();
             assert_eq!(
-                object_address(endpoint, &backend, "env:/a b").with_account(),
+                object_address(endpoint, &backend, "env:/a b").with_userinfo(),
                 expected
             );
         }

@@ -16,11 +16,9 @@ use self::{credentials::read_required, endpoints::Endpoints, profiles::Profiles,
 use super::{BackendClient, BackendEnvironment};
 use crate::{
     address::Address,
-    credentials::{Credentials, Wallet},
-    fault::Fault,
-    http::{HttpClient, Request, Response},
-    sigv4::sign,
-    tree::shown,
+    auth::{CredentialScope, Credentials},
+    error::{FetchError, Result, quoted},
+    http::{HttpClient, Request, Response, sigv4::sign},
 };
 
 /// Size limit for STS responses and error documents.
@@ -42,15 +40,13 @@ impl Connection {
         mut request: Request,
         (service, region): (&str, &str),
         key: Option<&AccessKey>,
-    ) -> Result<Response, Fault> {
+    ) -> Result<Response> {
         if let Some(AccessKey { id, secret, token }) = key.cloned() {
             let key = (id.0, secret.0, token.map(|token| token.0));
             sign(&mut request, address, service, region, key).await?;
         }
-        let wallet = Wallet::place(address, self.trust.clone());
-        self.client
-            .send_without_redirects(address, &wallet, &request)
-            .await
+        let auth = CredentialScope::for_origin(address, self.trust.clone());
+        self.client.send_without_redirects(address, &auth, &request).await
     }
 }
 
@@ -61,7 +57,7 @@ impl BackendClient {
         backend: &S3Backend,
         workspace: &str,
         environment: &dyn BackendEnvironment,
-    ) -> Result<Option<Vec<u8>>, Fault> {
+    ) -> Result<Option<Vec<u8>>> {
         let profiles = Profiles::load(backend, environment)?;
         let endpoints = Endpoints::resolve(backend, workspace, environment, profiles.selected())?;
         let chain = credentials::resolve(backend, environment, &profiles)?;
@@ -94,7 +90,9 @@ impl BackendClient {
             .send(&endpoints.object, request, scope, Some(&key))
             .await?;
         if response.status == 200 {
-            return Ok(Some(response.small(self.max_state_bytes()).await?).filter(|body| !body.is_empty()));
+            return Ok(
+                Some(response.read_limited(self.max_state_bytes()).await?).filter(|body| !body.is_empty())
+            );
         }
         match error_code(&mut response).await.as_deref() {
             Some("NoSuchKey") => Ok(None),
@@ -107,7 +105,7 @@ fn ca_bundle(
     backend: &S3Backend,
     environment: &dyn BackendEnvironment,
     profiles: &Profiles,
-) -> Result<Option<String>, Fault> {
+) -> Result<Option<String>> {
     const VARIABLE: &str = "AWS_CA_BUNDLE";
     let in_profile = || Some((profiles.selected()?.get("ca_bundle")?.clone(), None));
     let file = backend.custom_ca_bundle.clone().map(|path| (path, None));
@@ -118,14 +116,14 @@ fn ca_bundle(
 }
 
 /// The headers for server-side encryption with a customer-provided key.
-fn encryption_headers(backend: &S3Backend, environment: &dyn BackendEnvironment) -> Result<HeaderMap, Fault> {
+fn encryption_headers(backend: &S3Backend, environment: &dyn BackendEnvironment) -> Result<HeaderMap> {
     let key = backend.sse_customer_key.clone().map(|key| key.0);
     let key = key.or_else(|| environment.variable("AWS_SSE_CUSTOMER_KEY"));
     let mut headers = HeaderMap::new();
     let Some(key) = key.filter(|_| backend.encrypt) else {
         return Ok(headers);
     };
-    let invalid = || Fault::asked("The SSE customer key must be 32 bytes, encoded in base64.");
+    let invalid = || FetchError::invalid("The SSE customer key must be 32 bytes, encoded in base64.");
     let bytes = STANDARD.decode(&key).ok().filter(|bytes| bytes.len() == 32);
     let digest = STANDARD.encode(Md5::digest(bytes.ok_or_else(invalid)?));
     for (name, value) in [
@@ -140,14 +138,14 @@ fn encryption_headers(backend: &S3Backend, environment: &dyn BackendEnvironment)
     Ok(headers)
 }
 
-fn check_account(backend: &S3Backend, account: &String) -> Result<(), Fault> {
+fn check_account(backend: &S3Backend, account: &String) -> Result<()> {
     let is_allowed = backend.allowed_account_ids.is_empty() || backend.allowed_account_ids.contains(account);
     if is_allowed && !backend.forbidden_account_ids.contains(account) {
         return Ok(());
     }
-    Err(Fault::denied(format!(
+    Err(FetchError::denied(format!(
         "The credentials belong to the AWS account {}, which allowed_account_ids or forbidden_account_ids excludes.",
-        shown(account)
+        quoted(account)
     )))
 }
 
@@ -164,7 +162,7 @@ async fn error_code(response: &mut Response) -> Option<String> {
         code: Option<String>,
         error: Option<Details>,
     }
-    let body = response.small(MAX_XML_BYTES).await.ok()?;
+    let body = response.read_limited(MAX_XML_BYTES).await.ok()?;
     let document: Document = quick_xml::de::from_reader(&*body).ok()?;
     let code = document.code.or(document.error.map(|error| error.code))?;
     is_identifier(&code).then_some(code)
@@ -175,9 +173,8 @@ fn is_identifier(text: &str) -> bool {
     (1..=63).contains(&text.len()) && text.bytes().all(is_allowed)
 }
 
-fn s3_error(response: &Response, code: Option<&str>, region: &str) -> Fault {
-    let actual = response.headers.get("x-amz-bucket-region");
-    let actual = actual.and_then(|value| value.to_str().ok());
+fn s3_error(response: &Response, code: Option<&str>, region: &str) -> FetchError {
+    let actual = response.header("x-amz-bucket-region");
     let advice = match actual.filter(|actual| *actual != region && is_identifier(actual)) {
         Some(actual) => format!("The bucket is in the region {actual}. Set the region argument."),
         None if code == Some("NoSuchBucket") => "Check the bucket argument.".to_owned(),
@@ -189,9 +186,9 @@ fn s3_error(response: &Response, code: Option<&str>, region: &str) -> Fault {
     service_error(response, code, &advice)
 }
 
-fn service_error(response: &Response, code: Option<&str>, advice: &str) -> Fault {
+fn service_error(response: &Response, code: Option<&str>, advice: &str) -> FetchError {
     let code = code.map(|code| format!(" ({code})")).unwrap_or_default();
-    Fault::new(
+    FetchError::new(
         response.failure().kind,
         format!(
             "{} returned {}{code}. {advice}",

@@ -5,7 +5,10 @@ use std::collections::BTreeMap;
 use ashlar_port::S3Backend;
 use ini::{Ini, ParseOption};
 
-use crate::{backend::BackendEnvironment, fault::Fault, tree::shown};
+use crate::{
+    backend::BackendEnvironment,
+    error::{FetchError, Result, quoted},
+};
 
 pub(super) type Profile = BTreeMap<String, String>;
 
@@ -16,15 +19,15 @@ pub(super) struct Profiles {
 }
 
 impl Profiles {
-    pub(super) fn load(backend: &S3Backend, environment: &dyn BackendEnvironment) -> Result<Self, Fault> {
-        let named = backend
+    pub(super) fn load(backend: &S3Backend, environment: &dyn BackendEnvironment) -> Result<Self> {
+        let requested = backend
             .profile
             .clone()
             .or_else(|| environment.variable("AWS_PROFILE"));
-        let named = named.or_else(|| environment.variable("AWS_DEFAULT_PROFILE"));
+        let requested = requested.or_else(|| environment.variable("AWS_DEFAULT_PROFILE"));
         let mut profiles = Self {
             by_name: BTreeMap::new(),
-            selected_name: named.clone().unwrap_or_else(|| "default".to_owned()),
+            selected_name: requested.clone().unwrap_or_else(|| "default".to_owned()),
         };
         for (configured, variable, default, section_prefix) in [
             (
@@ -47,28 +50,30 @@ impl Profiles {
                 None => Vec::new(),
             };
             for (path, variable) in files {
-                if let Some(text) = environment.read_file(&path, variable).map_err(Fault::asked)? {
+                if let Some(text) = environment
+                    .read_file(&path, variable)
+                    .map_err(FetchError::invalid)?
+                {
                     profiles.add(&path, &text, section_prefix)?;
                 }
             }
         }
-        match named {
-            Some(name) => profiles.get(&name).map(drop),
-            None => Ok(()),
-        }?;
+        if let Some(name) = requested {
+            profiles.get(&name)?;
+        }
         Ok(profiles)
     }
 
-    fn add(&mut self, path: &str, text: &str, section_prefix: &str) -> Result<(), Fault> {
+    fn add(&mut self, path: &str, text: &str, section_prefix: &str) -> Result<()> {
         let options = ParseOption {
             enabled_escape: false,
             ..ParseOption::default()
         };
         // The parser's message could quote a secret.
         let file = Ini::load_from_str_opt(text, options).map_err(|error| {
-            Fault::asked(format!(
+            FetchError::invalid(format!(
                 "The AWS profile file {} has a syntax error near line {}.",
-                shown(path),
+                quoted(path),
                 error.line
             ))
         })?;
@@ -89,11 +94,11 @@ impl Profiles {
         self.by_name.get(&self.selected_name)
     }
 
-    pub(super) fn get(&self, name: &str) -> Result<&Profile, Fault> {
+    pub(super) fn get(&self, name: &str) -> Result<&Profile> {
         self.by_name.get(name).ok_or_else(|| {
-            Fault::asked(format!(
+            FetchError::invalid(format!(
                 "The AWS profile {} was not found. Check the name, AWS_CONFIG_FILE and AWS_SHARED_CREDENTIALS_FILE.",
-                shown(name)
+                quoted(name)
             ))
         })
     }

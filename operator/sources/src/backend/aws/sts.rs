@@ -11,7 +11,7 @@ use super::{
 };
 use crate::{
     address::{Address, encode},
-    fault::Fault,
+    error::{FetchError, Result},
     http::Request,
 };
 
@@ -52,7 +52,7 @@ struct TemporaryCredentials {
 
 impl Sts<'_> {
     /// Returns the credentials of the last role in the chain.
-    pub(super) async fn obtain(&self, chain: CredentialChain) -> Result<AccessKey, Fault> {
+    pub(super) async fn obtain(&self, chain: CredentialChain) -> Result<AccessKey> {
         let mut key = match chain.source {
             CredentialSource::Key(key) => key,
             CredentialSource::WebIdentity(role, token) => {
@@ -69,7 +69,7 @@ impl Sts<'_> {
         Ok(key)
     }
 
-    pub(super) async fn account_id(&self, key: &AccessKey) -> Result<String, Fault> {
+    pub(super) async fn account_id(&self, key: &AccessKey) -> Result<String> {
         let result = self.call("GetCallerIdentity", Vec::new(), Some(key)).await?;
         result.account.ok_or_else(|| self.invalid_response())
     }
@@ -79,7 +79,7 @@ impl Sts<'_> {
         action: &str,
         parameters: Parameters,
         key: Option<&AccessKey>,
-    ) -> Result<AccessKey, Fault> {
+    ) -> Result<AccessKey> {
         let result = self.call(action, parameters, key).await?;
         let credentials = result.credentials.ok_or_else(|| self.invalid_response())?;
         let secret = |text: String| SecretString(text.trim().to_owned());
@@ -95,7 +95,7 @@ impl Sts<'_> {
         action: &str,
         parameters: Parameters,
         key: Option<&AccessKey>,
-    ) -> Result<CallResult, Fault> {
+    ) -> Result<CallResult> {
         let mut body = format!("Action={action}&Version=2011-06-15");
         body.extend(
             parameters
@@ -116,23 +116,23 @@ impl Sts<'_> {
                 format!("{action} failed. Check the credentials, and the role's ARN and trust policy.");
             return Err(service_error(&response, code.as_deref(), &advice));
         }
-        let body = response.small(MAX_XML_BYTES).await?;
+        let body = response.read_limited(MAX_XML_BYTES).await?;
         let document: Document = quick_xml::de::from_reader(&*body).map_err(|_| self.invalid_response())?;
         Ok(document.result)
     }
 
-    fn invalid_response(&self) -> Fault {
-        Fault::refused(format!(
+    fn invalid_response(&self) -> FetchError {
+        FetchError::refused(format!(
             "{} returned an invalid STS response. Check the STS endpoint.",
             self.address
         ))
     }
 }
 
-fn role_parameters(role: &AssumeRole) -> Result<Parameters, Fault> {
+fn role_parameters(role: &AssumeRole) -> Result<Parameters> {
     let seconds = |text: &str| match text.parse::<jiff::SignedDuration>() {
         Ok(duration) if (900..=43_200).contains(&duration.as_secs()) => Ok(duration.as_secs().to_string()),
-        _ => Err(Fault::asked(
+        _ => Err(FetchError::invalid(
             "The duration of an assumed role must be from 15m to 12h.",
         )),
     };

@@ -1,0 +1,110 @@
+//! Reads `SHA256SUMS`, which lists the checksums of all packages of a version. The caller verifies its signature.
+//!
+//! Behavior reference: Terraform `internal/getproviders/package_authentication.go`.
+
+use crate::hash::{self, Hashes};
+
+/// A checksum file that does not confirm a package's checksum.
+#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
+pub enum ChecksumFileError {
+    /// The package has no entry.
+    #[error("the checksum file has no entry for {0:?}")]
+    Missing(String),
+    /// The package's entry is not a SHA-256 hash.
+    #[error("the entry for {0:?} in the checksum file is not a SHA-256 hash")]
+    Malformed(String),
+    /// The entry differs from the checksum in the registry's response.
+    #[error("the checksum file lists {listed} for the package, but the registry reports {told}")]
+    Contradiction {
+        /// The checksum in the file.
+        listed: String,
+        /// The checksum in the registry's response.
+        told: String,
+    },
+}
+
+/// Checks that the entry for `file` equals the checksum that the registry reported.
+pub(crate) fn check(list: &[u8], file: &str, reported: &str) -> Result<(), ChecksumFileError> {
+    let listed = lines(list).find_map(|(sum, name)| (name == Some(file.as_bytes())).then_some(sum));
+    let listed = listed.ok_or_else(|| ChecksumFileError::Missing(file.to_owned()))?;
+    let listed = std::str::from_utf8(listed)
+        .ok()
+        .filter(|sum| hash::is_sha256_hex(sum))
+        .ok_or_else(|| ChecksumFileError::Malformed(file.to_owned()))?;
+    if listed.eq_ignore_ascii_case(reported) {
+        Ok(())
+    } else {
+        Err(ChecksumFileError::Contradiction {
+            listed: listed.to_owned(),
+            told: reported.to_owned(),
+        })
+    }
+}
+
+/// Returns the `zh:` hashes of all entries, or an empty set if any line is malformed.
+pub(crate) fn hashes(list: &[u8]) -> Hashes {
+    let mut hashes = Hashes::new();
+    for (sum, name) in lines(list) {
+        let sum = std::str::from_utf8(sum)
+            .ok()
+            .filter(|sum| hash::is_sha256_hex(sum));
+        match (sum, name) {
+            (Some(sum), Some(_)) => hashes.insert(hash::zh_from_hex(sum)),
+            _ => return Hashes::new(),
+        };
+    }
+    hashes
+}
+
+/// The checksum and file name of each nonempty line.
+fn lines(list: &[u8]) -> impl Iterator<Item = (&[u8], Option<&[u8]>)> {
+    list.split(|byte| *byte == b'\n').filter_map(|line| {
+        let mut words = line
+            .split(u8::is_ascii_whitespace)
+            .filter(|word| !word.is_empty());
+        Some((words.next()?, words.next()))
+    })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_checksum_must_match_the_entry_for_its_file() {
+        let (a, b) = ("0a".repeat(32), "0b".repeat(32));
+        let list = format!("{a}  a.zip\n{b}  b.zip\r\n\nshort c.zip\n");
+        let check = |file: &str, reported: &str| super::check(list.as_bytes(), file, reported);
+        assert_eq!(check("a.zip", &a.to_uppercase()), Ok(()));
+        assert_eq!(check("b.zip", &b), Ok(()));
+        assert!(matches!(
+            check("a.zip", &b),
+            Err(ChecksumFileError::Contradiction { .. })
+        ));
+        assert_eq!(
+            check("c.zip", &a),
+            Err(ChecksumFileError::Malformed("c.zip".to_owned()))
+        );
+        assert_eq!(
+            check("d.zip", &a),
+            Err(ChecksumFileError::Missing("d.zip".to_owned()))
+        );
+    }
+
+    #[test]
+    fn one_malformed_line_discards_all_hashes() {
+        let (a, b) = ("0A".repeat(32), "0b".repeat(32));
+        let parsed = hashes(format!("{a}  a.zip\n\n{b}  b.zip\n").as_bytes());
+        assert_eq!(
+            parsed.into_iter().collect::<Vec<_>>(),
+            [hash::zh_from_hex(&a), hash::zh_from_hex(&b)]
+        );
+        for text in [
+            format!("{a} a.zip\nhello world\n"),
+            format!("{a}\n"),
+            "\u{fffd}".to_owned(),
+        ] {
+            assert!(hashes(text.as_bytes()).is_empty(), "{text}");
+        }
+    }
+}

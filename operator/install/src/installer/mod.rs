@@ -1,0 +1,303 @@
+//! Tries the installation methods in order, and verifies and caches the package that it finds.
+//!
+//! The available versions are the union over all methods that serve a provider. The first method that has a version
+//! supplies its package.
+//!
+//! Behavior reference: Terraform `internal/providercache/installer.go` and `internal/getproviders/multi_source.go`.
+
+mod fetch;
+mod plugin_cache;
+mod public;
+mod request;
+mod versions;
+
+use std::{
+    collections::{BTreeMap, HashMap},
+    path::{Path, PathBuf},
+    sync::{Arc, Weak},
+    time::Duration,
+};
+
+use ashlar_addr::{Provider, Version};
+use ashlar_sources::{Client, PublicRegistry};
+use parking_lot::Mutex;
+
+use self::{request::PackageRequest, versions::VersionCache};
+use crate::{
+    cache::{Cache, InUse},
+    digests::Digests,
+    error::{InstallError, Result, mirror::MirrorError},
+    hash::{self, Hashes},
+    method::{Installation, Location, Method},
+    mirror::{Mirrors, find_binary},
+    platform::Platform,
+};
+
+pub use self::public::{opentofu_address, portable_hashes};
+
+/// The time limit for requests other than package downloads.
+const METADATA_TIMEOUT: Duration = Duration::from_secs(30);
+
+/// A progress event for the user.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum InstallEvent {
+    /// A download started from the described location.
+    Fetching(Provider, Version, String),
+    /// A download was verified and cached. Includes the ID of the signing key, if any.
+    Fetched(Provider, Version, Option<String>),
+    /// The registry returned a warning about the provider.
+    Warning(Provider, String),
+}
+
+type Listener = dyn Fn(InstallEvent) + Send + Sync;
+
+/// Installs providers. It is cheap to clone, and all runs of a process should share one.
+#[derive(Clone)]
+pub struct Installer(Arc<Inner>, PublicRegistry);
+
+struct Inner {
+    installation: Installation,
+    cache: Cache,
+    /// `None` disables network access.
+    client: Option<Client>,
+    /// Terraform's `plugin_cache_dir`.
+    plugin_cache: Option<PathBuf>,
+    digests: Digests,
+    /// Whether to reject the providers for which OpenTofu's registry has no key.
+    requires_signatures: bool,
+    listener: Box<Listener>,
+    version_lists: Mutex<VersionCache>,
+    /// Limits concurrent downloads across all runs.
+    download_slots: Arc<tokio::sync::Semaphore>,
+    /// One lock for each package that is being installed, so that it is downloaded only once.
+    package_locks: Mutex<HashMap<String, Weak<tokio::sync::Mutex<()>>>>,
+}
+
+/// A verified, unpacked provider package.
+#[derive(Clone, Debug)]
+pub struct Installed {
+    /// The provider address.
+    pub provider: Provider,
+    /// The version, or `None` for a development override.
+    pub version: Option<Version>,
+    /// The directory that contains the package's files.
+    pub folder: PathBuf,
+    /// The package's `h1:` hash, and its `zh:` hash if it came from an archive.
+    pub hashes: Hashes,
+    /// The hashes for all platforms, from the registry's checksum file. Empty for other sources.
+    pub vouched: Hashes,
+    /// Prevents eviction if the package is in the cache.
+    pub in_use: Option<InUse>,
+}
+
+impl Installed {
+    /// Finds the provider's executable.
+    pub fn binary(&self) -> Result<PathBuf> {
+        Ok(find_binary(&self.folder, &self.provider.name)?)
+    }
+}
+
+impl Installer {
+    /// Bounds the disk space for archives, which stay in the cache directory until they are unpacked.
+    pub const MAX_CONCURRENT_DOWNLOADS: usize = 4;
+
+    /// Creates an installer. Without a client, it does not use the network.
+    pub fn new(installation: Installation, cache: Cache, client: Option<Client>) -> Self {
+        let inner = Inner {
+            installation,
+            cache,
+            client,
+            plugin_cache: None,
+            digests: Digests::default(),
+            requires_signatures: false,
+            listener: Box::new(|_| ()),
+            version_lists: Mutex::default(),
+            download_slots: Arc::new(tokio::sync::Semaphore::new(Self::MAX_CONCURRENT_DOWNLOADS)),
+            package_locks: Mutex::default(),
+        };
+        Self(Arc::new(inner), PublicRegistry::default())
+    }
+
+    /// Creates an installer with only filesystem mirrors, in order of precedence.
+    pub fn from_mirror_dirs(dirs: Vec<PathBuf>, cache: Cache) -> Self {
+        Self::new(Installation::from_mirror_dirs(dirs), cache, None)
+    }
+
+    /// Sets the callback for progress events. Call this before cloning the installer.
+    #[must_use]
+    pub fn with_listener(self, listener: impl Fn(InstallEvent) + Send + Sync + 'static) -> Self {
+        self.configure(|inner| inner.listener = Box::new(listener))
+    }
+
+    /// Reuses locked packages from Terraform's `plugin_cache_dir`, and copies downloads there. Call this before cloning
+    /// the installer.
+    #[must_use]
+    pub fn with_plugin_cache(self, dir: Option<PathBuf>) -> Self {
+        self.configure(|inner| inner.plugin_cache = dir)
+    }
+
+    /// Stores file digests in `dir` for later processes. Call this before cloning the installer.
+    #[must_use]
+    pub fn with_digests_in(self, dir: PathBuf) -> Self {
+        self.configure(|inner| inner.digests = Digests::persistent(dir))
+    }
+
+    /// Rejects the providers for which OpenTofu's registry has no signing key. Call this before cloning the installer.
+    #[must_use]
+    pub fn with_required_signatures(self, required: bool) -> Self {
+        self.configure(|inner| inner.requires_signatures = required)
+    }
+
+    fn configure(mut self, change: impl FnOnce(&mut Inner)) -> Self {
+        if let Some(inner) = Arc::get_mut(&mut self.0) {
+            change(inner);
+        }
+        self
+    }
+
+    /// The cache of file digests.
+    pub fn digests(&self) -> &Digests {
+        &self.0.digests
+    }
+
+    /// The filesystem mirrors, in order of precedence.
+    pub fn mirror_dirs(&self) -> Vec<PathBuf> {
+        let methods = self.0.installation.methods.iter();
+        methods.filter_map(Method::mirror_dir).collect()
+    }
+
+    /// The directories of the development overrides, which ignore version constraints.
+    pub fn overrides(&self) -> &BTreeMap<Provider, PathBuf> {
+        &self.0.installation.overrides
+    }
+
+    /// Describes the locations that are searched for a provider, for use in messages.
+    pub fn describe_locations(&self, provider: &Provider) -> Vec<String> {
+        let describe = |location: &Location| location.describe(&self.address_at(location, provider));
+        let methods = self.methods(provider);
+        methods.map(|(_, method)| describe(&method.location)).collect()
+    }
+
+    fn methods<'a>(&'a self, provider: &'a Provider) -> impl Iterator<Item = (usize, &'a Method)> {
+        let methods = self.0.installation.methods.iter().enumerate();
+        methods.filter(|(_, method)| method.serves(provider))
+    }
+
+    /// Loads the development override of a provider, if it has one.
+    pub async fn load_override(&self, provider: &Provider) -> Option<Result<Installed>> {
+        let dir = self.0.installation.overrides.get(provider)?.clone();
+        let (installer, provider) = (self.clone(), provider.clone());
+        let task = run_blocking(move || {
+            let override_error = |error: MirrorError| InstallError::Override {
+                provider: provider.clone(),
+                folder: dir.clone(),
+                error: Box::new(error),
+            };
+            find_binary(&dir, &provider.name).map_err(override_error)?;
+            let unreadable = |error| override_error(MirrorError::Read(dir.clone(), error));
+            let h1 = installer.h1(&dir).map_err(unreadable)?;
+            Ok(Installed {
+                provider: provider.clone(),
+                version: None,
+                folder: dir.clone(),
+                hashes: Hashes::from([h1]),
+                vouched: Hashes::new(),
+                in_use: None,
+            })
+        });
+        Some(task.await)
+    }
+
+    fn download_client(&self, provider: &Provider) -> Result<&Client> {
+        self.0.client.as_ref().ok_or_else(|| self.not_found(provider))
+    }
+
+    fn metadata_client(&self, provider: &Provider) -> Result<Client> {
+        Ok(self.download_client(provider)?.with_timeout(METADATA_TIMEOUT))
+    }
+
+    /// Like [`Self::install_for`], for the current platform.
+    pub async fn install(
+        &self,
+        provider: &Provider,
+        version: &Version,
+        locked: &Hashes,
+    ) -> Result<Installed> {
+        self.install_for(provider, version, &Platform::current(), locked)
+            .await
+    }
+
+    /// Installs a version for a platform. The package must match one of the `locked` hashes, unless that set is empty.
+    pub async fn install_for(
+        &self,
+        provider: &Provider,
+        version: &Version,
+        platform: &Platform,
+        locked: &Hashes,
+    ) -> Result<Installed> {
+        let request = PackageRequest::new(provider, version, platform, locked);
+        let install = |location| self.install_from(location, &request);
+        self.try_methods(&request, |_| true, install).await
+    }
+
+    /// Returns the result of the first eligible method that has the package. Any other failure ends the search, because
+    /// the next method might supply a different package.
+    async fn try_methods<'a, T, F: Future<Output = Result<T>>>(
+        &'a self,
+        request: &'a PackageRequest,
+        is_eligible: impl Fn(&Location) -> bool,
+        attempt: impl Fn(&'a Location) -> F,
+    ) -> Result<T> {
+        let mut not_found = None;
+        let locations = self
+            .methods(&request.provider)
+            .map(|(_, method)| &method.location);
+        for location in locations.filter(|location| is_eligible(location)) {
+            match attempt(location).await {
+                Err(error) if error.is_not_found() => not_found = Some(error),
+                result => return result,
+            }
+        }
+        Err(not_found.unwrap_or_else(|| self.not_found(&request.provider)))
+    }
+
+    async fn install_from(&self, location: &Location, request: &PackageRequest) -> Result<Installed> {
+        match location {
+            Location::Filesystem(dir) => self.install_from_dir(dir, request).await,
+            location => self.install_remote(location, request).await,
+        }
+    }
+
+    fn mirrors(&self, dir: &Path) -> Mirrors {
+        Mirrors {
+            folders: vec![dir.to_owned()],
+            cache: self.0.cache.clone(),
+        }
+    }
+
+    async fn install_from_dir(&self, dir: &Path, request: &PackageRequest) -> Result<Installed> {
+        let (installer, mirrors, request) = (self.clone(), self.mirrors(dir), request.clone());
+        let origin = dir.display().to_string();
+        run_blocking(move || {
+            let mut packages = mirrors.packages_for(&request.provider, &request.platform)?;
+            let package = packages
+                .remove(&request.version)
+                .ok_or_else(|| request.not_found(format!("the directory {origin}")))?;
+            let (files, hashes) = mirrors.open(&package, &installer.0.digests)?;
+            request.check(&hashes)?;
+            Ok(request.installed(files.dir, hashes, Hashes::new(), files.in_use))
+        })
+        .await
+    }
+
+    fn h1(&self, dir: &Path) -> std::io::Result<String> {
+        hash::dir_h1(dir, |path| self.0.digests.sha256(path))
+    }
+}
+
+async fn run_blocking<T: Send + 'static>(work: impl FnOnce() -> Result<T> + Send + 'static) -> Result<T> {
+    match tokio::task::spawn_blocking(work).await {
+        Ok(result) => result,
+        Err(error) => Err(InstallError::Broken(error.to_string())),
+    }
+}

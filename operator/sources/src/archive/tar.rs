@@ -1,0 +1,151 @@
+//! Unpacks tar archives, including GNU long names and pax headers.
+
+use std::io::{self, Read};
+
+use tar::EntryType;
+
+use super::{decode_name, read_header};
+use crate::{
+    error::{FetchError, Result, corrupt_package, quoted},
+    limits::{Limits, unpacked_size_error},
+    tree::TreeBuilder,
+};
+
+pub(super) fn untar(content: impl Read, tree: &mut TreeBuilder) -> Result<()> {
+    let limits = &tree.limits.clone();
+    // The limit applies to the whole stream, so that it also bounds entries that create no file. It allows for headers.
+    let limit = limits
+        .unpacked_bytes
+        .saturating_add((limits.files as u64).saturating_mul(2048))
+        .saturating_add(1 << 20);
+    let limited = LimitedReader {
+        inner: content,
+        remaining: limit,
+        limits,
+    };
+    let mut archive = tar::Archive::new(limited);
+    let (mut long_name, mut long_link, mut size) = (None, None, None);
+    // Raw mode leaves extended headers to this loop, which limits their size.
+    for entry in archive.entries().map_err(corrupt_package)?.raw(true) {
+        let mut entry = entry.map_err(corrupt_package)?;
+        let kind = entry.header().entry_type();
+        match kind {
+            EntryType::XGlobalHeader => continue,
+            EntryType::GNULongName => {
+                long_name = Some(decode_name(&read_header(&mut entry)?)?);
+                continue;
+            }
+            EntryType::GNULongLink => {
+                long_link = Some(decode_name(&read_header(&mut entry)?)?);
+                continue;
+            }
+            EntryType::XHeader => {
+                let header = read_header(&mut entry)?;
+                for (key, value) in parse_pax_records(&header)? {
+                    match key {
+                        "path" => long_name = Some(decode_name(value)?),
+                        "linkpath" => long_link = Some(decode_name(value)?),
+                        "size" => size = decode_name(value)?.parse::<u64>().ok(),
+                        key if key.starts_with("GNU.sparse.") => {
+                            return Err(unsupported_entry(EntryType::GNUSparse, ""));
+                        }
+                        _ => {}
+                    }
+                }
+                continue;
+            }
+            _ => {}
+        }
+        let path = match long_name.take() {
+            Some(path) => path,
+            None => decode_name(&entry.path_bytes())?,
+        };
+        let link = match long_link.take() {
+            Some(link) => link,
+            None => decode_name(&entry.link_name_bytes().unwrap_or_default())?,
+        };
+        // With conflicting sizes, different tar readers would see different files.
+        if size.take().is_some_and(|size| size != entry.size()) {
+            return Err(FetchError::refused(format!(
+                "The package is corrupt: the headers of {} specify two different sizes.",
+                quoted(&path)
+            )));
+        }
+        match kind {
+            EntryType::Directory => tree.add_dir(&path)?,
+            EntryType::Regular | EntryType::Continuous => {
+                // Old archives mark a directory with a trailing slash.
+                if path.ends_with('/') {
+                    tree.add_dir(&path)?;
+                } else {
+                    let executable = entry.header().mode().unwrap_or(0o644) & 0o111 != 0;
+                    tree.add_file(&path, executable, &mut entry)?;
+                }
+            }
+            EntryType::Symlink => tree.add_link(&path, &link)?,
+            kind => return Err(unsupported_entry(kind, &path)),
+        }
+    }
+    Ok(())
+}
+
+fn unsupported_entry(kind: EntryType, path: &str) -> FetchError {
+    let description = match kind {
+        EntryType::Link => "a hard link",
+        EntryType::Char | EntryType::Block => "a device",
+        EntryType::Fifo => "a pipe",
+        EntryType::GNUSparse => "a sparse file",
+        _ => "an entry of unknown type",
+    };
+    let path = quoted(path);
+    FetchError::refused(format!(
+        "The package entry {path} is {description}. Only regular files, directories and symbolic links are \
+         supported."
+    ))
+}
+
+/// Parses records of the form `LENGTH KEY=VALUE\n`.
+fn parse_pax_records(mut header: &[u8]) -> Result<Vec<(&str, &[u8])>> {
+    let malformed = || FetchError::refused("The package is corrupt: it has a malformed pax header.");
+    let mut records = Vec::new();
+    while !header.is_empty() {
+        let space = header
+            .iter()
+            .position(|byte| *byte == b' ')
+            .ok_or_else(malformed)?;
+        let length: usize = header
+            .get(..space)
+            .and_then(|digits| std::str::from_utf8(digits).ok())
+            .and_then(|digits| digits.parse().ok())
+            .ok_or_else(malformed)?;
+        let record = header.get(space + 1..length).ok_or_else(malformed)?;
+        let record = record.strip_suffix(b"\n").ok_or_else(malformed)?;
+        let equals = record
+            .iter()
+            .position(|byte| *byte == b'=')
+            .ok_or_else(malformed)?;
+        let (key, value) = record.split_at(equals);
+        let key = std::str::from_utf8(key).map_err(|_| malformed())?;
+        records.push((key, value.get(1..).unwrap_or_default()));
+        header = header.get(length..).ok_or_else(malformed)?;
+    }
+    Ok(records)
+}
+
+/// A reader that fails if the stream is longer than `remaining` bytes.
+struct LimitedReader<'a, R> {
+    inner: R,
+    remaining: u64,
+    limits: &'a Limits,
+}
+
+impl<R: Read> Read for LimitedReader<'_, R> {
+    fn read(&mut self, buffer: &mut [u8]) -> io::Result<usize> {
+        let count = self.inner.read(buffer)?;
+        self.remaining = self
+            .remaining
+            .checked_sub(count as u64)
+            .ok_or_else(|| io::Error::other(unpacked_size_error(self.limits)))?;
+        Ok(count)
+    }
+}

@@ -1,0 +1,108 @@
+//! The JSON API of Google Cloud Storage. Requests use a token or a service account, or are anonymous.
+
+use serde::Deserialize;
+
+use super::{gcs_token, path_segments};
+use crate::{
+    address::{Address, encode},
+    auth::{CredentialScope, Credentials},
+    context::FetchContext,
+    error::{FetchError, Result},
+    http::{Request, Response},
+};
+
+/// Replaces any `googleapis.com` host in a source URL.
+const API_HOST: &str = "storage.googleapis.com";
+
+/// A bucket, with the key or prefix to download.
+pub(crate) struct GcsBucket {
+    context: FetchContext,
+    endpoint: Address,
+    pub(crate) name: String,
+    pub(crate) key: String,
+    auth: CredentialScope,
+}
+
+impl GcsBucket {
+    /// Parses `https://www.googleapis.com/storage/v1/BUCKET/KEY` and obtains a token if necessary.
+    pub(crate) async fn open(
+        context: &FetchContext,
+        address: Address,
+        credentials: Credentials,
+    ) -> Result<Self> {
+        let parts = path_segments(&address.path, 4);
+        let (name, key) = match &*parts {
+            [service, version, name, key] if service == "storage" && version == "v1" && !name.is_empty() => {
+                (name, key)
+            }
+            _ => return Err(malformed(&address)),
+        };
+        let mut endpoint = address.root();
+        if endpoint.host.ends_with(".googleapis.com") {
+            endpoint.host = API_HOST.to_owned();
+        }
+        let token = match (&credentials.bearer_token, &credentials.service_account) {
+            (Some(token), _) => Some(token.clone()),
+            (None, Some(account)) => Some(gcs_token::exchange(context, account, &credentials).await?),
+            (None, None) => None,
+        };
+        Ok(Self {
+            context: context.clone(),
+            auth: CredentialScope::bearer(&endpoint, token, &credentials),
+            endpoint,
+            name: name.clone(),
+            key: key.clone(),
+        })
+    }
+
+    pub(crate) async fn get(&self, key: &str) -> Result<Response> {
+        let path = format!("/storage/v1/b/{}/o/{}", encode(&self.name), encode(key));
+        self.send(path, "alt=media".to_owned()).await
+    }
+
+    pub(crate) async fn list_page(&self, prefix: &str, page_token: Option<&str>) -> Result<Response> {
+        let mut query = format!("prefix={}", encode(prefix));
+        if let Some(page_token) = page_token {
+            query.push_str(&format!("&pageToken={}", encode(page_token)));
+        }
+        let path = format!("/storage/v1/b/{}/o", encode(&self.name));
+        self.send(path, query).await
+    }
+
+    async fn send(&self, path: String, query: String) -> Result<Response> {
+        let address = Address {
+            path,
+            query: Some(query),
+            ..self.endpoint.clone()
+        };
+        let request = Request::get(self.context.deadline);
+        self.context.http.send(&address, &self.auth, request).await
+    }
+}
+
+fn malformed(address: &Address) -> FetchError {
+    FetchError::invalid(format!(
+        "{address} is not a Google Cloud Storage URL. Use https://www.googleapis.com/storage/v1/BUCKET/KEY."
+    ))
+}
+
+/// Parses an object listing into its keys and the next page token.
+pub(crate) fn parse_page(body: &[u8]) -> Result<(Vec<String>, Option<String>)> {
+    #[derive(Deserialize)]
+    #[serde(rename_all = "camelCase")]
+    struct Page {
+        #[serde(default)]
+        items: Vec<Item>,
+        next_page_token: Option<String>,
+    }
+    #[derive(Deserialize)]
+    struct Item {
+        name: String,
+    }
+    let page: Page = serde_json::from_slice(body)
+        .map_err(|_| FetchError::refused("Google Cloud Storage returned an invalid object listing."))?;
+    Ok((
+        page.items.into_iter().map(|item| item.name).collect(),
+        page.next_page_token,
+    ))
+}

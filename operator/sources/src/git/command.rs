@@ -1,0 +1,271 @@
+//! Runs the installed `git` command for the CLI, so that the user's SSH agent, SSH configuration and credential helpers
+//! work as they do with Terraform.
+
+use std::{
+    io::{Read, Write},
+    path::Path,
+    process::{Child, Command, Stdio},
+    thread::JoinHandle,
+    time::{Duration, Instant},
+};
+
+use gix_hash::ObjectId;
+use tempfile::NamedTempFile;
+
+use super::refs::{Ref, Refs};
+use crate::{
+    address::{Address, encode},
+    context::FetchContext,
+    error::{FetchError, Result},
+    limits::timeout_error,
+};
+
+/// Size limit for each of git's output streams.
+const MAX_OUTPUT_BYTES: u64 = 64 << 20;
+
+/// Runs `git` against one remote repository.
+pub(crate) struct GitCommand<'a> {
+    address: &'a Address,
+    context: &'a FetchContext,
+    /// The private key from the source's `sshkey` parameter. Without it, SSH uses the user's keys.
+    key: Option<NamedTempFile>,
+}
+
+impl<'a> GitCommand<'a> {
+    pub(crate) fn new(
+        context: &'a FetchContext,
+        address: &'a Address,
+        identity: Option<&str>,
+    ) -> Result<Self> {
+        let write_error =
+            |error| FetchError::local("Failed to write the SSH private key to a temporary file", &error);
+        let key = identity.map(|identity| {
+            // The file is created with mode 0600.
+            let mut file = NamedTempFile::new()?;
+            file.write_all(identity.as_bytes())?;
+            Ok(file)
+        });
+        Ok(Self {
+            address,
+            context,
+            key: key.transpose().map_err(write_error)?,
+        })
+    }
+
+    /// Lists references with `git ls-remote`.
+    pub(crate) fn refs(&self, prefixes: &[String]) -> Result<Refs> {
+        let mut git = self.git();
+        git.args(["ls-remote", "--"]).arg(self.address.with_userinfo());
+        // Patterns match the end of a name, so a namespace needs a wildcard. `NAME^{}` selects the target of an
+        // annotated tag.
+        for prefix in prefixes {
+            if prefix.ends_with('/') {
+                git.arg(format!("{prefix}*"));
+            } else {
+                git.arg(prefix).arg(format!("{prefix}^{{}}"));
+            }
+        }
+        let output = self.run(git)?;
+        let mut refs = Vec::<Ref>::new();
+        for line in String::from_utf8_lossy(&output).lines() {
+            let parsed = line
+                .split_once('\t')
+                .map(|(id, name)| (ObjectId::from_hex(id.as_bytes()), name));
+            let Some((Ok(id), name)) = parsed else { continue };
+            match name.strip_suffix("^{}") {
+                Some(name) => {
+                    if let Some(tag) = refs.iter_mut().find(|reference| reference.name == name) {
+                        tag.peeled = Some(id);
+                    }
+                }
+                None => refs.push(Ref {
+                    name: name.to_owned(),
+                    id,
+                    peeled: None,
+                }),
+            }
+        }
+        Ok(Refs(refs))
+    }
+
+    /// Fetches commit IDs or reference patterns into a new bare repository in `dir`.
+    pub(crate) fn fetch(
+        &self,
+        refspecs: &[String],
+        shallow: bool,
+        dir: &Path,
+    ) -> Result<Vec<gix_pack::Bundle>> {
+        let address = self.address;
+        let repository = dir.join("repository");
+        let mut init = self.git();
+        init.args(["init", "--quiet", "--bare", "--object-format=sha1", "--"])
+            .arg(&repository);
+        self.run(init)?;
+        let mut fetch = self.git();
+        fetch.arg("-C").arg(&repository);
+        // Store the objects as a pack, because the checkout cannot read loose objects.
+        fetch.args([
+            "-c",
+            "fetch.unpackLimit=1",
+            "-c",
+            "transfer.unpackLimit=1",
+            "-c",
+            "gc.auto=0",
+        ]);
+        fetch.args([
+            "fetch",
+            "--quiet",
+            "--no-tags",
+            "--no-write-fetch-head",
+            "--no-recurse-submodules",
+        ]);
+        if shallow {
+            fetch.arg("--depth=1");
+        }
+        fetch.arg("--").arg(self.address.with_userinfo());
+        for (index, refspec) in refspecs.iter().enumerate() {
+            let target = if refspec.ends_with('*') {
+                format!("refs/all/{index}/*")
+            } else {
+                format!("refs/one/{index}")
+            };
+            fetch.arg(format!("{refspec}:{target}"));
+        }
+        self.run(fetch)?;
+        let mut bundles = Vec::new();
+        let packs = repository.join("objects/pack");
+        let unreadable = |reason: String| {
+            FetchError::refused(format!(
+                "Failed to read the git objects fetched from {address}: {reason}."
+            ))
+        };
+        for entry in std::fs::read_dir(&packs).map_err(|error| unreadable(error.to_string()))? {
+            let path = entry.map_err(|error| unreadable(error.to_string()))?.path();
+            if path.extension().is_some_and(|extension| extension == "idx") {
+                let bundle = gix_pack::Bundle::at(&path, gix_hash::Kind::Sha1);
+                bundles.push(bundle.map_err(|error| unreadable(error.to_string()))?);
+            }
+        }
+        Ok(bundles)
+    }
+
+    fn git(&self) -> Command {
+        let mut git = Command::new("git");
+        if let Some(key) = &self.key {
+            let path = key.path().display();
+            git.env(
+                "GIT_SSH_COMMAND",
+                format!("ssh -i '{path}' -o IdentitiesOnly=yes"),
+            );
+        }
+        // Other protocols, such as `ext::`, would let a source run an arbitrary program.
+        git.env("GIT_ALLOW_PROTOCOL", "file:http:https:ssh");
+        for name in [
+            "GIT_DIR",
+            "GIT_WORK_TREE",
+            "GIT_INDEX_FILE",
+            "GIT_OBJECT_DIRECTORY",
+        ] {
+            git.env_remove(name);
+        }
+        git.stdout(Stdio::piped()).stderr(Stdio::piped());
+        git
+    }
+
+    fn run(&self, mut git: Command) -> Result<Vec<u8>> {
+        let (address, deadline) = (self.address, self.context.deadline);
+        let mut child = git.spawn().map_err(|error| {
+            FetchError::local(
+                &format!("Fetching {address} requires `git` on PATH, but it failed to start"),
+                &error,
+            )
+        })?;
+        let stderr = child.stderr.take().map(spawn_reader);
+        let output = child.stdout.take().map(spawn_reader);
+        let succeeded = wait(&mut child, deadline);
+        if succeeded.is_none() {
+            let _ = child.kill();
+            let _ = child.wait();
+        }
+        let join = |thread: Option<JoinHandle<Vec<u8>>>| {
+            thread.and_then(|thread| thread.join().ok()).unwrap_or_default()
+        };
+        let (output, stderr) = (join(output), join(stderr));
+        match succeeded {
+            None => Err(timeout_error(&self.context.http.limits)),
+            Some(true) => Ok(output),
+            Some(false) => Err(command_error(address, &String::from_utf8_lossy(&stderr))),
+        }
+    }
+}
+
+/// Returns whether the process succeeded, or `None` if the deadline passed.
+fn wait(child: &mut Child, deadline: Instant) -> Option<bool> {
+    loop {
+        match child.try_wait() {
+            Ok(Some(status)) => return Some(status.success()),
+            Ok(None) if Instant::now() < deadline => std::thread::sleep(Duration::from_millis(10)),
+            Ok(None) => return None,
+            Err(_) => return Some(false),
+        }
+    }
+}
+
+fn spawn_reader(reader: impl Read + Send + 'static) -> JoinHandle<Vec<u8>> {
+    std::thread::spawn(move || {
+        let mut bytes = Vec::new();
+        // After a read error, use the partial output.
+        let _ = reader.take(MAX_OUTPUT_BYTES).read_to_end(&mut bytes);
+        bytes
+    })
+}
+
+/// Classifies git's error output and removes credentials from it.
+fn command_error(address: &Address, stderr: &str) -> FetchError {
+    let mut stderr = stderr
+        .trim()
+        .replace(&address.with_userinfo(), &address.to_string());
+    let lower = stderr.to_lowercase();
+    // Without a password, the user name may be a token. Git can print it encoded or decoded.
+    let user = address.user.as_deref().filter(|_| address.scheme != "ssh");
+    if let Some(secret) = address.password.as_deref().or(user) {
+        stderr = stderr.replace(&encode(secret), "***").replace(secret, "***");
+    }
+    let text = format!("Failed to fetch {address}. Git reported: {stderr}");
+    let mentions = |parts: &[&str]| parts.iter().any(|part| lower.contains(part));
+    if mentions(&[
+        "authentication failed",
+        "permission denied",
+        "could not read username",
+        "host key verification",
+    ]) {
+        FetchError::denied(text)
+    } else if mentions(&[
+        "not found",
+        "does not exist",
+        "does not appear to be a git repository",
+        "couldn't find remote ref",
+        "not our ref",
+    ]) {
+        FetchError::absent(text)
+    } else {
+        FetchError::unreachable(text)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::FetchErrorKind;
+
+    #[test]
+    fn errors_omit_url_credentials() {
+        for account in ["t0%40ken", "me:t0%40ken"] {
+            let address = Address::parse(&format!("https://{account}@h.test/r")).unwrap();
+            let stderr = "fatal: Authentication failed for 'https://t0%40ken@h.test/r' (t0@ken)";
+            let error = command_error(&address, stderr);
+            assert_eq!(error.kind, FetchErrorKind::Denied);
+            assert!(!error.text.contains("ken"), "{error}");
+        }
+    }
+}

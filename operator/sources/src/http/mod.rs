@@ -1,0 +1,176 @@
+//! The HTTP client for all downloads, built on `reqwest`.
+//!
+//! Redirects are followed here, so that each hop gets its own address check, proxy decision and credentials.
+
+mod proxy;
+mod response;
+mod retry;
+pub(crate) mod sigv4;
+mod tls;
+mod transport;
+
+use std::{
+    sync::Arc,
+    time::{Duration, Instant},
+};
+
+use bytes::Bytes;
+use http::{HeaderMap, HeaderName, HeaderValue, Method, header};
+
+pub use self::proxy::kubernetes_proxy;
+pub(crate) use self::response::Response;
+use self::{proxy::Proxies, retry::Attempts, tls::TrustStore, transport::Transport};
+use crate::{
+    address::Address,
+    auth::CredentialScope,
+    egress::EgressPolicy,
+    error::{FetchError, Result},
+    limits::{Limits, timeout_error},
+};
+
+/// Time allowed for discarding the body of a redirect.
+const DRAIN_TIMEOUT: Duration = Duration::from_secs(1);
+
+/// Clones share their connection pools.
+#[derive(Clone)]
+pub(crate) struct HttpClient {
+    pub(crate) egress: EgressPolicy,
+    pub(crate) limits: Limits,
+    /// How many times a request is repeated after transient failures.
+    pub(crate) retries: u32,
+    proxies: Arc<Proxies>,
+    trust: Arc<TrustStore>,
+    transport: Transport,
+}
+
+/// A request without its URL. It must be safe to repeat, even if it is a POST.
+#[derive(Clone)]
+pub(crate) struct Request {
+    pub(crate) method: Method,
+    pub(crate) headers: HeaderMap,
+    pub(crate) body: Bytes,
+    /// Covers redirects, retries and the response body.
+    pub(crate) deadline: Instant,
+}
+
+impl Request {
+    pub(crate) fn get(deadline: Instant) -> Self {
+        Self {
+            method: Method::GET,
+            headers: HeaderMap::new(),
+            body: Bytes::new(),
+            deadline,
+        }
+    }
+
+    pub(crate) fn with(mut self, name: HeaderName, value: &'static str) -> Self {
+        self.headers.insert(name, HeaderValue::from_static(value));
+        self
+    }
+}
+
+impl HttpClient {
+    /// Reads the proxy and CA settings from the process environment.
+    pub(crate) fn new(egress: EgressPolicy, limits: Limits) -> Result<Self> {
+        let (proxies, trust) = (Arc::new(Proxies::from_env()), Arc::new(TrustStore::from_env()));
+        Ok(Self {
+            transport: Transport::new(&egress, &proxies, trust.clone())?,
+            egress,
+            limits,
+            retries: retry::DEFAULT_RETRIES,
+            proxies,
+            trust,
+        })
+    }
+
+    /// Returns a client that always connects directly.
+    pub(crate) fn without_proxy(&self) -> Self {
+        Self {
+            proxies: Arc::default(),
+            ..self.clone()
+        }
+    }
+
+    /// Whether `pem` contains certificates that can be trusted as CAs.
+    pub(crate) fn accepts_authorities(&self, pem: &[u8]) -> bool {
+        self.trust.with_pem(pem).is_ok()
+    }
+
+    /// Sends a request and follows redirects. An error status is returned as a response.
+    pub(crate) async fn send(
+        &self,
+        address: &Address,
+        auth: &CredentialScope,
+        request: Request,
+    ) -> Result<Response> {
+        let mut address = address.clone();
+        let limit = self.limits.redirects;
+        for _ in 0..=limit {
+            let mut response = self.send_without_redirects(&address, auth, &request).await?;
+            let follow =
+                request.method == Method::GET && matches!(response.status.as_u16(), 301..=303 | 307 | 308);
+            let location = response.headers.get(header::LOCATION).filter(|_| follow);
+            let Some(location) = location.and_then(|value| value.to_str().ok()) else {
+                return Ok(response);
+            };
+            let next = address.join(location)?;
+            if address.scheme == "https" && next.scheme != "https" {
+                return Err(FetchError::refused(format!(
+                    "{address} redirects to {next}, which is not encrypted. The redirect must use HTTPS."
+                )));
+            }
+            // Reading the body lets the connection be reused.
+            let _ = tokio::time::timeout(DRAIN_TIMEOUT, response.read_body(64 << 10)).await;
+            address = next;
+        }
+        Err(FetchError::refused(format!(
+            "{address} redirects more than {limit} times. Check for a redirect loop."
+        )))
+    }
+
+    /// Sends a request to exactly this address, retrying transient failures.
+    pub(crate) async fn send_without_redirects(
+        &self,
+        address: &Address,
+        auth: &CredentialScope,
+        request: &Request,
+    ) -> Result<Response> {
+        let url = address.http_url()?;
+        let credentials = auth.for_address(address).with_url_userinfo(address);
+        let mut request = request.clone();
+        if !request.headers.contains_key(header::AUTHORIZATION)
+            && let Some(value) = credentials.authorization()
+        {
+            let mut value = HeaderValue::from_str(&value).map_err(|_| {
+                FetchError::invalid(format!(
+                    "The credentials for {address} contain an invalid character, such as a newline."
+                ))
+            })?;
+            value.set_sensitive(true);
+            request.headers.insert(header::AUTHORIZATION, value);
+        }
+        let transport = match &credentials.authorities {
+            Some(pem) => Transport::new(&self.egress, &self.proxies, Arc::new(self.trust.with_pem(pem)?))?,
+            None => self.transport.clone(),
+        };
+        let proxy = self.proxies.select(&url)?;
+        let client = tokio::time::timeout_at(
+            request.deadline.into(),
+            transport.client_for(&url, proxy.is_some()),
+        )
+        .await
+        .map_err(|_| timeout_error(&self.limits))??;
+        let attempts = Attempts {
+            client,
+            url,
+            request,
+            target: match proxy {
+                Some(proxy) => format!("{address} (through the proxy {})", proxy.authority()),
+                None => address.to_string(),
+            },
+            limits: self.limits.clone(),
+            retries: 0..self.retries,
+        };
+        Response::receive(address.clone(), Box::new(attempts)).await
+    }
+}

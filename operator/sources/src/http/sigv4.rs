@@ -1,0 +1,45 @@
+//! Signs requests to AWS services with Signature Version 4.
+
+use reqsign_aws_v4::{Credential, RequestSigner};
+use reqsign_core::{Context, SignRequest};
+use sha2::{Digest, Sha256};
+
+use super::Request;
+use crate::{
+    address::Address,
+    error::{FetchError, Result},
+};
+
+/// Adds a signature that covers the request's headers and body. It is valid only for `address`.
+pub(crate) async fn sign(
+    request: &mut Request,
+    address: &Address,
+    service: &str,
+    region: &str,
+    (access_key_id, secret_access_key, session_token): (String, String, Option<String>),
+) -> Result<()> {
+    let invalid = || {
+        FetchError::invalid(format!(
+            "Failed to sign the request to {address}. Check the region and access key for invalid characters."
+        ))
+    };
+    let credential = Credential {
+        access_key_id,
+        secret_access_key,
+        session_token,
+        expires_in: None,
+    };
+    let unsigned = http::Request::builder()
+        .method(request.method.clone())
+        .uri(address.http_url()?.as_str())
+        .header("x-amz-content-sha256", hex::encode(Sha256::digest(&request.body)));
+    let (mut parts, ()) = unsigned.body(()).map_err(|_| invalid())?.into_parts();
+    parts.headers.extend(request.headers.clone());
+    // An empty context has no environment, files or network, so it cannot find the operator's own identity.
+    RequestSigner::new(service, region)
+        .sign_request(&Context::new(), &mut parts, Some(&credential), None)
+        .await
+        .map_err(|_| invalid())?;
+    request.headers = parts.headers;
+    Ok(())
+}

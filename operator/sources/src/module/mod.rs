@@ -1,0 +1,11 @@
+//! Interprets Terraform's module sources: `registry` resolves a registry address to a package address, `package` downloads
+//! it, `subdir` finds the module inside, and `pin` records the result.
+
+mod checksum;
+pub(crate) mod error;
+mod http;
+mod local;
+pub(crate) mod package;
+pub(crate) mod pin;
+pub(crate) mod registry;
+pub(crate) mod subdir;

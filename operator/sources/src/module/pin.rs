@@ -1,0 +1,122 @@
+//! The record that makes a module download repeatable.
+
+use ashlar_config::source::ModuleSource;
+use serde::{Deserialize, Serialize};
+
+use super::registry::module_path;
+use crate::{
+    address::{Address, encode},
+    hash::hash_parts,
+};
+
+/// The resolved version and content of a module source. It contains no credentials.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase", deny_unknown_fields)]
+pub struct Pin {
+    /// The source without its subdirectory or secrets; see [`crate::package_name`].
+    pub source: String,
+    /// The selected version of a registry module.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub version: Option<String>,
+    /// The commit ID, or the digest of the manifest or archive.
+    pub revision: String,
+    /// The `sha256:` digest of the package's files.
+    pub digest: String,
+    /// The module's subdirectory in the package, or empty for the root.
+    #[serde(default, skip_serializing_if = "String::is_empty")]
+    pub folder: String,
+    /// The leading part of that subdirectory, as the registry returned it. It may contain wildcards.
+    #[serde(default, skip_serializing_if = "String::is_empty")]
+    pub package_folder: String,
+}
+
+/// The query parameters that select content. Any other parameter may be a secret.
+const PUBLIC_PARAMETERS: [&str; 9] = [
+    "archive",
+    "checksum",
+    "depth",
+    "digest",
+    "ref",
+    "region",
+    "tag",
+    "version",
+    "versionId",
+];
+
+/// Identifies the package of a source, without its subdirectory or any secret. If an omitted part could select
+/// different content, a hash is appended so that the names differ.
+pub fn package_name(source: &ModuleSource) -> String {
+    match source {
+        ModuleSource::Local(path) => path.to_string(),
+        ModuleSource::Registry(module) => {
+            format!("{}/{}", module.host, module_path(module))
+        }
+        ModuleSource::Remote(package) => {
+            let getter = package
+                .getter
+                .as_ref()
+                .map_or(String::new(), |getter| format!("{getter}::"));
+            let Ok(mut address) = Address::parse(&package.address) else {
+                return format!("{getter}…#{}", short_hash(&[&package.address]));
+            };
+            let url = address.without_userinfo();
+            let public: Vec<String> = PUBLIC_PARAMETERS
+                .iter()
+                .filter_map(|name| Some(format!("{name}={}", encode(&address.parameter(name)?))))
+                .collect();
+            let parameters = address.query.take();
+            let parameters = parameters.as_deref().map_or(0, |query| query.split('&').count());
+            // The user name may be a token, so it is only hashed. The password grants access but does not select
+            // content.
+            let user = address.user.as_deref().filter(|_| address.scheme != "ssh");
+            let hash = if parameters == public.len() && user.is_none() {
+                String::new()
+            } else {
+                format!("#{}", short_hash(&[user.unwrap_or_default(), &url]))
+            };
+            let query = if public.is_empty() {
+                String::new()
+            } else {
+                format!("?{}", public.join("&"))
+            };
+            format!("{getter}{address}{query}{hash}")
+        }
+    }
+}
+
+/// A 64-bit hash, which is enough to distinguish sources.
+fn short_hash(parts: &[&str]) -> String {
+    hash_parts(parts).chars().take(16).collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn sources_that_differ_have_different_names_without_secrets() {
+        let name = |source: &str| package_name(&ModuleSource::parse(source, false).unwrap());
+        assert_eq!(
+            name("git::https://h.test/r//sub?ref=v1"),
+            "git::https://h.test/r?ref=v1"
+        );
+        let sources = [
+            "https://h.test/get?file=a&token=s3cret&archive=zip",
+            "https://h.test/get?file=b&token=s3cret&archive=zip",
+            "https://h.test/get?archive=zip",
+            "https://h.test/get?archive=zip&archive=tar",
+            "https://one:s3cret@h.test/get?archive=zip",
+            "https://two:s3cret@h.test/get?archive=zip",
+        ];
+        let names: std::collections::BTreeSet<String> = sources.map(name).into();
+        assert_eq!(names.len(), sources.len(), "{names:?}");
+        assert!(!names.iter().any(|name| name.contains("s3cret")), "{names:?}");
+        // The subdirectory and the password do not affect the name.
+        for other in [
+            "https://h.test/get//sub?archive=zip",
+            "https://:other@h.test/get?archive=zip",
+        ] {
+            assert_eq!(name(other), name("https://h.test/get?archive=zip"), "{other}");
+        }
+    }
+}

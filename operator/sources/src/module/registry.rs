@@ -1,0 +1,186 @@
+//! The module registry client: selects a version and locates its package.
+//!
+//! Behavior reference: Terraform's documentation of the module registry protocol.
+
+use ashlar_addr::{Constraints, Version};
+use ashlar_config::source::{RegistryModule, RemotePackage};
+use http::header;
+use serde::Deserialize;
+
+use super::{
+    error::{ModuleError, ModuleErrorKind},
+    package::{has_scheme, parse_package_location},
+};
+use crate::{
+    address::Address,
+    auth::{CredentialScope, Keyring},
+    context::FetchContext,
+    error::{FetchError, Result},
+    http::{Request, Response},
+    registry::discovery::{Service, discover},
+};
+
+/// Some modules have thousands of versions.
+const MAX_RESPONSE_BYTES: usize = 16 << 20;
+
+const MODULES: Service = Service {
+    id: "modules.v1",
+    description: "module registry",
+};
+
+pub(crate) struct ModuleRegistry<'a> {
+    context: &'a FetchContext,
+    base: Address,
+    /// The host's credentials, scoped to the origin of `base`.
+    auth: CredentialScope,
+}
+
+impl<'a> ModuleRegistry<'a> {
+    pub(crate) async fn discover(
+        context: &'a FetchContext,
+        keyring: &Keyring,
+        host: &str,
+    ) -> Result<Self, ModuleError> {
+        let service = discover(&context.http, keyring, host, MODULES, context.deadline).await;
+        let (base, auth) = service.map_err(inaccessible)?;
+        Ok(Self { context, base, auth })
+    }
+
+    async fn get(&self, module: &RegistryModule, path: &str) -> Result<Response> {
+        // The plus sign of a version is the only character here that needs encoding.
+        let path = path.replace('+', "%2B");
+        let address = self.base.join(&format!("{}/{path}", module_path(module)))?;
+        let request = Request::get(self.context.deadline).with(header::ACCEPT, "application/json");
+        self.context.http.send(&address, &self.auth, request).await
+    }
+
+    /// Returns the newest version that matches the constraints.
+    pub(crate) async fn select_version(
+        &self,
+        module: &RegistryModule,
+        constraints: &Constraints,
+    ) -> Result<Version, ModuleError> {
+        #[derive(Deserialize)]
+        struct VersionsResponse {
+            #[serde(default)]
+            modules: Vec<ModuleEntry>,
+        }
+        #[derive(Deserialize)]
+        struct ModuleEntry {
+            #[serde(default)]
+            versions: Vec<VersionEntry>,
+        }
+        #[derive(Deserialize)]
+        struct VersionEntry {
+            version: String,
+        }
+        let (host, name) = (&module.host, module_path(module));
+        let mut response = self.get(module, "versions").await.map_err(inaccessible)?;
+        if response.status == http::StatusCode::NOT_FOUND {
+            let text = format!(
+                "Module {name} was not found in the registry at {host}. Check the source address, and the \
+                 credentials if the module is private."
+            );
+            return Err(ModuleError::new(
+                ModuleErrorKind::NotFound,
+                FetchError::absent(text),
+            ));
+        }
+        if !response.status.is_success() {
+            return Err(inaccessible(response.failure()));
+        }
+        let body = response
+            .read_limited(MAX_RESPONSE_BYTES)
+            .await
+            .map_err(inaccessible)?;
+        let invalid = || {
+            let text = format!("The registry at {host} returned an invalid version list for module {name}.");
+            ModuleError::new(ModuleErrorKind::InvalidResponse, FetchError::refused(text))
+        };
+        let listed: VersionsResponse = serde_json::from_slice(&body).map_err(|_| invalid())?;
+        // The first entry is the requested module. Any others are its dependencies.
+        let listed = listed.modules.into_iter().next().ok_or_else(invalid)?;
+        let mut versions: Vec<Version> = listed
+            .versions
+            .iter()
+            .filter_map(|entry| entry.version.parse().ok())
+            .collect();
+        let hint = if versions.iter().any(Version::is_prerelease) {
+            " A pre-release is selected only by an exact constraint."
+        } else {
+            ""
+        };
+        // Only an exact constraint selects a pre-release.
+        versions.retain(|version| !version.is_prerelease() || constraints.allow(version));
+        let newest = versions.iter().max().cloned().ok_or_else(|| {
+            let text = format!("The registry at {host} lists no release of module {name}.{hint}");
+            ModuleError::new(ModuleErrorKind::NoVersions, FetchError::absent(text))
+        })?;
+        versions
+            .into_iter()
+            .filter(|version| constraints.allow(version))
+            .max()
+            .ok_or_else(|| {
+                let text = format!(
+                    "No version of module {name} in the registry at {host} matches {constraints}. The newest \
+                     release is {newest}.{hint}"
+                );
+                ModuleError::new(ModuleErrorKind::NoneFits, FetchError::absent(text))
+            })
+    }
+
+    /// Returns the package address of a version.
+    pub(crate) async fn locate(
+        &self,
+        module: &RegistryModule,
+        version: &Version,
+    ) -> Result<RemotePackage, ModuleError> {
+        let (host, name) = (&module.host, module_path(module));
+        let path = format!("{version}/download");
+        let mut response = self.get(module, &path).await.map_err(inaccessible)?;
+        if !response.status.is_success() {
+            return Err(inaccessible(response.failure()));
+        }
+        let header = response.header("x-terraform-get");
+        let location = match header {
+            Some(location) => location.to_owned(),
+            // Newer registries may return the location in the body.
+            None => {
+                #[derive(Deserialize)]
+                struct Body {
+                    location: String,
+                }
+                let body = response
+                    .read_limited(MAX_RESPONSE_BYTES)
+                    .await
+                    .map_err(inaccessible)?;
+                serde_json::from_slice::<Body>(&body)
+                    .map(|body| body.location)
+                    .unwrap_or_default()
+            }
+        };
+        if location.is_empty() {
+            let text =
+                format!("The registry at {host} returned no download location for module {name} {version}.");
+            return Err(inaccessible(FetchError::absent(text)));
+        }
+        let invalid = |error| ModuleError::new(ModuleErrorKind::InvalidLocation, error);
+        let package = parse_package_location(&location, &response.address).map_err(invalid)?;
+        if has_scheme(&package, "http") {
+            let text = format!(
+                "The registry at {host} returned a package URL that is not encrypted. The URL must use HTTPS."
+            );
+            return Err(invalid(FetchError::refused(text)));
+        }
+        Ok(package)
+    }
+}
+
+/// `NAMESPACE/NAME/SYSTEM`.
+pub(super) fn module_path(module: &RegistryModule) -> String {
+    format!("{}/{}/{}", module.namespace, module.name, module.system)
+}
+
+fn inaccessible(error: FetchError) -> ModuleError {
+    ModuleError::new(ModuleErrorKind::Inaccessible, error)
+}

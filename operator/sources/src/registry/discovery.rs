@@ -1,0 +1,91 @@
+//! Finds the URLs of a host's registries. A `host` block in the CLI configuration replaces the request.
+//!
+//! Behavior reference: Terraform's documentation of remote service discovery.
+
+use std::{collections::BTreeMap, time::Instant};
+
+use http::header;
+
+use crate::{
+    address::Address,
+    auth::{CredentialScope, Keyring},
+    error::{FetchError, FetchErrorKind, Result},
+    http::{HttpClient, Request},
+};
+
+const MAX_DOCUMENT_BYTES: usize = 1 << 20;
+
+/// A service in a discovery document.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) struct Service {
+    /// The key in the document, such as `modules.v1`.
+    pub(crate) id: &'static str,
+    /// The name in error messages.
+    pub(crate) description: &'static str,
+}
+
+/// Returns the base URL of a service and its credentials. The host's token applies to the URL that the host advertises.
+pub(crate) async fn discover(
+    http: &HttpClient,
+    keyring: &Keyring,
+    host: &str,
+    service: Service,
+    deadline: Instant,
+) -> Result<(Address, CredentialScope)> {
+    let Service { id, description } = service;
+    let url = Address::parse(&format!("https://{host}/.well-known/terraform.json"))?;
+    let credentials = keyring.for_registry(&url);
+    let missing = || {
+        FetchError::absent(format!(
+            "{host} is not a {description}: service discovery does not list {id}. Check the host in the source \
+             address."
+        ))
+    };
+    let (services, document_url, is_advertised) = match keyring.configured_services(host) {
+        Some(services) => (services.clone(), url, false),
+        None => {
+            let request = Request::get(deadline).with(header::ACCEPT, "application/json");
+            let mut response = http
+                .send(
+                    &url,
+                    &CredentialScope::for_origin(&url, credentials.clone()),
+                    request,
+                )
+                .await?;
+            if !response.status.is_success() {
+                let error = response.failure();
+                return Err(match error.kind {
+                    FetchErrorKind::Absent => FetchError::absent(format!(
+                        "{host} is not a {description}: {url} returned {}. Check the source address.",
+                        response.status
+                    )),
+                    _ => error,
+                });
+            }
+            let body = response.read_limited(MAX_DOCUMENT_BYTES).await?;
+            let services = parse_services(&body).ok_or_else(missing)?;
+            (services, response.address, true)
+        }
+    };
+    let service_url = services.get(id).ok_or_else(missing)?;
+    let mut base = document_url.join(service_url)?;
+    // Only a URL that the user configured may use plain HTTP, and it receives no credentials.
+    if base.scheme != "https" && (is_advertised || base.scheme != "http") {
+        return Err(FetchError::refused(format!(
+            "{host} advertises its {description} at {base}, which is not encrypted. The registry must use HTTPS."
+        )));
+    }
+    if !base.path.ends_with('/') {
+        base.path.push('/');
+    }
+    let credentials = (base.scheme == "https").then_some(credentials);
+    let auth = CredentialScope::for_origin(&base, credentials.unwrap_or_default());
+    Ok((base, auth))
+}
+
+/// Returns the services whose value is a URL string, and ignores the others.
+fn parse_services(body: &[u8]) -> Option<BTreeMap<String, String>> {
+    let body: BTreeMap<String, serde_json::Value> = serde_json::from_slice(body).ok()?;
+    let address = |(id, value): (String, serde_json::Value)| Some((id, value.as_str()?.to_owned()));
+    Some(body.into_iter().filter_map(address).collect())
+}

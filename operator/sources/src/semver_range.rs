@@ -1,0 +1,203 @@
+//! Flux's version ranges for tags: `>=1.0.0 <2.0.0`, `1.x`, `^1.2`, `~1.2.3`, `1.0 - 2.0`, `a || b`.
+//!
+//! The syntax differs from Terraform's constraints. A pre-release matches only a range that mentions a pre-release.
+
+use semver::{Comparator, Op, Prerelease, Version};
+
+use crate::error::{FetchError, Result};
+
+/// A version matches if it meets all conditions of any alternative.
+#[derive(Clone, Debug)]
+pub(crate) struct SemverRange(Vec<Vec<Condition>>);
+
+#[derive(Clone, Debug)]
+enum Condition {
+    Is(Comparator),
+    IsNot(Comparator),
+}
+
+impl SemverRange {
+    pub(crate) fn parse(text: &str) -> Result<Self> {
+        let malformed = || {
+            FetchError::invalid(format!(
+                "Invalid semantic version range {text:?}. Use a range such as \">=1.0.0 <2.0.0\"."
+            ))
+        };
+        let alternatives = text
+            .split("||")
+            .map(|part| parse_conditions(part).ok_or_else(malformed));
+        Ok(Self(alternatives.collect::<Result<_, _>>()?))
+    }
+
+    pub(crate) fn allows(&self, version: &Version) -> bool {
+        self.0.iter().any(|conditions| {
+            let has_prerelease = |comparator: &Comparator| !comparator.pre.is_empty();
+            let allows_prereleases = conditions.iter().any(|condition| match condition {
+                Condition::Is(comparator) | Condition::IsNot(comparator) => has_prerelease(comparator),
+            });
+            if !version.pre.is_empty() && !allows_prereleases {
+                return false;
+            }
+            conditions.iter().all(|condition| match condition {
+                Condition::Is(comparator) => satisfies(comparator, version),
+                Condition::IsNot(comparator) => !satisfies(comparator, version),
+            })
+        })
+    }
+
+    /// Returns the tag with the newest matching version. Tags may start with `v`.
+    pub(crate) fn newest<'a>(&self, names: impl Iterator<Item = &'a str>) -> Option<&'a str> {
+        let versions = names.filter_map(|name| Some((parse_tag(name)?, name)));
+        let allowed = versions.filter(|(version, _)| self.allows(version));
+        allowed.max().map(|(_, name)| name)
+    }
+}
+
+/// Parses a tag as a version. Missing components are 0.
+fn parse_tag(name: &str) -> Option<Version> {
+    let text = name.strip_prefix('v').unwrap_or(name);
+    let end = text.find(['-', '+']).unwrap_or(text.len());
+    let (core, rest) = text.split_at(end);
+    let dots = core.matches('.').count();
+    let padding = [".0.0", ".0", ""].get(dots)?;
+    Version::parse(&format!("{core}{padding}{rest}")).ok()
+}
+
+/// Compares pre-releases across versions. `Comparator::matches` accepts only those of the comparator's own version.
+fn satisfies(comparator: &Comparator, version: &Version) -> bool {
+    let released = Version {
+        pre: Prerelease::EMPTY,
+        ..version.clone()
+    };
+    let bound = bound(comparator);
+    if comparator.pre.is_empty() {
+        // A pre-release comes before its release.
+        return match comparator.op {
+            Op::Greater | Op::GreaterEq if !version.pre.is_empty() => *version > bound,
+            Op::Less if !version.pre.is_empty() => *version < bound,
+            _ => comparator.matches(&released),
+        };
+    }
+    match comparator.op {
+        Op::Greater => *version > bound,
+        Op::GreaterEq => *version >= bound,
+        Op::Less => *version < bound,
+        Op::LessEq => *version <= bound,
+        Op::Exact => version.cmp_precedence(&bound).is_eq(),
+        _ => {
+            let without_prerelease = Comparator {
+                pre: Prerelease::EMPTY,
+                ..comparator.clone()
+            };
+            *version >= bound && without_prerelease.matches(&released)
+        }
+    }
+}
+
+fn bound(comparator: &Comparator) -> Version {
+    Version {
+        major: comparator.major,
+        minor: comparator.minor.unwrap_or(0),
+        patch: comparator.patch.unwrap_or(0),
+        pre: comparator.pre.clone(),
+        build: semver::BuildMetadata::EMPTY,
+    }
+}
+
+fn parse_conditions(text: &str) -> Option<Vec<Condition>> {
+    if let Some((low, high)) = text.split_once(" - ") {
+        return Some(vec![
+            parse_condition(&format!(">={}", low.trim()))?,
+            parse_condition(&format!("<={}", high.trim()))?,
+        ]);
+    }
+    // An operator may be separated from its version by spaces.
+    let mut words = Vec::<String>::new();
+    for word in text.split([',', ' ', '\t']).filter(|word| !word.is_empty()) {
+        match words
+            .last_mut()
+            .filter(|last| last.ends_with(['=', '<', '>', '~', '^', '!']))
+        {
+            Some(last) => last.push_str(word),
+            None => words.push(word.to_owned()),
+        }
+    }
+    if words.is_empty() {
+        return None;
+    }
+    words.iter().map(|word| parse_condition(word)).collect()
+}
+
+fn parse_condition(word: &str) -> Option<Condition> {
+    let start = word.find(|c: char| !"=<>~^!".contains(c))?;
+    let (operator, version) = word.split_at(start);
+    let version = version.strip_prefix('v').unwrap_or(version);
+    // Drop wildcard components, because an omitted component matches anything.
+    let version = if version.contains('-') {
+        version.to_owned()
+    } else {
+        let fixed: Vec<&str> = version
+            .split('.')
+            .take_while(|part| !matches!(*part, "x" | "X" | "*"))
+            .collect();
+        fixed.join(".")
+    };
+    if version.is_empty() {
+        return matches!(operator, "" | "=" | "^" | "~" | ">=").then(|| parse_condition(">=0"))?;
+    }
+    let parse = |operator: &str| format!("{operator}{version}").parse::<Comparator>().ok();
+    Some(match operator {
+        // A partial version matches every version with that prefix.
+        "" | "=" | "==" => Condition::Is(parse("=")?),
+        "!=" => Condition::IsNot(parse("=")?),
+        "~" | "~>" => Condition::Is(parse("~")?),
+        "^" | "<" | ">" | "<=" | ">=" => Condition::Is(parse(operator)?),
+        "=<" => Condition::Is(parse("<=")?),
+        "=>" => Condition::Is(parse(">=")?),
+        _ => return None,
+    })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_newest_matching_tag_is_selected() {
+        let names = [
+            "v0.9.0",
+            "v1.0.0",
+            "1.2.3",
+            "v1.2.4-rc.1",
+            "v1.3.0",
+            "v2.0.0-beta.1",
+            "v2.0.0",
+            "v2.1",
+            "main",
+            "v3.0.0+b",
+        ];
+        let check = |range: &str, want: Option<&str>| {
+            let got = SemverRange::parse(range).unwrap().newest(names.iter().copied());
+            assert_eq!(got, want, "{range}");
+        };
+        check("*", Some("v3.0.0+b"));
+        check("1.x", Some("v1.3.0"));
+        check("1", Some("v1.3.0"));
+        check("1.2", Some("1.2.3"));
+        check("1.2.3", Some("1.2.3"));
+        check("^1.0.0", Some("v1.3.0"));
+        check("~1.2.0", Some("1.2.3"));
+        check("~1.2.4-0", Some("v1.2.4-rc.1"));
+        check(">=1.0.0 <2.0.0", Some("v1.3.0"));
+        check(">= 1.0.0, < 1.3.0", Some("1.2.3"));
+        check(">=1.0.0 !=1.3.0 <2", Some("1.2.3"));
+        check("1.0.0 - 1.3.0", Some("v1.3.0"));
+        check("0.9.0 || 2.0.x", Some("v2.0.0"));
+        check(">=2.0.0-0 <2.0.0", Some("v2.0.0-beta.1"));
+        check("<2.0.0", Some("v1.3.0"));
+        check("9.x", None);
+        for bad in ["", "main", "1.2.3.4", "<>1", "||"] {
+            assert!(SemverRange::parse(bad).is_err(), "{bad}");
+        }
+    }
+}

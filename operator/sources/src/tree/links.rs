@@ -1,0 +1,125 @@
+//! Replaces symbolic links with copies, so that an unpacked package contains no link that could be followed out of it.
+
+use std::{collections::BTreeMap, fs};
+
+use super::{
+    TreeBuilder,
+    digest::{FileEntry, tree_digest},
+};
+use crate::error::{FetchError, Result, quoted};
+
+/// The maximum length of a chain of links, as in Linux.
+const MAX_LINK_DEPTH: usize = 40;
+
+impl TreeBuilder {
+    /// Replaces links with copies of their targets, and returns the tree digest.
+    pub(crate) fn finish(mut self) -> Result<String> {
+        let mut pending = std::mem::take(&mut self.links);
+        // A link can point to another link, or to a directory with links, so this takes several passes. Dangling links
+        // are dropped, because reading them would fail anyway.
+        let mut wait_for_links = true;
+        for _ in 0..MAX_LINK_DEPTH {
+            let before = pending.len();
+            for (path, target) in pending.clone() {
+                if self.materialize_link(&path, &target, &pending, wait_for_links)? {
+                    pending.remove(&path);
+                    wait_for_links = true;
+                }
+            }
+            if pending.is_empty() || (pending.len() == before && !wait_for_links) {
+                break;
+            }
+            wait_for_links = pending.len() < before;
+        }
+        Ok(tree_digest(&self.files))
+    }
+
+    /// Copies a link's target to `path`, or omits an unsafe link. Returns false if the target does not exist yet or,
+    /// with `wait_for_links`, is a directory that contains `pending` links.
+    fn materialize_link(
+        &mut self,
+        path: &str,
+        target: &str,
+        pending: &BTreeMap<String, String>,
+        wait_for_links: bool,
+    ) -> Result<bool> {
+        let dir = path.rsplit_once('/').map_or("", |(dir, _)| dir);
+        let is_omitted = |target: &String| {
+            let ends = target.match_indices('/').map(|(end, _)| end);
+            ends.chain([target.len()])
+                .filter_map(|end| target.get(..end))
+                .any(|prefix| self.omitted_links.contains(prefix))
+        };
+        let Some(target) = resolve_link(dir, target).filter(|target| !is_omitted(target)) else {
+            let problem = format!("points outside the package, through {}", quoted(target));
+            return self.omit_link(path, &problem).map(|()| true);
+        };
+        if let Some(entry) = self.files.get(&target).cloned() {
+            self.copy_file(&target, path, entry.executable)?;
+            return Ok(true);
+        }
+        let dir_prefix = format!("{target}/");
+        let is_dir = target.is_empty() || self.dirs.contains(&target);
+        let has_pending_links = pending
+            .range(dir_prefix.clone()..)
+            .next()
+            .is_some_and(|(name, _)| name.starts_with(&dir_prefix));
+        if is_dir && has_pending_links && wait_for_links {
+            return Ok(false);
+        }
+        if is_dir {
+            if target.is_empty() || path.starts_with(&dir_prefix) {
+                let problem = "points to one of its parent directories, which creates a cycle";
+                return self.omit_link(path, problem).map(|()| true);
+            }
+            self.create_dirs(path)?;
+            let descendants: Vec<(String, FileEntry)> = self
+                .files
+                .range(dir_prefix.clone()..)
+                .take_while(|(name, _)| name.starts_with(&dir_prefix))
+                .map(|(name, entry)| (name.clone(), entry.clone()))
+                .collect();
+            for (name, entry) in descendants {
+                let rest = name.strip_prefix(&dir_prefix).unwrap_or(&name);
+                self.count_entry()?;
+                self.copy_file(&name, &format!("{path}/{rest}"), entry.executable)?;
+            }
+        }
+        Ok(is_dir)
+    }
+
+    /// Omits a symbolic link. `problem` completes a sentence about it.
+    fn omit_link(&mut self, path: &str, problem: &str) -> Result<()> {
+        self.omitted_links.insert(path.to_owned());
+        let message = format!(
+            "The symbolic link {} {problem}. Remove the link, or replace it with a copy of its target.",
+            quoted(path)
+        );
+        let (dir, name) = path.rsplit_once('/').unwrap_or(("", path));
+        self.omit(dir, name, &message)
+    }
+
+    fn copy_file(&mut self, from: &str, to: &str, executable: bool) -> Result<()> {
+        let mut content = fs::File::open(self.dir.join(from))
+            .map_err(|error| FetchError::local("Failed to unpack the package", &error))?;
+        self.add_file(to, executable, &mut content)
+    }
+}
+
+/// The path in the package of a link's target, or `None` if the target is outside.
+fn resolve_link(dir: &str, target: &str) -> Option<String> {
+    if target.starts_with('/') {
+        return None;
+    }
+    let mut parts: Vec<&str> = dir.split('/').filter(|part| !part.is_empty()).collect();
+    for part in target.split('/') {
+        match part {
+            "" | "." => {}
+            ".." => {
+                parts.pop()?;
+            }
+            part => parts.push(part),
+        }
+    }
+    Some(parts.join("/"))
+}
