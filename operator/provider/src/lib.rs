@@ -1,7 +1,7 @@
 //! Runs provider plugins and calls them over gRPC (plugin protocols 5 and 6).
 //!
 //! [`Plugins`] starts the providers of one run on demand. Each process begins as [`launch`], which applies resource
-//! limits ([`Bounds`]) and the [`Sandbox`] before it executes the provider. The provider prints a handshake, and the
+//! limits ([`ProcessLimits`]) and the [`Sandbox`] before it executes the provider. The provider prints a handshake, and the
 //! client connects with mutual TLS. The engine sees only `ashlar_port::Provider`, which [`Builtin`] also implements.
 //!
 //! [`WarmPool`] reuses processes between runs, and [`SchemaCache`] stores schemas by binary digest. A [`Sidecar`] is a
@@ -15,72 +15,56 @@
 //! - A process is reused only by the same Workspace with the same inputs, and never after a failure.
 //! - Shared schemas come from a process that received no tenant data.
 //! - A sidecar serves one run at a time. A run never reconnects, so no request is sent twice.
+//!
+//! # Modules
+//!
+//! Each module imports only those below it.
+//!
+//! ```text
+//! plugins/      the providers of one run
+//! builtin/      the in-process `terraform` provider
+//! pool/         process reuse between runs
+//! rpc/          the connection to a plugin, and its calls
+//! schema/       schema conversion and caching
+//! sidecar/      sidecar settings, locks and the relay
+//! process/      child processes and their logs
+//! memory/       memory measurements and the admission of starts
+//! launch/       the launcher and the supervisor, which run as child processes
+//! sandbox/      Landlock, seccomp, cgroups and resource limits
+//! diagnostics   the errors of failed calls
+//! proto/        protocol messages, the handshake and value encoding
+//! ```
 
-mod admission;
-mod bounds;
 mod builtin;
-mod calls;
-mod cgroup;
-mod client;
-mod codec;
-mod connect;
-mod default_kubeconfig;
-mod descent;
-mod executable;
-mod fault;
-#[cfg(target_os = "linux")]
-mod filter;
-mod handshake;
-mod known;
+mod compat;
+mod diagnostics;
 pub mod launch;
-mod lease;
-mod log;
 mod memory;
-mod network_env;
-mod packed;
-mod plugin;
+mod plugins;
 mod pool;
-mod private_folder;
-mod private_inputs;
 mod process;
-mod program;
 mod proto;
-mod relay;
-mod running;
+mod rpc;
 mod sandbox;
 mod schema;
-mod schema_cache;
-mod secrets;
 mod sidecar;
-mod supervise;
-mod tls;
-mod validation;
-mod warm;
-mod warm_counts;
-mod warm_rules;
-mod wire;
 
-pub use admission::MemoryGate;
-pub use bounds::Bounds;
-pub use builtin::{Builtin, Uuids};
-pub use cgroup::CgroupLimits;
-pub use client::Timeouts;
-pub use default_kubeconfig::DEFAULT_KUBECONFIG;
+pub use builtin::{Builtin, UuidGenerator};
+#[doc(hidden)]
+pub use compat::*;
+pub use memory::{MemoryGate, container_memory_limit, container_memory_percent};
+pub use plugins::{DEFAULT_KUBECONFIG, Plugins, PrivateInputs};
+pub use pool::{KeepAlive, PoolMetrics, StopReason, WarmLimits, WarmPool};
+pub use process::{Environment, LaunchOptions, Launcher, Program, ProgramOutcome, Redactor};
+pub use proto::ListenAddress;
+// The generated clients refer to `crate::codec`.
+pub(crate) use proto::codec;
+pub use rpc::{PluginOptions, SecretListener, Timeouts};
 #[cfg(target_os = "linux")]
-pub use filter::FilterError;
-pub use launch::{Fence, LaunchError};
-pub use log::Redactor;
-pub use memory::{container_memory_limit, container_memory_percent};
-pub use plugin::{Listener, PluginOptions};
-pub use pool::Plugins;
-pub use private_inputs::PrivateInputs;
-pub use process::{Environment, LaunchOptions, Launcher};
-pub use program::{Ending, Program};
-pub use relay::{Listen, ProviderLog, Served, relay, relay_with_launcher, relay_with_log};
-pub use sandbox::{Sandbox, SandboxError};
-pub use schema_cache::{Binary, FileDigest, SchemaCache};
-pub use sidecar::{REATTACH, Sidecar, Taken, Turns};
-pub use validation::Validation;
-pub use warm::{Anchor, WarmPool};
-pub use warm_counts::WarmCounts;
-pub use warm_rules::{Ended, WarmLimits};
+pub use sandbox::FilterError;
+pub use sandbox::{CgroupLimits, LaunchError, ProcessLimits, Sandbox, SandboxError, SandboxMode};
+pub use schema::{Binary, BlockType, FileDigest, SchemaCache};
+pub use sidecar::{
+    ProviderLog, REATTACH_VARIABLE, RelayOutcome, Sidecar, SidecarGuard, SidecarLocks, relay,
+    relay_with_launcher, relay_with_log,
+};

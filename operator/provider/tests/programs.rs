@@ -1,23 +1,20 @@
-//! Programs that a configuration names, through the real launcher and its fence.
+//! `local-exec` commands with the real launcher and sandbox.
 //!
-//! A test program of its own: some of them fork for as long as they can, and what runs beside them finds no processes left.
+//! This is a separate executable because some tests fork up to the process limit, which would break concurrent tests.
 
-#![expect(
-    clippy::unwrap_used,
-    reason = "these are tests, but their helpers stand outside of test functions"
-)]
+#![expect(clippy::unwrap_used, reason = "test helpers may panic")]
 
 #[path = "programs/cgroups.rs"]
 mod cgroups;
+#[expect(dead_code, reason = "other test executables use the rest")]
+#[path = "setup/directories.rs"]
+mod directories;
 #[path = "programs/exec_errors.rs"]
 mod exec_errors;
-#[expect(dead_code, reason = "other test programs start plugins in theirs")]
-#[path = "setup/folders.rs"]
-mod folders;
-#[path = "setup/nowhere.rs"]
-mod nowhere;
 #[path = "programs/sandbox.rs"]
 mod sandbox;
+#[path = "setup/unused_host.rs"]
+mod unused_host;
 
 use std::{
     ffi::OsString,
@@ -27,11 +24,11 @@ use std::{
     time::Duration,
 };
 
-use ashlar_provider::{Bounds, Ending, LaunchOptions, Launcher, Program};
+use ashlar_provider::{LaunchOptions, Launcher, ProcessLimits, Program, ProgramOutcome};
 
-use folders::Folders;
+use directories::TestDirectories;
 
-/// Stands in for `ashlar launch`.
+/// A substitute for `ashlar launch`.
 fn launcher() -> Launcher {
     Launcher {
         program: env!("CARGO_BIN_EXE_ashlar-launch").into(),
@@ -39,46 +36,46 @@ fn launcher() -> Launcher {
     }
 }
 
-/// Does a process run? One that nobody waited for is still listed, as a zombie.
+/// Whether the process exists and is not a zombie.
 fn alive(pid: &str) -> bool {
     std::fs::read_to_string(format!("/proc/{pid}/stat")).is_ok_and(|stat| !stat.contains(") Z "))
 }
 
-/// A folder with a secret beside the module's folder.
-struct Bench {
-    folders: Folders,
+/// A readable module directory, a writable shared one, and an inaccessible one with a secret.
+struct Fixture {
+    directories: TestDirectories,
     variables: Vec<(OsString, OsString)>,
-    bounds: Bounds,
+    bounds: ProcessLimits,
 }
 
-impl Bench {
+impl Fixture {
     fn new() -> Self {
-        let folders = Folders::new();
+        let directories = TestDirectories::new();
         for name in ["module", "secrets", "shared"] {
-            std::fs::create_dir(folders.path(name)).unwrap();
+            std::fs::create_dir(directories.path(name)).unwrap();
         }
-        std::fs::write(folders.path("module/file"), "of the module").unwrap();
-        std::fs::write(folders.path("secrets/token"), "of the operator").unwrap();
+        std::fs::write(directories.path("module/file"), "of the module").unwrap();
+        std::fs::write(directories.path("secrets/token"), "of the operator").unwrap();
         Self {
-            folders,
+            directories,
             variables: Vec::new(),
-            bounds: Bounds::default(),
+            bounds: ProcessLimits::default(),
         }
     }
 
     fn path(&self, name: &str) -> PathBuf {
-        self.folders.path(name)
+        self.directories.path(name)
     }
 
-    /// What a program prints, and how it ended.
-    async fn run(&self, binary: &Path, arguments: &[&str]) -> (String, Ending) {
+    /// Runs a program, and returns its output and outcome.
+    async fn run(&self, binary: &Path, arguments: &[&str]) -> (String, ProgramOutcome) {
         let options = LaunchOptions {
             bounds: self.bounds,
             working_folder: self.path("module"),
             readable: vec![self.path("module")],
             writable: vec![self.path("shared")],
             handshake: Duration::from_secs(1),
-            ..self.folders.launch(launcher(), Vec::new())
+            ..self.directories.launch(launcher(), Vec::new())
         };
         let program = Program {
             binary: binary.into(),
@@ -86,76 +83,77 @@ impl Bench {
             folder: self.path("module"),
             variables: self.variables.clone(),
         };
-        let mut printed = Vec::new();
+        let mut output = Vec::new();
         let stop = async {
-            // Said by the program, where it is to be stopped.
+            // The program requests its own stop by creating this file.
             while !self.path("shared/stop").exists() {
                 tokio::time::sleep(Duration::from_millis(10)).await;
             }
         };
-        let run = program.run(&options, |bytes| printed.extend_from_slice(bytes), stop);
-        let ending = tokio::time::timeout(Duration::from_secs(30), run)
+        let run = program.run(&options, |bytes| output.extend_from_slice(bytes), stop);
+        let outcome = tokio::time::timeout(Duration::from_secs(30), run)
             .await
             .unwrap()
             .unwrap();
-        (String::from_utf8(printed).unwrap(), ending)
+        (String::from_utf8(output).unwrap(), outcome)
     }
 
-    async fn shell(&self, command: &str) -> (String, Ending) {
+    async fn shell(&self, command: &str) -> (String, ProgramOutcome) {
         self.run(Path::new("/bin/sh"), &["-c", command]).await
     }
 }
 
-fn succeeded(ending: Ending) -> bool {
-    matches!(ending, Ending::Exited(status) if status.success())
+fn succeeded(outcome: ProgramOutcome) -> bool {
+    matches!(outcome, ProgramOutcome::Exited(status) if status.success())
 }
 
 #[tokio::test]
-async fn a_program_reads_its_bundle_and_writes_to_its_private_folder_alone() {
-    let bench = Bench::new();
-    let (printed, ending) = bench.shell("cat file; echo x > $TMPDIR/x && cat $TMPDIR/x").await;
-    assert!(succeeded(ending));
-    assert_eq!(printed, "of the modulex\n");
+async fn program_reads_its_module_and_writes_its_private_directory() {
+    let fixture = Fixture::new();
+    let (output, outcome) = fixture
+        .shell("cat file; echo x > $TMPDIR/x && cat $TMPDIR/x")
+        .await;
+    assert!(succeeded(outcome));
+    assert_eq!(output, "of the modulex\n");
     for command in ["cat ../secrets/token", "cat /proc/$PPID/environ", "echo x > file"] {
-        let (printed, ending) = bench.shell(command).await;
+        let (output, outcome) = fixture.shell(command).await;
         assert!(
-            !succeeded(ending) && printed.contains("Permission denied"),
-            "{command}: {printed}"
+            !succeeded(outcome) && output.contains("Permission denied"),
+            "{command}: {output}"
         );
     }
 }
 
 #[tokio::test]
-async fn the_folder_of_an_interpreter_is_not_opened() {
-    let bench = Bench::new();
-    let interpreter = bench.path("secrets/sh");
+async fn interpreter_directory_is_not_readable() {
+    let fixture = Fixture::new();
+    let interpreter = fixture.path("secrets/sh");
     std::fs::copy("/bin/sh", &interpreter).unwrap();
     std::fs::set_permissions(&interpreter, std::fs::Permissions::from_mode(0o755)).unwrap();
-    let (printed, ending) = bench.run(&interpreter, &["-c", "cat ../secrets/token"]).await;
+    let (output, outcome) = fixture.run(&interpreter, &["-c", "cat ../secrets/token"]).await;
     assert!(
-        !succeeded(ending) && !printed.contains("of the operator"),
-        "{printed}"
+        !succeeded(outcome) && !output.contains("of the operator"),
+        "{output}"
     );
 }
 
 #[tokio::test]
-async fn what_a_variable_names_is_loaded_within_the_fence() {
-    let mut bench = Bench::new();
-    bench.variables = vec![("LD_PRELOAD".into(), bench.path("secrets/token").into())];
-    // The loader of the program complains, that of the launcher would have done so, too.
-    let (printed, ending) = bench.shell("echo $LD_PRELOAD; env | grep -c ASHLAR").await;
-    assert!(!succeeded(ending), "{printed}");
-    let complaints = printed.matches("LD_PRELOAD cannot be preloaded").count();
+async fn ld_preload_applies_only_inside_the_sandbox() {
+    let mut fixture = Fixture::new();
+    fixture.variables = vec![("LD_PRELOAD".into(), fixture.path("secrets/token").into())];
+    // Each program's loader prints one warning. The launcher must not add another.
+    let (output, outcome) = fixture.shell("echo $LD_PRELOAD; env | grep -c ASHLAR").await;
+    assert!(!succeeded(outcome), "{output}");
+    let warnings = output.matches("LD_PRELOAD cannot be preloaded").count();
     let programs = ["sh", "env", "grep"].len();
-    assert!((1..=programs).contains(&complaints), "{printed}");
+    assert!((1..=programs).contains(&warnings), "{output}");
     assert!(
-        printed.contains("secrets/token\n") && printed.ends_with("0\n"),
-        "{printed}"
+        output.contains("secrets/token\n") && output.ends_with("0\n"),
+        "{output}"
     );
 }
 
-/// Waits until a process is gone.
-async fn until_gone(pid: &str) {
+async fn wait_for_exit(pid: &str) {
     let gone = async {
         while alive(pid.trim()) {
             tokio::time::sleep(Duration::from_millis(10)).await;
@@ -165,63 +163,69 @@ async fn until_gone(pid: &str) {
 }
 
 #[tokio::test]
-async fn what_a_program_leaves_behind_is_killed() {
-    let bench = Bench::new();
-    let (printed, ending) = bench.shell("sleep 600 & echo $!").await;
-    assert!(succeeded(ending));
-    until_gone(&printed).await;
-    // One that leaves its group and its session, and one that never stops talking.
+async fn background_processes_are_killed() {
+    let fixture = Fixture::new();
+    let (output, outcome) = fixture.shell("sleep 600 & echo $!").await;
+    assert!(succeeded(outcome));
+    wait_for_exit(&output).await;
+    // One descendant leaves its group and session, and another prints forever.
     let escape = "setsid --fork sh -c 'echo $$ > \"$0\"; exec sleep 600' ../shared/pid; \
                   while ! test -s ../shared/pid; do :; done; \
                   setsid --fork sh -c 'while :; do echo x; done'; exit 3";
-    let begun = std::time::Instant::now();
-    let (_, ending) = bench.shell(escape).await;
+    let start_time = std::time::Instant::now();
+    let (_, outcome) = fixture.shell(escape).await;
     assert!(
-        matches!(ending, Ending::Exited(status) if status.code() == Some(3)),
-        "{ending:?}"
+        matches!(outcome, ProgramOutcome::Exited(status) if status.code() == Some(3)),
+        "{outcome:?}"
     );
-    assert!(begun.elapsed() < Duration::from_secs(20));
-    until_gone(&std::fs::read_to_string(bench.path("shared/pid")).unwrap()).await;
+    assert!(start_time.elapsed() < Duration::from_secs(20));
+    wait_for_exit(&std::fs::read_to_string(fixture.path("shared/pid")).unwrap()).await;
 }
 
-/// Each process lives for a moment, leaves its session, and has started the next before it ends. So that a fault here
-/// ends too, it is over after a minute.
-const COMETS: &str = "use POSIX; my ($end, $first) = (time() + 60, $$); for (1..50) { last unless fork() } \
+/// Chains of processes in which each starts a new session, forks and exits. They stop after a minute even if the
+/// supervisor fails to kill them.
+const FORK_CHAINS: &str = "use POSIX; my ($end, $first) = (time() + 60, $$); for (1..50) { last unless fork() } \
                       POSIX::_exit(0) if $$ == $first; \
                       while (time() < $end) { my $next = fork(); POSIX::_exit(0) if $next; POSIX::setsid() }";
 
 #[tokio::test]
-async fn what_never_stands_still_is_caught() {
-    let mut bench = Bench::new();
-    bench.variables = vec![("ASHLAR_COMETS".into(), "1".into())];
-    let begun = std::time::Instant::now();
-    let (_, ending) = bench.run(Path::new("/usr/bin/perl"), &["-e", COMETS]).await;
-    assert!(succeeded(ending), "{ending:?}");
-    assert!(begun.elapsed() < Duration::from_secs(20), "{:?}", begun.elapsed());
-    let is_comet = |entry: std::io::Result<std::fs::DirEntry>| {
+async fn constantly_forking_processes_are_killed() {
+    let mut fixture = Fixture::new();
+    fixture.variables = vec![("ASHLAR_FORK_CHAIN".into(), "1".into())];
+    let start_time = std::time::Instant::now();
+    let (_, outcome) = fixture
+        .run(Path::new("/usr/bin/perl"), &["-e", FORK_CHAINS])
+        .await;
+    assert!(succeeded(outcome), "{outcome:?}");
+    assert!(
+        start_time.elapsed() < Duration::from_secs(20),
+        "{:?}",
+        start_time.elapsed()
+    );
+    let is_in_chain = |entry: std::io::Result<std::fs::DirEntry>| {
         let environment = std::fs::read(entry.ok()?.path().join("environ")).ok()?;
-        Some(String::from_utf8_lossy(&environment).contains("ASHLAR_COMETS=1\0"))
+        Some(String::from_utf8_lossy(&environment).contains("ASHLAR_FORK_CHAIN=1\0"))
     };
     for _ in 0..20 {
-        let left = std::fs::read_dir("/proc")
+        let has_survivor = std::fs::read_dir("/proc")
             .unwrap()
-            .filter_map(is_comet)
+            .filter_map(is_in_chain)
             .any(|is| is);
-        assert!(!left, "one got away");
+        assert!(!has_survivor, "a process survived");
     }
 }
 
 #[tokio::test]
-async fn what_a_program_started_ends_when_it_is_stopped() {
-    let bench = Bench::new();
+async fn stop_kills_all_descendants() {
+    let fixture = Fixture::new();
     let command = "setsid --fork sh -c 'echo $$ > \"$0\"; exec sleep 600' ../shared/pid; \
                    while ! test -s ../shared/pid; do :; done; touch ../shared/stop; sleep 600";
-    let (_, ending) = bench.shell(command).await;
-    assert_eq!(ending, Ending::Stopped);
-    until_gone(&std::fs::read_to_string(bench.path("shared/pid")).unwrap()).await;
+    let (_, outcome) = fixture.shell(command).await;
+    assert_eq!(outcome, ProgramOutcome::Stopped);
+    wait_for_exit(&std::fs::read_to_string(fixture.path("shared/pid")).unwrap()).await;
 }
 
-/// A process of the test's own, which has nothing to do with what is run.
+/// A child of the test that is unrelated to the sandboxed program.
 struct Bystander(std::process::Child);
 
 impl Bystander {
@@ -229,20 +233,21 @@ impl Bystander {
         Self(std::process::Command::new("sleep").arg("600").spawn().unwrap())
     }
 
-    /// All that others could have changed of it: its limits, and its priority with its scheduling.
-    fn looks(&self) -> (String, Vec<String>) {
-        let of = |file: &str| std::fs::read_to_string(format!("/proc/{}/{file}", self.0.id())).unwrap();
-        let stat = of("stat");
+    /// Returns the properties that another process could change: limits, scheduling and CPU affinity.
+    fn snapshot(&self) -> (String, Vec<String>) {
+        let read_proc =
+            |file: &str| std::fs::read_to_string(format!("/proc/{}/{file}", self.0.id())).unwrap();
+        let stat = read_proc("stat");
         let stat: Vec<_> = stat.split_whitespace().collect();
         // Priority, niceness, real-time priority, policy.
-        let scheduling = [17, 18, 39, 40].map(|at| (*stat.get(at).unwrap()).to_owned());
-        let status = of("status");
+        let scheduling = [17, 18, 39, 40].map(|index| (*stat.get(index).unwrap()).to_owned());
+        let status = read_proc("status");
         let cpus = status
             .lines()
             .find(|line| line.starts_with("Cpus_allowed:"))
             .unwrap();
         (
-            of("limits"),
+            read_proc("limits"),
             scheduling.into_iter().chain([cpus.to_owned()]).collect(),
         )
     }
@@ -256,10 +261,10 @@ impl Drop for Bystander {
 }
 
 #[tokio::test]
-async fn other_processes_are_out_of_reach_of_calls_that_name_them() {
-    let bench = Bench::new();
+async fn program_cannot_modify_other_processes() {
+    let fixture = Fixture::new();
     let bystander = Bystander::new();
-    let (pid, before) = (bystander.0.id().to_string(), bystander.looks());
+    let (pid, before) = (bystander.0.id().to_string(), bystander.snapshot());
     for command in [
         "prlimit --nofile=20:20 --pid",
         "renice -n 5 -p",
@@ -269,25 +274,25 @@ async fn other_processes_are_out_of_reach_of_calls_that_name_them() {
         "kill -9",
     ] {
         for process in [pid.as_str(), "$PPID"] {
-            let (printed, ending) = bench.shell(&format!("{command} {process}")).await;
+            let (output, outcome) = fixture.shell(&format!("{command} {process}")).await;
             assert!(
-                !succeeded(ending) && printed.contains("not permitted"),
-                "{command} {process}: {printed}"
+                !succeeded(outcome) && output.contains("not permitted"),
+                "{command} {process}: {output}"
             );
         }
     }
-    // All of the user's.
-    let (printed, ending) = bench.shell("renice -n 0 -u $(id -u)").await;
+    // Target all processes of the user.
+    let (output, outcome) = fixture.shell("renice -n 0 -u $(id -u)").await;
     assert!(
-        !succeeded(ending) && printed.contains("not permitted"),
-        "{printed}"
+        !succeeded(outcome) && output.contains("not permitted"),
+        "{output}"
     );
-    assert_eq!(bystander.looks(), before);
+    assert_eq!(bystander.snapshot(), before);
 }
 
 #[tokio::test]
-async fn what_a_program_does_to_itself_is_its_own() {
-    let bench = Bench::new();
+async fn program_can_modify_itself() {
+    let fixture = Fixture::new();
     for command in [
         "prlimit --nofile=100:100 sh -c 'test $(ulimit -n) = 100'",
         "ulimit -n 50",
@@ -298,18 +303,18 @@ async fn what_a_program_does_to_itself_is_its_own() {
         "sleep 600 & kill $!; ! wait $!",
         "setsid --wait true",
     ] {
-        let (printed, ending) = bench.shell(command).await;
-        assert!(succeeded(ending), "{command}: {printed}");
+        let (output, outcome) = fixture.shell(command).await;
+        assert!(succeeded(outcome), "{command}: {output}");
     }
 }
 
 #[tokio::test]
-async fn ways_into_the_kernel_are_closed() {
-    /// `CLONE_NEWUSER`, and with the signal of a child.
+async fn dangerous_syscalls_are_denied() {
+    /// `CLONE_NEWUSER`. `CHILD` adds `SIGCHLD`.
     const USER: i64 = 0x1000_0000;
     const CHILD: i64 = USER | 17;
-    let bench = Bench::new();
-    // Without the filter none of them fails in this way, where the test is root's.
+    let fixture = Fixture::new();
+    // Without the filter, none of these calls returns this error to root.
     let calls = [
         ("process_vm_readv", libc::SYS_process_vm_readv, 1, libc::EPERM),
         ("pidfd_getfd", libc::SYS_pidfd_getfd, -1, libc::EPERM),
@@ -327,130 +332,134 @@ async fn ways_into_the_kernel_are_closed() {
     ];
     for (name, number, first, expected) in calls {
         let script = format!("syscall({number}, {first}, 0, 0, 0, 0) == -1 or die; print $! + 0");
-        let (printed, ending) = bench.run(Path::new("/usr/bin/perl"), &["-e", &script]).await;
-        assert!(succeeded(ending), "{name}: {printed}");
-        assert_eq!(printed, expected.to_string(), "{name}");
+        let (output, outcome) = fixture.run(Path::new("/usr/bin/perl"), &["-e", &script]).await;
+        assert!(succeeded(outcome), "{name}: {output}");
+        assert_eq!(output, expected.to_string(), "{name}");
     }
 }
 
-impl Bench {
-    /// One whose programs have a user of their own.
-    fn of_user(user: u32) -> Self {
-        let mut bench = Self::new();
-        bench.bounds.user = NonZeroU32::new(user);
-        for folder in ["", "module", "shared"] {
-            std::fs::set_permissions(bench.path(folder), std::fs::Permissions::from_mode(0o755)).unwrap();
+impl Fixture {
+    fn with_user(user: u32) -> Self {
+        let mut fixture = Self::new();
+        fixture.bounds.user = NonZeroU32::new(user);
+        for directory in ["", "module", "shared"] {
+            std::fs::set_permissions(fixture.path(directory), std::fs::Permissions::from_mode(0o755))
+                .unwrap();
         }
-        bench
+        fixture
     }
 }
 
-/// Whether a user of their own can be given; who is not root is told that.
-async fn can_give_users() -> bool {
+/// Whether the test runs as root. Otherwise, checks the launcher's error and reports a skip.
+async fn can_switch_user() -> bool {
     if rustix::process::geteuid().is_root() {
         return true;
     }
-    let (printed, ending) = Bench::of_user(61_000).shell("true").await;
-    assert!(!succeeded(ending) && printed.contains("failed to set the user and resource limits"));
+    let (output, outcome) = Fixture::with_user(61_000).shell("true").await;
+    assert!(!succeeded(outcome) && output.contains("failed to set the user and resource limits"));
     ashlar_xtask::skip::report("changing the user requires root");
     false
 }
 
 #[tokio::test]
-async fn a_user_of_its_own_can_do_nothing_to_what_is_not_its_own() {
-    if !can_give_users().await {
+async fn separate_user_cannot_modify_the_files_of_others() {
+    if !can_switch_user().await {
         return;
     }
-    let bench = Bench::of_user(61_001);
-    let (printed, ending) = bench
+    let fixture = Fixture::with_user(61_001);
+    let (output, outcome) = fixture
         .shell("id -u; id -g; id -G; exec grep -c '^Cap[IPE].*:.*[1-9a-f]' /proc/self/status")
         .await;
-    assert!(!succeeded(ending));
-    assert_eq!(printed, "61001\n61001\n61001\n0\n");
-    // The private folder is its own, and so is what it puts there.
-    let (printed, ending) = bench
+    assert!(!succeeded(outcome));
+    assert_eq!(output, "61001\n61001\n61001\n0\n");
+    // The user owns the private directory.
+    let (output, outcome) = fixture
         .shell("echo x > $TMPDIR/x && cat $TMPDIR/x file && touch $HOME/y")
         .await;
-    assert!(succeeded(ending), "{printed}");
-    assert_eq!(printed, "x\nof the module");
-    // No rule of files speaks of these: the kernel asks whose they are.
+    assert!(succeeded(outcome), "{output}");
+    assert_eq!(output, "x\nof the module");
+    // Landlock does not cover these operations, so only file ownership prevents them.
     for command in [
         "chmod 000 ../shared",
         "touch -d 2001-01-01 ../shared",
         "chgrp 61001 ../shared",
     ] {
-        let (printed, ending) = bench.shell(command).await;
+        let (output, outcome) = fixture.shell(command).await;
         assert!(
-            !succeeded(ending) && printed.contains("not permitted"),
-            "{command}: {printed}"
+            !succeeded(outcome) && output.contains("not permitted"),
+            "{command}: {output}"
         );
     }
-    // It ends with all that it started, whoever they belong to.
-    let (printed, ending) = bench
+    // Descendants are also killed if they belong to another user.
+    let (output, outcome) = fixture
         .shell("setsid --fork sh -c 'echo $$; exec sleep 600'; sleep 0.1")
         .await;
-    assert!(succeeded(ending));
-    until_gone(&printed).await;
-    assert_eq!(bench.folders.running(), 0, "nothing is left");
+    assert!(succeeded(outcome));
+    wait_for_exit(&output).await;
+    assert_eq!(fixture.directories.running(), 0, "no process remains");
 }
 
 #[tokio::test]
-async fn what_a_program_takes_is_bounded() {
-    let mut bench = Bench::new();
-    bench.bounds = Bounds {
+async fn resource_limits_are_enforced() {
+    let mut fixture = Fixture::new();
+    fixture.bounds = ProcessLimits {
         memory: Some(64 << 20),
         open_files: Some(64),
         file_size: Some(1 << 20),
-        ..Bounds::default()
+        ..ProcessLimits::default()
     };
-    let (printed, _) = bench
+    let (output, _) = fixture
         .shell("ulimit -d; ulimit -n; ulimit -f; ulimit -Hd; ulimit -Hn; ulimit -Hf")
         .await;
-    assert_eq!(printed, "65536\n64\n2048\n65536\n64\n2048\n");
-    let take = |mib: u32| format!("my $much = 'a' x ({mib} << 20); print length $much");
-    let (printed, ending) = bench.run(Path::new("/usr/bin/perl"), &["-e", &take(8)]).await;
-    assert!(succeeded(ending), "{printed}");
-    let (printed, ending) = bench.run(Path::new("/usr/bin/perl"), &["-e", &take(200)]).await;
+    assert_eq!(output, "65536\n64\n2048\n65536\n64\n2048\n");
+    let allocate = |mib: u32| format!("my $much = 'a' x ({mib} << 20); print length $much");
+    let (output, outcome) = fixture
+        .run(Path::new("/usr/bin/perl"), &["-e", &allocate(8)])
+        .await;
+    assert!(succeeded(outcome), "{output}");
+    let (output, outcome) = fixture
+        .run(Path::new("/usr/bin/perl"), &["-e", &allocate(200)])
+        .await;
     assert!(
-        !succeeded(ending) && printed.contains("Out of memory"),
-        "{printed}"
+        !succeeded(outcome) && output.contains("Out of memory"),
+        "{output}"
     );
-    let (printed, ending) = bench.shell("head -c 1000000 /dev/zero > $TMPDIR/x").await;
-    assert!(succeeded(ending), "{printed}");
-    let (printed, ending) = bench.shell("head -c 3000000 /dev/zero > $TMPDIR/x").await;
-    assert!(!succeeded(ending), "{printed}");
+    let (output, outcome) = fixture.shell("head -c 1000000 /dev/zero > $TMPDIR/x").await;
+    assert!(succeeded(outcome), "{output}");
+    let (output, outcome) = fixture.shell("head -c 3000000 /dev/zero > $TMPDIR/x").await;
+    assert!(!succeeded(outcome), "{output}");
     let open = "my @all; for (1 .. 100) { open(my $file, '<', '/dev/null') or die $!; push @all, $file }";
-    let (printed, ending) = bench.run(Path::new("/usr/bin/perl"), &["-e", open]).await;
+    let (output, outcome) = fixture.run(Path::new("/usr/bin/perl"), &["-e", open]).await;
     assert!(
-        !succeeded(ending) && printed.contains("Too many open files"),
-        "{printed}"
+        !succeeded(outcome) && output.contains("Too many open files"),
+        "{output}"
     );
 }
 
 #[tokio::test]
-async fn processes_of_a_user_are_counted() {
-    if !can_give_users().await {
+async fn process_limit_is_enforced() {
+    if !can_switch_user().await {
         return;
     }
-    let mut bench = Bench::of_user(61_002);
-    bench.bounds.processes = Some(10);
+    let mut fixture = Fixture::with_user(61_002);
+    fixture.bounds.processes = Some(10);
     let fork = "for (1 .. 30) { my $child = fork(); defined $child or die $!; $child or sleep 600 }";
-    let (printed, ending) = bench.run(Path::new("/usr/bin/perl"), &["-e", fork]).await;
+    let (output, outcome) = fixture.run(Path::new("/usr/bin/perl"), &["-e", fork]).await;
     assert!(
-        !succeeded(ending) && printed.contains("temporarily unavailable"),
-        "{printed}"
+        !succeeded(outcome) && output.contains("temporarily unavailable"),
+        "{output}"
     );
 }
 
 #[tokio::test]
-async fn how_a_program_ended_is_told() {
+async fn exit_signal_is_reported() {
     use std::os::unix::process::ExitStatusExt;
-    let bench = Bench::new();
+    let fixture = Fixture::new();
     for signal in [6, 9, 11, 15] {
-        let (printed, ending) = bench.shell(&format!("kill -{signal} $$")).await;
+        let (output, outcome) = fixture.shell(&format!("kill -{signal} $$")).await;
         assert!(
-            matches!(ending, Ending::Exited(status) if status.signal() == Some(signal)),
-            "{signal}: {ending:?} {printed}"
+            matches!(outcome, ProgramOutcome::Exited(status) if status.signal() == Some(signal)),
+            "{signal}: {outcome:?} {output}"
         );
     }
 }

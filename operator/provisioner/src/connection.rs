@@ -1,51 +1,49 @@
 //! A `connection` block's arguments.
 //!
-//! Source: Terraform `communicator/ssh/provisioner.go`.
+//! Behavior reference: Terraform `communicator/ssh/provisioner.go`.
 
 use std::{fmt, time::Duration};
 
-use ashlar_value::{Data, Value};
+use ashlar_value::Value;
 
-use crate::argument::text;
+use crate::argument::string;
 
-/// How long a machine is waited for if nothing is said.
-const TIMEOUT: Duration = Duration::from_secs(300);
+const DEFAULT_TIMEOUT: Duration = Duration::from_secs(300);
 
-/// How an object is reached.
+/// The settings of an SSH connection.
 pub(crate) struct Connection {
-    pub(crate) target: Place,
-    /// A machine on the way.
-    pub(crate) bastion: Option<Place>,
-    /// Is the user's agent asked? `None` if nothing is said.
+    pub(crate) target: Endpoint,
+    pub(crate) bastion: Option<Endpoint>,
+    /// Whether to use the SSH agent. `None` uses it if one is available.
     pub(crate) agent: Option<bool>,
-    /// The key of the agent that is tried first.
+    /// The agent key to try first, matched against the end of its comment.
     pub(crate) agent_identity: Option<String>,
-    /// Where scripts are put, with `%RAND%` in it.
+    /// The remote path for scripts. `%RAND%` is replaced with a random number.
     pub(crate) script_path: String,
-    /// How long the machine may take to let the user in.
+    /// The time limit for connecting and authenticating, including retries.
     pub(crate) timeout: Duration,
 }
 
-/// A machine, and who logs in to it.
-pub(crate) struct Place {
+/// An SSH server and the credentials for it.
+pub(crate) struct Endpoint {
     pub(crate) host: String,
     pub(crate) port: u16,
     pub(crate) user: String,
     pub(crate) password: Option<String>,
     pub(crate) private_key: Option<String>,
     pub(crate) certificate: Option<String>,
-    /// The only key that the machine may show.
+    /// The expected host key, or the key of the CA that signs the host's certificate.
     pub(crate) host_key: Option<String>,
 }
 
-impl fmt::Display for Place {
+impl fmt::Display for Endpoint {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "{}@{}, port {}", self.user, self.host, self.port)
     }
 }
 
 impl Connection {
-    /// Reads a block that was brought to its type.
+    /// Decodes a `connection` block that has been converted to its schema type.
     pub(crate) fn read(block: &Value) -> Result<Self, String> {
         if block.is_null() {
             return Err(
@@ -53,18 +51,15 @@ impl Connection {
                     .to_owned(),
             );
         }
-        let get = |name| text(block, name).filter(|text| !text.is_empty());
+        let get = |name| string(block, name).filter(|text| !text.is_empty());
         match get("type").as_deref() {
             None | Some("ssh") => {}
-            Some("winrm") => {
-                let why = "Connection type \"winrm\" is not supported. Use \"ssh\".";
-                return Err(why.to_owned());
-            }
+            Some("winrm") => return Err("Connection type \"winrm\" is not supported. Use \"ssh\".".into()),
             Some(other) => return Err(format!("Unknown connection type {other:?}. Use \"ssh\".")),
         }
         if get("proxy_host").is_some() {
-            let why = "The proxy_host argument is not supported. Use bastion_host instead.";
-            return Err(why.to_owned());
+            let reason = "The proxy_host argument is not supported. Use bastion_host instead.";
+            return Err(reason.to_owned());
         }
         match get("target_platform").as_deref() {
             None | Some("unix") => {}
@@ -77,8 +72,8 @@ impl Connection {
             Some(other) => return Err(format!("Unknown target_platform {other:?}. Use \"unix\".")),
         }
         let host = get("host").ok_or("The connection's host argument must not be empty.")?;
-        let target = Place {
-            host: plain(&host),
+        let target = Endpoint {
+            host: strip_brackets(&host),
             port: port(block, "port")?.unwrap_or(22),
             user: get("user").unwrap_or_else(|| "root".to_owned()),
             password: get("password"),
@@ -88,8 +83,8 @@ impl Connection {
         };
         let bastion = match get("bastion_host") {
             None => None,
-            Some(host) => Some(Place {
-                host: plain(&host),
+            Some(host) => Some(Endpoint {
+                host: strip_brackets(&host),
                 port: port(block, "bastion_port")?.unwrap_or(target.port),
                 user: get("bastion_user").unwrap_or_else(|| target.user.clone()),
                 password: get("bastion_password").or_else(|| target.password.clone()),
@@ -104,22 +99,22 @@ impl Connection {
             agent: block.attr("agent").and_then(|agent| agent.as_bool()),
             agent_identity: get("agent_identity"),
             script_path: get("script_path").unwrap_or_else(|| "/tmp/terraform_%RAND%.sh".to_owned()),
-            timeout: get("timeout").and_then(|text| duration(&text)).unwrap_or(TIMEOUT),
+            timeout: get("timeout")
+                .and_then(|text| duration(&text))
+                .unwrap_or(DEFAULT_TIMEOUT),
         })
     }
 }
 
-/// A host without the brackets that an IPv6 address may stand in.
-fn plain(host: &str) -> String {
+/// Removes the optional brackets around an IPv6 address.
+fn strip_brackets(host: &str) -> String {
     let inner = host.strip_prefix('[').and_then(|rest| rest.strip_suffix(']'));
     inner.unwrap_or(host).to_owned()
 }
 
 fn port(block: &Value, name: &str) -> Result<Option<u16>, String> {
-    let Some(value) = block.attr(name) else {
-        return Ok(None);
-    };
-    let Data::Number(number) = value.data() else {
+    let value = block.attr(name);
+    let Some(number) = value.as_ref().and_then(Value::as_number) else {
         return Ok(None);
     };
     match number.to_string().parse() {
@@ -175,18 +170,18 @@ mod tests {
             .iter()
             .map(|(name, value)| (Arc::from(*name), value.clone()));
         let block = Value::object(attrs.collect::<Vec<_>>());
-        let got = Connection::read(&block).map(|found| {
-            let bastion = found.bastion.map(|bastion| format!(" by {bastion}"));
-            format!("{}{}", found.target, bastion.unwrap_or_default())
+        let got = Connection::read(&block).map(|connection| {
+            let bastion = connection.bastion.map(|bastion| format!(" by {bastion}"));
+            format!("{}{}", connection.target, bastion.unwrap_or_default())
         });
         match expected {
             Ok(expected) => assert_eq!(got.as_deref(), Ok(expected)),
-            Err(word) => assert!(got.as_ref().is_err_and(|why| why.contains(word)), "{got:?}"),
+            Err(word) => assert!(got.as_ref().is_err_and(|reason| reason.contains(word)), "{got:?}"),
         }
     }
 
     #[test]
-    fn what_is_not_said_has_a_default() {
+    fn applies_defaults_and_rejects_unsupported_arguments() {
         let text = |text: &str| Value::string(text);
         check(&[("host", text("h"))], Ok("root@h, port 22"));
         check(

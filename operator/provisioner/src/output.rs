@@ -1,98 +1,100 @@
-//! What a program prints: line by line to who hears it, and its end for an error; all of it without what must not be shown.
+//! Splits command output into redacted lines, and retains its end for error messages.
 //!
-//! Secrets are found as whole texts, so nothing is cut where one might stand: a tail begins with a whole line, and a line too
-//! long to be told at once is cut where no secret lies across.
+//! The redactor matches only complete secrets, so the output must never be split inside one. The retained tail
+//! therefore starts at a line boundary, and an overlong line is split at a position that no secret spans.
 
 use std::collections::VecDeque;
 
-/// Longest line that is told whole; longer ones are told in pieces.
-const LONGEST_LINE: usize = 64 << 10;
-/// How far before the end of a piece a place is looked for to cut it, and the longest secret that is found there.
+/// Longer lines are emitted in pieces.
+const MAX_LINE_BYTES: usize = 64 << 10;
+/// The range that is searched for a safe split position. It is also the longest secret that the search detects.
 const OVERLAP: usize = 16 << 10;
-/// So much of the end of the output goes into an error.
-const TAIL: usize = 8 << 10;
+/// The amount of trailing output that an error includes.
+const TAIL_BYTES: usize = 8 << 10;
 
-/// Cuts output into lines.
-pub(crate) struct Output<R, H> {
+/// Buffers the current line and the tail of the output.
+pub(crate) struct LineBuffer<R, H> {
     redact: R,
-    hear: H,
+    on_line: H,
     line: Vec<u8>,
     tail: VecDeque<u8>,
-    /// Was something of the output cut off that the tail does not hold?
-    cut: bool,
+    /// Whether earlier output was dropped from the tail.
+    is_truncated: bool,
 }
 
-impl<R: Fn(&str) -> String, H: Fn(&str)> Output<R, H> {
-    pub(crate) fn new(redact: R, hear: H) -> Self {
+impl<R: Fn(&str) -> String, H: Fn(&str)> LineBuffer<R, H> {
+    pub(crate) fn new(redact: R, on_line: H) -> Self {
         Self {
             redact,
-            hear,
+            on_line,
             line: Vec::new(),
             tail: VecDeque::new(),
-            cut: false,
+            is_truncated: false,
         }
     }
 
-    pub(crate) fn take(&mut self, bytes: &[u8]) {
-        let spare = (self.tail.len() + bytes.len()).saturating_sub(TAIL);
-        self.cut |= spare > 0;
-        self.tail.drain(..spare.min(self.tail.len()));
+    pub(crate) fn push(&mut self, bytes: &[u8]) {
+        let excess = (self.tail.len() + bytes.len()).saturating_sub(TAIL_BYTES);
+        self.is_truncated |= excess > 0;
+        self.tail.drain(..excess.min(self.tail.len()));
         self.tail
-            .extend(bytes.iter().skip(bytes.len().saturating_sub(TAIL)));
+            .extend(bytes.iter().skip(bytes.len().saturating_sub(TAIL_BYTES)));
         for byte in bytes {
             match byte {
-                b'\n' => self.tell(),
+                b'\n' => self.emit_line(),
                 byte => self.line.push(*byte),
             }
-            if self.line.len() >= LONGEST_LINE + OVERLAP {
-                self.tell_piece();
+            if self.line.len() >= MAX_LINE_BYTES + OVERLAP {
+                self.emit_piece();
             }
         }
     }
 
-    fn tell(&mut self) {
+    fn emit_line(&mut self) {
         let line = String::from_utf8_lossy(&self.line);
-        (self.hear)(&(self.redact)(line.trim_end_matches('\r')));
+        (self.on_line)(&(self.redact)(line.trim_end_matches('\r')));
         self.line.clear();
     }
 
-    /// Tells the beginning of a line that is too long. What would be taken out of the whole and of neither part lies across
-    /// the place, so another one is looked for.
-    fn tell_piece(&mut self) {
+    /// Emits the start of an overlong line. A split is safe if redacting the two parts gives the same result as
+    /// redacting the whole line.
+    fn emit_piece(&mut self) {
         let line = String::from_utf8_lossy(&self.line).into_owned();
-        let whole = (self.redact)(&line);
-        let places = (0..OVERLAP).step_by(OVERLAP / 8).map(|back| LONGEST_LINE - back);
-        let cut = places.map(|at| line.floor_char_boundary(at)).find_map(|at| {
+        let redacted = (self.redact)(&line);
+        let offsets = (0..OVERLAP)
+            .step_by(OVERLAP / 8)
+            .map(|back| MAX_LINE_BYTES - back);
+        let split = offsets.map(|at| line.floor_char_boundary(at)).find_map(|at| {
             let (first, rest) = line.split_at_checked(at)?;
             let first = (self.redact)(first);
-            let clean = whole.strip_prefix(&*first)? == (self.redact)(rest);
-            clean.then(|| (first, rest.to_owned()))
+            let is_safe = redacted.strip_prefix(&*first)? == (self.redact)(rest);
+            is_safe.then(|| (first, rest.to_owned()))
         });
-        match cut {
+        match split {
             Some((first, rest)) => {
-                (self.hear)(&first);
+                (self.on_line)(&first);
                 self.line = rest.into_bytes();
             }
             None => {
-                (self.hear)("(part of a long line omitted)");
+                (self.on_line)("(part of a long line omitted)");
                 self.line.clear();
             }
         }
     }
 
-    /// Tells what is left, and gives the end of it all.
+    /// Emits the last partial line, and returns the redacted tail.
     pub(crate) fn finish(mut self) -> String {
         if !self.line.is_empty() {
-            self.tell();
+            self.emit_line();
         }
         let tail: Vec<u8> = self.tail.into();
         let tail = String::from_utf8_lossy(&tail);
-        let whole = match (self.cut, tail.split_once('\n')) {
+        let complete_lines = match (self.is_truncated, tail.split_once('\n')) {
             (false, _) => &*tail,
-            (true, Some((_, whole))) => whole,
+            (true, Some((_, complete_lines))) => complete_lines,
             (true, None) => "(end of a long line omitted)",
         };
-        (self.redact)(whole)
+        (self.redact)(complete_lines)
     }
 }
 
@@ -102,60 +104,63 @@ mod tests {
 
     use super::*;
 
-    fn open(text: &str) -> String {
+    fn unredacted(text: &str) -> String {
         text.to_owned()
     }
 
-    fn hushed(text: &str) -> String {
+    fn redacted(text: &str) -> String {
         text.replace("hunter2", "***")
     }
 
     #[test]
-    fn lines_are_told_as_they_end_and_the_tail_is_kept() {
+    fn emits_lines_and_returns_the_tail() {
         let lines = RefCell::new(Vec::new());
-        let mut output = Output::new(open, |line: &str| lines.borrow_mut().push(line.to_owned()));
-        output.take(b"one\r\ntw");
-        output.take(b"o\n\nthr\xffee");
+        let mut output = LineBuffer::new(unredacted, |line: &str| lines.borrow_mut().push(line.to_owned()));
+        output.push(b"one\r\ntw");
+        output.push(b"o\n\nthr\xffee");
         assert_eq!(output.finish(), "one\r\ntwo\n\nthr\u{fffd}ee");
         assert_eq!(lines.into_inner(), ["one", "two", "", "thr\u{fffd}ee"]);
     }
 
     #[test]
-    fn neither_a_line_nor_the_tail_grows_without_end() {
+    fn lines_and_the_tail_are_bounded() {
         let lines = RefCell::new(Vec::new());
-        let mut output = Output::new(open, |line: &str| lines.borrow_mut().push(line.len()));
+        let mut output = LineBuffer::new(unredacted, |line: &str| lines.borrow_mut().push(line.len()));
         for _ in 0..100 {
-            output.take(&[b'x'; 10_000]);
+            output.push(&[b'x'; 10_000]);
         }
         assert_eq!(output.finish(), "(end of a long line omitted)");
         let lines = lines.into_inner();
         assert_eq!(lines.iter().sum::<usize>(), 1_000_000);
         assert_eq!(
             lines.iter().max(),
-            Some(&LONGEST_LINE.max(lines[lines.len() - 1]))
+            Some(&MAX_LINE_BYTES.max(lines[lines.len() - 1]))
         );
     }
 
     #[test]
-    fn no_part_of_a_secret_is_told_wherever_it_is_cut() {
+    fn splitting_never_reveals_part_of_a_secret() {
         for shift in 0..10 {
             let lines = RefCell::new(String::new());
-            let mut output = Output::new(hushed, |line: &str| lines.borrow_mut().push_str(line));
-            output.take("x".repeat(LONGEST_LINE - shift).as_bytes());
-            output.take(b"hunter2");
-            output.take("y".repeat(2 * OVERLAP).as_bytes());
-            output.take(b"\nlast\n");
+            let mut output = LineBuffer::new(redacted, |line: &str| lines.borrow_mut().push_str(line));
+            output.push("x".repeat(MAX_LINE_BYTES - shift).as_bytes());
+            output.push(b"hunter2");
+            output.push("y".repeat(2 * OVERLAP).as_bytes());
+            output.push(b"\nlast\n");
             let tail = output.finish();
             assert_eq!(tail, "last\n");
-            let told = lines.into_inner();
-            assert!(!told.contains("hunter") && told.contains("x***y"), "{shift}");
+            let emitted = lines.into_inner();
+            assert!(
+                !emitted.contains("hunter") && emitted.contains("x***y"),
+                "{shift}"
+            );
         }
         // A tail that begins within a secret.
         for shift in 0..10 {
-            let mut output = Output::new(hushed, |_: &str| {});
-            output.take(b"hunter2");
-            output.take("z".repeat(TAIL - 8 - shift).as_bytes());
-            output.take(b"\nlast\n");
+            let mut output = LineBuffer::new(redacted, |_: &str| {});
+            output.push(b"hunter2");
+            output.push("z".repeat(TAIL_BYTES - 8 - shift).as_bytes());
+            output.push(b"\nlast\n");
             assert!(!output.finish().contains("ter2"), "{shift}");
         }
     }

@@ -1,4 +1,4 @@
-//! What `ashlar launch` does, as a program of its own: tests of this crate run before the `ashlar` binary is built.
+//! A standalone `ashlar launch` for this crate's tests, which cannot depend on the `ashlar` binary.
 
 use std::{error::Error, process::ExitCode};
 

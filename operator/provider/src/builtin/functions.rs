@@ -1,6 +1,6 @@
 //! `encode_tfvars`, `decode_tfvars` and `encode_expr` of the builtin provider.
 //!
-//! Source of the behaviour: Terraform 1.15.5 `internal/builtin/providers/terraform/functions.go`.
+//! Behavior reference: Terraform 1.15.5 `internal/builtin/providers/terraform/functions.go`.
 
 use std::{collections::BTreeMap, sync::Arc};
 
@@ -13,7 +13,6 @@ use ashlar_value::{
     schema::{Function, Parameter},
 };
 
-/// Their signatures.
 pub(super) fn signatures() -> BTreeMap<Arc<str>, Function> {
     let function = |param: &str, ty, unknown, result| Function {
         params: vec![Parameter {
@@ -41,20 +40,19 @@ pub(super) fn signatures() -> BTreeMap<Arc<str>, Function> {
     ])
 }
 
-/// Calls one of them.
 pub(super) fn call(name: &str, args: &[Value]) -> Result<Value, FunctionFault> {
     match (name, args) {
         ("encode_tfvars", [value]) => encode_tfvars(value),
         ("decode_tfvars", [text]) => decode_tfvars(text),
         ("encode_expr", [value]) => Ok(encode_expr(value)),
-        _ => Err(fault(format!(
+        _ => Err(function_error(format!(
             "the provider has no function {name:?} that takes {} arguments",
             args.len()
         ))),
     }
 }
 
-fn fault(message: impl Into<String>) -> FunctionFault {
+fn function_error(message: impl Into<String>) -> FunctionFault {
     FunctionFault {
         argument: None,
         message: message.into(),
@@ -66,14 +64,14 @@ fn encode_tfvars(value: &Value) -> Result<Value, FunctionFault> {
         return Ok(ops::refine_not_null(Value::unknown(Type::String)));
     }
     let Some(entries) = value.as_entries() else {
-        return Err(fault(
+        return Err(function_error(
             "the argument must be an object or a map whose keys are variable names",
         ));
     };
     let mut text = String::new();
     for (name, value) in entries {
         if !is_identifier(name) {
-            return Err(fault(format!(
+            return Err(function_error(format!(
                 "{name:?} is not a valid variable name: start with a letter or underscore, and use only \
                  letters, digits, underscores and dashes"
             )));
@@ -87,24 +85,24 @@ fn decode_tfvars(text: &Value) -> Result<Value, FunctionFault> {
     let text = text.as_str().map(|text| &**text).unwrap_or_default();
     let mut sources = Sources::new();
     let file = sources.add("decode_tfvars", text);
-    let told = |what: &str, diags: &Diags| match diags.iter().find(|diag| diag.is_error()) {
+    let check = |context: &str, diags: &Diags| match diags.iter().find(|diag| diag.is_error()) {
         Some(diag) => {
             let place = diag.subject.and_then(|span| sources.place(span));
             let place = place.map_or_else(String::new, |place| {
                 format!(" (line {}, column {})", place.start.line, place.start.column)
             });
-            Err(fault(format!("{what}: {diag}{place}")))
+            Err(function_error(format!("{context}: {diag}{place}")))
         }
         None => Ok(()),
     };
     let (body, diags) = parse_file(&sources, file);
-    told("the string is not valid .tfvars syntax", &diags)?;
+    check("the string is not valid .tfvars syntax", &diags)?;
     let (attributes, diags) = only_arguments(body);
-    told("the string may contain only variable assignments", &diags)?;
+    check("the string may contain only variable assignments", &diags)?;
     let mut values = BTreeMap::new();
     for attribute in attributes {
         let (value, diags) = evaluate_constant(&attribute.expr);
-        told("failed to evaluate a variable value", &diags)?;
+        check("failed to evaluate a variable value", &diags)?;
         values.insert(attribute.name.name, value);
     }
     Ok(Value::object_of(values))
@@ -114,7 +112,7 @@ fn encode_expr(value: &Value) -> Value {
     if value.is_wholly_known() {
         return Value::string(source_text(value));
     }
-    // What begins the text follows from the type, unless it may be `null`.
+    // The type determines the first character, unless the value may be null.
     let start = match value.ty() {
         _ if !ops::range(value).not_null => None,
         Type::Object(_) | Type::Map(_) => Some("{"),
@@ -122,11 +120,11 @@ fn encode_expr(value: &Value) -> Value {
         Type::String => Some("\""),
         Type::Dynamic | Type::Bool | Type::Number => None,
     };
-    let facts = Refinement {
+    let refinement = Refinement {
         prefix: start.map(Into::into),
         ..Refinement::not_null()
     };
-    ops::unknown_refined(Type::String, facts)
+    ops::unknown_refined(Type::String, refinement)
 }
 
 #[cfg(test)]
@@ -134,11 +132,11 @@ mod tests {
     use super::*;
 
     fn decoded(text: &str) -> Result<Value, String> {
-        decode_tfvars(&Value::string(text)).map_err(|fault| fault.message)
+        decode_tfvars(&Value::string(text)).map_err(|function_error| function_error.message)
     }
 
     #[test]
-    fn values_of_variables_are_written_and_read() {
+    fn tfvars_round_trip() {
         let value = Value::object([
             ("a", Value::number(1_i64)),
             ("b", Value::tuple(vec![Value::string("x")])),
@@ -151,10 +149,10 @@ mod tests {
     }
 
     #[test]
-    fn faults_of_the_text_are_told_with_their_place() {
+    fn decode_errors_include_the_position() {
         let check = |text: &str, start: &str, end: &str| {
-            let fault = decoded(text).unwrap_err();
-            assert!(fault.starts_with(start) && fault.ends_with(end), "{fault}");
+            let message = decoded(text).unwrap_err();
+            assert!(message.starts_with(start) && message.ends_with(end), "{message}");
         };
         check("a = ", "the string is not valid .tfvars", "(line 1, column 5)");
         check("a {}\n", "the string may contain only", "(line 1, column 1)");
@@ -166,7 +164,7 @@ mod tests {
     }
 
     #[test]
-    fn of_what_is_not_known_the_first_character_may_be() {
+    fn unknown_expression_is_refined_with_its_first_character() {
         let prefix = |value: Value| ops::range(&encode_expr(&value)).prefix;
         let known = ops::refine_not_null(Value::unknown(Type::list(Type::String)));
         assert_eq!(prefix(known).as_deref(), Some("["));

@@ -14,8 +14,7 @@ use landlock::{
     RulesetCreated, RulesetCreatedAttr, RulesetError, Scope,
 };
 
-use super::Level;
-use crate::launch::Request;
+use super::{LaunchRequest, Level};
 
 /// Paths that every program needs to run and to use the network. Missing paths are skipped.
 const SYSTEM: [&str; 32] = [
@@ -98,7 +97,7 @@ impl From<RulesetError> for Failure {
 }
 
 /// Restricts the calling thread and its future children to the paths of the request.
-pub(super) fn restrict(request: &Request) -> Result<Level, Failure> {
+pub(super) fn restrict(request: &LaunchRequest) -> Result<Level, Failure> {
     strongest(|level| Ok(enforce(request, level)?))
 }
 
@@ -114,7 +113,7 @@ fn strongest(attempt: impl Fn(Level) -> Result<(), Failure>) -> Result<Level, Fa
     Err(last)
 }
 
-fn enforce(request: &Request, level: Level) -> Result<(), RulesetError> {
+fn enforce(request: &LaunchRequest, level: Level) -> Result<(), RulesetError> {
     let abi = ABI::from(level.file_abi);
     let mut ruleset = Ruleset::default()
         .set_compatibility(CompatLevel::HardRequirement)
@@ -125,13 +124,13 @@ fn enforce(request: &Request, level: Level) -> Result<(), RulesetError> {
     if level.scopes_sockets {
         ruleset = ruleset.scope(Scope::AbstractUnixSocket)?;
     }
-    let own = if request.is_foreign {
+    let package = if request.is_user_command {
         Vec::new()
     } else {
         packages(&request.binary)
     };
-    let given = request.read.iter().chain(&own).map(PathBuf::as_path);
-    let readable = SYSTEM.iter().map(Path::new).chain(given);
+    let requested = request.read.iter().chain(&package).map(PathBuf::as_path);
+    let readable = SYSTEM.iter().map(Path::new).chain(requested);
     let ruleset = allow(ruleset.create()?, readable, AccessFs::from_read(abi))?;
     let devices = DEVICES.iter().map(Path::new);
     let ruleset = allow(ruleset, devices, AccessFs::ReadFile | AccessFs::WriteFile)?;
@@ -146,11 +145,11 @@ fn packages(binary: &Path) -> Vec<PathBuf> {
     let real = binary.canonicalize().ok();
     let binaries = std::iter::once(binary).chain(real.as_deref());
     // The whole package, but never the whole system if the binary is in the root directory.
-    let opened = binaries.map(|binary| match binary.parent() {
-        Some(folder) if folder.parent().is_some() => folder.to_owned(),
+    let allowed = binaries.map(|binary| match binary.parent() {
+        Some(directory) if directory.parent().is_some() => directory.to_owned(),
         _ => binary.to_owned(),
     });
-    opened.collect()
+    allowed.collect()
 }
 
 fn allow<'a>(
@@ -175,7 +174,7 @@ fn allow<'a>(
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::{Sandbox, SandboxError};
+    use crate::sandbox::{Sandbox, SandboxError};
 
     fn select(accepts: impl Fn(Level) -> bool) -> Option<Level> {
         let rejected = || Failure::Rejected(io::Error::from_raw_os_error(libc::EINVAL));

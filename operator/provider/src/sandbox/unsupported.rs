@@ -2,8 +2,7 @@
 
 use std::io;
 
-use super::Sandbox;
-use crate::launch::{Fence, LaunchError, Request};
+use super::{LaunchError, LaunchRequest, Sandbox, SandboxMode};
 
 const REASON: &str = "supported only on Linux";
 
@@ -11,10 +10,10 @@ pub(super) fn probe() -> Sandbox {
     Sandbox::unavailable(REASON)
 }
 
-pub(crate) fn enter(request: &Request) -> Result<(), LaunchError> {
-    match request.fence {
-        Fence::Required => Err(LaunchError::NoLandlock),
-        Fence::BestEffort | Fence::Off => Ok(()),
+pub(crate) fn enter(request: &LaunchRequest) -> Result<(), LaunchError> {
+    match request.mode {
+        SandboxMode::Required => Err(LaunchError::NoLandlock),
+        SandboxMode::BestEffort | SandboxMode::Off => Ok(()),
     }
 }
 

@@ -1,4 +1,4 @@
-//! What goes out and what comes back, for what the real test providers do not show in both generations.
+//! Requests and responses that the real test providers do not cover in both protocol versions.
 
 use std::sync::Mutex;
 
@@ -8,63 +8,62 @@ use ashlar_port::{
 use ashlar_value::{Type, Value};
 
 use crate::{
-    bench::Bench,
-    drive::{STORED, THING, listing, planning, reading, thing, wholly},
+    drive::{STORED, THING, list_block, list_request, plan_request, read_request, thing},
+    fixture::Fixture,
     harness::cases,
-    model::Script,
-    setup::values::{clean, config, none, text},
+    mock::Script,
+    setup::values::{assert_no_diags, config, expect_value, text},
 };
 
 cases![
-    values_go_both_ways,
-    whatever_a_value_is_written_in_it_is_read,
-    objects_come_by_id_by_identity_and_from_elsewhere,
+    values_round_trip,
+    json_values_and_unknown_fields_are_accepted,
+    objects_are_imported_moved_and_upgraded,
     ephemeral_resources_are_opened_renewed_and_closed,
-    actions_tell_on_the_way,
+    actions_report_progress,
     objects_are_listed,
-    what_is_write_only_is_sent_and_never_kept,
-    a_provider_may_put_off_what_it_is_allowed_to,
-    a_schema_that_is_optional_is_asked_once,
+    write_only_values_are_sent_but_not_returned,
+    provider_defers_only_if_allowed,
+    optional_schema_is_requested_once,
 ];
 
-const GENERATIONS: [u8; 2] = [5, 6];
+const PROTOCOLS: [u8; 2] = [5, 6];
 
-async fn values_go_both_ways() {
-    for generation in GENERATIONS {
-        both_ways(Script::healthy(generation)).await;
+async fn values_round_trip() {
+    for protocol in PROTOCOLS {
+        check_round_trip(Script::healthy(protocol)).await;
     }
 }
 
-/// As JSON, and with fields of protocols to come.
-async fn whatever_a_value_is_written_in_it_is_read() {
-    for generation in GENERATIONS {
-        for fault in ["json", "odd"] {
-            both_ways(Script {
+async fn json_values_and_unknown_fields_are_accepted() {
+    for protocol in PROTOCOLS {
+        for fault in ["json", "unknown-fields"] {
+            check_round_trip(Script {
                 fault: fault.to_owned(),
-                ..Script::healthy(generation)
+                ..Script::healthy(protocol)
             })
             .await;
         }
     }
 }
 
-async fn both_ways(script: Script) {
-    let bench = Bench::model(script);
-    let provider = bench.started().await;
+async fn check_round_trip(script: Script) {
+    let fixture = Fixture::mock(script);
+    let provider = fixture.started().await;
     let schema = provider.schema().await.unwrap();
     let settings = config(&schema.provider.block, &[("token", text("t"))]);
-    none(provider.configure(&settings, false).await);
+    assert_no_diags(provider.configure(&settings, false).await);
     let ty = schema.resources.get(THING).unwrap().block.ty();
-    let given = [
+    let overrides = [
         ("name", text("a\u{e9}")),
         ("secret", text("hush")),
         ("size", Value::number(7_i64)),
         ("tags", Value::map(Type::String, [("k", text("v"))])),
     ];
-    let wanted = thing(&schema, &given);
-    let nothing = Value::null(ty.clone());
-    let planned = clean(provider.plan(planning(&nothing, &wanted)).await);
-    assert!(planned.state.as_ref() == Some(&wanted));
+    let desired = thing(&schema, &overrides);
+    let null = Value::null(ty.clone());
+    let planned = expect_value(provider.plan(plan_request(&null, &desired)).await);
+    assert!(planned.state.as_ref() == Some(&desired));
     assert_eq!(planned.private, b"p-planned");
     assert_eq!(planned.requires_replace[0].to_string(), ".size");
     assert!(planned.legacy_type_system);
@@ -72,37 +71,37 @@ async fn both_ways(script: Script) {
     assert!(planned.identity.as_ref() == Some(&identity));
     let request = ApplyRequest {
         kind: THING,
-        prior: &nothing,
+        prior: &null,
         planned: planned.state.as_ref().unwrap(),
-        config: &wanted,
+        config: &desired,
         private: &planned.private,
         identity: planned.identity.as_ref(),
         meta: None,
     };
-    let applied = clean(provider.apply(request).await);
-    let made = applied.state.unwrap();
-    assert_eq!(made.attr("id"), Some(text("made")));
-    assert_eq!(made.attr("tags"), wanted.attr("tags"));
+    let applied = expect_value(provider.apply(request).await);
+    let created = applied.state.unwrap();
+    assert_eq!(created.attr("id"), Some(text("made")));
+    assert_eq!(created.attr("tags"), desired.attr("tags"));
     assert_eq!(applied.private, b"p-planned-made");
-    // What the schema calls sensitive was told to who redacts.
-    assert!(bench.heard.lock().unwrap().contains(&text("hush")));
-    let read = clean(provider.read(reading(&made)).await);
-    assert!(read.state == Some(made.clone()) && read.identity == Some(identity));
+    // The sensitive attribute was reported for redaction.
+    assert!(fixture.secrets_seen.lock().unwrap().contains(&text("hush")));
+    let read = expect_value(provider.read(read_request(&created)).await);
+    assert!(read.state == Some(created.clone()) && read.identity == Some(identity));
     assert_eq!(read.private, b"p-read");
-    // A deletion is planned too, as this provider says it wants.
-    let planned = clean(provider.plan(planning(&made, &nothing)).await);
-    assert!(planned.state == Some(nothing) && planned.identity.is_none());
+    // The provider has the `plan_destroy` capability, so it also plans deletions.
+    let planned = expect_value(provider.plan(plan_request(&created, &null)).await);
+    assert!(planned.state == Some(null) && planned.identity.is_none());
     assert_eq!(planned.private, b"p-planned");
     assert_eq!(provider.call_function("echo", &[text("x")]).await, Ok(text("x")));
-    let generated = clean(provider.generate_config(THING, &made).await).unwrap();
-    assert!(generated.attr("id").unwrap().is_null() && generated.attr("size") == made.attr("size"));
+    let generated = expect_value(provider.generate_config(THING, &created).await).unwrap();
+    assert!(generated.attr("id").unwrap().is_null() && generated.attr("size") == created.attr("size"));
     provider.close().await;
 }
 
-async fn objects_come_by_id_by_identity_and_from_elsewhere() {
-    for generation in GENERATIONS {
-        let bench = Bench::model(Script::healthy(generation));
-        let provider = bench.started().await;
+async fn objects_are_imported_moved_and_upgraded() {
+    for protocol in PROTOCOLS {
+        let fixture = Fixture::mock(Script::healthy(protocol));
+        let provider = fixture.started().await;
         let identity = Value::object([("name", text("b"))]);
         for (of, name) in [(Imported::Id("a"), "a"), (Imported::Identity(&identity), "b")] {
             let request = ImportRequest {
@@ -110,9 +109,9 @@ async fn objects_come_by_id_by_identity_and_from_elsewhere() {
                 of,
                 deferral_allowed: false,
             };
-            let (found, deferred) = clean(provider.import(request).await);
-            let [object] = found.as_slice() else {
-                panic!("{} objects", found.len())
+            let (objects, deferred) = expect_value(provider.import(request).await);
+            let [object] = objects.as_slice() else {
+                panic!("{} objects", objects.len())
             };
             assert_eq!((object.kind.as_str(), deferred), (THING, None));
             assert_eq!(object.private, b"found");
@@ -128,7 +127,7 @@ async fn objects_come_by_id_by_identity_and_from_elsewhere() {
             identity: None,
             kind: THING,
         };
-        let moved = clean(provider.move_state(request).await);
+        let moved = expect_value(provider.move_state(request).await);
         assert_eq!(moved.private, b"p-moved");
         assert_eq!(moved.identity.unwrap().attr("name"), Some(text("a")));
         let request = UpgradeRequest {
@@ -137,7 +136,7 @@ async fn objects_come_by_id_by_identity_and_from_elsewhere() {
             version: 0,
             json: STORED,
         };
-        let upgraded = clean(provider.upgrade_state(request).await).unwrap();
+        let upgraded = expect_value(provider.upgrade_state(request).await).unwrap();
         assert!(moved.state == Some(upgraded.clone()));
         assert_eq!(upgraded.attr("id"), Some(text("old")));
         let request = UpgradeRequest {
@@ -146,132 +145,139 @@ async fn objects_come_by_id_by_identity_and_from_elsewhere() {
             version: 0,
             json: br#"{"name":"a"}"#,
         };
-        let identity = clean(provider.upgrade_identity(request).await).unwrap();
+        let identity = expect_value(provider.upgrade_identity(request).await).unwrap();
         assert_eq!(identity.attr("name"), Some(text("a")));
         provider.close().await;
     }
 }
 
 async fn ephemeral_resources_are_opened_renewed_and_closed() {
-    for generation in GENERATIONS {
-        let bench = Bench::model(Script::healthy(generation));
-        let provider = bench.started().await;
+    for protocol in PROTOCOLS {
+        let fixture = Fixture::mock(Script::healthy(protocol));
+        let provider = fixture.started().await;
         let schema = provider.schema().await.unwrap();
         let key = config(
             &schema.ephemeral_resources.get("model_key").unwrap().block,
             &[("name", text("a"))],
         );
-        let opened = clean(provider.open_ephemeral("model_key", &key, false).await);
+        let opened = expect_value(provider.open_ephemeral("model_key", &key, false).await);
         assert_eq!(opened.result.unwrap().attr("token"), Some(text("opened")));
         assert_eq!(opened.renew_at, Some(4_000_000_000_000));
-        assert_eq!(bench.heard.lock().unwrap().len(), 1, "it is told to who redacts");
-        let renewed = clean(provider.renew_ephemeral("model_key", &opened.private).await);
+        assert_eq!(
+            fixture.secrets_seen.lock().unwrap().len(),
+            1,
+            "the result is reported for redaction"
+        );
+        let renewed = expect_value(provider.renew_ephemeral("model_key", &opened.private).await);
         assert_eq!(
             (renewed.private.as_slice(), renewed.renew_at),
             (&b"open-renewed"[..], None)
         );
-        none(provider.close_ephemeral("model_key", &renewed.private).await);
+        assert_no_diags(provider.close_ephemeral("model_key", &renewed.private).await);
         provider.close().await;
     }
 }
 
-async fn actions_tell_on_the_way() {
-    for generation in GENERATIONS {
-        let bench = Bench::model(Script::healthy(generation));
-        let provider = bench.started().await;
+async fn actions_report_progress() {
+    for protocol in PROTOCOLS {
+        let fixture = Fixture::mock(Script::healthy(protocol));
+        let provider = fixture.started().await;
         let schema = provider.schema().await.unwrap();
         let fire = config(
             schema.actions.get("model_fire").unwrap(),
             &[("target", text("a"))],
         );
-        let told = Mutex::new(Vec::new());
-        let keep = |text: &str| told.lock().unwrap().push(text.to_owned());
-        none(provider.invoke_action("model_fire", &fire, &keep).await);
-        assert_eq!(*told.lock().unwrap(), ["stage 1 with ***", "stage 2 with ***"]);
+        let progress = Mutex::new(Vec::new());
+        let on_progress = |text: &str| progress.lock().unwrap().push(text.to_owned());
+        assert_no_diags(provider.invoke_action("model_fire", &fire, &on_progress).await);
+        assert_eq!(
+            *progress.lock().unwrap(),
+            ["stage 1 with ***", "stage 2 with ***"]
+        );
         provider.close().await;
     }
 }
 
 async fn objects_are_listed() {
-    for generation in GENERATIONS {
-        for fault in ["", "json", "odd"] {
-            let bench = Bench::model(Script {
+    for protocol in PROTOCOLS {
+        for fault in ["", "json", "unknown-fields"] {
+            let fixture = Fixture::mock(Script {
                 fault: fault.to_owned(),
-                ..Script::healthy(generation)
+                ..Script::healthy(protocol)
             });
-            let provider = bench.started().await;
-            let config = listing(&provider.schema().await.unwrap());
-            none(provider.validate_list(THING, &config).await);
-            let found = clean(provider.list(wholly(&config, 10)).await);
-            assert_eq!(found.len(), 3);
-            assert_eq!(found[1].identity.attr("name"), Some(text("a2")));
-            // What is said is told with no secret in it.
-            assert_eq!(found[1].display_name, "thing 2 with ***");
-            assert_eq!(found[1].object.as_ref().unwrap().attr("name"), Some(text("a2")));
-            assert!(bench.heard.lock().unwrap().contains(&text("hush")));
+            let provider = fixture.started().await;
+            let config = list_block(&provider.schema().await.unwrap());
+            assert_no_diags(provider.validate_list(THING, &config).await);
+            let objects = expect_value(provider.list(list_request(&config, 10)).await);
+            assert_eq!(objects.len(), 3);
+            assert_eq!(objects[1].identity.attr("name"), Some(text("a2")));
+            // Display names are redacted.
+            assert_eq!(objects[1].display_name, "thing 2 with ***");
+            assert_eq!(objects[1].object.as_ref().unwrap().attr("name"), Some(text("a2")));
+            assert!(fixture.secrets_seen.lock().unwrap().contains(&text("hush")));
             for (limit, count) in [(0, 0), (2, 2), (3, 3), (4, 3)] {
                 let request = ListRequest {
                     with_objects: false,
-                    ..wholly(&config, limit)
+                    ..list_request(&config, limit)
                 };
-                let found = clean(provider.list(request).await);
-                assert_eq!(found.len(), count);
-                assert!(found.iter().all(|one| one.object.is_none()));
+                let objects = expect_value(provider.list(request).await);
+                assert_eq!(objects.len(), count);
+                assert!(objects.iter().all(|one| one.object.is_none()));
             }
             provider.close().await;
         }
     }
 }
 
-async fn what_is_write_only_is_sent_and_never_kept() {
-    for generation in GENERATIONS {
-        let bench = Bench::model(Script::healthy(generation));
-        let provider = bench.started().await;
+async fn write_only_values_are_sent_but_not_returned() {
+    for protocol in PROTOCOLS {
+        let fixture = Fixture::mock(Script::healthy(protocol));
+        let provider = fixture.started().await;
         let schema = provider.schema().await.unwrap();
         assert!(schema.resources.get(THING).unwrap().block.attributes["key_wo"].write_only);
-        let wanted = thing(&schema, &[("key_wo", text("k"))]);
-        let nothing = Value::null(wanted.ty());
-        // The model itself checks that we say we know of such attributes.
-        none(provider.validate_resource(THING, &wanted).await);
-        let planned = clean(provider.plan(planning(&nothing, &wanted)).await);
+        let desired = thing(&schema, &[("key_wo", text("k"))]);
+        let null = Value::null(desired.ty());
+        // The mock asserts that the client declares support for write-only attributes.
+        assert_no_diags(provider.validate_resource(THING, &desired).await);
+        let planned = expect_value(provider.plan(plan_request(&null, &desired)).await);
         assert!(planned.state.unwrap().attr("key_wo").unwrap().is_null());
         provider.close().await;
     }
 }
 
-async fn a_provider_may_put_off_what_it_is_allowed_to() {
-    for generation in GENERATIONS {
-        let bench = Bench::model(Script::healthy(generation));
-        let provider = bench.started().await;
+async fn provider_defers_only_if_allowed() {
+    for protocol in PROTOCOLS {
+        let fixture = Fixture::mock(Script::healthy(protocol));
+        let provider = fixture.started().await;
         let schema = provider.schema().await.unwrap();
-        let wanted = thing(&schema, &[]);
-        let nothing = Value::null(wanted.ty());
+        let desired = thing(&schema, &[]);
+        let null = Value::null(desired.ty());
         for (allowed, deferred) in [(false, None), (true, Some(Deferred::AbsentPrereq))] {
-            let mut request = planning(&nothing, &wanted);
+            let mut request = plan_request(&null, &desired);
             request.deferral_allowed = allowed;
-            assert_eq!(clean(provider.plan(request).await).deferred, deferred);
+            assert_eq!(expect_value(provider.plan(request).await).deferred, deferred);
         }
         provider.close().await;
     }
 }
 
-async fn a_schema_that_is_optional_is_asked_once() {
+async fn optional_schema_is_requested_once() {
     for (optional, times) in [(true, 1), (false, 2)] {
-        let bench = Bench::model(Script {
+        let fixture = Fixture::mock(Script {
             schema_is_optional: optional,
             ..Script::healthy(6)
         });
         for _ in 0..2 {
-            let provider = bench.started().await;
+            let provider = fixture.started().await;
             assert!(provider.schema().await.unwrap().resources.contains_key(THING));
             provider.close().await;
         }
-        let asked = bench
+        let requests = fixture
             .calls()
             .iter()
             .filter(|call| *call == "GetProviderSchema")
             .count();
-        // Plugins of the old SDK must be asked before anything else, though the answer is known.
-        assert_eq!(asked, times, "optional: {optional}");
+        // Plugins built with the legacy SDK need a schema request even if the schema is cached.
+        assert_eq!(requests, times, "optional: {optional}");
     }
 }

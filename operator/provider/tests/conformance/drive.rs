@@ -1,4 +1,4 @@
-//! One way through our traits to each call, with the model's types.
+//! Triggers any RPC of the mock plugin by name, through the `Provider` trait.
 
 use ashlar_diag::Severity;
 use ashlar_port::{
@@ -13,30 +13,30 @@ pub(crate) const THING: &str = "model_thing";
 pub(crate) const STORED: &[u8] =
     br#"{"id":"old","name":"a","secret":null,"key_wo":null,"size":1,"tags":{"k":"v"}}"#;
 
-/// A configuration of the model's resource type, which is also a state of it.
-pub(crate) fn thing(schema: &ProviderSchema, given: &[(&str, Value)]) -> Value {
-    config(&schema.resources.get(THING).unwrap().block, given)
+/// Builds a value of the mock's resource type, for use as a configuration or a state.
+pub(crate) fn thing(schema: &ProviderSchema, overrides: &[(&str, Value)]) -> Value {
+    config(&schema.resources.get(THING).unwrap().block, overrides)
 }
 
-/// Makes the call, with arguments that a healthy plugin takes without a remark.
+/// Sends `call` with arguments that a healthy plugin accepts, and returns the diagnostics.
 pub(crate) async fn drive(call: &str, provider: &dyn Provider) -> Vec<ProviderDiag> {
     let schema = match provider.schema().await {
         Ok(schema) => schema,
         Err(diags) => {
-            let remark = |diag: ashlar_diag::Diag| ProviderDiag {
+            let diagnostic = |diag: ashlar_diag::Diag| ProviderDiag {
                 severity: diag.severity,
                 summary: diag.summary.into_owned(),
                 detail: diag.detail,
                 path: None,
                 fault: Some(CallFault::NotHeard),
             };
-            return diags.into_iter().map(remark).collect();
+            return diags.into_iter().map(diagnostic).collect();
         }
     };
     let named = [("name", text("a"))];
     let settings = config(&schema.provider.block, &[("region", text("north"))]);
     let object = thing(&schema, &[("id", text("made")), ("name", text("a"))]);
-    let nothing = Value::null(schema.resources.get(THING).unwrap().block.ty());
+    let null = Value::null(schema.resources.get(THING).unwrap().block.ty());
     let data = config(&schema.data_sources.get("model_data").unwrap().block, &named);
     let key = config(
         &schema.ephemeral_resources.get("model_key").unwrap().block,
@@ -48,7 +48,7 @@ pub(crate) async fn drive(call: &str, provider: &dyn Provider) -> Vec<ProviderDi
     );
     let identity = Value::object(named.clone());
     match call {
-        // Asked when the schema was.
+        // These were sent when the schema was loaded.
         "GetProviderSchema" | "GetResourceIdentitySchemas" => Vec::new(),
         "ValidateProviderConfig" => provider.validate_provider(&settings).await,
         "ConfigureProvider" => provider.configure(&settings, false).await,
@@ -61,10 +61,10 @@ pub(crate) async fn drive(call: &str, provider: &dyn Provider) -> Vec<ProviderDi
         "ValidateActionConfig" => provider.validate_action("model_fire", &fire).await,
         "PlanAction" => provider.plan_action("model_fire", &fire).await.diags,
         "InvokeAction" => provider.invoke_action("model_fire", &fire, &|_| {}).await,
-        "ValidateListResourceConfig" => provider.validate_list(THING, &listing(&schema)).await,
+        "ValidateListResourceConfig" => provider.validate_list(THING, &list_block(&schema)).await,
         "ListResource" => {
-            let config = listing(&schema);
-            provider.list(wholly(&config, 10)).await.diags
+            let config = list_block(&schema);
+            provider.list(list_request(&config, 10)).await.diags
         }
         "UpgradeResourceState" => {
             let request = UpgradeRequest {
@@ -105,12 +105,12 @@ pub(crate) async fn drive(call: &str, provider: &dyn Provider) -> Vec<ProviderDi
             provider.import(request).await.diags
         }
         "GenerateResourceConfig" => provider.generate_config(THING, &object).await.diags,
-        "ReadResource" => provider.read(reading(&object)).await.diags,
-        "PlanResourceChange" => provider.plan(planning(&nothing, &object)).await.diags,
+        "ReadResource" => provider.read(read_request(&object)).await.diags,
+        "PlanResourceChange" => provider.plan(plan_request(&null, &object)).await.diags,
         "ApplyResourceChange" => {
             let request = ApplyRequest {
                 kind: THING,
-                prior: &nothing,
+                prior: &null,
                 planned: &object,
                 config: &object,
                 private: b"p",
@@ -145,16 +145,16 @@ pub(crate) async fn drive(call: &str, provider: &dyn Provider) -> Vec<ProviderDi
             provider.stop().await;
             Vec::new()
         }
-        other => panic!("nothing here leads to {other}"),
+        other => panic!("unknown call {other}"),
     }
 }
 
-/// What is to be listed.
-pub(crate) fn listing(schema: &ProviderSchema) -> Value {
+/// The configuration of the mock's list resource.
+pub(crate) fn list_block(schema: &ProviderSchema) -> Value {
     config(&schema.lists.get(THING).unwrap().block, &[("prefix", text("a"))])
 }
 
-pub(crate) fn wholly(config: &Value, limit: u64) -> ListRequest<'_> {
+pub(crate) fn list_request(config: &Value, limit: u64) -> ListRequest<'_> {
     ListRequest {
         kind: THING,
         config,
@@ -163,7 +163,7 @@ pub(crate) fn wholly(config: &Value, limit: u64) -> ListRequest<'_> {
     }
 }
 
-pub(crate) fn reading(object: &Value) -> ReadRequest<'_> {
+pub(crate) fn read_request(object: &Value) -> ReadRequest<'_> {
     ReadRequest {
         kind: THING,
         current: object,
@@ -174,7 +174,7 @@ pub(crate) fn reading(object: &Value) -> ReadRequest<'_> {
     }
 }
 
-pub(crate) fn planning<'a>(prior: &'a Value, config: &'a Value) -> PlanRequest<'a> {
+pub(crate) fn plan_request<'a>(prior: &'a Value, config: &'a Value) -> PlanRequest<'a> {
     PlanRequest {
         kind: THING,
         prior,

@@ -1,4 +1,4 @@
-//! Every fault in every call: one error that names the provider and the call, in time, and no process left.
+//! Injects faults into every call. Each must promptly cause an error that names the provider and the call.
 
 use std::{
     sync::Arc,
@@ -7,37 +7,37 @@ use std::{
 
 use ashlar_diag::Severity;
 use ashlar_port::{CallFault, Provider, ProviderDiag, Providers};
-use ashlar_provider::{Served, Turns};
+use ashlar_provider::{RelayOutcome, SidecarLocks};
 use tokio::sync::oneshot;
 
 use crate::{
-    bench::Bench,
-    drive::{THING, drive, listing, thing},
+    drive::{THING, drive, list_block, thing},
+    fixture::Fixture,
     harness::cases,
-    model::Script,
+    mock::Script,
     rpcs::CALLS,
 };
 
 cases![
-    death_in_each_call,
-    a_hang_in_each_call,
-    a_hang_of_a_sidecar,
-    a_sidecar_that_another_run_has,
-    a_sidecar_that_is_told_to_stop_serves_to_the_end,
-    nonsense_values_in_each_call,
-    nonsense_messages_in_each_call,
-    half_an_answer_in_each_call,
-    no_grpc_in_each_call,
-    a_refusal_of_each_call,
-    a_call_that_is_not_there,
-    an_action_without_an_end,
-    a_listed_object_without_an_identity,
-    objects_of_unknown_types,
-    a_plugin_that_does_not_end_is_killed,
-    a_crash_tells_the_last_call,
+    crash_fails_each_call,
+    each_call_times_out,
+    hung_sidecar_is_abandoned,
+    waiting_for_a_locked_sidecar_times_out,
+    stopping_sidecar_serves_open_connections,
+    malformed_value_fails_each_call,
+    malformed_message_fails_each_call,
+    truncated_response_fails_each_call,
+    non_grpc_response_fails_each_call,
+    error_status_fails_each_call,
+    unimplemented_call_is_reported,
+    action_without_a_completion_event_fails,
+    listed_object_requires_an_identity,
+    unknown_resource_types_are_rejected,
+    plugin_that_ignores_shutdown_is_killed,
+    later_errors_name_the_call_that_crashed,
 ];
 
-/// Calls whose answers hold a value.
+/// The calls whose responses contain a value.
 const WITH_VALUES: [&str; 12] = [
     "ListResource",
     "OpenEphemeralResource",
@@ -53,30 +53,30 @@ const WITH_VALUES: [&str; 12] = [
     "CallFunction",
 ];
 
-fn faulty(generation: u8, fault: &str, call: &str) -> Bench {
-    Bench::model(Script {
+fn faulty(protocol: u8, fault: &str, call: &str) -> Fixture {
+    Fixture::mock(Script {
         fault: format!("{fault} {call}"),
-        ..Script::healthy(generation)
+        ..Script::healthy(protocol)
     })
 }
 
-/// What is told when `call` goes wrong.
-async fn told(bench: &Bench, call: &str) -> String {
-    let provider = match bench.start().await {
+/// Sends a call that must fail, and returns the text of its errors.
+async fn error_text(fixture: &Fixture, call: &str) -> String {
+    let provider = match fixture.start().await {
         Ok(provider) => provider,
         Err(error) => return error,
     };
     let diags = drive(call, &*provider).await;
     if call == "StopProvider" {
-        // It has no answer: who stops a run only wants to be told.
+        // A failed stop request is only logged.
         assert!(diags.is_empty());
-        let told: Vec<_> = bench
+        let lines: Vec<_> = fixture
             .log()
             .into_iter()
             .filter(|line| line.text.contains("stop"))
             .collect();
-        assert_eq!(told.len(), 1, "{told:?}");
-        return told[0].text.clone();
+        assert_eq!(lines.len(), 1, "{lines:?}");
+        return lines[0].text.clone();
     }
     assert!(
         diags
@@ -84,29 +84,29 @@ async fn told(bench: &Bench, call: &str) -> String {
             .all(|diag| diag.severity == Severity::Error && diag.fault == Some(CallFault::NotHeard)),
         "{diags:?}"
     );
-    // What has more than one part that cannot be read is told of each.
-    assert!(!diags.is_empty(), "{call}: nothing was told");
+    // A response with several invalid values has one error for each.
+    assert!(!diags.is_empty(), "{call}: no diagnostics");
     diags
         .iter()
         .map(|diag| format!("{}: {}\n", diag.summary, diag.detail))
         .collect()
 }
 
-async fn in_each_call(fault: &str, calls: &[&str], limit: Duration, wanted: &[&str]) {
-    for generation in [5, 6] {
+async fn check_each_call(fault: &str, calls: &[&str], limit: Duration, expected: &[&str]) {
+    for protocol in [5, 6] {
         for call in calls {
-            let bench = faulty(generation, fault, call).in_time(limit);
-            let begun = Instant::now();
-            let error = told(&bench, call).await;
+            let fixture = faulty(protocol, fault, call).with_timeout(limit);
+            let start_time = Instant::now();
+            let error = error_text(&fixture, call).await;
             assert!(
-                begun.elapsed() < limit + Duration::from_secs(20),
+                start_time.elapsed() < limit + Duration::from_secs(20),
                 "{fault} {call}: {:?}",
-                begun.elapsed()
+                start_time.elapsed()
             );
-            for part in wanted.iter().chain([call, &bench.name().as_str()]) {
+            for part in expected.iter().chain([call, &fixture.name().as_str()]) {
                 assert!(
                     error.contains(part),
-                    "{fault} {call} ({generation}): no {part:?} in: {error}"
+                    "{fault} {call} ({protocol}): no {part:?} in: {error}"
                 );
             }
             assert!(!error.contains("token-1"), "{error}");
@@ -115,68 +115,68 @@ async fn in_each_call(fault: &str, calls: &[&str], limit: Duration, wanted: &[&s
 }
 
 fn all() -> Vec<&'static str> {
-    CALLS.iter().map(|rpc| rpc.six).collect()
+    CALLS.iter().map(|rpc| rpc.v6).collect()
 }
 
 const LONG: Duration = Duration::from_secs(60);
 
-async fn death_in_each_call() {
-    in_each_call(
+async fn crash_fails_each_call() {
+    check_each_call(
         "die",
         &all(),
         LONG,
         &[
             "stopped during",
             "exit status: 2",
-            "panic: the model broke over ***",
+            "panic: injected crash with ***",
         ],
     )
     .await;
 }
 
-/// Each call ends by itself with the limits that it has outside of tests.
-async fn a_hang_in_each_call() {
-    let (least, most) = (Duration::from_secs(1), Duration::from_secs(30));
-    for generation in [5, 6] {
+/// Uses scaled default timeouts, to check that each call has the right one.
+async fn each_call_times_out() {
+    let (min, max) = (Duration::from_secs(1), Duration::from_secs(30));
+    for protocol in [5, 6] {
         for call in all() {
-            let bench = faulty(generation, "hang", call).in_usual_time();
-            let begun = Instant::now();
-            let error = told(&bench, call).await;
-            let took = begun.elapsed();
-            assert!((least..most).contains(&took), "{call}: {took:?}");
-            let limit = bench.limit(call);
-            for part in [call, &bench.name(), &format!("within {limit:?} and was killed")] {
+            let fixture = faulty(protocol, "hang", call).with_scaled_timeouts();
+            let start_time = Instant::now();
+            let error = error_text(&fixture, call).await;
+            let elapsed = start_time.elapsed();
+            assert!((min..max).contains(&elapsed), "{call}: {elapsed:?}");
+            let limit = fixture.limit(call);
+            for part in [call, &fixture.name(), &format!("within {limit:?} and was killed")] {
                 assert!(error.contains(part), "{call}: no {part:?} in: {error}");
             }
         }
     }
 }
 
-/// Nobody here ends a sidecar: it is left alone from then on, and the next run tries anew.
-async fn a_hang_of_a_sidecar() {
-    let bench = Bench::model(Script {
+/// The run sends the sidecar no further calls, but the next run connects again.
+async fn hung_sidecar_is_abandoned() {
+    let fixture = Fixture::mock(Script {
         start: "no-tls".to_owned(),
         fault: "hang ReadResource".to_owned(),
         ..Script::healthy(6)
     });
-    let bench = bench.in_time(Duration::from_secs(2));
-    let socket = bench.world().join("sidecar");
+    let fixture = fixture.with_timeout(Duration::from_secs(2));
+    let socket = fixture.work_dir().join("sidecar");
     let (_stop, stop) = oneshot::channel();
-    let serving = bench.serve(&socket, stop);
-    let turns = Arc::<Turns>::default();
-    let run = bench.attached(&socket, turns.clone());
-    let provider = run.start(bench.address()).await.unwrap();
-    let (slow, beside) = tokio::join!(
+    let serving = fixture.serve(&socket, stop);
+    let locks = Arc::<SidecarLocks>::default();
+    let run = fixture.with_sidecars(&socket, locks.clone());
+    let provider = run.start(fixture.address()).await.unwrap();
+    let (slow, concurrent) = tokio::join!(
         drive("ReadResource", &*provider),
         drive("ReadResource", &*provider)
     );
-    for told in [&slow[0], &beside[0]] {
-        assert_eq!(told.fault, Some(CallFault::NotHeard));
-        assert!(!told.detail.contains("was killed"), "{told:?}");
+    for diag in [&slow[0], &concurrent[0]] {
+        assert_eq!(diag.fault, Some(CallFault::NotHeard));
+        assert!(!diag.detail.contains("was killed"), "{diag:?}");
     }
-    let told = [&slow[0].detail, &beside[0].detail]
-        .map(|told| told.contains("within 2s. Ashlar cannot stop a sidecar"));
-    assert!(told.contains(&true), "{slow:?} {beside:?}");
+    let timed_out = [&slow[0].detail, &concurrent[0].detail]
+        .map(|detail| detail.contains("within 2s. Ashlar cannot stop a sidecar"));
+    assert!(timed_out.contains(&true), "{slow:?} {concurrent:?}");
     let later = drive("PlanResourceChange", &*provider).await;
     assert!(
         later[0]
@@ -185,60 +185,60 @@ async fn a_hang_of_a_sidecar() {
         "{later:?}"
     );
     assert_eq!(later[0].fault, Some(CallFault::NotAsked));
-    assert!(!bench.calls().contains(&"PlanResourceChange".to_owned()));
+    assert!(!fixture.calls().contains(&"PlanResourceChange".to_owned()));
     provider.close().await;
     run.close().await;
-    let next = bench.attached(&socket, turns);
-    let provider = next.start(bench.address()).await.unwrap();
+    let next = fixture.with_sidecars(&socket, locks);
+    let provider = next.start(fixture.address()).await.unwrap();
     assert!(drive("PlanResourceChange", &*provider).await.is_empty());
     provider.close().await;
     next.close().await;
     serving.abort();
 }
 
-async fn a_sidecar_that_another_run_has() {
-    let bench = Bench::model(Script {
+async fn waiting_for_a_locked_sidecar_times_out() {
+    let fixture = Fixture::mock(Script {
         start: "no-tls".to_owned(),
         ..Script::healthy(6)
     });
-    let bench = bench.in_time(Duration::from_secs(2));
-    let socket = bench.world().join("sidecar");
+    let fixture = fixture.with_timeout(Duration::from_secs(2));
+    let socket = fixture.work_dir().join("sidecar");
     let (_stop, stop) = oneshot::channel();
-    let serving = bench.serve(&socket, stop);
-    let turns = Arc::<Turns>::default();
-    let first = bench.attached(&socket, turns.clone());
-    let provider = first.start(bench.address()).await.unwrap();
-    let second = bench.attached(&socket, turns);
-    let refused = second.start(bench.address()).await.err().unwrap().to_string();
-    assert!(refused.contains("Provider in use by another run"), "{refused}");
-    assert!(refused.contains("Timed out after 2s"), "{refused}");
+    let serving = fixture.serve(&socket, stop);
+    let locks = Arc::<SidecarLocks>::default();
+    let first = fixture.with_sidecars(&socket, locks.clone());
+    let provider = first.start(fixture.address()).await.unwrap();
+    let second = fixture.with_sidecars(&socket, locks);
+    let rejected = second.start(fixture.address()).await.err().unwrap().to_string();
+    assert!(rejected.contains("Provider in use by another run"), "{rejected}");
+    assert!(rejected.contains("Timed out after 2s"), "{rejected}");
     provider.close().await;
     first.close().await;
-    // The first run is over, and the second one has it.
-    let provider = second.start(bench.address()).await.unwrap();
+    // The first run has released the lock.
+    let provider = second.start(fixture.address()).await.unwrap();
     provider.close().await;
     second.close().await;
     serving.abort();
 }
 
-async fn a_sidecar_that_is_told_to_stop_serves_to_the_end() {
-    let bench = Bench::model(Script {
+async fn stopping_sidecar_serves_open_connections() {
+    let fixture = Fixture::mock(Script {
         start: "no-tls".to_owned(),
         ..Script::healthy(6)
     });
-    let socket = bench.world().join("sidecar");
+    let socket = fixture.work_dir().join("sidecar");
     let (stop, stopped) = oneshot::channel();
-    let serving = bench.serve(&socket, stopped);
-    let run = bench.attached(&socket, Arc::default());
-    let provider = run.start(bench.address()).await.unwrap();
+    let serving = fixture.serve(&socket, stopped);
+    let run = fixture.with_sidecars(&socket, Arc::default());
+    let provider = run.start(fixture.address()).await.unwrap();
     stop.send(()).unwrap();
-    // It takes nobody else, and still answers who is there.
-    let refused = async {
+    // The relay rejects new connections, but still serves the open one.
+    let rejected = async {
         while tokio::net::UnixStream::connect(&socket).await.is_ok() {
             tokio::time::sleep(Duration::from_millis(10)).await;
         }
     };
-    tokio::time::timeout(Duration::from_secs(10), refused)
+    tokio::time::timeout(Duration::from_secs(10), rejected)
         .await
         .unwrap();
     assert!(drive("ApplyResourceChange", &*provider).await.is_empty());
@@ -247,12 +247,12 @@ async fn a_sidecar_that_is_told_to_stop_serves_to_the_end() {
     run.close().await;
     drop((provider, run));
     let ended = tokio::time::timeout(Duration::from_secs(10), serving).await;
-    assert_eq!(ended.unwrap().unwrap().unwrap(), Served::Stopped);
+    assert_eq!(ended.unwrap().unwrap().unwrap(), RelayOutcome::Stopped);
 }
 
-async fn nonsense_values_in_each_call() {
-    in_each_call(
-        "nonsense",
+async fn malformed_value_fails_each_call() {
+    check_each_call(
+        "invalid-value",
         &WITH_VALUES,
         LONG,
         &[
@@ -263,64 +263,68 @@ async fn nonsense_values_in_each_call() {
     .await;
 }
 
-async fn nonsense_messages_in_each_call() {
-    in_each_call("garble", &all(), LONG, &["with an unexpected error"]).await;
+async fn malformed_message_fails_each_call() {
+    check_each_call("garble", &all(), LONG, &["with an unexpected error"]).await;
 }
 
-/// Of a list, half an object before a good end is passed over: tonic tells nobody of it, and no gRPC server sends that.
-async fn half_an_answer_in_each_call() {
+/// Lists are excluded: tonic silently ignores a partial message before an OK status, which no real server sends.
+async fn truncated_response_fails_each_call() {
     let mut calls = all();
     calls.retain(|call| *call != "ListResource");
-    in_each_call("short", &calls, LONG, &["Provider"]).await;
+    check_each_call("short", &calls, LONG, &["Provider"]).await;
 }
 
-async fn no_grpc_in_each_call() {
-    in_each_call("not-grpc", &all(), LONG, &["Provider"]).await;
+async fn non_grpc_response_fails_each_call() {
+    check_each_call("not-grpc", &all(), LONG, &["Provider"]).await;
 }
 
 /// Unknown (2), permission denied (7), internal (13), unavailable (14).
-async fn a_refusal_of_each_call() {
-    let begun = Instant::now();
-    in_each_call(
+async fn error_status_fails_each_call() {
+    let start_time = Instant::now();
+    check_each_call(
         "status-2",
         &all(),
         LONG,
-        &["with an unexpected error (Unknown", "the model says no"],
+        &["with an unexpected error (Unknown", "injected error"],
     )
     .await;
-    // The process lives: there is nothing to wait for.
-    assert!(begun.elapsed() < Duration::from_secs(60), "{:?}", begun.elapsed());
-    for (code, wanted) in [
+    // The process is still running, so the client must not wait for its exit.
+    assert!(
+        start_time.elapsed() < Duration::from_secs(60),
+        "{:?}",
+        start_time.elapsed()
+    );
+    for (code, expected) in [
         (7, "PermissionDenied"),
         (13, "Internal"),
         (14, "Check the provider's log."),
     ] {
-        in_each_call(
+        check_each_call(
             &format!("status-{code}"),
             &["ReadResource", "InvokeAction"],
             LONG,
-            &[wanted],
+            &[expected],
         )
         .await;
     }
 }
 
 /// Only the identity schemas may be missing: older providers have none.
-async fn a_call_that_is_not_there() {
+async fn unimplemented_call_is_reported() {
     let calls: Vec<&str> = all()
         .into_iter()
         .filter(|call| *call != "GetResourceIdentitySchemas")
         .collect();
-    in_each_call("status-12", &calls, LONG, &["does not implement"]).await;
-    let bench = faulty(5, "status-12", "GetResourceIdentitySchemas");
-    let provider = bench.started().await;
+    check_each_call("status-12", &calls, LONG, &["does not implement"]).await;
+    let fixture = faulty(5, "status-12", "GetResourceIdentitySchemas");
+    let provider = fixture.started().await;
     let schema = provider.schema().await.unwrap();
     assert!(schema.resources.get(THING).unwrap().identity.is_none());
     provider.close().await;
 }
 
-async fn an_action_without_an_end() {
-    in_each_call(
+async fn action_without_a_completion_event_fails() {
+    check_each_call(
         "unfinished",
         &["InvokeAction"],
         LONG,
@@ -329,68 +333,68 @@ async fn an_action_without_an_end() {
     .await;
 }
 
-async fn a_listed_object_without_an_identity() {
-    in_each_call(
-        "nameless",
+async fn listed_object_requires_an_identity() {
+    check_each_call(
+        "no-identity",
         &["ListResource"],
         LONG,
         &["with an object of type \"model_thing\" that has no identity"],
     )
     .await;
-    let bench = Bench::model(Script::healthy(6));
-    let provider = bench.started().await;
-    let config = listing(&provider.schema().await.unwrap());
+    let fixture = Fixture::mock(Script::healthy(6));
+    let provider = fixture.started().await;
+    let config = list_block(&provider.schema().await.unwrap());
     let diags = provider.validate_list("model_nope", &config).await;
     assert_eq!(diags[0].summary, "unknown list resource type \"model_nope\"");
     provider.close().await;
 }
 
-async fn objects_of_unknown_types() {
-    in_each_call(
+async fn unknown_resource_types_are_rejected() {
+    check_each_call(
         "foreign",
         &["ImportResourceState"],
         LONG,
         &["an object of type \"model_elsewhere\""],
     )
     .await;
-    let bench = Bench::model(Script::healthy(6));
-    let provider = bench.started().await;
+    let fixture = Fixture::mock(Script::healthy(6));
+    let provider = fixture.started().await;
     let schema = provider.schema().await.unwrap();
     let diags = provider
         .validate_resource("model_nope", &thing(&schema, &[]))
         .await;
     assert_eq!(diags[0].summary, "unknown resource type \"model_nope\"");
     assert_eq!(diags[0].fault, Some(CallFault::NotAsked));
-    // Nor is a value sent that fits nothing.
-    let before = bench.calls();
+    // A value that does not match the schema is not sent either.
+    let before = fixture.calls();
     let diags = provider
         .validate_resource(THING, &ashlar_value::Value::bool(true))
         .await;
     assert_eq!(diags[0].fault, Some(CallFault::NotAsked), "{diags:?}");
-    assert_eq!(bench.calls(), before);
+    assert_eq!(fixture.calls(), before);
     provider.close().await;
 }
 
-async fn a_plugin_that_does_not_end_is_killed() {
-    let bench = Bench::model(Script {
-        fault: "stubborn".to_owned(),
+async fn plugin_that_ignores_shutdown_is_killed() {
+    let fixture = Fixture::mock(Script {
+        fault: "ignore-shutdown".to_owned(),
         ..Script::healthy(6)
     });
-    let provider = bench.started().await;
-    let begun = Instant::now();
+    let provider = fixture.started().await;
+    let start_time = Instant::now();
     provider.close().await;
-    let took = begun.elapsed();
+    let elapsed = start_time.elapsed();
     assert!(
-        (Duration::from_secs(2)..Duration::from_secs(6)).contains(&took),
-        "{took:?}"
+        (Duration::from_secs(2)..Duration::from_secs(6)).contains(&elapsed),
+        "{elapsed:?}"
     );
-    // And one that is merely dropped ends too.
-    drop(bench.started().await);
+    // Dropping a provider also kills it.
+    drop(fixture.started().await);
 }
 
-async fn a_crash_tells_the_last_call() {
-    let bench = faulty(6, "die", "PlanResourceChange");
-    let provider: Arc<dyn Provider> = bench.started().await;
+async fn later_errors_name_the_call_that_crashed() {
+    let fixture = faulty(6, "die", "PlanResourceChange");
+    let provider: Arc<dyn Provider> = fixture.started().await;
     assert!(drive("ReadResource", &*provider).await.is_empty());
     let first: Vec<ProviderDiag> = drive("PlanResourceChange", &*provider).await;
     assert!(

@@ -1,9 +1,8 @@
-//! Runs the cases. Understands of the arguments of `cargo test` what names cases, and passes over the rest.
+//! Runs the cases. Supports the filter arguments of `cargo test`, and ignores the others.
 
 use std::{future::Future, pin::Pin, process::ExitCode, time::Duration};
 
-/// No case takes as long.
-const PATIENCE: Duration = Duration::from_secs(300);
+const CASE_TIMEOUT: Duration = Duration::from_secs(300);
 
 /// A named test.
 pub(crate) struct Case {
@@ -11,7 +10,7 @@ pub(crate) struct Case {
     pub(crate) run: fn() -> Pin<Box<dyn Future<Output = ()> + Send>>,
 }
 
-/// The cases of a file, by the names of their functions.
+/// Registers the listed functions as the cases of a module.
 macro_rules! cases {
     ($($name:ident),* $(,)?) => {
         pub(crate) const CASES: &[$crate::harness::Case] = &[$($crate::harness::Case {
@@ -22,34 +21,34 @@ macro_rules! cases {
 }
 pub(crate) use cases;
 
-/// What of the cases is to be run.
+/// The cases that the command line selects.
 #[derive(Default)]
-struct Choice {
-    wanted: Vec<String>,
+struct Filter {
+    included: Vec<String>,
     skipped: Vec<String>,
     exact: bool,
     list: bool,
 }
 
-impl Choice {
-    fn read(mut arguments: impl Iterator<Item = String>) -> Self {
-        let mut choice = Self::default();
+impl Filter {
+    fn parse(mut arguments: impl Iterator<Item = String>) -> Self {
+        let mut selection = Self::default();
         while let Some(argument) = arguments.next() {
             match argument.as_str() {
-                "--exact" => choice.exact = true,
-                "--list" => choice.list = true,
-                "--skip" => choice.skipped.extend(arguments.next()),
+                "--exact" => selection.exact = true,
+                "--list" => selection.list = true,
+                "--skip" => selection.skipped.extend(arguments.next()),
                 "--test-threads" | "--format" | "--color" | "--logfile" => {
                     arguments.next();
                 }
                 flag if flag.starts_with('-') => {}
-                _ => choice.wanted.push(argument),
+                _ => selection.included.push(argument),
             }
         }
-        choice
+        selection
     }
 
-    fn takes(&self, name: &str) -> bool {
+    fn matches(&self, name: &str) -> bool {
         let named = |part: &String| {
             if self.exact {
                 name == part
@@ -57,22 +56,23 @@ impl Choice {
                 name.contains(part.as_str())
             }
         };
-        (self.wanted.is_empty() || self.wanted.iter().any(named)) && !self.skipped.iter().any(named)
+        (self.included.is_empty() || self.included.iter().any(named)) && !self.skipped.iter().any(named)
     }
 }
 
 pub(crate) fn run(groups: &[&[Case]]) -> ExitCode {
-    let choice = Choice::read(std::env::args().skip(1));
+    let selection = Filter::parse(std::env::args().skip(1));
     let name = |case: &Case| case.name.trim_start_matches("conformance::").to_owned();
     let all = groups.iter().flat_map(|group| group.iter());
-    let (chosen, left): (Vec<&Case>, Vec<&Case>) = all.partition(|case| choice.takes(&name(case)));
-    if choice.list {
+    let (chosen, filtered_out): (Vec<&Case>, Vec<&Case>) =
+        all.partition(|case| selection.matches(&name(case)));
+    if selection.list {
         for case in chosen {
             println!("{}: test", name(case));
         }
         return ExitCode::SUCCESS;
     }
-    crate::log::listen();
+    crate::log::start_recording();
     let runtime = tokio::runtime::Builder::new_multi_thread()
         .worker_threads(4)
         .enable_all()
@@ -82,26 +82,26 @@ pub(crate) fn run(groups: &[&[Case]]) -> ExitCode {
     let mut failed = Vec::new();
     for case in &chosen {
         let task = runtime.spawn((case.run)());
-        let end = runtime.block_on(async { tokio::time::timeout(PATIENCE, task).await });
-        let fault = match end {
+        let result = runtime.block_on(async { tokio::time::timeout(CASE_TIMEOUT, task).await });
+        let failure = match result {
             Ok(Ok(())) => None,
             Ok(Err(_)) => Some("FAILED"),
-            Err(_) => Some("FAILED: it took too long"),
+            Err(_) => Some("FAILED: timed out"),
         };
-        println!("test {} ... {}", name(case), fault.unwrap_or("ok"));
-        if fault.is_some() {
+        println!("test {} ... {}", name(case), failure.unwrap_or("ok"));
+        if failure.is_some() {
             failed.push(name(case));
         }
     }
-    let word = if failed.is_empty() { "ok" } else { "FAILED" };
+    let summary = if failed.is_empty() { "ok" } else { "FAILED" };
     for name in &failed {
         println!("failed: {name}");
     }
     println!(
-        "\ntest result: {word}. {} passed; {} failed; 0 ignored; 0 measured; {} filtered out\n",
+        "\ntest result: {summary}. {} passed; {} failed; 0 ignored; 0 measured; {} filtered out\n",
         chosen.len() - failed.len(),
         failed.len(),
-        left.len()
+        filtered_out.len()
     );
     if failed.is_empty() {
         ExitCode::SUCCESS

@@ -1,4 +1,4 @@
-//! Protocol 6 as the plugin framework speaks it.
+//! Protocol 6, against a provider built with the plugin framework.
 
 use std::sync::Mutex;
 
@@ -9,12 +9,12 @@ use ashlar_port::{
 use ashlar_value::{Value, json};
 
 use crate::{
-    bench::Bench,
+    fixture::Fixture,
     harness::cases,
     rpcs,
     setup::{
-        change::{Object, change, configure, planned, read, wanted},
-        values::{clean, config, none, text},
+        change::{Object, change, configure, planned, read, validated_config},
+        values::{assert_no_diags, config, expect_value, text},
     },
 };
 
@@ -22,15 +22,15 @@ cases![every_call];
 
 const SOURCE: &str = "forge.test/studio/kiln";
 
-/// One process is asked everything; at the end its own record must hold all that the table says.
+/// Sends every call to one process, and then compares its operation log with the RPC table.
 async fn every_call() {
-    let bench = Bench::real(SOURCE);
-    let provider = bench.started().await;
+    let fixture = Fixture::real(SOURCE);
+    let provider = fixture.started().await;
     let provider = &*provider;
     configure(provider).await;
-    life(provider).await;
+    lifecycle(provider).await;
     identities(provider).await;
-    older_and_other_types(provider).await;
+    upgrades_and_moves(provider).await;
     write_only(provider).await;
     deferral(provider).await;
     data(provider).await;
@@ -39,31 +39,28 @@ async fn every_call() {
     lists(provider).await;
     functions(provider).await;
     let schema = provider.schema().await.unwrap();
-    assert!(
-        !schema.generate_resource_config,
-        "or the table of calls is not true any more"
-    );
+    assert!(!schema.generate_resource_config, "the RPC table is outdated");
     provider.stop().await;
-    rpcs::check_operations(&bench, |rpc| rpc.kiln);
+    rpcs::check_operations(&fixture, |rpc| rpc.kiln);
     provider.close().await;
 }
 
-async fn life(provider: &dyn Provider) {
+async fn lifecycle(provider: &dyn Provider) {
     let kind = "kiln_pot";
-    let first = wanted(provider, kind, &[("name", text("a")), ("secret", text("hush"))]).await;
-    let made = change(provider, kind, &Object::none(&first), &first).await;
-    assert_eq!(made.attr("id"), text("pot-a-1"));
-    assert!(made.state.is_wholly_known());
-    let same = read(provider, kind, &made).await;
-    assert!(same.state == made.state);
+    let first = validated_config(provider, kind, &[("name", text("a")), ("secret", text("hush"))]).await;
+    let created = change(provider, kind, &Object::absent(&first), &first).await;
+    assert_eq!(created.attr("id"), text("pot-a-1"));
+    assert!(created.state.is_wholly_known());
+    let same = read(provider, kind, &created).await;
+    assert!(same.state == created.state);
     let again = planned(provider, kind, &same, &first).await;
-    assert!(again.state == Some(made.state.clone()) && again.requires_replace.is_empty());
-    let clay = wanted(provider, kind, &[("name", text("a")), ("clay", text("red"))]).await;
-    let other = planned(provider, kind, &made, &clay).await;
+    assert!(again.state == Some(created.state.clone()) && again.requires_replace.is_empty());
+    let clay = validated_config(provider, kind, &[("name", text("a")), ("clay", text("red"))]).await;
+    let other = planned(provider, kind, &created, &clay).await;
     assert_eq!(other.requires_replace[0].to_string(), ".clay");
-    let glazed = wanted(provider, kind, &[("name", text("a")), ("glaze", text("blue"))]).await;
-    let made = change(provider, kind, &made, &glazed).await;
-    assert_eq!(made.attr("glaze"), text("blue"));
+    let glazed = validated_config(provider, kind, &[("name", text("a")), ("glaze", text("blue"))]).await;
+    let created = change(provider, kind, &created, &glazed).await;
+    assert_eq!(created.attr("glaze"), text("blue"));
     let leaded = config(
         &provider
             .schema()
@@ -75,10 +72,10 @@ async fn life(provider: &dyn Provider) {
             .block,
         &[("name", text("a")), ("glaze", text("lead"))],
     );
-    let refused = provider.validate_resource(kind, &leaded).await;
-    assert_eq!(refused[0].path.as_ref().unwrap().to_string(), ".glaze");
-    let gone = change(provider, kind, &made, &Value::null(first.ty())).await;
-    assert!(gone.state.is_null());
+    let rejected = provider.validate_resource(kind, &leaded).await;
+    assert_eq!(rejected[0].path.as_ref().unwrap().to_string(), ".glaze");
+    let deleted = change(provider, kind, &created, &Value::null(first.ty())).await;
+    assert!(deleted.state.is_null());
 }
 
 async fn identities(provider: &dyn Provider) {
@@ -87,54 +84,54 @@ async fn identities(provider: &dyn Provider) {
     let identity = schema.resources.get(kind).unwrap().identity.clone().unwrap();
     assert!(
         identity.attributes["name"].1 && !identity.attributes["site"].1,
-        "which are needed for an import"
+        "only the name is required for an import"
     );
-    let first = wanted(provider, kind, &[("name", text("b"))]).await;
-    let made = change(provider, kind, &Object::none(&first), &first).await;
-    let named = made.identity.clone().unwrap();
+    let first = validated_config(provider, kind, &[("name", text("b"))]).await;
+    let created = change(provider, kind, &Object::absent(&first), &first).await;
+    let identity_value = created.identity.clone().unwrap();
     assert_eq!(
-        (named.attr("name"), named.attr("site")),
+        (identity_value.attr("name"), identity_value.attr("site")),
         (Some(text("b")), Some(text("main")))
     );
-    let id = made.attr("id").as_str().unwrap().to_string();
-    for of in [Imported::Id(&id), Imported::Identity(&named)] {
+    let id = created.attr("id").as_str().unwrap().to_string();
+    for of in [Imported::Id(&id), Imported::Identity(&identity_value)] {
         let request = ImportRequest {
             kind,
             of,
             deferral_allowed: false,
         };
-        let (found, deferred) = clean(provider.import(request).await);
-        assert_eq!((found.len(), deferred), (1, None));
-        assert_eq!(found[0].state.as_ref().unwrap().attr("id"), Some(text(&id)));
+        let (objects, deferred) = expect_value(provider.import(request).await);
+        assert_eq!((objects.len(), deferred), (1, None));
+        assert_eq!(objects[0].state.as_ref().unwrap().attr("id"), Some(text(&id)));
         let object = Object {
-            state: found[0].state.clone().unwrap(),
-            private: found[0].private.clone(),
-            identity: found[0].identity.clone(),
+            state: objects[0].state.clone().unwrap(),
+            private: objects[0].private.clone(),
+            identity: objects[0].identity.clone(),
         };
         let read = read(provider, kind, &object).await;
-        assert!(read.identity == Some(named.clone()));
+        assert!(read.identity == Some(identity_value.clone()));
     }
-    let json = json::encode(&named, &identity.ty()).unwrap();
+    let json = json::encode(&identity_value, &identity.ty()).unwrap();
     let request = UpgradeRequest {
         is_flat: false,
         kind,
         version: identity.version,
         json: &json,
     };
-    // There is no older version: the framework has an opinion on being asked.
-    let refused = provider.upgrade_identity(request).await;
-    assert_eq!(refused.diags[0].summary, "Unexpected Identity Upgrade Request");
-    assert!(refused.diags[0].fault.is_none());
+    // The framework rejects the request, because there is no older identity version.
+    let rejected = provider.upgrade_identity(request).await;
+    assert_eq!(rejected.diags[0].summary, "Unexpected Identity Upgrade Request");
+    assert!(rejected.diags[0].fault.is_none());
 }
 
-async fn older_and_other_types(provider: &dyn Provider) {
+async fn upgrades_and_moves(provider: &dyn Provider) {
     let request = UpgradeRequest {
         is_flat: false,
         kind: "kiln_tile",
         version: 0,
         json: br#"{"id":"tile-t-1","name":"t","dims":"3x4"}"#,
     };
-    let upgraded = clean(provider.upgrade_state(request).await).unwrap();
+    let upgraded = expect_value(provider.upgrade_state(request).await).unwrap();
     let width = upgraded.attr("geometry").unwrap().attr("width");
     assert_eq!(width, Some(Value::number(3_i64)));
     let jar = |source_provider| MoveRequest {
@@ -146,37 +143,37 @@ async fn older_and_other_types(provider: &dyn Provider) {
         identity: None,
         kind: "kiln_urn",
     };
-    let moved = clean(provider.move_state(jar("forge.test/studio/kiln")).await);
+    let moved = expect_value(provider.move_state(jar("forge.test/studio/kiln")).await);
     assert_eq!(moved.state.unwrap().attr("volume"), Some(Value::number(5_i64)));
-    let refused = provider.move_state(jar("forge.test/studio/stranger")).await;
-    assert!(refused.has_errors() && refused.diags[0].fault.is_none());
+    let rejected = provider.move_state(jar("forge.test/studio/stranger")).await;
+    assert!(rejected.has_errors() && rejected.diags[0].fault.is_none());
 }
 
 async fn write_only(provider: &dyn Provider) {
     let kind = "kiln_vault";
-    let given = [
+    let overrides = [
         ("name", text("v")),
         ("secret_wo", text("hush")),
         ("secret_wo_version", Value::number(1_i64)),
     ];
-    let first = wanted(provider, kind, &given).await;
-    let made = change(provider, kind, &Object::none(&first), &first).await;
-    assert!(made.attr("secret_wo").is_null() && !made.attr("secret_digest").is_null());
+    let first = validated_config(provider, kind, &overrides).await;
+    let created = change(provider, kind, &Object::absent(&first), &first).await;
+    assert!(created.attr("secret_wo").is_null() && !created.attr("secret_digest").is_null());
 }
 
 async fn deferral(provider: &dyn Provider) {
     let kind = "kiln_gate";
-    let waiting = wanted(
+    let waiting = validated_config(
         provider,
         kind,
         &[("name", text("g")), ("wait", Value::bool(true))],
     )
     .await;
-    let nothing = Value::null(waiting.ty());
+    let null = Value::null(waiting.ty());
     for (deferral_allowed, deferred) in [(false, None), (true, Some(Deferred::AbsentPrereq))] {
         let request = PlanRequest {
             kind,
-            prior: &nothing,
+            prior: &null,
             proposed: &waiting,
             config: &waiting,
             private: &[],
@@ -184,7 +181,7 @@ async fn deferral(provider: &dyn Provider) {
             deferral_allowed,
             meta: None,
         };
-        assert_eq!(clean(provider.plan(request).await).deferred, deferred);
+        assert_eq!(expect_value(provider.plan(request).await).deferred, deferred);
     }
 }
 
@@ -194,35 +191,38 @@ async fn data(provider: &dyn Provider) {
         &schema.data_sources.get("kiln_echo").unwrap().block,
         &[("input", text("x"))],
     );
-    none(provider.validate_data("kiln_echo", &echo).await);
+    assert_no_diags(provider.validate_data("kiln_echo", &echo).await);
     let request = ReadDataRequest {
         kind: "kiln_echo",
         config: &echo,
         deferral_allowed: false,
         meta: None,
     };
-    let (state, _) = clean(provider.read_data(request).await);
+    let (state, _) = expect_value(provider.read_data(request).await);
     assert_eq!(state.unwrap().attr("output"), Some(text("X")));
 }
 
 async fn ephemeral(provider: &dyn Provider) {
     let schema = provider.schema().await.unwrap();
-    let given = [("name", text("k")), ("renew_ms", Value::number(60_000_i64))];
-    let key = config(&schema.ephemeral_resources.get("kiln_key").unwrap().block, &given);
-    none(provider.validate_ephemeral("kiln_key", &key).await);
-    let opened = clean(provider.open_ephemeral("kiln_key", &key, false).await);
+    let overrides = [("name", text("k")), ("renew_ms", Value::number(60_000_i64))];
+    let key = config(
+        &schema.ephemeral_resources.get("kiln_key").unwrap().block,
+        &overrides,
+    );
+    assert_no_diags(provider.validate_ephemeral("kiln_key", &key).await);
+    let opened = expect_value(provider.open_ephemeral("kiln_key", &key, false).await);
     assert_eq!(opened.result.unwrap().attr("token"), Some(text("token-k")));
-    let renewed = clean(provider.renew_ephemeral("kiln_key", &opened.private).await);
+    let renewed = expect_value(provider.renew_ephemeral("kiln_key", &opened.private).await);
     assert!(renewed.renew_at >= opened.renew_at);
-    none(provider.close_ephemeral("kiln_key", &renewed.private).await);
+    assert_no_diags(provider.close_ephemeral("kiln_key", &renewed.private).await);
 }
 
 async fn actions(provider: &dyn Provider) {
-    fires(provider, "kiln_fire").await;
+    check_action(provider, "kiln_fire").await;
 }
 
-/// Shared with the other provider, which has the same action.
-pub(crate) async fn fires(provider: &dyn Provider, kind: &str) {
+/// Also used for `kilnv5`, which has the same action.
+pub(crate) async fn check_action(provider: &dyn Provider, kind: &str) {
     let schema = provider.schema().await.unwrap();
     let fire = |fail: &str| {
         let fail = if fail.is_empty() {
@@ -230,22 +230,25 @@ pub(crate) async fn fires(provider: &dyn Provider, kind: &str) {
         } else {
             text(fail)
         };
-        let given = [
+        let overrides = [
             ("target", text("a")),
             ("stages", Value::number(2_i64)),
             ("fail", fail),
         ];
-        config(schema.actions.get(kind).unwrap(), &given)
+        config(schema.actions.get(kind).unwrap(), &overrides)
     };
-    none(provider.validate_action(kind, &fire("")).await);
-    assert_eq!(clean(provider.plan_action(kind, &fire("")).await), None);
-    let refused = provider.plan_action(kind, &fire("plan")).await;
-    assert_eq!(refused.diags[0].summary, "Cannot plan the firing");
-    let told = Mutex::new(Vec::new());
-    let keep = |text: &str| told.lock().unwrap().push(text.to_owned());
-    none(provider.invoke_action(kind, &fire(""), &keep).await);
-    assert_eq!(*told.lock().unwrap(), ["firing a: stage 1", "firing a: stage 2"]);
-    let failed = provider.invoke_action(kind, &fire("invoke"), &keep).await;
+    assert_no_diags(provider.validate_action(kind, &fire("")).await);
+    assert_eq!(expect_value(provider.plan_action(kind, &fire("")).await), None);
+    let rejected = provider.plan_action(kind, &fire("plan")).await;
+    assert_eq!(rejected.diags[0].summary, "Cannot plan the firing");
+    let progress = Mutex::new(Vec::new());
+    let on_progress = |text: &str| progress.lock().unwrap().push(text.to_owned());
+    assert_no_diags(provider.invoke_action(kind, &fire(""), &on_progress).await);
+    assert_eq!(
+        *progress.lock().unwrap(),
+        ["firing a: stage 1", "firing a: stage 2"]
+    );
+    let failed = provider.invoke_action(kind, &fire("invoke"), &on_progress).await;
     assert_eq!(failed[0].summary, "The firing failed");
 }
 
@@ -258,31 +261,35 @@ fn bricks(config: &Value) -> ListRequest<'_> {
     }
 }
 
-/// What `identities` made is there.
+/// Lists the object that `identities` created.
 async fn lists(provider: &dyn Provider) {
     let kind = "kiln_brick";
     let schema = provider.schema().await.unwrap();
-    let of = |given: &[(&str, Value)]| config(&schema.lists.get(kind).unwrap().block, given);
-    let refused = provider
-        .validate_list(kind, &of(&[("site", text("nowhere"))]))
+    let list_config = |overrides: &[(&str, Value)]| config(&schema.lists.get(kind).unwrap().block, overrides);
+    let rejected = provider
+        .validate_list(kind, &list_config(&[("site", text("nowhere"))]))
         .await;
-    assert_eq!(refused[0].path.as_ref().unwrap().to_string(), ".site");
-    let all = of(&[]);
-    none(provider.validate_list(kind, &all).await);
-    let found = clean(provider.list(bricks(&all)).await);
-    assert_eq!(found.len(), 1);
+    assert_eq!(rejected[0].path.as_ref().unwrap().to_string(), ".site");
+    let all = list_config(&[]);
+    assert_no_diags(provider.validate_list(kind, &all).await);
+    let objects = expect_value(provider.list(bricks(&all)).await);
+    assert_eq!(objects.len(), 1);
     assert_eq!(
-        (found[0].display_name.as_str(), found[0].identity.attr("site")),
+        (objects[0].display_name.as_str(), objects[0].identity.attr("site")),
         ("Brick b", Some(text("main")))
     );
-    assert_eq!(found[0].object.as_ref().unwrap().attr("name"), Some(text("b")));
-    // What came before an error is given with it; a warning alone belongs to no object.
-    let broken = provider.list(bricks(&of(&[("fail", text("late"))]))).await;
+    assert_eq!(objects[0].object.as_ref().unwrap().attr("name"), Some(text("b")));
+    // Objects before an error are returned with it. An event with only a warning adds no object.
+    let broken = provider
+        .list(bricks(&list_config(&[("fail", text("late"))])))
+        .await;
     assert_eq!(
         (broken.value.len(), &*broken.diags[0].summary),
         (1, "The list broke off")
     );
-    let warned = provider.list(bricks(&of(&[("fail", text("warn"))]))).await;
+    let warned = provider
+        .list(bricks(&list_config(&[("fail", text("warn"))])))
+        .await;
     assert_eq!(
         (warned.value.len(), &*warned.diags[0].summary),
         (1, "Bricks are old")
@@ -299,6 +306,6 @@ async fn functions(provider: &dyn Provider) {
         provider.call_function("describe", &[Value::dynamic()]).await,
         Ok(text("unknown"))
     );
-    let refused = provider.call_function("refuse", &[text("x")]).await.unwrap_err();
-    assert_eq!(refused.argument, Some(0));
+    let rejected = provider.call_function("refuse", &[text("x")]).await.unwrap_err();
+    assert_eq!(rejected.argument, Some(0));
 }

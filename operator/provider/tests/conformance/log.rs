@@ -1,4 +1,4 @@
-//! What the crate logs, kept by provider.
+//! Records the crate's log events by provider.
 
 use std::{
     collections::HashMap,
@@ -12,7 +12,6 @@ use tracing::{
 };
 use tracing_subscriber::{Layer, layer::Context, layer::SubscriberExt, registry};
 
-/// A line of the log.
 #[derive(Clone, Debug)]
 pub(crate) struct Line {
     pub(crate) level: Level,
@@ -21,17 +20,15 @@ pub(crate) struct Line {
 
 static LINES: LazyLock<Mutex<HashMap<String, Vec<Line>>>> = LazyLock::new(Mutex::default);
 
-/// From now on all is kept.
-pub(crate) fn listen() {
-    tracing::subscriber::set_global_default(registry().with(Keep)).unwrap();
+pub(crate) fn start_recording() {
+    tracing::subscriber::set_global_default(registry().with(Recorder)).unwrap();
 }
 
-/// What was logged of a provider.
-pub(crate) fn of(provider: &str) -> Vec<Line> {
+pub(crate) fn lines_for(provider: &str) -> Vec<Line> {
     LINES.lock().unwrap().get(provider).cloned().unwrap_or_default()
 }
 
-struct Keep;
+struct Recorder;
 
 #[derive(Default)]
 struct Fields {
@@ -49,7 +46,7 @@ impl Visit for Fields {
     }
 }
 
-impl<S: Subscriber> Layer<S> for Keep {
+impl<S: Subscriber> Layer<S> for Recorder {
     fn on_event(&self, event: &Event<'_>, _: Context<'_, S>) {
         if !event.metadata().target().starts_with("ashlar") {
             return;

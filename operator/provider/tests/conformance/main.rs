@@ -1,9 +1,8 @@
-//! The plugin protocol, whole: every call of both generations, and every way that one goes wrong.
+//! Tests every call of plugin protocols 5 and 6, and its failure modes.
 //!
-//! Healthy behaviour is shown with the test providers built on the SDKs (`kiln`, `kilnv5`); faults come from a plugin
-//! made for them (`model`), which is this same program, as is the launcher of both. Hence a harness of its own: it takes
-//! the names of cases (`cargo test --test conformance -- NAME`), runs one after the other, and looks after each that no
-//! process is left.
+//! The providers `kiln` and `kilnv5`, which are built with the real SDKs, cover normal behavior. A mock plugin injects
+//! faults. This executable also acts as that mock and as the launcher, so it has its own harness, which runs the cases
+//! sequentially. Select cases with `cargo test --test conformance -- NAME`.
 
 #![expect(
     clippy::unwrap_used,
@@ -14,17 +13,17 @@
     reason = "this is a test, and has its own harness"
 )]
 
-mod bench;
 mod calls;
+mod diagnostics;
 mod drive;
 mod faults;
+mod fixture;
 mod harness;
-mod kept;
 mod kiln;
 mod kilnv5;
 mod log;
-mod model;
-mod remarks;
+mod mock;
+mod pool;
 mod rpcs;
 mod sizes;
 mod start;
@@ -32,26 +31,23 @@ mod start;
 #[path = "../setup/mod.rs"]
 mod setup;
 
-#[path = "../../src/codec.rs"]
-#[expect(
-    dead_code,
-    reason = "only the messages are used here; those who call them want it"
-)]
+#[path = "../../src/proto/codec.rs"]
+#[expect(dead_code, reason = "needed only to compile the generated clients")]
 mod codec;
-#[path = "../../src/proto.rs"]
+#[path = "../../src/proto/generated.rs"]
 mod proto;
 
 use std::process::ExitCode;
 
 fn main() -> ExitCode {
     let mut arguments = std::env::args_os().skip(1);
-    if arguments.next().is_some_and(|first| first == bench::LAUNCH) {
+    if arguments.next().is_some_and(|first| first == fixture::LAUNCH) {
         let error = ashlar_provider::launch::run(arguments);
         eprintln!("{error}");
         return ExitCode::FAILURE;
     }
-    if let Some(script) = model::Script::of_this_process() {
-        model::run(script);
+    if let Some(script) = mock::Script::from_env() {
+        mock::run(script);
     }
     harness::run(&[
         rpcs::CASES,
@@ -60,8 +56,8 @@ fn main() -> ExitCode {
         kilnv5::CASES,
         start::CASES,
         faults::CASES,
-        remarks::CASES,
+        diagnostics::CASES,
         sizes::CASES,
-        kept::CASES,
+        pool::CASES,
     ])
 }

@@ -1,80 +1,73 @@
-//! The calls of the protocol, read from `proto/`, beside where each is exercised: a call that is added there and not
-//! here fails the suite.
+//! The test coverage of each RPC. The suite fails if `proto/` declares an RPC that this table lacks.
 
 use std::{collections::BTreeSet, path::Path};
 
-use crate::{bench::Bench, drive::drive, harness::cases, model::Script};
+use crate::{drive::drive, fixture::Fixture, harness::cases, mock::Script};
 
-/// A call that we make.
+/// An RPC that Ashlar uses.
 pub(crate) struct Rpc {
-    /// Its name in generation 6, by which it goes here.
-    pub(crate) six: &'static str,
-    pub(crate) five: &'static str,
-    /// What `kiln` and `kilnv5` note of it in their operations, or why they have no such thing.
-    pub(crate) kiln: Real,
-    pub(crate) kilnv5: Real,
+    /// The name in protocol 6, which the tests use for both versions.
+    pub(crate) v6: &'static str,
+    pub(crate) v5: &'static str,
+    pub(crate) kiln: Coverage,
+    pub(crate) kilnv5: Coverage,
 }
 
-/// How a call is seen at a real provider. With the model every call is seen, in both generations.
+/// How an RPC is checked against a real provider. The mock covers every RPC in both versions.
 #[derive(Clone, Copy)]
-pub(crate) enum Real {
-    /// It is noted by these names.
-    Noted(&'static [&'static str]),
-    /// It is asked, and shows by its answer alone.
-    Shown,
-    /// The provider does not have it.
-    Lacks,
+pub(crate) enum Coverage {
+    /// The provider's operation log must contain these names.
+    Recorded(&'static [&'static str]),
+    /// Only the response is checked.
+    ResponseOnly,
+    /// The provider does not implement the RPC.
+    Unsupported,
 }
 
-use Real::{Lacks, Noted, Shown};
+use Coverage::{Recorded, ResponseOnly, Unsupported};
 
-const fn rpc(six: &'static str, five: &'static str, kiln: Real, kilnv5: Real) -> Rpc {
-    Rpc {
-        six,
-        five,
-        kiln,
-        kilnv5,
-    }
+const fn rpc(v6: &'static str, v5: &'static str, kiln: Coverage, kilnv5: Coverage) -> Rpc {
+    Rpc { v6, v5, kiln, kilnv5 }
 }
 
-const CHANGES: Real = Noted(&["create", "update", "delete"]);
-const PLANS: Real = Noted(&["plan_create", "plan_update", "plan_delete"]);
-/// The old SDK plans no deletion.
-const PLANS_OF_OLD: Real = Noted(&["plan_create", "plan_update"]);
+const CHANGES: Coverage = Recorded(&["create", "update", "delete"]);
+const PLANS: Coverage = Recorded(&["plan_create", "plan_update", "plan_delete"]);
+/// The legacy SDK does not plan deletions.
+const LEGACY_PLANS: Coverage = Recorded(&["plan_create", "plan_update"]);
 
-/// Every call that we make, once.
+/// All RPCs that Ashlar uses.
 #[rustfmt::skip]
 pub(crate) const CALLS: &[Rpc] = &[
-    rpc("GetProviderSchema", "GetSchema", Shown, Shown),
-    rpc("GetResourceIdentitySchemas", "GetResourceIdentitySchemas", Shown, Shown),
-    rpc("ValidateProviderConfig", "PrepareProviderConfig", Noted(&["validate_provider"]), Noted(&["validate_provider"])),
-    rpc("ConfigureProvider", "Configure", Noted(&["configure"]), Noted(&["configure"])),
-    rpc("ValidateResourceConfig", "ValidateResourceTypeConfig", Noted(&["validate"]), Noted(&["validate"])),
-    rpc("ValidateDataResourceConfig", "ValidateDataSourceConfig", Noted(&["validate_data"]), Noted(&["validate_data"])),
-    rpc("ValidateEphemeralResourceConfig", "ValidateEphemeralResourceConfig", Noted(&["validate_ephemeral"]), Lacks),
-    rpc("OpenEphemeralResource", "OpenEphemeralResource", Noted(&["open"]), Lacks),
-    rpc("RenewEphemeralResource", "RenewEphemeralResource", Noted(&["renew"]), Lacks),
-    rpc("CloseEphemeralResource", "CloseEphemeralResource", Noted(&["close"]), Lacks),
-    rpc("ValidateActionConfig", "ValidateActionConfig", Noted(&["validate_action"]), Noted(&["validate_action"])),
-    rpc("PlanAction", "PlanAction", Noted(&["plan_action"]), Noted(&["plan_action"])),
-    rpc("InvokeAction", "InvokeAction", Noted(&["invoke"]), Noted(&["invoke"])),
-    rpc("ValidateListResourceConfig", "ValidateListResourceConfig", Noted(&["validate_list"]), Lacks),
-    rpc("ListResource", "ListResource", Noted(&["list"]), Lacks),
-    rpc("UpgradeResourceState", "UpgradeResourceState", Noted(&["upgrade"]), Noted(&["upgrade"])),
-    rpc("UpgradeResourceIdentity", "UpgradeResourceIdentity", Shown, Shown),
-    rpc("MoveResourceState", "MoveResourceState", Noted(&["move"]), Noted(&["move"])),
-    rpc("ImportResourceState", "ImportResourceState", Noted(&["import"]), Noted(&["import"])),
-    rpc("GenerateResourceConfig", "GenerateResourceConfig", Lacks, Shown),
-    rpc("ReadResource", "ReadResource", Noted(&["read"]), Noted(&["read"])),
-    rpc("PlanResourceChange", "PlanResourceChange", PLANS, PLANS_OF_OLD),
+    rpc("GetProviderSchema", "GetSchema", ResponseOnly, ResponseOnly),
+    rpc("GetResourceIdentitySchemas", "GetResourceIdentitySchemas", ResponseOnly, ResponseOnly),
+    rpc("ValidateProviderConfig", "PrepareProviderConfig", Recorded(&["validate_provider"]), Recorded(&["validate_provider"])),
+    rpc("ConfigureProvider", "Configure", Recorded(&["configure"]), Recorded(&["configure"])),
+    rpc("ValidateResourceConfig", "ValidateResourceTypeConfig", Recorded(&["validate"]), Recorded(&["validate"])),
+    rpc("ValidateDataResourceConfig", "ValidateDataSourceConfig", Recorded(&["validate_data"]), Recorded(&["validate_data"])),
+    rpc("ValidateEphemeralResourceConfig", "ValidateEphemeralResourceConfig", Recorded(&["validate_ephemeral"]), Unsupported),
+    rpc("OpenEphemeralResource", "OpenEphemeralResource", Recorded(&["open"]), Unsupported),
+    rpc("RenewEphemeralResource", "RenewEphemeralResource", Recorded(&["renew"]), Unsupported),
+    rpc("CloseEphemeralResource", "CloseEphemeralResource", Recorded(&["close"]), Unsupported),
+    rpc("ValidateActionConfig", "ValidateActionConfig", Recorded(&["validate_action"]), Recorded(&["validate_action"])),
+    rpc("PlanAction", "PlanAction", Recorded(&["plan_action"]), Recorded(&["plan_action"])),
+    rpc("InvokeAction", "InvokeAction", Recorded(&["invoke"]), Recorded(&["invoke"])),
+    rpc("ValidateListResourceConfig", "ValidateListResourceConfig", Recorded(&["validate_list"]), Unsupported),
+    rpc("ListResource", "ListResource", Recorded(&["list"]), Unsupported),
+    rpc("UpgradeResourceState", "UpgradeResourceState", Recorded(&["upgrade"]), Recorded(&["upgrade"])),
+    rpc("UpgradeResourceIdentity", "UpgradeResourceIdentity", ResponseOnly, ResponseOnly),
+    rpc("MoveResourceState", "MoveResourceState", Recorded(&["move"]), Recorded(&["move"])),
+    rpc("ImportResourceState", "ImportResourceState", Recorded(&["import"]), Recorded(&["import"])),
+    rpc("GenerateResourceConfig", "GenerateResourceConfig", Unsupported, ResponseOnly),
+    rpc("ReadResource", "ReadResource", Recorded(&["read"]), Recorded(&["read"])),
+    rpc("PlanResourceChange", "PlanResourceChange", PLANS, LEGACY_PLANS),
     rpc("ApplyResourceChange", "ApplyResourceChange", CHANGES, CHANGES),
-    rpc("ReadDataSource", "ReadDataSource", Noted(&["read_data"]), Noted(&["read_data"])),
-    rpc("CallFunction", "CallFunction", Noted(&["function"]), Lacks),
-    rpc("StopProvider", "Stop", Noted(&["stop"]), Noted(&["stop"])),
+    rpc("ReadDataSource", "ReadDataSource", Recorded(&["read_data"]), Recorded(&["read_data"])),
+    rpc("CallFunction", "CallFunction", Recorded(&["function"]), Unsupported),
+    rpc("StopProvider", "Stop", Recorded(&["stop"]), Recorded(&["stop"])),
 ];
 
-/// Every call of protocol 6.10, which is that of Terraform 1.15.5.
-const SIX: [&str; 36] = [
+/// The RPCs of protocol 6.10 (Terraform 1.15.5).
+const ALL_V6_RPCS: [&str; 36] = [
     "GetMetadata",
     "GetProviderSchema",
     "ValidateProviderConfig",
@@ -113,8 +106,8 @@ const SIX: [&str; 36] = [
     "StopProvider",
 ];
 
-/// Every call of protocol 5.10, which is that of Terraform 1.15.5.
-const FIVE: [&str; 28] = [
+/// The RPCs of protocol 5.10 (Terraform 1.15.5).
+const ALL_V5_RPCS: [&str; 28] = [
     "GetMetadata",
     "GetSchema",
     "PrepareProviderConfig",
@@ -145,14 +138,13 @@ const FIVE: [&str; 28] = [
     "Stop",
 ];
 
-const WITH_THE_SCHEMA: &str = "the schema tells it; Terraform makes no such call either";
-const NO_STATE_STORES: &str =
-    "states are kept by the operator alone, and a `state_store` block is refused where it stands";
+const IN_THE_SCHEMA: &str = "the schema includes the result, and Terraform does not call it either";
+const NO_STATE_STORES: &str = "Ashlar stores states itself, and rejects `state_store` blocks";
 
-/// Calls that are never made, and why. State stores are of generation 6 alone.
-const NEVER: [(&str, &str); 10] = [
-    ("GetMetadata", WITH_THE_SCHEMA),
-    ("GetFunctions", WITH_THE_SCHEMA),
+/// The RPCs that Ashlar does not use, with the reasons. Only protocol 6 has state stores.
+const UNUSED_RPCS: [(&str, &str); 10] = [
+    ("GetMetadata", IN_THE_SCHEMA),
+    ("GetFunctions", IN_THE_SCHEMA),
     ("ValidateStateStoreConfig", NO_STATE_STORES),
     ("ConfigureStateStore", NO_STATE_STORES),
     ("ReadStateBytes", NO_STATE_STORES),
@@ -163,36 +155,36 @@ const NEVER: [(&str, &str); 10] = [
     ("DeleteState", NO_STATE_STORES),
 ];
 
-/// Calls whose answers hold no remarks.
-pub(crate) const WITHOUT_REMARKS: [&str; 4] = [
+/// The calls for which the mock returns no injected diagnostics.
+pub(crate) const WITHOUT_DIAGNOSTICS: [&str; 4] = [
     "GetProviderSchema",
     "GetResourceIdentitySchemas",
     "CallFunction",
     "StopProvider",
 ];
 
-/// The name in generation 6 of a call of this generation.
-pub(crate) fn canonical(generation: u8, name: &str) -> &str {
+/// Returns the protocol 6 name of an RPC.
+pub(crate) fn canonical(protocol: u8, name: &str) -> &str {
     let found = CALLS.iter().find(|rpc| {
-        if generation == 5 {
-            rpc.five == name
+        if protocol == 5 {
+            rpc.v5 == name
         } else {
-            rpc.six == name
+            rpc.v6 == name
         }
     });
-    found.map_or(name, |rpc| rpc.six)
+    found.map_or(name, |rpc| rpc.v6)
 }
 
-/// What is noted in a provider's operations must be all that the table says.
-pub(crate) fn check_operations(bench: &Bench, of: impl Fn(&Rpc) -> Real) {
-    let noted = std::fs::read_to_string(bench.world().join("ops.jsonl")).unwrap();
+/// Asserts that the provider's operation log contains every name that the table lists for it.
+pub(crate) fn check_operations(fixture: &Fixture, select: impl Fn(&Rpc) -> Coverage) {
+    let recorded = std::fs::read_to_string(fixture.work_dir().join("ops.jsonl")).unwrap();
     for rpc in CALLS {
-        if let Noted(names) = of(rpc) {
+        if let Recorded(names) = select(rpc) {
             for name in names {
                 assert!(
-                    noted.contains(&format!(r#""op":"{name}""#)),
-                    "{}: no {name} was asked",
-                    rpc.six
+                    recorded.contains(&format!(r#""op":"{name}""#)),
+                    "{}: {name} was not recorded",
+                    rpc.v6
                 );
             }
         }
@@ -201,12 +193,12 @@ pub(crate) fn check_operations(bench: &Bench, of: impl Fn(&Rpc) -> Real) {
 
 cases![
     every_call_is_in_the_table,
-    every_call_is_made_in_both_generations,
-    what_is_not_used_does_no_harm
+    every_call_works_in_both_protocols,
+    state_store_schemas_are_ignored
 ];
 
-fn declared(generation: u8) -> BTreeSet<String> {
-    let file = Path::new(env!("CARGO_MANIFEST_DIR")).join(format!("../../proto/tfplugin{generation}.proto"));
+fn declared(protocol: u8) -> BTreeSet<String> {
+    let file = Path::new(env!("CARGO_MANIFEST_DIR")).join(format!("../../proto/tfplugin{protocol}.proto"));
     let text = std::fs::read_to_string(file).unwrap();
     let names = text
         .lines()
@@ -215,57 +207,56 @@ fn declared(generation: u8) -> BTreeSet<String> {
     names.collect()
 }
 
-/// Of the calls that Terraform's protocol has, each is made or is in the table of those that are not, with its reason.
+/// Every RPC of the protocol is either used, or listed as unused with a reason.
 async fn every_call_is_in_the_table() {
-    let of = |name: fn(&Rpc) -> &'static str| -> BTreeSet<String> {
+    let select = |name: fn(&Rpc) -> &'static str| -> BTreeSet<String> {
         CALLS.iter().map(|rpc| name(rpc).to_owned()).collect()
     };
-    for (generation, made, all) in [
-        (5, of(|rpc| rpc.five), &FIVE[..]),
-        (6, of(|rpc| rpc.six), &SIX[..]),
+    for (protocol, used, all) in [
+        (5, select(|rpc| rpc.v5), &ALL_V5_RPCS[..]),
+        (6, select(|rpc| rpc.v6), &ALL_V6_RPCS[..]),
     ] {
-        assert_eq!(declared(generation), made);
+        assert_eq!(declared(protocol), used);
         let all: BTreeSet<String> = all.iter().map(|name| (*name).to_owned()).collect();
-        let never: BTreeSet<String> = NEVER
+        let unused: BTreeSet<String> = UNUSED_RPCS
             .iter()
-            .filter(|(_, why)| generation == 6 || *why != NO_STATE_STORES)
+            .filter(|(_, reason)| protocol == 6 || *reason != NO_STATE_STORES)
             .map(|(name, _)| (*name).to_owned())
             .collect();
         assert!(
-            made.is_disjoint(&never),
-            "generation {generation}: made and never made"
+            used.is_disjoint(&unused),
+            "protocol {protocol}: an RPC is both used and unused"
         );
-        assert_eq!(&made | &never, all, "generation {generation}");
+        assert_eq!(&used | &unused, all, "protocol {protocol}");
     }
 }
 
-async fn every_call_is_made_in_both_generations() {
-    for generation in [5, 6] {
-        let bench = Bench::model(Script::healthy(generation));
-        let provider = bench.started().await;
+async fn every_call_works_in_both_protocols() {
+    for protocol in [5, 6] {
+        let fixture = Fixture::mock(Script::healthy(protocol));
+        let provider = fixture.started().await;
         for rpc in CALLS {
-            let diags = drive(rpc.six, &*provider).await;
-            assert!(diags.is_empty(), "{}: {diags:?}", rpc.six);
+            let diags = drive(rpc.v6, &*provider).await;
+            assert!(diags.is_empty(), "{}: {diags:?}", rpc.v6);
         }
-        let made: BTreeSet<String> = bench.calls().into_iter().collect();
-        let all: BTreeSet<String> = CALLS.iter().map(|rpc| rpc.six.to_owned()).collect();
-        assert_eq!(made, all, "generation {generation}");
+        let used: BTreeSet<String> = fixture.calls().into_iter().collect();
+        let all: BTreeSet<String> = CALLS.iter().map(|rpc| rpc.v6.to_owned()).collect();
+        assert_eq!(used, all, "protocol {protocol}");
         provider.close().await;
     }
 }
 
-/// The model's schema has a state store: it is used for all else, and what we do not know is not asked.
-async fn what_is_not_used_does_no_harm() {
-    let bench = Bench::model(Script::healthy(6));
-    let provider = bench.started().await;
+async fn state_store_schemas_are_ignored() {
+    let fixture = Fixture::mock(Script::healthy(6));
+    let provider = fixture.started().await;
     let schema = provider.schema().await.unwrap();
     assert!(schema.resources.contains_key("model_thing"));
     assert!(!schema.resources.contains_key("model_other"));
     assert!(
-        bench
+        fixture
             .calls()
             .iter()
-            .all(|call| NEVER.iter().all(|(name, _)| name != call))
+            .all(|call| UNUSED_RPCS.iter().all(|(name, _)| name != call))
     );
     provider.close().await;
 }

@@ -1,4 +1,4 @@
-//! How much a plugin may send, and be sent: what is large passes, what is hostile takes neither memory nor time.
+//! Size limits: large messages work, and hostile ones use bounded memory and time.
 
 use std::{
     fs,
@@ -9,33 +9,33 @@ use std::{
 use ashlar_value::Value;
 
 use crate::{
-    bench::Bench,
-    drive::{drive, listing, reading, thing, wholly},
+    drive::{drive, list_block, list_request, read_request, thing},
+    fixture::Fixture,
     harness::cases,
-    model::{FLOOD_LINES, LARGE, MANY, Script},
-    rpcs::{CALLS, WITHOUT_REMARKS},
-    setup::values::{clean, config, text},
+    mock::{FLOOD_LINES, LARGE_STRING_BYTES, MANY_DIAGNOSTICS, Script},
+    rpcs::{CALLS, WITHOUT_DIAGNOSTICS},
+    setup::values::{config, expect_value, text},
 };
 
 cases![
-    a_state_of_100_mb_passes_both_ways,
-    a_message_over_the_limit_is_refused,
-    a_value_of_too_many_parts_is_refused,
-    a_flood_on_standard_error_holds_up_nothing,
-    of_many_remarks_the_first_are_kept,
-    a_crowd_of_parts_is_not_read,
-    of_many_messages_of_an_action_the_first_are_told,
-    a_list_ends_at_its_limit_and_takes_no_more_than_it_may,
+    state_of_100_mb_round_trips,
+    oversized_message_is_rejected,
+    value_with_too_many_elements_is_rejected,
+    log_flood_does_not_block_calls,
+    diagnostics_are_limited,
+    message_with_too_many_fields_is_rejected,
+    action_progress_is_limited,
+    list_is_limited_in_count_and_size,
 ];
 
-fn model(generation: u8, fault: &str) -> Bench {
-    Bench::model(Script {
+fn mock(protocol: u8, fault: &str) -> Fixture {
+    Fixture::mock(Script {
         fault: fault.to_owned(),
-        ..Script::healthy(generation)
+        ..Script::healthy(protocol)
     })
 }
 
-/// Bytes of this process in memory.
+/// The resident memory of this process, in bytes.
 fn memory() -> usize {
     let status = fs::read_to_string("/proc/self/status").unwrap();
     let line = status
@@ -45,105 +45,113 @@ fn memory() -> usize {
     line.trim().trim_end_matches(" kB").parse::<usize>().unwrap() << 10
 }
 
-async fn a_state_of_100_mb_passes_both_ways() {
-    for generation in [5, 6] {
-        let bench = model(generation, "large ReadResource");
-        let provider = bench.started().await;
+async fn state_of_100_mb_round_trips() {
+    for protocol in [5, 6] {
+        let fixture = mock(protocol, "large ReadResource");
+        let provider = fixture.started().await;
         let schema = provider.schema().await.unwrap();
         let small = thing(&schema, &[("name", text("a"))]);
-        let read = clean(provider.read(reading(&small)).await).state.unwrap();
+        let read = expect_value(provider.read(read_request(&small)).await)
+            .state
+            .unwrap();
         let secret = |value: &Value| value.attr("secret").unwrap().as_str().unwrap().len();
-        assert_eq!(secret(&read), LARGE);
-        // And back: the model reads the state as it was sent.
+        assert_eq!(secret(&read), LARGE_STRING_BYTES);
+        // Send the large state back to the mock.
         let request = ashlar_port::PlanRequest {
             config: &small,
-            ..crate::drive::planning(&read, &read)
+            ..crate::drive::plan_request(&read, &read)
         };
-        let planned = clean(provider.plan(request).await).state.unwrap();
-        assert_eq!(secret(&planned), LARGE);
+        let planned = expect_value(provider.plan(request).await).state.unwrap();
+        assert_eq!(secret(&planned), LARGE_STRING_BYTES);
         provider.close().await;
     }
 }
 
-async fn a_message_over_the_limit_is_refused() {
-    for generation in [5, 6] {
+async fn oversized_message_is_rejected() {
+    for protocol in [5, 6] {
         for rpc in CALLS {
-            let bench = model(generation, &format!("huge {}", rpc.six));
-            let told = match bench.start().await {
+            let fixture = mock(protocol, &format!("huge {}", rpc.v6));
+            let message = match fixture.start().await {
                 Err(error) => error,
-                Ok(provider) => match drive(rpc.six, &*provider).await.pop() {
+                Ok(provider) => match drive(rpc.v6, &*provider).await.pop() {
                     Some(diag) => diag.detail,
-                    None => bench.log().into_iter().map(|line| line.text).collect(),
+                    None => fixture.log().into_iter().map(|line| line.text).collect(),
                 },
             };
-            let wanted = format!(
+            let expected = format!(
                 "{} response from provider {} exceeds the limit of 256 MiB",
-                rpc.six,
-                bench.name()
+                rpc.v6,
+                fixture.name()
             );
-            assert!(told.contains(&wanted), "{}: {told}", rpc.six);
+            assert!(message.contains(&expected), "{}: {message}", rpc.v6);
         }
     }
-    // And what is to be sent: nothing of it is, and the plugin lives on.
-    let bench = model(6, "");
-    let provider = bench.started().await;
+    // An oversized request is not sent, and the plugin remains usable.
+    let fixture = mock(6, "");
+    let provider = fixture.started().await;
     let schema = provider.schema().await.unwrap();
     let large = thing(&schema, &[("name", text(&"n".repeat(257 << 20)))]);
-    let refused = provider.read(reading(&large)).await.diags;
+    let rejected = provider.read(read_request(&large)).await.diags;
     assert!(
-        refused[0].detail.contains("exceeds the limit of 256 MiB"),
-        "{refused:?}"
+        rejected[0].detail.contains("exceeds the limit of 256 MiB"),
+        "{rejected:?}"
     );
-    assert_eq!(refused[0].fault, Some(ashlar_port::CallFault::NotAsked));
+    assert_eq!(rejected[0].fault, Some(ashlar_port::CallFault::NotAsked));
     assert!(drive("ReadResource", &*provider).await.is_empty());
     provider.close().await;
 }
 
-/// The most memory that this process had since it was asked last.
+/// The peak resident memory since the previous call, in bytes.
 fn peak() -> usize {
     let status = fs::read_to_string("/proc/self/status").unwrap();
     let line = status
         .lines()
         .find_map(|line| line.strip_prefix("VmHWM:"))
         .unwrap();
-    // So that it counts anew.
+    // Reset the peak.
     fs::write("/proc/self/clear_refs", "5").unwrap();
     line.trim().trim_end_matches(" kB").parse::<usize>().unwrap() << 10
 }
 
-/// A byte or two stand for a number, which takes forty and more in memory.
-async fn a_value_of_too_many_parts_is_refused() {
+/// Each number takes one or two bytes when encoded, but at least forty when decoded.
+async fn value_with_too_many_elements_is_rejected() {
     for fault in ["dense", "dense-json"] {
-        let bench = model(6, &format!("{fault} ReadResource"));
-        let provider = bench.started().await;
+        let fixture = mock(6, &format!("{fault} ReadResource"));
+        let provider = fixture.started().await;
         let before = memory();
         peak();
-        let told = drive("ReadResource", &*provider).await;
+        let diags = drive("ReadResource", &*provider).await;
         let grown = peak().saturating_sub(before);
         assert!(
-            told.len() == 1 && told[0].fault.is_some() && told[0].detail.contains("the value is too large"),
-            "{told:?}"
+            diags.len() == 1
+                && diags[0].fault.is_some()
+                && diags[0].detail.contains("the value is too large"),
+            "{diags:?}"
         );
         assert!(grown < 1536 << 20, "{fault}: {} MiB", grown >> 20);
         provider.close().await;
     }
 }
 
-async fn a_flood_on_standard_error_holds_up_nothing() {
-    let bench = model(6, "flood ReadResource");
-    let provider = bench.started().await;
+async fn log_flood_does_not_block_calls() {
+    let fixture = mock(6, "flood ReadResource");
+    let provider = fixture.started().await;
     let before = memory();
-    let begun = Instant::now();
+    let start_time = Instant::now();
     assert!(drive("ReadResource", &*provider).await.is_empty());
-    assert!(begun.elapsed() < Duration::from_secs(60), "{:?}", begun.elapsed());
+    assert!(
+        start_time.elapsed() < Duration::from_secs(60),
+        "{:?}",
+        start_time.elapsed()
+    );
     provider.close().await;
-    let log = bench.log();
+    let log = fixture.log();
     let bytes: usize = log.iter().map(|line| line.text.len()).sum();
-    // 16 MiB at once and one a second from then on; the test itself keeps what was logged.
+    // The rate limit is 16 MiB plus 1 MiB per second. The recorded log also uses memory.
     assert!(bytes < 80 << 20, "{bytes}");
     let grown = memory().saturating_sub(before);
     assert!(grown < 300 << 20, "{grown}");
-    let left_out: usize = log
+    let dropped: usize = log
         .iter()
         .filter_map(|line| {
             line.text
@@ -153,92 +161,92 @@ async fn a_flood_on_standard_error_holds_up_nothing() {
                 .ok()
         })
         .sum();
-    assert!(left_out > FLOOD_LINES / 4, "{left_out}");
+    assert!(dropped > FLOOD_LINES / 4, "{dropped}");
     let logged = log.iter().filter(|line| line.text.starts_with('y')).count();
     assert!(
-        (FLOOD_LINES..FLOOD_LINES + 1000).contains(&(logged + left_out)),
-        "{logged} {left_out}"
+        (FLOOD_LINES..FLOOD_LINES + 1000).contains(&(logged + dropped)),
+        "{logged} {dropped}"
     );
     assert!(log.iter().any(|line| line.text == "panic: seen in spite of all"));
 }
 
-async fn of_many_remarks_the_first_are_kept() {
-    let bench = model(6, "many ValidateResourceConfig");
-    let provider = bench.started().await;
+async fn diagnostics_are_limited() {
+    let fixture = mock(6, "many ValidateResourceConfig");
+    let provider = fixture.started().await;
     let diags = drive("ValidateResourceConfig", &*provider).await;
     assert_eq!(diags.len(), 1001);
     assert!(
         diags[1000]
             .detail
-            .contains(&format!("{} more diagnostics", MANY - 1000)),
+            .contains(&format!("{} more diagnostics", MANY_DIAGNOSTICS - 1000)),
         "{:?}",
         diags[1000]
     );
     provider.close().await;
 }
 
-/// Two bytes each, which would take a hundred in memory.
-async fn a_crowd_of_parts_is_not_read() {
-    for fault in ["crowd", "steps"] {
-        for rpc in CALLS.iter().filter(|rpc| !WITHOUT_REMARKS.contains(&rpc.six)) {
-            let bench = model(6, &format!("{fault} {}", rpc.six));
-            let provider = bench.started().await;
-            let told = drive(rpc.six, &*provider).await;
+/// Each field takes two bytes when encoded, but a hundred when decoded.
+async fn message_with_too_many_fields_is_rejected() {
+    for fault in ["excess-fields", "steps"] {
+        for rpc in CALLS.iter().filter(|rpc| !WITHOUT_DIAGNOSTICS.contains(&rpc.v6)) {
+            let fixture = mock(6, &format!("{fault} {}", rpc.v6));
+            let provider = fixture.started().await;
+            let diags = drive(rpc.v6, &*provider).await;
             assert!(
-                told[0]
+                diags[0]
                     .detail
                     .contains("too many diagnostics, attributes or paths"),
-                "{}: {told:?}",
-                rpc.six
+                "{}: {diags:?}",
+                rpc.v6
             );
             provider.close().await;
         }
     }
-    // The schema, asked the first time, and asked again of a process whose schema is known.
-    for generation in [5, 6] {
-        let crowd = |bench: &Bench| Script {
-            fault: "crowd GetProviderSchema".to_owned(),
-            calls: bench.world().join("calls"),
-            ..Script::healthy(generation)
+    // Check both the first schema request and the repeated one for a cached schema.
+    for protocol in [5, 6] {
+        let oversized = |fixture: &Fixture| Script {
+            fault: "excess-fields GetProviderSchema".to_owned(),
+            calls: fixture.work_dir().join("calls"),
+            ..Script::healthy(protocol)
         };
-        let bench = model(generation, "crowd GetProviderSchema");
-        let told = bench.start().await.err().unwrap();
+        let fixture = mock(protocol, "excess-fields GetProviderSchema");
+        let message = fixture.start().await.err().unwrap();
         assert!(
-            told.contains("GetProviderSchema response") && told.contains("too many diagnostics"),
-            "{told}"
+            message.contains("GetProviderSchema response") && message.contains("too many diagnostics"),
+            "{message}"
         );
-        let bench = model(generation, "");
-        bench.started().await.close().await;
-        let script = crowd(&bench);
-        let bench = bench.with(script.variables());
-        let told = match bench.start().await {
-            Err(told) => told,
+        let fixture = mock(protocol, "");
+        fixture.started().await.close().await;
+        let script = oversized(&fixture);
+        let fixture = fixture.with(script.variables());
+        let message = match fixture.start().await {
+            Err(message) => message,
             Ok(provider) => drive("ReadResource", &*provider).await[0].detail.clone(),
         };
         assert!(
-            told.contains("GetProviderSchema response") && told.contains("too many diagnostics"),
-            "{told}"
+            message.contains("GetProviderSchema response") && message.contains("too many diagnostics"),
+            "{message}"
         );
         assert_eq!(
-            bench.calls().last().map(String::as_str),
+            fixture.calls().last().map(String::as_str),
             Some("GetProviderSchema")
         );
     }
 }
 
-async fn of_many_messages_of_an_action_the_first_are_told() {
-    let bench = model(6, "many InvokeAction");
-    let provider = bench.started().await;
+async fn action_progress_is_limited() {
+    let fixture = mock(6, "many InvokeAction");
+    let provider = fixture.started().await;
     let schema = provider.schema().await.unwrap();
     let fire = config(
         schema.actions.get("model_fire").unwrap(),
         &[("target", text("a"))],
     );
     let count = AtomicUsize::new(0);
-    let told = |_: &str| {
+    let on_progress = |_: &str| {
         count.fetch_add(1, Ordering::Relaxed);
     };
-    let diags = provider.invoke_action("model_fire", &fire, &told).await;
+    let diags = provider.invoke_action("model_fire", &fire, &on_progress).await;
     assert_eq!(
         (count.into_inner(), diags.len()),
         (10_000, 1001),
@@ -248,26 +256,32 @@ async fn of_many_messages_of_an_action_the_first_are_told() {
     provider.close().await;
 }
 
-/// The plugin heeds no limit: here 3,000 objects, there three of 100 MB.
-async fn a_list_ends_at_its_limit_and_takes_no_more_than_it_may() {
-    for generation in [5, 6] {
-        let bench = model(generation, "plenty ListResource");
-        let provider = bench.started().await;
-        let config = listing(&provider.schema().await.unwrap());
-        assert_eq!(clean(provider.list(wholly(&config, 100)).await).len(), 100);
-        // It lives on and is asked again.
-        assert_eq!(clean(provider.list(wholly(&config, 7)).await).len(), 7);
+/// The mock ignores the limit. It sends 3,000 objects in the first part, and three of 100 MB in the second.
+async fn list_is_limited_in_count_and_size() {
+    for protocol in [5, 6] {
+        let fixture = mock(protocol, "long-list ListResource");
+        let provider = fixture.started().await;
+        let config = list_block(&provider.schema().await.unwrap());
+        assert_eq!(
+            expect_value(provider.list(list_request(&config, 100)).await).len(),
+            100
+        );
+        // The plugin remains usable after the canceled stream.
+        assert_eq!(
+            expect_value(provider.list(list_request(&config, 7)).await).len(),
+            7
+        );
         provider.close().await;
     }
-    let bench = model(6, "large ListResource");
-    let provider = bench.started().await;
-    let config = listing(&provider.schema().await.unwrap());
-    let answer = provider.list(wholly(&config, 100)).await;
-    assert_eq!(answer.value.len(), 2);
+    let fixture = mock(6, "large ListResource");
+    let provider = fixture.started().await;
+    let config = list_block(&provider.schema().await.unwrap());
+    let response = provider.list(list_request(&config, 100)).await;
+    assert_eq!(response.value.len(), 2);
     assert!(
-        answer.diags[0].detail.contains("total more than 256 MiB"),
+        response.diags[0].detail.contains("total more than 256 MiB"),
         "{:?}",
-        answer.diags
+        response.diags
     );
     provider.close().await;
 }

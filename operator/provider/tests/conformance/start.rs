@@ -1,4 +1,4 @@
-//! Plugins that do not come up: each is one diagnostic that names the provider and its binary, in time.
+//! A plugin that fails to start promptly causes one diagnostic, which names the provider and its binary.
 
 use std::{
     fs,
@@ -6,35 +6,35 @@ use std::{
     time::{Duration, Instant},
 };
 
-use crate::{bench::Bench, harness::cases, model::Script};
+use crate::{fixture::Fixture, harness::cases, mock::Script};
 
 cases![
-    what_ends_at_once,
-    what_is_no_handshake,
-    what_we_do_not_speak,
-    what_we_do_not_trust,
-    what_keeps_us_waiting,
-    a_binary_that_is_not_there,
-    a_binary_for_another_platform,
+    early_exit_is_reported,
+    invalid_handshake_is_rejected,
+    unsupported_protocol_or_address_is_rejected,
+    invalid_certificate_is_rejected,
+    unresponsive_plugin_times_out,
+    missing_binary_is_reported,
+    wrong_platform_is_reported,
 ];
 
-async fn refused(start: &str, wanted: &[&str]) {
-    refused_within(start, wanted, Duration::from_secs(30)).await;
+async fn assert_start_fails(start: &str, expected: &[&str]) {
+    assert_start_fails_within(start, expected, Duration::from_secs(30)).await;
 }
 
-async fn refused_within(start: &str, wanted: &[&str], limit: Duration) {
-    let mut bench = Bench::model(Script {
+async fn assert_start_fails_within(start: &str, expected: &[&str], limit: Duration) {
+    let mut fixture = Fixture::mock(Script {
         start: start.to_owned(),
         ..Script::healthy(6)
     });
-    bench.handshake = limit;
-    let begun = Instant::now();
-    let Err(error) = bench.start().await else {
-        panic!("{start}: it became a provider")
+    fixture.handshake = limit;
+    let start_time = Instant::now();
+    let Err(error) = fixture.start().await else {
+        panic!("{start}: the start succeeded")
     };
-    assert!(begun.elapsed() < limit + Duration::from_secs(10), "{start}");
-    let (name, binary) = (bench.name(), bench.binary());
-    for part in wanted.iter().chain([
+    assert!(start_time.elapsed() < limit + Duration::from_secs(10), "{start}");
+    let (name, binary) = (fixture.name(), fixture.binary());
+    for part in expected.iter().chain([
         &name.as_str(),
         &binary.as_str(),
         &"Failed to instantiate provider",
@@ -49,22 +49,22 @@ async fn refused_within(start: &str, wanted: &[&str], limit: Duration) {
     assert!(!error.contains("token-1"), "{error}");
 }
 
-async fn what_ends_at_once() {
-    refused("exit", &["it exited before the handshake: exit status: 3"]).await;
-    // What it said to a person is told: here, that it did not take us for Terraform.
-    refused("cookie", &["exit status: 1", "This binary is a plugin."]).await;
-    refused("panic", &["exit status: 2", "panic: no luck with ***"]).await;
-    refused("die-after-handshake", &[]).await;
+async fn early_exit_is_reported() {
+    assert_start_fails("exit", &["it exited before the handshake: exit status: 3"]).await;
+    // The error includes the plugin's last output.
+    assert_start_fails("cookie", &["exit status: 1", "needs a plugin host"]).await;
+    assert_start_fails("panic", &["exit status: 2", "panic: no luck with ***"]).await;
+    assert_start_fails("die-after-handshake", &[]).await;
 }
 
-async fn what_is_no_handshake() {
+async fn invalid_handshake_is_rejected() {
     for start in ["garbage", "endless"] {
-        refused(start, &["not a plugin handshake"]).await;
+        assert_start_fails(start, &["not a plugin handshake"]).await;
     }
 }
 
-async fn what_we_do_not_speak() {
-    refused(
+async fn unsupported_protocol_or_address_is_rejected() {
+    assert_start_fails(
         "core",
         &[
             "it uses handshake version 2",
@@ -73,8 +73,8 @@ async fn what_we_do_not_speak() {
         ],
     )
     .await;
-    refused(
-        "generation",
+    assert_start_fails(
+        "protocol",
         &[
             "it uses plugin protocol 4",
             "requires protocol 5 or 6",
@@ -82,62 +82,67 @@ async fn what_we_do_not_speak() {
         ],
     )
     .await;
-    refused("netrpc", &["does not support gRPC"]).await;
-    refused("network", &["a network type other than unix or tcp"]).await;
-    refused("elsewhere", &["an address that is not a loopback address"]).await;
+    assert_start_fails("netrpc", &["does not support gRPC"]).await;
+    assert_start_fails("network", &["a network type other than unix or tcp"]).await;
+    assert_start_fails("elsewhere", &["an address that is not a loopback address"]).await;
 }
 
-async fn what_we_do_not_trust() {
-    refused("no-certificate", &["contains no certificate"]).await;
-    refused(
+async fn invalid_certificate_is_rejected() {
+    assert_start_fails("no-certificate", &["contains no certificate"]).await;
+    assert_start_fails(
         "bad-certificate",
         &["the certificate in its handshake is not valid base64"],
     )
     .await;
-    for start in ["nonsense-certificate", "other-certificate"] {
-        refused(start, &["certificate differs from the one in its handshake"]).await;
+    for start in ["malformed-certificate", "other-certificate"] {
+        assert_start_fails(start, &["certificate differs from the one in its handshake"]).await;
     }
-    refused("no-tls", &["failed to start"]).await;
+    assert_start_fails("no-tls", &["failed to start"]).await;
 }
 
-async fn what_keeps_us_waiting() {
+async fn unresponsive_plugin_times_out() {
     let limit = Duration::from_millis(700);
-    refused_within(
+    assert_start_fails_within(
         "silent",
         &["it did not complete the handshake within 700ms"],
         limit,
     )
     .await;
-    refused_within("deaf", &["did not accept a connection within 700ms"], limit).await;
-    refused("nobody", &["failed to start"]).await;
+    assert_start_fails_within(
+        "unresponsive",
+        &["did not accept a connection within 700ms"],
+        limit,
+    )
+    .await;
+    assert_start_fails("nobody", &["failed to start"]).await;
 }
 
-async fn a_binary_that_is_not_there() {
-    let bench = Bench::model(Script::healthy(6));
-    let gone = bench.world().join("terraform-provider-gone");
-    let bench = bench.of(gone.clone());
-    let error = bench.start().await.err().unwrap();
+async fn missing_binary_is_reported() {
+    let fixture = Fixture::mock(Script::healthy(6));
+    let missing = fixture.work_dir().join("terraform-provider-gone");
+    let fixture = fixture.with_binary(missing.clone());
+    let error = fixture.start().await.err().unwrap();
     assert!(
-        error.contains(&gone.display().to_string()) && error.contains(&bench.name()),
+        error.contains(&missing.display().to_string()) && error.contains(&fixture.name()),
         "{error}"
     );
-    // There, and no program.
-    std::fs::write(&gone, "no program").unwrap();
-    let error = bench.start().await.err().unwrap();
+    // The file exists, but is not executable.
+    std::fs::write(&missing, "no program").unwrap();
+    let error = fixture.start().await.err().unwrap();
     assert!(
         error.contains("it exited before the handshake") && error.contains("cannot be run"),
         "{error}"
     );
 }
 
-async fn a_binary_for_another_platform() {
+async fn wrong_platform_is_reported() {
     let s390x = [b"\x7fELF\x02\x02\x01".as_slice(), &[0; 12], &[22]].concat();
     for (header, target) in [(s390x.as_slice(), "s390x"), (b"\xcf\xfa\xed\xfe", "macOS")] {
-        let bench = Bench::model(Script::healthy(6));
-        let path = bench.world().join("terraform-provider-foreign");
+        let fixture = Fixture::mock(Script::healthy(6));
+        let path = fixture.work_dir().join("terraform-provider-foreign");
         fs::write(&path, header).unwrap();
         fs::set_permissions(&path, fs::Permissions::from_mode(0o755)).unwrap();
-        let error = bench.of(path).start().await.err().unwrap();
+        let error = fixture.with_binary(path).start().await.err().unwrap();
         let expected = format!("cannot be run: the program was built for {target}");
         assert!(error.contains(&expected), "{error}");
     }

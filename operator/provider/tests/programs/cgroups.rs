@@ -1,24 +1,24 @@
-//! Control groups, against the kernel's own. Where this process may make none, what is tried is that no program runs unbounded.
+//! Limits with real cgroups. If cgroups cannot be created, the tests check that no program runs without its limits.
 
 use std::{path::Path, time::Instant};
 
 use ashlar_provider::CgroupLimits;
 
-use super::{Bench, succeeded};
+use super::{Fixture, succeeded};
 
-/// A bench with these limits, if they can be had here.
-async fn bounded(limits: CgroupLimits) -> Option<Bench> {
-    let mut bench = Bench::new();
-    bench.bounds.cgroup = limits;
-    // Who is not root shares a group with a desktop or a login, which is not for a test to rearrange.
+/// Returns `None` if this process cannot create cgroups.
+async fn with_limits(limits: CgroupLimits) -> Option<Fixture> {
+    let mut fixture = Fixture::new();
+    fixture.bounds.cgroup = limits;
+    // A non-root user shares a cgroup with a desktop or login session, which a test must not rearrange.
     if rustix::process::geteuid().is_root() && limits.prepare().is_ok() {
-        return Some(bench);
+        return Some(fixture);
     }
-    let (printed, ending) = bench.shell("true").await;
-    if succeeded(ending) {
-        return Some(bench);
+    let (output, outcome) = fixture.shell("true").await;
+    if succeeded(outcome) {
+        return Some(fixture);
     }
-    assert!(printed.contains("failed to set up the cgroup"), "{printed}");
+    assert!(output.contains("failed to set up the cgroup"), "{output}");
     ashlar_xtask::skip::report("this process cannot create cgroups");
     None
 }
@@ -26,7 +26,7 @@ async fn bounded(limits: CgroupLimits) -> Option<Bench> {
 #[tokio::test]
 async fn memory_is_counted_over_all_processes() {
     let memory = Some(96 << 20);
-    let Some(bench) = bounded(CgroupLimits {
+    let Some(fixture) = with_limits(CgroupLimits {
         memory,
         ..CgroupLimits::default()
     })
@@ -34,21 +34,25 @@ async fn memory_is_counted_over_all_processes() {
     else {
         return;
     };
-    // Each holds what it took while the next one runs.
+    // Each process retains its allocation while its child runs.
     let script = "my $size = 20 << 20; for (1 .. $ARGV[0]) { $all[$_] = 'a' x $size; if (fork) { wait; exit($? != 0) } }";
-    let (printed, ending) = bench.run(Path::new("/usr/bin/perl"), &["-e", script, "1"]).await;
-    assert!(succeeded(ending) && printed.is_empty(), "{printed}");
-    let (printed, ending) = bench.run(Path::new("/usr/bin/perl"), &["-e", script, "8"]).await;
+    let (output, outcome) = fixture
+        .run(Path::new("/usr/bin/perl"), &["-e", script, "1"])
+        .await;
+    assert!(succeeded(outcome) && output.is_empty(), "{output}");
+    let (output, outcome) = fixture
+        .run(Path::new("/usr/bin/perl"), &["-e", script, "8"])
+        .await;
     assert!(
-        !succeeded(ending) && printed.contains("cgroup limit of 96 MiB"),
-        "{printed}"
+        !succeeded(outcome) && output.contains("cgroup limit of 96 MiB"),
+        "{output}"
     );
 }
 
 #[tokio::test]
-async fn processor_time_is_shared_out() {
+async fn cpu_time_is_throttled() {
     let millicores = Some(100);
-    let Some(bench) = bounded(CgroupLimits {
+    let Some(fixture) = with_limits(CgroupLimits {
         millicores,
         ..CgroupLimits::default()
     })
@@ -56,18 +60,22 @@ async fn processor_time_is_shared_out() {
     else {
         return;
     };
-    let begun = Instant::now();
+    let start_time = Instant::now();
     let spin = "1 while (times)[0] + (times)[1] < 0.3";
-    let (printed, ending) = bench.run(Path::new("/usr/bin/perl"), &["-e", spin]).await;
-    assert!(succeeded(ending), "{printed}");
-    // A lower bound, which no slow machine breaks.
-    assert!(begun.elapsed().as_millis() > 1500, "{:?}", begun.elapsed());
+    let (output, outcome) = fixture.run(Path::new("/usr/bin/perl"), &["-e", spin]).await;
+    assert!(succeeded(outcome), "{output}");
+    // A lower bound also holds on a slow machine.
+    assert!(
+        start_time.elapsed().as_millis() > 1500,
+        "{:?}",
+        start_time.elapsed()
+    );
 }
 
 #[tokio::test]
-async fn a_group_bounds_tasks_cannot_be_left_and_goes_with_its_program() {
+async fn cgroup_limits_tasks_prevents_escape_and_is_removed() {
     let tasks = Some(10);
-    let Some(bench) = bounded(CgroupLimits {
+    let Some(fixture) = with_limits(CgroupLimits {
         tasks,
         ..CgroupLimits::default()
     })
@@ -76,19 +84,19 @@ async fn a_group_bounds_tasks_cannot_be_left_and_goes_with_its_program() {
         return;
     };
     let fork = "for (1 .. 30) { my $child = fork(); defined $child or die $!; $child or sleep 600 }";
-    let (printed, ending) = bench.run(Path::new("/usr/bin/perl"), &["-e", fork]).await;
+    let (output, outcome) = fixture.run(Path::new("/usr/bin/perl"), &["-e", fork]).await;
     assert!(
-        !succeeded(ending) && printed.contains("temporarily unavailable"),
-        "{printed}"
+        !succeeded(outcome) && output.contains("temporarily unavailable"),
+        "{output}"
     );
     let escape = "own=$(find /sys/fs/cgroup -name ashlar-$PPID 2>/dev/null); echo $own; echo max > $own/pids.max; echo 0 > $own/../cgroup.procs";
     for end in ["sleep 600 &", "touch ../shared/stop; sleep 600"] {
-        let (printed, _) = bench
-            .shell(&format!("({escape}) > ../shared/told 2>&1; {end}"))
+        let (output, _) = fixture
+            .shell(&format!("({escape}) > ../shared/errors 2>&1; {end}"))
             .await;
-        let told = std::fs::read_to_string(bench.path("shared/told")).unwrap();
-        assert_eq!(told.matches("Permission denied").count(), 2, "{told}{printed}");
-        let own = Path::new(told.lines().next().unwrap());
-        assert!(own.starts_with("/sys/fs/cgroup") && !own.exists(), "{told}");
+        let errors = std::fs::read_to_string(fixture.path("shared/errors")).unwrap();
+        assert_eq!(errors.matches("Permission denied").count(), 2, "{errors}{output}");
+        let own = Path::new(errors.lines().next().unwrap());
+        assert!(own.starts_with("/sys/fs/cgroup") && !own.exists(), "{errors}");
     }
 }

@@ -11,7 +11,7 @@ use seccompiler::{
     BpfProgram, SeccompAction, SeccompCmpArgLen, SeccompCmpOp, SeccompCondition, SeccompFilter, SeccompRule,
 };
 
-use super::{Bench, launcher, succeeded};
+use super::{Fixture, launcher, succeeded};
 
 /// Runs `test` on a thread where the system call fails. Child processes inherit the failure.
 fn with_failing(call: (i64, Vec<SeccompRule>), errno: i32, test: fn()) {
@@ -54,11 +54,11 @@ fn check_launch(flags: &[&str], starts: bool, expected: &[&str]) {
 
 #[test]
 fn the_probe_does_not_restrict_its_caller() {
-    let bench = Bench::new();
+    let fixture = Fixture::new();
     let sandbox = Sandbox::probe();
     assert_eq!(sandbox.check_providers(), Ok(()), "{sandbox}");
     assert_eq!(sandbox.check_local_exec(), Ok(()), "{sandbox}");
-    assert!(std::fs::read(bench.path("secrets/token")).is_ok());
+    assert!(std::fs::read(fixture.path("secrets/token")).is_ok());
 }
 
 #[test]
@@ -115,7 +115,7 @@ async fn a_writable_path_allows_creating_renaming_and_executing() {
         perl -e 'rename "$ENV{TMPDIR}/run", "run" or die $!'
         chmod +x run; ln run b/hard; ln -s b/hard soft; ./soft
         : > run; rm -r b run soft"#;
-    let (printed, ending) = Bench::new().shell(command).await;
-    assert!(succeeded(ending), "{printed}");
-    assert_eq!(printed, "binary\nscript\n");
+    let (output, outcome) = Fixture::new().shell(command).await;
+    assert!(succeeded(outcome), "{output}");
+    assert_eq!(output, "binary\nscript\n");
 }

@@ -1,11 +1,11 @@
-//! Plugins that break off, hang, or outlive whom they serve.
+//! Plugins that crash, hang or try to outlive the operator.
 
 use std::{fs, path::Path, time::Duration};
 
 use crate::{
     KILN, alive,
     setup::{
-        change::{Object, apply, plan, wanted},
+        change::{Object, apply, plan, validated_config},
         values::text,
     },
     until,
@@ -18,27 +18,29 @@ async fn a_crash_is_an_error_that_names_the_provider() {
     let plugins = workspace.plugins(&[KILN]);
     let provider = configured(&plugins, KILN).await;
     fs::write(
-        workspace.world().join("faults.json"),
+        workspace.work_dir().join("faults.json"),
         r#"[{"op":"plan_create","crash":true}]"#,
     )
     .unwrap();
-    let settings = wanted(&*provider, "kiln_pot", &[("name", text("a"))]).await;
-    let answer = plan(&*provider, "kiln_pot", &Object::none(&settings), &settings).await;
-    assert_eq!(answer.diags[0].summary, "Plugin did not respond");
+    let settings = validated_config(&*provider, "kiln_pot", &[("name", text("a"))]).await;
+    let response = plan(&*provider, "kiln_pot", &Object::absent(&settings), &settings).await;
+    assert_eq!(response.diags[0].summary, "Plugin did not respond");
     assert!(
-        answer.diags[0].detail.contains("forge.test/studio/kiln stopped"),
+        response.diags[0]
+            .detail
+            .contains("forge.test/studio/kiln stopped"),
         "{:?}",
-        answer.diags
+        response.diags
     );
-    assert!(answer.value.state.is_none());
-    // And every later call says so too.
+    assert!(response.value.state.is_none());
+    // Later calls fail too.
     let diags = provider.validate_resource("kiln_pot", &settings).await;
     assert_eq!(diags[0].summary, "Plugin did not respond");
     until(|| workspace.running() == 0).await;
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_hanging_call_ends_with_the_process() {
+async fn timeout_kills_the_process() {
     let mut workspace = Workspace::new();
     workspace
         .variables
@@ -46,14 +48,14 @@ async fn a_hanging_call_ends_with_the_process() {
     workspace.timeouts.apply = Duration::from_millis(500);
     let plugins = workspace.plugins(&[KILN]);
     let provider = configured(&plugins, KILN).await;
-    let settings = wanted(&*provider, "kiln_pot", &[("name", text("a"))]).await;
-    let answer = apply(&*provider, "kiln_pot", &Object::none(&settings), &settings).await;
+    let settings = validated_config(&*provider, "kiln_pot", &[("name", text("a"))]).await;
+    let response = apply(&*provider, "kiln_pot", &Object::absent(&settings), &settings).await;
     assert!(
-        answer.diags[0]
+        response.diags[0]
             .detail
             .contains("did not respond to ApplyResourceChange"),
         "{:?}",
-        answer.diags
+        response.diags
     );
     until(|| workspace.running() == 0).await;
 }
@@ -66,44 +68,45 @@ fn pid_in(path: &Path) -> Option<String> {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn the_whole_group_dies() {
+async fn process_group_is_killed() {
     let mut workspace = Workspace::new();
     workspace.handshake = Duration::from_secs(1);
     workspace
-        .refuses(
+        .assert_start_fails(
             "sleep 600 & echo $! > child; echo $$ > own; wait",
             "it did not complete the handshake",
         )
         .await;
     for file in ["child", "own"] {
-        let pid = pid_in(&workspace.world().join(file)).unwrap();
+        let pid = pid_in(&workspace.work_dir().join(file)).unwrap();
         until(|| !alive(&pid)).await;
     }
 }
 
-/// Neither its group nor its session is what holds a child back.
+/// The descendant leaves both its process group and its session.
 #[tokio::test(flavor = "multi_thread")]
-async fn what_left_its_group_dies() {
+async fn detached_descendant_is_killed() {
     let mut workspace = Workspace::new();
     workspace.handshake = Duration::from_secs(1);
     let leave = "setsid --fork sh -c 'echo $$ > child; exec sleep 600'; while ! test -s child; do :; done";
-    for (then, wanted) in [
+    for (then, expected) in [
         ("sleep 600", "it did not complete the handshake"),
         ("exit 3", "it exited before the handshake"),
     ] {
-        workspace.refuses(&format!("{leave}; {then}"), wanted).await;
-        let child = workspace.world().join("child");
+        workspace
+            .assert_start_fails(&format!("{leave}; {then}"), expected)
+            .await;
+        let child = workspace.work_dir().join("child");
         let pid = pid_in(&child).unwrap();
         until(|| !alive(&pid)).await;
         fs::remove_file(child).unwrap();
     }
 }
 
-/// The operator's end of its standard input is all that holds a supervised plugin.
 #[tokio::test(flavor = "multi_thread")]
-async fn what_left_its_group_dies_with_the_operator() {
+async fn detached_descendant_is_killed_when_the_operator_exits() {
     let workspace = Workspace::new();
-    let plugin = workspace.world().join("plugin");
+    let plugin = workspace.work_dir().join("plugin");
     write_program(
         &plugin,
         "setsid --fork sh -c 'echo $$ > child; exec sleep 600'\necho $$ > own\nexec sleep 600",
@@ -115,16 +118,16 @@ async fn what_left_its_group_dies_with_the_operator() {
         &std::process::id().to_string(),
         "--write",
     ]);
-    launch.arg(workspace.world()).arg("--").arg(&plugin);
+    launch.arg(workspace.work_dir()).arg("--").arg(&plugin);
     launch
-        .current_dir(workspace.world())
+        .current_dir(workspace.work_dir())
         .stdin(std::process::Stdio::piped());
     let mut supervisor = launch.spawn().unwrap();
-    let files = ["own", "child"].map(|file| workspace.world().join(file));
+    let files = ["own", "child"].map(|file| workspace.work_dir().join(file));
     until(|| files.iter().all(|file| pid_in(file).is_some())).await;
     let pids = files.map(|file| pid_in(&file).unwrap());
     assert!(pids.iter().all(|pid| alive(pid)));
-    // As the kernel does when the operator dies.
+    // The kernel closes this pipe when the operator dies.
     drop(supervisor.stdin.take());
     until(|| !pids.iter().any(|pid| alive(pid))).await;
     supervisor.wait().await.unwrap();
@@ -133,7 +136,7 @@ async fn what_left_its_group_dies_with_the_operator() {
 #[tokio::test(flavor = "multi_thread")]
 async fn a_plugin_dies_with_its_operator() {
     let workspace = Workspace::new();
-    let plugin = workspace.world().join("plugin");
+    let plugin = workspace.work_dir().join("plugin");
     write_program(&plugin, "echo $$ > own\nexec sleep 600");
     let script = format!(
         "{} --no-fence --parent $$ -- {} & wait",
@@ -143,11 +146,11 @@ async fn a_plugin_dies_with_its_operator() {
     let mut operator = tokio::process::Command::new("sh")
         .arg("-c")
         .arg(script)
-        .current_dir(workspace.world())
+        .current_dir(workspace.work_dir())
         .spawn()
         .unwrap();
-    until(|| pid_in(&workspace.world().join("own")).is_some()).await;
-    let pid = pid_in(&workspace.world().join("own")).unwrap();
+    until(|| pid_in(&workspace.work_dir().join("own")).is_some()).await;
+    let pid = pid_in(&workspace.work_dir().join("own")).unwrap();
     assert!(alive(&pid));
     operator.kill().await.unwrap();
     until(|| !alive(&pid)).await;

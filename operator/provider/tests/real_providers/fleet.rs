@@ -5,14 +5,14 @@ use std::{collections::BTreeMap, fs, sync::Arc, time::Duration};
 use ashlar_addr::Provider as Address;
 use ashlar_port::{Provider, ProviderDiag, Providers};
 use ashlar_provider::{
-    Fence, LaunchOptions, MemoryGate, Plugins, SchemaCache, Validation, WarmLimits, WarmPool,
+    BlockType, LaunchOptions, MemoryGate, Plugins, SandboxMode, SchemaCache, WarmLimits, WarmPool,
 };
 
 use crate::{
     KILN, launcher, mirror,
     setup::{
-        folders::{self, Folders},
-        values::{config, none, text},
+        directories::{self, TestDirectories},
+        values::{assert_no_diags, config, text},
     },
     workspace::write_program,
 };
@@ -21,7 +21,7 @@ use crate::{
 pub(crate) const LIMIT: u64 = 1 << 30;
 
 pub(crate) struct Fleet {
-    pub(crate) folders: Folders,
+    pub(crate) directories: TestDirectories,
     pub(crate) pool: Arc<WarmPool>,
     pub(crate) gate: Arc<MemoryGate>,
     schemas: Arc<SchemaCache>,
@@ -33,13 +33,13 @@ pub(crate) fn kiln() -> Address {
 
 impl Fleet {
     pub(crate) fn new(limits: WarmLimits) -> Self {
-        let folders = Folders::new();
-        fs::write(folders.path("memory.max"), LIMIT.to_string()).unwrap();
+        let directories = TestDirectories::new();
+        fs::write(directories.path("memory.max"), LIMIT.to_string()).unwrap();
         let fleet = Self {
             pool: WarmPool::new(limits),
-            gate: MemoryGate::for_cgroup(folders.path(""), Duration::from_secs(3600)),
+            gate: MemoryGate::for_cgroup(directories.path(""), Duration::from_secs(3600)),
             schemas: Arc::default(),
-            folders,
+            directories,
         };
         fleet.set_memory_usage(0);
         fleet.on_first_start("true");
@@ -48,48 +48,52 @@ impl Fleet {
 
     /// Makes the provider's first process run a shell command before it becomes kiln.
     pub(crate) fn on_first_start(&self, command: &str) {
-        let (first, starts) = (self.folders.path("first"), self.folders.path("starts"));
-        let binary = self.folders.binary(mirror(), &kiln());
+        let (first, starts) = (self.directories.path("first"), self.directories.path("starts"));
+        let binary = self.directories.binary(mirror(), &kiln());
         let script = format!(
             "mkdir {first:?} 2>/dev/null && first=1\necho $$ >> {starts:?}\n\
              if [ -n \"$first\" ]; then {command}; fi\nexec {binary:?}"
         );
-        write_program(&self.folders.path("provider"), &script);
+        write_program(&self.directories.path("provider"), &script);
     }
 
     pub(crate) fn set_memory_usage(&self, bytes: u64) {
         // The gate must not see a partly written file.
-        fs::write(self.folders.path("next"), bytes.to_string()).unwrap();
-        fs::rename(self.folders.path("next"), self.folders.path("memory.current")).unwrap();
+        fs::write(self.directories.path("next"), bytes.to_string()).unwrap();
+        fs::rename(
+            self.directories.path("next"),
+            self.directories.path("memory.current"),
+        )
+        .unwrap();
     }
 
     /// The IDs of all processes so far, including those that only returned a schema.
     pub(crate) fn starts(&self) -> Vec<i32> {
-        let starts = fs::read_to_string(self.folders.path("starts")).unwrap_or_default();
+        let starts = fs::read_to_string(self.directories.path("starts")).unwrap_or_default();
         starts.lines().map(|pid| pid.parse().unwrap()).collect()
     }
 
     pub(crate) fn run(&self, tenant: &str) -> Arc<Plugins> {
-        let variables = vec![("KILN_DIR".into(), self.folders.world().into())];
-        let options = folders::options(LaunchOptions {
+        let variables = vec![("KILN_DIR".into(), self.directories.work_dir().into())];
+        let options = directories::options(LaunchOptions {
             // A sandboxed schema process could not record its start.
-            fence: Fence::Off,
-            ..self.folders.launch(launcher(), variables)
+            fence: SandboxMode::Off,
+            ..self.directories.launch(launcher(), variables)
         });
-        let binaries = BTreeMap::from([(kiln(), self.folders.path("provider").into())]);
-        let plugins = folders::plugins(binaries, options, self.schemas.clone());
-        let plugins = plugins.kept_warm(self.pool.clone(), tenant.into(), Arc::new(()));
+        let binaries = BTreeMap::from([(kiln(), self.directories.path("provider").into())]);
+        let plugins = directories::plugins(binaries, options, self.schemas.clone());
+        let plugins = plugins.with_pool(self.pool.clone(), tenant.into(), Arc::new(()));
         Arc::new(plugins.with_memory_gate(self.gate.clone()))
     }
 
     /// Validates a pot and configures the provider, as a plan does. Returns the number of processes started for runs.
     pub(crate) async fn plan(&self, tenant: &str, pot: &str) -> u64 {
-        let before = self.pool.counts().all_started();
+        let before = self.pool.metrics().started_total();
         let run = self.run(tenant);
-        none(validate(&run, pot).await);
+        assert_no_diags(validate(&run, pot).await);
         configured(&run).await.close().await;
         run.close().await;
-        self.pool.counts().all_started() - before
+        self.pool.metrics().started_total() - before
     }
 }
 
@@ -101,10 +105,10 @@ async fn validate(run: &Plugins, name: &str) -> Vec<ProviderDiag> {
         &[("name", text(name))],
     );
     let unconfigured = async { Ok(started.insert(run.plain(&address).await?).clone()) };
-    let request = Validation::Resource("kiln_pot");
+    let request = BlockType::Resource("kiln_pot");
     let diags = run.validate(&address, request, &pot, unconfigured).await;
     if let Some(provider) = started {
-        run.give_back(&address, provider).await;
+        run.release_unconfigured(&address, provider).await;
     }
     diags.unwrap()
 }
@@ -116,6 +120,6 @@ async fn configured(run: &Plugins) -> Arc<dyn Provider> {
         return provider;
     }
     let provider = run.start(&kiln()).await.unwrap();
-    none(provider.configure(&settings, false).await);
+    assert_no_diags(provider.configure(&settings, false).await);
     provider
 }

@@ -4,7 +4,7 @@ use std::{sync::Arc, time::Duration};
 
 use ashlar_diag::Diags;
 use ashlar_port::{Provider, Providers};
-use ashlar_provider::{Ended, MemoryGate, Plugins, WarmLimits};
+use ashlar_provider::{MemoryGate, Plugins, StopReason, WarmLimits};
 use rustix::process::{Pid, Signal, kill_process};
 use tokio::task::JoinHandle;
 
@@ -35,7 +35,7 @@ async fn a_start_waits_until_memory_is_available() {
     until(|| fleet.gate.waiting() == 2).await;
     cancelled.abort();
     until(|| fleet.gate.waiting() == 1).await;
-    assert_eq!(fleet.pool.counts().all_started(), 1);
+    assert_eq!(fleet.pool.metrics().started_total(), 1);
     fleet.set_memory_usage(0);
     waiting.await.unwrap().unwrap();
 }
@@ -61,8 +61,8 @@ async fn idle_processes_are_stopped_to_free_memory() {
     fleet.plan("a", "pot").await;
     fleet.set_memory_usage(LIMIT);
     let _provider = started(&fleet.run("b")).await;
-    assert_eq!(fleet.pool.counts().all_ended(Ended::Memory), 1);
-    assert_eq!(fleet.folders.running(), 1);
+    assert_eq!(fleet.pool.metrics().stopped_total(StopReason::Memory), 1);
+    assert_eq!(fleet.directories.running(), 1);
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -83,7 +83,7 @@ async fn runs_that_wait_for_each_other_do_not_deadlock() {
 #[tokio::test(flavor = "multi_thread")]
 async fn after_the_maximum_wait_only_runs_with_processes_continue() {
     let mut fleet = Fleet::new(WarmLimits::default());
-    fleet.gate = MemoryGate::for_cgroup(fleet.folders.path(""), Duration::ZERO);
+    fleet.gate = MemoryGate::for_cgroup(fleet.directories.path(""), Duration::ZERO);
     let active = fleet.run("a");
     let _providers = (started(&active).await, started(&fleet.run("b")).await);
     fleet.set_memory_usage(LIMIT);
@@ -101,13 +101,13 @@ async fn after_the_maximum_wait_only_runs_with_processes_continue() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_sigkill_is_reported_as_a_likely_lack_of_memory() {
-    Workspace::new().refuses("kill -9 $$", HINT).await;
+    Workspace::new().assert_start_fails("kill -9 $$", HINT).await;
     for (signal, has_hint) in [(Signal::KILL, true), (Signal::ABORT, false)] {
         let fleet = Fleet::new(WarmLimits::default());
         let provider = started(&fleet.run("a")).await;
         let settings = config(&provider.schema().await.unwrap().provider.block, &[]);
         kill_process(Pid::from_raw(fleet.starts().pop().unwrap()).unwrap(), signal).unwrap();
-        until(|| fleet.folders.running() == 0).await;
+        until(|| fleet.directories.running() == 0).await;
         let diags = provider.configure(&settings, false).await;
         assert_eq!(diags[0].detail.contains(HINT), has_hint, "{}", diags[0].detail);
     }

@@ -21,7 +21,7 @@ async fn concurrent_runs_share_one_schema_request() {
     let fleet = Fleet::new(WarmLimits::default());
     assert_eq!(request_schemas(&fleet).join_all().await, [true; 8]);
     assert_eq!(fleet.starts().len(), 1);
-    assert_eq!(fleet.folders.running(), 0, "the schema process serves no run");
+    assert_eq!(fleet.directories.running(), 0, "the schema process serves no run");
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -57,8 +57,8 @@ async fn a_workspace_has_one_process_per_configuration() {
         "a new request needs an unconfigured process"
     );
     assert_eq!(fleet.plan("a", "other").await, 0);
-    assert_eq!(fleet.pool.counts().now(), (0, 1));
-    assert_eq!(fleet.folders.running(), 1);
+    assert_eq!(fleet.pool.metrics().process_counts(), (0, 1));
+    assert_eq!(fleet.directories.running(), 1);
     fleet.pool.close().await;
 }
 

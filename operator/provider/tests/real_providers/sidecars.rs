@@ -1,43 +1,43 @@
-//! Real plugins that run elsewhere and are reached by unix socket and TCP.
+//! Real providers as sidecars, over Unix sockets and TCP.
 
 use std::{collections::BTreeMap, fs, net::TcpListener, path::PathBuf, sync::Arc, time::Duration};
 
 use ashlar_addr::Provider as Address;
 use ashlar_port::{Provider, Providers};
-use ashlar_provider::{LaunchOptions, Launcher, Listen, Plugins, Sidecar, Turns, relay};
+use ashlar_provider::{LaunchOptions, Launcher, ListenAddress, Plugins, Sidecar, SidecarLocks, relay};
 use ashlar_value::Value;
 use tokio::task::JoinHandle;
 
 use crate::{
     KILN, mirror,
     setup::{
-        change::{Object, change, configure, wanted},
-        folders::{self, Folders},
-        values::{config, none},
+        change::{Object, change, configure, validated_config},
+        directories::{self, TestDirectories},
+        values::{assert_no_diags, config},
     },
 };
 
-/// A sidecar, and what a run is told of it.
+/// A sidecar and the settings of the runs that use it.
 struct Setup {
-    folders: Folders,
+    directories: TestDirectories,
     source: Address,
     binary: PathBuf,
-    listen: Listen,
-    turns: Arc<Turns>,
+    listen: ListenAddress,
+    locks: Arc<SidecarLocks>,
 }
 
 impl Setup {
-    fn new(source: &str, listen: Option<Listen>) -> Self {
-        let folders = Folders::new();
+    fn new(source: &str, listen: Option<ListenAddress>) -> Self {
+        let directories = TestDirectories::new();
         let source: Address = source.parse().unwrap();
-        let binary = folders.binary(mirror(), &source);
-        let listen = listen.unwrap_or_else(|| Listen::Unix(folders.path("socket")));
+        let binary = directories.binary(mirror(), &source);
+        let listen = listen.unwrap_or_else(|| ListenAddress::Unix(directories.path("socket")));
         Self {
-            folders,
+            directories,
             source,
             binary,
             listen,
-            turns: Arc::default(),
+            locks: Arc::default(),
         }
     }
 
@@ -50,26 +50,26 @@ impl Setup {
         })
     }
 
-    fn run(&self, protocol: u8, patience: Duration) -> Plugins {
-        let place = match &self.listen {
-            Listen::Unix(path) => format!(r#""network":"unix","address":"{}""#, path.display()),
-            Listen::Tcp(address) => format!(r#""network":"tcp","address":"{address}""#),
+    fn run(&self, protocol: u8, timeout: Duration) -> Plugins {
+        let endpoint = match &self.listen {
+            ListenAddress::Unix(path) => format!(r#""network":"unix","address":"{}""#, path.display()),
+            ListenAddress::Tcp(address) => format!(r#""network":"tcp","address":"{address}""#),
         };
         let text = format!(
-            r#"{{"{}": {{{place},"protocol":{protocol},"version":"1.0.0"}}}}"#,
+            r#"{{"{}": {{{endpoint},"protocol":{protocol},"version":"1.0.0"}}}}"#,
             self.source
         );
-        // There is nothing to launch here.
-        let nobody = Launcher {
+        // These runs launch no process.
+        let unused = Launcher {
             program: "/none".into(),
             arguments: Vec::new(),
         };
         let launch = LaunchOptions {
-            handshake: patience,
-            ..self.folders.launch(nobody, Vec::new())
+            handshake: timeout,
+            ..self.directories.launch(unused, Vec::new())
         };
-        folders::plugins(BTreeMap::new(), folders::options(launch), Arc::default())
-            .attached(Sidecar::offered(&text).unwrap(), self.turns.clone())
+        directories::plugins(BTreeMap::new(), directories::options(launch), Arc::default())
+            .with_sidecars(Sidecar::parse_config(&text).unwrap(), self.locks.clone())
     }
 }
 
@@ -84,97 +84,96 @@ async fn configured(setup: &Setup, run: &Plugins) -> Arc<dyn Provider> {
     provider
 }
 
-/// Makes a random id, and tells it.
-async fn make(provider: &dyn Provider) -> Value {
+async fn create_random_id(provider: &dyn Provider) -> Value {
     let kind = "random_id";
-    let settings = wanted(provider, kind, &[("byte_length", Value::number(4_u64))]).await;
-    let made = change(provider, kind, &Object::none(&settings), &settings).await;
-    made.attr("hex")
+    let settings = validated_config(provider, kind, &[("byte_length", Value::number(4_u64))]).await;
+    let created = change(provider, kind, &Object::absent(&settings), &settings).await;
+    created.attr("hex")
 }
 
-async fn serves_one_run_after_the_other(listen: Option<Listen>) {
+async fn check_consecutive_runs(listen: Option<ListenAddress>) {
     let setup = Setup::new("hashicorp/random", listen);
     let serving = setup.serve();
-    let mut made = Vec::new();
+    let mut created = Vec::new();
     for _ in 0..2 {
         let run = setup.run(5, LONG);
         let provider = configured(&setup, &run).await;
-        made.push(make(&*provider).await);
+        created.push(create_random_id(&*provider).await);
         provider.close().await;
         run.close().await;
-        assert!(!serving.is_finished(), "nobody ends it");
+        assert!(!serving.is_finished(), "the sidecar outlives the run");
     }
-    assert!(made[0] != made[1]);
+    assert!(created[0] != created[1]);
     serving.abort();
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn by_unix_socket() {
-    serves_one_run_after_the_other(None).await;
+async fn serves_consecutive_runs_over_a_unix_socket() {
+    check_consecutive_runs(None).await;
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn by_tcp() {
+async fn serves_consecutive_runs_over_tcp() {
     let free = TcpListener::bind("127.0.0.1:0").unwrap().local_addr().unwrap();
-    serves_one_run_after_the_other(Some(Listen::Tcp(free))).await;
+    check_consecutive_runs(Some(ListenAddress::Tcp(free))).await;
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn one_that_is_about_to_start_is_waited_for() {
+async fn run_waits_for_a_starting_sidecar() {
     let setup = Setup::new("hashicorp/random", None);
     let run = setup.run(5, Duration::from_secs(1));
-    let none = run
+    let error = run
         .schema(&setup.source)
         .await
         .map(|_| ())
         .unwrap_err()
         .to_string();
-    assert!(none.contains("Failed to connect to the sidecar"), "{none}");
-    // It has its turn until its end.
+    assert!(error.contains("Failed to connect to the sidecar"), "{error}");
+    // The run holds the sidecar's lock until it is dropped.
     drop(run);
     let run = setup.run(5, LONG);
     let mut serving = None;
-    let soon = async {
+    let delayed_start = async {
         tokio::time::sleep(Duration::from_millis(500)).await;
         serving = Some(setup.serve());
     };
-    let (schema, ()) = tokio::join!(run.schema(&setup.source), soon);
+    let (schema, ()) = tokio::join!(run.schema(&setup.source), delayed_start);
     assert!(schema.is_ok());
     serving.unwrap().abort();
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn another_protocol_than_was_said_is_told() {
+async fn protocol_mismatch_is_reported() {
     let setup = Setup::new("hashicorp/random", None);
     let serving = setup.serve();
     let run = setup.run(6, LONG);
-    let refused = run
+    let rejected = run
         .schema(&setup.source)
         .await
         .map(|_| ())
         .unwrap_err()
         .to_string();
     assert!(
-        refused.contains("does not support the configured protocol 6"),
-        "{refused}"
+        rejected.contains("does not support the configured protocol 6"),
+        "{rejected}"
     );
     serving.abort();
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn one_that_goes_away_is_an_error_and_not_asked_again() {
+async fn lost_connection_is_not_reopened() {
     let setup = Setup::new("hashicorp/random", None);
     let serving = setup.serve();
     let run = setup.run(5, LONG);
     let provider = configured(&setup, &run).await;
     serving.abort();
-    // The next one at the same address has no configuration.
+    // The replacement at the same address is not configured.
     let _ = serving.await;
     let next = setup.serve();
     let again = setup.run(5, LONG);
     let schema = again.schema(&setup.source);
     let block = {
-        // It waits for its turn, which is the other run's.
+        // The second run waits, because the first still holds the lock.
         let waiting = tokio::time::timeout(Duration::from_millis(300), schema).await;
         assert!(waiting.is_err());
         run.schema(&setup.source)
@@ -186,20 +185,20 @@ async fn one_that_goes_away_is_an_error_and_not_asked_again() {
             .block
             .clone()
     };
-    let told = provider
+    let diags = provider
         .validate_resource("random_id", &config(&block, &[]))
         .await;
-    let detail = told.iter().map(|diag| &*diag.detail).collect::<String>();
-    assert!(told.iter().any(|diag| diag.fault.is_some()), "{told:?}");
+    let detail = diags.iter().map(|diag| &*diag.detail).collect::<String>();
+    assert!(diags.iter().any(|diag| diag.fault.is_some()), "{diags:?}");
     assert!(detail.contains("the connection to its sidecar"), "{detail}");
     drop((provider, run));
     let provider = configured(&setup, &again).await;
-    make(&*provider).await;
+    create_random_id(&*provider).await;
     next.abort();
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_run_gives_it_one_configuration() {
+async fn second_configuration_is_rejected() {
     let setup = Setup::new(KILN, None);
     let serving = setup.serve();
     let run = setup.run(6, LONG);
@@ -208,15 +207,15 @@ async fn a_run_gives_it_one_configuration() {
         .await
         .unwrap_or_else(|diags| panic!("{diags}"));
     let block = &schema.provider.block;
-    let (dir, other) = (setup.folders.path("w"), setup.folders.path("v"));
+    let (dir, other) = (setup.directories.path("w"), setup.directories.path("v"));
     fs::create_dir_all(&dir).unwrap();
-    let of = |dir: &std::path::Path| config(block, &[("dir", Value::string(dir.to_str().unwrap()))]);
+    let config_for = |dir: &std::path::Path| config(block, &[("dir", Value::string(dir.to_str().unwrap()))]);
     let first = run.start(&setup.source).await.unwrap();
-    none(first.configure(&of(&dir), false).await);
+    assert_no_diags(first.configure(&config_for(&dir), false).await);
     let second = run.start(&setup.source).await.unwrap();
-    none(second.configure(&of(&dir), false).await);
+    assert_no_diags(second.configure(&config_for(&dir), false).await);
     let third = run.start(&setup.source).await.unwrap();
-    let told = third.configure(&of(&other), false).await;
-    assert_eq!(told[0].summary, "Conflicting sidecar configurations");
+    let diags = third.configure(&config_for(&other), false).await;
+    assert_eq!(diags[0].summary, "Conflicting sidecar configurations");
     serving.abort();
 }

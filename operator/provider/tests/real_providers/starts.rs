@@ -1,4 +1,4 @@
-//! Who is asked for a schema, and what is no plugin at all.
+//! Schema requests, and binaries that are not plugins.
 
 use std::{collections::BTreeMap, fs, sync::Arc, time::Duration};
 
@@ -10,7 +10,7 @@ use ashlar_value::Type;
 use crate::workspace::{Workspace, fake, write_program};
 
 #[tokio::test(flavor = "multi_thread")]
-async fn schemas_are_kept_by_binary() {
+async fn schemas_are_cached_by_binary() {
     let workspace = Workspace::new();
     let address: Address = "hashicorp/time".parse().unwrap();
     let first = workspace.plugins(&["hashicorp/time"]);
@@ -38,44 +38,44 @@ async fn schemas_are_kept_by_binary() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn what_a_workspace_chose_tells_nobody_of_a_schema() {
+async fn schema_process_receives_no_workspace_inputs() {
     let mut workspace = Workspace::new();
-    let kept = workspace.folders.path("schemas");
-    workspace.schemas = Arc::new(SchemaCache::kept_in(kept));
-    let world = workspace.world();
-    let looks = format!(
-        "if [ -n \"$KILN_DIR\" ] || [ \"$PWD\" = {world:?} ]; then echo theirs >&2; else echo nobodys $PLUGIN_PROTOCOL_VERSIONS >&2; fi; \
+    let cache = workspace.directories.path("schemas");
+    workspace.schemas = Arc::new(SchemaCache::with_directory(cache));
+    let work_dir = workspace.work_dir();
+    let script = format!(
+        "if [ -n \"$KILN_DIR\" ] || [ \"$PWD\" = {work_dir:?} ]; then echo tenant >&2; else echo isolated $PLUGIN_PROTOCOL_VERSIONS >&2; fi; \
          exit 3"
     );
-    workspace.refuses(&looks, "nobodys 5,6").await;
+    workspace.assert_start_fails(&script, "isolated 5,6").await;
 }
 
-/// Mirrors are often laid with links.
+/// Mirrors often consist of symbolic links.
 #[tokio::test(flavor = "multi_thread")]
-async fn a_linked_program_runs_within_the_fence() {
+async fn symlinked_binary_runs_in_the_sandbox() {
     let workspace = Workspace::new();
-    let place = |name: &str| workspace.folders.path(name);
-    for folder in ["package", "elsewhere"] {
-        fs::create_dir(place(folder)).unwrap();
+    let path = |name: &str| workspace.directories.path(name);
+    for directory in ["package", "elsewhere"] {
+        fs::create_dir(path(directory)).unwrap();
     }
-    // It reads what lies beside it.
-    let script = format!("cat {} >&2\nexit 3", place("elsewhere/words").display());
-    write_program(&place("elsewhere/program"), &script);
-    fs::write(place("elsewhere/words"), "some words of its own").unwrap();
-    let link = place("package/terraform-provider-fake");
+    // The program reads a file in the directory of the link's target.
+    let script = format!("cat {} >&2\nexit 3", path("elsewhere/words").display());
+    write_program(&path("elsewhere/program"), &script);
+    fs::write(path("elsewhere/words"), "some words of its own").unwrap();
+    let link = path("package/terraform-provider-fake");
     std::os::unix::fs::symlink("../elsewhere/program", &link).unwrap();
     let plugins = workspace.with(BTreeMap::from([(fake(), link)]));
     let error = match plugins.start(&fake()).await {
         Err(diags) => diags.to_string(),
-        Ok(_) => panic!("a script became a provider"),
+        Ok(_) => panic!("the script was accepted as a provider"),
     };
     assert!(error.contains("some words of its own"), "{error}");
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn what_is_no_plugin_is_refused() {
+async fn non_plugin_binary_is_rejected() {
     let mut workspace = Workspace::new();
-    for (script, wanted) in [
+    for (script, expected) in [
         ("echo hello", "not a plugin handshake"),
         ("echo '1|4|netrpc|x|netrpc|'", "does not support gRPC"),
         ("exit 3", "it exited before the handshake: exit status: 3"),
@@ -83,7 +83,7 @@ async fn what_is_no_plugin_is_refused() {
         ("exec >&-; sleep 600", "closed its output"),
         ("yes | tr -d '\\n'", "not a plugin handshake"),
     ] {
-        workspace.refuses(script, wanted).await;
+        workspace.assert_start_fails(script, expected).await;
     }
     let missing = workspace.with(BTreeMap::from([(
         fake(),
@@ -97,10 +97,13 @@ async fn what_is_no_plugin_is_refused() {
     );
     workspace.handshake = Duration::from_millis(500);
     workspace
-        .refuses("sleep 600", "it did not complete the handshake")
+        .assert_start_fails("sleep 600", "it did not complete the handshake")
         .await;
-    // A socket nobody answers on.
+    // The handshake names a socket that does not exist.
     workspace
-        .refuses("echo '1|5|unix|/nowhere|grpc|AAAA'; sleep 600", "failed to start")
+        .assert_start_fails(
+            "echo \"1|5|unix|$TMPDIR/missing|grpc|AAAA\"; sleep 600",
+            "failed to start",
+        )
         .await;
 }

@@ -1,27 +1,31 @@
-//! What the engine does with a provider, in small: configures it, plans and makes a change.
+//! A minimal substitute for the engine, which configures a provider and plans and applies changes.
 
 use ashlar_port::{Answer, Applied, ApplyRequest, PlanRequest, Planned, Provider, ReadRequest};
 use ashlar_value::Value;
 
-use super::values::{clean, config, none};
+use super::values::{assert_no_diags, config, expect_value};
 
-/// Checks and configures a started provider with its defaults.
+/// Validates and applies the provider's default configuration.
 pub(crate) async fn configure(provider: &dyn Provider) {
     let schema = provider.schema().await.unwrap();
     let settings = config(&schema.provider.block, &[]);
-    none(provider.validate_provider(&settings).await);
-    none(provider.configure(&settings, false).await);
+    assert_no_diags(provider.validate_provider(&settings).await);
+    assert_no_diags(provider.configure(&settings, false).await);
 }
 
-/// A configuration of a resource type, checked by the provider.
-pub(crate) async fn wanted(provider: &dyn Provider, kind: &str, given: &[(&str, Value)]) -> Value {
+/// Builds a resource configuration, and asserts that the provider accepts it.
+pub(crate) async fn validated_config(
+    provider: &dyn Provider,
+    kind: &str,
+    overrides: &[(&str, Value)],
+) -> Value {
     let schema = provider.schema().await.unwrap();
-    let wanted = config(&schema.resources.get(kind).unwrap().block, given);
-    none(provider.validate_resource(kind, &wanted).await);
-    wanted
+    let desired = config(&schema.resources.get(kind).unwrap().block, overrides);
+    assert_no_diags(provider.validate_resource(kind, &desired).await);
+    desired
 }
 
-/// An object as it is, with what was stored beside it.
+/// A resource's state, private data and identity.
 #[derive(Clone)]
 pub(crate) struct Object {
     pub(crate) state: Value,
@@ -30,8 +34,8 @@ pub(crate) struct Object {
 }
 
 impl Object {
-    /// None yet.
-    pub(crate) fn none(like: &Value) -> Self {
+    /// An object that does not exist yet, with the type of `like`.
+    pub(crate) fn absent(like: &Value) -> Self {
         Self {
             state: Value::null(like.ty()),
             private: Vec::new(),
@@ -44,7 +48,7 @@ impl Object {
     }
 }
 
-/// Asks for a plan. What is to be made is proposed as it is configured, with the rest as it was.
+/// Plans a change. The proposed state takes null attributes from the prior state.
 pub(crate) async fn plan(
     provider: &dyn Provider,
     kind: &str,
@@ -52,9 +56,9 @@ pub(crate) async fn plan(
     config: &Value,
 ) -> Answer<Planned> {
     let proposed = match (prior.state.as_entries(), config.as_entries()) {
-        (Some(before), Some(wanted)) => Value::object(wanted.iter().map(|(name, value)| {
-            let kept = if value.is_null() { &before[name] } else { value };
-            (name.to_string(), kept.clone())
+        (Some(before), Some(desired)) => Value::object(desired.iter().map(|(name, value)| {
+            let merged = if value.is_null() { &before[name] } else { value };
+            (name.to_string(), merged.clone())
         })),
         _ => config.clone(),
     };
@@ -71,12 +75,12 @@ pub(crate) async fn plan(
     provider.plan(request).await
 }
 
-/// A plan that the provider has nothing to say about.
+/// Plans a change, and asserts that there are no diagnostics.
 pub(crate) async fn planned(provider: &dyn Provider, kind: &str, prior: &Object, config: &Value) -> Planned {
-    clean(plan(provider, kind, prior, config).await)
+    expect_value(plan(provider, kind, prior, config).await)
 }
 
-/// Plans a change and asks for it to be made.
+/// Plans and applies a change, and returns the response.
 pub(crate) async fn apply(
     provider: &dyn Provider,
     kind: &str,
@@ -96,9 +100,9 @@ pub(crate) async fn apply(
     provider.apply(request).await
 }
 
-/// Plans a change and makes it.
+/// Plans and applies a change that must succeed, and returns the new object.
 pub(crate) async fn change(provider: &dyn Provider, kind: &str, prior: &Object, config: &Value) -> Object {
-    let applied = clean(apply(provider, kind, prior, config).await);
+    let applied = expect_value(apply(provider, kind, prior, config).await);
     Object {
         state: applied.state.unwrap(),
         private: applied.private,
@@ -106,7 +110,7 @@ pub(crate) async fn change(provider: &dyn Provider, kind: &str, prior: &Object, 
     }
 }
 
-/// Reads an object anew.
+/// Refreshes an object.
 pub(crate) async fn read(provider: &dyn Provider, kind: &str, object: &Object) -> Object {
     let request = ReadRequest {
         kind,
@@ -116,7 +120,7 @@ pub(crate) async fn read(provider: &dyn Provider, kind: &str, object: &Object) -
         deferral_allowed: false,
         meta: None,
     };
-    let read = clean(provider.read(request).await);
+    let read = expect_value(provider.read(request).await);
     Object {
         state: read.state.unwrap(),
         private: read.private,

@@ -1,9 +1,8 @@
-//! What all tests of this crate that start plugins stand on: folders, settings, values, and the calls of a change.
+//! Helpers shared by the test executables that start plugins.
 //!
-//! A module of each test program, not one itself. It holds only what every one of them uses, so that the compiler tells of
-//! what nobody needs any more; how plugins are launched and what is tried is the program's own.
+//! Each executable includes this module. It contains only helpers that all of them use, so that dead code is detected.
 
 pub(crate) mod change;
-pub(crate) mod folders;
-mod nowhere;
+pub(crate) mod directories;
+mod unused_host;
 pub(crate) mod values;

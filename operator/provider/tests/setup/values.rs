@@ -1,4 +1,4 @@
-//! Values to ask with, and answers to look at.
+//! Builds configuration values, and checks responses.
 
 use ashlar_port::{Answer, ProviderDiag};
 use ashlar_value::{
@@ -6,8 +6,8 @@ use ashlar_value::{
     schema::{Block, Nesting},
 };
 
-/// A configuration of a block: what is given, null or empty for the rest.
-pub(crate) fn config(block: &Block, given: &[(&str, Value)]) -> Value {
+/// Builds a block's value from `overrides`. All other attributes and blocks are null or empty.
+pub(crate) fn config(block: &Block, overrides: &[(&str, Value)]) -> Value {
     let attributes = block
         .attributes
         .iter()
@@ -20,10 +20,10 @@ pub(crate) fn config(block: &Block, given: &[(&str, Value)]) -> Value {
         };
         (name.to_string(), empty)
     });
-    let given = given
+    let overrides = overrides
         .iter()
         .map(|(name, value)| ((*name).to_owned(), value.clone()));
-    Value::object(attributes.chain(blocks).chain(given).collect::<Vec<_>>())
+    Value::object(attributes.chain(blocks).chain(overrides).collect::<Vec<_>>())
 }
 
 pub(crate) fn text(value: &str) -> Value {
@@ -31,12 +31,12 @@ pub(crate) fn text(value: &str) -> Value {
 }
 
 #[track_caller]
-pub(crate) fn clean<T>(answer: Answer<T>) -> T {
-    none(answer.diags);
-    answer.value
+pub(crate) fn expect_value<T>(response: Answer<T>) -> T {
+    assert_no_diags(response.diags);
+    response.value
 }
 
 #[track_caller]
-pub(crate) fn none(diags: Vec<ProviderDiag>) {
+pub(crate) fn assert_no_diags(diags: Vec<ProviderDiag>) {
     assert!(diags.is_empty(), "{diags:?}");
 }

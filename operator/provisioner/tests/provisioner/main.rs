@@ -1,11 +1,8 @@
-//! Provisioners as a run uses them: programs of this machine, and an SSH server on loopback that runs real commands.
+//! Tests the provisioners with real local commands and an SSH server on the loopback interface.
 
-#![allow(
-    clippy::unwrap_used,
-    reason = "a test ends where something is not as it should be"
-)]
+#![allow(clippy::unwrap_used, reason = "test helpers may panic")]
 
-mod bench;
+mod fixture;
 mod local;
 mod remote;
 mod ssh_server;

@@ -1,4 +1,4 @@
-//! An SSH server on loopback that runs commands with the real shell, and leads on to other servers.
+//! An SSH server on the loopback interface that runs real shell commands, and can act as a bastion.
 
 use std::{
     net::SocketAddr,
@@ -24,7 +24,7 @@ use tokio::{
 /// A running server.
 pub(crate) struct SshServer {
     pub(crate) address: SocketAddr,
-    /// As a connection's `host_key` has it.
+    /// The value for a connection's `host_key` argument.
     pub(crate) host_key: String,
     tunnels: Arc<AtomicUsize>,
     task: tokio::task::JoinHandle<()>,
@@ -36,15 +36,15 @@ impl Drop for SshServer {
     }
 }
 
-/// A key made for a test, by OpenSSH.
+/// Generates a key pair with `ssh-keygen`.
 pub(crate) fn key(kind: &str) -> (String, PublicKey) {
-    let folder = tempfile::tempdir().unwrap();
-    let path = folder.path().join("key");
-    let made = std::process::Command::new("ssh-keygen")
+    let directory = tempfile::tempdir().unwrap();
+    let path = directory.path().join("key");
+    let status = std::process::Command::new("ssh-keygen")
         .args(["-q", "-t", kind, "-N", "", "-f"])
         .arg(&path)
         .status();
-    assert!(made.unwrap().success());
+    assert!(status.unwrap().success());
     let public = std::fs::read_to_string(path.with_extension("pub")).unwrap();
     (
         std::fs::read_to_string(path).unwrap(),
@@ -52,10 +52,10 @@ pub(crate) fn key(kind: &str) -> (String, PublicKey) {
     )
 }
 
-/// A certificate for a key of a machine that is called `name`, by an authority made for a test; with the authority's public key.
-fn certified(public: &PublicKey, name: &str) -> (Certificate, String) {
-    let folder = tempfile::tempdir().unwrap();
-    let (authority, host) = (folder.path().join("ca"), folder.path().join("host.pub"));
+/// Signs a host certificate for `name` with a new CA. Also returns the CA's public key.
+fn host_certificate(public: &PublicKey, name: &str) -> (Certificate, String) {
+    let directory = tempfile::tempdir().unwrap();
+    let (authority, host) = (directory.path().join("ca"), directory.path().join("host.pub"));
     let (private, signer) = key("ecdsa");
     std::fs::write(&authority, private).unwrap();
     std::fs::set_permissions(&authority, std::fs::Permissions::from_mode(0o600)).unwrap();
@@ -65,48 +65,47 @@ fn certified(public: &PublicKey, name: &str) -> (Certificate, String) {
         .args([&authority, &host])
         .status();
     assert!(signed.unwrap().success());
-    let certificate = std::fs::read_to_string(folder.path().join("host-cert.pub")).unwrap();
+    let certificate = std::fs::read_to_string(directory.path().join("host-cert.pub")).unwrap();
     (
         Certificate::from_openssh(&certificate).unwrap(),
         signer.to_openssh().unwrap(),
     )
 }
 
-/// How a server treats who runs a command.
+/// How the server responds to a command.
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Manner {
-    Fair,
-    /// Runs none.
-    Refuses,
-    /// Says far more than anybody asked for, and breaks off.
+pub(crate) enum Behavior {
+    Normal,
+    RejectsCommands,
+    /// Sends a large amount of unsolicited data, and then closes the channel.
     Floods,
-    /// Says that it went well, and that it says no more, but never closes.
-    Lingers,
+    /// Reports success and end of output, but leaves the channel open.
+    NeverCloses,
 }
 
 impl SshServer {
-    /// Lets in who has the key or says `right`.
+    /// Starts a server that accepts the `user` key or the password `right`.
     pub(crate) async fn start(user: PublicKey) -> Self {
-        Self::start_as(user, Manner::Fair, None).await
+        Self::start_as(user, Behavior::Normal, None).await
     }
 
-    /// The same, with a certificate for this name; its `host_key` is that of the authority.
+    /// Starts a server with a host certificate for `name`. Its `host_key` is the CA's key.
     pub(crate) async fn start_certified(user: PublicKey, name: &str) -> Self {
-        Self::start_as(user, Manner::Fair, Some(name)).await
+        Self::start_as(user, Behavior::Normal, Some(name)).await
     }
 
-    pub(crate) async fn start_as(user: PublicKey, manner: Manner, name: Option<&str>) -> Self {
-        Self::with_host_key(user, "ed25519", manner, name).await
+    pub(crate) async fn start_as(user: PublicKey, behavior: Behavior, name: Option<&str>) -> Self {
+        Self::with_host_key(user, "ed25519", behavior, name).await
     }
 
     pub(crate) async fn with_host_key(
         user: PublicKey,
         kind: &str,
-        manner: Manner,
+        behavior: Behavior,
         name: Option<&str>,
     ) -> Self {
         let (host, public) = key(kind);
-        let certificate = name.map(|name| certified(&public, name));
+        let certificate = name.map(|name| host_certificate(&public, name));
         let (certificates, host_key) = match certificate {
             Some((certificate, signer)) => (vec![certificate], signer),
             None => (Vec::new(), public.to_openssh().unwrap()),
@@ -122,9 +121,9 @@ impl SshServer {
         let counted = tunnels.clone();
         let task = tokio::spawn(async move {
             while let Ok((stream, _)) = listener.accept().await {
-                let guest = Guest {
+                let guest = ClientHandler {
                     user: user.clone(),
-                    manner,
+                    behavior,
                     channel: None,
                     tunnels: counted.clone(),
                 };
@@ -144,20 +143,20 @@ impl SshServer {
         }
     }
 
-    /// How many connections led on from here.
+    /// The number of connections that the server has forwarded.
     pub(crate) fn tunnels(&self) -> usize {
         self.tunnels.load(Ordering::SeqCst)
     }
 }
 
-struct Guest {
+struct ClientHandler {
     user: PublicKey,
-    manner: Manner,
+    behavior: Behavior,
     channel: Option<Channel<Msg>>,
     tunnels: Arc<AtomicUsize>,
 }
 
-impl Handler for Guest {
+impl Handler for ClientHandler {
     type Error = russh::Error;
 
     async fn auth_password(&mut self, _: &str, password: &str) -> Result<Auth, Self::Error> {
@@ -213,12 +212,12 @@ impl Handler for Guest {
     ) -> Result<(), Self::Error> {
         let command = String::from_utf8(command.to_vec()).unwrap();
         let channel = self.channel.take().unwrap();
-        if self.manner == Manner::Refuses {
+        if self.behavior == Behavior::RejectsCommands {
             return session.channel_failure(id);
         }
         session.channel_success(id)?;
-        if self.manner != Manner::Fair {
-            let floods = self.manner == Manner::Floods;
+        if self.behavior != Behavior::Normal {
+            let floods = self.behavior == Behavior::Floods;
             tokio::spawn(async move {
                 let (mut read, write) = channel.split();
                 tokio::spawn(async move { while read.wait().await.is_some() {} });
@@ -252,7 +251,7 @@ impl Handler for Guest {
             let feed = tokio::spawn(async move {
                 while let Some(message) = read.wait().await {
                     match message {
-                        // What it no longer reads it needs no more.
+                        // The command may already have closed its input.
                         ChannelMsg::Data { data } => drop(input.write_all(&data).await),
                         ChannelMsg::Eof | ChannelMsg::Close => break,
                         _ => {}
@@ -265,10 +264,10 @@ impl Handler for Guest {
             {
                 let _ = write.data(&chunk[..count]).await;
             }
-            let mut words = Vec::new();
-            let _ = errors.read_to_end(&mut words).await;
-            if !words.is_empty() {
-                let _ = write.extended_data(1, &words[..]).await;
+            let mut stderr = Vec::new();
+            let _ = errors.read_to_end(&mut stderr).await;
+            if !stderr.is_empty() {
+                let _ = write.extended_data(1, &stderr[..]).await;
             }
             let status = child.wait().await.unwrap().code().unwrap_or(255);
             let _ = write.exit_status(u32::try_from(status).unwrap()).await;

@@ -5,7 +5,7 @@ use std::{collections::BTreeMap, sync::Arc};
 use ashlar_port::{ProviderDiag, SecretString};
 use ashlar_value::{Type, Value, convert};
 
-use super::{INVALID, at};
+use super::{INVALID, attribute_error};
 
 /// The arguments that have not been read yet. A null argument counts as absent.
 pub(super) struct Arguments<'a> {
@@ -29,7 +29,7 @@ impl<'a> Arguments<'a> {
     pub(super) fn error(&self, name: &str, problem: &str) -> ProviderDiag {
         let (name, backend) = (format!("{}{name}", self.prefix), self.backend);
         let detail = format!("The argument {name:?} of backend {backend:?} {problem}.");
-        at("config", INVALID, detail)
+        attribute_error("config", INVALID, detail)
     }
 
     fn take<T>(

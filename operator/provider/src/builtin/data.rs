@@ -1,0 +1,163 @@
+//! The schema, plan and apply of the `terraform_data` resource.
+
+use std::{collections::BTreeMap, sync::LazyLock};
+
+use ashlar_value::{
+    Type, Value, ops,
+    schema::{IdentitySchema, Schema},
+};
+
+use super::common::{attribute, get, schema};
+
+pub(super) fn data_schema() -> Schema {
+    let identity = IdentitySchema {
+        version: 0,
+        attributes: BTreeMap::from([("id".into(), (Type::String, true))]),
+    };
+    Schema {
+        identity: Some(identity),
+        ..schema([
+            ("id", attribute(Type::String, |it| it.computed = true)),
+            ("input", attribute(Type::Dynamic, |it| it.optional = true)),
+            ("output", attribute(Type::Dynamic, |it| it.computed = true)),
+            (
+                "triggers_replace",
+                attribute(Type::Dynamic, |it| it.optional = true),
+            ),
+        ])
+    }
+}
+
+/// The type of a `terraform_data` object.
+pub(super) static DATA_TYPE: LazyLock<Type> = LazyLock::new(|| data_schema().block.ty());
+
+/// The ID of a planned object. All objects share its refinement.
+static UNKNOWN_ID: LazyLock<Value> = LazyLock::new(|| ops::refine_not_null(Value::unknown(Type::String)));
+
+/// Returns `object` with some attributes replaced. It shares the other values and the attribute names.
+fn with_attributes<const N: usize>(object: &Value, changes: [(&str, Option<Value>); N]) -> Value {
+    let is_changed = changes.iter().any(|(_, value)| value.is_some());
+    let Some(attributes) = object.as_entries().filter(|_| is_changed) else {
+        return object.clone();
+    };
+    let mut attributes = attributes.clone();
+    for (name, value) in changes {
+        if let Some((attribute, value)) = attributes.get_mut(name).zip(value) {
+            *attribute = value;
+        }
+    }
+    Value::object_of(attributes)
+}
+
+/// The planned state, and whether the instance must be replaced.
+pub(super) fn plan_data(prior: &Value, proposed: &Value) -> (Value, bool) {
+    if proposed.as_entries().is_none() {
+        return (proposed.clone(), false);
+    }
+    let input = get(proposed, "input");
+    let replaced = !prior.is_null() && get(prior, "triggers_replace") != get(proposed, "triggers_replace");
+    let is_new = prior.is_null() || replaced;
+    let output = if is_new && input.is_null() {
+        // A null input gives a null output, which is known at plan time.
+        Some(input)
+    } else {
+        (is_new || get(prior, "input") != input).then(|| Value::unknown(input.ty()))
+    };
+    let id = is_new.then(|| UNKNOWN_ID.clone());
+    (
+        with_attributes(proposed, [("id", id), ("output", output)]),
+        replaced,
+    )
+}
+
+pub(super) fn apply_data(planned: &Value, uuids: &dyn Fn() -> String) -> Value {
+    let is_unknown = |name| !get(planned, name).is_known();
+    let id = is_unknown("id").then(|| Value::string(uuids()));
+    let output = is_unknown("output").then(|| get(planned, "input"));
+    with_attributes(planned, [("id", id), ("output", output)])
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    const ID: &str = "00000000-0000-4000-8000-000000000001";
+
+    fn object(id: Value, input: Value, output: Value, triggers: Value) -> Value {
+        Value::object([
+            ("id", id),
+            ("input", input),
+            ("output", output),
+            ("triggers_replace", triggers),
+        ])
+    }
+
+    fn null() -> Value {
+        Value::null(Type::Dynamic)
+    }
+
+    /// Checks the plan, and returns the applied state.
+    fn check(prior: &Value, proposed: &Value, planned: &Value, replaced: bool) -> Value {
+        let got = plan_data(prior, proposed);
+        assert!(got.0 == *planned && got.1 == replaced, "unexpected plan");
+        apply_data(planned, &|| ID.to_owned())
+    }
+
+    #[test]
+    fn an_unchanged_object_is_shared() {
+        let text = Value::string("a");
+        let object = object(Value::string(ID), text.clone(), text, null());
+        let (planned, _) = plan_data(&object, &object);
+        for result in [planned, apply_data(&object, &|| ID.to_owned())] {
+            assert!(std::ptr::eq(
+                result.as_entries().unwrap(),
+                object.as_entries().unwrap()
+            ));
+        }
+    }
+
+    #[test]
+    fn plans_and_applies_the_lifecycle() {
+        let absent = Value::null(DATA_TYPE.clone());
+        let (a, b, one) = (Value::string("a"), Value::string("b"), Value::string("1"));
+        let id = Value::string(ID);
+        let no_id = Value::null(Type::String);
+        // Create.
+        let proposed = object(no_id.clone(), a.clone(), null(), null());
+        let planned = object(
+            UNKNOWN_ID.clone(),
+            a.clone(),
+            Value::unknown(Type::String),
+            null(),
+        );
+        let created = check(&absent, &proposed, &planned, false);
+        assert!(created == object(id.clone(), a.clone(), a.clone(), null()));
+        // No change.
+        assert!(check(&created, &created, &created, false) == created);
+        // A changed input updates the object.
+        let proposed = object(id.clone(), b.clone(), a.clone(), null());
+        let planned = object(id.clone(), b.clone(), Value::unknown(Type::String), null());
+        let changed = check(&created, &proposed, &planned, false);
+        assert!(changed == object(id.clone(), b.clone(), b.clone(), null()));
+        // A changed trigger replaces it.
+        let proposed = object(id.clone(), b.clone(), b.clone(), one.clone());
+        let planned = object(
+            UNKNOWN_ID.clone(),
+            b.clone(),
+            Value::unknown(Type::String),
+            one.clone(),
+        );
+        check(&changed, &proposed, &planned, true);
+        // A trigger also changes if only its type does.
+        let number = Value::number(1_i64);
+        let with = |trigger: Value| object(id.clone(), null(), null(), trigger);
+        assert!(plan_data(&with(one), &with(number)).1);
+        // Without input.
+        let proposed = object(no_id, null(), null(), null());
+        let planned = object(UNKNOWN_ID.clone(), null(), null(), null());
+        check(&absent, &proposed, &planned, false);
+        // Delete.
+        assert!(plan_data(&created, &absent) == (absent.clone(), false));
+        assert!(apply_data(&absent, &|| ID.to_owned()) == absent);
+    }
+}

@@ -1,0 +1,90 @@
+//! Imports a `terraform_data` resource, or moves a `null_resource` to one.
+//!
+//! Behavior reference: Terraform 1.15.5 `internal/builtin/providers/terraform/resource_data.go`.
+
+use std::{collections::BTreeMap, sync::Arc};
+
+use ashlar_port::{ImportRequest, Imported, ImportedObject, MoveRequest, MovedObject, ProviderDiag};
+use ashlar_value::{Data, Type, Value, json};
+
+use super::common::{check_resource_type, error};
+
+/// Converts the state of a `null_resource`. Its `triggers` become `triggers_replace`.
+pub(super) fn move_state(request: &MoveRequest<'_>) -> Result<MovedObject, ProviderDiag> {
+    check_resource_type(request.kind).map_or(Ok(()), Err)?;
+    // Ignore the host, which differs for mirrors and forks.
+    let problem = if !request.source_provider.ends_with("/hashicorp/null") {
+        Some("Unsupported source provider for move operation")
+    } else if request.source_kind != "null_resource" {
+        Some("Unsupported source resource type for move operation")
+    } else {
+        None
+    };
+    if let Some(summary) = problem {
+        let detail = format!(
+            "Only null_resource from hashicorp/null can be moved to terraform_data. The source is {} from \
+             {}.",
+            request.source_kind, request.source_provider
+        );
+        return Err(error(summary, detail));
+    }
+    let ty = Type::object([
+        (Arc::from("id"), Type::String),
+        (Arc::from("triggers"), Type::map(Type::String)),
+    ]);
+    let value = json::decode(request.json, &ty).map_err(|cause| {
+        let detail = format!(
+            "Failed to decode the state of the null_resource: {}.",
+            cause.message
+        );
+        error("Invalid stored object", detail)
+    })?;
+    let Data::Object(attributes) = value.data() else {
+        let detail = "The state of the null_resource is null.";
+        return Err(error("Invalid stored object", detail));
+    };
+    let id = value.attr("id").unwrap_or_else(|| Value::null(Type::String));
+    // Configurations write triggers as an object literal, which would not equal a stored map.
+    let triggers = match attributes.get("triggers").map(Value::data) {
+        Some(Data::Map(_, entries)) => Value::object_of(BTreeMap::clone(entries)),
+        _ => Value::null(Type::Dynamic),
+    };
+    Ok(MovedObject {
+        state: Some(object(id, triggers)),
+        private: Vec::new(),
+        identity: None,
+    })
+}
+
+/// Imports any ID, as an object whose other attributes are null.
+pub(super) fn import(request: &ImportRequest<'_>) -> Result<ImportedObject, ProviderDiag> {
+    check_resource_type(request.kind).map_or(Ok(()), Err)?;
+    let id = match request.of {
+        Imported::Id(id) => Value::string(id),
+        Imported::Identity(identity) => match identity.data() {
+            Data::Object(attributes) => attributes.get("id").cloned().unwrap_or_else(Value::dynamic),
+            _ => {
+                return Err(error(
+                    "Invalid identity",
+                    "The identity of a terraform_data resource must be an object with an id attribute.",
+                ));
+            }
+        },
+    };
+    Ok(ImportedObject {
+        kind: request.kind.to_owned(),
+        state: Some(object(id, Value::null(Type::Dynamic))),
+        private: Vec::new(),
+        identity: None,
+    })
+}
+
+fn object(id: Value, triggers_replace: Value) -> Value {
+    let null = || Value::null(Type::Dynamic);
+    Value::object([
+        ("id", id),
+        ("input", null()),
+        ("output", null()),
+        ("triggers_replace", triggers_replace),
+    ])
+}

@@ -1,0 +1,212 @@
+//! The in-process provider `terraform.io/builtin/terraform`: `terraform_data`, `terraform_remote_state` and functions.
+//!
+//! The provider has no side effects. The caller supplies UUIDs and access to remote states.
+//!
+//! Behavior reference: Terraform 1.15.5 `internal/builtin/providers/terraform`.
+
+mod common;
+mod data;
+mod functions;
+mod import;
+mod remote_state;
+
+use std::sync::{Arc, LazyLock};
+
+use ashlar_diag::Diags;
+use ashlar_port::{
+    Answer, Applied, ApplyRequest, Deferred, FunctionFault, ImportRequest, ImportedObject, MoveRequest,
+    MovedObject, Opened, PlanRequest, Planned, Provider, ProviderDiag, Read, ReadDataRequest, ReadRequest,
+    Renewed, States, Told, UpgradeRequest,
+};
+use ashlar_value::{
+    Path, Type, Value, json,
+    schema::{Offered, ProviderSchema, Schema},
+};
+use async_trait::async_trait;
+
+use self::{
+    common::{attribute, check_resource_type, error, failure, get, schema},
+    data::{DATA_TYPE, apply_data, data_schema, plan_data},
+};
+use crate::proto::empty;
+
+/// Generates a random UUID, in lowercase with dashes.
+pub type UuidGenerator = Arc<dyn Fn() -> String + Send + Sync>;
+
+/// The built-in `terraform` provider.
+pub struct Builtin {
+    uuids: UuidGenerator,
+    states: Arc<dyn States>,
+}
+
+impl Builtin {
+    /// Creates the provider. `uuids` generates resource IDs, and `states` reads the outputs of remote states.
+    pub fn new(uuids: UuidGenerator, states: Arc<dyn States>) -> Self {
+        Self { uuids, states }
+    }
+
+    /// Returns the provider's schema.
+    pub fn provider_schema() -> Arc<ProviderSchema> {
+        static SCHEMA: LazyLock<Arc<ProviderSchema>> = LazyLock::new(|| {
+            Arc::new(ProviderSchema {
+                resources: Offered::from([("terraform_data".into(), data_schema())]),
+                data_sources: Offered::from([("terraform_remote_state".into(), remote_state_schema())]),
+                functions: functions::signatures(),
+                move_resource_state: true,
+                ..ProviderSchema::default()
+            })
+        });
+        SCHEMA.clone()
+    }
+}
+
+fn remote_state_schema() -> Schema {
+    schema([
+        ("backend", attribute(Type::String, |it| it.required = true)),
+        ("config", attribute(Type::Dynamic, |it| it.optional = true)),
+        ("defaults", attribute(Type::Dynamic, |it| it.optional = true)),
+        ("outputs", attribute(Type::Dynamic, |it| it.computed = true)),
+        ("workspace", attribute(Type::String, |it| it.optional = true)),
+    ])
+}
+
+/// Returns `value`, with an error if the resource type is unknown.
+fn respond<T>(kind: &str, value: T) -> Answer<T> {
+    let diags = check_resource_type(kind).into_iter().collect();
+    Answer { value, diags }
+}
+
+fn unknown_action(kind: &str) -> ProviderDiag {
+    error(format!("unknown action {kind:?}"), "")
+}
+
+#[async_trait]
+impl Provider for Builtin {
+    async fn schema(&self) -> Result<Arc<ProviderSchema>, Diags> {
+        Ok(Self::provider_schema())
+    }
+
+    fn has_effects(&self) -> bool {
+        false
+    }
+
+    async fn validate_provider(&self, _config: &Value) -> Vec<ProviderDiag> {
+        Vec::new()
+    }
+
+    async fn configure(&self, _config: &Value, _: bool) -> Vec<ProviderDiag> {
+        Vec::new()
+    }
+
+    async fn validate_resource(&self, kind: &str, config: &Value) -> Vec<ProviderDiag> {
+        if let Some(diag) = check_resource_type(kind) {
+            return vec![diag];
+        }
+        ["id", "output"]
+            .into_iter()
+            .filter(|name| !config.is_null() && !get(config, name).is_null())
+            .map(|name| error(format!("{name:?} attribute is read-only"), ""))
+            .collect()
+    }
+
+    async fn validate_data(&self, _kind: &str, config: &Value) -> Vec<ProviderDiag> {
+        remote_state::validate(config)
+    }
+
+    async fn validate_ephemeral(&self, kind: &str, _config: &Value) -> Vec<ProviderDiag> {
+        check_resource_type(kind).into_iter().collect()
+    }
+
+    async fn open_ephemeral(&self, kind: &str, _config: &Value, _: bool) -> Answer<Opened> {
+        respond(kind, empty::OPEN)
+    }
+
+    async fn renew_ephemeral(&self, kind: &str, _private: &[u8]) -> Answer<Renewed> {
+        respond(kind, Renewed::default())
+    }
+
+    async fn close_ephemeral(&self, kind: &str, _private: &[u8]) -> Vec<ProviderDiag> {
+        check_resource_type(kind).into_iter().collect()
+    }
+
+    async fn validate_action(&self, kind: &str, _config: &Value) -> Vec<ProviderDiag> {
+        vec![unknown_action(kind)]
+    }
+
+    async fn plan_action(&self, kind: &str, _config: &Value) -> Answer<Option<Deferred>> {
+        failure(unknown_action(kind))
+    }
+
+    async fn invoke_action(&self, kind: &str, _config: &Value, _on_progress: Told<'_>) -> Vec<ProviderDiag> {
+        vec![unknown_action(kind)]
+    }
+
+    async fn upgrade_state(&self, request: UpgradeRequest<'_>) -> Answer<Option<Value>> {
+        if let Some(diag) = check_resource_type(request.kind) {
+            return failure(diag);
+        }
+        match json::decode(request.json, &DATA_TYPE) {
+            Ok(value) => Answer::ok(Some(value)),
+            Err(cause) => {
+                let detail = format!(
+                    "Failed to decode the state of this terraform_data resource: {}.",
+                    cause.message
+                );
+                failure(ProviderDiag {
+                    path: Some(cause.path),
+                    ..error("Invalid stored object", detail)
+                })
+            }
+        }
+    }
+
+    async fn upgrade_identity(&self, _request: UpgradeRequest<'_>) -> Answer<Option<Value>> {
+        let detail =
+            "terraform_data has only one identity schema version, so its identity cannot be upgraded.";
+        failure(error("Identity cannot be upgraded", detail))
+    }
+
+    async fn move_state(&self, request: MoveRequest<'_>) -> Answer<MovedObject> {
+        import::move_state(&request).map_or_else(failure, Answer::ok)
+    }
+
+    async fn import(&self, request: ImportRequest<'_>) -> Answer<(Vec<ImportedObject>, Option<Deferred>)> {
+        import::import(&request).map_or_else(failure, |object| Answer::ok((vec![object], None)))
+    }
+
+    async fn read(&self, request: ReadRequest<'_>) -> Answer<Read> {
+        let state = Some(request.current.clone());
+        respond(request.kind, Read { state, ..empty::READ })
+    }
+
+    async fn plan(&self, request: PlanRequest<'_>) -> Answer<Planned> {
+        let (state, replaced) = plan_data(request.prior, request.proposed);
+        let trigger = replaced.then(|| Path::root().attr("triggers_replace"));
+        let planned = Planned {
+            state: Some(state),
+            requires_replace: trigger.into_iter().collect(),
+            ..empty::PLAN
+        };
+        respond(request.kind, planned)
+    }
+
+    async fn apply(&self, request: ApplyRequest<'_>) -> Answer<Applied> {
+        let applied = Applied {
+            state: Some(apply_data(request.planned, &*self.uuids)),
+            ..empty::APPLY
+        };
+        respond(request.kind, applied)
+    }
+
+    async fn read_data(&self, request: ReadDataRequest<'_>) -> Answer<(Option<Value>, Option<Deferred>)> {
+        remote_state::read(request.config, &*self.states).await
+    }
+
+    async fn call_function(&self, name: &str, args: &[Value]) -> Result<Value, FunctionFault> {
+        functions::call(name, args)
+    }
+
+    async fn stop(&self) {}
+
+    async fn close(&self) {}
+}

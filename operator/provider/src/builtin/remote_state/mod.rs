@@ -1,0 +1,336 @@
+//! `terraform_remote_state`: the root outputs of another state.
+//!
+//! The caller's [`States`] decides which states are readable and which outputs are sensitive.
+//!
+//! Behavior reference: Terraform 1.15.5 `internal/builtin/providers/terraform/data_source_state.go`,
+//! `internal/backend/local` and `internal/backend/remote-state/kubernetes`.
+
+mod arguments;
+mod http;
+mod s3;
+
+use std::{collections::BTreeMap, sync::Arc};
+
+use ashlar_port::{Answer, ClusterAccess, Deferred, ProviderDiag, StatePlace, States};
+use ashlar_value::{Data, Path, Type, Value};
+
+use self::arguments::Arguments;
+use super::common::{error, failure, get};
+
+const INVALID: &str = "Invalid backend configuration";
+const DEFAULT_WORKSPACE: &str = "default";
+
+/// Validates the arguments that are already known, without reading the state.
+pub(super) fn validate(config: &Value) -> Vec<ProviderDiag> {
+    let is_final = get(config, "backend").is_known() && get(config, "config").is_wholly_known();
+    let backend = object_argument(config, "config", INVALID)
+        .and_then(|_| is_final.then(|| location(config)).transpose());
+    let defaults = object_argument(config, "defaults", "Invalid default values");
+    backend.err().into_iter().chain(defaults.err()).collect()
+}
+
+/// Returns an argument that must be an object or a map. A value whose type is not known yet is accepted.
+fn object_argument(config: &Value, name: &str, summary: &str) -> Result<Value, ProviderDiag> {
+    let value = get(config, name);
+    match value.ty() {
+        Type::Object(_) | Type::Map(_) | Type::Dynamic => Ok(value),
+        _ => Err(attribute_error(
+            name,
+            summary,
+            format!("The {name} argument must be an object."),
+        )),
+    }
+}
+
+fn attribute_error(name: &str, summary: &str, detail: impl Into<String>) -> ProviderDiag {
+    ProviderDiag {
+        path: Some(Path::root().attr(name)),
+        ..error(summary, detail)
+    }
+}
+
+/// Decodes the location of the state from the `backend` and `config` arguments.
+fn location(config: &Value) -> Result<StatePlace, ProviderDiag> {
+    let backend = get(config, "backend");
+    let arguments = object_argument(config, "config", INVALID)?;
+    let backend = backend.as_str().map_or("", |name| &**name);
+    let supported: &[&str] = match backend {
+        "local" => &["path", "workspace_dir"],
+        "kubernetes" => &["secret_suffix", "namespace", "config_path", "config_context"],
+        "s3" => return s3::decode(Arguments::new(backend, &arguments)).map(|s3| StatePlace::S3(s3.into())),
+        "http" => {
+            return http::decode(Arguments::new(backend, &arguments))
+                .map(|http| StatePlace::Http(http.into()));
+        }
+        other => {
+            let detail = format!(
+                "terraform_remote_state does not support backend {other:?}. Use \"local\", \
+                 \"kubernetes\", \"s3\" or \"http\", or pass the values as input variables."
+            );
+            return Err(attribute_error("backend", INVALID, detail));
+        }
+    };
+    let mut strings: BTreeMap<&str, String> = BTreeMap::new();
+    let mut access = ClusterAccess::default();
+    for (name, value) in arguments.as_entries().into_iter().flatten() {
+        if backend == "kubernetes" && decode_non_string_argument(name, value, &mut access)? {
+            continue;
+        }
+        let Some(name) = supported.iter().copied().find(|supported| *supported == &**name) else {
+            if value.is_null() {
+                continue;
+            }
+            let detail = format!(
+                "The argument {:?} is not supported for backend {backend:?}. Supported arguments: {}.",
+                &**name,
+                supported.join(", ")
+            );
+            return Err(attribute_error("config", INVALID, detail));
+        };
+        match value.as_str() {
+            Some(text) if !text.is_empty() => {
+                strings.insert(name, text.to_string());
+            }
+            _ if value.is_null() => {}
+            Some(_) if backend == "local" => {
+                let noun = if name == "path" {
+                    "state file"
+                } else {
+                    "workspace directory"
+                };
+                let summary = format!("Invalid local {noun} path");
+                return Err(attribute_error(
+                    name,
+                    &summary,
+                    format!("The argument {name:?} must not be empty."),
+                ));
+            }
+            _ => {
+                let detail =
+                    format!("The argument {name:?} of backend {backend:?} must be a non-empty string.");
+                return Err(attribute_error("config", INVALID, detail));
+            }
+        }
+    }
+    if backend == "local" {
+        return Ok(StatePlace::Local {
+            path: strings.remove("path"),
+            workspace_folder: strings.remove("workspace_dir"),
+        });
+    }
+    let Some(suffix) = strings.remove("secret_suffix") else {
+        let detail = "The argument \"secret_suffix\" is required. Set it to the last part of the state Secret's \
+             name.";
+        return Err(attribute_error("config", INVALID, detail));
+    };
+    access.config_path = strings.remove("config_path");
+    access.context = strings.remove("config_context");
+    Ok(StatePlace::Kubernetes {
+        namespace: strings.remove("namespace"),
+        suffix,
+        access,
+    })
+}
+
+/// Decodes a `kubernetes` backend argument that is not a string. Returns false for all other arguments.
+fn decode_non_string_argument(
+    name: &str,
+    value: &Value,
+    access: &mut ClusterAccess,
+) -> Result<bool, ProviderDiag> {
+    let wrong_type = |expected: &str| {
+        let detail = format!("The argument {name:?} of backend \"kubernetes\" must be {expected}.");
+        attribute_error("config", INVALID, detail)
+    };
+    match name {
+        // `labels` affects only writes, and Terraform also ignores `load_config_file`.
+        "labels" | "load_config_file" => {}
+        "config_paths" | "in_cluster_config" if value.is_null() => {}
+        "in_cluster_config" => {
+            access.in_cluster = Some(value.as_bool().ok_or_else(|| wrong_type("true or false"))?)
+        }
+        "config_paths" => {
+            let (Data::List(_, items) | Data::Tuple(items)) = value.data() else {
+                return Err(wrong_type("a list of strings"));
+            };
+            let text = |item: &Value| item.as_str().map(|text| text.to_string());
+            let strings: Option<Vec<String>> = items.iter().map(text).collect();
+            access.config_paths = strings.ok_or_else(|| wrong_type("a list of strings"))?;
+        }
+        _ => return Ok(false),
+    }
+    Ok(true)
+}
+
+pub(super) async fn read(config: &Value, states: &dyn States) -> Answer<(Option<Value>, Option<Deferred>)> {
+    match try_read(config, states).await {
+        Ok(value) => Answer::ok((Some(value), None)),
+        Err(diag) => failure(diag),
+    }
+}
+
+async fn try_read(config: &Value, states: &dyn States) -> Result<Value, ProviderDiag> {
+    let location = location(config)?;
+    let workspace = get(config, "workspace");
+    let workspace = workspace.as_str().map_or(DEFAULT_WORKSPACE, |name| &**name);
+    let stored = states
+        .outputs(&location, workspace)
+        .await
+        .map_err(|reason| attribute_error("backend", "Error loading state error", reason))?;
+    let Some(stored) = stored else {
+        let detail = format!(
+            "The backend has no state for workspace {workspace:?}. Check the workspace and config \
+             arguments."
+        );
+        return Err(attribute_error(
+            "workspace",
+            "Unable to find remote state",
+            detail,
+        ));
+    };
+    let defaults = get(config, "defaults");
+    let mut outputs: BTreeMap<Arc<str>, Value> = BTreeMap::new();
+    for (name, value) in defaults.as_entries().into_iter().flatten() {
+        outputs.insert(name.clone(), value.clone());
+    }
+    outputs.extend(stored);
+    let mut read = config.as_entries().cloned().unwrap_or_default();
+    read.insert("outputs".into(), Value::object_of(outputs));
+    Ok(Value::object_of(read))
+}
+
+#[cfg(test)]
+mod tests {
+    use async_trait::async_trait;
+
+    use super::*;
+
+    /// One state with one output.
+    struct SingleState;
+
+    #[async_trait]
+    impl States for SingleState {
+        async fn outputs(
+            &self,
+            location: &StatePlace,
+            workspace: &str,
+        ) -> Result<Option<BTreeMap<Arc<str>, Value>>, String> {
+            let existing = StatePlace::Local {
+                path: Some("there".to_owned()),
+                workspace_folder: None,
+            };
+            if *location != existing {
+                return Err("It cannot be read.".to_owned());
+            }
+            let outputs = BTreeMap::from([("o".into(), Value::string("stored"))]);
+            Ok((workspace == DEFAULT_WORKSPACE).then_some(outputs))
+        }
+    }
+
+    fn null() -> Value {
+        Value::null(Type::Dynamic)
+    }
+
+    fn config(backend: &str, arguments: Value, defaults: Value, workspace: Value) -> Value {
+        Value::object([
+            ("backend", Value::string(backend)),
+            ("config", arguments),
+            ("defaults", defaults),
+            ("outputs", null()),
+            ("workspace", workspace),
+        ])
+    }
+
+    fn local(path: &str) -> Value {
+        Value::object([("path", Value::string(path))])
+    }
+
+    async fn check(config: &Value, expected: Result<Value, &str>) {
+        let response = read(config, &SingleState).await;
+        match expected {
+            Ok(outputs) => {
+                assert!(response.diags.is_empty(), "{:?}", response.diags);
+                assert!(get(&response.value.0.unwrap(), "outputs") == outputs);
+            }
+            Err(summary) => assert_eq!(response.diags[0].summary, summary),
+        }
+    }
+
+    #[tokio::test]
+    async fn outputs_win_over_defaults() {
+        let defaults = Value::object([("o", Value::string("default")), ("d", Value::string("default"))]);
+        let both = Value::object([("o", Value::string("stored")), ("d", Value::string("default"))]);
+        check(&config("local", local("there"), defaults, null()), Ok(both)).await;
+        let alone = Value::object([("o", Value::string("stored"))]);
+        check(&config("local", local("there"), null(), null()), Ok(alone)).await;
+    }
+
+    #[tokio::test]
+    async fn unreadable_state_is_an_error() {
+        let blue = Value::string("blue");
+        check(
+            &config("local", local("there"), null(), blue),
+            Err("Unable to find remote state"),
+        )
+        .await;
+        check(
+            &config("local", local("elsewhere"), null(), null()),
+            Err("Error loading state error"),
+        )
+        .await;
+        for (backend, arguments) in [
+            ("gcs", null()),
+            ("s3", null()),
+            ("local", Value::string("x")),
+            ("kubernetes", null()),
+            (
+                "kubernetes",
+                Value::object([
+                    ("host", Value::string("x")),
+                    ("secret_suffix", Value::string("s")),
+                ]),
+            ),
+        ] {
+            check(&config(backend, arguments, null(), null()), Err(INVALID)).await;
+        }
+        let empty = config("local", local(""), null(), null());
+        check(&empty, Err("Invalid local state file path")).await;
+    }
+
+    #[test]
+    fn decodes_cluster_access() {
+        let arguments = Value::object([
+            ("secret_suffix", Value::string("s")),
+            ("labels", Value::object([("a", Value::string("b"))])),
+            ("config_path", Value::string("~/k")),
+            ("config_paths", Value::tuple(vec![Value::string("x")])),
+            ("config_context", Value::string("c")),
+            ("in_cluster_config", Value::bool(false)),
+        ]);
+        let actual = location(&config("kubernetes", arguments, null(), null())).unwrap();
+        let expected = StatePlace::Kubernetes {
+            namespace: None,
+            suffix: "s".to_owned(),
+            access: ClusterAccess {
+                config_path: Some("~/k".to_owned()),
+                config_paths: vec!["x".to_owned()],
+                context: Some("c".to_owned()),
+                in_cluster: Some(false),
+            },
+        };
+        assert_eq!(actual, expected);
+        let invalid = Value::object([
+            ("secret_suffix", Value::string("s")),
+            ("config_paths", Value::string("x")),
+        ]);
+        assert!(location(&config("kubernetes", invalid, null(), null())).is_err());
+    }
+
+    #[test]
+    fn validation_accepts_unknown_arguments() {
+        let unknown = Value::object([("path", Value::unknown(Type::String))]);
+        assert!(validate(&config("local", unknown, null(), null())).is_empty());
+        let actual = validate(&config("s3", null(), Value::string("x"), null()));
+        assert_eq!(actual.len(), 2);
+    }
+}

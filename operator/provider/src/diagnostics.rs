@@ -1,0 +1,89 @@
+//! Creates and converts the diagnostics of failed provider calls.
+
+use std::error::Error;
+
+use ashlar_diag::{Diag, Diags, Severity};
+use ashlar_port::{CallFault, FunctionFault, ProviderDiag};
+
+use crate::proto::wire::truncate;
+
+const MAX_ERROR_DETAIL_BYTES: usize = 16 << 10;
+
+/// The result of a provider call. On failure, at least one of the diagnostics is an error.
+pub(crate) type CallResult<T> = Result<T, Vec<ProviderDiag>>;
+
+/// Creates an error for a call that may have reached the plugin, so its outcome is unknown.
+pub(crate) fn error(summary: impl Into<String>, detail: impl Into<String>) -> ProviderDiag {
+    call_error(CallFault::NotHeard, summary, detail)
+}
+
+/// Creates an error for a call that certainly did not reach the plugin.
+pub(crate) fn not_sent(summary: impl Into<String>, detail: impl Into<String>) -> ProviderDiag {
+    call_error(CallFault::NotAsked, summary, detail)
+}
+
+/// Converts the failure of a prerequisite, such as the schema request, into that of a call that was never sent.
+pub(crate) fn mark_not_sent(mut diags: Vec<ProviderDiag>) -> Vec<ProviderDiag> {
+    for diag in &mut diags {
+        diag.fault = diag.fault.and(Some(CallFault::NotAsked));
+    }
+    diags
+}
+
+pub(crate) fn call_error(
+    fault: CallFault,
+    summary: impl Into<String>,
+    detail: impl Into<String>,
+) -> ProviderDiag {
+    ProviderDiag {
+        fault: Some(fault),
+        severity: Severity::Error,
+        summary: summary.into(),
+        // The detail can include text from the plugin.
+        detail: truncate(detail.into(), MAX_ERROR_DETAIL_BYTES),
+        path: None,
+    }
+}
+
+/// Reports a failure of the plugin itself, as opposed to a failure of the requested operation.
+pub(crate) fn plugin_error(detail: String) -> Vec<ProviderDiag> {
+    vec![error("Plugin error", detail)]
+}
+
+/// Formats an error with its chain of sources.
+pub(crate) fn error_chain(error: &dyn Error) -> String {
+    let mut text = error.to_string();
+    let mut next = error.source();
+    while let Some(source) = next {
+        text.push_str(": ");
+        text.push_str(&source.to_string());
+        next = source.source();
+    }
+    text
+}
+
+pub(crate) fn to_function_error(diags: &[ProviderDiag]) -> FunctionFault {
+    let messages = diags.iter().map(|diag| match &*diag.detail {
+        "" => diag.summary.clone(),
+        detail => format!("{}: {detail}", diag.summary),
+    });
+    FunctionFault {
+        argument: None,
+        message: messages.collect::<Vec<_>>().join("; "),
+    }
+}
+
+/// Converts provider diagnostics to diagnostics without a source range.
+pub(crate) fn to_diags(diags: Vec<ProviderDiag>) -> Diags {
+    diags
+        .into_iter()
+        .map(|diag| Diag {
+            severity: diag.severity,
+            ..Diag::error(diag.summary, diag.detail)
+        })
+        .collect()
+}
+
+pub(crate) fn has_errors(diags: &[ProviderDiag]) -> bool {
+    diags.iter().any(|diag| diag.severity == Severity::Error)
+}

@@ -1,0 +1,75 @@
+//! The `ashlar launch` subcommand, which enters the sandbox and then executes a provider or a `local-exec` command.
+//!
+//! It runs in its own single-threaded process. A sandboxed program can read the system's libraries and certificates,
+//! its own package and the paths in the request. It can write only to the request's writable paths. The operator's
+//! token and the directories of other Workspaces are inaccessible. Unix and TCP connections are not restricted, because
+//! a provider must reach its API.
+
+pub(crate) mod executable;
+mod supervisor;
+
+use std::{
+    ffi::{OsStr, OsString},
+    os::unix::{ffi::OsStrExt, process::CommandExt},
+    process::Command,
+};
+
+use rustix::process::Pid;
+
+use crate::sandbox::{
+    LaunchRequest, PROGRAM_VARIABLE_PREFIX, cgroup, disable_core_dumps, os, program_variable,
+};
+
+#[doc(hidden)]
+pub use crate::sandbox::SandboxMode as Fence;
+pub use crate::sandbox::{LaunchError, SandboxMode};
+
+/// Enters the sandbox and executes the program. Returns only on failure.
+///
+/// `arguments` are those that follow `launch`. The program inherits the environment, the standard streams and the
+/// working directory.
+pub fn run(arguments: impl IntoIterator<Item = OsString>) -> LaunchError {
+    let arguments: Vec<OsString> = arguments.into_iter().collect();
+    let prefix_length = std::env::args_os().count().saturating_sub(arguments.len());
+    let request = match LaunchRequest::parse(arguments) {
+        Ok(request) => request,
+        Err(error) => return error,
+    };
+    if request.is_supervised {
+        let launcher_arguments = std::env::args_os().take(prefix_length).skip(1).collect();
+        return supervisor::run(request, launcher_arguments);
+    }
+    if let Err(error) = prepare(&request) {
+        return error;
+    }
+    let mut command = Command::new(&request.binary);
+    command.args(&request.arguments);
+    for (name, value) in std::env::vars_os() {
+        if let Some(original) = name.as_bytes().strip_prefix(PROGRAM_VARIABLE_PREFIX.as_bytes()) {
+            command.env(OsStr::from_bytes(original), value).env_remove(&name);
+        }
+    }
+    let search_path =
+        std::env::var_os(program_variable("PATH".as_ref())).or_else(|| std::env::var_os("PATH"));
+    let error = executable::explain(&request.binary, search_path.as_deref(), command.exec());
+    LaunchError::Exec(request.binary, error)
+}
+
+fn prepare(request: &LaunchRequest) -> Result<(), LaunchError> {
+    for directory in &request.join {
+        cgroup::join(directory).map_err(LaunchError::Cgroup)?;
+    }
+    // Changing the user clears the parent-death signal, so it must come first.
+    request.limits.apply().map_err(LaunchError::Bounds)?;
+    os::exit_with_parent().map_err(LaunchError::Limit)?;
+    // The parent may have exited before the signal was set.
+    let parent = Pid::as_raw(rustix::process::getppid());
+    if u32::try_from(parent) != Ok(request.parent) {
+        return Err(LaunchError::Orphan);
+    }
+    if request.mode == SandboxMode::Off {
+        return Ok(());
+    }
+    disable_core_dumps().map_err(LaunchError::Limit)?;
+    os::enter(request)
+}

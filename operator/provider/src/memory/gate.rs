@@ -1,0 +1,260 @@
+//! Delays provider starts while the container lacks the memory for them.
+//!
+//! A start reserves the memory that recent processes of its binary used, because a new process needs time to grow.
+//! Waiting starts poll and hold no lock, so a start whose task is blocked by a provider function cannot block that
+//! function. [`super::rules`] decides which start proceeds. Without a cgroup memory limit, no start waits.
+
+use std::{
+    collections::{BTreeMap, HashMap},
+    path::{Path, PathBuf},
+    sync::{
+        Arc, LazyLock,
+        atomic::{AtomicBool, AtomicU64, Ordering},
+    },
+    time::{Duration, Instant},
+};
+
+use ashlar_diag::Diag;
+use parking_lot::Mutex;
+
+use super::{
+    private_memory,
+    rules::{Decision, Demand, RunId},
+};
+use crate::sandbox::cgroup::{MemoryCgroup, MemoryUsage};
+
+const MAX_WAIT: Duration = Duration::from_secs(5 * 60);
+const POLL_INTERVAL: Duration = Duration::from_millis(50);
+/// After this time a process is assumed to have reached its working size.
+const RESERVATION_PERIOD: Duration = Duration::from_secs(30);
+/// The estimate for a binary that has not been measured. It suffices for the large cloud providers.
+const DEFAULT_ESTIMATE: u64 = 256 << 20;
+const MAX_ESTIMATES: usize = 256;
+
+/// Admits provider starts within the memory limit of one cgroup. All runs in that cgroup share it.
+pub struct MemoryGate {
+    cgroup: Option<MemoryCgroup>,
+    max_wait: Duration,
+    next_id: AtomicU64,
+    state: Mutex<State>,
+}
+
+#[derive(Default)]
+struct State {
+    /// The processes that runs are starting or using.
+    active: BTreeMap<u64, ActiveProcess>,
+    /// The run of each waiting start.
+    waiting: BTreeMap<u64, RunId>,
+    /// The expected private memory of a process, by binary.
+    estimates: HashMap<PathBuf, u64>,
+}
+
+struct ActiveProcess {
+    run: RunId,
+    pid: Option<u32>,
+    reserved: u64,
+    since: Instant,
+}
+
+impl ActiveProcess {
+    /// The reserved memory that the cgroup's usage does not include yet.
+    fn expected_growth(&self) -> u64 {
+        if self.reserved == 0 || self.since.elapsed() >= RESERVATION_PERIOD {
+            return 0;
+        }
+        self.reserved
+            .saturating_sub(self.pid.and_then(private_memory).unwrap_or(0))
+    }
+}
+
+impl State {
+    fn demand(&self, run: RunId, binary: &Path, usage: MemoryUsage) -> Demand {
+        let estimate = match self.estimates.get(binary) {
+            Some(measured) => (*measured).min(usage.limit / 2),
+            None => DEFAULT_ESTIMATE.min(usage.limit / 4),
+        };
+        let growth: u64 = self.active.values().map(ActiveProcess::expected_growth).sum();
+        Demand {
+            run,
+            estimate,
+            committed: usage.used + growth,
+            limit: usage.limit,
+            active: self.active.values().map(|process| process.run).collect(),
+            waiting: self.waiting.values().copied().collect(),
+        }
+    }
+}
+
+impl MemoryGate {
+    /// Creates a gate for the cgroup in `directory`. A start waits for at most `max_wait`.
+    pub fn for_cgroup(directory: PathBuf, max_wait: Duration) -> Arc<Self> {
+        Self::new(Some(MemoryCgroup(directory)), max_wait)
+    }
+
+    /// Returns the gate for the cgroup of this process.
+    pub(crate) fn shared() -> Arc<Self> {
+        static SHARED: LazyLock<Arc<MemoryGate>> =
+            LazyLock::new(|| MemoryGate::new(MemoryCgroup::current(), MAX_WAIT));
+        SHARED.clone()
+    }
+
+    fn new(cgroup: Option<MemoryCgroup>, max_wait: Duration) -> Arc<Self> {
+        Arc::new(Self {
+            cgroup,
+            max_wait,
+            next_id: AtomicU64::new(0),
+            state: Mutex::default(),
+        })
+    }
+
+    /// Returns the number of provider starts that are waiting for memory.
+    pub fn waiting(&self) -> usize {
+        self.state.lock().waiting.len()
+    }
+
+    fn next_id(&self) -> u64 {
+        self.next_id.fetch_add(1, Ordering::Relaxed)
+    }
+}
+
+/// The access of one run to a gate.
+pub(crate) struct RunGate {
+    gate: Arc<MemoryGate>,
+    run: RunId,
+    /// Set after a timeout, so that a run with many starts does not wait once for each.
+    timed_out: AtomicBool,
+}
+
+impl RunGate {
+    pub(crate) fn new(gate: Arc<MemoryGate>) -> Self {
+        Self {
+            run: gate.next_id(),
+            gate,
+            timed_out: AtomicBool::new(false),
+        }
+    }
+
+    /// Waits until a process of `binary` may start. `reclaim` tries to free memory, and returns whether it will.
+    pub(crate) async fn admit(
+        &self,
+        provider: &ashlar_addr::Provider,
+        binary: &Path,
+        reclaim: impl Fn() -> bool,
+    ) -> Result<Admission, Diag> {
+        let admission = self.admission(binary);
+        let since = Instant::now();
+        let mut is_logged = false;
+        loop {
+            let Some(usage) = self.gate.cgroup.as_ref().and_then(MemoryCgroup::usage) else {
+                admission.activate(&mut self.gate.state.lock(), 0);
+                return Ok(admission);
+            };
+            let is_overdue = self.timed_out.load(Ordering::Relaxed) || since.elapsed() >= self.gate.max_wait;
+            // The pool takes its own lock in `reclaim`, so the decision is made in two steps.
+            let needs_memory = self
+                .gate
+                .state
+                .lock()
+                .demand(self.run, binary, usage)
+                .needs_memory();
+            let is_reclaiming = needs_memory && reclaim();
+            {
+                let mut state = self.gate.state.lock();
+                let demand = state.demand(self.run, binary, usage);
+                // If another start took the memory in between, idle processes get their turn at the next poll.
+                let is_reclaiming = is_reclaiming || !needs_memory;
+                match demand.decide(is_reclaiming, is_overdue) {
+                    Decision::Start => {
+                        admission.activate(&mut state, demand.estimate);
+                        drop(state);
+                        return Ok(admission);
+                    }
+                    Decision::Wait => state.waiting.insert(admission.id, self.run),
+                    Decision::Fail => {
+                        self.timed_out.store(true, Ordering::Relaxed);
+                        return Err(insufficient_memory(provider, &demand, self.gate.max_wait));
+                    }
+                };
+            }
+            if !is_reclaiming && !std::mem::replace(&mut is_logged, true) {
+                tracing::info!(provider = %provider.for_display(), "waiting for memory to start a provider");
+            }
+            tokio::time::sleep(POLL_INTERVAL).await;
+        }
+    }
+
+    /// Records that the run uses an existing process, which needs no reservation.
+    pub(crate) fn admit_running(&self, binary: &Path) -> Admission {
+        let admission = self.admission(binary);
+        admission.activate(&mut self.gate.state.lock(), 0);
+        admission
+    }
+
+    fn admission(&self, binary: &Path) -> Admission {
+        Admission {
+            gate: self.gate.clone(),
+            id: self.gate.next_id(),
+            run: self.run,
+            binary: binary.to_owned(),
+        }
+    }
+}
+
+/// The entry of one process in a gate. Dropping it releases the reservation, or the place in the queue.
+pub(crate) struct Admission {
+    gate: Arc<MemoryGate>,
+    id: u64,
+    run: RunId,
+    binary: PathBuf,
+}
+
+impl Admission {
+    fn activate(&self, state: &mut State, reserved: u64) {
+        let process = ActiveProcess {
+            run: self.run,
+            pid: None,
+            reserved,
+            since: Instant::now(),
+        };
+        state.waiting.remove(&self.id);
+        state.active.insert(self.id, process);
+    }
+
+    /// Identifies the process, so that the memory it already uses is not counted twice.
+    pub(crate) fn set_pid(&self, pid: Option<u32>) {
+        if let Some(process) = self.gate.state.lock().active.get_mut(&self.id) {
+            process.pid = pid;
+        }
+    }
+
+    /// Updates the binary's estimate with a measurement. The estimate rises immediately and falls gradually.
+    pub(crate) fn record(&self, bytes: u64) {
+        let estimates = &mut self.gate.state.lock().estimates;
+        if estimates.len() >= MAX_ESTIMATES && !estimates.contains_key(&self.binary) {
+            estimates.clear();
+        }
+        let estimate = estimates.entry(self.binary.clone()).or_default();
+        *estimate = bytes.max((*estimate * 3 + bytes) / 4);
+    }
+}
+
+impl Drop for Admission {
+    fn drop(&mut self) {
+        let mut state = self.gate.state.lock();
+        state.waiting.remove(&self.id);
+        state.active.remove(&self.id);
+    }
+}
+
+fn insufficient_memory(provider: &ashlar_addr::Provider, demand: &Demand, waited: Duration) -> Diag {
+    let detail = format!(
+        "Timed out after {waited:?} waiting for memory to start provider {}. It needs about {} MiB, and {} MiB of \
+         the container's {} MiB are in use or reserved. Raise resources.limits.memory, or lower concurrency.plan \
+         and concurrency.apply.",
+        provider.for_display(),
+        demand.estimate >> 20,
+        demand.committed >> 20,
+        demand.limit >> 20
+    );
+    Diag::error("Insufficient memory to start provider", detail)
+}

@@ -1,0 +1,10 @@
+//! Measures memory use, and delays provider starts while the container lacks memory.
+
+mod gate;
+mod rules;
+mod usage;
+
+pub use gate::MemoryGate;
+pub(crate) use gate::{Admission, RunGate};
+pub use usage::{container_memory_limit, container_memory_percent};
+pub(crate) use usage::{is_under_pressure, private_memory};

@@ -1,0 +1,360 @@
+//! The providers of one run, which are started on demand.
+//!
+//! In the CLI, the process that returned a schema becomes the first instance, so a provider that is used once starts
+//! once. With a pool, processes are taken from it and returned to it.
+
+mod default_kubeconfig;
+mod private_inputs;
+mod schemas;
+mod start;
+
+use std::{
+    collections::BTreeMap,
+    sync::{
+        Arc, OnceLock,
+        atomic::{AtomicBool, Ordering},
+    },
+};
+
+use ashlar_diag::{Diag, Diags};
+use ashlar_port::{Outside, Provider, ProviderDiag, Providers, States};
+use ashlar_value::{Value, schema::ProviderSchema};
+use async_trait::async_trait;
+
+use crate::{
+    builtin::{Builtin, UuidGenerator},
+    diagnostics::{has_errors, to_diags},
+    memory::{MemoryGate, RunGate},
+    pool::{
+        KeepAlive, PoolKey, ValidationCache, WarmPool, config_digest, launch_digest, request_digest, validate,
+    },
+    proto::wire::hash_parts,
+    rpc::{PluginOptions, SidecarConfigDigest},
+    schema::{Binary, BlockType, FileDigest, LoadedSchema, SchemaCache, read_digest},
+    sidecar::{Sidecar, SidecarGuard, SidecarLocks},
+};
+
+pub use self::{default_kubeconfig::DEFAULT_KUBECONFIG, private_inputs::PrivateInputs};
+
+/// Matches no configuration, so that a process that was started for one configuration is not reused for another.
+const UNMATCHED_DIGEST: [u8; 32] = [0; 32];
+
+/// The providers of one run.
+pub struct Plugins {
+    slots: BTreeMap<ashlar_addr::Provider, ProviderSlot>,
+    options: PluginOptions,
+    private: BTreeMap<ashlar_addr::Provider, PrivateInputs>,
+    schemas: Arc<SchemaCache>,
+    file_digest: FileDigest,
+    uuids: UuidGenerator,
+    states: Arc<dyn States>,
+    warm: Option<PoolAccess>,
+    memory: RunGate,
+    sidecar_locks: Arc<SidecarLocks>,
+    /// The locks on all of the run's sidecars, acquired when the first one is needed.
+    sidecar_guard: tokio::sync::Mutex<Option<SidecarGuard>>,
+}
+
+/// The pool, and the values that identify this run's processes in it.
+struct PoolAccess {
+    pool: Arc<WarmPool>,
+    tenant: Arc<str>,
+    launch: [u8; 32],
+    keep_alive: KeepAlive,
+}
+
+/// Where a provider runs.
+enum Backend {
+    Local(Binary),
+    Sidecar(Sidecar, SidecarConfigDigest),
+}
+
+struct ProviderSlot {
+    backend: Backend,
+    /// An unused, unconfigured process that returned the schema or validated blocks. The lock is held during the schema
+    /// request, so that the run sends only one.
+    spare: tokio::sync::Mutex<Option<Arc<dyn Provider>>>,
+    /// The schema, once this run has obtained it.
+    loaded: OnceLock<Arc<LoadedSchema>>,
+    /// Validation results, shared with the tenant's processes in the pool.
+    validations: OnceLock<Arc<ValidationCache>>,
+    /// Whether this run took a configured process from the pool.
+    reused_configured: AtomicBool,
+    /// Whether a pooled process returned an error during validation.
+    validation_failed: AtomicBool,
+}
+
+impl ProviderSlot {
+    fn new(backend: Backend) -> Self {
+        Self {
+            backend,
+            spare: tokio::sync::Mutex::default(),
+            loaded: OnceLock::new(),
+            validations: OnceLock::new(),
+            reused_configured: AtomicBool::new(false),
+            validation_failed: AtomicBool::new(false),
+        }
+    }
+}
+
+impl Plugins {
+    /// Creates the providers of a run from their `binaries`. The built-in provider needs no binary. It uses `host` for
+    /// UUIDs and `states` for remote states.
+    pub fn new(
+        binaries: BTreeMap<ashlar_addr::Provider, Binary>,
+        options: PluginOptions,
+        schemas: Arc<SchemaCache>,
+        host: Arc<dyn Outside>,
+        states: Arc<dyn States>,
+    ) -> Self {
+        let slots = binaries
+            .into_iter()
+            .map(|(provider, binary)| (provider, ProviderSlot::new(Backend::Local(binary))))
+            .collect();
+        Self {
+            slots,
+            options,
+            private: BTreeMap::new(),
+            schemas,
+            file_digest: Arc::new(read_digest),
+            uuids: Arc::new(move || host.uuid()),
+            states,
+            warm: None,
+            memory: RunGate::new(MemoryGate::shared()),
+            sidecar_locks: Arc::default(),
+            sidecar_guard: tokio::sync::Mutex::default(),
+        }
+    }
+
+    /// Uses `file_digest` to verify a binary before its schema is cached, instead of reading the binary again.
+    pub fn with_file_digest(mut self, file_digest: FileDigest) -> Self {
+        self.file_digest = file_digest;
+        self
+    }
+
+    /// Admits starts through `gate` instead of the gate for this process's cgroup.
+    pub fn with_memory_gate(mut self, gate: Arc<MemoryGate>) -> Self {
+        self.memory = RunGate::new(gate);
+        self
+    }
+
+    /// Gives each of these providers inputs that the others do not receive. Pooled processes are not matched on them, so the
+    /// run's environment must change whenever they do.
+    pub fn with_private_inputs(mut self, private: BTreeMap<ashlar_addr::Provider, PrivateInputs>) -> Self {
+        self.private = private;
+        self
+    }
+
+    fn options_for(&self, provider: &ashlar_addr::Provider) -> PluginOptions {
+        let mut options = self.options.clone();
+        if let Some(private) = self.private.get(provider) {
+            private.add_to(&mut options.launch);
+        }
+        options
+    }
+
+    /// Uses sidecars for these providers. All runs in this process must share `sidecar_locks`.
+    pub fn with_sidecars(
+        mut self,
+        sidecars: BTreeMap<ashlar_addr::Provider, Sidecar>,
+        sidecar_locks: Arc<SidecarLocks>,
+    ) -> Self {
+        self.sidecar_locks = sidecar_locks;
+        for (provider, sidecar) in sidecars {
+            let slot = ProviderSlot::new(Backend::Sidecar(sidecar, SidecarConfigDigest::default()));
+            self.slots.insert(provider, slot);
+        }
+        self
+    }
+
+    /// Reuses processes through `pool`. `tenant` identifies the Workspace, which must have no other run at the same
+    /// time. `keep_alive` is retained until all processes that this run starts have exited.
+    pub fn with_pool(mut self, pool: Arc<WarmPool>, tenant: Arc<str>, keep_alive: KeepAlive) -> Self {
+        let launch = launch_digest(&self.options);
+        pool.begin_run(&tenant, &launch);
+        self.warm = Some(PoolAccess {
+            pool,
+            tenant,
+            launch,
+            keep_alive,
+        });
+        self
+    }
+
+    /// Releases the spare processes and the sidecar locks. Providers in use are closed or dropped by their callers.
+    pub async fn close(&self) {
+        for slot in self.slots.values() {
+            if let Some(spare) = slot.spare.lock().await.take() {
+                if slot.reused_configured.load(Ordering::Relaxed) {
+                    // The configured process holds the validation results, so the next run does not need this one.
+                    spare.keep_apart();
+                }
+                spare.close().await;
+            }
+        }
+        drop(self.sidecar_guard.lock().await.take());
+    }
+
+    /// Takes back a process that was never configured, so that the next start of this provider can use it.
+    pub async fn release_unconfigured(
+        &self,
+        provider: &ashlar_addr::Provider,
+        unconfigured: Arc<dyn Provider>,
+    ) {
+        let slot = self.slots.get(provider);
+        if slot.is_some_and(|slot| slot.validation_failed.load(Ordering::Relaxed)) {
+            unconfigured.close().await;
+        } else if let Some(slot) = slot {
+            let previous = slot.spare.lock().await.replace(unconfigured);
+            if let Some(previous) = previous {
+                previous.close().await;
+            }
+        }
+    }
+
+    /// Validates a block with an unconfigured provider. `unconfigured` is awaited only if no earlier run of the tenant
+    /// cached the result.
+    pub async fn validate(
+        &self,
+        provider: &ashlar_addr::Provider,
+        block: BlockType<'_>,
+        config: &Value,
+        unconfigured: impl Future<Output = Result<Arc<dyn Provider>, Diags>>,
+    ) -> Result<Vec<ProviderDiag>, Diags> {
+        let Some((cache, slot)) = self.validations(provider).zip(self.slots.get(provider)) else {
+            return Ok(validate(&*unconfigured.await?, block, config).await);
+        };
+        let loaded = slot.loaded.get();
+        let digest = loaded.and_then(|loaded| request_digest(loaded, block, config));
+        if let Some(diags) = digest.and_then(|digest| cache.get(&digest)) {
+            return Ok(diags);
+        }
+        let diags = validate(&*unconfigured.await?, block, config).await;
+        if has_errors(&diags) {
+            slot.validation_failed.store(true, Ordering::Relaxed);
+        } else if let Some(digest) = digest {
+            cache.insert(digest, &diags);
+        }
+        Ok(diags)
+    }
+
+    /// Returns `None` if the provider's processes are not pooled.
+    fn validations(&self, provider: &ashlar_addr::Provider) -> Option<&Arc<ValidationCache>> {
+        let (warm, slot) = self.warm.as_ref().zip(self.slots.get(provider))?;
+        let Backend::Local(binary) = &slot.backend else {
+            return None;
+        };
+        let pooled = || warm.pool.validations(&warm.key(provider, binary, None));
+        Some(slot.validations.get_or_init(|| pooled().unwrap_or_default()))
+    }
+
+    fn slot(&self, provider: &ashlar_addr::Provider) -> Result<&ProviderSlot, Diags> {
+        self.slots.get(provider).ok_or_else(|| {
+            let detail = format!(
+                "Internal error: no executable was selected for provider {}. Please report this bug.",
+                provider.for_display()
+            );
+            Diag::error("Missing provider", detail).into()
+        })
+    }
+}
+
+#[async_trait]
+impl Providers for Plugins {
+    async fn schema(&self, provider: &ashlar_addr::Provider) -> Result<Arc<ProviderSchema>, Diags> {
+        if provider.is_builtin() {
+            return Ok(Builtin::provider_schema());
+        }
+        let slot = self.slot(provider)?;
+        let mut spare = slot.spare.lock().await;
+        let loaded = self.load_schema(provider, slot, &mut spare).await?;
+        Ok(loaded.schema.clone())
+    }
+
+    async fn start(&self, provider: &ashlar_addr::Provider) -> Result<Arc<dyn Provider>, Diags> {
+        if provider.is_builtin() {
+            return Ok(Arc::new(Builtin::new(self.uuids.clone(), self.states.clone())));
+        }
+        let slot = self.slot(provider)?;
+        let loaded = {
+            let mut spare = slot.spare.lock().await;
+            let loaded = match &*spare {
+                Some(_) => None,
+                None => Some(self.load_schema(provider, slot, &mut spare).await?),
+            };
+            if let Some(spare) = spare.take() {
+                return Ok(spare);
+            }
+            loaded
+        };
+        let binary = match &slot.backend {
+            Backend::Local(binary) => binary,
+            Backend::Sidecar(sidecar, config) => {
+                let plugin = self.attach(provider, sidecar, config).await?;
+                // The sidecar may have restarted since the first schema request.
+                plugin.load_schema().await.map_err(to_diags)?;
+                return Ok(Arc::new(plugin));
+            }
+        };
+        if let Some((unconfigured, _)) = self.take_pooled(provider, None) {
+            return Ok(unconfigured);
+        }
+        self.start_process(provider, binary, &self.options_for(provider), loaded, None)
+            .await
+    }
+
+    async fn start_for(
+        &self,
+        provider: &ashlar_addr::Provider,
+        config: &Value,
+    ) -> Result<Arc<dyn Provider>, Diags> {
+        let mut options = self.options_for(provider);
+        if let Some(slot) = self.slots.get(provider)
+            && let Backend::Local(binary) = &slot.backend
+            && default_kubeconfig::withhold(&mut options.launch.environment, config)
+        {
+            let mut spare = slot.spare.lock().await;
+            let loaded = self.load_schema(provider, slot, &mut spare).await?;
+            drop(spare);
+            return self
+                .start_process(provider, binary, &options, Some(loaded), Some(UNMATCHED_DIGEST))
+                .await;
+        }
+        self.start(provider).await
+    }
+
+    async fn plain(&self, provider: &ashlar_addr::Provider) -> Result<Arc<dyn Provider>, Diags> {
+        match self.take_pooled(provider, None) {
+            Some((lease, _)) => Ok(lease),
+            None => self.start(provider).await,
+        }
+    }
+
+    async fn configured(
+        &self,
+        provider: &ashlar_addr::Provider,
+        config: &Value,
+        deferral_allowed: bool,
+    ) -> Option<(Arc<dyn Provider>, Vec<ProviderDiag>)> {
+        if provider.is_builtin() || self.warm.is_none() {
+            return None;
+        }
+        let schema = self.schema(provider).await.ok()?;
+        let digest = config_digest(&schema, config, deferral_allowed)?;
+        self.take_pooled(provider, Some(digest))
+    }
+}
+
+impl PoolAccess {
+    fn key(&self, provider: &ashlar_addr::Provider, binary: &Binary, config: Option<[u8; 32]>) -> PoolKey {
+        let digest = binary.digest.as_deref().unwrap_or_default();
+        let address = provider.to_string();
+        let path = binary.path.as_os_str().as_encoded_bytes();
+        PoolKey {
+            tenant: self.tenant.clone(),
+            launch: self.launch,
+            program: hash_parts([address.as_bytes(), path, digest.as_bytes()]),
+            config,
+        }
+    }
+}

@@ -1,0 +1,298 @@
+//! Decides, without I/O, which idle processes to evict.
+
+use std::{cmp::Reverse, collections::BTreeMap, time::Duration};
+
+/// Limits on the number, lifetime and memory of idle provider processes.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct WarmLimits {
+    /// Maximum time for which a process stays idle.
+    pub idle: Duration,
+    /// Maximum time since a process started.
+    pub age: Duration,
+    /// Maximum private memory of one idle process, in bytes.
+    pub held: u64,
+    /// Maximum private memory of all idle processes together, in bytes.
+    pub memory: u64,
+    /// Maximum number of idle processes of one tenant.
+    pub per_tenant: usize,
+    /// Maximum total number of idle processes.
+    pub all: usize,
+}
+
+impl Default for WarmLimits {
+    fn default() -> Self {
+        Self {
+            // A token that a provider obtains during configuration can expire after only twenty minutes.
+            idle: Duration::from_secs(10 * 60),
+            age: Duration::from_secs(10 * 60),
+            held: 512 << 20,
+            memory: 1 << 30,
+            per_tenant: 8,
+            all: 64,
+        }
+    }
+}
+
+impl WarmLimits {
+    /// Lowers the default `memory` to half of the container's limit. Any other value is left unchanged.
+    pub fn within(mut self, container_limit: Option<u64>) -> Self {
+        if let Some(limit) = container_limit.filter(|_| self.memory == Self::default().memory) {
+            self.memory = self.memory.min(limit / 2);
+        }
+        self
+    }
+}
+
+/// The reason why a pooled process stopped.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum StopReason {
+    /// The process exited unexpectedly.
+    Crashed,
+    /// A call failed or was canceled.
+    Failed,
+    /// An apply or an action returned an error.
+    ApplyError,
+    /// The run requested a stop, was canceled, or released the process during a call.
+    Stopped,
+    /// The process is not reusable, for example because its configuration failed or must not outlive the run.
+    Unkept,
+    /// The process exceeded the idle time limit.
+    Idle,
+    /// The process exceeded the age limit.
+    Age,
+    /// The process or the pool exceeded a memory limit, or the container or host was low on memory.
+    Memory,
+    /// The tenant or the pool had too many idle processes.
+    Count,
+    /// The tenant was deleted, or its files, variables or provider configuration changed.
+    Tenant,
+    /// The operator is shutting down.
+    Shutdown,
+}
+
+impl StopReason {
+    /// All reasons, in declaration order.
+    pub const ALL: [Self; 11] = [
+        Self::Crashed,
+        Self::Failed,
+        Self::ApplyError,
+        Self::Stopped,
+        Self::Unkept,
+        Self::Idle,
+        Self::Age,
+        Self::Memory,
+        Self::Count,
+        Self::Tenant,
+        Self::Shutdown,
+    ];
+
+    /// Returns the value of the `reason` metric label.
+    pub fn as_str(self) -> &'static str {
+        match self {
+            Self::Crashed => "crashed",
+            Self::Failed => "failed",
+            Self::ApplyError => "apply_error",
+            Self::Stopped => "stopped",
+            Self::Unkept => "unkept",
+            Self::Idle => "idle",
+            Self::Age => "age",
+            Self::Memory => "memory",
+            Self::Count => "count",
+            Self::Tenant => "tenant",
+            Self::Shutdown => "shutdown",
+        }
+    }
+}
+
+/// The measurements of an idle process.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct Candidate<'a> {
+    pub(crate) id: u64,
+    pub(crate) tenant: &'a str,
+    pub(crate) has_exited: bool,
+    pub(crate) age: Duration,
+    pub(crate) idle: Duration,
+    pub(crate) memory: u64,
+}
+
+/// Returns the IDs of the processes to evict, with the reasons. Under memory pressure, at least half are evicted.
+pub(crate) fn select_evictions(
+    candidates: &[Candidate<'_>],
+    limits: &WarmLimits,
+    under_pressure: bool,
+) -> BTreeMap<u64, StopReason> {
+    let mut evictions = BTreeMap::new();
+    for process in candidates {
+        let reason = if process.has_exited {
+            StopReason::Crashed
+        } else if process.idle >= limits.idle {
+            StopReason::Idle
+        } else if process.age >= limits.age {
+            StopReason::Age
+        } else if process.memory > limits.held {
+            StopReason::Memory
+        } else {
+            continue;
+        };
+        evictions.insert(process.id, reason);
+    }
+    let mut remaining: Vec<&Candidate<'_>> = candidates
+        .iter()
+        .filter(|process| !evictions.contains_key(&process.id))
+        .collect();
+    remaining.sort_by_key(|process| (process.idle, Reverse(process.id)));
+    let mut tenant_counts: BTreeMap<&str, usize> = BTreeMap::new();
+    remaining.retain(|process| {
+        let count = tenant_counts.entry(process.tenant).or_default();
+        *count += 1;
+        if *count > limits.per_tenant {
+            evictions.insert(process.id, StopReason::Count);
+        }
+        *count <= limits.per_tenant
+    });
+    // The latest tenant comes first, because an apply often follows its plan. Then the oldest processes stay: when
+    // more tenants run in turn than fit, evicting the least recently used would always remove the next one needed.
+    // The age limit lets other tenants take these places.
+    let latest = remaining.first().map(|process| process.tenant);
+    remaining.sort_by_key(|process| (Some(process.tenant) != latest).then_some(Reverse(process.age)));
+    let (mut count, mut memory) = (0, 0);
+    let total = remaining.len();
+    for (index, process) in remaining.into_iter().enumerate() {
+        let reason = if count >= limits.all {
+            StopReason::Count
+        } else if memory + process.memory > limits.memory || (under_pressure && index >= total / 2) {
+            StopReason::Memory
+        } else {
+            count += 1;
+            memory += process.memory;
+            continue;
+        };
+        evictions.insert(process.id, reason);
+    }
+    evictions
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    const LIMITS: WarmLimits = WarmLimits {
+        idle: Duration::from_secs(60),
+        age: Duration::from_secs(600),
+        held: 100,
+        memory: 250,
+        per_tenant: 2,
+        all: 3,
+    };
+
+    /// Each candidate is an ID, a tenant, the idle seconds and the memory.
+    fn check(candidates: &[(u64, &str, u64, u64)], under_pressure: bool, expected: &[(u64, StopReason)]) {
+        let candidates: Vec<_> = candidates
+            .iter()
+            .map(|(id, tenant, idle, memory)| Candidate {
+                id: *id,
+                tenant,
+                has_exited: false,
+                age: Duration::from_secs(100),
+                idle: Duration::from_secs(*idle),
+                memory: *memory,
+            })
+            .collect();
+        let evictions: Vec<_> = select_evictions(&candidates, &LIMITS, under_pressure)
+            .into_iter()
+            .collect();
+        assert_eq!(evictions, expected);
+    }
+
+    #[test]
+    fn each_limit_evicts_the_longest_idle_process() {
+        check(&[(1, "a", 1, 50), (2, "a", 2, 50), (3, "b", 3, 50)], false, &[]);
+        check(
+            &[(1, "a", 60, 1), (2, "a", 59, 1)],
+            false,
+            &[(1, StopReason::Idle)],
+        );
+        check(&[(1, "a", 1, 101)], false, &[(1, StopReason::Memory)]);
+        // The limit per tenant, and then the total limits.
+        check(
+            &[(1, "a", 3, 1), (2, "a", 2, 1), (3, "a", 1, 1), (4, "b", 9, 1)],
+            false,
+            &[(1, StopReason::Count)],
+        );
+        check(
+            &[(1, "a", 4, 1), (2, "b", 3, 1), (3, "c", 2, 1), (4, "d", 1, 1)],
+            false,
+            &[(1, StopReason::Count)],
+        );
+        check(
+            &[(1, "a", 3, 90), (2, "b", 2, 90), (3, "c", 1, 90)],
+            false,
+            &[(1, StopReason::Memory)],
+        );
+    }
+
+    #[test]
+    fn memory_pressure_evicts_half_of_the_processes() {
+        check(
+            &[(1, "a", 3, 1), (2, "b", 2, 1), (3, "c", 1, 1)],
+            true,
+            &[(1, StopReason::Memory), (2, StopReason::Memory)],
+        );
+        check(&[(1, "a", 3, 1)], true, &[(1, StopReason::Memory)]);
+    }
+
+    #[test]
+    fn the_latest_tenant_and_the_oldest_processes_stay() {
+        let candidate = |id, tenant, age, idle| Candidate {
+            id,
+            tenant,
+            has_exited: false,
+            age: Duration::from_secs(age),
+            idle: Duration::from_secs(idle),
+            memory: 100,
+        };
+        let all = [
+            candidate(1, "a", 30, 30),
+            candidate(2, "b", 20, 20),
+            candidate(3, "c", 10, 10),
+        ];
+        assert_eq!(
+            select_evictions(&all, &LIMITS, false),
+            BTreeMap::from([(2, StopReason::Memory)])
+        );
+    }
+
+    #[test]
+    fn only_the_default_memory_follows_the_container_limit() {
+        let default = WarmLimits::default();
+        assert_eq!(default.within(Some(1 << 30)).memory, 512 << 20);
+        assert_eq!(default.within(Some(8 << 30)), default);
+        assert_eq!(default.within(None), default);
+        assert_eq!(LIMITS.within(Some(300)), LIMITS);
+    }
+
+    #[test]
+    fn old_and_exited_processes_are_evicted_first() {
+        let candidate = |id, has_exited, age| Candidate {
+            id,
+            tenant: "a",
+            has_exited,
+            age: Duration::from_secs(age),
+            idle: Duration::from_secs(1),
+            memory: 1,
+        };
+        let evictions = select_evictions(
+            &[
+                candidate(1, true, 1),
+                candidate(2, false, 600),
+                candidate(3, false, 1),
+            ],
+            &LIMITS,
+            false,
+        );
+        assert_eq!(
+            evictions,
+            BTreeMap::from([(1, StopReason::Crashed), (2, StopReason::Age)])
+        );
+    }
+}

@@ -1,0 +1,289 @@
+//! One run's use of a pooled process, which returns to the pool only if all of its calls succeeded.
+//!
+//! A failed or canceled call, a call that is still running, or a stop request causes the process to be discarded. This
+//! includes ordinary provider errors, because expired credentials look the same. A new process is cheap compared with
+//! one that fails every run.
+
+use std::sync::{
+    Arc, OnceLock,
+    atomic::{AtomicBool, AtomicI64, AtomicUsize, Ordering},
+};
+
+use ashlar_diag::Diags;
+use ashlar_port::{
+    Answer, Applied, ApplyRequest, Deferred, FunctionFault, ImportRequest, ImportedObject, ListRequest,
+    Listed, MoveRequest, MovedObject, Opened, PlanRequest, Planned, Provider, ProviderDiag, Read,
+    ReadDataRequest, ReadRequest, Renewed, Told, UpgradeRequest,
+};
+use ashlar_value::{Value, schema::ProviderSchema};
+use async_trait::async_trait;
+use parking_lot::Mutex;
+
+use super::{PooledProcess, StopReason, WarmPool, config_digest, outcome::CallOutcome};
+use crate::{diagnostics::has_errors, rpc::Plugin};
+
+/// A pooled process while a run uses it.
+pub(crate) struct Lease {
+    plugin: Arc<Plugin>,
+    pool: Arc<WarmPool>,
+    /// The entry that returns to the pool. Configuring the provider updates its key and diagnostics.
+    process: Mutex<PooledProcess>,
+    /// The first reason found for not reusing the process.
+    discard_reason: Mutex<Option<StopReason>>,
+    active_calls: AtomicUsize,
+    open_ephemerals: AtomicI64,
+    is_single_use: AtomicBool,
+    is_released: AtomicBool,
+    /// The address of the provider configuration that the process serves.
+    config_address: OnceLock<Arc<str>>,
+}
+
+impl Lease {
+    pub(crate) fn new(process: PooledProcess, pool: Arc<WarmPool>) -> Self {
+        pool.metrics.record_lease();
+        Self {
+            plugin: process.plugin.clone(),
+            pool,
+            process: Mutex::new(process),
+            discard_reason: Mutex::new(None),
+            active_calls: AtomicUsize::new(0),
+            open_ephemerals: AtomicI64::new(0),
+            is_single_use: AtomicBool::new(false),
+            is_released: AtomicBool::new(false),
+            config_address: OnceLock::new(),
+        }
+    }
+
+    fn discard(&self, reason: StopReason) {
+        self.discard_reason.lock().get_or_insert(reason);
+    }
+
+    /// Awaits a call, and discards the process if it fails. `on_error` is the stop reason for a provider's error.
+    async fn track_as<T: CallOutcome>(&self, on_error: StopReason, call: impl Future<Output = T>) -> T {
+        self.active_calls.fetch_add(1, Ordering::SeqCst);
+        let mut active = ActiveCall {
+            lease: self,
+            stop_reason: Some(StopReason::Failed),
+        };
+        let response = call.await;
+        active.stop_reason = response.stop_reason(on_error);
+        drop(active);
+        response
+    }
+
+    async fn track<T: CallOutcome>(&self, call: impl Future<Output = T>) -> T {
+        self.track_as(StopReason::Failed, call).await
+    }
+
+    /// Evicts the idle processes that served this provider configuration with other values.
+    fn supersede(&self) {
+        if let Some(config_address) = self.config_address.get() {
+            self.pool.supersede(&self.process.lock().key, config_address);
+        }
+    }
+
+    /// Returns `None` if the process can be reused.
+    fn stop_reason(&self) -> Option<StopReason> {
+        let is_single_use = self.is_single_use.load(Ordering::SeqCst);
+        if let Some(reason) = *self.discard_reason.lock() {
+            Some(reason)
+        } else if self.plugin.has_exited() {
+            Some(StopReason::Crashed)
+        } else if self.active_calls.load(Ordering::SeqCst) != 0 {
+            Some(StopReason::Stopped)
+        } else if is_single_use || self.open_ephemerals.load(Ordering::SeqCst) != 0 {
+            Some(StopReason::Unkept)
+        } else {
+            None
+        }
+    }
+}
+
+impl Drop for Lease {
+    fn drop(&mut self) {
+        if !*self.is_released.get_mut() {
+            // The run was canceled. The process is killed when its last reference is dropped.
+            self.pool.metrics.record_release();
+            let reason = self.stop_reason().unwrap_or(StopReason::Stopped);
+            self.pool.metrics.record_stop(&self.process.lock().key, reason);
+        }
+    }
+}
+
+/// A call in progress. Dropping it before it finishes discards the process.
+struct ActiveCall<'a> {
+    lease: &'a Lease,
+    stop_reason: Option<StopReason>,
+}
+
+impl Drop for ActiveCall<'_> {
+    fn drop(&mut self) {
+        if let Some(reason) = self.stop_reason {
+            self.lease.discard(reason);
+        }
+        self.lease.active_calls.fetch_sub(1, Ordering::SeqCst);
+    }
+}
+
+#[async_trait]
+impl Provider for Lease {
+    async fn schema(&self) -> Result<Arc<ProviderSchema>, Diags> {
+        self.track(self.plugin.schema()).await
+    }
+
+    fn keep_apart(&self) {
+        self.is_single_use.store(true, Ordering::SeqCst);
+    }
+
+    fn stands_for(&self, configuration: &str) {
+        let _ = self.config_address.set(configuration.into());
+        if self.process.lock().key.config.is_some() {
+            self.supersede();
+        }
+    }
+
+    async fn validate_provider(&self, config: &Value) -> Vec<ProviderDiag> {
+        let call = self.plugin.validate_provider(config);
+        let diags = self.track_as(StopReason::Unkept, call).await;
+        self.process.lock().diags.clone_from(&diags);
+        diags
+    }
+
+    async fn configure(&self, config: &Value, deferral_allowed: bool) -> Vec<ProviderDiag> {
+        let call = self.plugin.configure(config, deferral_allowed);
+        let diags = self.track_as(StopReason::Unkept, call).await;
+        let schema = self.plugin.schema().await;
+        let digest = schema
+            .ok()
+            .and_then(|schema| config_digest(&schema, config, deferral_allowed));
+        if digest.is_none() {
+            self.discard(StopReason::Unkept);
+        }
+        {
+            let mut process = self.process.lock();
+            process.key.config = digest;
+            process.diags.extend(diags.iter().cloned());
+        }
+        self.supersede();
+        diags
+    }
+
+    async fn validate_resource(&self, kind: &str, config: &Value) -> Vec<ProviderDiag> {
+        self.track(self.plugin.validate_resource(kind, config)).await
+    }
+
+    async fn validate_data(&self, kind: &str, config: &Value) -> Vec<ProviderDiag> {
+        self.track(self.plugin.validate_data(kind, config)).await
+    }
+
+    async fn validate_ephemeral(&self, kind: &str, config: &Value) -> Vec<ProviderDiag> {
+        self.track(self.plugin.validate_ephemeral(kind, config)).await
+    }
+
+    async fn open_ephemeral(&self, kind: &str, config: &Value, deferral_allowed: bool) -> Answer<Opened> {
+        let call = self.plugin.open_ephemeral(kind, config, deferral_allowed);
+        let response = self.track(call).await;
+        if !response.has_errors() {
+            self.open_ephemerals.fetch_add(1, Ordering::SeqCst);
+        }
+        response
+    }
+
+    async fn renew_ephemeral(&self, kind: &str, private: &[u8]) -> Answer<Renewed> {
+        self.track(self.plugin.renew_ephemeral(kind, private)).await
+    }
+
+    async fn close_ephemeral(&self, kind: &str, private: &[u8]) -> Vec<ProviderDiag> {
+        let diags = self.track(self.plugin.close_ephemeral(kind, private)).await;
+        if !has_errors(&diags) {
+            self.open_ephemerals.fetch_sub(1, Ordering::SeqCst);
+        }
+        diags
+    }
+
+    async fn validate_action(&self, kind: &str, config: &Value) -> Vec<ProviderDiag> {
+        self.track(self.plugin.validate_action(kind, config)).await
+    }
+
+    async fn plan_action(&self, kind: &str, config: &Value) -> Answer<Option<Deferred>> {
+        self.track(self.plugin.plan_action(kind, config)).await
+    }
+
+    async fn invoke_action(&self, kind: &str, config: &Value, on_progress: Told<'_>) -> Vec<ProviderDiag> {
+        let call = self.plugin.invoke_action(kind, config, on_progress);
+        self.track_as(StopReason::ApplyError, call).await
+    }
+
+    async fn upgrade_state(&self, request: UpgradeRequest<'_>) -> Answer<Option<Value>> {
+        self.track(self.plugin.upgrade_state(request)).await
+    }
+
+    async fn upgrade_identity(&self, request: UpgradeRequest<'_>) -> Answer<Option<Value>> {
+        self.track(self.plugin.upgrade_identity(request)).await
+    }
+
+    async fn read(&self, request: ReadRequest<'_>) -> Answer<Read> {
+        self.track(self.plugin.read(request)).await
+    }
+
+    async fn move_state(&self, request: MoveRequest<'_>) -> Answer<MovedObject> {
+        self.track(self.plugin.move_state(request)).await
+    }
+
+    async fn import(&self, request: ImportRequest<'_>) -> Answer<(Vec<ImportedObject>, Option<Deferred>)> {
+        self.track(self.plugin.import(request)).await
+    }
+
+    async fn generate_config(&self, kind: &str, state: &Value) -> Answer<Option<Value>> {
+        self.track(self.plugin.generate_config(kind, state)).await
+    }
+
+    async fn validate_list(&self, kind: &str, config: &Value) -> Vec<ProviderDiag> {
+        self.track(self.plugin.validate_list(kind, config)).await
+    }
+
+    async fn list(&self, request: ListRequest<'_>) -> Answer<Vec<Listed>> {
+        self.track(self.plugin.list(request)).await
+    }
+
+    async fn plan(&self, request: PlanRequest<'_>) -> Answer<Planned> {
+        self.track(self.plugin.plan(request)).await
+    }
+
+    async fn apply(&self, request: ApplyRequest<'_>) -> Answer<Applied> {
+        let call = self.plugin.apply(request);
+        self.track_as(StopReason::ApplyError, call).await
+    }
+
+    async fn read_data(&self, request: ReadDataRequest<'_>) -> Answer<(Option<Value>, Option<Deferred>)> {
+        self.track(self.plugin.read_data(request)).await
+    }
+
+    async fn call_function(&self, name: &str, args: &[Value]) -> Result<Value, FunctionFault> {
+        self.track(self.plugin.call_function(name, args)).await
+    }
+
+    async fn stop(&self) {
+        self.discard(StopReason::Stopped);
+        self.plugin.stop().await;
+    }
+
+    /// Returns the process to the pool, or stops it if it cannot be reused. The caller must make no further calls.
+    async fn close(&self) {
+        if self.is_released.swap(true, Ordering::SeqCst) {
+            return;
+        }
+        self.pool.metrics.record_release();
+        match self.stop_reason() {
+            Some(reason) => {
+                self.pool.metrics.record_stop(&self.process.lock().key, reason);
+                self.plugin.close().await;
+            }
+            None => {
+                let mut process = self.process.lock().clone();
+                process.config_address = self.config_address.get().cloned();
+                self.pool.put(process);
+            }
+        }
+    }
+}

@@ -1,0 +1,23 @@
+//! Reuses provider processes between the runs of one tenant, which is a Workspace.
+//!
+//! A process serves one run at a time, through a [`Lease`]. Its sandbox and environment are fixed when it starts, so
+//! it is reused only for an equal [`PoolKey`], and never by another tenant.
+
+mod eviction;
+mod idle;
+mod key;
+mod lease;
+mod metrics;
+mod outcome;
+mod redaction;
+mod validation;
+
+pub use eviction::{StopReason, WarmLimits};
+pub(crate) use idle::PooledProcess;
+pub use idle::{KeepAlive, WarmPool};
+pub(crate) use key::{PoolKey, config_digest, launch_digest};
+pub(crate) use lease::Lease;
+pub use metrics::PoolMetrics;
+pub(crate) use redaction::RedactionHandle;
+
+pub(crate) use validation::{ValidationCache, request_digest, validate};

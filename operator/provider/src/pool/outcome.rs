@@ -1,0 +1,42 @@
+//! Classifies responses, to decide whether a process can be reused.
+
+use ashlar_diag::Diags;
+use ashlar_port::{Answer, FunctionFault, ProviderDiag};
+use ashlar_value::Value;
+
+use super::StopReason;
+use crate::diagnostics::has_errors;
+
+pub(super) trait CallOutcome {
+    /// Returns `None` if the process remains reusable. `on_error` is the reason for an error that the provider reported.
+    fn stop_reason(&self, on_error: StopReason) -> Option<StopReason>;
+}
+
+impl CallOutcome for Vec<ProviderDiag> {
+    fn stop_reason(&self, on_error: StopReason) -> Option<StopReason> {
+        if self.iter().any(|diag| diag.fault.is_some()) {
+            return Some(StopReason::Failed);
+        }
+        has_errors(self).then_some(on_error)
+    }
+}
+
+impl<T> CallOutcome for Answer<T> {
+    fn stop_reason(&self, on_error: StopReason) -> Option<StopReason> {
+        self.diags.stop_reason(on_error)
+    }
+}
+
+impl<T> CallOutcome for Result<T, Diags> {
+    fn stop_reason(&self, _: StopReason) -> Option<StopReason> {
+        self.is_err().then_some(StopReason::Failed)
+    }
+}
+
+impl CallOutcome for Result<Value, FunctionFault> {
+    /// An error without an argument index could be a transport failure. An error with one concerns only that argument,
+    /// because functions are pure.
+    fn stop_reason(&self, _: StopReason) -> Option<StopReason> {
+        matches!(self, Err(error) if error.argument.is_none()).then_some(StopReason::Failed)
+    }
+}

@@ -1,0 +1,47 @@
+//! Switches a pooled process from the redactor of one run to that of the next.
+
+use std::sync::Arc;
+
+use ashlar_value::Value;
+use parking_lot::Mutex;
+
+use crate::{
+    process::Redactor,
+    rpc::{PluginOptions, SecretListener},
+};
+
+const WITHHELD_OUTPUT: &str = "(output of an idle provider withheld)";
+
+/// Refers to the redactor and secret listener of the run that currently uses a process.
+#[derive(Clone)]
+pub(crate) struct RedactionHandle(Arc<Mutex<(Redactor, SecretListener)>>);
+
+impl RedactionHandle {
+    pub(crate) fn new(redact: Redactor, secrets: SecretListener) -> Self {
+        Self(Arc::new(Mutex::new((redact, secrets))))
+    }
+
+    fn current(&self) -> (Redactor, SecretListener) {
+        self.0.lock().clone()
+    }
+
+    pub(crate) fn switch(&self, redact: Redactor, secrets: SecretListener) {
+        *self.0.lock() = (redact, secrets);
+    }
+
+    /// Releases the last run's secrets. All output is then withheld, because it can no longer be redacted.
+    pub(super) fn mute(&self) {
+        self.switch(Arc::new(|_| WITHHELD_OUTPUT.to_owned()), Arc::new(|_, _| {}));
+    }
+
+    /// Returns options whose redactor and listener forward to the current run.
+    pub(crate) fn wrap(&self, options: &PluginOptions) -> PluginOptions {
+        let mut options = options.clone();
+        let redaction = self.clone();
+        options.launch.redact = Arc::new(move |text: &str| (redaction.current().0)(text));
+        let redaction = self.clone();
+        options.secrets =
+            Arc::new(move |config: &Value, result: &Value| (redaction.current().1)(config, result));
+        options
+    }
+}

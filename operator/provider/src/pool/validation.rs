@@ -1,0 +1,78 @@
+//! Validation requests for unconfigured providers, and a cache of their results.
+//!
+//! A configured process may validate differently, so it cannot replace an unconfigured one. Instead, the results are
+//! cached with the Workspace's processes. They serve only the same Workspace, files, environment and binary, and are
+//! dropped with the last of those processes.
+
+use std::collections::HashMap;
+
+use ashlar_port::{Provider, ProviderDiag};
+use ashlar_value::Value;
+use parking_lot::Mutex;
+
+use crate::{
+    proto::wire::{self, hash_parts},
+    schema::{BlockType, LoadedSchema},
+};
+
+/// Limits the size of one cache. Each result and each of its warnings counts as one.
+const MAX_CACHE_SIZE: usize = 20_000;
+/// Results with more text than this are not cached.
+const MAX_RESULT_BYTES: usize = 2 << 10;
+
+pub(crate) async fn validate(
+    provider: &dyn Provider,
+    block: BlockType<'_>,
+    config: &Value,
+) -> Vec<ProviderDiag> {
+    match block {
+        BlockType::Provider => provider.validate_provider(config).await,
+        BlockType::Resource(kind) => provider.validate_resource(kind, config).await,
+        BlockType::Data(kind) => provider.validate_data(kind, config).await,
+        BlockType::Ephemeral(kind) => provider.validate_ephemeral(kind, config).await,
+        BlockType::List(kind) => provider.validate_list(kind, config).await,
+        BlockType::Action(kind) => provider.validate_action(kind, config).await,
+    }
+}
+
+/// Returns the cache key of a validation request, or `None` if it cannot be encoded.
+pub(crate) fn request_digest(
+    loaded: &LoadedSchema,
+    block: BlockType<'_>,
+    config: &Value,
+) -> Option<[u8; 32]> {
+    let (description, name) = block.labels();
+    let kind = description.split(' ').next()?;
+    let encoded = wire::encode(config, &loaded.config_type(block)?).ok()??;
+    Some(hash_parts([kind.as_bytes(), name.as_bytes(), &encoded.msgpack]))
+}
+
+/// The warnings of successful validations, by request digest.
+#[derive(Default)]
+pub(crate) struct ValidationCache(Mutex<Entries>);
+
+#[derive(Default)]
+struct Entries {
+    results: HashMap<[u8; 32], Vec<ProviderDiag>>,
+    size: usize,
+}
+
+impl ValidationCache {
+    pub(crate) fn get(&self, digest: &[u8; 32]) -> Option<Vec<ProviderDiag>> {
+        self.0.lock().results.get(digest).cloned()
+    }
+
+    /// Caches the warnings of a successful validation, unless they exceed a size limit.
+    pub(crate) fn insert(&self, digest: [u8; 32], diags: &[ProviderDiag]) {
+        let bytes: usize = diags
+            .iter()
+            .map(|diag| diag.summary.len() + diag.detail.len())
+            .sum();
+        let mut entries = self.0.lock();
+        let size = entries.size + 1 + diags.len();
+        if bytes <= MAX_RESULT_BYTES && size <= MAX_CACHE_SIZE {
+            entries.results.insert(digest, diags.to_vec());
+            entries.size = size;
+        }
+    }
+}

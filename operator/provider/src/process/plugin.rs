@@ -1,0 +1,295 @@
+//! Starts a plugin process, reads its handshake and output, and detects its exit.
+//!
+//! Dropping a [`Process`] kills the plugin: with all of its descendants if it is sandboxed, and otherwise with its
+//! process group. The background processes of a CLI plugin that exits normally survive, as in Terraform.
+
+use std::{
+    io,
+    os::unix::process::ExitStatusExt,
+    path::{Path, PathBuf},
+    process::ExitStatus,
+    sync::{Arc, OnceLock},
+    time::Duration,
+};
+
+use parking_lot::Mutex;
+use rustix::process::Signal;
+use tokio::{
+    io::{AsyncBufReadExt, AsyncReadExt, BufReader},
+    process::ChildStdout,
+    sync::{oneshot, watch},
+    task::JoinHandle,
+    time::timeout,
+};
+
+use super::{
+    Environment, LaunchOptions, PluginLog, child::ChildProcess, command::plugin_command,
+    private_directory::PrivateDirectory,
+};
+use crate::{
+    launch::executable,
+    proto::handshake::{self, Handshake},
+};
+
+/// How long to wait for a process to exit after it closes its output.
+const EXIT_GRACE: Duration = Duration::from_secs(2);
+/// Explains a SIGKILL that Ashlar did not send.
+const OUT_OF_MEMORY_HINT: &str = "The likely cause is that the container or host ran out of memory. Raise the memory \
+    limit (resources.limits.memory in the chart), or lower concurrency.plan, concurrency.apply or \
+    warmProviders.memoryMiB";
+
+/// The reason why a plugin failed to start. The caller adds the provider's name to the message.
+#[derive(Debug, thiserror::Error)]
+pub(crate) enum StartError {
+    #[error("failed to create its private directory in {}", .0.display())]
+    Scratch(PathBuf, #[source] io::Error),
+    #[error("failed to create the process")]
+    Spawn(#[source] io::Error),
+    #[error("it did not complete the handshake within {0:?}")]
+    Timeout(Duration),
+    #[error("failed to read its output")]
+    Output(#[source] io::Error),
+    #[error("{0}")]
+    InvalidHandshake(String),
+    #[error("it exited before the handshake: {0}")]
+    Exited(Arc<str>),
+}
+
+/// A task that logs an output stream. It is aborted when dropped, because a descendant may never close the pipe.
+struct OutputTask(JoinHandle<()>);
+
+impl Drop for OutputTask {
+    fn drop(&mut self) {
+        self.0.abort();
+    }
+}
+
+/// A plugin's child process, or the connection state of a sidecar. Dropping it kills a child process.
+pub(crate) struct Process {
+    pid: Option<u32>,
+    exited: watch::Receiver<Option<Arc<str>>>,
+    /// Dropping this sender makes the monitoring task kill the process.
+    kill: Mutex<Option<oneshot::Sender<()>>>,
+    sidecar: Option<SidecarState>,
+}
+
+/// Marks the [`Process`] of a sidecar as exited, which fails its pending and future calls.
+#[derive(Clone)]
+pub(crate) struct DisconnectNotifier(Arc<watch::Sender<Option<Arc<str>>>>);
+
+impl DisconnectNotifier {
+    /// Records the cause of the disconnection, unless one is already recorded.
+    pub(crate) fn notify(&self, cause: &str) {
+        self.0.send_if_modified(|current| {
+            let is_first = current.is_none();
+            current.get_or_insert_with(|| cause.into());
+            is_first
+        });
+    }
+}
+
+struct SidecarState {
+    notifier: DisconnectNotifier,
+    /// The timeout that a call exceeded, after which no further calls are sent.
+    abandoned_after: OnceLock<Duration>,
+}
+
+impl Process {
+    /// Starts `binary` and waits for its handshake. The plugin will trust the client `certificate`.
+    pub(crate) async fn start(
+        name: &Arc<str>,
+        binary: &Path,
+        certificate: &str,
+        options: &LaunchOptions,
+    ) -> Result<(Self, Handshake, PluginLog), StartError> {
+        let private = PrivateDirectory::new(options, &[])
+            .map_err(|source| StartError::Scratch(options.scratch.clone(), source))?;
+        let is_supervised = options.fence.is_supervised();
+        let command = plugin_command(binary, certificate, options, &private);
+        let spawned = ChildProcess::start(command, is_supervised).await;
+        let mut spawned = spawned.map_err(StartError::Spawn)?;
+        let log = PluginLog::new(name.clone(), options.redact.clone());
+        let stdout = spawned.child.stdout.take();
+        let stderr = spawned.child.stderr.take();
+        let stderr =
+            stderr.map(|stream| OutputTask(tokio::spawn(log.clone().follow_pipe(stream.into_owned_fd()))));
+        // The task that logs standard output starts only after the handshake.
+        let (follow, mut stdout_task) = oneshot::channel::<OutputTask>();
+
+        let (kill, killed) = oneshot::channel();
+        let (report, exited) = watch::channel(None);
+        let pid = spawned.child.id();
+        let exit_log = log.clone();
+        // Only the CLI passes on its environment.
+        let spares_children = matches!(options.environment, Environment::Inherited(_));
+        tokio::spawn(async move {
+            let (status, was_killed_externally) = wait_or_kill(spawned, killed, spares_children).await;
+            let mut streams: Vec<OutputTask> = stderr.into_iter().chain(stdout_task.try_recv()).collect();
+            let read = async {
+                for stream in &mut streams {
+                    let _ = (&mut stream.0).await;
+                }
+            };
+            // Read the rest of a crash report, with a timeout because a descendant may hold the pipe open.
+            let _ = timeout(Duration::from_secs(1), read).await;
+            drop((streams, private));
+            let cause = describe_exit(status, was_killed_externally, exit_log.panic());
+            report.send_replace(Some(cause.into()));
+        });
+        let process = Self {
+            pid,
+            exited,
+            kill: Mutex::new(Some(kill)),
+            sidecar: None,
+        };
+
+        let Some(stdout) = stdout else {
+            return Err(StartError::InvalidHandshake(
+                "it has no standard output".to_owned(),
+            ));
+        };
+        let mut stdout = BufReader::new(stdout);
+        let line = match timeout(options.handshake, first_line(&mut stdout)).await {
+            Err(_) => return Err(StartError::Timeout(options.handshake)),
+            Ok(line) => line.map_err(StartError::Output)?,
+        };
+        match line {
+            Some(line) => {
+                let handshake = handshake::parse(&line).map_err(StartError::InvalidHandshake)?;
+                // If the process has already exited, the send fails and the task is aborted.
+                let _ = follow.send(OutputTask(tokio::spawn(log.clone().follow(stdout))));
+                Ok((process, handshake, log))
+            }
+            // Standard output is closed, so the process has probably exited.
+            None => match timeout(EXIT_GRACE, process.exited()).await {
+                Ok(cause) => Err(StartError::Exited(
+                    describe_early_exit(&cause, binary, &log).into(),
+                )),
+                Err(_) => Err(StartError::InvalidHandshake(
+                    "it closed its output before the handshake".to_owned(),
+                )),
+            },
+        }
+    }
+
+    /// Creates the handle of a sidecar, which counts as exited once the notifier is called.
+    pub(crate) fn sidecar() -> (Self, DisconnectNotifier) {
+        let (report, exited) = watch::channel(None);
+        let notifier = DisconnectNotifier(Arc::new(report));
+        let process = Self {
+            pid: None,
+            exited,
+            kill: Mutex::new(None),
+            sidecar: Some(SidecarState {
+                notifier: notifier.clone(),
+                abandoned_after: OnceLock::new(),
+            }),
+        };
+        (process, notifier)
+    }
+
+    /// Handles a call that exceeded `limit`. Kills a child process. Disconnects from a sidecar, which fails its other
+    /// calls.
+    pub(crate) fn abandon(&self, limit: Duration) {
+        let Some(sidecar) = &self.sidecar else {
+            return self.kill();
+        };
+        let _ = sidecar.abandoned_after.set(limit);
+        sidecar.notifier.notify(&format!(
+            "the run disconnected from the sidecar because another call took longer than {limit:?}"
+        ));
+    }
+
+    pub(crate) fn is_sidecar(&self) -> bool {
+        self.sidecar.is_some()
+    }
+
+    /// Returns the exceeded timeout if this is a sidecar that was abandoned.
+    pub(crate) fn abandoned_after(&self) -> Option<Duration> {
+        self.sidecar.as_ref()?.abandoned_after.get().copied()
+    }
+
+    /// Returns the ID of the process or of its supervisor. After the exit, the ID may belong to another process.
+    pub(crate) fn pid(&self) -> Option<u32> {
+        self.pid
+    }
+
+    /// Waits for the process to exit, and returns a description of the exit.
+    pub(crate) async fn exited(&self) -> Arc<str> {
+        let mut exited = self.exited.clone();
+        let cause = exited
+            .wait_for(Option::is_some)
+            .await
+            .ok()
+            .and_then(|cause| cause.clone());
+        cause.unwrap_or_else(|| "it was killed".into())
+    }
+
+    /// Returns a description of the exit, or `None` if the process is running.
+    pub(crate) fn exit_cause(&self) -> Option<Arc<str>> {
+        self.exited.borrow().clone()
+    }
+
+    /// Starts killing the process and its descendants, without waiting.
+    pub(crate) fn kill(&self) {
+        drop(self.kill.lock().take());
+    }
+}
+
+/// Describes an exit before the handshake. Most programs give the reason on standard error.
+fn describe_early_exit(status: &str, binary: &Path, log: &PluginLog) -> String {
+    let mut text = match log.last_line() {
+        Some(line) if !status.contains(&line) => format!("{status}. Last output: {line}"),
+        _ => status.to_owned(),
+    };
+    // The launcher may see no error: the C library passes a binary that the kernel rejects to /bin/sh.
+    if let Some(cause) = executable::wrong_platform(binary).filter(|cause| !text.contains(cause)) {
+        text = format!("{} cannot be run: {cause} ({text})", binary.display());
+    }
+    text
+}
+
+/// The first line of the output; `None` if the output ended without one.
+pub(crate) async fn first_line(stdout: &mut BufReader<ChildStdout>) -> io::Result<Option<String>> {
+    let mut line = Vec::new();
+    stdout
+        .take(handshake::MAX_LINE_BYTES)
+        .read_until(b'\n', &mut line)
+        .await?;
+    Ok((!line.is_empty()).then(|| String::from_utf8_lossy(&line).into_owned()))
+}
+
+/// Waits for the exit, or kills the process on request. Also returns whether it received an external SIGKILL.
+async fn wait_or_kill(
+    mut spawned: ChildProcess,
+    killed: oneshot::Receiver<()>,
+    spares_children: bool,
+) -> (io::Result<ExitStatus>, bool) {
+    tokio::select! {
+        status = spawned.child.wait() => {
+            if spares_children && status.as_ref().is_ok_and(ExitStatus::success) {
+                spawned.group.release();
+            }
+            let signal = status.as_ref().ok().and_then(ExitStatus::signal);
+            (status, signal == Some(Signal::KILL.as_raw()))
+        }
+        _ = killed => (spawned.terminate().await, false),
+    }
+}
+
+fn describe_exit(
+    status: io::Result<ExitStatus>,
+    was_killed_externally: bool,
+    panic: Option<String>,
+) -> String {
+    let status = status.map_or_else(
+        |error| format!("unknown exit status ({error})"),
+        |status| status.to_string(),
+    );
+    match panic {
+        Some(panic) => format!("{status}\n\n{panic}"),
+        // If the provider exceeded its own cgroup limit, the supervisor reports that limit as a panic.
+        None if was_killed_externally => format!("{status}. {OUT_OF_MEMORY_HINT}"),
+        None => status,
+    }
+}

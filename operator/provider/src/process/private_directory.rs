@@ -1,0 +1,88 @@
+//! The private directory of a provider or provisioner process.
+
+use std::{ffi::OsString, io, num::NonZeroU32, path::PathBuf};
+
+use super::{Environment, LaunchOptions, network_env};
+
+/// A socket path may have 107 bytes (103 on macOS), of which the file name takes up to 24.
+const MAX_SOCKET_DIRECTORY_BYTES: usize = if cfg!(target_os = "linux") { 83 } else { 79 };
+
+/// A directory with `home` and `tmp` subdirectories that only its owner can access. It is removed when dropped.
+pub(crate) struct PrivateDirectory {
+    pub(crate) path: PathBuf,
+    /// Proxy and CA variables for the process, which may refer to files in this directory.
+    pub(crate) network_env: Vec<(OsString, OsString)>,
+}
+
+impl PrivateDirectory {
+    pub(crate) fn home(&self) -> PathBuf {
+        self.path.join("home")
+    }
+
+    pub(crate) fn tmp(&self) -> PathBuf {
+        self.path.join("tmp")
+    }
+
+    /// Creates the directory, owned by the user that the process will run as.
+    pub(crate) fn new(options: &LaunchOptions, extra_env: &[(OsString, OsString)]) -> io::Result<Self> {
+        use std::{
+            os::unix::fs::{DirBuilderExt, PermissionsExt, chown},
+            sync::atomic::{AtomicU64, Ordering},
+        };
+        static NEXT: AtomicU64 = AtomicU64::new(0);
+        let (scratch, owner) = (&options.scratch, options.bounds.user);
+        let mut builder = std::fs::DirBuilder::new();
+        builder.recursive(true).mode(0o700).create(scratch)?;
+        if owner.is_some() {
+            // The other user may traverse the parent directory, but not list it.
+            std::fs::set_permissions(scratch, std::fs::Permissions::from_mode(0o711))?;
+        }
+        builder.recursive(false);
+        loop {
+            let directory = scratch.join(format!(
+                "p{}-{}",
+                std::process::id(),
+                NEXT.fetch_add(1, Ordering::Relaxed)
+            ));
+            match builder.create(&directory) {
+                // An earlier process with the same ID left this directory behind.
+                Err(error) if error.kind() == io::ErrorKind::AlreadyExists => {}
+                Err(error) => return Err(error),
+                Ok(()) => {
+                    let mut directory = Self {
+                        path: directory,
+                        network_env: Vec::new(),
+                    };
+                    if let Environment::Only(own) = &options.environment {
+                        let own = [own, extra_env].concat();
+                        directory.network_env =
+                            network_env::prepare(|name| std::env::var_os(name), &own, &directory.path)?;
+                    }
+                    builder.create(directory.home())?;
+                    builder.create(directory.tmp())?;
+                    if directory.tmp().as_os_str().len() > MAX_SOCKET_DIRECTORY_BYTES {
+                        return Err(io::Error::other(
+                            "the path is too long for a Unix socket; use a shorter temporary directory",
+                        ));
+                    }
+                    let owner = owner.map(NonZeroU32::get);
+                    // Change the parent last, so that its new owner cannot replace a subdirectory with a link first.
+                    for own in [directory.home(), directory.tmp(), directory.path.clone()] {
+                        if owner.is_some() {
+                            chown(own, owner, owner)?;
+                        }
+                    }
+                    return Ok(directory);
+                }
+            }
+        }
+    }
+}
+
+impl Drop for PrivateDirectory {
+    fn drop(&mut self) {
+        if let Err(error) = std::fs::remove_dir_all(&self.path) {
+            tracing::debug!(folder = %self.path.display(), %error, "failed to remove a provider's private directory");
+        }
+    }
+}

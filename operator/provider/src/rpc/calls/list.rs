@@ -1,0 +1,139 @@
+//! The calls for list resources. Results are limited in number and in total size.
+
+use std::ops::ControlFlow;
+
+use ashlar_port::{Answer, ListRequest, Listed, ProviderDiag};
+use ashlar_value::schema::Block;
+use prost::Message;
+
+use super::{ValueResult, context::Call};
+use crate::{
+    diagnostics::plugin_error,
+    proto::{
+        tfplugin::{self, Diagnostic, diagnostic::Severity, list_resource::Event},
+        wire,
+    },
+    rpc::Plugin,
+    schema::{BlockType, ResourceTypes},
+};
+
+/// Maximum total size of one list, which equals the limit for a single response.
+const MAX_BYTES: usize = 256 << 20;
+/// Maximum number of diagnostics collected from one list. [`wire::diags`] then applies its own, lower limit.
+const MAX_DIAGNOSTICS: usize = 10_000;
+
+impl Plugin {
+    pub(crate) async fn try_list(&self, input: &ListRequest<'_>) -> ValueResult<Vec<Listed>> {
+        let call = Call::new(self, "ListResource");
+        let config = call
+            .encode_config(BlockType::List(input.kind), input.config)
+            .await?;
+        let (loaded, types) = call.resource_types(input.kind).await?;
+        if types.identity.is_none() {
+            return Err(self.provider_bug(format!(
+                "supports listing resource type {:?}, which has no identity schema",
+                input.kind
+            )));
+        }
+        // Terraform also reads no results if the limit is zero.
+        if input.limit == 0 {
+            return Ok(Answer::ok(Vec::new()));
+        }
+        let request = tfplugin::list_resource::Request {
+            type_name: input.kind.to_owned(),
+            config,
+            include_resource_object: input.with_objects,
+            limit: i64::try_from(input.limit).unwrap_or(i64::MAX),
+        };
+        let mut list = ListCollector {
+            call: &call,
+            input,
+            block: loaded.resource_block(input.kind),
+            types,
+            objects: Vec::new(),
+            bytes: 0,
+            diags: Vec::new(),
+            failure: None,
+        };
+        let result = self.client.list(request, |event| list.add(event)).await;
+        let (value, mut diags) = (list.objects, wire::diags(list.diags));
+        diags.extend(list.failure.into_iter().chain(call.check(result).err()).flatten());
+        Ok(Answer { value, diags })
+    }
+}
+
+/// Collects the events of a `ListResource` stream.
+struct ListCollector<'a> {
+    call: &'a Call<'a>,
+    input: &'a ListRequest<'a>,
+    block: Option<&'a Block>,
+    types: ResourceTypes,
+    objects: Vec<Listed>,
+    bytes: usize,
+    diags: Vec<Diagnostic>,
+    /// The error that ended the collection early.
+    failure: Option<Vec<ProviderDiag>>,
+}
+
+impl ListCollector<'_> {
+    fn add(&mut self, event: Event) -> ControlFlow<()> {
+        self.bytes = self.bytes.saturating_add(event.encoded_len());
+        if self.bytes > MAX_BYTES {
+            return self.fail(plugin_error(format!(
+                "Provider {} listed resources of type {:?} that total more than {} MiB. Lower the limit \
+                 argument, or set include_resource = false.",
+                self.call.plugin.name,
+                self.input.kind,
+                MAX_BYTES >> 20
+            )));
+        }
+        let has_error = event
+            .diagnostic
+            .iter()
+            .any(|diag| diag.severity() != Severity::Warning);
+        let capacity = MAX_DIAGNOSTICS.saturating_sub(self.diags.len());
+        // Errors are exempt from the limit, so that warnings cannot displace them.
+        let diags = event.diagnostic.into_iter();
+        self.diags
+            .extend(diags.take(if has_error { usize::MAX } else { capacity }));
+        if has_error {
+            return ControlFlow::Break(());
+        }
+        let identity = self.types.identity.as_ref();
+        let identity = match wire::decode_identity(event.identity, identity) {
+            Ok(Some(identity)) => identity,
+            // As in Terraform, an event may carry diagnostics without an object.
+            Ok(None) if !self.diags.is_empty() => return ControlFlow::Continue(()),
+            Ok(None) => {
+                let problem = format!(
+                    "responded to ListResource with an object of type {:?} that has no identity",
+                    self.input.kind
+                );
+                return self.fail(self.call.plugin.provider_bug(problem));
+            }
+            Err(error) => return self.fail(self.call.decode_error(&error)),
+        };
+        let encoded = event.resource_object.filter(|_| self.input.with_objects);
+        let object = match encoded.map(|encoded| wire::decode(Some(encoded), &self.types.object)) {
+            None => None,
+            Some(Ok(object)) => self.call.plugin.report_secrets(self.block, Some(object)),
+            Some(Err(error)) => return self.fail(self.call.decode_error(&error)),
+        };
+        let display_name =
+            (self.call.plugin.redact)(&wire::truncate(event.display_name, wire::MAX_SUMMARY_BYTES));
+        self.objects.push(Listed {
+            identity,
+            display_name,
+            object,
+        });
+        if u64::try_from(self.objects.len()).is_ok_and(|count| count >= self.input.limit) {
+            return ControlFlow::Break(());
+        }
+        ControlFlow::Continue(())
+    }
+
+    fn fail(&mut self, reason: Vec<ProviderDiag>) -> ControlFlow<()> {
+        self.failure = Some(reason);
+        ControlFlow::Break(())
+    }
+}

@@ -1,0 +1,186 @@
+//! Implements the engine's `Provider` trait for a plugin.
+//!
+//! In a response, `None` means that the call failed. A null value can mean that the provider sent none, as in Terraform.
+
+use std::sync::Arc;
+
+use ashlar_diag::Diags;
+use ashlar_port::{
+    Answer, Applied, ApplyRequest, Deferred, FunctionFault, ImportRequest, ImportedObject, ListRequest,
+    Listed, MoveRequest, MovedObject, Opened, PlanRequest, Planned, Provider, ProviderDiag, Read,
+    ReadDataRequest, ReadRequest, Renewed, Told, UpgradeRequest,
+};
+use ashlar_value::{Value, schema::ProviderSchema};
+use async_trait::async_trait;
+
+use super::{
+    Plugin,
+    calls::{DiagsResult, ValueResult},
+};
+use crate::{
+    diagnostics::{not_sent, to_diags, to_function_error},
+    proto::{
+        empty, tfplugin,
+        wire::{self, encoded_config_digest},
+    },
+    schema::BlockType,
+};
+
+fn into_diags(response: DiagsResult) -> Vec<ProviderDiag> {
+    response.map_or_else(|failed| failed, wire::diags)
+}
+
+/// Returns the response, or `empty` with the diagnostics of the failure.
+fn or_empty<T>(result: ValueResult<T>, empty: T) -> Answer<T> {
+    result.unwrap_or_else(|diags| Answer { value: empty, diags })
+}
+
+#[async_trait]
+impl Provider for Plugin {
+    async fn schema(&self) -> Result<Arc<ProviderSchema>, Diags> {
+        self.load_schema()
+            .await
+            .map(|loaded| loaded.schema.clone())
+            .map_err(to_diags)
+    }
+
+    async fn validate_provider(&self, config: &Value) -> Vec<ProviderDiag> {
+        into_diags(self.try_validate(BlockType::Provider, config).await)
+    }
+
+    async fn configure(&self, config: &Value, deferral_allowed: bool) -> Vec<ProviderDiag> {
+        if let Some(attached) = &self.attached
+            && attached.sidecar.is_exclusive
+        {
+            let loaded = match self.load_schema().await {
+                Ok(loaded) => loaded,
+                Err(failed) => return failed,
+            };
+            // A configuration that cannot be encoded counts as different.
+            let digest = encoded_config_digest(&loaded.schema, config);
+            if digest.is_none_or(|digest| *attached.config.get_or_init(|| digest) != digest) {
+                let detail = format!(
+                    "Provider {} runs as a sidecar at {}, which supports one configuration at a time, but \
+                     this run has several. Use a single provider block, or exclude the provider from \
+                     spec.providers.sidecars.",
+                    self.name, attached.sidecar
+                );
+                return vec![not_sent("Conflicting sidecar configurations", detail)];
+            }
+        }
+        into_diags(self.try_configure(config, deferral_allowed).await)
+    }
+
+    async fn validate_resource(&self, kind: &str, config: &Value) -> Vec<ProviderDiag> {
+        into_diags(self.try_validate(BlockType::Resource(kind), config).await)
+    }
+
+    async fn validate_data(&self, kind: &str, config: &Value) -> Vec<ProviderDiag> {
+        into_diags(self.try_validate(BlockType::Data(kind), config).await)
+    }
+
+    async fn validate_ephemeral(&self, kind: &str, config: &Value) -> Vec<ProviderDiag> {
+        into_diags(self.try_validate(BlockType::Ephemeral(kind), config).await)
+    }
+
+    async fn open_ephemeral(&self, kind: &str, config: &Value, deferral_allowed: bool) -> Answer<Opened> {
+        or_empty(
+            self.try_open_ephemeral(kind, config, deferral_allowed).await,
+            empty::OPEN,
+        )
+    }
+
+    async fn renew_ephemeral(&self, kind: &str, private: &[u8]) -> Answer<Renewed> {
+        or_empty(self.try_renew_ephemeral(kind, private).await, Renewed::default())
+    }
+
+    async fn close_ephemeral(&self, kind: &str, private: &[u8]) -> Vec<ProviderDiag> {
+        into_diags(self.try_close_ephemeral(kind, private).await)
+    }
+
+    async fn validate_action(&self, kind: &str, config: &Value) -> Vec<ProviderDiag> {
+        into_diags(self.try_validate(BlockType::Action(kind), config).await)
+    }
+
+    async fn plan_action(&self, kind: &str, config: &Value) -> Answer<Option<Deferred>> {
+        or_empty(self.try_plan_action(kind, config).await, None)
+    }
+
+    async fn invoke_action(&self, kind: &str, config: &Value, on_progress: Told<'_>) -> Vec<ProviderDiag> {
+        into_diags(self.try_invoke_action(kind, config, on_progress).await)
+    }
+
+    async fn upgrade_state(&self, request: UpgradeRequest<'_>) -> Answer<Option<Value>> {
+        or_empty(self.try_upgrade_state(&request).await, None)
+    }
+
+    async fn upgrade_identity(&self, request: UpgradeRequest<'_>) -> Answer<Option<Value>> {
+        or_empty(self.try_upgrade_identity(&request).await, None)
+    }
+
+    async fn move_state(&self, request: MoveRequest<'_>) -> Answer<MovedObject> {
+        or_empty(self.try_move(&request).await, MovedObject::default())
+    }
+
+    async fn import(&self, request: ImportRequest<'_>) -> Answer<(Vec<ImportedObject>, Option<Deferred>)> {
+        or_empty(self.try_import(&request).await, (Vec::new(), None))
+    }
+
+    async fn generate_config(&self, kind: &str, state: &Value) -> Answer<Option<Value>> {
+        or_empty(self.try_generate_config(kind, state).await, None)
+    }
+
+    async fn validate_list(&self, kind: &str, config: &Value) -> Vec<ProviderDiag> {
+        into_diags(self.try_validate(BlockType::List(kind), config).await)
+    }
+
+    async fn list(&self, request: ListRequest<'_>) -> Answer<Vec<Listed>> {
+        or_empty(self.try_list(&request).await, Vec::new())
+    }
+
+    async fn read(&self, request: ReadRequest<'_>) -> Answer<Read> {
+        or_empty(self.try_read(&request).await, empty::READ)
+    }
+
+    async fn plan(&self, request: PlanRequest<'_>) -> Answer<Planned> {
+        or_empty(self.try_plan(&request).await, empty::PLAN)
+    }
+
+    async fn apply(&self, request: ApplyRequest<'_>) -> Answer<Applied> {
+        or_empty(self.try_apply(&request).await, empty::APPLY)
+    }
+
+    async fn read_data(&self, request: ReadDataRequest<'_>) -> Answer<(Option<Value>, Option<Deferred>)> {
+        or_empty(self.try_read_data(&request).await, (None, None))
+    }
+
+    async fn call_function(&self, name: &str, args: &[Value]) -> Result<Value, FunctionFault> {
+        let response = self.try_call_function(name, args).await;
+        response.unwrap_or_else(|failed| Err(to_function_error(&failed)))
+    }
+
+    async fn stop(&self) {
+        match self.client.stop(tfplugin::stop_provider::Request {}).await {
+            Ok(response) if response.error.is_empty() => {}
+            Ok(response) => {
+                tracing::warn!(provider = %self.name, "provider failed to stop: {}", response.error)
+            }
+            Err(error) => {
+                let reason = self.failure("StopProvider", &error).detail;
+                tracing::warn!(provider = %self.name, "failed to send the stop request to the provider: {reason}")
+            }
+        }
+    }
+
+    async fn close(&self) {
+        match &self.attached {
+            None => {
+                // Waiting starts rely on this run until the process has exited.
+                let _admission = self.take_admission();
+                self.client.close().await;
+            }
+            // The sidecar keeps running for other runs. Pending calls fail.
+            Some(attached) => attached.notifier.notify("the run closed the connection"),
+        }
+    }
+}

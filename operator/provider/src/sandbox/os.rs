@@ -1,0 +1,82 @@
+//! Process confinement on Linux.
+
+use std::io::{self, Write};
+
+use rustix::{
+    process::{Gid, Signal, Uid},
+    thread::{set_thread_groups, set_thread_res_gid, set_thread_res_uid},
+};
+
+use super::{
+    LaunchError, LaunchRequest, Sandbox, SandboxError, SandboxMode,
+    landlock::{self, Failure},
+    seccomp,
+};
+use crate::diagnostics::error_chain;
+
+/// Restricts the calling thread permanently and reports what was enforced.
+pub(super) fn probe() -> Sandbox {
+    Sandbox {
+        landlock: landlock::restrict(&LaunchRequest::default()).map_err(|failure| failure.to_string()),
+        seccomp: seccomp::apply().map_err(|error| error_chain(&error)),
+    }
+}
+
+/// Enters the sandbox. Only a best-effort request continues without a part of it.
+pub(crate) fn enter(request: &LaunchRequest) -> Result<(), LaunchError> {
+    let required = request.mode == SandboxMode::Required;
+    let restricted = landlock::restrict(request);
+    let allows_truncation = restricted.as_ref().is_ok_and(|level| level.file_abi < 3);
+    match restricted {
+        Err(Failure::Exhausted(error)) => return Err(LaunchError::Fence(error)),
+        Ok(level) if level.confines_local_exec() => {}
+        // The command could otherwise kill its supervisor and outlive the run.
+        _ if required && request.is_user_command => return Err(SandboxError::NoSignalScope.into()),
+        Ok(_) => {}
+        Err(_) if required => return Err(LaunchError::NoLandlock),
+        Err(failure) => warn(&format!(
+            "Landlock is unavailable ({failure}): the provider's file access is not restricted"
+        )),
+    }
+    // Installed last, so that the filter does not have to allow the calls above.
+    let mut filtered = seccomp::apply();
+    if allows_truncation {
+        filtered = filtered.and_then(|()| seccomp::deny_truncation_by_path());
+    }
+    match filtered {
+        Ok(()) => {}
+        Err(error) if required => return Err(LaunchError::Filter(error)),
+        Err(_) => warn("seccomp is unavailable: the provider's system calls are not filtered"),
+    }
+    Ok(())
+}
+
+/// The operator turns each line of a plugin's standard error into a log entry.
+fn warn(message: &str) {
+    let entry = serde_json::json!({ "@level": "warn", "@message": message });
+    let _ = writeln!(io::stderr(), "{entry}");
+}
+
+/// Has the kernel kill this process when its parent exits.
+pub(crate) fn exit_with_parent() -> io::Result<()> {
+    Ok(rustix::process::set_parent_process_death_signal(Some(
+        Signal::KILL,
+    ))?)
+}
+
+/// Makes this process the parent of its orphaned descendants.
+pub(crate) fn adopt_orphans() -> io::Result<()> {
+    Ok(rustix::process::set_child_subreaper(Some(
+        rustix::process::getpid(),
+    ))?)
+}
+
+/// Sets the user and group of the calling thread.
+pub(crate) fn switch_user(id: u32) -> io::Result<()> {
+    let (user, group) = (Uid::from_raw(id), Gid::from_raw(id));
+    // Groups first: only root can change them.
+    set_thread_groups(&[])?;
+    set_thread_res_gid(group, group, group)?;
+    set_thread_res_uid(user, user, user)?;
+    Ok(())
+}

@@ -1,0 +1,148 @@
+//! Accepts connections at a sidecar's address, and forwards them to the provider.
+
+use std::{future::Future, io, os::unix::fs::PermissionsExt, pin::pin, time::Duration};
+
+use tokio::{
+    io::{copy, split},
+    net::{TcpListener, UnixListener},
+    task::JoinSet,
+};
+
+use crate::proto::{ListenAddress, address::Stream};
+
+pub(super) enum Listener {
+    Unix(UnixListener),
+    Tcp(TcpListener),
+}
+
+impl Listener {
+    async fn accept(&self) -> io::Result<Box<dyn Stream>> {
+        Ok(match self {
+            Self::Unix(listener) => Box::new(listener.accept().await?.0),
+            Self::Tcp(listener) => Box::new(listener.accept().await?.0),
+        })
+    }
+}
+
+pub(super) fn bind(listen: &ListenAddress) -> io::Result<Listener> {
+    match listen {
+        ListenAddress::Unix(path) => {
+            // An earlier relay may have left the socket behind. Removing it does not affect open connections.
+            match std::fs::remove_file(path) {
+                Err(error) if error.kind() != io::ErrorKind::NotFound => return Err(error),
+                _ => {}
+            }
+            let listener = UnixListener::bind(path)?;
+            std::fs::set_permissions(path, std::fs::Permissions::from_mode(0o660))?;
+            Ok(Listener::Unix(listener))
+        }
+        ListenAddress::Tcp(address) => {
+            let listener = std::net::TcpListener::bind(address)?;
+            listener.set_nonblocking(true)?;
+            Ok(Listener::Tcp(TcpListener::from_std(listener)?))
+        }
+    }
+}
+
+/// Accepts up to `limit` concurrent connections until `stop` completes.
+pub(super) async fn accept_connections(
+    listener: &Listener,
+    address: &ListenAddress,
+    limit: usize,
+    connections: &mut JoinSet<()>,
+    stop: impl Future<Output = ()>,
+) {
+    let stop = pin!(stop);
+    let accept = async {
+        loop {
+            while connections.try_join_next().is_some() {}
+            if connections.len() >= limit {
+                connections.join_next().await;
+                continue;
+            }
+            match listener.accept().await {
+                Ok(stream) => drop(connections.spawn(forward(stream, address.clone()))),
+                // The cause may be temporary, such as a lack of descriptors, and exiting could interrupt an apply.
+                Err(error) => {
+                    tracing::warn!(%error, "failed to accept a sidecar connection");
+                    tokio::time::sleep(Duration::from_millis(100)).await;
+                }
+            }
+        }
+    };
+    tokio::select! {
+        () = accept => {}
+        () = stop => {}
+    }
+}
+
+/// Copies bytes in both directions until either side closes. Waiting for both would let a hung provider occupy the
+/// connection slots of clients that have left.
+async fn forward(client: Box<dyn Stream>, address: ListenAddress) {
+    // The client sees a failure as a closed connection.
+    let Ok(provider) = address.connect().await else {
+        return;
+    };
+    let (mut from_client, mut to_client) = split(client);
+    let (mut from_provider, mut to_provider) = split(provider);
+    tokio::select! {
+        _ = copy(&mut from_client, &mut to_provider) => {}
+        _ = copy(&mut from_provider, &mut to_client) => {}
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use tokio::{io::AsyncReadExt, net::UnixStream};
+
+    use super::*;
+
+    #[tokio::test]
+    async fn limits_connections_and_stops_accepting_on_request() {
+        let directory = tempfile::tempdir().unwrap();
+        let (path, plugin_path) = (directory.path().join("s"), directory.path().join("inside"));
+        // The fake plugin sends one byte on each connection, and leaves it open.
+        let plugin = UnixListener::bind(&plugin_path).unwrap();
+        tokio::spawn(async move {
+            let mut open = Vec::new();
+            while let Ok((mut stream, _)) = plugin.accept().await {
+                tokio::io::AsyncWriteExt::write_all(&mut stream, b"x")
+                    .await
+                    .unwrap();
+                open.push(stream);
+            }
+        });
+        let listener = bind(&ListenAddress::Unix(path.clone())).unwrap();
+        let (stop, stopped) = tokio::sync::oneshot::channel::<()>();
+        let accepting = tokio::spawn(async move {
+            let mut connections = JoinSet::new();
+            let stop = async { drop(stopped.await) };
+            accept_connections(
+                &listener,
+                &ListenAddress::Unix(plugin_path),
+                2,
+                &mut connections,
+                stop,
+            )
+            .await;
+            connections.len()
+        });
+        let mut first = UnixStream::connect(&path).await.unwrap();
+        let mut second = UnixStream::connect(&path).await.unwrap();
+        let mut third = UnixStream::connect(&path).await.unwrap();
+        assert_eq!(first.read_u8().await.unwrap(), b'x');
+        assert_eq!(second.read_u8().await.unwrap(), b'x');
+        let timeout = Duration::from_millis(50);
+        assert!(
+            tokio::time::timeout(timeout, third.read_u8()).await.is_err(),
+            "the third client must wait"
+        );
+        drop(first);
+        assert_eq!(third.read_u8().await.unwrap(), b'x');
+        stop.send(()).unwrap();
+        assert!(
+            (1..=2).contains(&accepting.await.unwrap()),
+            "open connections remain"
+        );
+    }
+}

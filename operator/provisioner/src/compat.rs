@@ -1,0 +1,4 @@
+//! The previous names of renamed exports.
+
+#[doc(hidden)]
+pub use crate::{LocalExecPolicy as LocalPrograms, ProvisionerPolicy as Rules, ProvisionerRunner as Runner};
