@@ -1,61 +1,57 @@
-//! The one diagnostic type.
-//!
-//! The summary is fixed per fault and equals Terraform's (users and tools match on it); it holds no user data. The
-//! detail is ours: what happened, why it matters, how to mend it. Never put a sensitive value into either.
+//! Errors and warnings. A summary or detail must never contain a sensitive value.
 
 use std::{borrow::Cow, fmt};
 
 use crate::Span;
 
-/// How bad it is.
+/// Whether a diagnostic is an error or a warning.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Severity {
-    /// The operation cannot give a result to rely on.
+    /// The operation failed, and its result must not be used.
     Error,
-    /// Worth telling, but the result stands.
+    /// The result is valid, but the user should know about a problem.
     Warning,
 }
 
-/// One fault or remark.
+/// An error or a warning.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Diag {
     /// Error or warning.
     pub severity: Severity,
-    /// Terraform's words for this kind of fault; no user data, no full stop.
+    /// A fixed title without user data or a final period. It equals Terraform's, because tools match on it.
     pub summary: Cow<'static, str>,
-    /// What, why, how to mend it; may be empty.
+    /// The cause and the fix. May be empty.
     pub detail: String,
-    /// The blamed place.
+    /// The source code that caused the problem.
     pub subject: Option<Span>,
-    /// A wider place that helps to understand the subject (the block around it).
+    /// The source code around the subject, such as its block.
     pub context: Option<Span>,
-    /// The resource instance (or other object) it concerns, printed.
+    /// The address of the affected resource instance or other object.
     pub address: Option<String>,
-    /// An attribute path inside the object, printed (`.tags["a"]`), where the place could not be found in source.
+    /// An attribute path in the object, such as `.tags["a"]`, if the attribute was not found in the source.
     pub attribute: Option<String>,
-    /// What names in the expression at fault stand for, where somebody who may judge it has told; for the person at the command
-    /// line alone. `None` where nobody was asked.
-    pub values: Option<Box<[Named]>>,
+    /// The values that the failing expression refers to, or `None` if they were not collected. Only the CLI shows them.
+    pub values: Option<Box<[ReferencedValue]>>,
 }
 
-/// What a name stands for, in words that whoever evaluated it found fit to be shown: `var.x` and `is 3`.
+/// A reference in a failing expression, with a description of its value that is safe to print.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
-pub struct Named {
-    /// The name, as it is written.
+pub struct ReferencedValue {
+    /// The reference as written, such as `var.x`.
     pub name: String,
-    /// What is said of it.
+    /// The description, such as `is 3`.
     pub is: String,
 }
 
-/// Without what is said of it: that is for one place alone.
-impl fmt::Debug for Named {
+/// Omits the description, so that values do not reach logs.
+impl fmt::Debug for ReferencedValue {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "{} (…)", self.name)
     }
 }
 
 impl Diag {
-    /// An error.
+    /// Creates an error.
     pub fn error(summary: impl Into<Cow<'static, str>>, detail: impl Into<String>) -> Self {
         Self {
             severity: Severity::Error,
@@ -69,7 +65,7 @@ impl Diag {
         }
     }
 
-    /// A warning.
+    /// Creates a warning.
     pub fn warning(summary: impl Into<Cow<'static, str>>, detail: impl Into<String>) -> Self {
         Self {
             severity: Severity::Warning,
@@ -77,49 +73,47 @@ impl Diag {
         }
     }
 
-    /// Sets the blamed place.
+    /// Sets the subject.
     #[must_use]
     pub fn at(mut self, span: Span) -> Self {
         self.subject = Some(span);
         self
     }
 
-    /// Sets the blamed place unless there is one already.
+    /// Sets the subject unless it is already set.
     #[must_use]
     pub fn or_at(mut self, span: Span) -> Self {
         self.subject = self.subject.or(Some(span));
         self
     }
 
-    /// Says what names in the expression at fault stand for.
+    /// Attaches the values that the failing expression refers to.
     #[must_use]
-    pub fn naming(mut self, values: Vec<Named>) -> Self {
+    pub fn with_values(mut self, values: Vec<ReferencedValue>) -> Self {
         self.values = Some(values.into());
         self
     }
 
-    /// Sets the wider place.
+    /// Sets the context.
     #[must_use]
-    pub fn within(mut self, span: Span) -> Self {
+    pub fn with_context(mut self, span: Span) -> Self {
         self.context = Some(span);
         self
     }
 
-    /// The place that is shown: the blamed one, or where none is blamed the one that helps to understand.
-    pub fn place(&self) -> Option<Span> {
+    /// The span to display: the subject or, if there is none, the context.
+    pub fn primary_span(&self) -> Option<Span> {
         self.subject.or(self.context)
     }
 
-    /// Says which object it concerns, unless that was said already.
+    /// Sets the address unless it is already set.
     #[must_use]
-    pub fn about(mut self, address: impl fmt::Display) -> Self {
-        if self.address.is_none() {
-            self.address = Some(address.to_string());
-        }
+    pub fn or_address(mut self, address: impl fmt::Display) -> Self {
+        self.address.get_or_insert_with(|| address.to_string());
         self
     }
 
-    /// Is it an error?
+    /// Whether this is an error.
     pub fn is_error(&self) -> bool {
         self.severity == Severity::Error
     }
@@ -135,66 +129,60 @@ impl fmt::Display for Diag {
     }
 }
 
-/// Diagnostics in the order they were found.
+/// A list of diagnostics, in the order in which they were reported.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Diags(Vec<Diag>);
 
 impl Diags {
-    /// None yet.
+    /// Creates an empty list.
     pub fn new() -> Self {
         Self::default()
     }
 
-    /// Adds one.
+    /// Appends a diagnostic.
     pub fn push(&mut self, diag: Diag) {
         self.0.push(diag);
     }
 
-    /// Adds all of `other`, in order.
+    /// Appends all diagnostics of `other`.
     pub fn extend(&mut self, other: impl IntoIterator<Item = Diag>) {
         self.0.extend(other);
     }
 
-    /// Is there an error among them?
+    /// Whether the list contains an error.
     pub fn has_errors(&self) -> bool {
         self.0.iter().any(Diag::is_error)
     }
 
-    /// Are there none at all?
+    /// Whether the list has neither errors nor warnings.
     pub fn is_empty(&self) -> bool {
         self.0.is_empty()
     }
 
-    /// How many.
+    /// The number of diagnostics.
     pub fn len(&self) -> usize {
         self.0.len()
     }
 
-    /// Those that were found since there were so many.
+    /// Iterates over the diagnostics that were added after the first `count`.
     pub fn since(&mut self, count: usize) -> impl Iterator<Item = &mut Diag> {
         self.0.iter_mut().skip(count)
     }
 
-    /// In the order found.
+    /// Iterates over the diagnostics.
     pub fn iter(&self) -> std::slice::Iter<'_, Diag> {
         self.0.iter()
     }
 
-    /// Splits a `Result` whose error is diagnostics: the value if there is one, its diagnostics kept here.
+    /// Returns the value of `result`, or appends its diagnostics and returns `None`.
     pub fn take<T>(&mut self, result: Result<T, Diags>) -> Option<T> {
-        match result {
-            Ok(value) => Some(value),
-            Err(diags) => {
-                self.extend(diags);
-                None
-            }
-        }
+        result.map_err(|diags| self.extend(diags)).ok()
     }
 
-    /// Changes each of them.
+    /// Transforms each diagnostic.
     #[must_use]
-    pub fn map(self, change: impl FnMut(Diag) -> Diag) -> Self {
-        Self(self.0.into_iter().map(change).collect())
+    pub fn map(self, transform: impl FnMut(Diag) -> Diag) -> Self {
+        Self(self.0.into_iter().map(transform).collect())
     }
 }
 

@@ -1,31 +1,31 @@
-//! Strings of JSON text, and how lines and columns are counted in it.
+//! Decodes JSON strings, and computes lines and columns in JSON files.
 //!
-//! Follows hcl's JSON package: a tab between tokens counts two columns, and a place inside a string that was understood
-//! is counted in the text that the string stands for, so an escaped line break begins a line. Spans know nothing of
-//! this; they are ranges of the file, whatever is counted.
+//! Positions match HCL's: a tab between tokens is two columns wide, and a position inside a valid string is measured in
+//! the decoded text, so an escaped line break starts a line. Spans are unaffected: they are always byte ranges of the
+//! file.
 
 use unicode_segmentation::UnicodeSegmentation;
 
-/// Places behind an escape are further on in the file than in the text that the string stands for.
+/// Maps offsets after an escape sequence from the decoded string to the source.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Escape {
-    /// Where what the escape stands for ends in the decoded text.
+    /// The offset in the decoded text at which the escaped character ends.
     pub end: u32,
-    /// By how much this and later places lie further on in the file.
+    /// The number of bytes to add to decoded offsets from `end` onward. It includes all earlier escapes.
     pub shift: u32,
 }
 
-/// The text a string stands for.
+/// A decoded JSON string.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Unquoted {
-    /// Escapes resolved; half a surrogate pair is U+FFFD.
+    /// The content. An unpaired surrogate becomes U+FFFD.
     pub text: String,
-    /// In order.
+    /// The escape sequences, in source order.
     pub escapes: Vec<Escape>,
 }
 
-/// The length of the string that the text begins with, quotes included; of one that is not closed, up to the first
-/// control character.
+/// Returns the length in bytes of the string at the start of `text`, with quotes. A control character ends an unclosed
+/// string.
 pub fn string_length(text: &str) -> usize {
     measure(text).0
 }
@@ -52,7 +52,7 @@ fn string_element(text: &str) -> Option<(usize, usize)> {
     }
 }
 
-/// Resolves a string, quotes included. An error is how many bytes had been read when the fault was noticed.
+/// Decodes a quoted string. The error is the number of bytes that had been read when decoding failed.
 pub fn unquote(token: &str) -> Result<Unquoted, usize> {
     let bytes = token.as_bytes();
     let mut out = Unquoted::default();
@@ -67,19 +67,19 @@ pub fn unquote(token: &str) -> Result<Unquoted, usize> {
             return Ok(out);
         }
         let before = out.text.len();
-        let length = escape(token, at, &mut out.text)?;
+        let length = decode_escape(token, at, &mut out.text)?;
         at += length;
         shift += length - (out.text.len() - before);
-        let place = |at: usize| u32::try_from(at).unwrap_or(u32::MAX);
+        let clamp = |at: usize| u32::try_from(at).unwrap_or(u32::MAX);
         out.escapes.push(Escape {
-            end: place(out.text.len()),
-            shift: place(shift),
+            end: clamp(out.text.len()),
+            shift: clamp(shift),
         });
     }
 }
 
-/// Resolves the escape at `at`; gives its length.
-fn escape(token: &str, at: usize, out: &mut String) -> Result<usize, usize> {
+/// Decodes the escape sequence at offset `at`, and returns its length.
+fn decode_escape(token: &str, at: usize, out: &mut String) -> Result<usize, usize> {
     let simple = match token.as_bytes().get(at + 1) {
         Some(b'b') => '\u{8}',
         Some(b'f') => '\u{c}',
@@ -88,14 +88,9 @@ fn escape(token: &str, at: usize, out: &mut String) -> Result<usize, usize> {
         Some(b't') => '\t',
         Some(byte @ (b'"' | b'\\' | b'/')) => char::from(*byte),
         Some(b'u') => {
-            let unit = unit(token, at + 2)?;
-            let next = token.get(at + 6..at + 8) == Some("\\u");
-            let low = if next {
-                self::unit(token, at + 8).ok()
-            } else {
-                None
-            };
-            if let Some(low) = low
+            let unit = parse_code_unit(token, at + 2)?;
+            if token.get(at + 6..at + 8) == Some("\\u")
+                && let Ok(low) = parse_code_unit(token, at + 8)
                 && let Some(Ok(pair)) = char::decode_utf16([unit, low]).next()
                 && pair.len_utf16() == 2
             {
@@ -112,8 +107,8 @@ fn escape(token: &str, at: usize, out: &mut String) -> Result<usize, usize> {
     Ok(2)
 }
 
-/// Four hexadecimal digits.
-fn unit(token: &str, at: usize) -> Result<u16, usize> {
+/// Parses four hexadecimal digits as a UTF-16 code unit.
+fn parse_code_unit(token: &str, at: usize) -> Result<u16, usize> {
     let mut unit = 0u16;
     for at in at..at + 4 {
         let byte = *token.as_bytes().get(at).ok_or(token.len())?;
@@ -123,8 +118,8 @@ fn unit(token: &str, at: usize) -> Result<u16, usize> {
     Ok(unit)
 }
 
-/// The place of a byte offset in one line of JSON: how many lines further on, and the column from 1.
-pub(crate) fn count(line: &str, offset: usize) -> (usize, usize) {
+/// Locates a byte offset in a line of JSON. Returns the number of lines to add, and the 1-based column.
+pub(crate) fn locate(line: &str, offset: usize) -> (usize, usize) {
     let bytes = line.as_bytes();
     let (mut at, mut column) = (0, 1);
     while at < offset {
@@ -137,12 +132,12 @@ pub(crate) fn count(line: &str, offset: usize) -> (usize, usize) {
                 let (length, columns) = measure(rest);
                 let decoded = rest.get(..length).map_or(Err(0), unquote);
                 match decoded {
-                    // hcl counts bytes up to the fault, which may be that the string is not closed.
+                    // In an invalid or unclosed string, HCL counts bytes.
                     Err(_) if offset < at + length || offset == at + length && !is_closed(rest, length) => {
                         return (0, column + offset - at);
                     }
                     Ok(decoded) if offset < at + length => {
-                        return inside(&decoded, offset - at - 1, column + 1);
+                        return locate_in_string(&decoded, offset - at - 1, column + 1);
                     }
                     _ => (length, columns),
                 }
@@ -155,23 +150,19 @@ pub(crate) fn count(line: &str, offset: usize) -> (usize, usize) {
     (0, column)
 }
 
-/// Does the string of this length end with a quote that closes it?
+/// Whether the string in the first `length` bytes has a closing quote.
 fn is_closed(text: &str, length: usize) -> bool {
-    length > 1
-        && text.as_bytes().get(length - 1) == Some(&b'"')
-        && text.as_bytes().get(length - 2) != Some(&b'\\')
+    matches!(text.as_bytes().get(..length), Some([.., before, b'"']) if *before != b'\\')
 }
 
-/// The place of an offset behind a string's quote, whose column is given.
-fn inside(string: &Unquoted, offset: usize, start: usize) -> (usize, usize) {
-    // The decoded place whose place in the file is the offset, or the nearest before it.
+/// Like [`locate`], for an offset from the start of a string's content, which is in column `start`.
+fn locate_in_string(string: &Unquoted, offset: usize, start: usize) -> (usize, usize) {
+    // Find the last decoded offset that maps to `offset` or to an earlier byte.
     let mut decoded = 0;
     for (at, _) in string.text.char_indices().chain([(string.text.len(), ' ')]) {
         let seen = string.escapes.partition_point(|escape| escape.end as usize <= at);
-        let shift = seen
-            .checked_sub(1)
-            .and_then(|last| string.escapes.get(last))
-            .map_or(0, |escape| escape.shift as usize);
+        let previous = string.escapes[..seen].last();
+        let shift = previous.map_or(0, |escape| escape.shift as usize);
         if at + shift > offset {
             break;
         }
@@ -194,7 +185,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn strings_end_at_their_quote_or_where_they_break() {
+    fn strings_end_at_a_quote_or_control_character() {
         for (text, expected) in [
             (r#""a" x"#, 3),
             (r#""a\"b" x"#, 6),
@@ -227,7 +218,7 @@ mod tests {
     }
 
     #[test]
-    fn places_behind_escapes_are_shifted() {
+    fn offsets_after_escapes_are_shifted() {
         let escapes = unquote(r#""a\n\u00e9b""#).unwrap().escapes;
         let expected = [Escape { end: 2, shift: 1 }, Escape { end: 4, shift: 5 }];
         assert_eq!(escapes, expected);
@@ -235,12 +226,12 @@ mod tests {
 
     #[test]
     fn columns_are_counted_as_hcl_does() {
-        assert_eq!(count("\t\t\"a\": 1", 7), (0, 10));
-        assert_eq!(count("\"é\\n\" :", 6), (0, 6));
-        // Inside a string: in what it stands for.
-        assert_eq!(count(r#""a\u00e9\tb""#, 10), (0, 5));
-        assert_eq!(count(r#""a\nbc""#, 5), (1, 2));
-        // Inside a broken one: in bytes.
-        assert_eq!(count("\"é\\q\"", 5), (0, 6));
+        assert_eq!(locate("\t\t\"a\": 1", 7), (0, 10));
+        assert_eq!(locate("\"é\\n\" :", 6), (0, 6));
+        // A valid string is measured after decoding.
+        assert_eq!(locate(r#""a\u00e9\tb""#, 10), (0, 5));
+        assert_eq!(locate(r#""a\nbc""#, 5), (1, 2));
+        // An invalid string is measured in bytes.
+        assert_eq!(locate("\"é\\q\"", 5), (0, 6));
     }
 }

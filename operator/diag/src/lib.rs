@@ -1,23 +1,24 @@
 //! Diagnostics and source locations, shared by every stage from the parser to the controller.
 //!
 //! [`Sources`] stores the text of each file under a [`FileId`]. A [`Span`] is a byte range in one file, and is
-//! resolved to a line and column ([`Place`]) only for display. Each stage collects its errors and warnings as
+//! resolved to a line and column ([`SourceRange`]) only for display. Each stage collects its errors and warnings as
 //! [`Diag`] values in [`Diags`], and [`render()`] formats them with a source snippet.
 //!
-//! # Invariants
+//! Modules, each importing only later ones: `render`, `diagnostic`, `source`, `json`, `encoding`.
 //!
-//! - The crate performs no I/O and does not depend on the value model. Code that creates a diagnostic must leave
-//!   sensitive values out of it.
-//! - A summary matches Terraform's where an equivalent exists. The detail explains the cause and the fix.
-//! - [`decode`] preserves the positions of invalid UTF-8 bytes, so that the parser can report them.
+//! The crate performs no I/O and has no access to values. Code that creates a diagnostic must leave sensitive values
+//! out of it.
 
+mod compat;
 mod diagnostic;
 mod encoding;
 pub mod json;
 mod render;
 mod source;
 
-pub use diagnostic::{Diag, Diags, Named, Severity};
-pub use encoding::{broken_byte, decode, is_broken, shown};
-pub use render::{Style, render};
-pub use source::{FileId, LineColumn, Place, Source, Sources, Span};
+#[doc(hidden)]
+pub use compat::*;
+pub use diagnostic::{Diag, Diags, ReferencedValue, Severity};
+pub use encoding::{decode, display_text, invalid_byte, is_invalid_byte};
+pub use render::{Style, render, render_unframed};
+pub use source::{FileId, LineColumn, Source, SourceRange, Sources, Span};

@@ -1,124 +1,94 @@
-//! The text form of a diagnostic for a terminal or a condition message.
-//!
-//! The layout is the one Terraform users know: a boxed summary, the place, the source line, what names in it stand for, the
-//! detail. It shows what the diagnostic's maker put into it, and the source line, which is the user's own text.
+//! Formats a diagnostic in Terraform's layout: summary, location, source lines, values and detail. Nothing is redacted
+//! here.
 
-use std::fmt::Write as _;
+use crate::{Diag, ReferencedValue, Severity, SourceRange, Sources, display_text};
 
-use crate::{Diag, Named, Severity, Sources, Span, shown};
-
-/// Whether the text carries ANSI colours.
+/// Whether text contains ANSI colors.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Style {
     /// No escape sequences.
     Plain,
-    /// ANSI colours and underlining of the blamed text.
+    /// ANSI colors, with the subject of a diagnostic underlined.
     Colour,
 }
 
-/// Renders one diagnostic, with its source line where the place is known; ends with a newline. `block`: the head of the block
-/// around the place, if the caller knows it.
+impl Style {
+    fn paint(self, code: &str, text: &str) -> String {
+        match self {
+            Self::Plain => text.to_owned(),
+            Self::Colour => format!("\u{1b}[{code}m{text}\u{1b}[0m"),
+        }
+    }
+}
+
+/// Renders a diagnostic in a frame, with a final newline. `block` is the header of the enclosing block, if it is known.
 pub fn render(diag: &Diag, sources: &Sources, style: Style, block: Option<&str>) -> String {
-    let (colour, word) = match diag.severity {
-        Severity::Error => ("31", "Error"),
-        Severity::Warning => ("33", "Warning"),
-    };
-    let paint = |code: &str, text: &str| match style {
-        Style::Plain => text.to_owned(),
-        Style::Colour => format!("\u{1b}[{code}m{text}\u{1b}[0m"),
-    };
-    let mut lines = vec![format!(
-        "{}{}",
-        paint(&format!("1;{colour}"), &format!("{word}: ")),
-        paint("1", &diag.summary)
-    )];
-    lines.push(String::new());
-    let mut placed = false;
-    if let Some(span) = diag.place()
-        && let Some(text) = snippet(span, diag, sources, style, block)
-    {
-        lines.extend(text);
-        lines.push(String::new());
-        placed = true;
-    }
-    if !placed && let Some(address) = &diag.address {
-        lines.push(format!("  with {address},"));
-        lines.push(String::new());
-    }
-    if !diag.detail.is_empty() {
-        lines.extend(diag.detail.trim_end().lines().map(str::to_owned));
-    } else {
-        lines.pop();
-    }
-    let mut out = String::new();
-    let _ = writeln!(out, "{}", paint(colour, "╷"));
-    for line in lines {
-        let _ = writeln!(out, "{} {line}", paint(colour, "│"));
-    }
-    let _ = writeln!(out, "{}", paint(colour, "╵"));
-    out
+    let (color, _) = color_and_label(diag.severity);
+    let [top, side, bottom] = ["╷", "│", "╵"].map(|part| style.paint(color, part));
+    let body = lines(diag, sources, style, block).join(&format!("\n{side} "));
+    format!("{top}\n{side} {body}\n{bottom}\n")
 }
 
-fn snippet(
-    span: Span,
-    diag: &Diag,
-    sources: &Sources,
-    style: Style,
-    block: Option<&str>,
-) -> Option<Vec<String>> {
-    let source = sources.get(span.file)?;
-    let place = sources.place(span)?;
-    // Where it stands in the file; how Terraform counts inside JSON strings is another matter.
-    let line_of = |byte: u32| source.line_of(byte as usize);
-    let (first, end) = (line_of(span.start), line_of(span.end));
-    let mut head = format!("  on {} line {first}", place.file);
-    if let Some(address) = &diag.address {
-        head = format!("  with {address},\n{head}");
-    }
-    if let Some(block) = block {
-        let _ = write!(head, ", in {block}");
-    }
-    head.push(':');
-    let mut out: Vec<String> = head.lines().map(str::to_owned).collect();
-    let last = end.min(first + 9);
-    for number in first..=last.max(first) {
-        let line = source.line(number);
-        let text = if style == Style::Colour {
-            underline(line, number, &place, source.line_starts())
-        } else {
-            line.to_owned()
-        };
-        out.push(format!("{number:>4}: {}", shown(&text)));
-    }
-    out.extend(values(diag, style));
-    Some(out)
+/// Like [`render`], but in the format of Terraform's `-no-color`: an empty line, then the text without a frame.
+pub fn render_unframed(diag: &Diag, sources: &Sources, block: Option<&str>) -> String {
+    format!("\n{}\n", lines(diag, sources, Style::Plain, block).join("\n"))
 }
 
-/// What names in the expression at fault stand for, below a rule.
-fn values(diag: &Diag, style: Style) -> Vec<String> {
-    let paint = |code: &str, text: &str| match style {
-        Style::Plain => text.to_owned(),
-        Style::Colour => format!("\u{1b}[{code}m{text}\u{1b}[0m"),
-    };
-    let said = diag
-        .values
-        .iter()
-        .flatten()
-        .map(|Named { name, is }| format!("    {} {} {}", paint("90", "│"), paint("1", name), shown(is)));
-    let mut lines: Vec<String> = said.collect();
-    if !lines.is_empty() {
-        lines.insert(0, format!("    {}", paint("90", "├────────────────")));
+fn color_and_label(severity: Severity) -> (&'static str, &'static str) {
+    match severity {
+        Severity::Error => ("31", "Error: "),
+        Severity::Warning => ("33", "Warning: "),
+    }
+}
+
+fn lines(diag: &Diag, sources: &Sources, style: Style, block: Option<&str>) -> Vec<String> {
+    let (color, label) = color_and_label(diag.severity);
+    let mut lines = vec![style.paint(&format!("1;{color}"), label) + &style.paint("1", &diag.summary)];
+    let mut location = Vec::from_iter(diag.address.iter().map(|address| format!("  with {address},")));
+    location.extend(snippet(diag, sources, style, block).unwrap_or_default());
+    let detail = diag.detail.trim_end().lines().map(str::to_owned).collect();
+    for section in [location, detail] {
+        if !section.is_empty() {
+            lines.push(String::new());
+            lines.extend(section);
+        }
     }
     lines
 }
 
-fn underline(line: &str, number: usize, place: &crate::Place, starts: &[u32]) -> String {
+/// The file position, up to ten source lines, and the values that the expression refers to.
+fn snippet(diag: &Diag, sources: &Sources, style: Style, block: Option<&str>) -> Option<Vec<String>> {
+    let span = diag.primary_span()?;
+    let (source, range) = (sources.get(span.file)?, sources.resolve(span)?);
+    // The line numbers in `range` also count escaped line breaks in JSON strings.
+    let [first, last] = [span.start, span.end].map(|byte| source.line_of(byte as usize));
+    let block = block.map(|block| format!(", in {block}")).unwrap_or_default();
+    let mut lines = vec![format!("  on {} line {first}{block}:", range.file)];
+    for number in first..=last.clamp(first, first + 9) {
+        let text = match style {
+            Style::Colour => &underline(source.line(number), number, &range, source.line_starts()),
+            Style::Plain => source.line(number),
+        };
+        lines.push(format!("{number:>4}: {}", display_text(text)));
+    }
+    let values = diag.values.as_deref().unwrap_or_default();
+    if !values.is_empty() {
+        lines.push(format!("    {}", style.paint("90", "├────────────────")));
+    }
+    for ReferencedValue { name, is } in values {
+        let (side, name) = (style.paint("90", "│"), style.paint("1", name));
+        lines.push(format!("    {side} {name} {}", display_text(is)));
+    }
+    Some(lines)
+}
+
+fn underline(line: &str, number: usize, range: &SourceRange, starts: &[u32]) -> String {
     let base = starts.get(number - 1).map_or(0, |start| *start as usize);
-    let from = place.start.byte.saturating_sub(base).min(line.len());
-    let to = place.end.byte.saturating_sub(base).min(line.len()).max(from);
+    let from = range.start.byte.saturating_sub(base).min(line.len());
+    let to = range.end.byte.saturating_sub(base).min(line.len()).max(from);
     match (line.get(..from), line.get(from..to), line.get(to..)) {
-        (Some(before), Some(blamed), Some(after)) if !blamed.is_empty() => {
-            format!("{before}\u{1b}[4m{blamed}\u{1b}[0m{after}")
+        (Some(before), Some(subject), Some(after)) if !subject.is_empty() => {
+            format!("{before}\u{1b}[4m{subject}\u{1b}[0m{after}")
         }
         _ => line.to_owned(),
     }
@@ -127,9 +97,10 @@ fn underline(line: &str, number: usize, place: &crate::Place, starts: &[u32]) ->
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::Span;
 
     #[test]
-    fn shows_place_line_and_detail() {
+    fn shows_location_source_and_detail() {
         let mut sources = Sources::new();
         let file = sources.add("main.tf", "locals {\n  a = var.b\n}\n");
         let diag = Diag::error(
@@ -137,7 +108,7 @@ mod tests {
             "Declare it with a variable block.",
         )
         .at(Span::new(file, 15, 20))
-        .naming(vec![Named {
+        .with_values(vec![ReferencedValue {
             name: "var.b".to_owned(),
             is: "is 3".to_owned(),
         }]);
@@ -145,6 +116,16 @@ mod tests {
         assert_eq!(
             text,
             "╷\n│ Error: Reference to undeclared input variable\n│ \n│   on main.tf line 2, in locals:\n│    2:   a = var.b\n│     ├────────────────\n│     │ var.b is 3\n│ \n│ Declare it with a variable block.\n╵\n"
+        );
+    }
+
+    #[test]
+    fn unframed_text_starts_a_line_with_the_severity() {
+        let text = |diag: Diag| render_unframed(&diag, &Sources::new(), None);
+        assert_eq!(text(Diag::warning("Summary", "")), "\nWarning: Summary\n");
+        assert_eq!(
+            text(Diag::error("Summary", "One.\n\nTwo.\n").or_address("a.b")),
+            "\nError: Summary\n\n  with a.b,\n\nOne.\n\nTwo.\n"
         );
     }
 }

@@ -1,12 +1,15 @@
-//! Source texts and byte ranges in them.
+//! Source files and byte ranges in them. Lines and columns are computed only for display.
 //!
-//! A [`Span`] is four machine words at most and copied freely; only [`Sources`] turns it into lines and columns, and
-//! only when a person is to read it. Columns count grapheme clusters from 1, as Terraform's do (hcl `pos_scanner.go`).
+//! Behavior reference: HCL `pos_scanner.go`.
 
 use std::sync::{Arc, OnceLock};
 
 use crate::{encoding::length_in_file, json};
 use unicode_segmentation::UnicodeSegmentation;
+
+fn clamp(offset: usize) -> u32 {
+    u32::try_from(offset).unwrap_or(u32::MAX)
+}
 
 /// Index of a file in its [`Sources`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -15,7 +18,7 @@ pub struct FileId(pub u32);
 /// A byte range `[start, end)` in one file.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Span {
-    /// The file the range lies in.
+    /// The file that contains the range.
     pub file: FileId,
     /// First byte.
     pub start: u32,
@@ -24,9 +27,8 @@ pub struct Span {
 }
 
 impl Span {
-    /// The range `[start, end)` of `file`; an `end` before `start` gives the empty range at `start`.
+    /// Creates a span. It is empty if `end` is before `start`.
     pub fn new(file: FileId, start: usize, end: usize) -> Self {
-        let clamp = |n: usize| u32::try_from(n).unwrap_or(u32::MAX);
         Self {
             file,
             start: clamp(start),
@@ -34,7 +36,7 @@ impl Span {
         }
     }
 
-    /// The smallest range that holds both; `other` must be of the same file, else `self` comes back.
+    /// The smallest span that covers both, or `self` if they are in different files.
     #[must_use]
     pub fn to(self, other: Span) -> Span {
         if self.file != other.file {
@@ -57,7 +59,7 @@ impl Span {
     }
 }
 
-/// A place for people: 1-based line, 1-based column in grapheme clusters, byte offset.
+/// A position in a file.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct LineColumn {
     /// Line, from 1.
@@ -68,34 +70,33 @@ pub struct LineColumn {
     pub byte: usize,
 }
 
-/// A span resolved for people.
+/// A span resolved to a file name, lines and columns.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Place {
-    /// File name as it was given when the source was added.
+pub struct SourceRange {
+    /// The name under which the file was added to [`Sources`].
     pub file: Arc<str>,
-    /// Where the range starts.
+    /// The first position.
     pub start: LineColumn,
-    /// Where it ends (exclusive).
+    /// The position after the range.
     pub end: LineColumn,
 }
 
-/// One source text.
+/// A source file.
 #[derive(Clone, Debug)]
 pub struct Source {
-    /// Name shown to people, relative to the root module.
+    /// The display name, relative to the root module.
     pub name: Arc<str>,
-    /// The text.
+    /// The decoded content.
     pub text: Arc<str>,
     line_starts: Arc<[u32]>,
-    seams: Arc<OnceLock<Box<[u32]>>>,
+    column_breaks: Arc<OnceLock<Box<[u32]>>>,
 }
 
 impl Source {
-    /// Says between which characters columns are counted anew, as byte offsets in order: a character that would join
-    /// the one before it into a cluster has a column of its own there. Whoever makes tokens of the text knows.
-    pub fn set_seams(&self, seams: Vec<u32>) {
-        // The same text has the same tokens, so the first to say it has said it.
-        let _ = self.seams.set(seams.into_boxed_slice());
+    /// Sets the ascending byte offsets at which a token boundary splits a grapheme cluster. Each starts a new column.
+    pub fn set_column_breaks(&self, column_breaks: Vec<u32>) {
+        // A repeated call has the same offsets, because the text does not change.
+        let _ = self.column_breaks.set(column_breaks.into_boxed_slice());
     }
 
     /// The byte offset at which each line starts.
@@ -118,33 +119,33 @@ impl Source {
             .trim_end_matches(['\n', '\r'])
     }
 
-    /// Is it JSON text? Its name tells.
+    /// Whether the file name ends in `.json`.
     pub fn is_json(&self) -> bool {
         self.name.ends_with(".json")
     }
 
-    /// Where a byte of the text stands in its file.
+    /// Converts an offset in the decoded text to an offset in the file. They differ after invalid UTF-8.
     pub fn byte_in_file(&self, byte: usize) -> usize {
         self.text.get(..byte).map_or(byte, length_in_file)
     }
 
-    /// The 1-based line that holds a byte offset.
+    /// The 1-based line that contains a byte offset.
     pub fn line_of(&self, byte: usize) -> usize {
         self.line_starts
             .partition_point(|start| *start as usize <= byte)
             .max(1)
     }
 
-    /// Line and column of a byte offset, as Terraform tells them; an offset beyond the end or inside a character is
-    /// moved back. Places inside strings of JSON are counted in the text the string stands for.
+    /// Computes the line and column that Terraform reports for a byte offset. An offset beyond the end or inside a
+    /// character is moved back. See [`json`] for positions in JSON files.
     pub fn locate(&self, byte: usize) -> LineColumn {
         let mut byte = byte.min(self.text.len());
         let line = self.line_of(byte);
         let start = self.line_starts.get(line - 1).map_or(0, |start| *start as usize);
         if self.is_json() {
-            let (further, column) = json::count(self.text.get(start..).unwrap_or(""), byte - start);
+            let (extra_lines, column) = json::locate(self.text.get(start..).unwrap_or(""), byte - start);
             return LineColumn {
-                line: line + further,
+                line: line + extra_lines,
                 column,
                 byte,
             };
@@ -152,21 +153,19 @@ impl Source {
         while !self.text.is_char_boundary(byte) {
             byte -= 1;
         }
-        let before = self.text.get(start..byte).unwrap_or("");
-        // A byte order mark takes part in offsets, but no editor shows it.
-        let before = if line == 1 {
-            before.strip_prefix('\u{feff}').unwrap_or(before)
-        } else {
-            before
-        };
-        let mut rest = before;
+        let mut rest = self.text.get(start..byte).unwrap_or("");
+        // A byte order mark counts in offsets, but occupies no column.
+        if line == 1 {
+            rest = rest.strip_prefix('\u{feff}').unwrap_or(rest);
+        }
         let mut column = 1;
-        let first = byte - before.len();
-        for seam in self.seams.get().into_iter().flat_map(|seams| {
-            let from = seams.partition_point(|seam| *seam as usize <= first);
-            seams.get(from..).unwrap_or(&[])
-        }) {
-            let at = (*seam as usize).checked_sub(byte - rest.len());
+        let column_breaks = self
+            .column_breaks
+            .get()
+            .map_or(&[][..], |column_breaks| column_breaks);
+        let first = column_breaks.partition_point(|offset| *offset as usize <= byte - rest.len());
+        for offset in &column_breaks[first..] {
+            let at = (*offset as usize).checked_sub(byte - rest.len());
             let Some((counted, after)) = at.and_then(|at| rest.split_at_checked(at)) else {
                 break;
             };
@@ -178,32 +177,32 @@ impl Source {
     }
 }
 
-/// All source texts of one run; append-only, so that a [`Span`] stays valid.
+/// The source files of one run. Files are never removed, so a [`Span`] stays valid.
 #[derive(Clone, Debug, Default)]
 pub struct Sources {
     files: Vec<Source>,
 }
 
 impl Sources {
-    /// An empty set.
+    /// Creates an empty set.
     pub fn new() -> Self {
         Self::default()
     }
 
-    /// Adds a text and returns its id. The same name may be added again: it is another file.
+    /// Adds a file and returns its ID. Adding a name again creates a separate file.
     pub fn add(&mut self, name: impl Into<Arc<str>>, text: impl Into<Arc<str>>) -> FileId {
         let text: Arc<str> = text.into();
         let breaks = text.bytes().enumerate().filter(|(_, byte)| *byte == b'\n');
         let line_starts = std::iter::once(0)
-            .chain(breaks.map(|(at, _)| u32::try_from(at + 1).unwrap_or(u32::MAX)))
+            .chain(breaks.map(|(at, _)| clamp(at + 1)))
             .collect();
         self.files.push(Source {
             name: name.into(),
             text,
             line_starts,
-            seams: Arc::default(),
+            column_breaks: Arc::default(),
         });
-        FileId(u32::try_from(self.files.len() - 1).unwrap_or(u32::MAX))
+        FileId(clamp(self.files.len() - 1))
     }
 
     /// The source with this id, if it was added here.
@@ -213,23 +212,20 @@ impl Sources {
 
     /// All sources with their ids, in the order they were added.
     pub fn iter(&self) -> impl Iterator<Item = (FileId, &Source)> {
-        self.files
-            .iter()
-            .enumerate()
-            .map(|(at, source)| (FileId(u32::try_from(at).unwrap_or(u32::MAX)), source))
+        (0..).map(FileId).zip(&self.files)
     }
 
-    /// The text of a span; `None` if it does not lie in these sources.
+    /// The text of a span, or `None` if the span is out of range.
     pub fn text(&self, span: Span) -> Option<&str> {
         self.get(span.file)?
             .text
             .get(span.start as usize..span.end as usize)
     }
 
-    /// Resolves a span for people.
-    pub fn place(&self, span: Span) -> Option<Place> {
+    /// Resolves a span to lines and columns.
+    pub fn resolve(&self, span: Span) -> Option<SourceRange> {
         let source = self.get(span.file)?;
-        Some(Place {
+        Some(SourceRange {
             file: source.name.clone(),
             start: source.locate(span.start as usize),
             end: source.locate(span.end as usize),
@@ -242,12 +238,12 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_seam_parts_a_cluster() {
+    fn a_column_break_splits_a_cluster() {
         let mut sources = Sources::new();
         let file = sources.add("a.tf", "a\n\"\u{301}x\"\n");
         let column = |sources: &Sources| sources.get(file).unwrap().locate(5).column;
         assert_eq!(column(&sources), 2);
-        sources.get(file).unwrap().set_seams(vec![3]);
+        sources.get(file).unwrap().set_column_breaks(vec![3]);
         assert_eq!(column(&sources), 3);
     }
 
@@ -255,26 +251,26 @@ mod tests {
     fn columns_count_grapheme_clusters() {
         let mut sources = Sources::new();
         let file = sources.add("a.tf", "a\ne\u{301}x\n");
-        let place = sources.place(Span::new(file, 5, 6)).unwrap();
+        let range = sources.resolve(Span::new(file, 5, 6)).unwrap();
         assert_eq!(
-            (place.start.line, place.start.column, place.start.byte),
+            (range.start.line, range.start.column, range.start.byte),
             (2, 2, 5)
         );
         assert_eq!(sources.get(file).unwrap().line(2), "e\u{301}x");
     }
 
     #[test]
-    fn a_byte_order_mark_is_no_column() {
+    fn a_byte_order_mark_occupies_no_column() {
         let mut sources = Sources::new();
         let file = sources.add("a.tf", "\u{feff}ab");
-        let place = sources.place(Span::new(file, 3, 4)).unwrap();
-        assert_eq!((place.start.column, place.start.byte), (1, 3));
+        let range = sources.resolve(Span::new(file, 3, 4)).unwrap();
+        assert_eq!((range.start.column, range.start.byte), (1, 3));
     }
 
     #[test]
     fn an_offset_beyond_the_end_is_moved_back() {
         let mut sources = Sources::new();
         let file = sources.add("a.tf", "ab");
-        assert_eq!(sources.place(Span::new(file, 9, 12)).unwrap().end.column, 3);
+        assert_eq!(sources.resolve(Span::new(file, 9, 12)).unwrap().end.column, 3);
     }
 }
