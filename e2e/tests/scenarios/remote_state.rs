@@ -75,7 +75,7 @@ fn check(
         .envs(variables.split(' ').filter_map(|pair| pair.split_once('=')))
         .output()?;
     let text = String::from_utf8([result.stdout, result.stderr].concat())?;
-    let text = Vec::from_iter(text.split_whitespace().filter(|word| *word != "│")).join(" ");
+    let text = Vec::from_iter(text.split_whitespace()).join(" ");
     let wanted = expected.map_or_else(str::to_owned, |from| format!("\"<{from}>\""));
     assert!(
         result.status.success() == expected.is_ok() && text.contains(&wanted),

@@ -1,6 +1,4 @@
-//! Logs: to standard error, as `RUST_LOG` asks.
-//!
-//! Local commands tell what they do by themselves, so they log nothing unasked; the operator logs what it does.
+//! Configures logging to standard error. Unless `RUST_LOG` is set, only the operator logs.
 
 use std::io::IsTerminal as _;
 
@@ -9,13 +7,12 @@ use tracing_subscriber::EnvFilter;
 
 use crate::args::Command;
 
-/// Sets up logging for this command.
 pub(crate) fn init(command: &Command) {
-    let (unasked, format) = match command {
+    let (default_level, format) = match command {
         Command::Run(args) | Command::Job(args) => ("info", args.log_format),
         _ => ("off", LogFormat::Text),
     };
-    let mut filter = EnvFilter::try_from_default_env().unwrap_or_else(|_| EnvFilter::new(unasked));
+    let mut filter = EnvFilter::try_from_default_env().unwrap_or_else(|_| EnvFilter::new(default_level));
     // The Kubernetes client logs responses that it cannot decode, and they can contain Secret data.
     if let Ok(directive) = "kube_client::client=off".parse() {
         filter = filter.add_directive(directive);

@@ -1,12 +1,13 @@
-//! The command line.
+//! The commands and their arguments. The doc comments are the source of `--help` and `docs/cli-reference.md`.
 
-mod look;
+mod inspect;
+mod normalize;
 mod preview;
 mod providers;
 mod run;
 mod shared;
+mod sidecar;
 mod state;
-mod words;
 mod workspace;
 
 use std::ffi::OsString;
@@ -14,18 +15,21 @@ use std::ffi::OsString;
 use clap::{Parser, Subcommand};
 
 pub(crate) use self::{
-    look::{ConsoleArgs, GraphArgs, OutputArgs, QueryArgs, ShowArgs, ValidateArgs, VersionArgs},
+    inspect::{
+        ConsoleArgs, GraphArgs, GraphFormat, OutputArgs, QueryArgs, ShowArgs, ValidateArgs, VersionArgs,
+    },
+    normalize::{Arguments, normalize_flags, not_unicode},
     preview::PreviewArgs,
     providers::{ProvidersArgs, ProvidersCommand, ProvidersLockArgs, ProvidersMirrorArgs},
-    run::{ApplyArgs, Choices, ImportArgs, PlanArgs, RefreshArgs},
-    shared::{Asking, Basics, Fetching, Language, Limits, Place, Values},
+    run::{ApplyArgs, ImportArgs, PlanArgs, PlanOptions, RefreshArgs},
+    shared::{BackendArgs, DownloadArgs, LanguageArgs, RootArgs, RunArgs, TargetArgs, VariableArgs},
+    sidecar::SidecarArgs,
     state::{
-        ListArgs, MarkArgs, MoveArgs, PushArgs, RemoveArgs, ReplaceProviderArgs, ShowObjectArgs,
-        StateCommand, StatePlace,
+        ForceUnlockArgs, ListArgs, MoveArgs, PushArgs, RemoveArgs, ReplaceProviderArgs, ShowInstanceArgs,
+        StateArgs, StateCommand, TaintArgs,
     },
-    words::{Words, with_settled_flags},
     workspace::{
-        DeleteWorkspaceArgs, NewWorkspaceArgs, SelectWorkspaceArgs, WorkspaceCommand, WorkspacePlace,
+        DeleteWorkspaceArgs, NewWorkspaceArgs, SelectWorkspaceArgs, WorkspaceArgs, WorkspaceCommand,
     },
 };
 
@@ -43,7 +47,6 @@ pub(crate) struct Cli {
     pub(crate) command: Command,
 }
 
-/// What to do.
 #[derive(Subcommand)]
 pub(crate) enum Command {
     /// Preview the changes for a configuration, or for a Workspace manifest with -f.
@@ -72,14 +75,14 @@ pub(crate) enum Command {
     #[command(subcommand)]
     State(StateCommand),
     /// Mark a resource instance as tainted, so that the next plan replaces it.
-    Taint(MarkArgs),
+    Taint(TaintArgs),
     /// Clear the tainted status of a resource instance.
-    Untaint(MarkArgs),
+    Untaint(TaintArgs),
     /// Release the lock that a command left on a state in a cluster. Make sure that the command has ended.
     ///
     /// Unlike `kubectl ashlar force-unlock`, this needs no Workspace and no operator. It updates the Lease with your own
     /// permissions. A local lock is released when its process exits.
-    ForceUnlock(crate::state::unlock::ForceUnlockArgs),
+    ForceUnlock(ForceUnlockArgs),
     /// Manage local Terraform workspaces (separate states for one configuration).
     #[command(subcommand)]
     Workspace(WorkspaceCommand),
@@ -99,19 +102,19 @@ pub(crate) enum Command {
     ///
     /// Connections are neither authenticated nor encrypted, so any client can use the provider's credentials. Listen
     /// only on loopback or on a Unix socket in a private volume.
-    Sidecar(crate::sidecar::SidecarArgs),
+    Sidecar(SidecarArgs),
     /// Print the CustomResourceDefinitions as YAML.
     Crd,
     /// Print the versions of Ashlar and of the locked providers.
     Version(VersionArgs),
-    /// A command of Terraform's that there is none of here, or a slip.
+    /// An unsupported Terraform command, or a typo.
     #[command(external_subcommand)]
     Other(Vec<OsString>),
 }
 
 impl Command {
-    /// Is all that it tells to be messages for programs?
-    pub(crate) fn is_for_programs(&self) -> bool {
+    /// Whether the command prints all of its output as a stream of JSON messages.
+    pub(crate) fn is_json(&self) -> bool {
         match self {
             Self::Plan(args) => args.json,
             Self::Apply(args) | Self::Destroy(args) => args.json,
@@ -129,8 +132,8 @@ mod tests {
     use super::*;
 
     #[test]
-    fn choices_that_exclude_each_other_are_refused() {
-        let check = |arguments: &str, destroy: bool, sound: bool| {
+    fn incompatible_options_are_rejected() {
+        let check = |arguments: &str, destroy: bool, is_valid: bool| {
             let words = format!("ashlar plan {arguments}");
             let parsed = Cli::try_parse_from(words.split_whitespace());
             let Ok(Cli {
@@ -140,7 +143,7 @@ mod tests {
             else {
                 panic!("{words}");
             };
-            assert_eq!(args.choices.conflict(destroy).is_none(), sound, "{words}");
+            assert_eq!(args.options.conflict(destroy).is_none(), is_valid, "{words}");
         };
         check("", true, true);
         check("--refresh-only", false, true);
@@ -153,28 +156,28 @@ mod tests {
     }
 
     #[test]
-    fn a_refresh_takes_no_plan_and_no_approval() {
+    fn refresh_accepts_no_plan_or_approval() {
         let parses = |words: &str| Cli::try_parse_from(words.split_whitespace()).is_ok();
         assert!(parses("ashlar refresh --var a=b --target a.b --parallelism 3"));
-        for more in [
+        for extra in [
             "plan",
             "--approve sha256:x",
             "--auto-approve",
             "--invoke action.a.b",
             "--replace a.b",
         ] {
-            assert!(!parses(&format!("ashlar refresh {more}")), "{more}");
+            assert!(!parses(&format!("ashlar refresh {extra}")), "{extra}");
         }
         assert!(parses("ashlar apply --var a=b --var-file c plan"));
         assert!(!parses("ashlar import --replace a.b a.b id"));
     }
 
     #[test]
-    fn options_are_taken_as_terraform_spells_them() {
+    fn terraform_style_options_are_accepted() {
         let parse = |arguments: &str| {
             let words = format!("ashlar plan {arguments}");
-            let typed = words.split_whitespace().map(OsString::from).collect();
-            let words = Words::of(typed, |_| None).unwrap().words;
+            let raw = words.split_whitespace().map(OsString::from).collect();
+            let words = Arguments::expand(raw, |_| None).unwrap().words;
             match Cli::try_parse_from(words) {
                 Ok(Cli {
                     command: Command::Plan(args),
@@ -183,41 +186,46 @@ mod tests {
                 _ => None,
             }
         };
-        let taken =
+        let parsed =
             parse("-refresh=false -parallelism=3 -target=module.m[0] -target a.b -replace=a.b[0]").unwrap();
-        assert!(!taken.choices.refresh);
-        assert_eq!(taken.basics.parallelism, 3);
-        let targets: Vec<String> = taken
-            .choices
-            .limits
+        assert!(!parsed.options.refresh);
+        assert_eq!(parsed.run.parallelism, 3);
+        let targets: Vec<String> = parsed
+            .options
+            .targeting
             .targets
             .iter()
             .map(ToString::to_string)
             .collect();
         assert_eq!(targets, ["module.m[0]", "a.b"]);
-        assert!(parse("-refresh").unwrap().choices.refresh);
-        assert!(parse("").unwrap().choices.refresh);
+        assert!(parse("-refresh").unwrap().options.refresh);
+        assert!(parse("").unwrap().options.refresh);
         assert_eq!(
-            parse("-exclude=data.a.b").unwrap().choices.limits.excludes.len(),
+            parse("-exclude=data.a.b")
+                .unwrap()
+                .options
+                .targeting
+                .excludes
+                .len(),
             1
         );
-        for refused in [
+        for invalid in [
             "-refresh=maybe",
             "-replace=data.a.b",
             "-target=a",
             "-target=a.b -exclude=a.c",
         ] {
-            assert!(parse(refused).is_none(), "{refused}");
+            assert!(parse(invalid).is_none(), "{invalid}");
         }
     }
 
     #[test]
-    fn a_state_is_named_by_a_folder_or_by_all_of_its_name() {
+    fn a_state_is_selected_by_directory_or_by_namespace_and_suffix() {
         Cli::command().debug_assert();
-        let check = |arguments: &str, want: bool| {
+        let check = |arguments: &str, expected: bool| {
             let words = format!("ashlar state {arguments}");
             let parsed = Cli::try_parse_from(words.split_whitespace());
-            assert_eq!(parsed.is_ok(), want, "{arguments}");
+            assert_eq!(parsed.is_ok(), expected, "{arguments}");
         };
         check("pull", true);
         check("list --dir x", true);

@@ -1,4 +1,4 @@
-//! `providers` and what else is done with them.
+//! Arguments of `providers` and its subcommands.
 
 use std::path::PathBuf;
 
@@ -6,25 +6,24 @@ use ashlar_addr::Provider;
 use ashlar_install::Platform;
 use clap::{Args, Subcommand};
 
-use super::shared::{Fetching, Language, Place, Values};
+use super::shared::{DownloadArgs, LanguageArgs, RootArgs, VariableArgs};
 
 /// `ashlar providers`
 #[derive(Args)]
 pub(crate) struct ProvidersArgs {
-    /// Instead of listing them.
+    /// Without a subcommand, the providers are listed.
     #[command(subcommand)]
     pub(crate) command: Option<ProvidersCommand>,
     #[command(flatten)]
-    pub(crate) place: Place,
+    pub(crate) root: RootArgs,
     #[command(flatten)]
-    pub(crate) values: Values,
+    pub(crate) values: VariableArgs,
     #[command(flatten)]
-    pub(crate) fetching: Fetching,
+    pub(crate) download: DownloadArgs,
     #[command(flatten)]
-    pub(crate) language: Language,
+    pub(crate) language: LanguageArgs,
 }
 
-/// What else is done with providers.
 #[derive(Subcommand)]
 pub(crate) enum ProvidersCommand {
     /// Record provider versions and checksums in .terraform.lock.hcl.
@@ -48,9 +47,9 @@ pub(crate) struct ProvidersMirrorArgs {
     #[arg(long = "platform", value_name = "OS_ARCH")]
     pub(crate) platforms: Vec<Platform>,
     #[command(flatten)]
-    pub(crate) values: Values,
+    pub(crate) values: VariableArgs,
     #[command(flatten)]
-    pub(crate) language: Language,
+    pub(crate) language: LanguageArgs,
     /// Mirror directory. It is created if necessary, and existing packages are retained.
     #[arg(value_name = "TARGET")]
     pub(crate) target: PathBuf,
@@ -72,9 +71,9 @@ pub(crate) struct ProvidersLockArgs {
     #[arg(long, value_name = "URL")]
     pub(crate) net_mirror: Option<String>,
     #[command(flatten)]
-    pub(crate) values: Values,
+    pub(crate) values: VariableArgs,
     #[command(flatten)]
-    pub(crate) language: Language,
+    pub(crate) language: LanguageArgs,
     /// Source addresses of the providers to lock. Defaults to all required providers.
     #[arg(value_name = "PROVIDER")]
     pub(crate) providers: Vec<Provider>,

@@ -1,4 +1,4 @@
-//! Commands that plan: `plan`, `apply`, `destroy`, `refresh`, `import`.
+//! Arguments of the commands that plan: `plan`, `apply`, `destroy`, `refresh` and `import`.
 
 use std::path::PathBuf;
 
@@ -7,12 +7,12 @@ use clap::{ArgAction, Args};
 
 use super::{
     preview::PreviewArgs,
-    shared::{Basics, Limits, truth},
+    shared::{RunArgs, TargetArgs, parse_bool},
 };
 
-/// Choices about the plan.
+/// Options that determine the content of a plan.
 #[derive(Args)]
-pub(crate) struct Choices {
+pub(crate) struct PlanOptions {
     /// Read remote objects before planning. Set to false to plan against the stored state only.
     #[arg(
         long,
@@ -21,7 +21,7 @@ pub(crate) struct Choices {
         default_missing_value = "true",
         num_args = 0..=1,
         require_equals = true,
-        value_parser = truth,
+        value_parser = parse_bool,
         action = ArgAction::Set
     )]
     pub(crate) refresh: bool,
@@ -29,7 +29,7 @@ pub(crate) struct Choices {
     #[arg(long)]
     pub(crate) refresh_only: bool,
     /// Force replacement of this resource instance. Repeatable.
-    #[arg(long = "replace", value_name = "ADDRESS", value_parser = managed)]
+    #[arg(long = "replace", value_name = "ADDRESS", value_parser = parse_managed_instance)]
     pub(crate) replace: Vec<ResourceInstance>,
     /// Invoke only this action, without changing resources.
     #[arg(long, value_name = "ADDRESS")]
@@ -39,15 +39,14 @@ pub(crate) struct Choices {
     #[arg(long, conflicts_with = "invoke")]
     pub(crate) allow_deferral: bool,
     #[command(flatten)]
-    pub(crate) limits: Limits,
-    /// Is it `refresh`, which needs no configuration?
+    pub(crate) targeting: TargetArgs,
+    /// Set by the `refresh` command, which also works without configuration files.
     #[arg(skip)]
     pub(crate) is_refresh: bool,
 }
 
-/// An instance of what is managed: nothing else can be replaced.
-fn managed(text: &str) -> Result<ResourceInstance, String> {
-    let instance: ResourceInstance = text.parse().map_err(|fault: ParseError| fault.to_string())?;
+fn parse_managed_instance(text: &str) -> Result<ResourceInstance, String> {
+    let instance: ResourceInstance = text.parse().map_err(|error: ParseError| error.to_string())?;
     match instance.resource.resource.mode {
         Mode::Managed => Ok(instance),
         Mode::Data | Mode::Ephemeral | Mode::List => {
@@ -56,30 +55,30 @@ fn managed(text: &str) -> Result<ResourceInstance, String> {
     }
 }
 
-impl Choices {
-    /// Those of a run that plans all there is, within these limits.
-    pub(crate) fn within(limits: Limits) -> Self {
+impl PlanOptions {
+    /// The options of a normal plan with these targets.
+    pub(crate) fn with_targets(targeting: TargetArgs) -> Self {
         Self {
             refresh: true,
             refresh_only: false,
             replace: Vec::new(),
             invoke: None,
             allow_deferral: false,
-            limits,
+            targeting,
             is_refresh: false,
         }
     }
 
-    /// Why these choices do not go together; source: Terraform `internal/command/arguments/extended.go`.
+    /// Returns an error message if the options are incompatible.
+    ///
+    /// Behavior reference: Terraform `internal/command/arguments/extended.go`.
     pub(crate) fn conflict(&self, destroy: bool) -> Option<&'static str> {
         let Self {
             refresh_only,
             refresh,
             replace,
             invoke,
-            allow_deferral: _,
-            limits: _,
-            is_refresh: _,
+            ..
         } = self;
         if *refresh_only && destroy {
             Some(
@@ -113,9 +112,9 @@ impl Choices {
 #[derive(Args)]
 pub(crate) struct PlanArgs {
     #[command(flatten)]
-    pub(crate) basics: Basics,
+    pub(crate) run: RunArgs,
     #[command(flatten)]
-    pub(crate) choices: Choices,
+    pub(crate) options: PlanOptions,
     /// Plan to destroy all managed resources.
     #[arg(long)]
     pub(crate) destroy: bool,
@@ -146,9 +145,9 @@ pub(crate) struct PlanArgs {
 #[derive(Args)]
 pub(crate) struct ApplyArgs {
     #[command(flatten)]
-    pub(crate) basics: Basics,
+    pub(crate) run: RunArgs,
     #[command(flatten)]
-    pub(crate) choices: Choices,
+    pub(crate) options: PlanOptions,
     /// Print JSON messages, one per line, in Terraform's machine-readable UI format. Disables prompts.
     #[arg(long)]
     pub(crate) json: bool,
@@ -171,9 +170,9 @@ pub(crate) struct ApplyArgs {
 #[derive(Args)]
 pub(crate) struct RefreshArgs {
     #[command(flatten)]
-    basics: Basics,
+    run: RunArgs,
     #[command(flatten)]
-    limits: Limits,
+    targeting: TargetArgs,
     /// Defer resources that cannot be planned yet, and their dependents, to a later run. This covers an unknown count
     /// or for_each, and changes that a provider defers.
     #[arg(long)]
@@ -184,21 +183,21 @@ pub(crate) struct RefreshArgs {
 }
 
 impl RefreshArgs {
-    /// As the refresh-only run that it is, which nobody is asked about.
+    /// Converts the command to the equivalent `apply --refresh-only --auto-approve`.
     pub(crate) fn into_apply(self) -> ApplyArgs {
         let Self {
-            basics,
-            limits,
+            run,
+            targeting,
             allow_deferral,
             json,
         } = self;
         ApplyArgs {
-            basics,
-            choices: Choices {
+            run,
+            options: PlanOptions {
                 refresh_only: true,
                 is_refresh: true,
                 allow_deferral,
-                ..Choices::within(limits)
+                ..PlanOptions::with_targets(targeting)
             },
             json,
             destroy: false,
@@ -213,7 +212,7 @@ impl RefreshArgs {
 #[derive(Args)]
 pub(crate) struct ImportArgs {
     #[command(flatten)]
-    pub(crate) basics: Basics,
+    pub(crate) run: RunArgs,
     /// Address of the resource instance to import into. Its resource block must exist.
     pub(crate) address: ResourceInstance,
     /// Provider-specific ID of the remote object.

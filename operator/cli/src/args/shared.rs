@@ -4,11 +4,9 @@ use std::{path::PathBuf, time::Duration};
 
 use clap::{ArgAction, Args};
 
-use crate::local::backend::Elsewhere;
-
-/// Where the configuration is.
+/// The root module's directory, and the settings for loading it.
 #[derive(Args)]
-pub(crate) struct Place {
+pub(crate) struct RootArgs {
     /// Directory of the root module.
     #[arg(long, default_value = ".")]
     pub(crate) dir: PathBuf,
@@ -22,14 +20,13 @@ pub(crate) struct Place {
     )]
     pub(crate) mirrors: Vec<PathBuf>,
     #[command(flatten)]
-    pub(crate) backends: Backends,
+    pub(crate) backend_args: BackendArgs,
     #[command(flatten)]
     pub(crate) evaluation: ashlar_controller::EvaluationArgs,
 }
 
-/// What to do where the configuration has the state kept elsewhere.
 #[derive(Args, Clone, Copy)]
-pub(crate) struct Backends {
+pub(crate) struct BackendArgs {
     /// Use the local state file even if the configuration has a `cloud` block or a remote backend. Copy any existing
     /// remote state to that file first.
     #[arg(
@@ -40,26 +37,14 @@ pub(crate) struct Backends {
         default_missing_value = "true",
         num_args = 0..=1,
         require_equals = true,
-        value_parser = truth,
+        value_parser = parse_bool,
         action = ArgAction::Set
     )]
-    ignore_backend: bool,
+    pub(crate) ignore_backend: bool,
 }
 
-impl Backends {
-    /// What is done about such a block.
-    pub(crate) fn elsewhere(self) -> Elsewhere {
-        if self.ignore_backend {
-            Elsewhere::PassedOver
-        } else {
-            Elsewhere::Refused
-        }
-    }
-}
-
-/// Values of variables.
 #[derive(Args)]
-pub(crate) struct Values {
+pub(crate) struct VariableArgs {
     /// Set an input variable. Repeatable. Overrides variable files.
     #[arg(long = "var", value_name = "NAME=VALUE")]
     pub(crate) vars: Vec<String>,
@@ -68,15 +53,15 @@ pub(crate) struct Values {
     pub(crate) var_files: Vec<PathBuf>,
 }
 
-/// What every run takes: where it is, with which values, and how it goes about it.
+/// Arguments of every command that plans.
 #[derive(Args)]
-pub(crate) struct Basics {
+pub(crate) struct RunArgs {
     #[command(flatten)]
-    pub(crate) place: Place,
+    pub(crate) root: RootArgs,
     #[command(flatten)]
-    pub(crate) values: Values,
+    pub(crate) values: VariableArgs,
     #[command(flatten)]
-    pub(crate) asking: Asking,
+    pub(crate) prompt: PromptArgs,
     /// Maximum number of concurrent provider calls.
     #[arg(long, value_name = "N", default_value_t = 10)]
     pub(crate) parallelism: usize,
@@ -84,14 +69,13 @@ pub(crate) struct Basics {
     #[arg(long, value_name = "DURATION", default_value = "0s", value_parser = duration)]
     pub(crate) lock_timeout: Duration,
     #[command(flatten)]
-    pub(crate) fetching: Fetching,
+    pub(crate) download: DownloadArgs,
     #[command(flatten)]
-    pub(crate) language: Language,
+    pub(crate) language: LanguageArgs,
 }
 
-/// May a person be asked?
 #[derive(Args)]
-pub(crate) struct Asking {
+pub(crate) struct PromptArgs {
     /// Prompt for missing variables and for approval. Set to false to fail instead.
     #[arg(
         long,
@@ -100,7 +84,7 @@ pub(crate) struct Asking {
         default_missing_value = "true",
         num_args = 0..=1,
         require_equals = true,
-        value_parser = truth,
+        value_parser = parse_bool,
         action = ArgAction::Set
     )]
     input: bool,
@@ -109,17 +93,16 @@ pub(crate) struct Asking {
     no_input: bool,
 }
 
-impl Asking {
-    /// Is it allowed? The environment may forbid it, too, as with Terraform.
+impl PromptArgs {
+    /// Whether prompts are enabled. As in Terraform, `TF_INPUT` can also disable them.
     pub(crate) fn is_allowed(&self) -> bool {
-        let forbidden = std::env::var("TF_INPUT").is_ok_and(|text| truth(&text) == Ok(false));
+        let forbidden = std::env::var("TF_INPUT").is_ok_and(|text| parse_bool(&text) == Ok(false));
         self.input && !self.no_input && !forbidden
     }
 }
 
-/// To what a run is limited.
 #[derive(Args, Default)]
-pub(crate) struct Limits {
+pub(crate) struct TargetArgs {
     /// Plan only this module, resource or instance and its dependencies. Repeatable.
     #[arg(long = "target", value_name = "ADDRESS", conflicts_with = "excludes")]
     pub(crate) targets: Vec<ashlar_addr::Target>,
@@ -128,17 +111,15 @@ pub(crate) struct Limits {
     pub(crate) excludes: Vec<ashlar_addr::Target>,
 }
 
-/// How modules that lie elsewhere are fetched.
 #[derive(Args)]
-pub(crate) struct Fetching {
+pub(crate) struct DownloadArgs {
     /// Select the newest allowed module and provider versions instead of the locked ones.
     #[arg(long)]
     pub(crate) upgrade: bool,
 }
 
-/// Whose language it is.
 #[derive(Args)]
-pub(crate) struct Language {
+pub(crate) struct LanguageArgs {
     /// Language dialect of the configuration: terraform or opentofu.
     #[arg(long, default_value = "terraform")]
     pub(crate) dialect: ashlar_value::Dialect,
@@ -172,8 +153,8 @@ fn duration(text: &str) -> Result<Duration, &'static str> {
     if text.is_empty() { Err(FAULT) } else { Ok(whole) }
 }
 
-/// A truth value in any spelling that Terraform's options take.
-pub(super) fn truth(text: &str) -> Result<bool, &'static str> {
+/// Parses a Boolean in any spelling that Terraform's options accept.
+pub(super) fn parse_bool(text: &str) -> Result<bool, &'static str> {
     match text {
         "1" | "t" | "T" | "true" | "TRUE" | "True" => Ok(true),
         "0" | "f" | "F" | "false" | "FALSE" | "False" => Ok(false),
@@ -187,9 +168,9 @@ mod tests {
 
     #[test]
     fn time_spans_are_read_as_go_writes_them() {
-        let check = |text: &str, want: Option<u64>| {
+        let check = |text: &str, expected: Option<u64>| {
             let read = duration(text).ok().map(|span| span.as_secs());
-            assert_eq!(read, want, "{text}");
+            assert_eq!(read, expected, "{text}");
         };
         check("0", Some(0));
         check("0s", Some(0));

@@ -1,11 +1,11 @@
-//! `ashlar state`, `taint` and `untaint`: which state, and what of it.
+//! Arguments of `state`, `taint`, `untaint` and `force-unlock`.
 
 use std::path::PathBuf;
 
 use ashlar_addr::Target;
 use clap::{Args, Subcommand};
 
-use super::shared::{Backends, Language, Place};
+use super::shared::{BackendArgs, LanguageArgs, RootArgs};
 
 /// `ashlar state`
 #[derive(Subcommand)]
@@ -14,11 +14,11 @@ pub(crate) enum StateCommand {
     ///
     /// The output includes changes recovered from the journal of an interrupted run.
     /// A state that is split across several Secrets is printed as one file.
-    Pull(StatePlace),
+    Pull(StateArgs),
     /// List the resource instances in the state.
     List(ListArgs),
     /// Show the attributes of a resource instance in the local state.
-    Show(ShowObjectArgs),
+    Show(ShowInstanceArgs),
     /// Change the address of a module, resource or instance in the state.
     #[command(visible_alias = "move")]
     Mv(MoveArgs),
@@ -35,7 +35,7 @@ pub(crate) enum StateCommand {
 #[derive(Args)]
 pub(crate) struct ListArgs {
     #[command(flatten)]
-    pub(crate) place: StatePlace,
+    pub(crate) selector: StateArgs,
     /// List only instances whose `id` attribute has this value.
     #[arg(long, value_name = "ID")]
     pub(crate) id: Option<String>,
@@ -45,11 +45,11 @@ pub(crate) struct ListArgs {
 
 /// `ashlar state show`
 #[derive(Args)]
-pub(crate) struct ShowObjectArgs {
+pub(crate) struct ShowInstanceArgs {
     #[command(flatten)]
-    pub(crate) place: Place,
+    pub(crate) root: RootArgs,
     #[command(flatten)]
-    pub(crate) language: Language,
+    pub(crate) language: LanguageArgs,
     /// Address of the resource instance.
     pub(crate) address: ashlar_addr::ResourceInstance,
 }
@@ -58,7 +58,7 @@ pub(crate) struct ShowObjectArgs {
 #[derive(Args)]
 pub(crate) struct MoveArgs {
     #[command(flatten)]
-    pub(crate) place: StatePlace,
+    pub(crate) selector: StateArgs,
     /// Show what would be moved without changing the state.
     #[arg(long)]
     pub(crate) dry_run: bool,
@@ -72,7 +72,7 @@ pub(crate) struct MoveArgs {
 #[derive(Args)]
 pub(crate) struct RemoveArgs {
     #[command(flatten)]
-    pub(crate) place: StatePlace,
+    pub(crate) selector: StateArgs,
     /// Show what would be removed without changing the state.
     #[arg(long)]
     pub(crate) dry_run: bool,
@@ -85,7 +85,7 @@ pub(crate) struct RemoveArgs {
 #[derive(Args)]
 pub(crate) struct PushArgs {
     #[command(flatten)]
-    pub(crate) place: StatePlace,
+    pub(crate) selector: StateArgs,
     /// Overwrite the stored state even if it has a different lineage, a higher serial, or the same serial with
     /// different content. Resources that are missing from FILE are no longer managed.
     #[arg(long)]
@@ -98,7 +98,7 @@ pub(crate) struct PushArgs {
 #[derive(Args)]
 pub(crate) struct ReplaceProviderArgs {
     #[command(flatten)]
-    pub(crate) place: StatePlace,
+    pub(crate) selector: StateArgs,
     /// Skip the approval prompt.
     #[arg(long)]
     pub(crate) auto_approve: bool,
@@ -110,9 +110,9 @@ pub(crate) struct ReplaceProviderArgs {
 
 /// `ashlar taint`, `ashlar untaint`
 #[derive(Args)]
-pub(crate) struct MarkArgs {
+pub(crate) struct TaintArgs {
     #[command(flatten)]
-    pub(crate) place: StatePlace,
+    pub(crate) selector: StateArgs,
     /// Succeed even if the instance is not in the state.
     #[arg(long)]
     pub(crate) allow_missing: bool,
@@ -120,14 +120,14 @@ pub(crate) struct MarkArgs {
     pub(crate) address: ashlar_addr::ResourceInstance,
 }
 
-/// Which state.
+/// Selects a local state, or one in a cluster.
 #[derive(Args)]
-pub(crate) struct StatePlace {
+pub(crate) struct StateArgs {
     /// Directory of the root module.
     #[arg(long, default_value = ".", conflicts_with = "namespace")]
     pub(crate) dir: PathBuf,
     #[command(flatten)]
-    pub(crate) backends: Backends,
+    pub(crate) backend_args: BackendArgs,
     /// Use a state Secret in this namespace instead of a local file. Requires --suffix. The current kubeconfig
     /// context selects the cluster.
     #[arg(long, requires = "suffix")]
@@ -140,4 +140,16 @@ pub(crate) struct StatePlace {
     /// For example, if `status.state.secret` is `tfstate-default-network`, the suffix is `network`.
     #[arg(long, requires = "namespace")]
     pub(crate) suffix: Option<String>,
+}
+
+/// `ashlar force-unlock`
+#[derive(clap::Args)]
+pub(crate) struct ForceUnlockArgs {
+    #[command(flatten)]
+    pub(crate) selector: StateArgs,
+    /// Accepted for compatibility with Terraform. The command never asks for confirmation.
+    #[arg(long = "force", hide = true)]
+    _force: bool,
+    /// ID of the lock, from the error message or the HOLDER column of `kubectl get leases`.
+    pub(crate) lock_id: String,
 }

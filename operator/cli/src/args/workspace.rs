@@ -1,18 +1,18 @@
-//! `ashlar workspace`: which workspace of which folder.
+//! Arguments of `workspace` and its subcommands.
 
 use std::path::PathBuf;
 
 use clap::{Args, Subcommand};
 
-use super::shared::Backends;
+use super::shared::BackendArgs;
 
 /// `ashlar workspace`
 #[derive(Subcommand)]
 pub(crate) enum WorkspaceCommand {
     /// List workspaces and mark the selected one with an asterisk.
-    List(WorkspacePlace),
+    List(WorkspaceArgs),
     /// Print the name of the selected workspace.
-    Show(WorkspacePlace),
+    Show(WorkspaceArgs),
     /// Create a workspace and select it.
     New(NewWorkspaceArgs),
     /// Select a workspace.
@@ -21,21 +21,21 @@ pub(crate) enum WorkspaceCommand {
     Delete(DeleteWorkspaceArgs),
 }
 
-/// Where the workspaces are.
+/// Selects the directory whose local workspaces are used.
 #[derive(Args)]
-pub(crate) struct WorkspacePlace {
+pub(crate) struct WorkspaceArgs {
     /// Directory of the root module.
     #[arg(long, default_value = ".")]
     pub(crate) dir: PathBuf,
     #[command(flatten)]
-    pub(crate) backends: Backends,
+    pub(crate) backend_args: BackendArgs,
 }
 
 /// `ashlar workspace new`
 #[derive(Args)]
 pub(crate) struct NewWorkspaceArgs {
     #[command(flatten)]
-    pub(crate) place: WorkspacePlace,
+    pub(crate) root: WorkspaceArgs,
     /// Copy this state file into the new workspace.
     #[arg(long, value_name = "FILE")]
     pub(crate) state: Option<PathBuf>,
@@ -47,7 +47,7 @@ pub(crate) struct NewWorkspaceArgs {
 #[derive(Args)]
 pub(crate) struct SelectWorkspaceArgs {
     #[command(flatten)]
-    pub(crate) place: WorkspacePlace,
+    pub(crate) root: WorkspaceArgs,
     /// Create the workspace if it does not exist.
     #[arg(long)]
     pub(crate) or_create: bool,
@@ -59,7 +59,7 @@ pub(crate) struct SelectWorkspaceArgs {
 #[derive(Args)]
 pub(crate) struct DeleteWorkspaceArgs {
     #[command(flatten)]
-    pub(crate) place: WorkspacePlace,
+    pub(crate) root: WorkspaceArgs,
     /// Delete the workspace even if its state contains resources. The remote objects are not destroyed.
     #[arg(long)]
     pub(crate) force: bool,

@@ -1,7 +1,8 @@
-//! Terraform's CLI configuration, from the files and variables that Terraform reads.
+//! Loads Terraform's CLI configuration from its usual files and environment variables.
 //!
-//! Source: Terraform `internal/command/cliconfig`. What it says is read by `install`; a file that cannot be read stops the command,
-//! because it may say that providers come from elsewhere than from the internet.
+//! An unreadable file is an error, because it may restrict where providers are downloaded from.
+//!
+//! Behavior reference: Terraform `internal/command/cliconfig`.
 
 use std::{
     path::{Path, PathBuf},
@@ -13,7 +14,7 @@ use ashlar_diag::{Diag, Sources, decode};
 use ashlar_install::CliConfig;
 use ashlar_sources::PublicRegistry;
 
-use crate::printer::Printer;
+use crate::ui::Printer;
 
 /// The registry for public providers and modules, from `ASHLAR_PUBLIC_REGISTRY`.
 pub(crate) fn public_registry() -> anyhow::Result<PublicRegistry> {
@@ -28,26 +29,26 @@ pub(crate) fn public_registry() -> anyhow::Result<PublicRegistry> {
     }
 }
 
-/// What all files and the environment say together.
+/// Merges the configuration files and the environment.
 pub(crate) fn load(printer: &Printer) -> anyhow::Result<CliConfig> {
     let variables = |name: &str| std::env::var(name).ok();
-    let mut all = CliConfig {
+    let mut merged = CliConfig {
         plugin_cache: variables("TF_PLUGIN_CACHE_DIR")
-            .filter(|folder| !folder.is_empty())
+            .filter(|dir| !dir.is_empty())
             .map(PathBuf::from),
         ..CliConfig::default()
     };
-    let named = named();
-    let paths = match &named {
+    let explicit_path = explicit_path();
+    let paths = match &explicit_path {
         Some(path) => vec![path.clone()],
-        None => usual(std::env::home_dir().as_deref()),
+        None => default_paths(std::env::home_dir().as_deref()),
     };
     for path in paths {
         let bytes = match std::fs::read(&path) {
             Ok(bytes) => bytes,
             Err(error) if error.kind() == std::io::ErrorKind::NotFound => {
-                if named.is_some() {
-                    warn_of_missing(&path, printer);
+                if explicit_path.is_some() {
+                    warn_missing(&path, printer);
                 }
                 continue;
             }
@@ -58,33 +59,33 @@ pub(crate) fn load(printer: &Printer) -> anyhow::Result<CliConfig> {
         };
         let name = path.display().to_string();
         let read = CliConfig::parse(&name, &decode(&name, bytes), &variables)
-            .and_then(|read| all.and(read))
+            .and_then(|read| merged.and(read))
             .context("Invalid CLI configuration")?;
-        all = read;
+        merged = read;
     }
     let tokens = std::env::vars_os()
         .filter_map(|(name, value)| Some((token_host(name.to_str()?)?, value.into_string().ok()?)));
-    all.tokens.extend(tokens);
-    if let Some(folder) = all.plugin_cache.as_ref().filter(|folder| !folder.is_dir()) {
+    merged.tokens.extend(tokens);
+    if let Some(dir) = merged.plugin_cache.as_ref().filter(|dir| !dir.is_dir()) {
         anyhow::bail!(
-            "The specified plugin cache dir {} cannot be opened: no such directory. Create it, or unset \
+            "The provider cache {} is not an existing directory. Create it, or unset \
              TF_PLUGIN_CACHE_DIR and plugin_cache_dir in the CLI configuration.",
-            folder.display()
+            dir.display()
         );
     }
-    Ok(all)
+    Ok(merged)
 }
 
-/// The file that the environment names, if it names one; no other counts then.
-fn named() -> Option<PathBuf> {
+/// The file selected by an environment variable, which replaces all default files.
+fn explicit_path() -> Option<PathBuf> {
     ["TF_CLI_CONFIG_FILE", "TERRAFORM_CONFIG"]
         .iter()
         .find_map(|name| std::env::var_os(name).filter(|path| !path.is_empty()))
         .map(PathBuf::from)
 }
 
-/// Once in a command, however often the configuration is read.
-fn warn_of_missing(path: &Path, printer: &Printer) {
+/// Warns only once, although a command can load the configuration several times.
+fn warn_missing(path: &Path, printer: &Printer) {
     static WARNED: Once = Once::new();
     WARNED.call_once(|| {
         let detail = format!(
@@ -97,25 +98,27 @@ fn warn_of_missing(path: &Path, printer: &Printer) {
     });
 }
 
-/// The files that are read where none is named; of what two say the first one's word counts.
-fn usual(home: Option<&Path>) -> Vec<PathBuf> {
+/// The default configuration files. Earlier files take precedence.
+fn default_paths(home: Option<&Path>) -> Vec<PathBuf> {
     let Some(home) = home else { return Vec::new() };
     let entries = std::fs::read_dir(home.join(".terraform.d"))
         .into_iter()
         .flatten()
         .filter_map(Result::ok);
-    let mut more: Vec<PathBuf> = entries
+    let mut fragments: Vec<PathBuf> = entries
         .map(|entry| entry.path())
         .filter(|path| {
             let name = path.to_string_lossy();
             name.ends_with(".tfrc") || name.ends_with(".tfrc.json")
         })
         .collect();
-    more.sort();
-    std::iter::once(home.join(".terraformrc")).chain(more).collect()
+    fragments.sort();
+    std::iter::once(home.join(".terraformrc"))
+        .chain(fragments)
+        .collect()
 }
 
-/// The host that a variable `TF_TOKEN_…` is for: dots are underscores, dashes two of them.
+/// Decodes the host in the name of a `TF_TOKEN_` variable, where `_` is a dot and `__` is a hyphen.
 fn token_host(name: &str) -> Option<String> {
     let host = name.strip_prefix("TF_TOKEN_")?;
     Some(host.replace("__", "-").replace('_', ".").to_lowercase()).filter(|host| !host.is_empty())
@@ -126,14 +129,14 @@ mod tests {
     use super::*;
 
     #[test]
-    fn tokens_are_found_where_terraform_has_them() {
-        for (name, want) in [
+    fn token_variable_names_encode_the_host() {
+        for (name, expected) in [
             ("TF_TOKEN_app_terraform_io", Some("app.terraform.io")),
             ("TF_TOKEN_my__host_test", Some("my-host.test")),
             ("TF_TOKEN_", None),
             ("TF_VAR_x", None),
         ] {
-            assert_eq!(token_host(name).as_deref(), want, "{name}");
+            assert_eq!(token_host(name).as_deref(), expected, "{name}");
         }
     }
 }

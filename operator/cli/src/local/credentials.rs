@@ -1,14 +1,13 @@
-//! Credentials for downloads, from where Terraform and its helpers have them.
+//! Collects the user's credentials for downloads.
 //!
-//! Tokens of registries: from the CLI configuration. For all else that is not git (which its own program fetches): `~/.netrc`,
-//! Docker's accounts for OCI registries, AWS's keys and Google's token in the environment.
+//! Registry tokens come from the CLI configuration. Other credentials come from `~/.netrc`, Docker's configuration, and
+//! the AWS and Google environment variables. The `git` program uses its own.
 
 use std::path::PathBuf;
 
 use ashlar_install::CliConfig;
 use ashlar_sources::{Credentials, Keyring};
 
-/// All credentials that this person has, with what the CLI configuration says of hosts.
 pub(crate) fn keyring(config: &CliConfig) -> Keyring {
     let home = std::env::home_dir();
     let tokens = config.tokens.clone();
@@ -20,7 +19,7 @@ pub(crate) fn keyring(config: &CliConfig) -> Keyring {
         .unwrap_or_default();
     let docker = home.and_then(|home| std::fs::read(home.join(".docker/config.json")).ok());
     let registries = docker.map(|json| [(".dockerconfigjson".to_owned(), json)].into());
-    // A configuration with a credential store has no accounts in it.
+    // A Docker configuration that uses a credential store contains no accounts.
     let registries = registries
         .and_then(|data| Credentials::from_secret(&data).ok())
         .unwrap_or_default();
@@ -28,19 +27,19 @@ pub(crate) fn keyring(config: &CliConfig) -> Keyring {
     let aws = variable("AWS_ACCESS_KEY_ID").zip(variable("AWS_SECRET_ACCESS_KEY"));
     let aws = aws.map(|(key, secret)| (key, secret, variable("AWS_SESSION_TOKEN")));
     let google = variable("GOOGLE_OAUTH_ACCESS_TOKEN");
-    let others = move |host: &str| {
-        let mut found = netrc_account(&netrc, host).unwrap_or_default();
-        found.registries.clone_from(&registries.registries);
+    let fallback = move |host: &str| {
+        let mut credentials = netrc_account(&netrc, host).unwrap_or_default();
+        credentials.registries.clone_from(&registries.registries);
         if host.ends_with(".amazonaws.com") || host.ends_with(".amazonaws.com.cn") {
-            found.access_key.clone_from(&aws);
+            credentials.access_key.clone_from(&aws);
         }
         if host.ends_with(".googleapis.com") {
-            found.bearer_token.clone_from(&google);
+            credentials.bearer_token.clone_from(&google);
         }
-        Some(found)
+        Some(credentials)
     };
     Keyring::default()
-        .with_fallback(others)
+        .with_fallback(fallback)
         .with_tokens(move |host| tokens.get(host).cloned())
         .with_services(config.services.clone())
 }
@@ -52,21 +51,21 @@ fn netrc_account(text: &str, host: &str) -> Option<Credentials> {
         .lines()
         .filter(|line| !line.trim_start().starts_with('#'))
         .flat_map(str::split_whitespace);
-    let (mut here, mut login, mut password) = (false, None, None);
+    let (mut host_matches, mut login, mut password) = (false, None, None);
     while let Some(word) = words.next() {
         match word {
             "machine" | "default" => {
-                if here {
+                if host_matches {
                     break;
                 }
-                here = word == "default" || words.next() == Some(host);
+                host_matches = word == "default" || words.next() == Some(host);
             }
-            "login" if here => login = words.next(),
-            "password" if here => password = words.next(),
+            "login" if host_matches => login = words.next(),
+            "password" if host_matches => password = words.next(),
             _ => {}
         }
     }
-    Some(Credentials::account(login?, password?)).filter(|_| here)
+    Some(Credentials::account(login?, password?)).filter(|_| host_matches)
 }
 
 #[cfg(test)]
@@ -76,12 +75,15 @@ mod tests {
     #[test]
     fn netrc_is_read() {
         let text = "# machine c.test login c password c\nmachine a.test\n login a password pa\nmachine b.test login b\n password pb\ndefault login d password pd\n";
-        let check = |text: &str, host: &str, want: Option<(&str, &str)>| {
-            let got = netrc_account(text, host);
-            let got = got
-                .as_ref()
-                .map(|got| (got.username.as_deref().unwrap(), got.password.as_deref().unwrap()));
-            assert_eq!(got, want, "{host}");
+        let check = |text: &str, host: &str, expected: Option<(&str, &str)>| {
+            let actual = netrc_account(text, host);
+            let actual = actual.as_ref().map(|actual| {
+                (
+                    actual.username.as_deref().unwrap(),
+                    actual.password.as_deref().unwrap(),
+                )
+            });
+            assert_eq!(actual, expected, "{host}");
         };
         check(text, "a.test", Some(("a", "pa")));
         check(text, "b.test:8443", Some(("b", "pb")));

@@ -1,5 +1,4 @@
-//! What a folder needs so that its plans have digests: an identity and a key for hashes of values. Kept
-//! beside the state, readable by the owner alone.
+//! The random ID and hash key from which a directory's plan digests are derived. Only the owner can read their file.
 
 use std::path::Path;
 
@@ -8,9 +7,9 @@ use ashlar_plan::{Plan, digest};
 use ashlar_store::file::make_own_folder;
 use serde::{Deserialize, Serialize};
 
-use super::own_file;
+use super::private_file;
 
-/// The identity of a folder's workspace.
+/// The content of `.ashlar/identity.json`.
 #[derive(Serialize, Deserialize)]
 pub(crate) struct Identity {
     uid: String,
@@ -18,34 +17,27 @@ pub(crate) struct Identity {
 }
 
 impl Identity {
-    /// Reads it, or makes it on first use.
+    /// Reads the identity, or generates it on first use.
     pub(crate) fn open(dir: &Path) -> anyhow::Result<Self> {
-        let folder = dir.join(".ashlar");
-        // The key goes into no repository, however old the folder is.
-        make_own_folder(&folder)
-            .with_context(|| format!("Failed to create directory {}", folder.display()))?;
-        let path = folder.join("identity.json");
-        match std::fs::read(&path) {
-            Ok(bytes) => serde_json::from_slice(&bytes).with_context(|| {
-                format!(
-                    "Failed to parse {} (delete it to generate a new key for plan digests)",
-                    path.display()
-                )
-            }),
-            Err(error) if error.kind() == std::io::ErrorKind::NotFound => {
-                let identity = Self {
-                    uid: hex::encode(rand::random::<[u8; 16]>()),
-                    key: hex::encode(rand::random::<[u8; 32]>()),
-                };
-                own_file::write(&path, &identity)?;
-                Ok(identity)
-            }
-            Err(error) => Err(error).with_context(|| format!("Failed to read {}", path.display())),
+        let private_dir = dir.join(".ashlar");
+        // This also adds a missing `.gitignore` to an existing directory, so that the key is never committed.
+        make_own_folder(&private_dir)
+            .with_context(|| format!("Failed to create directory {}", private_dir.display()))?;
+        let path = private_dir.join("identity.json");
+        if let Some(identity) = private_file::read(&path, "delete it to generate a new key for plan digests")?
+        {
+            return Ok(identity);
         }
+        let identity = Self {
+            uid: hex::encode(rand::random::<[u8; 16]>()),
+            key: hex::encode(rand::random::<[u8; 32]>()),
+        };
+        private_file::write(&path, &identity)?;
+        Ok(identity)
     }
 
-    /// The digest of a plan made here; `last_begun` is that of the last plan whose apply began, so that an approval is
-    /// spent once.
+    /// Computes a plan's digest. It covers `last_begun`, the digest of the last plan whose apply started, so an
+    /// approval can be used only once.
     pub(crate) fn digest(&self, plan: &Plan, last_begun: Option<&str>) -> String {
         let key = hex::decode(&self.key).unwrap_or_default();
         let seed = digest::Seed {
@@ -64,16 +56,16 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_key_is_the_owners_alone_and_in_no_repository() {
+    fn the_key_is_private_and_ignored_by_git() {
         let dir = tempfile::tempdir().unwrap();
-        let own = dir.path().join(".ashlar");
+        let private_dir = dir.path().join(".ashlar");
         let first = Identity::open(dir.path()).unwrap();
-        let file = fs::metadata(own.join("identity.json")).unwrap();
+        let file = fs::metadata(private_dir.join("identity.json")).unwrap();
         assert_eq!(file.permissions().mode() & 0o777, 0o600);
-        assert_eq!(fs::read_to_string(own.join(".gitignore")).unwrap(), "*\n");
-        // Made before there was one.
-        fs::remove_file(own.join(".gitignore")).unwrap();
+        assert_eq!(fs::read_to_string(private_dir.join(".gitignore")).unwrap(), "*\n");
+        // Earlier releases did not create this file.
+        fs::remove_file(private_dir.join(".gitignore")).unwrap();
         assert_eq!(Identity::open(dir.path()).unwrap().key, first.key);
-        assert!(own.join(".gitignore").exists());
+        assert!(private_dir.join(".gitignore").exists());
     }
 }

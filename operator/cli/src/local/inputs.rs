@@ -1,7 +1,7 @@
-//! Files of the module and values of its variables, gathered as Terraform does.
+//! Reads the root module's files and the values of its variables.
 //!
-//! Later wins: `TF_VAR_` environment, `terraform.tfvars`, `terraform.tfvars.json`, `*.auto.tfvars` and
-//! `*.auto.tfvars.json` by name, `--var-file`, `--var`.
+//! In ascending order of precedence, values come from `TF_VAR_` variables, `terraform.tfvars`, `terraform.tfvars.json`,
+//! `*.auto.tfvars` and `*.auto.tfvars.json` sorted by name, `--var-file`, and `--var`.
 
 use std::{collections::BTreeMap, path::Path, sync::Arc};
 
@@ -11,16 +11,16 @@ use ashlar_diag::{Diags, Sources, decode};
 use ashlar_runner::{load_module, read_folder};
 use ashlar_value::Dialect;
 
-use crate::args::Values;
+use crate::args::VariableArgs;
 
-/// The module's files, if there are any.
-pub(crate) fn files_in(dir: &Path, dialect: Dialect) -> anyhow::Result<Files> {
+/// Reads the configuration files of a directory. The result may be empty.
+pub(crate) fn read_config(dir: &Path, dialect: Dialect) -> anyhow::Result<Files> {
     read_folder(dir, "", dialect).with_context(|| format!("Failed to read directory {}", dir.display()))
 }
 
-/// The module's files, of which there must be some.
-pub(crate) fn module_files(dir: &Path, dialect: Dialect) -> anyhow::Result<Files> {
-    let files = files_in(dir, dialect)?;
+/// Like [`read_config`], but fails if there are no files.
+pub(crate) fn require_config(dir: &Path, dialect: Dialect) -> anyhow::Result<Files> {
+    let files = read_config(dir, dialect)?;
     if files.is_empty() {
         bail!(
             "The directory {} contains no .tf files. Select the root module with --dir.",
@@ -31,8 +31,8 @@ pub(crate) fn module_files(dir: &Path, dialect: Dialect) -> anyhow::Result<Files
 }
 
 /// Empties the files that cannot declare a block of one of these types, so that they need not be parsed.
-pub(crate) fn mentioning(files: &Files, block_types: &[&str]) -> Files {
-    let keep = |(name, text): &(Arc<str>, Arc<str>)| {
+pub(crate) fn filter_by_block_type(files: &Files, block_types: &[&str]) -> Files {
+    let filter = |(name, text): &(Arc<str>, Arc<str>)| {
         // JSON can escape the letters of a name.
         let may_declare = name.ends_with(".json") || block_types.iter().any(|word| text.contains(word));
         (
@@ -40,13 +40,13 @@ pub(crate) fn mentioning(files: &Files, block_types: &[&str]) -> Files {
             if may_declare { text.clone() } else { Arc::default() },
         )
     };
-    files.iter().map(keep).collect()
+    files.iter().map(filter).collect()
 }
 
-/// Values for variables, and the faults of the files that hold them.
-pub(crate) fn gather(
+/// Returns the variable values, and the diagnostics from parsing variable files.
+pub(crate) fn collect_variables(
     dir: &Path,
-    values: &Values,
+    values: &VariableArgs,
     sources: &mut Sources,
 ) -> anyhow::Result<(BTreeMap<Arc<str>, Input>, Diags)> {
     let mut inputs = BTreeMap::new();
@@ -72,7 +72,7 @@ pub(crate) fn gather(
     let mut automatic: Vec<_> = std::fs::read_dir(dir)
         .with_context(|| format!("Failed to read directory {}", dir.display()))?
         .filter_map(|entry| entry.ok().map(|entry| entry.path()))
-        .filter(|path| path.to_str().is_some_and(is_automatic))
+        .filter(|path| path.to_str().is_some_and(is_auto_tfvars))
         .collect();
     automatic.sort();
     files.extend(automatic);
@@ -83,13 +83,13 @@ pub(crate) fn gather(
             .with_context(|| format!("Failed to read variable file {}", path.display()))?;
         let name = path.display().to_string();
         let text = decode(&name, bytes);
-        let (found, faults) = parse_values_file(name, text, sources);
-        inputs.extend(found);
-        diags.extend(faults);
+        let (file_values, file_diags) = parse_values_file(name, text, sources);
+        inputs.extend(file_values);
+        diags.extend(file_diags);
     }
-    for given in &values.vars {
-        let Some((name, text)) = given.split_once('=') else {
-            bail!("Invalid --var {given:?}: expected NAME=VALUE.");
+    for assignment in &values.vars {
+        let Some((name, text)) = assignment.split_once('=') else {
+            bail!("Invalid --var {assignment:?}: expected NAME=VALUE.");
         };
         inputs.insert(
             name.trim().into(),
@@ -101,7 +101,7 @@ pub(crate) fn gather(
     }
     let is_needed = |name: &&String| !inputs.contains_key(name.as_str()) && is_declared(dir, name);
     if let Some(name) = unreadable.iter().find(is_needed) {
-        bail!("{}", crate::not_unicode(&format!("TF_VAR_{name}")));
+        bail!("{}", crate::args::not_unicode(&format!("TF_VAR_{name}")));
     }
     Ok((inputs, diags))
 }
@@ -109,13 +109,12 @@ pub(crate) fn gather(
 /// Whether the root module declares this variable in either dialect.
 fn is_declared(dir: &Path, name: &str) -> bool {
     Dialect::ALL.into_iter().any(|dialect| {
-        let files = files_in(dir, dialect).unwrap_or_default();
+        let files = read_config(dir, dialect).unwrap_or_default();
         let (tree, _, _) = load_module(&files, dialect, &BTreeMap::new(), &mut (), &mut Sources::new());
         tree.root().variables.contains_key(name)
     })
 }
 
-/// Is it the name of a file of values that is read without being named?
-fn is_automatic(name: &str) -> bool {
+fn is_auto_tfvars(name: &str) -> bool {
     name.ends_with(".auto.tfvars") || name.ends_with(".auto.tfvars.json")
 }

@@ -1,32 +1,17 @@
-//! Local mode: the same pipeline with a folder in place of the cluster.
+//! The parts that local commands share: inputs, downloads, the state location and planning.
 
-pub(crate) mod apply;
-pub(crate) mod asking;
 pub(crate) mod backend;
 pub(crate) mod cli_config;
-mod compare;
-pub(crate) mod console;
 pub(crate) mod credentials;
-mod data_dir;
-pub(crate) mod gate;
-pub(crate) mod graph;
-pub(crate) mod graph_text;
-pub(crate) mod identity;
-pub(crate) mod import;
+mod identity;
 pub(crate) mod inputs;
-pub(crate) mod installing;
-pub(crate) mod messages;
-pub(crate) mod output;
-mod own_file;
+pub(crate) mod installer;
 pub(crate) mod packages;
-pub(crate) mod plan;
-pub(crate) mod progress;
-pub(crate) mod providers;
-pub(crate) mod providers_lock;
-pub(crate) mod providers_mirror;
-pub(crate) mod query;
-pub(crate) mod saved;
+pub(crate) mod paths;
+pub(crate) mod plan_file;
+mod private_file;
+pub(crate) mod prompt;
 pub(crate) mod session;
-pub(crate) mod show;
-pub(crate) mod validate;
+pub(crate) mod signals;
+pub(crate) mod workdir;
 pub(crate) mod workspace;

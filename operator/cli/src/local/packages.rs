@@ -1,48 +1,42 @@
-//! Packages of modules in a folder: fetched as Terraform's `init` does it, but pinned by their content.
+//! Downloads remote modules as `terraform init` does, and pins them by content.
 //!
-//! The pins lie beside the state, in `.ashlar/modules.json`, and are obeyed until `--upgrade` forgets them.
+//! The pins are stored in `.ashlar/modules.json`, and apply until `--upgrade` discards them.
 
-use std::{
-    fs, io,
-    path::{Path, PathBuf},
-};
+use std::path::{Path, PathBuf};
 
 use anyhow::Context;
 use ashlar_runner::{Packages, Pins};
 use ashlar_sources::{Fetcher, Limits, Reach};
 use serde::{Deserialize, Serialize};
 
-use super::{cli_config, credentials, data_dir, own_file, session};
-use crate::{args::Fetching, printer::Printer};
+use super::{cli_config, credentials, paths, private_file};
+use crate::{args::DownloadArgs, ui::Printer};
 
 #[derive(Serialize, Deserialize)]
-struct Kept {
+struct PinFile {
     version: u32,
     modules: Pins,
 }
 
-/// Raised with each change of the form; another one is fetched anew.
+/// The format version. Pins in any other version are discarded.
 const VERSION: u32 = 1;
 
-/// The packages of one command.
-pub(crate) struct Fetched {
-    /// For the run.
+/// The module downloader of one command, and the pins that it started with.
+pub(crate) struct ModuleDownloads {
     pub(crate) packages: Packages,
     path: PathBuf,
-    before: Pins,
+    initial_pins: Pins,
 }
 
-impl Fetched {
-    /// Those for the modules of a folder.
-    pub(crate) fn open(dir: &Path, fetching: &Fetching, printer: &Printer) -> anyhow::Result<Self> {
+impl ModuleDownloads {
+    pub(crate) fn open(dir: &Path, download: &DownloadArgs, printer: &Printer) -> anyhow::Result<Self> {
         let path = dir.join(".ashlar").join("modules.json");
-        let before = if fetching.upgrade {
+        let initial_pins = if download.upgrade {
             Pins::new()
         } else {
             read(&path)?
         };
-        let cache = session::cache_folder(dir).join("sources");
-        let teller = *printer;
+        let cache = paths::cache_dir(dir).join("sources");
         let config = cli_config::load(printer)?;
         let registry = cli_config::public_registry()?;
         let opener = move || {
@@ -52,57 +46,51 @@ impl Fetched {
                 credentials::keyring(&config),
             ))
         };
-        let notice = move |package: &str, version: Option<&ashlar_addr::Version>, call: &str| {
-            let version = version.map_or(String::new(), |version| format!(" {version}"));
-            teller.note(&format!("Downloading {package}{version} for {call}..."));
-        };
-        let directory = data_dir::path().join("modules");
+        let notice = announce_downloads(*printer);
+        let directory = paths::data_dir().join("modules");
         let directory = directory.to_str().context("TF_DATA_DIR must be valid UTF-8")?;
-        let mut packages = Packages::in_directory(directory, opener, before.clone(), notice);
-        if !fetching.upgrade {
+        let mut packages = Packages::in_directory(directory, opener, initial_pins.clone(), notice);
+        if !download.upgrade {
             packages = packages.adopting_installed();
         }
         Ok(Self {
             packages,
             path,
-            before,
+            initial_pins,
         })
     }
 
-    /// Keeps the pins of what was found. `whole`: was all of the configuration loaded? Else those of the rest stay.
-    pub(crate) fn keep(&self, whole: bool) -> anyhow::Result<()> {
+    /// Saves the pins if they changed. Unused pins are dropped only if the whole configuration was loaded.
+    pub(crate) fn save(&self, is_fully_loaded: bool) -> anyhow::Result<()> {
         let mut pins = self.packages.pins();
-        if !whole {
-            for (call, pin) in &self.before {
+        if !is_fully_loaded {
+            for (call, pin) in &self.initial_pins {
                 pins.entry(call.clone()).or_insert_with(|| pin.clone());
             }
         }
-        if pins == self.before {
+        if pins == self.initial_pins {
             return Ok(());
         }
-        let kept = Kept {
+        let file = PinFile {
             version: VERSION,
             modules: pins,
         };
-        own_file::write(&self.path, &kept)
+        private_file::write(&self.path, &file)
     }
 }
 
 fn read(path: &Path) -> anyhow::Result<Pins> {
-    let bytes = match fs::read(path) {
-        Ok(bytes) => bytes,
-        Err(error) if error.kind() == io::ErrorKind::NotFound => return Ok(Pins::new()),
-        Err(error) => return Err(error).with_context(|| format!("Failed to read {}", path.display())),
-    };
-    let kept: Kept = serde_json::from_slice(&bytes).with_context(|| {
-        format!(
-            "Failed to parse {} (run with --upgrade to recreate it)",
-            path.display()
-        )
-    })?;
-    Ok(if kept.version == VERSION {
-        kept.modules
-    } else {
-        Pins::new()
-    })
+    let file = private_file::read::<PinFile>(path, "run with --upgrade to recreate it")?;
+    Ok(file
+        .filter(|file| file.version == VERSION)
+        .map(|file| file.modules)
+        .unwrap_or_default())
+}
+
+/// Returns a callback that prints a line for each module download.
+pub(crate) fn announce_downloads(printer: Printer) -> impl Fn(&str, Option<&ashlar_addr::Version>, &str) {
+    move |package, version, call| {
+        let version = version.map(|version| format!(" {version}")).unwrap_or_default();
+        printer.note(&format!("Downloading {package}{version} for {call}..."));
+    }
 }

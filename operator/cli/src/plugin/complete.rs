@@ -8,7 +8,7 @@ use k8s_openapi::api::core::v1::Namespace;
 use kube::{Api, ResourceExt, api::ListParams};
 
 use super::{args::Cli, connection::ConnectionArgs};
-use crate::printer::Printer;
+use crate::ui::Printer;
 
 const LOOKUP_TIMEOUT: Duration = Duration::from_secs(5);
 /// The last line of the output tells kubectl whether the shell may complete file names.

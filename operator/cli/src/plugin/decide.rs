@@ -16,7 +16,7 @@ use super::{
     cluster::{self, FIELD_MANAGER, api_error, current_user, describe, metadata_for, needs_role},
     names, plan,
 };
-use crate::printer::Printer;
+use crate::ui::Printer;
 
 const POLL_INTERVAL: Duration = Duration::from_millis(250);
 const MAX_POLLS: usize = 40;
@@ -136,7 +136,8 @@ fn earlier_plan<'a>(workspace: &'a Workspace, args: &Args) -> Option<&'a String>
     digests.find(|digest| args.digest.as_ref().is_none_or(|wanted| wanted == *digest))
 }
 
-/// Even a script does not approve a plan whose published diff was replaced, because its reviewer may have read that diff.
+/// Verifies the published diff, shows it and asks for confirmation. The diff is verified even with `--yes`, because the
+/// reviewer may have read a replaced one.
 async fn review(
     client: &Client,
     workspace: &Workspace,

@@ -6,7 +6,7 @@ use ashlar_api::{Standing, Workspace, escape_line};
 use kube::{Client, ResourceExt};
 
 use super::{cluster, output::align};
-use crate::printer::Printer;
+use crate::ui::Printer;
 
 /// How many Workspaces a row names.
 const MAX_NAMES: usize = 5;

@@ -13,7 +13,7 @@ use super::{
     cluster::{FIELD_MANAGER, needs_role},
     names,
 };
-use crate::printer::Printer;
+use crate::ui::Printer;
 
 #[derive(clap::Args)]
 pub(super) struct Args {

@@ -10,10 +10,10 @@ use super::{
     cluster::{self, decode, ready},
     output::{ListArgs, Listing, Metadata, Row, usernames},
 };
-use crate::printer::Printer;
+use crate::ui::Printer;
 
 #[derive(Deserialize)]
-struct Parts {
+struct PartialWorkspace {
     metadata: Metadata,
     status: Option<Box<RawValue>>,
 }
@@ -43,7 +43,7 @@ pub(super) async fn run(client: Client, args: &ListArgs, printer: &Printer) -> a
 }
 
 fn row(object: Box<RawValue>) -> Option<Row> {
-    let Parts { metadata, status } = decode(&object)?;
+    let PartialWorkspace { metadata, status } = decode(&object)?;
     let status: WorkspaceStatus = status.and_then(|status| decode(&status)).unwrap_or_default();
     let (ready, approval) = (ready(&status), status.approval.as_ref());
     let cells = [

@@ -9,7 +9,7 @@ use ashlar_api::{Workspace, WorkspaceKey, escape_line};
 use kube::{Client, ResourceExt};
 
 use super::cluster::{self, ready};
-use crate::printer::Printer;
+use crate::ui::Printer;
 
 #[derive(clap::Args)]
 pub(super) struct Args {

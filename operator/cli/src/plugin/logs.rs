@@ -10,7 +10,7 @@ use super::{
     cluster::{self, api_error, ready},
     names, runs,
 };
-use crate::printer::Printer;
+use crate::ui::Printer;
 
 const POLL_INTERVAL: Duration = Duration::from_secs(1);
 
@@ -127,7 +127,7 @@ fn conclusion(report: &RunReport) -> String {
     text
 }
 
-/// The message of a failure can repeat the diagnostics: indented as in `shown`, and then truncated or counted.
+/// Removes the diagnostics in `shown` from a failure message, which can repeat them in truncated form or as a count.
 fn without_shown(message: &str, shown: &str) -> String {
     let is_count = |entry: &str| entry.starts_with("(and ") && entry.ends_with(" more errors)");
     let is_shown =

@@ -33,7 +33,7 @@ use ashlar_api::{ApprovalDecision, escape_message};
 use clap::Parser;
 
 use self::args::{Cli, Command, PolicyCommand};
-use crate::printer::Printer;
+use crate::ui::Printer;
 
 const PLUGIN: &str = "kubectl-ashlar";
 /// kubectl runs a program of this name to complete the plugin's arguments.

@@ -16,7 +16,7 @@ use super::{
     output::align,
     state::{self, to_error},
 };
-use crate::{printer::Printer, state::unlock};
+use crate::{commands::unlock, ui::Printer};
 
 const POLL_INTERVAL: Duration = Duration::from_millis(250);
 
@@ -214,7 +214,7 @@ async fn create(
         .as_ref()
         .and_then(|status| status.run.as_ref()?.name.clone());
     let mut metadata = metadata_for(&workspace);
-    // During a foreground deletion, the garbage collector would delete it at once.
+    // During a foreground deletion, the garbage collector would immediately delete an owned Operation.
     if workspace.metadata.deletion_timestamp.is_none() {
         metadata.owner_references = workspace.owner_ref(&()).map(|owner| vec![owner]);
     }

@@ -7,7 +7,7 @@ use serde::Deserialize;
 use serde_json::{Value as Json, json, value::RawValue};
 
 use super::{cluster::decode, names};
-use crate::printer::Printer;
+use crate::ui::Printer;
 
 const COLUMN_GAP: usize = 3;
 

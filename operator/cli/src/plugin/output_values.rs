@@ -10,7 +10,7 @@ use serde::Serialize;
 use serde_json::Value as Json;
 
 use super::{cluster, names, output::document, state};
-use crate::{local::output::value_json, printer::Printer};
+use crate::{commands::output::value_json, ui::Printer};
 
 /// The size limit of `status.outputs`.
 const MAX_STATUS_OUTPUTS: usize = 200;

@@ -12,7 +12,7 @@ use super::{
     names,
     output::document,
 };
-use crate::printer::Printer;
+use crate::ui::Printer;
 
 #[derive(clap::Args)]
 pub(super) struct Args {

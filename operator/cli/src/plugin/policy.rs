@@ -15,7 +15,7 @@ use serde_json::Value as Json;
 
 use crate::{
     manifest::{self, bullets, schema},
-    printer::Printer,
+    ui::Printer,
 };
 
 const DENIED: u8 = 2;

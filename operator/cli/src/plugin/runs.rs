@@ -10,7 +10,7 @@ use super::{
     cluster::{self, decode},
     output::{ListArgs, Listing, Metadata, Row, duration, usernames},
 };
-use crate::printer::Printer;
+use crate::ui::Printer;
 
 #[derive(Deserialize)]
 pub(super) struct Record {

@@ -9,7 +9,7 @@ use ashlar_store::kube::{Slot, pull};
 use kube::{Client, ResourceExt};
 
 use super::{cluster, names};
-use crate::printer::Printer;
+use crate::ui::Printer;
 
 #[derive(clap::Args)]
 pub(super) struct ListArgs {

@@ -7,7 +7,7 @@ use kube::{Client, api::ListParams};
 
 use crate::{
     plugin::{cluster::api_error, names, output::align},
-    printer::Printer,
+    ui::Printer,
 };
 
 /// Without `workspace`, each command names the Workspace that last owned the state.
@@ -17,11 +17,11 @@ pub(super) async fn list(
     operator_namespace: &str,
     printer: &Printer,
 ) -> anyhow::Result<()> {
-    let own = client.default_namespace();
+    let current_namespace = client.default_namespace();
     let entries = match visible(client, None).await? {
         Some(entries) => entries,
         None => {
-            let (mut entries, mut namespaces) = (Vec::new(), vec![own, operator_namespace]);
+            let (mut entries, mut namespaces) = (Vec::new(), vec![current_namespace, operator_namespace]);
             namespaces.dedup();
             for namespace in namespaces {
                 match visible(client, Some(namespace)).await? {
@@ -40,14 +40,14 @@ pub(super) async fn list(
         printer.note("No retained states found.");
         return Ok(());
     }
-    retained.sort_by_cached_key(|entry| (entry.origin() != own, original_secret(entry)));
+    retained.sort_by_cached_key(|entry| (entry.origin() != current_namespace, original_secret(entry)));
     let mut lines = vec![Vec::from(
         ["ORIGIN", "LAST WORKSPACE", "ENCRYPTED", "COMMAND"].map(str::to_owned),
     )];
     lines.extend(
         retained
             .iter()
-            .map(|entry| row(entry, workspace.map(|name| (own, name)))),
+            .map(|entry| row(entry, workspace.map(|name| (current_namespace, name)))),
     );
     printer.result(&align(&lines));
     Ok(())

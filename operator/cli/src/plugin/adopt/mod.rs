@@ -18,7 +18,7 @@ use super::{
     names::{self, SecretPath},
     state::to_error,
 };
-use crate::{printer::Printer, state::defer_interrupt};
+use crate::{local::signals::defer_interrupt, ui::Printer};
 
 #[derive(clap::Args)]
 pub(super) struct Args {

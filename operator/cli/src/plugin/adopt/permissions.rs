@@ -31,7 +31,7 @@ pub(super) fn for_move<'a>(source: &'a str, target: &'a str) -> Vec<Rule<'a>> {
     ]
 }
 
-/// For confirming that the namespace that a state was moved from no longer uses it.
+/// The permissions needed to confirm that a moved state is no longer used in its original namespace.
 pub(super) fn for_origin(namespace: &str) -> Vec<Rule<'_>> {
     vec![
         Rule(namespace, SECRETS, &["get"]),

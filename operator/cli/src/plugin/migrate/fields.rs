@@ -9,7 +9,7 @@ pub(super) struct Report {
     pub(super) notes: Vec<String>,
     /// Any error prevents the conversion.
     pub(super) errors: Vec<String>,
-    /// Paths of the unmapped fields whose value requests nothing that a Workspace lacks.
+    /// Paths of the unmapped fields whose value matches what a Workspace already does.
     pub(super) without_effect: Vec<String>,
 }
 

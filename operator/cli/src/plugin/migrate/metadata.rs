@@ -23,7 +23,7 @@ const NOT_COPIED: [&str; 14] = [
     "sharding.fluxcd.io/",
 ];
 
-/// Such an object is a temporary copy of another one, and shares its state.
+/// Whether the branch planner created the object. It is then a temporary copy of another object, and shares its state.
 pub(super) fn is_branch_plan(object: &Json) -> bool {
     object["metadata"]["labels"]["infra.weave.works/branch-planner"] == "true"
 }

@@ -20,7 +20,7 @@ use serde_json::Value as Json;
 
 use self::convert::{Migration, convert};
 use super::{names, output::document};
-use crate::printer::Printer;
+use crate::ui::Printer;
 
 #[derive(clap::Args)]
 pub(super) struct Args {

@@ -1,0 +1,53 @@
+//! Obtains approval for a plan: from `--auto-approve`, from `--approve DIGEST`, or at a prompt.
+//!
+//! Behavior reference: Terraform `internal/backend/local/backend_apply.go`.
+
+use anyhow::bail;
+use ashlar_plan::{Mode, Plan};
+use ashlar_store::file::DEFAULT;
+
+use crate::{args::ApplyArgs, local::prompt::confirm, ui::Printer};
+
+/// Fails unless the plan is approved. Missing input is never an approval.
+pub(crate) fn require(args: &ApplyArgs, plan: &Plan, digest: &str, printer: &Printer) -> anyhow::Result<()> {
+    if args.auto_approve {
+        return Ok(());
+    }
+    if let Some(approved) = &args.approve {
+        if approved == digest {
+            return Ok(());
+        }
+        bail!(
+            "The approved digest does not match this plan.\n  approved: {approved}\n  planned:  \
+             {digest}\nReview the plan above, then approve it with --approve {digest}"
+        );
+    }
+    let may_ask = !printer.is_json() && args.run.prompt.is_allowed();
+    match may_ask.then(|| confirm(&question(plan), printer)).flatten() {
+        Some(true) => Ok(()),
+        Some(false) => bail!("The plan was not approved. No changes were applied."),
+        None => bail!(
+            "Approval is required, but interactive input is unavailable. Approve the plan above with \
+             --approve {digest}, or skip approval with --auto-approve."
+        ),
+    }
+}
+
+/// The questions match Terraform's, because scripts wait for them.
+fn question(plan: &Plan) -> String {
+    let workspace = Some(&*plan.options.workspace).filter(|name| *name != DEFAULT);
+    let qualifier = |preposition: &str| {
+        workspace.map_or_else(String::new, |name| format!(" {preposition} workspace {name:?}"))
+    };
+    match plan.options.mode {
+        Mode::Destroy => format!("Do you really want to destroy all resources{}?", qualifier("in")),
+        Mode::RefreshOnly if !plan.options.invoke.is_empty() => {
+            "Would you like to invoke the specified actions?".to_owned()
+        }
+        Mode::RefreshOnly => format!(
+            "Would you like to update the state{} to reflect these detected changes?",
+            qualifier("of")
+        ),
+        Mode::Normal => format!("Do you want to perform these actions{}?", qualifier("in")),
+    }
+}

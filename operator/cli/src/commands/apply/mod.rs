@@ -1,0 +1,242 @@
+//! `ashlar apply`, `destroy` and `refresh`: create or load a plan, obtain approval, and apply it.
+
+mod approval;
+mod summary;
+
+use std::{collections::BTreeSet, process::ExitCode};
+
+use anyhow::bail;
+use ashlar_config::Files;
+use ashlar_diag::{Diag, Diags};
+use ashlar_plan::{Plan, Reason};
+use ashlar_port::{Record, RunStore, StopFlag};
+use ashlar_runner::{ApplyRequest, Patience, apply, check_files};
+use ashlar_state::State;
+use ashlar_store::{Recovered, file::FileStore};
+
+use crate::{
+    args::ApplyArgs,
+    local::{
+        backend::Scope,
+        plan_file, prompt,
+        session::{PlanParams, PreparedPlan, Purpose, Session},
+        signals::stop_on_interrupt,
+    },
+    ui::{
+        Printer,
+        diagnostics::{is_check_result, redact_diags},
+        progress,
+    },
+};
+
+/// Printed if the plan is empty, but an interrupted run left uncertain changes.
+pub(crate) const UNCERTAIN_CHANGES_NOTE: &str = "\nThe plan has no changes, but the outcome of the interrupted changes \
+    listed above is unknown. Check the remote objects. If they match the refreshed state, approve this \
+    plan to acknowledge the interrupted changes. Infrastructure will not be modified.";
+
+const ACKNOWLEDGED_NOTE: &str =
+    "\nThe uncertain changes are acknowledged, and the refreshed state is saved.\n";
+
+pub(crate) async fn run(args: &ApplyArgs, destroy: bool, printer: &Printer) -> anyhow::Result<ExitCode> {
+    let scope = match args.plan {
+        Some(_) => Scope::AllFiles,
+        None => Scope::BackendFiles,
+    };
+    let session = Session::open(&args.run.root, scope, printer)?;
+    let operation = if destroy {
+        "OperationTypeDestroy"
+    } else {
+        "OperationTypeApply"
+    };
+    let (store, mut recovered) = session.lock(operation, args.run.lock_timeout).await?;
+    let prepared = match &args.plan {
+        None => create_plan(&session, args, destroy, &mut recovered).await?,
+        Some(_) if destroy => bail!(
+            "A saved plan cannot be combined with destroy mode. Run `ashlar plan --destroy --out FILE`, \
+             then `ashlar apply FILE`."
+        ),
+        Some(path) => plan_file::open(&session, path, &args.run.values, &recovered)?,
+    };
+    if prepared.plan.errored {
+        return Ok(ExitCode::FAILURE);
+    }
+    let wants_apply = prepared.plan.wants_apply();
+    let has_uncertain_changes = !recovered.uncertain.is_empty();
+    if !wants_apply && has_uncertain_changes {
+        printer.note(UNCERTAIN_CHANGES_NOTE);
+        if args.auto_approve {
+            // `--auto-approve` cannot acknowledge uncertain changes, so they remain recorded.
+            return Ok(ExitCode::SUCCESS);
+        }
+    }
+    // An empty plan needs no approval. It is still applied, to save the refreshed state.
+    let digest = (wants_apply || has_uncertain_changes).then(|| session.digest(&prepared, &recovered));
+    if let Some(digest) = &digest {
+        printer.result(&format!("\nDigest: {digest}\n"));
+        if args.plan.is_none() {
+            approval::require(args, &prepared.plan, digest, printer)?;
+        }
+    }
+    // Nothing is recorded yet, so the plan remains usable if the files are restored.
+    check_files(&session.workdir.settings, &prepared.plan, &session.workdir.path)
+        .map_err(printer.reporter())?;
+    if let Some(digest) = &digest {
+        acknowledge_uncertain(args, &recovered, &prepared.plan, &store)
+            .await
+            .map_err(printer.reporter())?;
+        store.begin(digest).await.map_err(printer.reporter())?;
+        if !wants_apply {
+            // No apply follows, so the state must be saved here.
+            save_refreshed_state(&prepared.plan, &store)
+                .await
+                .map_err(printer.reporter())?;
+            printer.result(ACKNOWLEDGED_NOTE);
+            return Ok(ExitCode::SUCCESS);
+        }
+    }
+    let deferred = prepared.plan.deferred.len();
+    // The apply decodes its own copy of the plan.
+    drop((prepared.plan, recovered));
+    let stop = StopFlag::new();
+    prompt::delegate_interrupts();
+    let watcher = tokio::spawn(stop_on_interrupt(stop.clone(), *printer));
+    let request = ApplyRequest {
+        plan: &prepared.bytes,
+        inputs: prepared.inputs,
+        sources: prepared.sources,
+        env: Vec::new(),
+        folder: session.workdir.path.clone(),
+        confines: None,
+        held: Vec::new(),
+        store: &store,
+        stop: &stop,
+        // There is no deadline: the user can interrupt again to stop waiting.
+        patience: Patience::default(),
+    };
+    let outcome = apply(&session.workdir.settings, request, &*progress::reporter(printer)).await;
+    watcher.abort();
+    let is_complete = !outcome.diags.has_errors() && !outcome.interrupted;
+    printer.diags(&redact_diags(outcome.diags, &outcome.redact), &outcome.sources);
+    if outcome.interrupted && outcome.state.is_none() {
+        printer.note("The run was interrupted before any change started.");
+    }
+    if let Some(state) = &outcome.state {
+        if let Some(note) = summary::recovery_note(outcome.interrupted, outcome.kept) {
+            printer.note(note);
+        }
+        summary::print(printer, outcome.counts, destroy, is_complete, state);
+        if deferred > 0 {
+            printer.note(&format!(
+                "\nThe plan was partial ({deferred} deferred). Apply again with --allow-deferral to continue."
+            ));
+        }
+    }
+    Ok(if is_complete {
+        ExitCode::SUCCESS
+    } else {
+        ExitCode::FAILURE
+    })
+}
+
+/// Creates and prints the plan to apply.
+async fn create_plan(
+    session: &Session<'_>,
+    args: &ApplyArgs,
+    destroy: bool,
+    recovered: &mut Recovered,
+) -> anyhow::Result<PreparedPlan> {
+    let params = PlanParams {
+        run: &args.run,
+        options: &args.options,
+        destroy,
+        generate: None,
+        extra_files: Files::new(),
+        last_begun: recovered.begun.as_deref(),
+        purpose: Purpose::Store,
+    };
+    // The state is needed again only to acknowledge uncertain changes.
+    let state = match recovered.uncertain.is_empty() {
+        true => std::mem::take(&mut recovered.state),
+        false => recovered.state.clone(),
+    };
+    let mut result = session.plan(state, params).await?;
+    if let Some(prepared) = &result.prepared {
+        let is_approved = args.auto_approve
+            || args
+                .approve
+                .as_ref()
+                .is_some_and(|digest| *digest == session.digest(prepared, recovered));
+        let applies_without_prompt = match prepared.plan.wants_apply() {
+            true => is_approved,
+            false => recovered.uncertain.is_empty(),
+        };
+        if applies_without_prompt && !prepared.plan.errored {
+            result.diags = without_check_warnings(result.diags, &prepared.plan);
+        }
+    }
+    result.print(session.printer)
+}
+
+/// Removes the warnings of `check` blocks that the apply evaluates again. They matter only to a user who reviews the plan.
+///
+/// A refresh-only apply does not read scoped data sources again, so their warnings are retained.
+fn without_check_warnings(diags: Diags, plan: &Plan) -> Diags {
+    let repeated_reads: BTreeSet<String> = plan
+        .changes
+        .iter()
+        .filter(|change| change.reason == Some(Reason::ReadBecauseCheckNested))
+        .map(|change| change.address.to_string())
+        .collect();
+    let is_repeated = |diag: &Diag| {
+        is_check_result(diag)
+            || diag
+                .address
+                .as_ref()
+                .is_some_and(|address| repeated_reads.contains(address))
+    };
+    diags
+        .into_iter()
+        .filter(|diag| diag.is_error() || !is_repeated(diag))
+        .collect()
+}
+
+/// Acknowledges the uncertain changes of an interrupted run, which were listed with the plan. This requires a full
+/// refresh and an explicit approval, because only the user can confirm that the refreshed state is complete.
+async fn acknowledge_uncertain(
+    args: &ApplyArgs,
+    recovered: &Recovered,
+    plan: &Plan,
+    store: &FileStore,
+) -> Result<(), Diags> {
+    if recovered.uncertain.is_empty() {
+        return Ok(());
+    }
+    if !plan.options.refresh || !plan.options.selection.is_whole() {
+        let detail = "An earlier run was interrupted during the changes listed above. Their outcome cannot \
+            be determined, because this plan did not refresh every resource. Plan again without --target, \
+            --exclude or --refresh=false.";
+        return Err(Diag::error("Uncertain changes require a full plan", detail).into());
+    }
+    if args.auto_approve {
+        let detail = "An earlier run was interrupted during the changes listed above, and their outcome is \
+            unknown. Check the remote objects, then approve at the prompt or with --approve DIGEST instead \
+            of --auto-approve.";
+        return Err(Diag::error("Uncertain changes require manual approval", detail).into());
+    }
+    // The journal is replayed over the stored state, so outcomes must describe that state. Refreshed values and moves
+    // are part of the next save.
+    let outcomes = recovered.uncertain.iter().map(|intent| {
+        let outcome = ashlar_state::settled_as(&recovered.state, &intent.subject)?;
+        Ok(Record::Outcome(outcome))
+    });
+    store.settle(outcomes.collect::<Result<_, Diags>>()?).await
+}
+
+async fn save_refreshed_state(plan: &Plan, store: &FileStore) -> Result<(), Diags> {
+    let state = plan.found_out().unwrap_or_else(|| State {
+        serial: plan.previous_state.serial + 1,
+        ..plan.prior_state.clone()
+    });
+    let bytes = ashlar_state::write(&state, plan.options.dialect.version())?;
+    store.save(bytes, 0).await
+}

@@ -1,0 +1,54 @@
+//! `ashlar graph`: prints the dependency graph, either complete or after one construction pass.
+
+use std::process::ExitCode;
+
+use anyhow::bail;
+use ashlar_diag::Sources;
+use ashlar_plan::node::PASSES;
+use ashlar_runner::{LookRequest, look};
+
+use crate::{
+    args::{BackendArgs, GraphArgs},
+    local::{inputs, packages::ModuleDownloads, workdir::Workdir, workspace},
+    ui::{Printer, graph_text},
+};
+
+/// Starts the providers, because their schemas are needed to find the references in resource blocks.
+pub(crate) async fn run(args: &GraphArgs, printer: &Printer) -> anyhow::Result<ExitCode> {
+    if let Some(after) = &args.after
+        && !PASSES.iter().any(|(name, _)| name == after)
+    {
+        let names: Vec<&str> = PASSES.iter().map(|(name, _)| *name).collect();
+        bail!(
+            "Unknown pass {after:?} for --after. The passes are, in order: {}.",
+            names.join(", ")
+        );
+    }
+    let workdir = Workdir::open(&args.root, printer)?;
+    let dir = &workdir.path;
+    let mut sources = Sources::new();
+    // Printing a graph is harmless even if the real state is remote.
+    let backend_args = BackendArgs { ignore_backend: true };
+    let (workspace, recovered) = workspace::read_state(dir, backend_args, printer).await?;
+    let downloads = ModuleDownloads::open(dir, &args.download, printer)?;
+    let request = LookRequest {
+        files: inputs::require_config(dir, args.language.dialect)?,
+        inputs: Default::default(),
+        env: Vec::new(),
+        state: recovered.state,
+        folder: dir.clone(),
+        workspace,
+        dialect: args.language.dialect,
+        packages: Some(downloads.packages.clone()),
+    };
+    let (evaluation, diags) = look(&workdir.settings, request, &mut sources).await;
+    downloads.save(evaluation.is_some())?;
+    printer.diags(&diags, &sources);
+    let Some(evaluation) = evaluation else {
+        return Ok(ExitCode::FAILURE);
+    };
+    let graph = evaluation.graph(args.after.as_deref());
+    evaluation.close().await;
+    printer.result(&graph_text::write(&graph, args.format));
+    Ok(ExitCode::SUCCESS)
+}

@@ -1,0 +1,126 @@
+//! `ashlar import`: adds an existing remote object to the state.
+//!
+//! The command plans the configuration with an additional `import` block, and saves only the imported object. The plan
+//! is never applied.
+//!
+//! Behavior reference: Terraform `internal/command/import.go`.
+
+use std::process::ExitCode;
+
+use anyhow::bail;
+use ashlar_addr::{Mode, ResourceInstance, Target};
+use ashlar_diag::Diags;
+use ashlar_eval::source_text;
+use ashlar_port::{Record, RunStore, Subject};
+use ashlar_state::settled_as;
+use ashlar_value::Value;
+
+use crate::{
+    args::{ImportArgs, PlanOptions, TargetArgs},
+    local::{
+        backend::Scope,
+        inputs,
+        session::{PlanParams, Purpose, Session},
+    },
+    state_store,
+    ui::Printer,
+};
+
+/// The file name of the generated `import` block in diagnostics.
+const GENERATED_FILE: &str = "<import-address>.tf";
+
+const TARGETING_SUMMARY: &str = "Resource targeting is in effect";
+
+const UNDECLARED_SUMMARY: &str = "Configuration for import target does not exist";
+
+fn options(args: &ImportArgs) -> anyhow::Result<PlanOptions> {
+    let target: Target = args.address.to_string().parse()?;
+    Ok(PlanOptions::with_targets(TargetArgs {
+        targets: vec![target],
+        excludes: Vec::new(),
+    }))
+}
+
+fn undeclared_message(address: &ResourceInstance) -> String {
+    let resource = &address.resource.resource;
+    let module = match address.resource.module.is_root() {
+        true => "the root module".to_owned(),
+        false => address.resource.module.to_string(),
+    };
+    format!(
+        "Cannot import into {address}: it has no resource block.\n\nAdd one to {module}, then import again. \
+        For example:\n\nresource \"{}\" \"{}\" {{\n  # ...\n}}",
+        resource.kind, resource.name
+    )
+}
+
+pub(crate) async fn run(args: &ImportArgs, printer: &Printer) -> anyhow::Result<ExitCode> {
+    let address = &args.address;
+    if address.resource.resource.mode != Mode::Managed {
+        bail!("Cannot import into {address}: only managed resources can be imported.");
+    }
+    let session = Session::open(&args.run.root, Scope::BackendFiles, printer)?;
+    inputs::require_config(&session.workdir.path, args.run.language.dialect)?;
+    let report = printer.reporter();
+    let (store, recovered) = session.lock("OperationTypeImport", args.run.lock_timeout).await?;
+    if recovered.state.current(address).is_some() {
+        bail!(
+            "Resource already managed by Terraform: {address} is already in the state. To import a \
+             different object, first run `ashlar state rm '{address}'`."
+        );
+    }
+    // Quoting escapes any template sequences in the ID.
+    let id = source_text(&Value::string(&*args.id));
+    let block = format!("import {{\n  to = {address}\n  id = {id}\n}}\n");
+    let extra_files = vec![(GENERATED_FILE.into(), block.into())];
+    let options = options(args)?;
+    let params = PlanParams {
+        run: &args.run,
+        options: &options,
+        destroy: false,
+        generate: None,
+        extra_files,
+        last_begun: recovered.begun.as_deref(),
+        purpose: Purpose::Import,
+    };
+    let result = session.plan(recovered.state.clone(), params).await?;
+    if result
+        .diags
+        .iter()
+        .any(|diag| &*diag.summary == UNDECLARED_SUMMARY)
+    {
+        bail!("{}", undeclared_message(address));
+    }
+    // The user did not ask for targeting, so that warning would be confusing.
+    let diags = result
+        .diags
+        .iter()
+        .filter(|diag| &*diag.summary != TARGETING_SUMMARY);
+    let diags: Diags = diags.cloned().collect();
+    let Some(prepared) = result.prepared.filter(|_| !diags.has_errors()) else {
+        return Err(printer.report(&diags, &result.sources));
+    };
+    printer.diags(&diags, &result.sources);
+    let refreshed = &prepared.plan.prior_state;
+    let object = refreshed.current(address).cloned();
+    let resource = refreshed.resources.get(&address.resource);
+    let (Some(object), Some(resource)) = (object, resource) else {
+        bail!("The provider returned no object for {address}. Check the import ID.");
+    };
+    let mut state = recovered.state;
+    state.set(address, None, &resource.provider_of(&address.key), Some(object));
+    if state.lineage.is_empty() {
+        state.lineage = state_store::new_lineage();
+    }
+    state.serial += 1;
+    // Recording an outcome resolves any uncertain change of this instance.
+    let subject = Subject::Object(address.clone(), None);
+    let record = Record::Outcome(settled_as(&state, &subject).map_err(report)?);
+    store.journal(vec![record]).await.map_err(report)?;
+    let bytes = ashlar_state::write(&state, state_store::TERRAFORM_VERSION).map_err(report)?;
+    store.save(bytes, 1).await.map_err(report)?;
+    printer.result(&format!(
+        "\nImport successful!\n\nThe object is now in the state and is managed as {address}.\n"
+    ));
+    Ok(ExitCode::SUCCESS)
+}

@@ -1,0 +1,83 @@
+//! `ashlar output`: values of root outputs, from the state.
+//!
+//! Behavior reference: Terraform `internal/command/output.go`, `views/output.go`.
+
+use std::process::ExitCode;
+
+use anyhow::bail;
+use ashlar_eval::show;
+use ashlar_plan::text;
+use ashlar_state::OutputState;
+use ashlar_value::{Type, Value, convert, json};
+use serde_json::{Map, Value as Json, json};
+
+use crate::{args::OutputArgs, local::workspace, ui::Printer};
+
+pub(crate) async fn run(args: &OutputArgs, printer: &Printer) -> anyhow::Result<ExitCode> {
+    let (_, recovered) = workspace::read_state(&args.root.dir, args.root.backend_args, printer).await?;
+    let state = recovered.state;
+    if state.outputs.is_empty() && !args.json {
+        printer.note(
+            "Warning: No outputs found. If you added outputs to the configuration, run `ashlar apply` to \
+            record them in the state.",
+        );
+        return Ok(ExitCode::SUCCESS);
+    }
+    let requested = match &args.name {
+        None => None,
+        Some(name) => match state.outputs.get(name.as_str()) {
+            Some(output) => Some((name, output)),
+            None => bail!(
+                "Output {name:?} not found in the state. Check the name with `ashlar output`. If the \
+                 output is new, run `ashlar apply` first."
+            ),
+        },
+    };
+    match requested {
+        Some((name, output)) if args.raw => printer.result(&raw(name, &output.value)?),
+        Some((_, output)) if args.json => printer.result(&format!("{}\n", value_json(output)?)),
+        Some((_, output)) => printer.result(&format!("{}\n", show(&output.value))),
+        None if args.json => {
+            let mut all = Map::new();
+            for (name, output) in &state.outputs {
+                let entry = json!({
+                    "sensitive": output.sensitive,
+                    "type": json::type_to_json(&output.value.ty()),
+                    "value": value_json(output)?,
+                });
+                all.insert(name.to_string(), entry);
+            }
+            printer.result(&format!("{:#}\n", Json::Object(all)));
+        }
+        None => {
+            // Omit the "Outputs:" heading.
+            let all = text::outputs(&state, text::Style::Plain);
+            let lines = all.split_once("\n\n").map_or("", |(_, lines)| lines);
+            printer.result(lines);
+        }
+    }
+    Ok(ExitCode::SUCCESS)
+}
+
+pub(crate) fn value_json(output: &OutputState) -> anyhow::Result<Json> {
+    let encoded = json::encode(&output.value, &output.value.ty());
+    let encoded =
+        encoded.map_err(|error| anyhow::anyhow!("Failed to encode the output as JSON: {}", error.message))?;
+    Ok(serde_json::from_slice(&encoded)?)
+}
+
+/// Formats a primitive value without quotes or a trailing newline.
+fn raw(name: &str, value: &Value) -> anyhow::Result<String> {
+    match convert(value, &Type::String) {
+        Ok(text) if text.is_null() => {
+            bail!("Unsupported value for raw output: {name:?} is null. Use --json.")
+        }
+        Ok(text) => match text.as_str() {
+            Some(text) => Ok(text.to_string()),
+            None => bail!("Unsupported value for raw output: {name:?} is unknown. Run `ashlar apply` first."),
+        },
+        Err(_) => {
+            bail!("Unsupported value for raw output: {name:?} is not a string, number or bool. Use --json.")
+        }
+    }
+}

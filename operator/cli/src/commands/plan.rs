@@ -1,0 +1,82 @@
+//! `ashlar plan`: prints the planned changes, and the digest with which to approve them.
+
+use std::process::ExitCode;
+
+use ashlar_config::Files;
+
+use super::{apply::UNCERTAIN_CHANGES_NOTE, compare};
+use crate::{
+    args::PlanArgs,
+    local::{
+        backend::Scope,
+        plan_file,
+        session::{PlanParams, Purpose, Session},
+    },
+    ui::{Printer, plan_text},
+};
+
+pub(crate) async fn run(args: &PlanArgs, printer: &Printer) -> anyhow::Result<ExitCode> {
+    let compared = args.compare.as_deref().map(compare::read).transpose()?;
+    let session = Session::open(&args.run.root, Scope::BackendFiles, printer)?;
+    let (store, mut recovered) = session.lock("OperationTypePlan", args.run.lock_timeout).await?;
+    let params = PlanParams {
+        run: &args.run,
+        options: &args.options,
+        destroy: args.destroy,
+        generate: args.generate_config_out.as_deref(),
+        extra_files: Files::new(),
+        last_begun: recovered.begun.as_deref(),
+        purpose: args.out.as_ref().map_or(Purpose::Show, |_| Purpose::Store),
+    };
+    let state = std::mem::take(&mut recovered.state);
+    let prepared = session.plan(state, params).await?.print(printer)?;
+    drop(store);
+    if args.steps {
+        printer.result(&plan_text::steps(&prepared.plan));
+    }
+    let root = &args.run.root;
+    let dir = match root.dir.to_str() {
+        Some(".") => String::new(),
+        _ => format!("--dir {} ", root.dir.display()),
+    };
+    if let Some(path) = &args.out {
+        let header = plan_file::Header::new(&recovered).with_directory(&session.workdir.path);
+        plan_file::save(path, &prepared.bytes, &header)?;
+        if prepared.plan.errored {
+            printer.note(&format!(
+                "\nSaved the incomplete plan to {}. You can inspect it with `ashlar show`, but you cannot \
+                 apply it.",
+                path.display()
+            ));
+            return Ok(ExitCode::FAILURE);
+        }
+        printer.note(&format!(
+            "\nSaved the plan to {0}. Apply it with `ashlar apply {dir}{0}`.",
+            path.display()
+        ));
+    }
+    if prepared.plan.errored {
+        return Ok(ExitCode::FAILURE);
+    }
+    if let Some(terraform) = &compared {
+        return compare::report(&session, terraform, &prepared.plan).await;
+    }
+    let wants_apply = prepared.plan.wants_apply();
+    let only_acknowledges = !wants_apply && !recovered.uncertain.is_empty();
+    if only_acknowledges {
+        printer.note(UNCERTAIN_CHANGES_NOTE);
+    }
+    if wants_apply || only_acknowledges {
+        let digest = session.digest(&prepared, &recovered);
+        printer.result(&format!(
+            "\nDigest: {digest}\nApply exactly this plan with `ashlar {} {dir}--approve {digest}` and the same options.\n",
+            if args.destroy { "destroy" } else { "apply" },
+        ));
+    }
+    // The process is about to end, and freeing a large plan takes time.
+    std::mem::forget(prepared);
+    Ok(match wants_apply && args.detailed_exitcode {
+        true => ExitCode::from(2),
+        false => ExitCode::SUCCESS,
+    })
+}

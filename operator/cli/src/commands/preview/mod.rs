@@ -1,0 +1,227 @@
+//! `ashlar plan -f`: previews a Workspace manifest in a temporary directory.
+//!
+//! The controller's [`Preview`] resolves files, variables, environment and plan options, so they have the same
+//! meaning as in a cluster. The state is never locked or written.
+
+mod download;
+mod manifests;
+mod workdir;
+
+use std::{path::Path, process::ExitCode, sync::Arc};
+
+use anyhow::{bail, ensure};
+use ashlar_controller::{Preview, PreviewError};
+use ashlar_diag::Sources;
+use ashlar_provider::Redactor;
+use ashlar_runner::{Modules, PlanOutcome, PlanRequest, plan_with_public_env};
+use ashlar_state::State;
+use kube::ResourceExt;
+use tokio::signal::unix::{SignalKind, signal};
+
+use self::{download::Downloader, manifests::Manifests};
+use crate::{
+    args::{PlanArgs, PreviewArgs, StateArgs},
+    local::{
+        inputs,
+        workdir::{create_temp_dir, settings},
+    },
+    manifest::bullets,
+    state_store,
+    ui::{Printer, diagnostics::redact_diags, messages, plan_text, progress},
+};
+
+pub(crate) async fn run(args: &PlanArgs, printer: &Printer) -> anyhow::Result<ExitCode> {
+    ensure!(
+        !args.preview.filenames.is_empty(),
+        "--name, --source-dir, --state, --namespace and --suffix apply only to a Workspace preview. Pass \
+         the manifest with -f."
+    );
+    let manifests = manifests::load(&args.preview)?;
+    let preview = resolve(&manifests, &args.preview)?;
+    let spec = &manifests.workspace.spec;
+    printer.note(&format!(
+        "Previewing Workspace {:?} in mode {:?}.",
+        manifests.workspace.name_any(),
+        spec.mode
+    ));
+    let state = read_state(args, &spec.terraform_workspace, printer).await?;
+    if spec
+        .providers
+        .as_ref()
+        .is_some_and(|providers| providers.sidecars.iter().flatten().next().is_some())
+    {
+        printer.note("Warning: spec.providers.sidecars is not previewed. These providers run locally.");
+    }
+    if spec.suspend {
+        printer.note("Warning: spec.suspend is true, so the operator would not plan this Workspace.");
+    }
+
+    let (scratch, temporary) = (create_temp_dir()?, create_temp_dir()?);
+    remove_on_signal([scratch.path().to_owned(), temporary.path().to_owned()])?;
+    let workdir = temporary.path().canonicalize()?;
+    let downloader = Downloader::new(&manifests, scratch.path(), printer)?;
+    let modules = Modules::Fetched(downloader.modules()?);
+    let source_view = match (preview.files(), &args.preview.source_dir) {
+        (Some(files), _) => workdir::write(files, &workdir).map(|()| Default::default())?,
+        (None, Some(checkout)) => {
+            printer.note(&format!("Source: local directory {}", checkout.display()));
+            workdir::copy(checkout, &workdir, printer)?.encode()
+        }
+        (None, None) => workdir::copy(&downloader.source().await?.folder, &workdir, printer)?.encode(),
+    };
+    let root = workdir::root_module(&workdir, spec.source.path.as_deref())?;
+    ashlar_sources::check_unpacked(&root)?;
+    let files = inputs::read_config(&root, preview.options().dialect)?;
+    ensure!(
+        !files.is_empty(),
+        "The root module has no configuration files. Check spec.source.path and spec.dialect."
+    );
+    let request = PlanRequest {
+        files,
+        modules,
+        inputs: preview.variables(&root).map_err(printer.reporter())?,
+        sources: Sources::new(),
+        env: preview.env(),
+        options: preview.options().clone(),
+        state,
+        folder: root.clone(),
+        confines: Some(workdir),
+        held: source_view.into_iter().map(Into::into).collect(),
+        upgrade: args.run.download.upgrade,
+        generate: None,
+    };
+    let settings = settings(&args.run.root, scratch.path(), scratch.path(), printer)?;
+    let outcome = plan_with_public_env(
+        &settings,
+        request,
+        &*progress::reporter(printer),
+        &preview.public_env(),
+    )
+    .await;
+    Ok(report(outcome, preview, &root, args, printer))
+}
+
+/// Removes the copy of the source if the command is interrupted. A preview holds no lock, so it can exit immediately.
+fn remove_on_signal(directories: [std::path::PathBuf; 2]) -> std::io::Result<()> {
+    for kind in [SignalKind::interrupt(), SignalKind::terminate()] {
+        let (mut signal, directories) = (signal(kind)?, directories.clone());
+        tokio::spawn(async move {
+            signal.recv().await;
+            for directory in directories {
+                let _ = std::fs::remove_dir_all(directory);
+            }
+            std::process::exit(128 + kind.as_raw_value());
+        });
+    }
+    Ok(())
+}
+
+/// Resolves the Workspace's references, or reports all that are unresolved.
+fn resolve(manifests: &Manifests, args: &PreviewArgs) -> anyhow::Result<Preview> {
+    let source = &manifests.workspace.spec.source;
+    ensure!(
+        source.is_fetched() || (source.path.is_none() && args.source_dir.is_none()),
+        "spec.source.path and --source-dir apply only to git, OCI and Flux sources."
+    );
+    let mut problems = String::new();
+    if let (Some(flux), None) = (&source.source_ref, &args.source_dir) {
+        problems += &bullets([format!(
+            "spec.source.sourceRef: {} {:?} is available only in a cluster. Pass a local checkout with \
+             --source-dir.",
+            flux.kind.as_str(),
+            flux.name
+        )]);
+    }
+    match Preview::new(&manifests.workspace, &manifests.config_maps, &manifests.secrets) {
+        Ok(preview) if problems.is_empty() => return Ok(preview),
+        Ok(_) => {}
+        Err(PreviewError::Invalid(error)) => problems += &bullets([error]),
+        Err(PreviewError::Unresolved(errors)) => {
+            problems += &bullets(errors);
+            problems += &format!(
+                "\n\nIf a ConfigMap or Secret is missing, add its manifest with another -f. Its namespace \
+                 must be {:?} or unset.",
+                manifests.workspace.namespace().unwrap_or_default()
+            );
+        }
+    }
+    bail!(
+        "Cannot preview Workspace {:?}:{problems}",
+        manifests.workspace.name_any()
+    )
+}
+
+/// Reads the selected state and prints where it came from.
+async fn read_state(args: &PlanArgs, workspace: &str, printer: &Printer) -> anyhow::Result<State> {
+    let (state, origin) = match &args.preview {
+        PreviewArgs {
+            state: Some(path), ..
+        } => (state_store::read_file(path, printer)?, path.display().to_string()),
+        PreviewArgs {
+            namespace: Some(namespace),
+            suffix: Some(suffix),
+            ..
+        } => {
+            let selector = StateArgs {
+                dir: args.run.root.dir.clone(),
+                backend_args: args.run.root.backend_args,
+                namespace: Some(namespace.clone()),
+                workspace: workspace.to_owned(),
+                suffix: Some(suffix.clone()),
+            };
+            let pulled = state_store::pull(&selector, printer).await?;
+            (
+                pulled.recovered.state,
+                format!("Secret {namespace}/tfstate-{workspace}-{suffix}"),
+            )
+        }
+        _ => {
+            printer
+                .note("State: empty. To use an existing state, pass --state, or --namespace and --suffix.");
+            return Ok(State::default());
+        }
+    };
+    printer.note(&format!("State: {origin} (serial {})", state.serial));
+    Ok(state)
+}
+
+/// Prints the plan and its diagnostics, and returns the exit status.
+fn report(
+    outcome: PlanOutcome,
+    preview: Preview,
+    root: &Path,
+    args: &PlanArgs,
+    printer: &Printer,
+) -> ExitCode {
+    let PlanOutcome {
+        plan,
+        schemas,
+        sources,
+        diags,
+        redact,
+    } = outcome;
+    if let Some((plan, _)) = &plan {
+        if printer.is_json() {
+            for message in messages::from_plan(plan) {
+                printer.message(message);
+            }
+        } else {
+            printer.result(&plan_text::render(plan, root, &schemas, printer.style()));
+        }
+        if args.steps {
+            printer.result(&plan_text::steps(plan));
+        }
+    }
+    let redact: Redactor = Arc::new(move |text| preview.redact(&redact(text)));
+    let diags = redact_diags(diags, &redact);
+    printer.diags(&diags, &sources);
+    let Some((plan, _)) = plan.filter(|_| !diags.has_errors()) else {
+        return ExitCode::FAILURE;
+    };
+    printer.note("\nThis is a local preview. The operator creates its own plan and digest for approval.");
+    if args.detailed_exitcode && plan.wants_apply() {
+        ExitCode::from(2)
+    } else {
+        ExitCode::SUCCESS
+    }
+}

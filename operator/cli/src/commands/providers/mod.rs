@@ -1,0 +1,115 @@
+//! `ashlar providers`: lists the providers that each module and the state require.
+//!
+//! Behavior reference: Terraform `internal/command/providers.go`.
+
+mod lock;
+mod mirror;
+
+use std::{collections::BTreeSet, path::Path, process::ExitCode};
+
+use ashlar_addr::Module;
+use ashlar_config::Tree;
+use ashlar_diag::Sources;
+use ashlar_runner::{Folders, load_module};
+
+use crate::{
+    args::{DownloadArgs, LanguageArgs, ProvidersArgs, ProvidersCommand, VariableArgs},
+    local::{inputs, packages::ModuleDownloads, workdir, workspace},
+    ui::Printer,
+};
+
+/// Loads the root module and all of its descendants.
+fn load(
+    dir: &Path,
+    values: &VariableArgs,
+    download: &DownloadArgs,
+    language: &LanguageArgs,
+    sources: &mut Sources,
+    printer: &Printer,
+) -> anyhow::Result<Tree> {
+    let dialect = language.dialect;
+    let (variables, _) = inputs::collect_variables(dir, values, sources)?;
+    let downloads = ModuleDownloads::open(dir, download, printer)?;
+    let mut resolver = Folders {
+        root: dir.to_owned(),
+        dialect,
+        confines: None,
+        packages: Some(downloads.packages.clone()),
+    };
+    let files = inputs::require_config(dir, dialect)?;
+    let (tree, _, diags) = load_module(&files, dialect, &variables, &mut resolver, sources);
+    downloads.save(!diags.has_errors())?;
+    if diags.has_errors() {
+        return Err(printer.report(&diags, sources));
+    }
+    Ok(tree)
+}
+
+pub(crate) async fn run(args: &ProvidersArgs, printer: &Printer) -> anyhow::Result<ExitCode> {
+    match &args.command {
+        Some(ProvidersCommand::Lock(args)) => return lock::run(args, printer).await,
+        Some(ProvidersCommand::Mirror(args)) => return mirror::run(args, printer).await,
+        None => {}
+    }
+    let dir = workdir::absolute(&args.root.dir)?;
+    let mut sources = Sources::new();
+    let tree = load(
+        &dir,
+        &args.values,
+        &args.download,
+        &args.language,
+        &mut sources,
+        printer,
+    )?;
+    let mut out = "\nProviders required by configuration:\n.\n".to_owned();
+    write_module(&tree, &Module::root(), "", &mut out);
+    let (_, recovered) = workspace::read_state(&dir, args.root.backend_args, printer).await?;
+    let used: BTreeSet<String> = recovered
+        .state
+        .resources
+        .values()
+        .map(|resource| resource.provider.provider.to_string())
+        .collect();
+    if !used.is_empty() {
+        out.push_str("\nProviders required by state:\n\n");
+        for provider in used {
+            out.push_str(&format!("    provider[{provider}]\n\n"));
+        }
+    }
+    printer.result(&out);
+    Ok(ExitCode::SUCCESS)
+}
+
+/// Appends a module's providers to the tree in `out`, followed by its child modules.
+fn write_module(tree: &Tree, path: &Module, indent: &str, out: &mut String) {
+    let Some(member) = tree.members.get(path) else {
+        return;
+    };
+    let providers: Vec<String> = member
+        .module
+        .requirements()
+        .into_iter()
+        .map(|(provider, constraints)| {
+            let constraints = constraints.to_string();
+            let gap = if constraints.is_empty() { "" } else { " " };
+            format!("provider[{provider}]{gap}{constraints}")
+        })
+        .collect();
+    let calls: Vec<_> = member.module.calls.keys().collect();
+    let count = providers.len() + calls.len();
+    let prefixes = |index: usize| {
+        if index + 1 == count {
+            ("└── ", "    ")
+        } else {
+            ("├── ", "│   ")
+        }
+    };
+    for (index, provider) in providers.iter().enumerate() {
+        out.push_str(&format!("{indent}{}{provider}\n", prefixes(index).0));
+    }
+    for (index, name) in calls.into_iter().enumerate() {
+        let (tee, inner) = prefixes(providers.len() + index);
+        out.push_str(&format!("{indent}{tee}module.{name}\n"));
+        write_module(tree, &path.child(name.clone()), &format!("{indent}{inner}"), out);
+    }
+}

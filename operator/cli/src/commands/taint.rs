@@ -1,0 +1,56 @@
+//! `ashlar taint` and `ashlar untaint`.
+
+use std::process::ExitCode;
+
+use ashlar_addr::ResourceInstance;
+use ashlar_diag::Diags;
+use ashlar_state::{State, edit};
+
+use crate::{args::TaintArgs, state_store, ui::Printer};
+
+/// Runs `ashlar taint`.
+pub(crate) async fn taint(args: &TaintArgs, printer: &Printer) -> anyhow::Result<ExitCode> {
+    set_status(args, "taint", edit::taint, "has been marked as tainted", printer).await
+}
+
+/// Runs `ashlar untaint`.
+pub(crate) async fn untaint(args: &TaintArgs, printer: &Printer) -> anyhow::Result<ExitCode> {
+    set_status(
+        args,
+        "untaint",
+        edit::untaint,
+        "has been successfully untainted",
+        printer,
+    )
+    .await
+}
+
+async fn set_status(
+    args: &TaintArgs,
+    operation: &str,
+    edit: fn(&mut State, &ResourceInstance) -> Result<(), Diags>,
+    outcome: &str,
+    printer: &Printer,
+) -> anyhow::Result<ExitCode> {
+    let TaintArgs {
+        selector,
+        allow_missing,
+        address,
+    } = args;
+    let exists = state_store::update(selector, operation, printer, |state| {
+        if *allow_missing && state.instance(address).is_none() {
+            return Ok(false);
+        }
+        edit(state, address).map_err(printer.reporter())?;
+        Ok(true)
+    })
+    .await?;
+    if exists {
+        printer.result(&format!("Resource instance {address} {outcome}.\n"));
+    } else {
+        printer.note(&format!(
+            "Warning: {address} is not in the state. Skipped because --allow-missing is set."
+        ));
+    }
+    Ok(ExitCode::SUCCESS)
+}

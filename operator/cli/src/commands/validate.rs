@@ -1,0 +1,83 @@
+//! `ashlar validate`: checks a configuration and its child modules against the provider schemas, without planning.
+
+use std::process::ExitCode;
+
+use ashlar_diag::{Diag, Diags, Sources};
+use ashlar_runner::{Validated, read_folder, validate};
+use serde_json::{Value as Json, json};
+
+use crate::{
+    args::ValidateArgs,
+    local::{backend, inputs, packages::ModuleDownloads, workdir::Workdir},
+    ui::{Printer, diagnostic_json::diagnostic},
+};
+
+pub(crate) async fn run(args: &ValidateArgs, printer: &Printer) -> anyhow::Result<ExitCode> {
+    let workdir = Workdir::open(&args.root, printer)?;
+    let dir = &workdir.path;
+    let mut sources = Sources::new();
+    let Validated { diags, limits } = match read_folder(dir, "", args.language.dialect) {
+        Ok(files) => {
+            let (variables, variable_diags) = inputs::collect_variables(dir, &args.values, &mut sources)?;
+            let downloads = ModuleDownloads::open(dir, &args.download, printer)?;
+            let packages = Some(downloads.packages.clone());
+            let mut validated = validate(
+                &workdir.settings,
+                dir.clone(),
+                files,
+                &variables,
+                packages,
+                args.language.dialect,
+                &mut sources,
+            )
+            .await;
+            // Variable values are used only to resolve module sources, but their files must still parse.
+            validated.diags.extend(variable_diags);
+            validated.limits = backend::without_unused_warning(validated.limits, dir, args.root.backend_args);
+            downloads.save(!validated.diags.has_errors())?;
+            validated
+        }
+        Err(error) => {
+            let detail = format!("Cannot read directory {}: {error}.", dir.display());
+            Validated {
+                diags: Diag::error("Failed to read module directory", detail).into(),
+                limits: Diags::new(),
+            }
+        }
+    };
+    if args.json {
+        let text = serde_json::to_string_pretty(&result_json(&diags, &sources))?;
+        printer.result(&format!("{text}\n"));
+    } else {
+        printer.diags(&diags, &sources);
+        if !diags.has_errors() {
+            let note = if diags.is_empty() {
+                "."
+            } else {
+                ", but has warnings."
+            };
+            printer.result(&format!("The configuration is valid{note}\n"));
+            if !limits.is_empty() {
+                printer.note("Planning this configuration with Ashlar will report:");
+                printer.diags(&limits, &sources);
+            }
+        }
+    }
+    Ok(if diags.has_errors() {
+        ExitCode::FAILURE
+    } else {
+        ExitCode::SUCCESS
+    })
+}
+
+/// Behavior reference: Terraform `internal/command/views/validate.go`.
+fn result_json(diags: &Diags, sources: &Sources) -> Json {
+    let errors = diags.iter().filter(|diag| diag.is_error()).count();
+    json!({
+        "format_version": "1.0",
+        "valid": errors == 0,
+        "error_count": errors,
+        "warning_count": diags.len() - errors,
+        "diagnostics": diags.iter().map(|diag| diagnostic(diag, sources)).collect::<Vec<_>>(),
+    })
+}

@@ -1,0 +1,95 @@
+//! Parses the arguments, runs one command and returns its exit status.
+
+use std::{ffi::OsString, process::ExitCode};
+
+use clap::{CommandFactory, Parser};
+
+use crate::{
+    args::{Arguments, Cli, Command, normalize_flags},
+    commands, log, plugin,
+    ui::{AlreadyReported, Printer},
+};
+
+/// Runs a command. The first argument is the program name. Call this before the process starts any thread.
+pub fn main(arguments: Vec<OsString>) -> ExitCode {
+    if arguments
+        .first()
+        .is_some_and(|program| plugin::is_plugin(program))
+    {
+        return plugin::start(arguments);
+    }
+    // This must precede the first thread, because the process sandboxes itself and then executes a provider.
+    if arguments.get(1).is_some_and(|word| word == "launch") {
+        let error = ashlar_provider::launch::run(arguments.into_iter().skip(2));
+        Printer::new(true).error(&format!("{:#}", anyhow::Error::new(error)));
+        return ExitCode::from(126);
+    }
+    let words = match prepare_arguments(arguments) {
+        Ok(words) => words,
+        Err(reason) => {
+            Printer::new(true).error(&reason);
+            return ExitCode::FAILURE;
+        }
+    };
+    let cli = match Cli::try_parse_from(words) {
+        Ok(cli) => cli,
+        // Clap would exit with status 2, which means that a plan has changes.
+        Err(error) => {
+            let failed = error.use_stderr();
+            return match error.print() {
+                Ok(()) if !failed => ExitCode::SUCCESS,
+                _ => ExitCode::FAILURE,
+            };
+        }
+    };
+    log::init(&cli.command);
+    let env_no_color = std::env::var_os("NO_COLOR").is_some_and(|value| !value.is_empty());
+    let mut printer = Printer::new(cli.no_color || env_no_color);
+    if cli.compact_warnings {
+        printer = printer.compact();
+    }
+    if cli.command.is_json() {
+        printer = Printer::start_json();
+    }
+    let mut builder = tokio::runtime::Builder::new_multi_thread();
+    if !matches!(cli.command, Command::Run(_) | Command::Job(_)) {
+        // The command runs on this thread. Workers only do its I/O, and more of them would only wake each other.
+        builder.worker_threads(2);
+    }
+    let runtime = match builder
+        .thread_stack_size(ashlar_runner::THREAD_STACK)
+        .enable_all()
+        .build()
+    {
+        Ok(runtime) => runtime,
+        Err(error) => {
+            printer.error(&format!("Failed to start the async runtime: {error}."));
+            return ExitCode::FAILURE;
+        }
+    };
+    let result = runtime.block_on(commands::run(cli.command, &printer));
+    // A stuck child process must not prevent the exit.
+    runtime.shutdown_timeout(std::time::Duration::from_secs(2));
+    match result {
+        Ok(code) => code,
+        Err(error) if error.is::<AlreadyReported>() => ExitCode::FAILURE,
+        Err(error) => {
+            printer.error(&format!("{error:#}"));
+            ExitCode::FAILURE
+        }
+    }
+}
+
+/// Normalizes the arguments for clap, and changes the directory if `-chdir` is given.
+fn prepare_arguments(arguments: Vec<OsString>) -> Result<Vec<OsString>, String> {
+    let Arguments { chdir, words } = Arguments::expand(arguments, |name| std::env::var_os(name))?;
+    if let Some(dir) = chdir {
+        ashlar_runner::change_directory(&dir).map_err(|error| {
+            format!(
+                "Failed to change directory for -chdir={}: {error}.",
+                dir.display()
+            )
+        })?;
+    }
+    normalize_flags(words, &Cli::command())
+}

@@ -1,0 +1,63 @@
+//! Redacts and groups diagnostics before they are printed.
+
+use std::collections::HashMap;
+
+use ashlar_diag::{Diag, Diags, Sources};
+use ashlar_provider::Redactor;
+
+/// Whether this is the warning for an assertion of a `check` block that failed or is not known yet.
+pub(crate) fn is_check_result(diag: &Diag) -> bool {
+    diag.summary.starts_with("Check block assertion")
+}
+
+/// Returns the diagnostics to print, each with the number of later warnings that have the same summary.
+/// Errors, results of check blocks and warnings without a source location are never combined.
+pub(super) fn consolidate(diags: &Diags) -> Vec<(&Diag, usize)> {
+    let mut groups: Vec<(&Diag, usize)> = Vec::new();
+    let mut positions = HashMap::new();
+    for diag in diags {
+        let separate = diag.is_error() || diag.primary_span().is_none() || is_check_result(diag);
+        let position = if separate {
+            groups.len()
+        } else {
+            *positions.entry(&diag.summary).or_insert(groups.len())
+        };
+        match groups.get_mut(position) {
+            Some((_, duplicates)) => *duplicates += 1,
+            None => groups.push((diag, 0)),
+        }
+    }
+    groups
+}
+
+pub(super) fn compact_warnings(warnings: &Diags, sources: &Sources) -> String {
+    let mut out = "Warnings:\n\n".to_owned();
+    for (warning, duplicates) in consolidate(warnings) {
+        out.push_str(&format!("- {}\n", warning.summary));
+        if let Some(range) = warning.primary_span().and_then(|span| sources.resolve(span)) {
+            let duplicates = if duplicates == 0 {
+                String::new()
+            } else {
+                format!(" (and {duplicates} more)")
+            };
+            out.push_str(&format!(
+                "  on {} line {}{duplicates}\n",
+                range.file, range.start.line
+            ));
+        }
+    }
+    out.push_str("\nRun without --compact-warnings to see the details.\n");
+    out
+}
+
+/// Removes sensitive values from diagnostics, because a provider may quote them.
+pub(crate) fn redact_diags(diags: Diags, redact: &Redactor) -> Diags {
+    diags.map(|mut diag| {
+        diag.summary = redact(&diag.summary).into();
+        diag.detail = redact(&diag.detail);
+        for value in diag.values.iter_mut().flatten() {
+            value.is = redact(&value.is);
+        }
+        diag
+    })
+}

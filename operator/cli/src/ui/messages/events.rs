@@ -1,0 +1,283 @@
+//! Converts progress events to JSON messages.
+
+use ashlar_addr::ResourceInstance;
+use ashlar_port::{Activity, Event, Invoked, KnownBy, Task};
+use serde_json::{Value as Json, json};
+
+use super::{action_address, address};
+use crate::ui::Message;
+
+/// The words that describe an activity in messages.
+struct Wording {
+    action: &'static str,
+    verb: &'static str,
+    noun: &'static str,
+    kinds: MessageKinds,
+}
+
+/// The message types for the stages of an activity.
+struct MessageKinds {
+    start: &'static str,
+    progress: &'static str,
+    complete: &'static str,
+    errored: &'static str,
+}
+
+/// Returns `None` for refreshes, which have their own message types, and for imports, which have no messages.
+fn wording(activity: Activity) -> Option<Wording> {
+    let wording = |action, verb, noun, kinds| Wording {
+        action,
+        verb,
+        noun,
+        kinds,
+    };
+    Some(match activity {
+        Activity::Refresh | Activity::Find | Activity::Import => return None,
+        Activity::Read => wording("read", "Refreshing", "Refresh", APPLY),
+        Activity::Create => wording("create", "Creating", "Creation", APPLY),
+        Activity::Update => wording("update", "Modifying", "Modifications", APPLY),
+        Activity::Delete => wording("delete", "Destroying", "Destruction", APPLY),
+        Activity::Open => wording("open", "Opening", "Opening", EPHEMERAL),
+        Activity::Renew => wording("renew", "Renewing", "Renewal", EPHEMERAL),
+        Activity::Close => wording("close", "Closing", "Closing", EPHEMERAL),
+    })
+}
+
+const APPLY: MessageKinds = MessageKinds {
+    start: "apply_start",
+    progress: "apply_progress",
+    complete: "apply_complete",
+    errored: "apply_errored",
+};
+const EPHEMERAL: MessageKinds = MessageKinds {
+    start: "ephemeral_op_start",
+    progress: "ephemeral_op_progress",
+    complete: "ephemeral_op_complete",
+    errored: "ephemeral_op_errored",
+};
+
+/// Adds an object's ID to `hook`, and returns it as a suffix for the message text.
+fn add_id(known_by: Option<&KnownBy>, hook: &mut Json) -> String {
+    let Some(id) = known_by else {
+        return String::new();
+    };
+    hook["id_key"] = id.key.into();
+    hook["id_value"] = (*id.value).into();
+    format!(" [{id}]")
+}
+
+/// Formats whole seconds in Go's duration syntax.
+fn format_duration(seconds: u64) -> String {
+    let (hours, minutes, rest) = (seconds / 3600, seconds / 60 % 60, seconds % 60);
+    match (hours, minutes) {
+        (0, 0) => format!("{rest}s"),
+        (0, _) => format!("{minutes}m{rest}s"),
+        _ => format!("{hours}h{minutes}m{rest}s"),
+    }
+}
+
+/// The periodic message about a task that is still running.
+pub(crate) fn reminder(task: &Task, seconds: u64) -> Option<Message> {
+    let wording = wording(task.activity)?;
+    let hook = json!({
+        "resource": address(&task.address), "action": wording.action, "elapsed_seconds": seconds,
+    });
+    let verb = wording.verb.to_lowercase();
+    let text = format!(
+        "{}: Still {verb}... [{} elapsed]",
+        task.address,
+        format_duration(seconds)
+    );
+    Some(Message::info(
+        text,
+        wording.kinds.progress,
+        json!({ "hook": hook }),
+    ))
+}
+
+pub(crate) fn from_event(event: &Event) -> Option<Message> {
+    let hook_message =
+        |text: String, kind, hook: Json| Some(Message::info(text, kind, json!({ "hook": hook })));
+    let provisioner = |instance: &ResourceInstance, name: &str| json!({ "resource": address(instance), "provisioner": name });
+    match event {
+        Event::Started { task, known_by } => {
+            let mut hook = json!({ "resource": address(&task.address) });
+            if task.activity == Activity::Refresh {
+                let id = add_id(known_by.as_ref(), &mut hook);
+                return hook_message(
+                    format!("{}: Refreshing state...{id}", task.address),
+                    "refresh_start",
+                    hook,
+                );
+            }
+            let wording = wording(task.activity)?;
+            hook["action"] = wording.action.into();
+            let id = add_id(known_by.as_ref(), &mut hook);
+            let text = format!("{}: {}...{id}", task.address, wording.verb);
+            hook_message(text, wording.kinds.start, hook)
+        }
+        Event::Completed {
+            task,
+            known_by,
+            elapsed_ms,
+        } => {
+            let mut hook = json!({ "resource": address(&task.address) });
+            let id = add_id(known_by.as_ref(), &mut hook);
+            if task.activity == Activity::Refresh {
+                return hook_message(
+                    format!("{}: Refresh complete{id}", task.address),
+                    "refresh_complete",
+                    hook,
+                );
+            }
+            let (wording, seconds) = (wording(task.activity)?, elapsed_ms / 1000);
+            hook["action"] = wording.action.into();
+            hook["elapsed_seconds"] = seconds.into();
+            let text = format!(
+                "{}: {} complete after {}{id}",
+                task.address,
+                wording.noun,
+                format_duration(seconds)
+            );
+            hook_message(text, wording.kinds.complete, hook)
+        }
+        Event::Failed { task, elapsed_ms } => {
+            let (wording, seconds) = (wording(task.activity)?, elapsed_ms / 1000);
+            let hook = json!({
+                "resource": address(&task.address), "action": wording.action, "elapsed_seconds": seconds,
+            });
+            let text = format!(
+                "{}: {} errored after {}",
+                task.address,
+                wording.noun,
+                format_duration(seconds)
+            );
+            hook_message(text, wording.kinds.errored, hook)
+        }
+        Event::Provisioning {
+            address,
+            provisioner: name,
+        } => hook_message(
+            format!("{address}: Provisioning with '{name}'..."),
+            "provision_start",
+            provisioner(address, name),
+        ),
+        Event::ProvisionerSays {
+            address,
+            provisioner: name,
+            line,
+        } => {
+            let mut hook = provisioner(address, name);
+            hook["output"] = line.trim_end().into();
+            hook_message(
+                format!("{address}: ({name}): {}", line.trim_end()),
+                "provision_progress",
+                hook,
+            )
+        }
+        Event::Provisioned {
+            address,
+            provisioner: name,
+            failed,
+        } => {
+            let (word, kind) = match failed {
+                true => ("errored", "provision_errored"),
+                false => ("complete", "provision_complete"),
+            };
+            hook_message(
+                format!("{address}: ({name}) Provisioning {word}"),
+                kind,
+                provisioner(address, name),
+            )
+        }
+        Event::ActionStarted(invoked) => hook_message(
+            format!("Action started: {}", invoked.action),
+            "action_start",
+            action_hook(invoked),
+        ),
+        Event::ActionSays(invoked, text) => {
+            let mut hook = action_hook(invoked);
+            hook["message"] = text.as_str().into();
+            hook_message(format!("{} - {text}", invoked.action), "action_progress", hook)
+        }
+        Event::ActionEnded {
+            invoked,
+            failed: true,
+            ..
+        } => {
+            let mut hook = action_hook(invoked);
+            hook["error"] = "The action failed. See the diagnostics for details.".into();
+            hook_message(
+                format!("Action errored: {}", invoked.action),
+                "action_errored",
+                hook,
+            )
+        }
+        Event::ActionEnded { invoked, .. } => hook_message(
+            format!("Action complete: {}", invoked.action),
+            "action_complete",
+            action_hook(invoked),
+        ),
+    }
+}
+
+fn action_hook(Invoked { action, by: trigger }: &Invoked) -> Json {
+    let mut hook = json!({ "action": action_address(action) });
+    match trigger {
+        None => hook["invoke"] = json!({}),
+        Some(resource) => hook["lifecycle"] = json!({ "resource": address(resource) }),
+    }
+    hook
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn durations_use_go_syntax() {
+        let check = |seconds: u64, expected: &str| assert_eq!(format_duration(seconds), expected);
+        check(0, "0s");
+        check(64, "1m4s");
+        check(3600, "1h0m0s");
+    }
+
+    #[test]
+    fn an_event_is_one_message() {
+        let task = |activity: Activity| Task {
+            address: "module.m[\"k\"].null_resource.a[1]".parse().unwrap(),
+            deposed: None,
+            activity,
+        };
+        let known_by = Some(KnownBy {
+            key: "id",
+            value: "x".into(),
+        });
+        let message = from_event(&Event::Completed {
+            task: task(Activity::Create),
+            known_by,
+            elapsed_ms: 1500,
+        })
+        .unwrap();
+        assert_eq!(message.kind, "apply_complete");
+        assert_eq!(
+            message.text,
+            "module.m[\"k\"].null_resource.a[1]: Creation complete after 1s [id=x]"
+        );
+        assert_eq!(
+            message.fields["hook"],
+            json!({
+                "action": "create", "elapsed_seconds": 1, "id_key": "id", "id_value": "x",
+                "resource": {
+                    "addr": "module.m[\"k\"].null_resource.a[1]", "module": "module.m[\"k\"]", "resource": "null_resource.a[1]",
+                    "implied_provider": "null", "resource_type": "null_resource", "resource_name": "a", "resource_key": 1,
+                },
+            })
+        );
+        let import = Event::Started {
+            task: task(Activity::Import),
+            known_by: None,
+        };
+        assert!(from_event(&import).is_none());
+    }
+}

@@ -1,0 +1,30 @@
+//! Formats plans as text.
+
+use std::path::Path;
+
+use ashlar_plan::{Line, Plan, Schemas, StepId, text};
+
+/// Renders a plan with only its relevant drift, or with all drift if its configuration cannot be loaded.
+pub(crate) fn render(plan: &Plan, dir: &Path, schemas: &Schemas, style: text::Style) -> String {
+    let config = if plan.drift.is_empty() {
+        None
+    } else {
+        ashlar_runner::config_of_plan(dir, plan).ok()
+    };
+    text::render_with_config(plan, config.as_ref(), schemas, style)
+}
+
+/// Formats the apply steps, one per line.
+pub(crate) fn steps(plan: &Plan) -> String {
+    let mut out = "\nSteps:\n".to_owned();
+    for (index, step) in (0..).zip(&plan.steps) {
+        let line = Line {
+            id: StepId(index),
+            step,
+            changes: &plan.changes,
+            invocations: &plan.invocations,
+        };
+        out.push_str(&format!("  {line}\n"));
+    }
+    out
+}

@@ -1,0 +1,281 @@
+//! Prints the progress of a run as text or as JSON messages.
+
+use std::{
+    collections::BTreeMap,
+    sync::Arc,
+    time::{Duration, Instant},
+};
+
+use ashlar_port::{Activity, Event, KnownBy, Progress, Task};
+use parking_lot::Mutex;
+use tokio::task::JoinHandle;
+
+use super::messages;
+use crate::ui::Printer;
+
+/// The interval between reminders that a task is still running.
+const REMINDER_SECONDS: u64 = 10;
+
+/// Reminders omit the middle of an ID that has more characters than this.
+const MAX_ID_LENGTH: usize = 80;
+
+/// How long refresh lines are buffered, so that many are written together.
+const BATCH_PERIOD: Duration = Duration::from_millis(50);
+
+/// Creates the progress reporter for the printer's mode. Requires a Tokio runtime.
+pub(crate) fn reporter(printer: &Printer) -> Box<dyn Progress> {
+    let printer = *printer;
+    if printer.is_json() {
+        let running = RunningTasks::new(move |task, (), seconds| {
+            if let Some(message) = messages::reminder(task, seconds) {
+                printer.message(message);
+            }
+        });
+        return Box::new(JsonProgress { printer, running });
+    }
+    let running = RunningTasks::new(move |name, (verb, id): &(String, Option<KnownBy>), seconds| {
+        let (minutes, seconds) = (seconds / 60, seconds % 60);
+        let id = id.as_ref().map_or_else(String::new, id_prefix);
+        printer.note(&format!(
+            "{name}: Still {verb}... [{id}{minutes:02}m{seconds:02}s elapsed]"
+        ));
+    });
+    Box::new(TextProgress {
+        printer,
+        running,
+        batch: Arc::default(),
+    })
+}
+
+/// The tasks in progress, with a timer that prints reminders about them until this value is dropped.
+struct RunningTasks<K, V> {
+    /// Each task's start time and details. Events are printed under this lock, so no reminder follows a completion.
+    tasks: Arc<Mutex<BTreeMap<K, (Instant, V)>>>,
+    ticker: JoinHandle<()>,
+}
+
+impl<K: Send + 'static, V: Send + 'static> RunningTasks<K, V> {
+    /// `remind` receives a task, its details and the elapsed seconds.
+    fn new(remind: impl Fn(&K, &V, u64) + Send + 'static) -> Self {
+        let tasks: Arc<Mutex<BTreeMap<K, (Instant, V)>>> = Arc::default();
+        let shared = tasks.clone();
+        let ticker = tokio::spawn(async move {
+            let mut seconds = tokio::time::interval(Duration::from_secs(1));
+            loop {
+                seconds.tick().await;
+                for (task, (start, details)) in &*shared.lock() {
+                    let elapsed = start.elapsed().as_secs();
+                    if elapsed > 0 && elapsed.is_multiple_of(REMINDER_SECONDS) {
+                        remind(task, details, elapsed);
+                    }
+                }
+            }
+        });
+        Self { tasks, ticker }
+    }
+}
+
+impl<K, V> Drop for RunningTasks<K, V> {
+    fn drop(&mut self) {
+        self.ticker.abort();
+    }
+}
+
+struct JsonProgress {
+    printer: Printer,
+    running: RunningTasks<Task, ()>,
+}
+
+impl Progress for JsonProgress {
+    fn tell(&self, event: Event) {
+        let mut running = self.running.tasks.lock();
+        if let Some(message) = messages::from_event(&event) {
+            self.printer.message(message);
+        }
+        match event {
+            Event::Started { task, .. } => {
+                running.insert(task, (Instant::now(), ()));
+            }
+            Event::Completed { task, .. } | Event::Failed { task, .. } => {
+                running.remove(&task);
+            }
+            _ => {}
+        }
+    }
+}
+
+struct TextProgress {
+    printer: Printer,
+    /// The verb and object ID of each task, by display name.
+    running: RunningTasks<String, (String, Option<KnownBy>)>,
+    batch: Arc<Batch>,
+}
+
+/// Lines that are not written yet.
+#[derive(Default)]
+struct Batch(Mutex<Vec<String>>);
+
+impl Batch {
+    /// Returns whether this is the first line of the batch.
+    fn add(&self, line: String) -> bool {
+        let mut lines = self.0.lock();
+        lines.push(line);
+        lines.len() == 1
+    }
+
+    fn write(&self, printer: &Printer) {
+        let mut lines = self.0.lock();
+        if !lines.is_empty() {
+            printer.note(&std::mem::take(&mut *lines).join("\n"));
+        }
+    }
+}
+
+impl TextProgress {
+    fn print_batched(&self, line: String) {
+        if self.batch.add(line) {
+            let (batch, printer) = (self.batch.clone(), self.printer);
+            tokio::spawn(async move {
+                tokio::time::sleep(BATCH_PERIOD).await;
+                batch.write(&printer);
+            });
+        }
+    }
+}
+
+impl Drop for TextProgress {
+    fn drop(&mut self) {
+        self.batch.write(&self.printer);
+    }
+}
+
+impl Progress for TextProgress {
+    fn tell(&self, event: Event) {
+        let mut started = None;
+        let mut ended = None;
+        let line = match event {
+            Event::Started { task, known_by } => {
+                let verb = verb(task.activity);
+                let line = format!("{task}: {verb}...{}", id_suffix(known_by.as_ref()));
+                if reports_only_start(task.activity) {
+                    return self.print_batched(line);
+                }
+                started = Some((task.to_string(), verb.to_lowercase(), known_by));
+                Some(line)
+            }
+            Event::Completed { task, .. } if reports_only_start(task.activity) => None,
+            Event::Completed {
+                task,
+                known_by,
+                elapsed_ms,
+            } => {
+                let name = task.to_string();
+                let id = id_suffix(known_by.as_ref());
+                let (completion, seconds) = (completion(task.activity), elapsed_ms / 1000);
+                ended = Some(name.clone());
+                Some(match task.activity {
+                    Activity::Import => format!("{name}: {completion}{id}"),
+                    _ => format!("{name}: {completion} after {seconds}s{id}"),
+                })
+            }
+            Event::Failed { task, .. } if reports_only_start(task.activity) => None,
+            Event::Failed { task, elapsed_ms } => {
+                let name = task.to_string();
+                let (verb, seconds) = (verb(task.activity), elapsed_ms / 1000);
+                ended = Some(name.clone());
+                Some(format!("{name}: {verb} failed after {seconds}s"))
+            }
+            Event::ActionStarted(invoked) => {
+                started = Some((invoked.to_string(), "invoking".to_owned(), None));
+                Some(format!("{invoked}: Invoking..."))
+            }
+            Event::ActionSays(invoked, text) => Some(format!("{invoked}: {}", sanitize(&text))),
+            Event::ActionEnded {
+                invoked,
+                failed,
+                elapsed_ms,
+            } => {
+                ended = Some(invoked.to_string());
+                let verdict = if failed { "Invoking failed" } else { "Invoked" };
+                Some(format!("{invoked}: {verdict} after {}s", elapsed_ms / 1000))
+            }
+            Event::Provisioning { address, provisioner } => {
+                Some(format!("{address}: Provisioning with '{provisioner}'..."))
+            }
+            Event::ProvisionerSays {
+                address,
+                provisioner,
+                line,
+            } => Some(format!("{address} ({provisioner}): {}", sanitize(&line))),
+            // The completion of the resource's change is reported instead.
+            Event::Provisioned { .. } => None,
+        };
+        let Some(line) = line else { return };
+        let mut running = self.running.tasks.lock();
+        if let Some(name) = ended {
+            running.remove(&name);
+        }
+        if let Some((name, verb, id)) = started {
+            running.insert(name, (Instant::now(), (verb, id)));
+        }
+        self.batch.write(&self.printer);
+        self.printer.note(&line);
+    }
+}
+
+fn reports_only_start(activity: Activity) -> bool {
+    matches!(activity, Activity::Refresh | Activity::Find)
+}
+
+fn id_suffix(known_by: Option<&KnownBy>) -> String {
+    known_by.map_or_else(String::new, |id| format!(" [{}={}]", id.key, sanitize(&id.value)))
+}
+
+/// Formats the ID that precedes the elapsed time in a reminder.
+fn id_prefix(known_by: &KnownBy) -> String {
+    let value = sanitize(&known_by.value);
+    let count = value.chars().count();
+    if count <= MAX_ID_LENGTH {
+        return format!("{}={value}, ", known_by.key);
+    }
+    let half = MAX_ID_LENGTH / 2 - 1;
+    let start: String = value.chars().take(half).collect();
+    let end: String = value.chars().skip(count - half).collect();
+    format!("{}={start}...{end}, ", known_by.key)
+}
+
+/// Replaces control characters, so that text from a provider cannot control the terminal or start a new line.
+fn sanitize(text: &str) -> String {
+    let plain = |c: char| if c.is_control() { ' ' } else { c };
+    text.trim_end().chars().map(plain).collect()
+}
+
+fn verb(activity: Activity) -> &'static str {
+    match activity {
+        Activity::Refresh => "Refreshing state",
+        Activity::Read => "Reading",
+        Activity::Create => "Creating",
+        Activity::Update => "Modifying",
+        Activity::Delete => "Destroying",
+        Activity::Open => "Opening",
+        Activity::Renew => "Renewing",
+        Activity::Close => "Closing",
+        Activity::Find => "Preparing import",
+        Activity::Import => "Importing",
+    }
+}
+
+fn completion(activity: Activity) -> &'static str {
+    match activity {
+        Activity::Refresh => "Refresh complete",
+        Activity::Read => "Read complete",
+        Activity::Create => "Creation complete",
+        Activity::Update => "Modifications complete",
+        Activity::Delete => "Destruction complete",
+        Activity::Open => "Opening complete",
+        Activity::Renew => "Renewal complete",
+        Activity::Close => "Closing complete",
+        Activity::Find => "Import prepared",
+        Activity::Import => "Import complete",
+    }
+}

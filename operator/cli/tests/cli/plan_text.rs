@@ -1,0 +1,79 @@
+//! Drift and warnings in the human-readable output of a plan.
+
+use std::fs;
+
+use crate::fixtures::kiln::KilnProject;
+
+fn pot(name: &str, arguments: &str) -> String {
+    format!("resource \"kiln_pot\" \"{name}\" {{\nname = \"{name}\"\n{arguments}\n}}\n")
+}
+
+#[test]
+fn a_normal_plan_shows_only_relevant_drift() {
+    let pots = ["p", "q"]
+        .map(|name| pot(name, r#"tags = { a = "old", b = "old" }"#))
+        .concat();
+    let dir = KilnProject::new(&pots);
+    dir.run("apply -auto-approve", true);
+    for id in dir.pots() {
+        let file = dir.path().join(format!("world/objects/kiln_pot/{id}.json"));
+        fs::write(
+            &file,
+            fs::read_to_string(&file).unwrap().replace("\"old\"", "\"new\""),
+        )
+        .unwrap();
+    }
+    assert!(!dir.run("plan", true).contains("outside of Ashlar"));
+    dir.write(&format!(
+        "{pots}output \"o\" {{ value = [kiln_pot.p.id, kiln_pot.q.tags.a] }}"
+    ));
+    for (command, objects, values) in [
+        ("plan -out=saved", 1, 1),
+        ("show saved", 1, 1),
+        ("plan -refresh-only", 2, 4),
+    ] {
+        let text = dir.run(command, true);
+        assert!(text.contains("kiln_pot.q has changed"), "{text}");
+        assert!(text.contains(r#""a" = "old" -> "new""#), "{text}");
+        assert_eq!(text.matches("has changed").count(), objects, "{text}");
+        assert_eq!(text.matches(r#""old" -> "new""#).count(), values, "{text}");
+    }
+}
+
+#[test]
+fn a_plan_shows_deleted_objects_that_it_drops() {
+    let dir = KilnProject::new(&pot("p", ""));
+    dir.run("apply -auto-approve", true);
+    fs::remove_file(dir.path().join("world/objects/kiln_pot/pot-p-1.json")).unwrap();
+    assert!(!dir.run("plan", true).contains("has been deleted"));
+    dir.write("");
+    dir.assert_prints("plan", "kiln_pot.p has been deleted");
+    dir.run("apply -auto-approve", true);
+    assert!(!dir.run("state list", true).contains("kiln_pot.p"));
+}
+
+#[test]
+fn repeated_warnings_are_combined_except_in_json() {
+    let dir = KilnProject::new(&["a", "b", "c"].map(|name| pot(name, "old_name = \"x\"")).concat());
+    let text = dir.run("plan", true);
+    assert_eq!(text.matches("Warning:").count(), 1, "{text}");
+    assert!(text.contains("(and 2 more similar warnings elsewhere)"), "{text}");
+    dir.assert_prints("plan -compact-warnings", "(and 2 more)");
+    assert_eq!(dir.run("plan -json", true).matches("Warning:").count(), 3);
+}
+
+#[test]
+fn failed_checks_and_errors_are_never_combined() {
+    let assertion = "assert {\ncondition = local.ok\nerror_message = \"Failed.\"\n}\n";
+    let dir = KilnProject::new(&format!(
+        "locals {{ ok = false }}\ncheck \"c\" {{\n{assertion}{assertion}}}"
+    ));
+    assert_eq!(dir.run("plan", true).matches("Warning: Check block").count(), 2);
+    dir.write(&pot("p", "x = 1\ny = 1"));
+    assert_eq!(
+        dir.run("plan", false)
+            .matches("Error: Unsupported argument")
+            .count(),
+        2
+    );
+}
