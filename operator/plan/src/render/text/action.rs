@@ -1,0 +1,69 @@
+//! Renders action invocations with their configuration.
+
+use std::fmt::Write as _;
+
+use super::{differ::Differ, draw::draw_value, painter::Painter};
+use crate::{Change, Invocation, Plan, Schemas, objchange::mark_sensitive, render::show::action_schema_of};
+
+/// Writes the actions that a change triggers, in one group before the change and one after it.
+pub(super) fn write_triggered(
+    plan: &Plan,
+    change: &Change,
+    schemas: &Schemas,
+    painter: Painter,
+    out: &mut String,
+) {
+    if change.deposed.is_some() {
+        return;
+    }
+    for (before, when) in [(true, "before"), (false, "after")] {
+        let triggered = |invocation: &&Invocation| {
+            let trigger = invocation.trigger.as_ref();
+            trigger.is_some_and(|trigger| trigger.resource == change.address)
+                && invocation.is_before() == before
+        };
+        let mut invocations = plan.invocations.iter().filter(triggered).peekable();
+        if invocations.peek().is_some() {
+            let title = format!("# Actions to be invoked {when} this change, in this order:");
+            let _ = writeln!(out, "\n    {}", painter.bold(&title));
+        }
+        for invocation in invocations {
+            write_block(invocation, schemas, painter, out);
+        }
+    }
+}
+
+/// Renders the actions that the user invokes directly.
+pub(super) fn render_direct(plan: &Plan, schemas: &Schemas, painter: Painter) -> String {
+    let mut out = String::new();
+    for invocation in plan
+        .invocations
+        .iter()
+        .filter(|invocation| invocation.trigger.is_none())
+    {
+        let _ = writeln!(
+            out,
+            "\n  # {} will be invoked",
+            painter.bold(&invocation.action.to_string())
+        );
+        write_block(invocation, schemas, painter, &mut out);
+    }
+    out
+}
+
+fn write_block(invocation: &Invocation, schemas: &Schemas, painter: Painter, out: &mut String) {
+    let Invocation { action, config, .. } = invocation;
+    let _ = writeln!(out, "    action \"{}\" \"{}\" {{", action.kind, action.name);
+    match action_schema_of(invocation, schemas) {
+        None => {
+            out.push_str("        # (configuration hidden because the provider schema is not available)\n")
+        }
+        Some(_) if config.is_null() => {}
+        Some(schema) => {
+            let config = mark_sensitive(schema, config.clone());
+            let diff = Differ::for_object(schema, Vec::new()).diff_block(schema, None, Some(&config));
+            let _ = writeln!(out, "        config {}", draw_value(&diff, 2, painter));
+        }
+    }
+    out.push_str("    }\n");
+}

@@ -1,0 +1,95 @@
+//! The colors and change signs of a rendered plan.
+//!
+//! Only this module emits terminal escape sequences, and it emits none with [`Style::Plain`].
+
+use ashlar_diag::Style;
+
+use crate::Action;
+
+/// The kind of change to a value, printed as a blank, `+`, `~` or `-`.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Sign {
+    Same,
+    Add,
+    /// The value or one of its children changes.
+    Change,
+    Remove,
+}
+
+impl Sign {
+    /// Returns a container's sign after including a child. Behavior reference: Terraform `CompareActions`.
+    pub(super) fn combine(self, child: Sign) -> Sign {
+        match child {
+            Sign::Same => self,
+            child if child == self => self,
+            _ => Sign::Change,
+        }
+    }
+}
+
+/// Colors text if the style allows it.
+#[derive(Clone, Copy)]
+pub(super) struct Painter(pub(super) Style);
+
+impl Painter {
+    fn paint(self, code: &str, text: &str) -> String {
+        match self.0 {
+            Style::Plain => text.to_owned(),
+            Style::Colour => format!("\u{1b}[{code}m{text}\u{1b}[0m"),
+        }
+    }
+
+    pub(super) fn bold(self, text: &str) -> String {
+        self.paint("1", text)
+    }
+
+    pub(super) fn red(self, text: &str) -> String {
+        self.paint("31", text)
+    }
+
+    pub(super) fn bold_red(self, text: &str) -> String {
+        self.paint("1;31", text)
+    }
+
+    pub(super) fn bold_green(self, text: &str) -> String {
+        self.paint("1;32", text)
+    }
+
+    pub(super) fn bold_cyan(self, text: &str) -> String {
+        self.paint("1;36", text)
+    }
+
+    pub(super) fn yellow(self, text: &str) -> String {
+        self.paint("33", text)
+    }
+
+    pub(super) fn dim(self, text: &str) -> String {
+        self.paint("90", text)
+    }
+
+    /// The symbol for a sign, three columns wide.
+    pub(super) fn sign(self, sign: Sign) -> String {
+        match sign {
+            Sign::Same => "   ".to_owned(),
+            Sign::Add => format!("  {}", self.paint("32", "+")),
+            Sign::Change => format!("  {}", self.paint("33", "~")),
+            Sign::Remove => format!("  {}", self.paint("31", "-")),
+        }
+    }
+
+    /// The symbol for an action, three columns wide.
+    pub(super) fn action(self, action: Action) -> String {
+        let (add, remove) = (self.paint("32", "+"), self.paint("31", "-"));
+        match action {
+            Action::NoOp => self.sign(Sign::Same),
+            Action::Create => self.sign(Sign::Add),
+            Action::Update => self.sign(Sign::Change),
+            Action::Delete => self.sign(Sign::Remove),
+            Action::Forget => format!("  {}", self.paint("31", ".")),
+            Action::Read => format!(" {}", self.paint("36", "<=")),
+            Action::DeleteThenCreate => format!("{remove}/{add}"),
+            Action::CreateThenDelete => format!("{add}/{remove}"),
+            Action::ForgetThenCreate => format!("{}/{add}", self.paint("31", ".")),
+        }
+    }
+}
