@@ -110,7 +110,7 @@ fn call_converted(
             continue;
         };
         if value.is_null() && !param.null {
-            return Err(FuncError::argument(index, "argument must not be null"));
+            return Err(FuncError::argument(index, "this parameter does not accept null"));
         }
         if is_dynamic(value) && !param.dynamic {
             type_unknown = true;

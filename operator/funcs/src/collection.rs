@@ -23,9 +23,9 @@ pub(crate) const TABLE: &[Builtin] = &[
         params: &[param("list", BOOLS)],
         result: TypeRule::Is(Ty::Bool),
         examples: &[
-            r#"alltrue(["true", true])"#,
-            "!alltrue([true, false])",
-            "alltrue([])",
+            r#"alltrue([2 > 1, "true"])"#,
+            "!alltrue([2 > 1, null])",
+            "alltrue([for port in [] : port > 0])",
         ],
         code: Code::Run(all_true),
         ..PURE
@@ -35,42 +35,45 @@ pub(crate) const TABLE: &[Builtin] = &[
         doc: "Returns true if at least one element of a list is true. Null elements are ignored.",
         params: &[param("list", BOOLS)],
         result: TypeRule::Is(Ty::Bool),
-        examples: &[r#"anytrue([false, "true"])"#, "!anytrue([])"],
+        examples: &[
+            "anytrue([for port in [22, 443] : port < 100])",
+            "!anytrue([null, 1 > 2])",
+        ],
         code: Code::Run(any_true),
         ..PURE
     },
     Builtin {
         name: "coalesce",
-        doc: "Returns the first argument that is not null or an empty string, converted to the \
-            arguments' common type.",
+        doc: "Picks the earliest argument other than null and `\"\"`, converted to the arguments' common \
+              type.",
         variadic: Some(CANDIDATES),
         result: TypeRule::By(coalesce_type),
         examples: &[
-            r#"coalesce("a", "b") == "a""#,
-            r#"coalesce("", null, "b") == "b""#,
-            r#"coalesce(null, 1, "a") == "1""#,
+            r#"coalesce("", null, "gp3", "io2") == "gp3""#,
+            r#"coalesce(null, 8080, "auto") == "8080""#,
         ],
         code: Code::Run(coalesce),
         ..PURE
     },
     Builtin {
         name: "coalescelist",
-        doc: "Returns the first argument that is not null or an empty list.",
+        doc: "Picks the earliest list or tuple that has elements, skipping nulls.",
         variadic: Some(CANDIDATES),
         result: TypeRule::By(coalesce_list_type),
-        examples: &[r#"coalescelist([], ["c", "d"]) == ["c", "d"]"#],
+        examples: &[r#"coalescelist([], ["default"], ["spare"]) == ["default"]"#],
         code: Code::Run(coalesce_list),
         ..PURE
     },
     Builtin {
         name: "contains",
-        doc: "Returns true if a list, tuple or set contains the given value.",
+        doc: "Tests for an element equal to `value`, without converting types. Works on lists, tuples and \
+              sets.",
         params: &[any("list"), any("value")],
         result: TypeRule::Is(Ty::Bool),
         examples: &[
-            r#"contains(["a", "b"], "a")"#,
-            r#"!contains(["a", "b"], "d")"#,
-            r#"!contains([1], "1")"#,
+            r#"contains(["tcp", "udp"], "udp")"#,
+            r#"!contains(["tcp", "udp"], "icmp")"#,
+            r#"!contains([443], "443")"#,
         ],
         code: Code::Run(contains),
         ..PURE
@@ -82,8 +85,8 @@ pub(crate) const TABLE: &[Builtin] = &[
         result: TypeRule::By(element_type),
         not_null: false,
         examples: &[
-            r#"element(["a", "b", "c"], 4) == "b""#,
-            r#"element(["a", "b", "c"], -1) == "c""#,
+            r#"element(["blue", "green"], 6) == "blue""#,
+            r#"element(["blue", "green"], -1) == "green""#,
         ],
         code: Code::Run(element),
         ..PURE
@@ -93,19 +96,19 @@ pub(crate) const TABLE: &[Builtin] = &[
         doc: "Returns the index of the first element that equals the given value.",
         params: &[any("list"), any("value")],
         result: TypeRule::Is(Ty::Number),
-        examples: &[r#"index(["a", "b", "c"], "b") == 1"#],
+        examples: &[r#"index(["low", "medium", "high"], "high") == 2"#],
         code: Code::Run(index),
         ..PURE
     },
     Builtin {
         name: "length",
-        doc: "Returns the number of elements in a collection, attributes in an object or characters in a string.",
+        doc: "Counts a collection's elements, an object's attributes or a string's characters.",
         params: &[any("value").dynamic().unknown().marked()],
         result: TypeRule::Is(Ty::Number),
         examples: &[
-            r#"length(["a", "b"]) == 2"#,
-            r#"length({ a = "b" }) == 1"#,
-            r#"length("👾🕹️") == 2"#,
+            "length([22, 80, 443]) == 3",
+            "length({ cpu = 4 }) == 1",
+            r#"length("Oslo 🇳🇴") == 6"#,
         ],
         code: Code::Run(length),
         ..PURE
@@ -119,17 +122,18 @@ pub(crate) const TABLE: &[Builtin] = &[
             param("searchset", ANY_LIST),
         ],
         result: TypeRule::By(|args| key_type(args).map(|_| args.get(0).ty())),
-        examples: &[r#"matchkeys(["i-1", "i-2"], ["west", "east"], ["east"]) == tolist(["i-2"])"#],
+        examples: &[r#"matchkeys([53, 80, 123], ["udp", "tcp", "udp"], ["udp"]) == tolist([53, 123])"#],
         code: Code::Run(match_keys),
         ..PURE
     },
     Builtin {
         name: "one",
-        doc: "Returns the only element of a list, set or tuple, or null if it is empty.",
+        doc: "Unwraps a list, set or tuple that holds a single element. No elements yield null, and \
+              several are an error.",
         params: &[any("list")],
         result: TypeRule::By(one_type),
         not_null: false,
-        examples: &["one([]) == null", r#"one(["hello"]) == "hello""#],
+        examples: &["one([5432]) == 5432", r#"one(compact([""])) == null"#],
         code: Code::Run(one),
         ..PURE
     },
@@ -201,14 +205,16 @@ fn coalesce_list_type(args: &Args<'_>) -> Result<Type, FuncError> {
 /// Checks that the arguments before the first unknown one are lists or tuples.
 fn check_sequences(args: &Args<'_>) -> Result<(), FuncError> {
     if args.len() == 0 {
-        return Err(FuncError::call("at least one argument is required"));
+        return Err(FuncError::call(
+            "the call has no arguments; pass one or more lists",
+        ));
     }
     for value in args.rest(0).iter().take_while(|value| value.is_known()) {
         if !matches!(
             value.data(),
             Data::List(..) | Data::Tuple(_) | Data::Null(Type::List(_) | Type::Tuple(_))
         ) {
-            return Err(FuncError::call("the arguments must be lists or tuples"));
+            return Err(FuncError::call("expected a list or tuple for every argument"));
         }
     }
     Ok(())

@@ -19,7 +19,7 @@ pub(crate) const TABLE: &[Builtin] = &[
     Builtin {
         name: "convert",
         only: Some(Dialect::Terraform),
-        doc: "Converts a value to a type constraint and fills in the defaults of optional attributes.",
+        doc: "Applies a type constraint to a value, including the defaults of optional attributes.",
         params: &[any("value").dynamic().null(), any("type")],
         examples: &[r#"convert(["1"], list(number))[0] == 1"#],
         ..SPECIAL_FORM
@@ -79,7 +79,7 @@ pub(crate) const TABLE: &[Builtin] = &[
         only: Some(Dialect::OpenTofu),
         params: &[text("data").unknown().marked(), any("vars").unknown().marked()],
         examples: &[
-            r#"templatestring("Hello, $${name}!", { name = "Ann" }) == "Hello, Ann!""#,
+            r#"templatestring("$${app}.internal", { app = "db" }) == "db.internal""#,
             r#"templatestring("$${n}", { n = [1] }) == [1]"#,
         ],
         ..SPECIAL_FORM
@@ -89,7 +89,7 @@ pub(crate) const TABLE: &[Builtin] = &[
         doc: "Converts a value to a bool. Accepts bools and the strings `true`, `false`, `1` and `0`.",
         params: &[VALUE],
         result: TypeRule::Is(Ty::Bool),
-        examples: &[r#"tobool("true") == true"#, r#"!can(tobool("yes"))"#],
+        examples: &[r#"tobool("0") == false"#, r#"!can(tobool("enabled"))"#],
         code: Code::Run(|args| convert_to(args, Ty::Bool)),
         ..CONVERSION
     },
@@ -98,7 +98,7 @@ pub(crate) const TABLE: &[Builtin] = &[
         doc: "Converts a value to a list. The elements are converted to a common type.",
         params: &[VALUE],
         result: TypeRule::Is(Ty::List(&Ty::Any)),
-        examples: &[r#"tolist(["a", 3])[1] == "3""#],
+        examples: &[r#"tolist(["http", 8080])[1] == "8080""#],
         code: Code::Run(|args| convert_to(args, Ty::List(&Ty::Any))),
         ..CONVERSION
     },
@@ -107,7 +107,7 @@ pub(crate) const TABLE: &[Builtin] = &[
         doc: "Converts a value to a map. The elements are converted to a common type.",
         params: &[VALUE],
         result: TypeRule::Is(Ty::Map(&Ty::Any)),
-        examples: &[r#"tomap({ a = "foo", b = true })["b"] == "true""#],
+        examples: &[r#"tomap({ tier = "cache", replicas = 3 })["replicas"] == "3""#],
         code: Code::Run(|args| convert_to(args, Ty::Map(&Ty::Any))),
         ..CONVERSION
     },
@@ -116,7 +116,7 @@ pub(crate) const TABLE: &[Builtin] = &[
         doc: "Converts a value to a number.",
         params: &[VALUE],
         result: TypeRule::Is(Ty::Number),
-        examples: &[r#"tonumber("1.5") == 1.5"#, r#"!can(tonumber("no"))"#],
+        examples: &[r#"tonumber("0.25") == 0.25"#, r#"!can(tonumber("8Gi"))"#],
         code: Code::Run(|args| convert_to(args, Ty::Number)),
         ..CONVERSION
     },
@@ -125,7 +125,7 @@ pub(crate) const TABLE: &[Builtin] = &[
         doc: "Converts a value to a set, removing duplicates. The elements are converted to a common type.",
         params: &[VALUE],
         result: TypeRule::Is(Ty::Set(&Ty::Any)),
-        examples: &[r#"length(toset(["a", "b", "a"])) == 2"#],
+        examples: &["length(toset([443, 80, 443])) == 2"],
         code: Code::Run(|args| convert_to(args, Ty::Set(&Ty::Any))),
         ..CONVERSION
     },
@@ -134,13 +134,13 @@ pub(crate) const TABLE: &[Builtin] = &[
         doc: "Converts a value to a string.",
         params: &[VALUE],
         result: TypeRule::Is(Ty::String),
-        examples: &[r#"tostring(1) == "1""#, r#"tostring(true) == "true""#],
+        examples: &[r#"tostring(8443) == "8443""#, r#"tostring(2 > 3) == "false""#],
         code: Code::Run(|args| convert_to(args, Ty::String)),
         ..CONVERSION
     },
     Builtin {
         name: "try",
-        doc: "Returns the value of the first expression that evaluates without an error.",
+        doc: "Falls back from each failing expression to the next, and yields the first successful result.",
         variadic: Some(any("expressions")),
         examples: &[r#"try(tonumber("a"), 2) == 2"#],
         ..SPECIAL_FORM

@@ -17,7 +17,7 @@ pub(crate) const TABLE: &[Builtin] = &[
         name: "base64sha256",
         doc: "Returns the SHA-256 digest of a string, base64-encoded.",
         params: STR,
-        examples: &[r#"base64sha256("hello") == "LPJNul+wow4m6DsqxbninhsWHlwfp0JecwQzYpOLmCQ=""#],
+        examples: &[r#"base64sha256("ashlar") == "PTDjnxk4FnhKiCHwbhCao1AvzvHyb2HYHcYcrPh/K0I=""#],
         code: Code::Run(|args| Ok(Value::string(base64(&sha256(args.text(0)?.as_bytes()))))),
         ..RETURNS_STRING
     },
@@ -25,7 +25,7 @@ pub(crate) const TABLE: &[Builtin] = &[
         name: "base64sha512",
         doc: "Returns the SHA-512 digest of a string, base64-encoded.",
         params: STR,
-        examples: &[r#"length(base64sha512("hello")) == 88"#],
+        examples: &[r#"length(base64sha512("ashlar")) == 88"#],
         code: Code::Run(|args| Ok(Value::string(base64(&sha512(args.text(0)?.as_bytes()))))),
         ..RETURNS_STRING
     },
@@ -43,7 +43,7 @@ pub(crate) const TABLE: &[Builtin] = &[
         name: "md5",
         doc: "Returns the MD5 digest of a string, in hexadecimal.",
         params: STR,
-        examples: &[r#"md5("hello world") == "5eb63bbbe01eeed093cb22bb8f5acdc3""#],
+        examples: &[r#"md5("ashlar") == "781861c086291cb06af205862a11de38""#],
         code: Code::Run(|args| Ok(Value::string(hex::encode(md5(args.text(0)?.as_bytes()))))),
         ..RETURNS_STRING
     },
@@ -59,7 +59,7 @@ pub(crate) const TABLE: &[Builtin] = &[
         name: "sha1",
         doc: "Returns the SHA-1 digest of a string, in hexadecimal.",
         params: STR,
-        examples: &[r#"sha1("hello") == "aaf4c61ddcc5e8a2dabede0f3b482cd9aea9434d""#],
+        examples: &[r#"sha1("ashlar") == "930a4bac51a847d2d93616e04cb147c4265788b3""#],
         code: Code::Run(|args| Ok(Value::string(hex::encode(sha1(args.text(0)?.as_bytes()))))),
         ..RETURNS_STRING
     },
@@ -68,7 +68,7 @@ pub(crate) const TABLE: &[Builtin] = &[
         doc: "Returns the SHA-256 digest of a string, in hexadecimal.",
         params: STR,
         examples: &[
-            r#"sha256("hello") == "2cf24dba5fb0a30e26e83b2ac5b9e29e1b161e5c1fa7425e73043362938b9824""#,
+            r#"sha256("ashlar") == "3d30e39f193816784a8821f06e109aa3502fcef1f26f61d81dc61cacf87f2b42""#,
         ],
         code: Code::Run(|args| Ok(Value::string(hex::encode(sha256(args.text(0)?.as_bytes()))))),
         ..RETURNS_STRING
@@ -77,7 +77,7 @@ pub(crate) const TABLE: &[Builtin] = &[
         name: "sha512",
         doc: "Returns the SHA-512 digest of a string, in hexadecimal.",
         params: STR,
-        examples: &[r#"substr(sha512(""), 0, 8) == "cf83e135""#],
+        examples: &[r#"substr(sha512("ashlar"), 0, 8) == "d70aab5c""#],
         code: Code::Run(|args| Ok(Value::string(hex::encode(sha512(args.text(0)?.as_bytes()))))),
         ..RETURNS_STRING
     },
@@ -98,7 +98,9 @@ pub(crate) const TABLE: &[Builtin] = &[
         name: "uuidv5",
         doc: "Returns the version 5 UUID of a name. The namespace is `dns`, `url`, `oid`, `x500` or a UUID.",
         params: &[text("namespace"), text("name")],
-        examples: &[r#"uuidv5("dns", "www.terraform.io") == "a5008fae-b28c-5ba5-96cd-82b4c53552d6""#],
+        examples: &[
+            r#"uuidv5("url", "https://example.org/billing") == "523cf817-b9c6-5838-a7fa-e0439fd65305""#,
+        ],
         code: Code::Run(uuid_v5),
         ..RETURNS_STRING
     },

@@ -33,7 +33,7 @@ pub(crate) const TABLE: &[Builtin] = &[
         name: "base64decode",
         doc: "Decodes a base64 string. The result must be valid UTF-8.",
         params: &[text("str").unknown().marked()],
-        examples: &[r#"base64decode("SGVsbG8gV29ybGQ=") == "Hello World""#],
+        examples: &[r#"base64decode("cG9ydD04MA==") == "port=80""#],
         code: Code::Run(base64_decode),
         ..RETURNS_STRING
     },
@@ -41,7 +41,7 @@ pub(crate) const TABLE: &[Builtin] = &[
         name: "base64encode",
         doc: "Encodes the UTF-8 bytes of a string as base64.",
         params: &[text("str")],
-        examples: &[r#"base64encode("Hello World") == "SGVsbG8gV29ybGQ=""#],
+        examples: &[r#"base64encode("port=80") == "cG9ydD04MA==""#],
         code: Code::Run(|args| Ok(Value::string(base64(args.text(0)?.as_bytes())))),
         ..RETURNS_STRING
     },
@@ -51,15 +51,15 @@ pub(crate) const TABLE: &[Builtin] = &[
         only: Some(Dialect::OpenTofu),
         params: &[text("str").unknown().marked()],
         examples: &[
-            r#"base64gunzip(base64gzip("test")) == "test""#,
-            r#"!can(base64gunzip(base64encode("test")))"#,
+            r#"base64gunzip(base64gzip("port=80")) == "port=80""#,
+            r#"!can(base64gunzip(base64encode("port=80")))"#,
         ],
         code: Code::Run(base64_gunzip),
         ..RETURNS_STRING
     },
     Builtin {
         name: "base64gzip",
-        doc: "Compresses a string with gzip and encodes the result as base64.",
+        doc: "Produces base64 text that holds a gzip stream of the string's UTF-8 bytes.",
         params: &[text("str")],
         examples: &[r#"base64gzip("a") == "H4sIAAAAAAAA/0oEAAAA//8BAAD//0O+t+gBAAAA""#],
         code: Code::Run(|args| Ok(Value::string(base64(&gzip::compress(args.text(0)?.as_bytes()))))),
@@ -70,7 +70,7 @@ pub(crate) const TABLE: &[Builtin] = &[
         doc: "Parses CSV into a list with one object per record. The first record provides the attribute names.",
         params: &[text("str")],
         result: TypeRule::By(|_| Ok(Type::Dynamic)),
-        examples: &[r#"csvdecode("a,b\n1,2\n3,4\n")[1].b == "4""#],
+        examples: &[r#"csvdecode("service,port\nssh,22\ndns,53\n")[1].port == "53""#],
         code: Code::Run(csv_decode),
         ..PURE
     },
@@ -80,13 +80,13 @@ pub(crate) const TABLE: &[Builtin] = &[
         params: &[text("str")],
         result: TypeRule::By(json_type),
         not_null: false,
-        examples: &[r#"jsondecode("{\"hello\": [1, null]}") == { hello = [1, null] }"#],
+        examples: &[r#"jsondecode("{\"ports\": [80, null]}") == { ports = [80, null] }"#],
         code: Code::Run(json_decode),
         ..PURE
     },
     Builtin {
         name: "jsonencode",
-        doc: "Encodes a value as a JSON string.",
+        doc: "Serializes a value as compact JSON with sorted keys.",
         params: &[any("val").unknown().dynamic().null()],
         examples: &[r#"jsonencode({ b = "<", a = [1, null] }) == "{\"a\":[1,null],\"b\":\"\\u003c\"}""#],
         code: Code::Run(json_encode),
@@ -94,17 +94,17 @@ pub(crate) const TABLE: &[Builtin] = &[
     },
     Builtin {
         name: "textdecodebase64",
-        doc: "Decodes a base64 string and interprets the bytes in the given character encoding.",
+        doc: "Reads base64 data as text in the character set with the IANA name `encoding`.",
         params: &[text("source"), text("encoding")],
-        examples: &[r#"textdecodebase64("SABpAA==", "UTF-16LE") == "Hi""#],
+        examples: &[r#"textdecodebase64("S/Zsbg==", "latin1") == "Köln""#],
         code: Code::Run(text_decode),
         ..RETURNS_STRING
     },
     Builtin {
         name: "textencodebase64",
-        doc: "Converts a string to the given character encoding and encodes the bytes as base64.",
+        doc: "Writes text as base64 data in the character set with the IANA name `encoding`.",
         params: &[text("string"), text("encoding")],
-        examples: &[r#"textencodebase64("Hi", "UTF-16LE") == "SABpAA==""#],
+        examples: &[r#"textencodebase64("Köln", "latin1") == "S/Zsbg==""#],
         code: Code::Run(text_encode),
         ..RETURNS_STRING
     },

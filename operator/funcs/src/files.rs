@@ -40,7 +40,7 @@ pub(crate) const TABLE: &[Builtin] = &[
         doc: "Returns the last component of a path.",
         params: &[text("path")],
         examples: &[
-            r#"basename("foo/bar/baz.txt") == "baz.txt""#,
+            r#"basename("charts/web/values.yaml") == "values.yaml""#,
             r#"basename("/") == "/""#,
         ],
         code: Code::Run(|args| Ok(Value::string(path::base(args.text(0)?)))),
@@ -51,8 +51,8 @@ pub(crate) const TABLE: &[Builtin] = &[
         doc: "Returns a path without its last component.",
         params: &[text("path")],
         examples: &[
-            r#"dirname("foo/bar/baz.txt") == "foo/bar""#,
-            r#"dirname("foo") == ".""#,
+            r#"dirname("charts/web/values.yaml") == "charts/web""#,
+            r#"dirname("values.yaml") == ".""#,
         ],
         code: Code::Run(|args| Ok(Value::string(path::dir(args.text(0)?)))),
         ..RETURNS_STRING

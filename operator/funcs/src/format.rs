@@ -27,7 +27,7 @@ pub(crate) const TABLE: &[Builtin] = &[
         variadic: Some(ARGS),
         result: TypeRule::Is(Ty::String),
         examples: &[
-            r#"format("Hello, %s! %d", "Ann", 5) == "Hello, Ann! 5""#,
+            r#"format("%s:%d", "cache", 6379) == "cache:6379""#,
             r#"format("%08.3f|%-4s|%#x", -3.14159, "ab", 255) == "-003.142|ab  |0xff""#,
             r#"format("%v %[1]v", [1, "a"]) == "[1,\"a\"] [1,\"a\"]""#,
         ],

@@ -50,10 +50,7 @@ mod tests {
     #[test]
     fn output_matches_terraform() {
         check("", "H4sIAAAAAAAA/wAAAP//AQAA//8AAAAAAAAAAA==");
-        check(
-            "Hello World",
-            "H4sIAAAAAAAA//JIzcnJVwjPL8pJAQAAAP//AQAA//9WsRdKCwAAAA==",
-        );
+        check("port=80", "H4sIAAAAAAAA/yrILyqxtTAAAAAA//8BAAD//yrMHPIHAAAA");
         check(&"a".repeat(64), "H4sIAAAAAAAA/0qkEAAAAAD//wEAAP//VWW0iUAAAAA=");
         let lines: Vec<String> = (0..50).map(|i| format!("line {i}")).collect();
         check(

@@ -18,7 +18,7 @@ pub(crate) const TABLE: &[Builtin] = &[
         doc: "Returns the keys of a map or the attribute names of an object, sorted in byte order.",
         params: &[any("inputMap").unknown().marked()],
         result: TypeRule::By(keys_type),
-        examples: &["keys({ a = 1, c = 2, d = 3 }) == [\"a\", \"c\", \"d\"]"],
+        examples: &[r#"keys({ memory = 16, cpu = 4 }) == ["cpu", "memory"]"#],
         code: Code::Run(keys),
         ..PURE
     },
@@ -30,8 +30,8 @@ pub(crate) const TABLE: &[Builtin] = &[
         result: TypeRule::By(lookup_type),
         not_null: false,
         examples: &[
-            r#"lookup({ a = "ay" }, "a", "what?") == "ay""#,
-            r#"lookup({ a = "ay" }, "c", "what?") == "what?""#,
+            r#"lookup({ prod = 5 }, "prod", 1) == 5"#,
+            r#"lookup({ prod = 5 }, "test", 1) == 1"#,
         ],
         code: Code::Run(lookup),
         ..PURE
@@ -41,31 +41,28 @@ pub(crate) const TABLE: &[Builtin] = &[
         doc: "Merges maps or objects. Later arguments override earlier ones, and null arguments are ignored.",
         variadic: Some(any("maps").dynamic().null().marked()),
         result: TypeRule::By(merge_type),
-        examples: &[
-            r#"merge({ a = "b" }, { a = [2], c = "z" }) == { a = [2], c = "z" }"#,
-            "merge() == {}",
-        ],
+        examples: &[r#"merge({ cpu = 1, disk = "ssd" }, null, { cpu = 8 }) == { cpu = 8, disk = "ssd" }"#],
         code: Code::Run(merge),
         ..PURE
     },
     Builtin {
         name: "transpose",
         only: Some(Dialect::Terraform),
-        doc: "Swaps the keys and values of a map of lists of strings.",
+        doc: "Inverts a one-to-many map: each listed string becomes a key for the keys that listed it.",
         params: &[param("values", STRING_LISTS)],
         result: TypeRule::Is(STRING_LISTS),
-        examples: &[r#"transpose({ a = ["1", "2"], b = ["2"] })["2"] == tolist(["a", "b"])"#],
+        examples: &[r#"transpose({ ops = ["kim"], dev = ["kim", "raj"] })["kim"] == tolist(["dev", "ops"])"#],
         code: Code::Run(transpose),
         ..PURE
     },
     Builtin {
         name: "transpose",
-        doc: "Swaps the keys and values of a map of lists of strings. A null element is reported as an \
-            invalid argument.",
+        doc: "Inverts a one-to-many map: each listed string becomes a key for the keys that listed it. A \
+              null element is reported as an invalid argument.",
         only: Some(Dialect::OpenTofu),
         params: &[param("values", STRING_LISTS)],
         result: TypeRule::Is(STRING_LISTS),
-        examples: &[r#"transpose({ a = ["1", "2"], b = ["2"] })["2"] == tolist(["a", "b"])"#],
+        examples: &[r#"transpose({ ops = ["kim"], dev = ["kim", "raj"] })["kim"] == tolist(["dev", "ops"])"#],
         code: Code::Run(|args| transpose(args).map_err(|error| error.at(0))),
         ..PURE
     },
@@ -74,19 +71,20 @@ pub(crate) const TABLE: &[Builtin] = &[
         doc: "Returns the values of a map or object, ordered by key.",
         params: &[any("mapping").marked()],
         result: TypeRule::By(values_type),
-        examples: &["values({ a = 3, c = 2, d = 1 }) == [3, 2, 1]"],
+        examples: &["values({ memory = 16, cpu = 4 }) == [4, 16]"],
         code: Code::Run(values),
         ..PURE
     },
     Builtin {
         name: "zipmap",
-        doc: "Builds a map or object from a list of keys and a corresponding list of values.",
+        doc: "Pairs keys with values by position. The result is a map if `values` is a list, and an object \
+              if it is a tuple.",
         params: &[
             param("keys", Ty::List(&Ty::String)).marked(),
             any("values").marked(),
         ],
         result: TypeRule::By(zipmap_type),
-        examples: &[r#"zipmap(["a", "b"], [1, 2]) == { a = 1, b = 2 }"#],
+        examples: &[r#"zipmap(["ssh", "dns"], [22, 53]) == { dns = 53, ssh = 22 }"#],
         code: Code::Run(zipmap),
         ..PURE
     },
@@ -263,10 +261,7 @@ fn merge(args: &Args<'_>) -> Result<Value, FuncError> {
 }
 
 fn not_mergeable(ty: &Type) -> FuncError {
-    FuncError::call(format!(
-        "the arguments must be maps or objects, not {}",
-        ty.friendly_name()
-    ))
+    FuncError::call(format!("expected a map or object, found {}", ty.friendly_name()))
 }
 
 fn transpose(args: &Args<'_>) -> Result<Value, FuncError> {
@@ -331,7 +326,7 @@ fn zipmap_type(args: &Args<'_>) -> Result<Type, FuncError> {
             }
             Ok(Type::object(attrs))
         }
-        _ => Err(FuncError::call("the values must be a list or tuple")),
+        _ => Err(FuncError::call("expected the values as a list or tuple")),
     }
 }
 
@@ -340,7 +335,7 @@ fn zipmap(args: &Args<'_>) -> Result<Value, FuncError> {
     let mut marks = args.shallow_marks();
     let value_items = match values.data() {
         Data::List(_, items) | Data::Tuple(items) => items,
-        _ => return Err(FuncError::call("the values must be a list or tuple")),
+        _ => return Err(FuncError::call("expected the values as a list or tuple")),
     };
     let Some(key_items) = keys.as_items().filter(|_| keys.is_wholly_known()) else {
         return Ok(Value::unknown(zipmap_type(args)?).with_marks(marks));

@@ -21,7 +21,10 @@ pub(crate) const TABLE: &[Builtin] = &[
             values are not checked.",
         only: Some(Dialect::Terraform),
         result: TypeRule::Is(Ty::Bool),
-        examples: &["issensitive(sensitive(1))", "!issensitive([sensitive(1)])"],
+        examples: &[
+            r#"issensitive(sensitive("token"))"#,
+            r#"!issensitive([sensitive("token")])"#,
+        ],
         code: Code::Run(|args| {
             let value = args.get(0);
             Ok(if value.marks().contains(Mark::Sensitive) {
@@ -40,7 +43,10 @@ pub(crate) const TABLE: &[Builtin] = &[
         only: Some(Dialect::OpenTofu),
         result: TypeRule::Is(Ty::Bool),
         not_null: true,
-        examples: &["issensitive(sensitive(1))", "!issensitive([sensitive(1)])"],
+        examples: &[
+            r#"issensitive(sensitive("token"))"#,
+            r#"!issensitive([sensitive("token")])"#,
+        ],
         code: Code::Run(|args| {
             let value = args.get(0);
             Ok(if value.is_known() {
@@ -54,7 +60,7 @@ pub(crate) const TABLE: &[Builtin] = &[
     Builtin {
         name: "nonsensitive",
         doc: "Removes the sensitive mark from a value. Nested sensitive values remain sensitive.",
-        examples: &["!issensitive(nonsensitive(sensitive(1)))"],
+        examples: &[r#"!issensitive(nonsensitive(sensitive("token")))"#],
         code: Code::Run(|args| {
             let (value, marks) = args.get(0).clone().unmark();
             Ok(value.with_marks(marks.without(Mark::Sensitive)))
@@ -64,7 +70,7 @@ pub(crate) const TABLE: &[Builtin] = &[
     Builtin {
         name: "sensitive",
         doc: "Marks a value as sensitive, which hides it in plans and messages.",
-        examples: &["issensitive(sensitive(1))"],
+        examples: &["issensitive(sensitive(4711))"],
         code: Code::Run(|args| Ok(args.get(0).clone().with_marks(Marks::SENSITIVE))),
         ..MARK_FUNCTION
     },

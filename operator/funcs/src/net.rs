@@ -26,11 +26,11 @@ pub(crate) const TABLE: &[Builtin] = &[
         result: TypeRule::Is(Ty::Bool),
         not_null: false,
         examples: &[
-            r#"cidrcontains("192.168.2.0/20", "192.168.2.1")"#,
-            r#"cidrcontains("192.168.2.0/20", "192.168.2.0/22")"#,
-            r#"!cidrcontains("192.168.2.0/20", "192.126.2.0/18")"#,
-            r#"cidrcontains("fe80::/48", "fe80:0:0:ffff::/64")"#,
-            r#"!can(cidrcontains("10.0.0.0/8", "fe80::1"))"#,
+            r#"cidrcontains("100.64.0.0/10", "100.99.3.7")"#,
+            r#"cidrcontains("100.64.0.0/10", "100.80.0.0/14")"#,
+            r#"!cidrcontains("100.64.0.0/10", "100.0.0.0/8")"#,
+            r#"cidrcontains("2001:db8::/32", "2001:db8:7::/56")"#,
+            r#"!can(cidrcontains("100.64.0.0/10", "2001:db8::9"))"#,
         ],
         code: Code::Run(cidr_contains),
         ..PURE
@@ -40,9 +40,9 @@ pub(crate) const TABLE: &[Builtin] = &[
         doc: "Returns the IP address of a host number in a network. A negative number counts from the end.",
         params: &[text("prefix"), number("hostnum")],
         examples: &[
-            r#"cidrhost("10.12.112.0/20", 16) == "10.12.112.16""#,
-            r#"cidrhost("10.12.112.0/20", -1) == "10.12.127.255""#,
-            r#"cidrhost("fd00:fd12:3456:7890:00a2::/72", 34) == "fd00:fd12:3456:7890::22""#,
+            r#"cidrhost("198.51.100.64/26", 5) == "198.51.100.69""#,
+            r#"cidrhost("198.51.100.64/26", -2) == "198.51.100.126""#,
+            r#"cidrhost("2001:db8:7::/64", 255) == "2001:db8:7::ff""#,
         ],
         code: Code::Run(cidr_host),
         ..RETURNS_STRING
@@ -51,7 +51,7 @@ pub(crate) const TABLE: &[Builtin] = &[
         name: "cidrnetmask",
         doc: "Returns the netmask of an IPv4 network.",
         params: &[text("prefix")],
-        examples: &[r#"cidrnetmask("172.16.0.0/12") == "255.240.0.0""#],
+        examples: &[r#"cidrnetmask("198.51.100.64/26") == "255.255.255.192""#],
         code: Code::Run(cidr_netmask),
         ..RETURNS_STRING
     },
@@ -59,7 +59,7 @@ pub(crate) const TABLE: &[Builtin] = &[
         name: "cidrsubnet",
         doc: "Extends a network prefix by `newbits` bits and returns subnet number `netnum`.",
         params: &[text("prefix"), number("newbits"), number("netnum")],
-        examples: &[r#"cidrsubnet("172.16.0.0/12", 4, 2) == "172.18.0.0/16""#],
+        examples: &[r#"cidrsubnet("203.0.113.0/24", 3, 5) == "203.0.113.160/27""#],
         code: Code::Run(cidr_subnet),
         ..RETURNS_STRING
     },
@@ -70,7 +70,7 @@ pub(crate) const TABLE: &[Builtin] = &[
         variadic: Some(number("newbits")),
         result: TypeRule::Is(Ty::List(&Ty::String)),
         examples: &[
-            r#"cidrsubnets("10.1.0.0/16", 4, 4, 8) == tolist(["10.1.0.0/20", "10.1.16.0/20", "10.1.32.0/24"])"#,
+            r#"cidrsubnets("203.0.113.0/24", 3, 1) == tolist(["203.0.113.0/27", "203.0.113.128/25"])"#,
         ],
         code: Code::Run(cidr_subnets),
         ..PURE
@@ -310,13 +310,10 @@ fn cidr_subnets(args: &Args<'_>) -> Result<Value, FuncError> {
     for index in 1..args.len() {
         let new_bits = args.int(index).map_err(|error| error.at(index))?;
         if new_bits < 1 {
-            return Err(FuncError::argument(
-                index,
-                "the prefix must be extended by at least one bit",
-            ));
+            return Err(FuncError::argument(index, "newbits must be positive"));
         }
         if new_bits > MAX_NEW_BITS {
-            let message = format!("the prefix may not be extended by more than {MAX_NEW_BITS} bits");
+            let message = format!("newbits exceeds the limit of {MAX_NEW_BITS}");
             return Err(FuncError::argument(index, message));
         }
         let prefix = network.prefix + new_bits as u32;

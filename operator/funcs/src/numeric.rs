@@ -23,9 +23,9 @@ const MAX_RANGE_LENGTH: usize = 1024;
 pub(crate) const TABLE: &[Builtin] = &[
     Builtin {
         name: "abs",
-        doc: "Returns the absolute value of a number.",
+        doc: "Drops the sign of a number.",
         params: &[number("num").dynamic().marked()],
-        examples: &["abs(-12.5) == 12.5", "abs(0) == 0"],
+        examples: &["abs(3 - 10) == 7", "abs(0.75) == 0.75"],
         code: Code::Run(|args| ops::absolute(args.get(0)).map_err(FuncError::from)),
         ..RETURNS_NUMBER
     },
@@ -33,7 +33,7 @@ pub(crate) const TABLE: &[Builtin] = &[
         name: "ceil",
         doc: "Rounds a number up to the nearest whole number.",
         params: &[number("num")],
-        examples: &["ceil(5.1) == 6", "ceil(-5.1) == -5"],
+        examples: &["ceil(70 / 32) == 3", "ceil(-2.75) == -2"],
         code: Code::Run(|args| Ok(Value::number(args.number(0)?.ceil()))),
         ..RETURNS_NUMBER
     },
@@ -41,31 +41,31 @@ pub(crate) const TABLE: &[Builtin] = &[
         name: "floor",
         doc: "Rounds a number down to the nearest whole number.",
         params: &[number("num")],
-        examples: &["floor(4.9) == 4", "floor(-4.1) == -5"],
+        examples: &["floor(70 / 32) == 2", "floor(-2.75) == -3"],
         code: Code::Run(|args| Ok(Value::number(args.number(0)?.floor()))),
         ..RETURNS_NUMBER
     },
     Builtin {
         name: "log",
-        doc: "Returns the logarithm of a number in the given base, in double precision.",
+        doc: "Computes the exponent to which `base` must be raised to give `num`, in double precision.",
         params: &[number("num"), number("base")],
-        examples: &["log(16, 2) == 4", "ceil(log(15, 2)) == 4"],
+        examples: &["log(256, 4) == 4", "floor(log(4500, 10)) == 3"],
         code: Code::Run(|args| from_float(float::log(args.float(0)?) / float::log(args.float(1)?))),
         ..RETURNS_NUMBER
     },
     Builtin {
         name: "max",
-        doc: "Returns the largest of the given numbers.",
+        doc: "Picks the argument with the highest numeric value.",
         variadic: Some(number("numbers").dynamic()),
-        examples: &["max(12, 54, 3) == 54", r#"max("10", 9) == 10"#],
+        examples: &["max(-8, 6, 2.5) == 6", r#"max("10", 9) == 10"#],
         code: Code::Run(|args| extremum(args, Ordering::Greater)),
         ..RETURNS_NUMBER
     },
     Builtin {
         name: "min",
-        doc: "Returns the smallest of the given numbers.",
+        doc: "Picks the argument with the lowest numeric value.",
         variadic: Some(number("numbers").dynamic()),
-        examples: &["min(12, 54, 3) == 3", "min([3, 2]...) == 2"],
+        examples: &["min(-8, 6, 2.5) == -8", "min([300, 60]...) == 60"],
         code: Code::Run(|args| extremum(args, Ordering::Less)),
         ..RETURNS_NUMBER
     },
@@ -75,9 +75,9 @@ pub(crate) const TABLE: &[Builtin] = &[
         params: &[any("number").unknown(), number("base").unknown()],
         result: TypeRule::Is(Ty::Number),
         examples: &[
-            r#"parseint("-FF", 16) == -255"#,
-            r#"parseint("1011", 2) == 11"#,
-            r#"parseint("aA", 62) == 656"#,
+            r#"parseint("755", 8) == 493"#,
+            r#"parseint("-7e", 16) == -126"#,
+            r#"parseint("Zz", 62) == 3817"#,
         ],
         code: Code::Run(parse_int),
         ..RETURNS_NUMBER
@@ -92,14 +92,14 @@ pub(crate) const TABLE: &[Builtin] = &[
     },
     Builtin {
         name: "range",
-        doc: "Generates a list of numbers from a start (default 0) up to, but not including, an end, \
-            with an optional step.",
+        doc: "Counts from a start (default 0) toward an end, which is excluded. An optional third argument \
+              sets the step.",
         variadic: Some(number("params")),
         result: TypeRule::Is(Ty::List(&Ty::Number)),
         examples: &[
-            "range(3) == tolist([0, 1, 2])",
-            "range(1, 8, 2) == tolist([1, 3, 5, 7])",
-            "range(4, 1) == tolist([4, 3, 2])",
+            "range(5) == tolist([0, 1, 2, 3, 4])",
+            "range(100, 400, 100) == tolist([100, 200, 300])",
+            "range(9, 7) == tolist([9, 8])",
         ],
         code: Code::Run(range),
         ..PURE
@@ -108,15 +108,15 @@ pub(crate) const TABLE: &[Builtin] = &[
         name: "signum",
         doc: "Returns the sign of a whole number: -1, 0 or 1.",
         params: &[number("num")],
-        examples: &["signum(-13) == -1", "signum(0) == 0", "signum(344) == 1"],
+        examples: &["signum(2 - 9) == -1", "signum(9 - 9) == 0", "signum(9 - 2) == 1"],
         code: Code::Run(|args| Ok(Value::number(args.int(0)?.signum()))),
         ..RETURNS_NUMBER
     },
     Builtin {
         name: "sum",
-        doc: "Returns the sum of the numbers in a list, set or tuple.",
+        doc: "Adds up a non-empty list, set or tuple.",
         params: &[any("list")],
-        examples: &["sum([10, 13, 6, 4.5]) == 33.5", r#"sum(["1", 2]) == 3"#],
+        examples: &["sum([0.25, 0.5, 2]) == 2.75", r#"sum(["40", 60]) == 100"#],
         code: Code::Run(sum),
         ..RETURNS_NUMBER
     },
@@ -161,8 +161,7 @@ fn parse_int(args: &Args<'_>) -> Result<Value, FuncError> {
     let text = args.text(0)?;
     let base = args.int(1).map_err(|error| error.at(1))?;
     let base = u32::try_from(base).ok().filter(|base| (2..=62).contains(base));
-    let base =
-        base.ok_or_else(|| FuncError::argument(1, "the base must be a whole number between 2 and 62"))?;
+    let base = base.ok_or_else(|| FuncError::argument(1, "only bases 2 to 62 are supported"))?;
     match parse_digits(text, base) {
         Some(number) => Ok(Value::number(Number::from_big(number)).with_marks(marks)),
         None => {
@@ -225,13 +224,13 @@ fn range(args: &Args<'_>) -> Result<Value, FuncError> {
     if descends && end.compare(&start).is_gt() {
         return Err(FuncError::argument(
             1,
-            "the end must not be greater than the start when the step is negative",
+            "a negative step cannot reach an end above the start",
         ));
     }
     if !descends && end.compare(&start).is_lt() {
         return Err(FuncError::argument(
             1,
-            "the end must not be less than the start when the step is positive",
+            "a positive step cannot reach an end below the start",
         ));
     }
     let mut items = Vec::new();

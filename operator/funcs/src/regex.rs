@@ -23,21 +23,21 @@ pub(crate) const TABLE: &[Builtin] = &[
         params: &[text("pattern"), text("string")],
         result: TypeRule::By(|args| result_type(args).map(|ty| ty.unwrap_or(Type::Dynamic))),
         examples: &[
-            r#"regex("[a-z]+", "53453453.345345aaabbbccc23454") == "aaabbbccc""#,
-            r#"regex("(\\d+)-(\\d+)", "x 12-34") == ["12", "34"]"#,
-            r#"regex("^(?P<scheme>[^:]+):", "https://a").scheme == "https""#,
+            r#"regex("\\d+", "node-17-rack-4") == "17""#,
+            r#"regex("(\\w+):(\\d+)", "cache:6379") == ["cache", "6379"]"#,
+            r#"regex("^v(?P<major>\\d+)", "v3.8.1").major == "3""#,
         ],
         code: Code::Run(regex),
         ..PURE
     },
     Builtin {
         name: "regexall",
-        doc: "Returns a list of all matches of a regular expression. The list is empty if nothing matches.",
+        doc: "Finds every match, each in the form that `regex` returns. Finding none is not an error.",
         params: &[text("pattern"), text("string")],
         result: TypeRule::By(|args| result_type(args).map(|ty| Type::list(ty.unwrap_or(Type::Dynamic)))),
         examples: &[
-            r#"regexall("[a-z]+", "1234abcd5678efgh9") == tolist(["abcd", "efgh"])"#,
-            r#"length(regexall("[a-z]+", "123456789")) == 0"#,
+            r#"regexall("\\d+", "node-17-rack-4") == tolist(["17", "4"])"#,
+            r#"length(regexall("\\s", "node-17")) == 0"#,
         ],
         code: Code::Run(regexall),
         ..PURE
@@ -119,7 +119,7 @@ fn compile_argument(args: &Args<'_>, source: &str) -> Result<Rc<Pattern>, FuncEr
     if named > 0 && named < pattern.groups.len() {
         return Err(FuncError::argument(
             0,
-            "a pattern cannot have both named and unnamed capture groups",
+            "name either every capture group or none; (?:...) groups without capturing",
         ));
     }
     Ok(pattern)

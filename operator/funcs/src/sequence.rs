@@ -19,8 +19,8 @@ pub(crate) const TABLE: &[Builtin] = &[
         params: &[param("list", ANY_LIST).marked(), number("size").marked()],
         result: TypeRule::By(|args| Ok(Type::list(args.get(0).ty()))),
         examples: &[
-            r#"chunklist(["a", "b", "c"], 2)[1] == tolist(["c"])"#,
-            "length(chunklist([1, 2, 3], 0)) == 1",
+            "chunklist([22, 53, 80, 443], 3)[1] == tolist([443])",
+            "length(chunklist([22, 53, 80], 0)) == 1",
         ],
         code: Code::Run(chunk_list),
         ..PURE
@@ -30,7 +30,7 @@ pub(crate) const TABLE: &[Builtin] = &[
         doc: "Removes null and empty strings from a list.",
         params: &[param("list", STRINGS)],
         result: TypeRule::Is(STRINGS),
-        examples: &[r#"compact(["a", "", null, "b"]) == tolist(["a", "b"])"#],
+        examples: &[r#"compact([null, "--quiet", ""]) == tolist(["--quiet"])"#],
         code: Code::Run(compact),
         ..PURE
     },
@@ -39,7 +39,7 @@ pub(crate) const TABLE: &[Builtin] = &[
         doc: "Concatenates lists or tuples.",
         variadic: Some(any("seqs").marked()),
         result: TypeRule::By(concat_type),
-        examples: &[r#"concat(["a", ""], ["b", 1]) == ["a", "", "b", 1]"#],
+        examples: &[r#"concat(["sleep"], [], [30]) == ["sleep", 30]"#],
         code: Code::Run(concat),
         ..PURE
     },
@@ -48,7 +48,7 @@ pub(crate) const TABLE: &[Builtin] = &[
         doc: "Removes duplicates from a list, keeping the first occurrence.",
         params: &[param("list", ANY_LIST)],
         result: TypeRule::By(|args| Ok(args.get(0).ty())),
-        examples: &[r#"distinct(["a", "b", "a"]) == tolist(["a", "b"])"#],
+        examples: &["distinct([443, 80, 443]) == tolist([443, 80])"],
         code: Code::Run(distinct),
         ..PURE
     },
@@ -57,7 +57,7 @@ pub(crate) const TABLE: &[Builtin] = &[
         doc: "Recursively replaces nested lists, sets and tuples with their elements.",
         params: &[any("list").marked()],
         result: TypeRule::By(flatten_type),
-        examples: &[r#"flatten([["a", [1]], [], ["c"]]) == ["a", 1, "c"]"#],
+        examples: &["flatten([22, [80, [443, 8443]]]) == [22, 80, 443, 8443]"],
         code: Code::Run(flatten),
         ..PURE
     },
@@ -66,7 +66,7 @@ pub(crate) const TABLE: &[Builtin] = &[
         doc: "Reverses the order of elements.",
         params: &[any("list").marked()],
         result: TypeRule::By(reverse_type),
-        examples: &["reverse([1, 2, 3]) == [3, 2, 1]"],
+        examples: &[r#"reverse(["build", "test", "ship"]) == ["ship", "test", "build"]"#],
         code: Code::Run(reverse),
         ..PURE
     },
@@ -75,7 +75,7 @@ pub(crate) const TABLE: &[Builtin] = &[
         doc: "Returns the elements from a start index up to, but not including, an end index.",
         params: &[any("list").marked(), number("start_index"), number("end_index")],
         result: TypeRule::By(slice_type),
-        examples: &[r#"slice(["a", "b", "c", "d"], 1, 3) == ["b", "c"]"#],
+        examples: &["slice([22, 53, 80, 443, 8443], 2, 4) == [80, 443]"],
         code: Code::Run(slice),
         ..PURE
     },
@@ -113,7 +113,9 @@ fn compact(args: &Args<'_>) -> Result<Value, FuncError> {
 fn concat_type(args: &Args<'_>) -> Result<Type, FuncError> {
     let values = args.rest(0);
     let Some(first) = values.first() else {
-        return Err(FuncError::call("at least one argument is required"));
+        return Err(FuncError::call(
+            "the call has no arguments; pass one or more lists",
+        ));
     };
     if let Some(common) = common_list(first, values) {
         return Ok(common);
@@ -152,7 +154,9 @@ fn concat(args: &Args<'_>) -> Result<Value, FuncError> {
     let values = args.rest(0);
     let marks = args.shallow_marks();
     let Some(first) = values.first() else {
-        return Err(FuncError::call("at least one argument is required"));
+        return Err(FuncError::call(
+            "the call has no arguments; pass one or more lists",
+        ));
     };
     let mut joined = Vec::new();
     if let Some(Type::List(element)) = common_list(first, values) {
@@ -175,10 +179,7 @@ fn concat(args: &Args<'_>) -> Result<Value, FuncError> {
 fn concat_type_error(index: usize, ty: &Type) -> FuncError {
     FuncError::argument(
         index,
-        format!(
-            "all arguments must be lists or tuples, not {}",
-            ty.friendly_name()
-        ),
+        format!("expected a list or tuple, found {}", ty.friendly_name()),
     )
 }
 
@@ -219,7 +220,7 @@ fn flatten(args: &Args<'_>) -> Result<Value, FuncError> {
     let is_partly_unknown_map =
         matches!(list.data(), Data::Map(..) | Data::Object(_)) && !list.is_wholly_known();
     if list.as_items().is_none() && !is_partly_unknown_map {
-        return Err(FuncError::call("only lists, sets and tuples can be flattened"));
+        return Err(FuncError::call("expected a list, set or tuple"));
     }
     let mut flat = Flattened {
         items: Vec::new(),
@@ -325,7 +326,7 @@ fn slice_bounds(args: &Args<'_>) -> Result<Option<(usize, usize)>, FuncError> {
         if length.is_some_and(|length| bound > length) {
             return Err(FuncError::argument(
                 index,
-                format!("the {name} index must not exceed the length of the list"),
+                format!("the {name} index is past the last element"),
             ));
         }
         Ok(Some(bound))
@@ -335,10 +336,7 @@ fn slice_bounds(args: &Args<'_>) -> Result<Option<(usize, usize)>, FuncError> {
         return Ok(None);
     };
     if start > end {
-        return Err(FuncError::argument(
-            1,
-            "the start index must not exceed the end index",
-        ));
+        return Err(FuncError::argument(1, "the slice ends before it starts"));
     }
     Ok(Some((start as usize, end as usize)))
 }

@@ -17,11 +17,11 @@ const MAX_BOUNDED_PRODUCT: u64 = 2048;
 pub(crate) const TABLE: &[Builtin] = &[
     Builtin {
         name: "setintersection",
-        doc: "Returns the elements that appear in all of the given sets.",
+        doc: "Keeps only the elements that every argument contains.",
         params: &[set("first_set")],
         variadic: Some(set("other_sets")),
         result: TypeRule::By(set_type),
-        examples: &[r#"setintersection(["a", "b"], ["b", "c"]) == toset(["b"])"#],
+        examples: &["setintersection([22, 80, 443], [443, 8443]) == toset([443])"],
         code: Code::Run(|args| filter_first(args, |item, rest| rest.iter().all(|set| contains(set, item)))),
         ..PURE
     },
@@ -31,28 +31,28 @@ pub(crate) const TABLE: &[Builtin] = &[
         variadic: Some(any("sets").unknown().marked()),
         result: TypeRule::By(product_type),
         examples: &[
-            r#"setproduct(["a", "b"], [1, 2])[1] == ["a", 2]"#,
-            r#"length(setproduct(["a"], [])) == 0"#,
+            r#"setproduct(["tcp", "udp"], [53, 853])[1] == ["tcp", 853]"#,
+            r#"length(setproduct(["tcp"], [])) == 0"#,
         ],
         code: Code::Run(product),
         ..PURE
     },
     Builtin {
         name: "setsubtract",
-        doc: "Returns the elements of the first set that are not in the second.",
+        doc: "Removes the members of `b` from `a`.",
         params: &[set("a"), set("b")],
         result: TypeRule::By(set_type),
-        examples: &[r#"setsubtract(["a", "b", "c"], ["a"]) == toset(["b", "c"])"#],
+        examples: &["setsubtract([22, 80, 443], [22, 23]) == toset([80, 443])"],
         code: Code::Run(|args| filter_first(args, |item, rest| !rest.iter().any(|set| contains(set, item)))),
         ..PURE
     },
     Builtin {
         name: "setunion",
-        doc: "Returns the elements that appear in any of the given sets.",
+        doc: "Collects the elements of every argument into one set.",
         params: &[set("first_set")],
         variadic: Some(set("other_sets")),
         result: TypeRule::By(set_type),
-        examples: &[r#"setunion(["a", "b"], ["b", "c"]) == toset(["a", "b", "c"])"#],
+        examples: &["setunion([22, 443], [80, 443]) == toset([22, 80, 443])"],
         code: Code::Run(union),
         ..PURE
     },
@@ -151,7 +151,7 @@ fn contains(set: &Value, item: &Value) -> bool {
 /// A list of tuples if all arguments are lists or tuples, else a set of tuples.
 fn product_type(args: &Args<'_>) -> Result<Type, FuncError> {
     if args.len() < 2 {
-        return Err(FuncError::call("at least two arguments are required"));
+        return Err(FuncError::call("a product needs two or more collections"));
     }
     let mut types = Vec::with_capacity(args.len());
     let mut ordered = true;
@@ -166,7 +166,7 @@ fn product_type(args: &Args<'_>) -> Result<Type, FuncError> {
             Type::Tuple(items) => unify(&items).ok_or_else(|| {
                 FuncError::argument(index, "the elements cannot be converted to a common type")
             })?,
-            _ => return Err(FuncError::argument(index, "a set or list is required")),
+            _ => return Err(FuncError::argument(index, "expected a list, set or tuple")),
         });
     }
     let tuple = Type::tuple(types);

@@ -15,7 +15,7 @@ const STRINGS: Ty = Ty::List(&Ty::String);
 pub(crate) const TABLE: &[Builtin] = &[
     Builtin {
         name: "chomp",
-        doc: "Removes all newlines at the end of a string.",
+        doc: "Strips trailing line feeds and carriage returns.",
         params: &[text("str")],
         examples: &[
             r#"chomp("a\n\n") == "a""#,
@@ -27,7 +27,7 @@ pub(crate) const TABLE: &[Builtin] = &[
     },
     Builtin {
         name: "endswith",
-        doc: "Returns true if a string ends with the given suffix.",
+        doc: "Tests for a suffix. The comparison is case-sensitive.",
         params: &[text("str"), text("suffix")],
         examples: &[r#"endswith("main.tf", ".tf")"#, r#"!endswith("main.tf", "x")"#],
         code: Code::Run(|args| Ok(Value::bool(args.text(0)?.ends_with(args.text(1)?)))),
@@ -55,9 +55,9 @@ pub(crate) const TABLE: &[Builtin] = &[
     },
     Builtin {
         name: "lower",
-        doc: "Converts all letters to lowercase.",
+        doc: "Lowercases a string, using Unicode's one-to-one case mappings.",
         params: &[STR],
-        examples: &[r#"lower("HELLO") == "hello""#, r#"lower("İ") == "i""#],
+        examples: &[r#"lower("EU-North") == "eu-north""#, r#"lower("İ") == "i""#],
         code: Code::Run(|args| {
             Ok(Value::string(
                 args.text(0)?.chars().map(to_lower).collect::<String>(),
@@ -70,8 +70,8 @@ pub(crate) const TABLE: &[Builtin] = &[
         doc: "Replaces every occurrence of a substring. A substring enclosed in slashes is a regular expression.",
         params: &[text("str"), text("substr"), text("replace")],
         examples: &[
-            r#"replace("1 + 2 + 3", "+", "-") == "1 - 2 - 3""#,
-            r#"replace("hello world", "/w.*d/", "all") == "hello all""#,
+            r#"replace("v3.8.1", ".", "_") == "v3_8_1""#,
+            r#"replace("node-17", "/\\d+$/", "N") == "node-N""#,
             r#"replace("ab", "/(a)(b)/", "$2$${1}") == "ba""#,
         ],
         code: Code::Run(replace),
@@ -83,7 +83,7 @@ pub(crate) const TABLE: &[Builtin] = &[
         params: &[param("list", STRINGS).unknown()],
         result: TypeRule::Is(STRINGS),
         examples: &[
-            r#"sort(["e", "a", "x"]) == tolist(["a", "e", "x"])"#,
+            r#"sort(["web", "api", "DB"]) == tolist(["DB", "api", "web"])"#,
             r#"sort([10, 9]) == tolist(["10", "9"])"#,
         ],
         code: Code::Run(sort),
@@ -95,16 +95,16 @@ pub(crate) const TABLE: &[Builtin] = &[
         params: &[text("separator"), text("str")],
         result: TypeRule::Is(STRINGS),
         examples: &[
-            r#"split(",", "a,b,") == tolist(["a", "b", ""])"#,
-            r#"split(",", "") == tolist([""])"#,
-            r#"split("", "ab") == tolist(["a", "b"])"#,
+            r#"split(":", "/bin:/sbin:") == tolist(["/bin", "/sbin", ""])"#,
+            r#"split(":", "") == tolist([""])"#,
+            r#"split("", "rw") == tolist(["r", "w"])"#,
         ],
         code: Code::Run(split),
         ..PURE
     },
     Builtin {
         name: "startswith",
-        doc: "Returns true if a string starts with the given prefix.",
+        doc: "Tests for a prefix. The comparison is case-sensitive.",
         params: &[text("str").unknown(), text("prefix")],
         examples: &[r#"startswith("vpc-1", "vpc")"#, r#"!startswith("", "x")"#],
         code: Code::Run(starts_with),
@@ -112,18 +112,21 @@ pub(crate) const TABLE: &[Builtin] = &[
     },
     Builtin {
         name: "strcontains",
-        doc: "Returns true if a string contains the given substring.",
+        doc: "Tests for a substring at any position. The comparison is case-sensitive.",
         params: &[text("str"), text("substr")],
         not_null: false,
-        examples: &[r#"strcontains("hello", "ell")"#, r#"!strcontains("hello", "x")"#],
+        examples: &[
+            r#"strcontains("eu-north-1", "north")"#,
+            r#"!strcontains("eu-north-1", "North")"#,
+        ],
         code: Code::Run(|args| Ok(Value::bool(args.text(0)?.contains(args.text(1)?)))),
         ..RETURNS_BOOL
     },
     Builtin {
         name: "strrev",
-        doc: "Reverses the characters of a string.",
+        doc: "Writes a string backward, keeping each grapheme cluster intact.",
         params: &[STR],
-        examples: &[r#"strrev("hello") == "olleh""#],
+        examples: &[r#"strrev("drawer") == "reward""#],
         code: Code::Run(|args| {
             Ok(Value::string(
                 args.text(0)?.graphemes(true).rev().collect::<String>(),
@@ -136,19 +139,19 @@ pub(crate) const TABLE: &[Builtin] = &[
         doc: "Extracts a substring. A negative offset counts from the end, and a length of -1 selects the rest.",
         params: &[STR, number("offset").dynamic(), number("length").dynamic()],
         examples: &[
-            r#"substr("hello world", 1, 4) == "ello""#,
-            r#"substr("hello", -3, 2) == "ll""#,
-            r#"substr("hello", 2, -1) == "llo""#,
+            r#"substr("eu-north-1", 3, 5) == "north""#,
+            r#"substr("eu-north-1", -7, 2) == "no""#,
+            r#"substr("eu-north-1", 3, -1) == "north-1""#,
         ],
         code: Code::Run(substr),
         ..RETURNS_STRING
     },
     Builtin {
         name: "title",
-        doc: "Capitalizes the first letter of each word.",
+        doc: "Capitalizes words. White space and ASCII punctuation other than `_` separate them.",
         params: &[text("str")],
         examples: &[
-            r#"title("hello world") == "Hello World""#,
+            r#"title("cost center") == "Cost Center""#,
             r#"title("a-b_c") == "A-B_c""#,
         ],
         code: Code::Run(|args| Ok(Value::string(title(args.text(0)?)))),
@@ -156,9 +159,9 @@ pub(crate) const TABLE: &[Builtin] = &[
     },
     Builtin {
         name: "trim",
-        doc: "Removes the given characters from both ends of a string.",
+        doc: "Strips leading and trailing characters that occur in `cutset`.",
         params: &[text("str"), text("cutset")],
-        examples: &[r#"trim("?!hello?!", "!?") == "hello""#],
+        examples: &[r#"trim("./charts/web/", "/.") == "charts/web""#],
         code: Code::Run(|args| {
             let cutset = args.text(1)?;
             Ok(Value::string(args.text(0)?.trim_matches(|c| cutset.contains(c))))
@@ -170,8 +173,8 @@ pub(crate) const TABLE: &[Builtin] = &[
         doc: "Removes a prefix from a string once, if present.",
         params: &[text("str"), text("prefix")],
         examples: &[
-            r#"trimprefix("helloworld", "hello") == "world""#,
-            r#"trimprefix("aab", "a") == "ab""#,
+            r#"trimprefix("refs/heads/main", "refs/heads/") == "main""#,
+            r#"trimprefix("007", "0") == "07""#,
         ],
         code: Code::Run(|args| {
             let text = args.text(0)?;
@@ -183,7 +186,7 @@ pub(crate) const TABLE: &[Builtin] = &[
         name: "trimspace",
         doc: "Removes white space from both ends of a string.",
         params: &[text("str")],
-        examples: &[r#"trimspace("  hello\n") == "hello""#],
+        examples: &[r#"trimspace("\tcost center ") == "cost center""#],
         code: Code::Run(|args| Ok(Value::string(args.text(0)?.trim()))),
         ..RETURNS_STRING
     },
@@ -191,7 +194,7 @@ pub(crate) const TABLE: &[Builtin] = &[
         name: "trimsuffix",
         doc: "Removes a suffix from a string once, if present.",
         params: &[text("str"), text("suffix")],
-        examples: &[r#"trimsuffix("helloworld", "world") == "hello""#],
+        examples: &[r#"trimsuffix("example.org.", ".") == "example.org""#],
         code: Code::Run(|args| {
             let text = args.text(0)?;
             Ok(Value::string(text.strip_suffix(args.text(1)?).unwrap_or(text)))
@@ -200,9 +203,9 @@ pub(crate) const TABLE: &[Builtin] = &[
     },
     Builtin {
         name: "upper",
-        doc: "Converts all letters to uppercase.",
+        doc: "Uppercases a string, using Unicode's one-to-one case mappings.",
         params: &[STR],
-        examples: &[r#"upper("hello") == "HELLO""#, r#"upper("ß") == "ß""#],
+        examples: &[r#"upper("eu-north") == "EU-NORTH""#, r#"upper("ß") == "ß""#],
         code: Code::Run(|args| {
             Ok(Value::string(
                 args.text(0)?.chars().map(to_upper).collect::<String>(),
@@ -241,7 +244,7 @@ fn join(args: &Args<'_>) -> Result<Value, FuncError> {
     let separator = args.text(0)?;
     let lists = args.rest(1);
     if lists.is_empty() {
-        return Err(FuncError::call("at least one list is required"));
+        return Err(FuncError::call("pass one or more lists after the separator"));
     }
     if lists.iter().any(|list| !list.is_wholly_known()) {
         return Ok(Value::unknown(Type::String));

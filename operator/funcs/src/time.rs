@@ -16,12 +16,12 @@ use self::rfc3339::{Strictness, Time};
 pub(crate) const TABLE: &[Builtin] = &[
     Builtin {
         name: "formatdate",
-        doc: "Formats an RFC 3339 timestamp using a layout such as `DD MMM YYYY hh:mm ZZZ`. Text in \
-            single quotes is literal.",
+        doc: "Renders an RFC 3339 timestamp with a layout such as `YYYY/MM/DD hh.mm`. Text in single \
+              quotes is literal.",
         params: &[text("format"), text("time")],
         examples: &[
-            r#"formatdate("DD MMM YYYY hh:mm ZZZ", "2018-01-02T23:12:01Z") == "02 Jan 2018 23:12 UTC""#,
-            r#"formatdate("EEEE 'h' H aa", "2018-01-02T23:12:01Z") == "Tuesday h 11 pm""#,
+            r#"formatdate("YYYY/MM/DD hh.mm ZZZ", "2031-08-09T17:45:30Z") == "2031/08/09 17.45 UTC""#,
+            r#"formatdate("EEEE 'from' H aa", "2031-08-09T17:45:30Z") == "Saturday from 5 pm""#,
         ],
         code: Code::Run(|args| {
             let (layout, time) = (args.text(0)?, args.text(1)?);
@@ -47,7 +47,7 @@ pub(crate) const TABLE: &[Builtin] = &[
         doc: "Adds a duration, such as `1h30m` or `-10s`, to an RFC 3339 timestamp.",
         params: &[text("timestamp"), text("duration")],
         not_null: false,
-        examples: &[r#"timeadd("2017-11-22T00:00:00Z", "10m") == "2017-11-22T00:10:00Z""#],
+        examples: &[r#"timeadd("2031-08-09T17:45:30Z", "36h15m") == "2031-08-11T06:00:30Z""#],
         code: Code::Run(|args| {
             let time = Time::parse(args.text(0)?, Strictness::Exact).map_err(FuncError::call)?;
             let duration = args.text(1)?;
@@ -66,7 +66,7 @@ pub(crate) const TABLE: &[Builtin] = &[
         doc: "Returns -1, 0 or 1 if the first timestamp is before, equal to or after the second.",
         params: &[text("timestamp_a"), text("timestamp_b")],
         result: TypeRule::Is(Ty::Number),
-        examples: &[r#"timecmp("2017-11-22T01:00:00Z", "2017-11-22T00:00:00-01:00") == 0"#],
+        examples: &[r#"timecmp("2031-08-09T17:45:00+05:30", "2031-08-09T12:15:00Z") == 0"#],
         code: Code::Run(compare),
         ..RETURNS_STRING
     },

@@ -20,7 +20,7 @@ pub(crate) const TABLE: &[Builtin] = &[
         result: TypeRule::By(|_| Ok(Type::Dynamic)),
         not_null: false,
         examples: &[
-            r#"yamldecode("hello: [1, ~, yes]") == { hello = [1, null, true] }"#,
+            r#"yamldecode("flags: [1, ~, yes]") == { flags = [1, null, true] }"#,
             r#"yamldecode("a: &x {k: v}\nb: {<<: *x, z: 1}").b == { k = "v", z = 1 }"#,
         ],
         code: Code::Run(decode),
@@ -28,7 +28,7 @@ pub(crate) const TABLE: &[Builtin] = &[
     },
     Builtin {
         name: "yamlencode",
-        doc: "Encodes a value as a YAML document in block style.",
+        doc: "Serializes a value as block-style YAML with sorted keys.",
         params: &[any("value").null().dynamic()],
         result: TypeRule::Is(Ty::String),
         not_null: false,

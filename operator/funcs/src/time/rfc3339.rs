@@ -252,7 +252,7 @@ mod tests {
                 Ok(expected)
             );
         };
-        check("2018-01-02T23:12:01Z", "2018-01-02T23:12:01Z");
+        check("2031-08-09T23:45:30Z", "2031-08-09T23:45:30Z");
         check(
             "2000-02-29T00:00:00.123456789012+05:30",
             "2000-02-29T00:00:00+05:30",
@@ -267,13 +267,13 @@ mod tests {
             assert_eq!(Time::parse(text, Strictness::Exact).is_ok(), exact, "{text}");
             assert_eq!(Time::parse(text, Strictness::Lenient).is_ok(), lenient, "{text}");
         };
-        check("2018-01-02T23:12:01", false, false);
-        check("2018-01-02 23:12:01Z", false, false);
-        check("2018-02-29T23:12:01Z", false, false);
-        check("2018-01-02t23:12:01z", false, false);
-        check("2018-01-02T3:12:01Z", false, true);
-        check("2018-01-02T23:12:01,5Z", false, true);
-        check("2018-01-02T23:12:01+24:00", false, true);
-        check("2018-01-02T24:12:01Z", false, false);
+        check("2031-08-09T23:45:30", false, false);
+        check("2031-08-09 23:45:30Z", false, false);
+        check("2031-02-29T23:45:30Z", false, false);
+        check("2031-08-09t23:45:30z", false, false);
+        check("2031-08-09T3:45:30Z", false, true);
+        check("2031-08-09T23:45:30,5Z", false, true);
+        check("2031-08-09T23:45:30+24:00", false, true);
+        check("2031-08-09T24:45:30Z", false, false);
     }
 }
