@@ -142,4 +142,22 @@ mod tests {
             assert_eq!(is_supported(hash), want, "{hash}");
         }
     }
+
+    #[test]
+    fn an_archive_and_its_directory_are_hashed_in_byte_order() {
+        let root = tempfile::tempdir().unwrap();
+        let mut zip = zip::ZipWriter::new(tempfile::tempfile().unwrap());
+        let options = zip::write::SimpleFileOptions::default();
+        fs::create_dir(root.path().join("a")).unwrap();
+        zip.add_directory("a", options).unwrap();
+        for name in ["a/b", "a.b"] {
+            fs::write(root.path().join(name), "").unwrap();
+            zip.start_file(name, options).unwrap();
+        }
+        let empty = hex::encode(Sha256::digest(""));
+        let sum = Sha256::digest(format!("{empty}  a.b\n{empty}  a/b\n"));
+        let want = format!("h1:{}", BASE64_STANDARD.encode(sum));
+        assert_eq!(dir_h1(root.path(), file_sha256).unwrap(), want);
+        assert_eq!(archive_h1(&zip.finish().unwrap()).unwrap(), want);
+    }
 }

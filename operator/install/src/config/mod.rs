@@ -154,7 +154,7 @@ fn decode_installation(block: &Node, variables: Variables<'_>) -> Result<Install
         if kind == "dev_overrides" {
             if !installation.methods.is_empty() {
                 return Err(
-                    "provider_installation: dev_overrides must appear before all installation methods"
+                    "provider_installation: dev_overrides follows another block. Move it to the top"
                         .to_owned(),
                 );
             }

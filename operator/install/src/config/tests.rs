@@ -29,7 +29,7 @@ provider_installation {
     include = ["forge.test/*/*"]
   }
   filesystem_mirror {
-    path = "/usr/share/terraform"
+    path = "/srv/mirror"
   }
   oci_mirror {
     repository_template = "r.test/${namespace}/${type}"
@@ -48,7 +48,7 @@ const JSON: &str = r#"{
   "provider_installation": [
     {"dev_overrides": {"studio/kiln": "${HOME}/kiln"}},
     {"network_mirror": {"url": "https://m.test/x", "include": ["forge.test/*/*"]}},
-    {"filesystem_mirror": [{"path": "/usr/share/terraform"}]},
+    {"filesystem_mirror": [{"path": "/srv/mirror"}]},
     {"oci_mirror": {"repository_template": "r.test/${namespace}/${type}", "include": ["registry.terraform.io/*/*"]}},
     {"direct": {"exclude": ["forge.test/*/*"]}}
   ]
@@ -95,7 +95,7 @@ fn hcl_and_json_are_equivalent() {
             describe(&config),
             "registry.terraform.io/studio/kiln is /me/kiln\n\
              https://m.test/x/ +forge.test/*/* -\n\
-             /usr/share/terraform + -\n\
+             /srv/mirror + -\n\
              r.test/${namespace}/${type} +registry.terraform.io/*/* -\n\
              direct + -forge.test/*/*\n",
             "{name}"
@@ -139,13 +139,13 @@ fn errors_describe_the_problem_and_omit_tokens() {
     check("network_mirror {\n url = \"https:///x\"\n}", "https:");
     check(
         "direct {\n include = [\"a\"]\n}",
-        "invalid provider matching pattern \"a\"",
+        "invalid provider pattern \"a\"",
     );
-    check("direct {\n include = [1]\n}", "invalid provider matching pattern");
+    check("direct {\n include = [1]\n}", "invalid provider pattern");
     check("direct {\n path = \"x\"\n}", "unsupported argument \"path\"");
     check(
         "direct {}\ndev_overrides {\n \"a/b\" = \"/x\"\n}",
-        "must appear before",
+        "Move it to the top",
     );
     check("dev_overrides {\n \"a/b\" = \"$NO/x\"\n}", "variable NO");
     check(

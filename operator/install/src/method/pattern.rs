@@ -15,7 +15,7 @@ pub struct Pattern {
 
 /// An invalid [`Pattern`].
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
-#[error("invalid provider matching pattern {text:?}: {reason}")]
+#[error("invalid provider pattern {text:?}: {reason}")]
 pub struct PatternError {
     text: String,
     reason: &'static str,

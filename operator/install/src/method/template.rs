@@ -137,6 +137,11 @@ mod tests {
         check("r.test/${type}", &[], Err("must refer to hostname"));
         check("r.test/${host}", &[], Err("refers to \"host\""));
         check("r.test/${", &[], Err("failed to parse"));
+        check("r.test/${b}${a}", &[], Err("refers to \"b\""));
+        check("r.test/x", &["forge.test/studio/*"], Err("must refer to type"));
+        check("r.test/${type}", &["a/b", "a/c"], Ok("r.test/kiln"));
+        check("r.test/${type.size}", &["a/*"], Err("failed to evaluate"));
+        check("${[type]}", &["a/*"], Err("must produce a string"));
         check("x", &["forge.test/studio/kiln"], Err("must produce an address"));
     }
 }

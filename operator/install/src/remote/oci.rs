@@ -219,6 +219,10 @@ mod tests {
             Ok(Some("sha256:1")),
         );
         check(index(PROVIDER, &foreign), Ok(None));
+        let edited = |from, to| index(PROVIDER, &matching.replace(from, to));
+        check(edited(r#""os":"#, r#""os.version": "6", "os":"#), Ok(None));
+        check(edited(MANIFEST, "text/plain"), Err("unsupported media type"));
+        check(edited("platform", "other"), Err("does not specify its platform"));
         check(index(PROVIDER, other), Err("no package"));
         check(
             index(PROVIDER, &[&*matching, &matching].join(",")),

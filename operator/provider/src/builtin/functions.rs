@@ -132,7 +132,7 @@ mod tests {
     use super::*;
 
     fn decoded(text: &str) -> Result<Value, String> {
-        decode_tfvars(&Value::string(text)).map_err(|function_error| function_error.message)
+        call("decode_tfvars", &[Value::string(text)]).map_err(|function_error| function_error.message)
     }
 
     #[test]
@@ -141,11 +141,11 @@ mod tests {
             ("a", Value::number(1_i64)),
             ("b", Value::tuple(vec![Value::string("x")])),
         ]);
-        let text = encode_tfvars(&value).unwrap();
+        let text = call("encode_tfvars", std::slice::from_ref(&value)).unwrap();
         assert_eq!(text.as_str().map(|text| &**text), Some("a = 1\nb = [\"x\"]\n"));
         assert_eq!(decoded("a = 1\nb = [\"x\"]\n"), Ok(value));
-        assert!(encode_tfvars(&Value::object([("a b", Value::bool(true))])).is_err());
-        assert!(encode_tfvars(&Value::string("x")).is_err());
+        assert!(call("encode_tfvars", &[Value::object([("a b", Value::bool(true))])]).is_err());
+        assert!(call("encode_tfvars", &[Value::string("x")]).is_err());
     }
 
     #[test]
@@ -165,7 +165,7 @@ mod tests {
 
     #[test]
     fn unknown_expression_is_refined_with_its_first_character() {
-        let prefix = |value: Value| ops::range(&encode_expr(&value)).prefix;
+        let prefix = |value: Value| ops::range(&call("encode_expr", &[value]).unwrap()).prefix;
         let known = ops::refine_not_null(Value::unknown(Type::list(Type::String)));
         assert_eq!(prefix(known).as_deref(), Some("["));
         assert_eq!(

@@ -88,3 +88,54 @@ fn object(id: Value, triggers_replace: Value) -> Value {
         ("triggers_replace", triggers_replace),
     ])
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_a_valid_null_resource_can_be_moved() {
+        let moved = |source_provider, source_kind, json: &str| {
+            let request = MoveRequest {
+                source_provider,
+                source_kind,
+                kind: "terraform_data",
+                version: 0,
+                json: json.as_bytes(),
+                private: &[],
+                identity: None,
+            };
+            move_state(&request)
+                .map(|moved| moved.state.unwrap())
+                .map_err(|diag| diag.summary)
+        };
+        let null = "forge.test/hashicorp/null";
+        for (triggers, want) in [
+            ("null", Value::null(Type::Dynamic)),
+            (
+                r#"{"glaze": "blue"}"#,
+                Value::object([("glaze", Value::string("blue"))]),
+            ),
+        ] {
+            let json = format!(r#"{{"id": "7", "triggers": {triggers}}}"#);
+            assert_eq!(
+                moved(null, "null_resource", &json),
+                Ok(object(Value::string("7"), want))
+            );
+        }
+        for (provider, kind, json, want) in [
+            (
+                "forge.test/not-hashicorp/null",
+                "kiln_pot",
+                "{",
+                "Unsupported source provider",
+            ),
+            (null, "kiln_pot", "{", "Unsupported source resource type"),
+            (null, "null_resource", "{", "Invalid stored object"),
+            (null, "null_resource", "null", "Invalid stored object"),
+        ] {
+            let summary = moved(provider, kind, json).unwrap_err();
+            assert!(summary.starts_with(want), "{summary}");
+        }
+    }
+}

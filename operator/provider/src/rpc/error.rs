@@ -69,7 +69,7 @@ impl CallError {
             ),
             Self::Rpc(status) => match status.code() {
                 Code::Unavailable => {
-                    format!("Provider {provider} failed to respond to {call}. Check the provider's log.")
+                    format!("Provider {provider} was unreachable during {call}. Check the provider's log.")
                 }
                 Code::Cancelled => format!("Provider {provider} cancelled the {call} request."),
                 Code::Unimplemented => format!(

@@ -149,10 +149,10 @@ fn nested_attributes(message: v6::schema::Object) -> Result<AttributeType, Schem
 fn nested_block(message: v6::schema::NestedBlock) -> Result<(String, NestedBlock), SchemaError> {
     let nesting = match message.nesting() {
         BlockNesting::Single => Nesting::Single,
-        BlockNesting::Group => Nesting::Group,
         BlockNesting::List => Nesting::List,
         BlockNesting::Set => Nesting::Set,
         BlockNesting::Map => Nesting::Map,
+        BlockNesting::Group => Nesting::Group,
         BlockNesting::Invalid => {
             return Err(SchemaError::new("the nesting mode is not valid").inside(&message.type_name));
         }

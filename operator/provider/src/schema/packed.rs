@@ -158,7 +158,7 @@ impl Packer {
 fn head(response: v6::SchemaResponse) -> Result<ProviderSchema, SchemaError> {
     let provider = response
         .provider
-        .ok_or_else(|| SchemaError::new("missing provider schema").inside("provider"))?;
+        .ok_or_else(|| SchemaError::new("the response has no schema for this block").inside("provider"))?;
     let capabilities = response.server_capabilities.unwrap_or_default();
     Ok(ProviderSchema {
         provider: schema(provider, None).map_err(|error| error.inside("provider"))?,
@@ -345,7 +345,10 @@ mod tests {
         let error = pack(invalid, HashMap::new()).unwrap_err();
         assert_eq!(error.to_string(), "a_tile.glaze: the type is not valid");
         let error = pack(v6::SchemaResponse::default(), HashMap::new()).unwrap_err();
-        assert_eq!(error.to_string(), "provider: missing provider schema");
+        assert_eq!(
+            error.to_string(),
+            "provider: the response has no schema for this block"
+        );
     }
 
     #[test]

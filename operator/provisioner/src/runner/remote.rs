@@ -31,7 +31,7 @@ impl ProvisionerRunner {
         let emit = |line: &str| (request.hearer)(&redact(line));
         self.log_connection(&connection, &emit);
         let session = Session::open(&connection, &self.policy).await?;
-        emit("Connected!");
+        emit("The SSH connection is open.");
         for script in scripts {
             let script_number = format!("{}", self.files.random().map_or(0, script_number));
             let path = connection.script_path.replace("%RAND%", &script_number);
@@ -152,17 +152,25 @@ impl ProvisionerRunner {
 
     fn log_connection(&self, connection: &Connection, emit: &dyn Fn(&str)) {
         let target = &connection.target;
-        emit("Connecting to remote host via SSH...");
-        emit(&format!("  Host: {}", target.host));
-        emit(&format!("  User: {}", target.user));
-        emit(&format!("  Password: {}", target.password.is_some()));
-        emit(&format!("  Private key: {}", target.private_key.is_some()));
-        emit(&format!("  Certificate: {}", target.certificate.is_some()));
-        let agent = connection.agent.unwrap_or(self.policy.agent.is_some());
-        emit(&format!("  SSH Agent: {agent}"));
-        emit(&format!("  Checking Host Key: {}", target.host_key.is_some()));
+        let credentials = [
+            ("private key", target.private_key.is_some()),
+            ("certificate", target.certificate.is_some()),
+            ("password", target.password.is_some()),
+            ("agent", connection.agent.unwrap_or(self.policy.agent.is_some())),
+        ];
+        let names = Vec::from_iter(
+            credentials
+                .iter()
+                .filter_map(|(name, is_set)| is_set.then_some(*name)),
+        );
+        emit(&format!("Opening an SSH connection to {target}"));
+        emit(&format!("  Credentials: [{}]", names.join(", ")));
+        emit(match target.host_key {
+            Some(_) => "  Host key: must match host_key",
+            None => "  Host key: not verified",
+        });
         if let Some(bastion) = &connection.bastion {
-            emit(&format!("Using configured bastion host {bastion}"));
+            emit(&format!("  Bastion: {bastion}"));
         }
     }
 }

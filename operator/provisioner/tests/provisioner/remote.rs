@@ -40,14 +40,17 @@ async fn scripts_run_in_order_and_are_emptied() {
     let inline = [("inline", texts(&["echo one hunter2", "echo two $0"]))];
     let (output, result) = fixture.run("remote-exec", &inline, &connection).await;
     assert_eq!(result, Ok(()));
-    let at = output.iter().position(|line| line == "Connected!").unwrap();
+    let at = output
+        .iter()
+        .position(|line| line == "The SSH connection is open.")
+        .unwrap();
     let script = fixture.directory.path().join("s_58950531.sh");
     assert_eq!(
         output[at + 1..],
         ["one ***".to_owned(), format!("two {}", script.display())]
     );
     assert!(
-        output.contains(&"  Checking Host Key: true".to_owned()),
+        output.contains(&"  Host key: must match host_key".to_owned()),
         "{output:?}"
     );
     assert_eq!(std::fs::read(&script).unwrap(), b"", "the script is emptied");

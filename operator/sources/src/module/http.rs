@@ -132,7 +132,7 @@ fn select_format(requested: Option<&str>, address: &Address) -> Result<Option<Ar
     }
 }
 
-/// The content of `<meta_location name="terraform-get" content="…">`.
+/// The content of `<meta name="terraform-get" content="…">`.
 fn meta_location(page: &str) -> Option<String> {
     let mut rest = page;
     while let Some(start) = rest.find("<meta") {
