@@ -23,7 +23,7 @@ use crate::{
 const HELP: &str = "Enter an expression to see its value. You can refer to the root module's variables, \
     locals and resources.\nResource values come from the state. Use type(EXPRESSION) to see the type of a \
     value.\n\nAn expression with an unclosed bracket continues on the next line. An empty line ends \
-    it.\nTo quit, type \"exit\" or press Control-C or Control-D.";
+    it.\nEnd the session with \"exit\", Ctrl+D or Ctrl+C.";
 
 pub(crate) async fn run(args: &ConsoleArgs, printer: &Printer) -> anyhow::Result<ExitCode> {
     let workdir = Workdir::open(&args.root, printer)?;

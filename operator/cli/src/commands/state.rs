@@ -104,7 +104,7 @@ async fn remove(args: &RemoveArgs, printer: &Printer) -> anyhow::Result<()> {
         printer.result(&format!("{verb} {address}\n"));
     }
     match (dry_run, removed.len()) {
-        (true, 0) => printer.result("Would have removed nothing.\n"),
+        (true, 0) => printer.result("No resource instance matches.\n"),
         (true, _) => {}
         (false, 0) => bail!(
             "Invalid target address: no resource instance matches {}. Run `ashlar state list` to see the \
@@ -180,7 +180,7 @@ async fn replace_provider(args: &ReplaceProviderArgs, printer: &Printer) -> anyh
     let mut preview = state_store::peek(selector, printer).await?;
     let affected = edit::replace_provider(&mut preview, from, to);
     if affected.is_empty() {
-        printer.result("No matching resources found.\n");
+        printer.result("No resource uses that provider.\n");
         return Ok(());
     }
     let mut text = format!(
@@ -197,7 +197,7 @@ async fn replace_provider(args: &ReplaceProviderArgs, printer: &Printer) -> anyh
             .context("Approval is required, but interactive input is unavailable. Pass --auto-approve.")?
     };
     if !is_approved {
-        printer.result("Cancelled replacing providers.\n");
+        printer.result("The change was not approved. The state was not modified.\n");
         return Ok(());
     }
     state_store::update(selector, "state-replace-provider", printer, |state| {

@@ -143,7 +143,7 @@ async fn delete(args: &DeleteWorkspaceArgs, printer: &Printer) -> anyhow::Result
         bail!("Workspace {name:?} doesn't exist.");
     }
     if selected_name(root, printer)? == *name {
-        bail!("Workspace {name:?} is your active workspace. Select another workspace before deleting it.");
+        bail!("Cannot delete {name:?} while it is the active workspace. Select another one first.");
     }
     if name == DEFAULT {
         bail!("The default workspace cannot be deleted.");
@@ -174,7 +174,7 @@ async fn delete(args: &DeleteWorkspaceArgs, printer: &Printer) -> anyhow::Result
     printer.result(&format!("Deleted workspace {name:?}!\n"));
     if !managed.is_empty() {
         printer.note(&format!(
-            "Warning: {name:?} was not empty. Its remote objects may still exist and are no longer managed."
+            "Warning: the remote objects of {name:?} were not destroyed, and no state tracks them now."
         ));
     }
     Ok(())

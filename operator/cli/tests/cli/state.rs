@@ -162,7 +162,7 @@ fn a_provider_is_replaced_once_it_is_approved() {
     );
     assert_eq!(
         run_ok(dir, &[&command[..], &["-auto-approve"]].concat()),
-        "No matching resources found.\n"
+        "No resource uses that provider.\n"
     );
 }
 

@@ -12,7 +12,6 @@ use super::common::{check_resource_type, error};
 /// Converts the state of a `null_resource`. Its `triggers` become `triggers_replace`.
 pub(super) fn move_state(request: &MoveRequest<'_>) -> Result<MovedObject, ProviderDiag> {
     check_resource_type(request.kind).map_or(Ok(()), Err)?;
-    // Ignore the host, which differs for mirrors and forks.
     let problem = if !request.source_provider.ends_with("/hashicorp/null") {
         Some("Unsupported source provider for move operation")
     } else if request.source_kind != "null_resource" {
@@ -44,7 +43,6 @@ pub(super) fn move_state(request: &MoveRequest<'_>) -> Result<MovedObject, Provi
         return Err(error("Invalid stored object", detail));
     };
     let id = value.attr("id").unwrap_or_else(|| Value::null(Type::String));
-    // Configurations write triggers as an object literal, which would not equal a stored map.
     let triggers = match attributes.get("triggers").map(Value::data) {
         Some(Data::Map(_, entries)) => Value::object_of(BTreeMap::clone(entries)),
         _ => Value::null(Type::Dynamic),

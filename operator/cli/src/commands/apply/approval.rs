@@ -33,7 +33,7 @@ pub(crate) fn require(args: &ApplyArgs, plan: &Plan, digest: &str, printer: &Pri
     }
 }
 
-/// The questions match Terraform's, because scripts wait for them.
+/// Except for drift, the questions match Terraform's, because scripts wait for them.
 fn question(plan: &Plan) -> String {
     let workspace = Some(&*plan.options.workspace).filter(|name| *name != DEFAULT);
     let qualifier = |preposition: &str| {
@@ -44,10 +44,7 @@ fn question(plan: &Plan) -> String {
         Mode::RefreshOnly if !plan.options.invoke.is_empty() => {
             "Would you like to invoke the specified actions?".to_owned()
         }
-        Mode::RefreshOnly => format!(
-            "Would you like to update the state{} to reflect these detected changes?",
-            qualifier("of")
-        ),
+        Mode::RefreshOnly => format!("Record this drift in the state{}?", qualifier("of")),
         Mode::Normal => format!("Do you want to perform these actions{}?", qualifier("in")),
     }
 }
