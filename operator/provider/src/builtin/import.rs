@@ -12,7 +12,6 @@ use super::common::{check_resource_type, error};
 /// Converts the state of a `null_resource`. Its `triggers` become `triggers_replace`.
 pub(super) fn move_state(request: &MoveRequest<'_>) -> Result<MovedObject, ProviderDiag> {
     check_resource_type(request.kind).map_or(Ok(()), Err)?;
-    // Ignore the host, which differs for mirrors and forks.
     let problem = if !request.source_provider.ends_with("/hashicorp/null") {
         Some("Unsupported source provider for move operation")
     } else if request.source_kind != "null_resource" {
@@ -44,7 +43,6 @@ pub(super) fn move_state(request: &MoveRequest<'_>) -> Result<MovedObject, Provi
         return Err(error("Invalid stored object", detail));
     };
     let id = value.attr("id").unwrap_or_else(|| Value::null(Type::String));
-    // Configurations write triggers as an object literal, which would not equal a stored map.
     let triggers = match attributes.get("triggers").map(Value::data) {
         Some(Data::Map(_, entries)) => Value::object_of(BTreeMap::clone(entries)),
         _ => Value::null(Type::Dynamic),
@@ -87,4 +85,55 @@ fn object(id: Value, triggers_replace: Value) -> Value {
         ("output", null()),
         ("triggers_replace", triggers_replace),
     ])
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_a_valid_null_resource_can_be_moved() {
+        let moved = |source_provider, source_kind, json: &str| {
+            let request = MoveRequest {
+                source_provider,
+                source_kind,
+                kind: "terraform_data",
+                version: 0,
+                json: json.as_bytes(),
+                private: &[],
+                identity: None,
+            };
+            move_state(&request)
+                .map(|moved| moved.state.unwrap())
+                .map_err(|diag| diag.summary)
+        };
+        let null = "forge.test/hashicorp/null";
+        for (triggers, want) in [
+            ("null", Value::null(Type::Dynamic)),
+            (
+                r#"{"glaze": "blue"}"#,
+                Value::object([("glaze", Value::string("blue"))]),
+            ),
+        ] {
+            let json = format!(r#"{{"id": "7", "triggers": {triggers}}}"#);
+            assert_eq!(
+                moved(null, "null_resource", &json),
+                Ok(object(Value::string("7"), want))
+            );
+        }
+        for (provider, kind, json, want) in [
+            (
+                "forge.test/not-hashicorp/null",
+                "kiln_pot",
+                "{",
+                "Unsupported source provider",
+            ),
+            (null, "kiln_pot", "{", "Unsupported source resource type"),
+            (null, "null_resource", "{", "Invalid stored object"),
+            (null, "null_resource", "null", "Invalid stored object"),
+        ] {
+            let summary = moved(provider, kind, json).unwrap_err();
+            assert!(summary.starts_with(want), "{summary}");
+        }
+    }
 }
