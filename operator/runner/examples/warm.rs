@@ -1,15 +1,15 @@
-//! Plans one configuration over and over as the operator does, for tenants by turns, with providers that outlive the plans, and
-//! prints what each part of them took. `cargo xtask bench warm` runs it beside Terraform.
+//! Plans one configuration repeatedly, rotating through tenants and reusing provider processes as the operator does.
+//! Prints the duration and resource usage. `cargo xtask bench warm` compares the results with Terraform.
 //!
-//! Arguments: the program `ashlar`, the plugin mirror, a folder with `main.tf` and its `terraform.tfstate`, a folder for
-//! scratch with a short name, how many plans, how many tenants.
+//! Arguments: the `ashlar` executable, the provider mirror, a directory with `main.tf` and `terraform.tfstate`, a
+//! scratch directory with a short path, the number of plans, and the number of tenants.
 
 #![allow(
     clippy::print_stdout,
     clippy::unwrap_used,
     clippy::expect_used,
     clippy::panic,
-    reason = "a program for measuring ends where something is not as it should be"
+    reason = "a benchmark stops at the first failure"
 )]
 
 use std::{
@@ -26,7 +26,7 @@ use ashlar_plan::Options;
 use ashlar_port::Unwatched;
 use ashlar_provider::{Fence, Launcher, SchemaCache, WarmLimits, WarmPool};
 use ashlar_provisioner::{LocalPrograms, Rules};
-use ashlar_runner::{Modules, PlanRequest, Settings, Warm, plan};
+use ashlar_runner::{Modules, PlanRequest, ProviderReuse, Settings, plan};
 use ashlar_sources::Reach;
 
 struct Bench {
@@ -38,13 +38,13 @@ struct Bench {
 }
 
 impl Bench {
-    /// One plan of a tenant; how long it took.
+    /// Runs one plan for a tenant and returns its duration.
     async fn plan(&self, tenant: usize) -> Duration {
-        let folder = self.scratch.join(format!("t{tenant}"));
-        fs::create_dir_all(&folder).unwrap();
-        fs::write(folder.join("main.tf"), &*self.text).unwrap();
+        let directory = self.scratch.join(format!("t{tenant}"));
+        fs::create_dir_all(&directory).unwrap();
+        fs::write(directory.join("main.tf"), &*self.text).unwrap();
         let settings = Settings {
-            warm: Some(Warm {
+            warm: Some(ProviderReuse {
                 pool: self.pool.clone(),
                 tenant: format!("t{tenant}").into(),
                 anchor: Arc::new(()),
@@ -59,24 +59,24 @@ impl Bench {
             env: Vec::new(),
             options: Options::default(),
             state: ashlar_state::read(&self.state).unwrap(),
-            folder: folder.clone(),
-            confines: Some(folder),
+            folder: directory.clone(),
+            confines: Some(directory),
             held: Vec::new(),
             upgrade: false,
             generate: None,
         };
         let start = Instant::now();
         let outcome = plan(&settings, request, &Unwatched).await;
-        let took = start.elapsed();
+        let elapsed = start.elapsed();
         assert!(!outcome.diags.has_errors(), "{}", outcome.diags);
-        let (plan, _) = outcome.plan.expect("there is a plan");
-        assert!(!plan.wants_apply(), "there are changes");
-        took
+        let (plan, _) = outcome.plan.expect("planning should succeed");
+        assert!(!plan.wants_apply(), "the plan should be empty");
+        elapsed
     }
 }
 
-/// Resident memory in bytes, open descriptors, and processes that were started and have not ended.
-fn own() -> (u64, usize, usize) {
+/// Returns this process's resident memory in bytes, and its numbers of open descriptors and child processes.
+fn resource_usage() -> (u64, usize, usize) {
     let status = fs::read_to_string("/proc/self/status").unwrap();
     let line = status
         .lines()
@@ -92,21 +92,21 @@ fn own() -> (u64, usize, usize) {
     (kilobytes * 1024, descriptors, children.sum())
 }
 
-fn files(folder: &Path) -> usize {
-    let entries = fs::read_dir(folder).map_or_else(|_| Vec::new(), |entries| entries.flatten().collect());
+fn count_files(directory: &Path) -> usize {
+    let entries = fs::read_dir(directory).map_or_else(|_| Vec::new(), |entries| entries.flatten().collect());
     let below = entries
         .iter()
         .filter(|entry| entry.file_type().is_ok_and(|kind| kind.is_dir()));
-    entries.len() + below.map(|entry| files(&entry.path())).sum::<usize>()
+    entries.len() + below.map(|entry| count_files(&entry.path())).sum::<usize>()
 }
 
 #[tokio::main(flavor = "multi_thread")]
 async fn main() {
     let arguments: Vec<String> = std::env::args().skip(1).collect();
-    let [ashlar, mirror, folder, scratch, plans, tenants] = &arguments[..] else {
-        panic!("arguments: ASHLAR MIRROR FOLDER SCRATCH PLANS TENANTS");
+    let [ashlar, mirror, directory, scratch, plans, tenants] = &arguments[..] else {
+        panic!("arguments: ASHLAR MIRROR DIRECTORY SCRATCH PLANS TENANTS");
     };
-    let (folder, scratch) = (PathBuf::from(folder), PathBuf::from(scratch));
+    let (directory, scratch) = (PathBuf::from(directory), PathBuf::from(scratch));
     let (plans, tenants): (usize, usize) = (plans.parse().unwrap(), tenants.parse().unwrap());
     let pool = WarmPool::new(WarmLimits::default());
     let bench = Bench {
@@ -140,36 +140,36 @@ async fn main() {
             schemas: Arc::new(SchemaCache::kept_in(scratch.join("cache/schemas"))),
         },
         pool: pool.clone(),
-        text: fs::read_to_string(folder.join("main.tf")).unwrap().into(),
-        state: fs::read(folder.join("terraform.tfstate")).unwrap(),
+        text: fs::read_to_string(directory.join("main.tf")).unwrap().into(),
+        state: fs::read(directory.join("terraform.tfstate")).unwrap(),
         scratch: scratch.clone(),
     };
-    let tending = tokio::spawn(pool.clone().tend());
+    let maintenance = tokio::spawn(pool.clone().tend());
     println!("first {:.3}", bench.plan(0).await.as_secs_f64() * 1e3);
     let before = pool.counts().all_started();
     for _ in 0..9 {
         println!("warm {:.3}", bench.plan(0).await.as_secs_f64() * 1e3);
     }
     println!("started {}", pool.counts().all_started() - before);
-    for at in 0..plans {
-        let took = bench.plan(at % tenants).await;
-        if (at + 1) % 50 == 0 || at + 1 == tenants {
-            let (resident, descriptors, children) = own();
+    for index in 0..plans {
+        let elapsed = bench.plan(index % tenants).await;
+        if (index + 1) % 50 == 0 || index + 1 == tenants {
+            let (resident, descriptors, children) = resource_usage();
             println!(
                 "row {} {:.1} {} {descriptors} {children} {}",
-                at + 1,
-                took.as_secs_f64() * 1e3,
+                index + 1,
+                elapsed.as_secs_f64() * 1e3,
                 resident,
-                files(&scratch.join("p"))
+                count_files(&scratch.join("p"))
             );
         }
     }
-    tending.abort();
+    maintenance.abort();
     pool.close().await;
     drop(bench);
-    let (resident, descriptors, children) = own();
+    let (resident, descriptors, children) = resource_usage();
     println!(
         "end 0 0 {resident} {descriptors} {children} {}",
-        files(&scratch.join("p"))
+        count_files(&scratch.join("p"))
     );
 }

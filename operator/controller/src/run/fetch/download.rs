@@ -4,7 +4,7 @@ use std::{path::Path, sync::Arc};
 
 use ashlar_api::{GitRef, OciRef};
 use ashlar_config::Files;
-use ashlar_runner::read_folder;
+use ashlar_runner::read_config_files;
 use ashlar_sources::{Content, Credentials, Fetcher, GitPlace, OciPlace, OciReference, Reference};
 use ashlar_value::Dialect;
 use sha2::{Digest, Sha256};
@@ -85,9 +85,9 @@ pub(super) async fn download(
             reference,
             submodules,
         } => {
-            let mut place = git_location(url, reference);
-            place.submodules = *submodules;
-            fetcher.git(&place, credentials).await?
+            let mut repository = git_location(url, reference);
+            repository.submodules = *submodules;
+            fetcher.git(&repository, credentials).await?
         }
         SourceLocation::Oci { url, reference } => {
             fetcher.oci(&oci_location(url, reference), credentials).await?
@@ -147,7 +147,7 @@ impl RootPackage {
         }
         ashlar_sources::check_unpacked(&directory)?;
         let unreadable = |error| FetchError::Unreadable(path.to_owned(), error);
-        let files = read_folder(&directory, "", dialect).map_err(unreadable)?;
+        let files = read_config_files(&directory, "", dialect).map_err(unreadable)?;
         if files.is_empty() {
             return Err(FetchError::NoConfiguration {
                 message: no_configuration(dialect),

@@ -6,7 +6,7 @@ use std::{collections::BTreeMap, sync::Arc};
 
 use ashlar_config::source::clean;
 use ashlar_funcs::{Caps, CapsError, FileKind};
-use ashlar_runner::Files;
+use ashlar_runner::RunFiles;
 
 use super::collect::{Mount, find_mount};
 use crate::model::{
@@ -23,7 +23,7 @@ pub(crate) struct EarlyFiles {
 
 enum Location<'a> {
     Memory(&'a Bundle, String),
-    Cache(Box<Files>, String),
+    Cache(Box<RunFiles>, String),
 }
 
 impl EarlyFiles {
@@ -48,18 +48,7 @@ impl EarlyFiles {
         }
         match (find_mount(&self.mounts, &full), &self.in_memory) {
             (Some((mount, inner)), _) => {
-                let files = Files {
-                    folder: mount.content.clone(),
-                    confines: Some(mount.content.clone()),
-                    held: Vec::new(),
-                    home: None,
-                    plan_timestamp: String::new(),
-                    applying: false,
-                    made: Arc::default(),
-                    budget: Arc::default(),
-                    functions: None,
-                    results: None,
-                };
+                let files = RunFiles::confined_to(&mount.content);
                 Ok(Location::Cache(Box::new(files), inner.to_owned()))
             }
             (None, Some(bundle)) => Ok(Location::Memory(bundle, full)),
@@ -133,8 +122,8 @@ impl Caps for EarlyFiles {
 mod tests {
     use super::*;
 
-    fn text(found: Result<Vec<u8>, CapsError>) -> Result<String, CapsError> {
-        found.map(|bytes| String::from_utf8(bytes).unwrap())
+    fn text(result: Result<Vec<u8>, CapsError>) -> Result<String, CapsError> {
+        result.map(|bytes| String::from_utf8(bytes).unwrap())
     }
 
     #[test]
@@ -165,8 +154,8 @@ mod tests {
             "../../etc/passwd",
             ".terraform/modules/m/way-out/passwd",
         ] {
-            let refused = matches!(files.read_file(outside), Err(CapsError::Refused(_)));
-            assert!(refused, "{outside}");
+            let is_denied = matches!(files.read_file(outside), Err(CapsError::Refused(_)));
+            assert!(is_denied, "{outside}");
         }
         assert_eq!(files.file_kind("b"), Ok(FileKind::Directory));
         assert_eq!(files.file_kind("b/x"), Ok(FileKind::Regular));

@@ -7,7 +7,7 @@ use ashlar_api::ModulePin;
 use ashlar_config::{Tree, load};
 use ashlar_diag::Sources;
 use ashlar_eval::{Subject, references};
-use ashlar_runner::Laid;
+use ashlar_runner::ModuleLocations;
 use ashlar_sources::{Fetcher, check_unpacked};
 use tokio::time::Instant;
 
@@ -172,9 +172,9 @@ pub(super) fn load_blocking(
     }
     bundle.root.clone_from(&request.path);
     let module_files = (selection != modules).then(|| bundle.filter(|path| modules.view.contains(path)));
-    bundle.modules = Some(Laid {
+    bundle.modules = Some(ModuleLocations {
         folders: module_directories(&tree),
-        packages: loader.pins_by_call,
+        packages: loader.remote.plan_pins(),
     });
     Ok(Loaded {
         bundle,

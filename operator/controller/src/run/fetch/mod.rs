@@ -13,7 +13,7 @@ mod paths;
 mod selection;
 
 use ashlar_api::SourceStatus;
-use ashlar_runner::{bounded, until_stopped};
+use ashlar_runner::{until_stopped, with_evaluation_limits};
 use tokio::time::{Instant, timeout};
 
 pub(super) use self::load::module_directories;
@@ -137,7 +137,7 @@ async fn load_modules(
     let workspace = session.workspace.terraform_workspace.clone();
     let deadline = Instant::now() + session.timeout;
     tokio::task::spawn_blocking(move || {
-        bounded(|| load_blocking(&package, &request, &workspace, scope, fetcher, deadline))
+        with_evaluation_limits(|| load_blocking(&package, &request, &workspace, scope, fetcher, deadline))
     })
     .await?
 }

@@ -1,5 +1,5 @@
 use ashlar_addr::Module;
-use ashlar_runner::Laid;
+use ashlar_runner::ModuleLocations;
 use ashlar_value::Dialect;
 
 use super::*;
@@ -63,9 +63,9 @@ fn files_are_collected_from_their_own_package() {
         files: take(&["a"]).unwrap(),
         executables: BTreeSet::new(),
         directories: BTreeSet::new(),
-        modules: Some(Laid {
+        modules: Some(ModuleLocations {
             folders: [(Module::root().child("m"), ".terraform/modules/m/sub".into())].into(),
-            ..Laid::default()
+            ..ModuleLocations::default()
         }),
         is_reduced: false,
     };

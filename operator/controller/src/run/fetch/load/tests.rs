@@ -339,6 +339,29 @@ fn a_downloaded_module_can_read_its_package_and_the_source() {
 }
 
 #[test]
+fn a_local_module_in_a_package_must_be_completely_unpacked() {
+    let package = tempfile::tempdir().unwrap();
+    write(
+        package.path(),
+        "a/main.tf",
+        "module \"b\" { source = \"../b\" }\n",
+    );
+    write(package.path(), "b/main.tf", "");
+    let main = format!(
+        "module \"a\" {{ source = \"file://{}//a\" }}\n",
+        package.path().display()
+    );
+    let load = || Source::new(&[("app/main.tf", &main)]).load(Ok(&[]), Scope::Readable);
+    let modules = load().unwrap().bundle.modules.unwrap();
+    let directories = Vec::from_iter(modules.folders.values().map(|path| &**path));
+    assert_eq!(directories, [".terraform/modules/a/a", ".terraform/modules/a/b"]);
+
+    let outside = tempfile::tempdir().unwrap();
+    symlink(outside.path(), package.path().join("b/link")).unwrap();
+    assert!(matches!(load(), Err(FetchError::Download(_))));
+}
+
+#[test]
 fn a_configuration_that_cannot_be_analyzed_receives_everything() {
     let locals = |count: usize, value: &str| {
         let line = |n: usize| {

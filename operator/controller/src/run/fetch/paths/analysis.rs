@@ -292,7 +292,7 @@ impl<'a> Analysis<'a> {
 
     fn variable(&mut self, scope: &Scope<'a>, name: &str) -> Option<Values> {
         let variable = scope.member.module.variables.get(name)?;
-        let given = match scope.module.0.split_last() {
+        let supplied = match scope.module.0.split_last() {
             None => self.inputs.values.get(name).map(|input| match &input.value {
                 InputValue::Value(value, _) => Values::of_value(value, false),
                 InputValue::Text(text) => Values::text(text),
@@ -312,7 +312,7 @@ impl<'a> Analysis<'a> {
         let default = variable
             .default
             .as_ref()
-            .filter(|_| given.is_none() || !variable.nullable);
+            .filter(|_| supplied.is_none() || !variable.nullable);
         let default = default.map(|value| Values::of_value(value, false));
         let optional = variable.defaults.iter().flat_map(|defaults| defaults.values());
         let optional = optional.map(|(steps, value)| {
@@ -324,7 +324,9 @@ impl<'a> Analysis<'a> {
                 })
         });
         let other = (scope.module.is_root() && !self.inputs.are_complete).then(Values::unknown);
-        Some(Values::union(optional.chain(given).chain(default).chain(other)))
+        Some(Values::union(
+            optional.chain(supplied).chain(default).chain(other),
+        ))
     }
 }
 
@@ -345,8 +347,8 @@ pub(super) fn arguments(body: &Body) -> Vec<(&str, &Expr)> {
 }
 
 fn declared(scope: &Scope<'_>, name: &str) -> Option<Values> {
-    let found = scope.names.iter().rfind(|(declared, _)| declared == name);
-    found.map(|(_, values)| values.clone())
+    let binding = scope.names.iter().rfind(|(declared, _)| declared == name);
+    binding.map(|(_, values)| values.clone())
 }
 
 fn literal(value: &Literal) -> Values {

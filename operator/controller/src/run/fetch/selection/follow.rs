@@ -34,8 +34,8 @@ impl Selector<'_> {
         let size = location
             .metadata()
             .ok()
-            .filter(|found| found.is_file())
-            .map(|found| found.len());
+            .filter(|metadata| metadata.is_file())
+            .map(|metadata| metadata.len());
         let Some(size) =
             size.filter(|size| *size <= MAX_TEXT_BYTES && self.followed_bytes <= MAX_BUNDLE_BYTES)
         else {

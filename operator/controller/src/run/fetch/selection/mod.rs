@@ -312,9 +312,9 @@ impl Selector<'_> {
 /// The files that match a `fileset` pattern, if it is known and valid.
 fn search(files: &dyn Caps, pattern: &str) -> Option<Vec<String>> {
     let fileset = ashlar_funcs::find("fileset", Dialect::Terraform).filter(|_| !pattern.contains(UNKNOWN))?;
-    let found = ashlar_funcs::call(fileset, &[Value::string("."), Value::string(pattern)], files).ok()?;
+    let matches = ashlar_funcs::call(fileset, &[Value::string("."), Value::string(pattern)], files).ok()?;
     Some(
-        found
+        matches
             .as_items()?
             .iter()
             .filter_map(|path| Some(path.as_str()?.to_string()))
@@ -325,8 +325,8 @@ fn search(files: &dyn Caps, pattern: &str) -> Option<Vec<String>> {
 fn is_script(location: &Path) -> bool {
     let has_extension = location
         .extension()
-        .is_some_and(|found| SCRIPT_EXTENSIONS.iter().any(|known| found == *known));
+        .is_some_and(|suffix| SCRIPT_EXTENSIONS.iter().any(|known| suffix == *known));
     location
         .metadata()
-        .is_ok_and(|found| found.is_file() && (has_extension || found.permissions().mode() & 0o100 != 0))
+        .is_ok_and(|entry| entry.is_file() && (has_extension || entry.permissions().mode() & 0o100 != 0))
 }

@@ -1,0 +1,217 @@
+//! Applies a stored plan.
+
+use std::{collections::BTreeMap, ffi::OsString, path::PathBuf, sync::Arc};
+
+use ashlar_apply::{Counts, Inputs, Kept, Patience};
+use ashlar_config::{Input, InputValue, Origin, Tree, variables_at_apply};
+use ashlar_diag::{Diag, Diags, Sources};
+use ashlar_eval::with_run_budget;
+use ashlar_funcs::is_cancellation;
+use ashlar_plan::{Plan, Schemas, fetch_schemas, wire};
+use ashlar_port::{Progress, RunStore, StopFlag};
+use ashlar_provider::Redactor;
+use ashlar_provisioner::Runner;
+use ashlar_state::State;
+use ashlar_value::Value;
+
+use crate::{
+    context::RunContext,
+    extensions::Extensions,
+    filesystem::{FileResults, RunMode},
+    limits::with_evaluation_limits,
+    modules::{ModuleLocations, Modules, RootModule, load_module},
+    providers::select_planned,
+    settings::Settings,
+    stop::until_stopped,
+};
+
+/// The inputs of an apply.
+pub struct ApplyRequest<'a> {
+    /// The approved plan, in its stored form.
+    pub plan: &'a [u8],
+    /// Variable values. Ephemeral variables must be supplied again, because a plan does not store them.
+    pub inputs: BTreeMap<Arc<str>, Input>,
+    /// The source files that the spans in `inputs` refer to.
+    pub sources: Sources,
+    /// Additional environment variables for providers and provisioners.
+    pub env: Vec<(OsString, OsString)>,
+    /// The root module's directory.
+    pub folder: PathBuf,
+    /// Confines functions and providers to this directory, which contains `folder`. `None` selects a local run.
+    pub confines: Option<PathBuf>,
+    /// The parts of the source that `confines` contains. See [`RunFiles::held`](crate::RunFiles::held).
+    pub held: Vec<PathBuf>,
+    /// Stores the journal and the state. The caller must hold the state's lock.
+    pub store: &'a dyn RunStore,
+    /// Once this flag is set, no further change starts.
+    pub stop: &'a StopFlag,
+    /// How long providers have to finish their calls after `stop` is set.
+    pub patience: Patience,
+}
+
+/// The result of an apply.
+pub struct ApplyOutcome {
+    /// The new state, or `None` if the apply did not start.
+    pub state: Option<State>,
+    /// Where the results were persisted.
+    pub kept: Kept,
+    /// The source files that the diagnostics refer to.
+    pub sources: Sources,
+    /// Errors and warnings.
+    pub diags: Diags,
+    /// Whether the apply was stopped before all steps had run.
+    pub interrupted: bool,
+    /// The numbers of completed changes.
+    pub counts: Counts,
+    /// The provider schemas.
+    pub schemas: Schemas,
+    /// Removes the run's secrets from a message.
+    pub redact: Redactor,
+}
+
+/// Applies a stored plan. If its files may have been edited, call [`check_files`](crate::check_files) first.
+pub async fn apply(settings: &Settings, request: ApplyRequest<'_>, progress: &dyn Progress) -> ApplyOutcome {
+    apply_with(settings, request, progress, Extensions::default()).await
+}
+
+/// Like [`apply`], but does not redact the values of the environment variables named in `public_env`.
+pub async fn apply_with_public_env(
+    settings: &Settings,
+    request: ApplyRequest<'_>,
+    progress: &dyn Progress,
+    public_env: &[String],
+) -> ApplyOutcome {
+    let extensions = Extensions::default().with_public_env(public_env);
+    apply_with(settings, request, progress, extensions).await
+}
+
+/// Like [`apply`], with optional settings.
+pub async fn apply_with(
+    settings: &Settings,
+    mut request: ApplyRequest<'_>,
+    progress: &dyn Progress,
+    extensions: Extensions<'_>,
+) -> ApplyOutcome {
+    let mut outcome = ApplyOutcome {
+        state: None,
+        kept: Kept::State,
+        sources: Sources::new(),
+        diags: Diags::new(),
+        interrupted: false,
+        counts: Counts::default(),
+        schemas: Schemas::new(),
+        redact: Arc::new(str::to_owned),
+    };
+    let mut sources = std::mem::take(&mut request.sources);
+    let mode = RunMode::new(request.confines.clone(), request.held.clone());
+    let mut context = RunContext::new(settings, &request.folder, mode, &mut sources);
+    context.env.clone_from(&request.env);
+    context.extensions = extensions;
+    context.files.budget = settings.evaluation.apply_budget(request.stop);
+    run(&mut context, request, progress, &mut outcome).await;
+    outcome.redact = context.redactor();
+    let diags = context.finish();
+    outcome.interrupted |= diags.iter().any(is_cancellation);
+    outcome.diags = diags.into_iter().filter(|diag| !is_cancellation(diag)).collect();
+    outcome.sources = sources;
+    outcome
+}
+
+/// Converts the variable values stored in a plan back to inputs.
+pub fn planned_inputs(plan: &Plan) -> BTreeMap<Arc<str>, Input> {
+    let input = |value: &Value| Input {
+        value: InputValue::Value(value.clone().unmark_deep().0, None),
+        origin: Origin::Shared,
+    };
+    let values = plan.variables.iter();
+    values.map(|(name, value)| (name.clone(), input(value))).collect()
+}
+
+/// Returns the errors that [`apply`] would report for `inputs`, such as a value that differs from the planned one.
+pub fn check_apply_inputs(plan: &Plan, inputs: &BTreeMap<Arc<str>, Input>, sources: &mut Sources) -> Diags {
+    let (dialect, no_inputs) = (plan.options.dialect, BTreeMap::new());
+    // The apply itself reports errors in the configuration.
+    let (root, _, _) = load_module(&plan.config, dialect, &no_inputs, &mut (), &mut Sources::new());
+    let (planned, ephemeral) = (&plan.variables, &plan.given_again);
+    let (_, diags) =
+        with_evaluation_limits(|| variables_at_apply(root.root(), planned, ephemeral, inputs, sources));
+    diags.into_iter().filter(Diag::is_error).collect()
+}
+
+/// Loads the plan's configuration, and combines its variables with the ephemeral ones in `inputs`.
+fn load_planned(
+    context: &mut RunContext<'_>,
+    plan: &Plan,
+    inputs: &BTreeMap<Arc<str>, Input>,
+) -> Option<(Tree, BTreeMap<Arc<str>, Value>)> {
+    let planned_inputs = planned_inputs(plan);
+    let root = RootModule::new(&plan.config, plan.options.dialect, &planned_inputs);
+    let (tree, _) = context.load(root, &Modules::Kept(ModuleLocations::of_plan(plan)));
+    context.ensure_applicable(&tree)?;
+    let (variables, diags) = with_run_budget(&context.files.budget, || {
+        let (planned, ephemeral) = (&plan.variables, &plan.given_again);
+        variables_at_apply(tree.root(), planned, ephemeral, inputs, context.sources)
+    });
+    // This discards the configuration's warnings, which the plan has already reported.
+    context.diags = diags;
+    context.ensure_no_errors()?;
+    Some((tree, variables))
+}
+
+async fn run(
+    context: &mut RunContext<'_>,
+    request: ApplyRequest<'_>,
+    progress: &dyn Progress,
+    outcome: &mut ApplyOutcome,
+) -> Option<()> {
+    let plan = context.diags.take(wire::decode(request.plan))?;
+    let (tree, variables) = load_planned(context, &plan, &request.inputs)?;
+    context.files.plan_timestamp.clone_from(&plan.timestamp);
+    context.files.applying = true;
+    context.files.results = Some(FileResults::for_apply(&plan, &request.folder));
+
+    // Installing and starting providers can be slow, and is safe to cancel because no change has started.
+    let locks = context.read_lock_file().unwrap_or_default();
+    let selected = until_stopped(request.stop, select_planned(context.settings, &plan, &locks)).await;
+    outcome.interrupted = selected.is_none();
+    let selected = context.diags.take(selected?)?;
+    context.register_secrets(&variables, &plan.prior_state);
+    let provisioners = Runner::new(
+        context.settings.provisioners.clone(),
+        context.launch_options(),
+        request.folder.clone(),
+        Arc::new(context.files.clone()),
+    );
+    let providers = context.open_providers(selected, &tree, plan.functions.clone());
+    let schemas = fetch_schemas(&tree, &plan.prior_state, &*providers.plugins);
+    match until_stopped(request.stop, schemas).await {
+        None => outcome.interrupted = true,
+        Some(Err(diags)) => context.diags.extend(diags),
+        Some(Ok(schemas)) => {
+            let inputs = Inputs {
+                plan: &plan,
+                variables: &variables,
+                tree: &tree,
+                schemas: &schemas,
+                providers: &*providers.plugins,
+                provisioners: &provisioners,
+                caps: &context.files,
+                outside: &*context.host,
+                progress,
+                store: request.store,
+                stop: request.stop,
+                patience: request.patience,
+                terraform_version: tree.root().dialect.version(),
+            };
+            let applied = ashlar_apply::apply_with_hooks(inputs, &context.hooks()).await;
+            context.diags.extend(applied.diags);
+            outcome.state = Some(applied.state);
+            outcome.kept = applied.kept;
+            outcome.interrupted = applied.interrupted;
+            outcome.counts = applied.counts;
+            outcome.schemas = schemas;
+        }
+    }
+    providers.close().await;
+    Some(())
+}

@@ -1,0 +1,218 @@
+//! Creates a plan.
+
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    ffi::OsString,
+    mem,
+    path::PathBuf,
+    sync::Arc,
+};
+
+use ashlar_config::{Absent, Files as SourceFiles, Input, Resolved, Tree, to_be_given_again};
+use ashlar_diag::{Diags, Sources};
+use ashlar_plan::{FunctionResults, Inputs, Options, Plan, Schemas, locate_generated, wire};
+use ashlar_port::{Progress, Unwatched};
+use ashlar_provider::Redactor;
+use ashlar_state::State;
+
+use crate::{
+    context::{LockFileUse, RunContext, RunProviders},
+    extensions::Extensions,
+    filesystem::{FileResults, RunMode},
+    modules::{Modules, RootModule},
+    providers::validate_config,
+    settings::Settings,
+};
+
+/// The inputs of a plan.
+pub struct PlanRequest {
+    /// The names and contents of the root module's files. With [`Modules::Kept`], also those of its child modules.
+    pub files: SourceFiles,
+    /// Where to find child modules.
+    pub modules: Modules,
+    /// Variable values.
+    pub inputs: BTreeMap<Arc<str>, Input>,
+    /// The source files that the spans in `inputs` refer to.
+    pub sources: Sources,
+    /// Additional environment variables for providers.
+    pub env: Vec<(OsString, OsString)>,
+    /// The planning options.
+    pub options: Options,
+    /// The prior state.
+    pub state: State,
+    /// The root module's directory, which is the working directory of providers and functions.
+    pub folder: PathBuf,
+    /// Confines functions and providers to this directory, which contains `folder`. `None` selects a local run.
+    pub confines: Option<PathBuf>,
+    /// The parts of the source that `confines` contains. See [`RunFiles::held`](crate::RunFiles::held).
+    pub held: Vec<PathBuf>,
+    /// Whether to ignore the provider versions in the lock file.
+    pub upgrade: bool,
+    /// If set, configuration is generated for imports without a resource block, under this file name.
+    pub generate: Option<Arc<str>>,
+}
+
+/// The result of planning.
+pub struct PlanOutcome {
+    /// The plan and its stored form. A partial plan is marked as errored.
+    pub plan: Option<(Plan, Vec<u8>)>,
+    /// The provider schemas.
+    pub schemas: Schemas,
+    /// The source files that the diagnostics refer to.
+    pub sources: Sources,
+    /// Errors and warnings.
+    pub diags: Diags,
+    /// Removes the run's secrets from a message.
+    pub redact: Redactor,
+}
+
+/// Loads the configuration, installs and starts its providers, and creates a plan.
+pub async fn plan(settings: &Settings, request: PlanRequest, progress: &dyn Progress) -> PlanOutcome {
+    plan_with(settings, request, progress, Extensions::default()).await
+}
+
+/// Like [`plan`], but does not redact the values of the environment variables named in `public_env`.
+pub async fn plan_with_public_env(
+    settings: &Settings,
+    request: PlanRequest,
+    progress: &dyn Progress,
+    public_env: &[String],
+) -> PlanOutcome {
+    let extensions = Extensions::default().with_public_env(public_env);
+    plan_with(settings, request, progress, extensions).await
+}
+
+/// Like [`plan`], with optional settings.
+pub async fn plan_with(
+    settings: &Settings,
+    request: PlanRequest,
+    progress: &dyn Progress,
+    extensions: Extensions<'_>,
+) -> PlanOutcome {
+    plan_and_encode(settings, request, progress, extensions, true).await
+}
+
+/// Like [`plan`], for a plan that will not be saved or applied. Its stored form is empty.
+pub async fn plan_unsaved(settings: &Settings, request: PlanRequest, progress: &dyn Progress) -> PlanOutcome {
+    plan_and_encode(settings, request, progress, Extensions::default(), false).await
+}
+
+async fn plan_and_encode(
+    settings: &Settings,
+    mut request: PlanRequest,
+    progress: &dyn Progress,
+    extensions: Extensions<'_>,
+    is_stored: bool,
+) -> PlanOutcome {
+    let mut sources = mem::take(&mut request.sources);
+    let mode = RunMode::new(request.confines.clone(), request.held.clone());
+    let mut context = RunContext::new(settings, &request.folder, mode, &mut sources);
+    context.env.clone_from(&request.env);
+    context.extensions = extensions;
+    if extensions.hides_time {
+        context.files.plan_timestamp.clear();
+    }
+    // Holding the budget keeps a large plan's memory admission until it has been encoded.
+    let budget = context.files.budget.clone();
+    let (plan, schemas) = run(&mut context, request, progress, is_stored)
+        .await
+        .unwrap_or_default();
+    let redact = context.redactor();
+    let mut diags = context.finish();
+    // A partial plan that reached a limit is too large to be worth encoding and showing.
+    let plan = plan.filter(|_| budget.check().is_ok()).and_then(|plan| {
+        let version = plan.options.dialect.version();
+        let bytes = match is_stored {
+            true => wire::encode(&plan, version),
+            false => wire::check(&plan, version).map(|()| Vec::new()),
+        };
+        Some((plan, diags.take(bytes)?))
+    });
+    PlanOutcome {
+        plan,
+        schemas,
+        sources,
+        diags,
+        redact,
+    }
+}
+
+/// Returns `None` if the run failed before the planner started.
+async fn run(
+    context: &mut RunContext<'_>,
+    request: PlanRequest,
+    progress: &dyn Progress,
+    is_stored: bool,
+) -> Option<(Option<Plan>, Schemas)> {
+    let (state, options) = (request.state, request.options);
+    let root = RootModule::new(&request.files, options.dialect, &request.inputs);
+    let (tree, files) = context.load(root, &request.modules);
+    context.ensure_applicable(&tree)?;
+    let file_results = FileResults::for_plan(options.dialect);
+    context.files.results = Some(file_results.clone());
+    let mut variables = context.resolve_variables(&tree, &request.inputs, Absent::Refused)?;
+    let supplied_values = mem::take(&mut variables.given);
+    let lock_file_use = match request.upgrade {
+        true => LockFileUse::Upgrade,
+        false => LockFileUse::Update,
+    };
+    let selected = context.select_providers(&tree, &state, lock_file_use).await?;
+    context.register_secrets(&variables.values, &state);
+    let providers = context.open_providers(selected, &tree, FunctionResults::default());
+    let schemas = context.schemas_or_close(&providers, &tree, &state).await?;
+
+    let inputs = Inputs {
+        files,
+        packages: request.modules.packages(),
+        given_again: to_be_given_again(tree.root(), &request.inputs),
+        generate: request.generate.clone(),
+        progress,
+        ..planner_inputs(context, &providers, &tree, &schemas, variables, state, options).await
+    };
+    let mut planned = ashlar_plan::plan_with_hooks(inputs, &context.hooks()).await;
+    context.diags.extend(match &request.generate {
+        Some(name) => locate_generated(planned.diags, planned.plan.as_ref(), name, context.sources),
+        None => planned.diags,
+    });
+    if let Some(plan) = &mut planned.plan {
+        plan.functions = providers.functions.results();
+        plan.functions
+            .merge(file_results.finish(&context.files, context.sources, is_stored));
+        plan.given = supplied_values;
+    }
+    providers.close().await;
+    Some((planned.plan, schemas))
+}
+
+/// Validates the configuration, and returns the planner inputs that a plan and a query have in common.
+pub(super) async fn planner_inputs<'a>(
+    context: &'a RunContext<'_>,
+    providers: &'a RunProviders,
+    tree: &'a Tree,
+    schemas: &'a Schemas,
+    variables: Resolved,
+    state: State,
+    options: Options,
+) -> Inputs<'a> {
+    Inputs {
+        checked: validate_config(tree, schemas, &context.files, &providers.plugins).await,
+        tree,
+        files: Vec::new(),
+        packages: BTreeMap::new(),
+        variables: variables.values,
+        places: variables.places,
+        refused: variables.refused,
+        given_again: BTreeSet::new(),
+        state,
+        options,
+        schemas,
+        providers: &*providers.plugins,
+        pins: providers.pins.clone(),
+        caps: &context.files,
+        outside: &*context.host,
+        progress: &Unwatched,
+        timestamp: context.started_at.clone(),
+        generate: None,
+        query: false,
+    }
+}

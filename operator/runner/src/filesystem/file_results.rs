@@ -1,0 +1,305 @@
+//! Prevents a file that was edited after planning from being applied.
+//!
+//! There are three checks:
+//!
+//! - [`check_files`] repeats every call of the plan before the apply starts, and compares the *final* results: those at
+//!   the end of planning, after data sources have written their files.
+//! - An *exact* result must not change during the apply either. These are the results that Terraform checks: not those of
+//!   failed calls, early reads or the OpenTofu dialect.
+//! - A call that was not evaluated during planning fails if its file changed between the plan and the apply.
+
+use std::{
+    collections::BTreeMap,
+    fs,
+    ops::Range,
+    os::unix::fs::MetadataExt,
+    path::Path,
+    sync::Arc,
+    time::{Duration, SystemTime, UNIX_EPOCH},
+};
+
+use ashlar_diag::{Diag, Diags, Sources, Span};
+use ashlar_funcs::{Caps, FileCall, clean_path};
+use ashlar_plan::{CallSite, FunctionResults, LocalFiles, Plan};
+use ashlar_port::StopFlag;
+use ashlar_value::{Dialect, Type, Value};
+use parking_lot::Mutex;
+
+use super::{mode::RunMode, run_files::RunFiles};
+use crate::settings::Settings;
+
+// These are hashed into stored plans.
+const EXACT: &str = "exact";
+const FINAL: &str = "final";
+
+/// The maximum number of changed results to report.
+const MAX_ERRORS: usize = 10;
+
+/// How far file timestamps can lag behind the system time: two ticks of the slowest kernel timer.
+const FILE_TIME_LAG: Duration = Duration::from_millis(20);
+
+/// A function's name and arguments. The path is normalized by [`relative_path`].
+type Call = (String, Vec<String>);
+
+/// The results of the filesystem functions in one run.
+#[derive(Debug)]
+pub struct FileResults {
+    dialect: Dialect,
+    results: Mutex<FunctionResults>,
+    phase: Phase,
+}
+
+#[derive(Debug)]
+enum Phase {
+    /// Holds each call with its first location, and whether it is sensitive anywhere.
+    Plan(Mutex<BTreeMap<Call, (Option<Span>, bool)>>),
+    /// Holds the time between the plan and the apply, unless the apply runs in a copy, whose files are all new.
+    Apply(Option<Range<i64>>),
+}
+
+impl FileResults {
+    pub(crate) fn for_plan(dialect: Dialect) -> Arc<Self> {
+        Arc::new(Self {
+            dialect,
+            results: Mutex::default(),
+            phase: Phase::Plan(Mutex::default()),
+        })
+    }
+
+    pub(crate) fn for_apply(plan: &Plan, directory: &Path) -> Arc<Self> {
+        let local = plan.functions.local_files.as_ref();
+        let local = local.filter(|local| local.directory_id == directory_id(directory));
+        let interval = local.map(|local| local.planned_at..file_time_boundary());
+        Arc::new(Self {
+            dialect: plan.options.dialect,
+            results: Mutex::new(plan.functions.clone()),
+            phase: Phase::Apply(interval),
+        })
+    }
+
+    pub(crate) fn is_consistent(&self, files: &RunFiles, file_call: FileCall<'_>) -> bool {
+        let mut args = file_call.args.iter();
+        let path = relative_path(files, args.next().map_or("", |path| &**path));
+        let args = [path.clone()].into_iter().chain(args.map(ToString::to_string));
+        let call: Call = (file_call.function.to_owned(), args.collect());
+        let result = file_call.result.map(comparable);
+        let mut results = self.results.lock();
+        match &self.phase {
+            Phase::Plan(calls) => {
+                calls
+                    .lock()
+                    .entry(call.clone())
+                    .or_insert((file_call.span, false))
+                    .1 |= file_call.is_sensitive;
+            }
+            Phase::Apply(Some(interval)) => {
+                let is_planned = results.matches_file(&key(FINAL, &call), None).is_some();
+                if !is_planned && was_edited(files, &path, result.as_ref(), interval) {
+                    return false;
+                }
+            }
+            Phase::Apply(None) => {}
+        }
+        if let Some(matches) = results.matches_file(&key(EXACT, &call), result.as_ref()) {
+            return matches;
+        }
+        if result.is_some() && !file_call.is_early && self.dialect == Dialect::Terraform {
+            results.record_file(&key(EXACT, &call), result.as_ref());
+        }
+        true
+    }
+
+    /// Returns the results to store in the plan.
+    pub(crate) fn finish(&self, files: &RunFiles, sources: &Sources, is_stored: bool) -> FunctionResults {
+        let mut results = self.results.lock().clone();
+        let Phase::Plan(calls) = &self.phase else {
+            return results;
+        };
+        // A confined plan is stored with its files, and an unsaved one is never applied.
+        let planned_at = (is_stored && !files.is_confined()).then(file_time_boundary);
+        let mut sites = BTreeMap::new();
+        for (call, (span, is_sensitive)) in std::mem::take(&mut *calls.lock()) {
+            results.record_file(&key(FINAL, &call), repeat(&call, self.dialect, files).as_ref());
+            let location = span.and_then(|span| {
+                let source = sources.get(span.file)?;
+                Some((source.name.to_string(), source.line_of(span.start as usize)))
+            });
+            sites.insert(
+                call,
+                CallSite {
+                    location,
+                    is_sensitive,
+                },
+            );
+        }
+        results.local_files = planned_at.map(|planned_at| LocalFiles {
+            planned_at,
+            directory_id: directory_id(&files.folder),
+            calls: sites,
+        });
+        results
+    }
+}
+
+/// Fails if a filesystem function that a local plan called now has a different result in `directory`.
+pub fn check_files(settings: &Settings, plan: &Plan, directory: &Path) -> Result<(), Diags> {
+    let Some(local) = &plan.functions.local_files else {
+        return Ok(());
+    };
+    let files = RunFiles {
+        budget: settings.evaluation.apply_budget(&StopFlag::new()),
+        ..RunFiles::new(directory, &RunMode::Local)
+    };
+    // In a copy, an expression such as `abspath("../x")` no longer refers to the path that was planned.
+    let is_copy = local.directory_id != directory_id(directory);
+    let has_moved = |path: &Path| is_copy && path.is_absolute() && !path.exists();
+    let changed = local.calls.iter().filter(|(call, _)| {
+        let result = repeat(call, plan.options.dialect, &files);
+        plan.functions.matches_file(&key(FINAL, call), result.as_ref()) == Some(false)
+            && !call.1.first().is_some_and(|path| has_moved(Path::new(path)))
+    });
+    let errors: Diags = changed
+        .take(MAX_ERRORS)
+        .map(|(call, site)| changed_error(call, site))
+        .collect();
+    if errors.is_empty() { Ok(()) } else { Err(errors) }
+}
+
+fn changed_error((function, args): &Call, site: &CallSite) -> Diag {
+    let args = match site.is_sensitive {
+        true => "(sensitive value)".to_owned(),
+        false => Vec::from_iter(args.iter().map(|arg| format!("{arg:?}"))).join(", "),
+    };
+    let location = site.location.as_ref();
+    let location = location.map_or_else(String::new, |(file, line)| format!(" on {file} line {line}"));
+    let detail = format!(
+        "The call {function}({args}){location} returned an inconsistent result, so nothing was applied. \
+         Undo the change or create a new plan."
+    );
+    Diag::error("File changed after planning", detail)
+}
+
+fn key<'a>(class: &'a str, (function, args): &'a Call) -> Vec<&'a str> {
+    let args = args.iter().map(String::as_str);
+    [class, function.as_str()].into_iter().chain(args).collect()
+}
+
+/// Repeats a call. Returns `None` if it fails.
+fn repeat((function, args): &Call, dialect: Dialect, files: &RunFiles) -> Option<Value> {
+    // The run has already been charged for this call.
+    let files = RunFiles {
+        made: Arc::default(),
+        ..files.clone()
+    };
+    let args: Vec<Value> = args.iter().map(|arg| Value::string(arg.as_str())).collect();
+    let result = ashlar_funcs::call(ashlar_funcs::find(function, dialect)?, &args, &files);
+    result.ok().as_ref().map(comparable)
+}
+
+/// The call's path, relative to the root module if it is inside. A plan can be applied in a copy of its directory.
+fn relative_path(files: &RunFiles, path: &str) -> String {
+    let path = clean_path(path);
+    if !path.starts_with('/') {
+        return path;
+    }
+    let roots = [files.cwd().ok().map(Into::into), files.folder.canonicalize().ok()];
+    let inner = roots
+        .iter()
+        .flatten()
+        .find_map(|root| Path::new(&path).strip_prefix(root).ok());
+    clean_path(inner.and_then(Path::to_str).unwrap_or(&path))
+}
+
+/// Removes marks, and removes from a `fileset` the files that the run itself maintains.
+fn comparable(result: &Value) -> Value {
+    let is_own =
+        |part: &str| part == ".ashlar" || part.trim_start_matches('.').starts_with("terraform.tfstate");
+    let (result, _) = result.clone().unmark_deep();
+    let Some(names) = result.as_items() else {
+        return result;
+    };
+    let others = names
+        .iter()
+        .filter(|name| name.as_str().is_some_and(|name| !name.split('/').any(is_own)));
+    Value::set(Type::String, others.cloned().collect::<Vec<_>>())
+}
+
+/// Whether the file at `path`, or a file that `fileset` found there, has a timestamp in `interval`.
+fn was_edited(files: &RunFiles, path: &str, result: Option<&Value>, interval: &Range<i64>) -> bool {
+    let in_home = path.strip_prefix("~/").zip(files.home.as_ref());
+    let path = in_home.map_or_else(|| files.folder.join(path), |(rest, home)| home.join(rest));
+    // `mv` and `cp -p` retain the modification time, and a later `chmod` replaces the change time.
+    let is_edited = |path: &Path| {
+        let entries = [fs::metadata(path), fs::symlink_metadata(path)];
+        entries.iter().flatten().any(|entry| {
+            interval.contains(&change_time(entry))
+                || entry
+                    .modified()
+                    .is_ok_and(|time| interval.contains(&nanoseconds(time)))
+        })
+    };
+    match result.and_then(Value::as_items) {
+        Some(names) => names
+            .iter()
+            .filter_map(Value::as_str)
+            .any(|name| is_edited(&path.join(&**name))),
+        None => is_edited(&path),
+    }
+}
+
+/// Stays the same if the directory is renamed. The creation time is included because inode numbers are reused.
+fn directory_id(directory: &Path) -> String {
+    let id = |entry: fs::Metadata| format!("{}-{}", entry.ino(), entry.created().map_or(0, nanoseconds));
+    fs::metadata(directory).map(id).unwrap_or_default()
+}
+
+/// Returns a time that separates the timestamps of earlier writes from those of writes after this call.
+fn file_time_boundary() -> i64 {
+    let now = nanoseconds(SystemTime::now());
+    std::thread::sleep(FILE_TIME_LAG);
+    now
+}
+
+fn change_time(entry: &fs::Metadata) -> i64 {
+    entry
+        .ctime()
+        .saturating_mul(1_000_000_000)
+        .saturating_add(entry.ctime_nsec())
+}
+
+fn nanoseconds(time: SystemTime) -> i64 {
+    let elapsed = time.duration_since(UNIX_EPOCH).unwrap_or_default();
+    i64::try_from(elapsed.as_nanos()).unwrap_or(i64::MAX)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// After an interrupted apply, the next plan may know a value that postponed a call in the approved plan.
+    #[test]
+    fn an_edit_is_detected_between_early_and_exact_reads() {
+        let directory = tempfile::tempdir().unwrap();
+        let files = RunFiles::confined_to(directory.path());
+        let plan = |text: &str, is_early| {
+            fs::write(directory.path().join("f"), text).unwrap();
+            let results = FileResults::for_plan(Dialect::Terraform);
+            let (args, result) = ([Arc::from("f")], Value::string(text));
+            let call = FileCall {
+                function: "file",
+                args: &args,
+                result: Some(&result),
+                is_early,
+                is_sensitive: false,
+                span: None,
+            };
+            assert!(results.is_consistent(&files, call));
+            results.finish(&files, &Sources::new(), true)
+        };
+        for is_early in [true, false] {
+            let approved = plan("reviewed", is_early);
+            assert!(plan("edited", !is_early).contradicts(&approved));
+            assert!(!plan("reviewed", !is_early).contradicts(&approved));
+        }
+    }
+}

@@ -1,0 +1,328 @@
+//! The files, time and randomness that functions can access during a run.
+//!
+//! A confined run reads nothing outside its source: each path is resolved and checked before it is opened, so neither
+//! `..` nor a symbolic link can escape. A local run can read any file, as in Terraform.
+
+use std::{
+    fs::File,
+    io::Read,
+    path::{Component, Path, PathBuf},
+    sync::{
+        Arc,
+        atomic::{AtomicUsize, Ordering},
+    },
+};
+
+use ashlar_addr::Provider;
+use ashlar_funcs::{Budget, Caps, CapsError, FileAccess, FileCall, FileKind, FuncError, NoCaps, clean_path};
+use ashlar_value::Value;
+
+use super::{
+    beneath::{entry_names, open_beneath},
+    file_results::FileResults,
+    mode::RunMode,
+    paths,
+    source_view::SourceView,
+};
+use crate::{host::timestamp, provider_functions::ProviderFunctions};
+
+/// The largest file that a function can read in a confined run.
+const MAX_FILE_BYTES: u64 = 64 << 20;
+
+/// Gives functions access to files, the clock, randomness and provider functions during one run.
+#[derive(Clone, Debug)]
+pub struct RunFiles {
+    /// The root module's directory, which is the base of relative paths.
+    pub folder: PathBuf,
+    /// Confines all reads to this directory, which contains `folder`. `None` in a local run.
+    pub confines: Option<PathBuf>,
+    /// The parts of the source that `confines` contains: an encoded [`SourceView`](crate::SourceView), or a list of
+    /// directories outside which access fails with an ordinary error. Empty for the whole source.
+    pub held: Vec<PathBuf>,
+    /// The directory that `~` expands to.
+    pub home: Option<PathBuf>,
+    /// The value of `plantimestamp()`. Empty if it is unknown.
+    pub plan_timestamp: String,
+    /// Whether impure functions such as `timestamp()` and `uuid()` return known values, as they do during an apply.
+    pub applying: bool,
+    /// The total size of the strings and collections that the run has created, in bytes.
+    pub made: Arc<AtomicUsize>,
+    /// The evaluation limits of the run.
+    pub budget: Arc<Budget>,
+    /// Calls provider functions. `None` until the providers are available.
+    pub functions: Option<Arc<ProviderFunctions>>,
+    /// The results of filesystem functions, in a plan or apply.
+    pub results: Option<Arc<FileResults>>,
+}
+
+impl RunFiles {
+    /// File access for a root module in `directory`, with the default limits and no clock or providers.
+    pub(crate) fn new(directory: &Path, mode: &RunMode) -> Self {
+        let (source_root, view, home) = match mode {
+            RunMode::Local => (None, Vec::new(), std::env::home_dir()),
+            RunMode::Confined { root, view } => (Some(root.clone()), view.clone(), None),
+        };
+        Self {
+            folder: directory.to_owned(),
+            confines: source_root,
+            held: view,
+            home,
+            plan_timestamp: String::new(),
+            applying: false,
+            made: Arc::default(),
+            budget: Arc::default(),
+            functions: None,
+            results: None,
+        }
+    }
+
+    /// Access to the files below `directory` only, with the default limits and no clock or providers.
+    pub fn confined_to(directory: &Path) -> Self {
+        Self::new(directory, &RunMode::new(Some(directory.to_owned()), Vec::new()))
+    }
+
+    pub(crate) fn is_confined(&self) -> bool {
+        self.confines.is_some()
+    }
+
+    /// The normalized form of `path` relative to the source, if the run is confined and the path stays inside.
+    fn source_path(&self, path: &str) -> Option<String> {
+        let (source_root, full) = (self.confines.as_ref()?, self.folder.join(path));
+        let inner = full.strip_prefix(source_root).ok()?.to_str()?;
+        stays_inside(source_root, &full).then(|| clean_path(inner))
+    }
+
+    /// Whether `held` is a list of directories, none of which contains `path`.
+    fn is_outside_directories(&self, path: &str) -> bool {
+        let is_listed = |inner: String| {
+            let contains = |directory: &PathBuf| Path::new(&inner).starts_with(directory);
+            self.held.iter().any(contains)
+        };
+        !self.held.is_empty()
+            && !SourceView::is_encoded(&self.held)
+            && !self.source_path(path).is_some_and(is_listed)
+    }
+
+    /// Opens a file or directory. In a confined run, a link that appears after `resolve` has checked the path is an error.
+    fn open(&self, path: &str) -> Result<File, CapsError> {
+        let resolved = self.resolve(path)?;
+        let Some(source_root) = &self.confines else {
+            return File::open(resolved).map_err(access_error);
+        };
+        let top = source_root.canonicalize().map_err(access_error)?;
+        let inner = resolved.strip_prefix(&top).map_err(|_| CapsError::Absent)?;
+        File::open(&top)
+            .and_then(|top| open_beneath(&top, inner))
+            .map_err(access_error)
+    }
+
+    fn resolve(&self, path: &str) -> Result<PathBuf, CapsError> {
+        let full = self.folder.join(path);
+        let Some(source_root) = &self.confines else {
+            return Ok(full);
+        };
+        let outside = || {
+            CapsError::Refused(format!(
+                "{path:?} is outside the Workspace's source. Use a relative path that stays inside the \
+                 source, including through symbolic links"
+            ))
+        };
+        if !stays_inside(source_root, &full) {
+            return Err(outside());
+        }
+        if self.is_outside_directories(path) {
+            return Err(CapsError::Refused(format!(
+                "{path:?} is outside the directories that this run received"
+            )));
+        }
+        let root = source_root.canonicalize().map_err(access_error)?;
+        match full.canonicalize() {
+            Ok(real) if real.starts_with(&root) => Ok(real),
+            Ok(_) => Err(outside()),
+            // Do not reveal whether a path outside the source exists.
+            Err(error) if error.kind() == std::io::ErrorKind::NotFound => {
+                let existing_ancestor = full
+                    .ancestors()
+                    .skip(1)
+                    .find_map(|directory| directory.canonicalize().ok());
+                let inside = existing_ancestor.is_some_and(|directory| directory.starts_with(&root));
+                if inside && std::fs::symlink_metadata(&full).is_err() {
+                    Err(CapsError::Absent)
+                } else {
+                    Err(outside())
+                }
+            }
+            Err(error) => Err(access_error(error)),
+        }
+    }
+}
+
+/// Whether every prefix of `path` stays inside `directory`, ignoring links. A path that left the directory and
+/// re-entered it could probe for names outside.
+fn stays_inside(directory: &Path, path: &Path) -> bool {
+    let Ok(inner) = path.strip_prefix(directory) else {
+        return false;
+    };
+    let depth = inner.components().try_fold(0_usize, |depth, part| match part {
+        Component::Normal(_) => Some(depth + 1),
+        Component::ParentDir => depth.checked_sub(1),
+        Component::CurDir => Some(depth),
+        Component::RootDir | Component::Prefix(_) => None,
+    });
+    depth.is_some()
+}
+
+fn access_error(error: std::io::Error) -> CapsError {
+    if error.kind() == std::io::ErrorKind::NotFound {
+        CapsError::Absent
+    } else {
+        CapsError::Failed(error.to_string())
+    }
+}
+
+fn directory_text(directory: &Path) -> Result<String, CapsError> {
+    let invalid = || CapsError::Failed("the path of the working directory is not valid UTF-8".to_owned());
+    directory.to_str().map(str::to_owned).ok_or_else(invalid)
+}
+
+impl Caps for RunFiles {
+    fn grant(&self, bytes: usize) -> bool {
+        let total = self
+            .made
+            .fetch_add(bytes, Ordering::Relaxed)
+            .saturating_add(bytes);
+        self.budget.check_memory(total as u64).is_ok()
+    }
+
+    fn call_provider(&self, provider: &Provider, name: &str, args: &[Value]) -> Result<Value, FuncError> {
+        match &self.functions {
+            Some(functions) => functions.call(provider, name, args),
+            None => NoCaps.call_provider(provider, name, args),
+        }
+    }
+
+    fn largest(&self) -> u64 {
+        self.budget.limits().value_bytes()
+    }
+
+    fn budget(&self) -> Option<Arc<Budget>> {
+        Some(self.budget.clone())
+    }
+
+    fn read_file(&self, path: &str) -> Result<Vec<u8>, CapsError> {
+        // Remote state and provisioners call this method without calling `check_available` first.
+        self.check_available(FileAccess::Exists(path)).map_err(|reason| {
+            let reason = reason.trim_end_matches('.');
+            CapsError::Refused(format!("{path:?} is not available to this run. {reason}"))
+        })?;
+        let file = self.open(path)?;
+        if self.is_confined() && !file.metadata().map_err(access_error)?.is_file() {
+            return Err(CapsError::Failed("not a regular file".to_owned()));
+        }
+        let limit = if self.is_confined() {
+            MAX_FILE_BYTES
+        } else {
+            u64::MAX
+        };
+        let mut bytes = Vec::new();
+        file.take(limit.saturating_add(1))
+            .read_to_end(&mut bytes)
+            .map_err(access_error)?;
+        if bytes.len() as u64 > limit {
+            return Err(CapsError::Failed(format!(
+                "the file is larger than {MAX_FILE_BYTES} bytes"
+            )));
+        }
+        Ok(bytes)
+    }
+
+    fn file_kind(&self, path: &str) -> Result<FileKind, CapsError> {
+        let metadata = std::fs::metadata(self.resolve(path)?).map_err(access_error)?;
+        Ok(match metadata.file_type() {
+            kind if kind.is_dir() => FileKind::Directory,
+            kind if kind.is_file() => FileKind::Regular,
+            _ => FileKind::Other,
+        })
+    }
+
+    fn list_dir(&self, path: &str) -> Result<Vec<(String, FileKind)>, CapsError> {
+        let mut entries = Vec::new();
+        // The trailing dot makes anything but a directory fail immediately, including a named pipe.
+        let directory = self.open(&Path::new(path).join(".").to_string_lossy())?;
+        for name in entry_names(&directory).map_err(access_error)? {
+            let Ok(name) = name.map_err(access_error)?.into_string() else {
+                continue;
+            };
+            // A link has the kind of its target. A link that leaves a confined source is omitted.
+            let inside = Path::new(path).join(&name);
+            match self.file_kind(&inside.to_string_lossy()) {
+                Err(CapsError::Refused(_)) => {}
+                kind => entries.push((name, kind.unwrap_or(FileKind::Other))),
+            }
+        }
+        Ok(entries)
+    }
+
+    fn check_available(&self, access: FileAccess<'_>) -> Result<(), String> {
+        let (FileAccess::Read(path) | FileAccess::Exists(path) | FileAccess::Search(path)) = access else {
+            return Ok(());
+        };
+        // A path outside the source is an ordinary error.
+        let Some(inner) = self.source_path(path) else {
+            return Ok(());
+        };
+        let view = || SourceView::decode(&self.held);
+        let metadata = self.resolve(path).ok().and_then(|path| path.metadata().ok());
+        let result = match (access, metadata) {
+            (FileAccess::Search(_), _) => view().map_or(Ok(()), |view| view.check_search(&inner)),
+            (FileAccess::Read(_), Some(metadata)) if metadata.len() > MAX_FILE_BYTES => {
+                return Err(format!(
+                    "Functions cannot read files larger than {} MiB. Pass the path to a provider instead.",
+                    MAX_FILE_BYTES >> 20
+                ));
+            }
+            (_, Some(_)) => Ok(()),
+            (_, None) => view().map_or(Ok(()), |view| view.check_absent(&inner)),
+        };
+        result.map_err(str::to_owned)
+    }
+
+    fn cwd(&self) -> Result<String, CapsError> {
+        if self.is_confined() {
+            return directory_text(&self.folder);
+        }
+        directory_text(&paths::absolute(&self.folder).map_err(access_error)?)
+    }
+
+    fn original_cwd(&self) -> Result<String, CapsError> {
+        let original = paths::before_chdir(&self.folder).filter(|_| !self.is_confined());
+        original.map_or_else(|| self.cwd(), directory_text)
+    }
+
+    fn is_consistent(&self, call: FileCall<'_>) -> bool {
+        self.results
+            .as_ref()
+            .is_none_or(|results| results.is_consistent(self, call))
+    }
+
+    fn home(&self) -> Result<String, CapsError> {
+        let no_home = || CapsError::Failed("no home directory is available".to_owned());
+        let home = self.home.clone().ok_or_else(no_home)?;
+        home.into_os_string().into_string().map_err(|_| no_home())
+    }
+
+    fn timestamp(&self) -> Option<String> {
+        self.applying.then(timestamp)
+    }
+
+    fn plan_timestamp(&self) -> Option<String> {
+        Some(self.plan_timestamp.clone()).filter(|time| !time.is_empty())
+    }
+
+    fn random(&self) -> Option<[u8; 16]> {
+        self.applying.then(rand::random)
+    }
+}
+
+#[cfg(test)]
+mod tests;

@@ -1,0 +1,79 @@
+//! Limits concurrent large plans in one process. The evaluation limits fit one run into the container, but not several.
+
+use std::{
+    sync::Arc,
+    time::{Duration, Instant},
+};
+
+use ashlar_port::StopFlag;
+use ashlar_provider::container_memory_percent;
+use parking_lot::Mutex;
+
+const POLL_INTERVAL: Duration = Duration::from_millis(50);
+/// After this time, the container's memory usage is assumed to include the most recently admitted plan.
+const GROWTH_PERIOD: Duration = Duration::from_secs(20);
+/// A waiting plan occupies a concurrency slot, and cannot time out.
+const MAX_WAIT: Duration = Duration::from_secs(30);
+/// The memory usage at which further large plans must wait.
+const BUSY_PERCENT: u64 = 33;
+
+#[derive(Debug, Default)]
+pub(crate) struct LargePlans(Mutex<State>);
+
+#[derive(Debug, Default)]
+struct State {
+    active: usize,
+    last_admitted: Option<Instant>,
+}
+
+/// Counts as a large plan until it is dropped.
+pub(crate) struct LargePlan(Arc<LargePlans>);
+
+impl LargePlans {
+    /// Blocks the thread until the plan may continue or is cancelled. Returns `None` if that takes too long.
+    pub(crate) fn admit(self: &Arc<Self>, stop: &StopFlag) -> Option<LargePlan> {
+        let deadline = Instant::now() + MAX_WAIT;
+        while Instant::now() < deadline {
+            let mut state = self.0.lock();
+            if stop.is_set() || state.admits(container_memory_percent(), Instant::now()) {
+                (state.active, state.last_admitted) = (state.active + 1, Some(Instant::now()));
+                return Some(LargePlan(self.clone()));
+            }
+            drop(state);
+            std::thread::sleep(POLL_INTERVAL);
+        }
+        None
+    }
+}
+
+impl State {
+    fn admits(&self, used_percent: Option<u64>, now: Instant) -> bool {
+        let has_grown = self.last_admitted.is_none_or(|time| now >= time + GROWTH_PERIOD);
+        self.active == 0 || used_percent.is_none_or(|used| has_grown && used < BUSY_PERCENT)
+    }
+}
+
+impl Drop for LargePlan {
+    fn drop(&mut self) {
+        self.0.0.lock().active -= 1;
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_second_plan_waits_unless_the_first_has_left_memory_free() {
+        let now = Instant::now();
+        let busy = State {
+            active: 1,
+            last_admitted: Some(now),
+        };
+        assert!(State::default().admits(Some(90), now));
+        assert!(busy.admits(None, now));
+        assert!(!busy.admits(Some(10), now));
+        assert!(!busy.admits(Some(50), now + GROWTH_PERIOD));
+        assert!(busy.admits(Some(10), now + GROWTH_PERIOD));
+    }
+}

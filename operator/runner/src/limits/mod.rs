@@ -1,0 +1,115 @@
+//! Gives each run an evaluation [`Budget`] with a clock and a cancellation signal, and reports its error once.
+
+mod large_plans;
+
+use std::{
+    sync::{Arc, LazyLock, OnceLock},
+    time::{Duration, Instant},
+};
+
+use ashlar_diag::{Diags, Sources};
+use ashlar_eval::{Constants, with_run_budget};
+use ashlar_funcs::{
+    Budget, Caps, EvaluationLimits, RunMonitor, is_cancellation, is_limit_error, is_memory_shortage,
+};
+use ashlar_port::StopFlag;
+use ashlar_syntax::enclosing_block;
+
+use self::large_plans::{LargePlan, LargePlans};
+
+/// The stack size of a thread that runs plans and applies, in bytes. In an unoptimized build, the deepest expression that
+/// the parser accepts needs nearly all of Tokio's default of 2 MiB.
+pub const THREAD_STACK: usize = 8 << 20;
+
+/// Evaluation time for a cancelled apply to finish the steps in progress, such as their provisioners and postconditions.
+const APPLY_GRACE: Duration = Duration::from_secs(2);
+
+static PROCESS_LIMITS: OnceLock<EvaluationLimits> = OnceLock::new();
+static LARGE_PLANS: LazyLock<Arc<LargePlans>> = LazyLock::new(Arc::default);
+
+/// How a run's evaluation is limited and cancelled.
+#[derive(Clone, Debug, Default)]
+pub struct EvaluationSettings {
+    /// The limits of each plan or apply.
+    pub limits: EvaluationLimits,
+    /// Cancels the evaluation of a plan. An apply uses the flag in its request.
+    pub stop: StopFlag,
+}
+
+impl EvaluationSettings {
+    /// Settings with these limits. The first call also sets the limits of [`with_evaluation_limits`] outside runs.
+    pub fn for_process(limits: EvaluationLimits) -> Self {
+        PROCESS_LIMITS.get_or_init(|| limits);
+        Self {
+            limits,
+            stop: StopFlag::new(),
+        }
+    }
+
+    pub(crate) fn budget(&self) -> Arc<Budget> {
+        new_budget(self.limits, &self.stop, Duration::ZERO, true)
+    }
+
+    pub(crate) fn apply_budget(&self, stop: &StopFlag) -> Arc<Budget> {
+        new_budget(self.limits, stop, APPLY_GRACE, false)
+    }
+}
+
+/// Runs `work` with limits on the constants that it evaluates: those of the enclosing run, or else of the process.
+pub fn with_evaluation_limits<T>(work: impl FnOnce() -> T) -> T {
+    with_run_budget(&Constants.budget().unwrap_or_else(process_budget), work)
+}
+
+/// A budget for constants that are evaluated outside a run.
+fn process_budget() -> Arc<Budget> {
+    let limits = PROCESS_LIMITS.get().copied().unwrap_or_default();
+    new_budget(limits, &StopFlag::new(), Duration::ZERO, false)
+}
+
+fn new_budget(limits: EvaluationLimits, stop: &StopFlag, grace: Duration, is_plan: bool) -> Arc<Budget> {
+    let monitor = SystemMonitor {
+        start: Instant::now(),
+        stop: stop.clone(),
+        grace,
+        admission: is_plan.then(OnceLock::new),
+    };
+    Arc::new(Budget::new(limits, monitor))
+}
+
+struct SystemMonitor {
+    start: Instant,
+    stop: StopFlag,
+    grace: Duration,
+    /// `None` except in a plan. An apply never waits for admission, because it must record the operations in progress.
+    admission: Option<OnceLock<Option<LargePlan>>>,
+}
+
+impl RunMonitor for SystemMonitor {
+    fn now(&self) -> Duration {
+        self.start.elapsed()
+    }
+
+    fn admit_large(&self) -> bool {
+        self.admission
+            .as_ref()
+            .is_none_or(|admission| admission.get_or_init(|| LARGE_PLANS.admit(&self.stop)).is_some())
+    }
+
+    fn cancellation_grace(&self) -> Option<Duration> {
+        self.stop.is_set().then_some(self.grace)
+    }
+}
+
+/// Replaces all copies of the budget's error with one that comes first and names its block.
+pub(crate) fn report_limit_error(budget: &Budget, sources: &Sources, diags: &mut Diags) {
+    let Some(mut error) = budget.error() else {
+        return;
+    };
+    if let Some(block) = error.subject.and_then(|span| enclosing_block(sources, span)) {
+        error.detail = format!("In {block}: {}", error.detail);
+    }
+    let others = std::mem::take(diags).into_iter();
+    let others =
+        others.filter(|diag| !is_limit_error(diag) && !is_cancellation(diag) && !is_memory_shortage(diag));
+    *diags = [error].into_iter().chain(others).collect();
+}

@@ -1,0 +1,160 @@
+//! Finds child modules among the files of a stored plan or a fetched source.
+
+use std::{collections::BTreeMap, path::Path, sync::Arc};
+
+use ashlar_addr::Module;
+use ashlar_config::{Files, FoundModule, Library, ModuleRequest, is_config, source::ModuleSource};
+use ashlar_diag::{Diag, Diags};
+use ashlar_funcs::Caps;
+use ashlar_plan::{PackagePin, Plan};
+use ashlar_sources::package_name;
+use ashlar_value::Dialect;
+
+use super::{
+    directory::local_directory,
+    read::call_error,
+    remote::{DEFAULT_DIRECTORY, allows_version, call_key},
+};
+
+/// The recorded locations of a configuration's child modules, by module path.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct ModuleLocations {
+    /// The directory of each module.
+    pub folders: BTreeMap<Module, Arc<str>>,
+    /// The package of each remote module.
+    pub packages: BTreeMap<Module, PackagePin>,
+}
+
+impl ModuleLocations {
+    /// The locations that a plan recorded.
+    pub fn of_plan(plan: &Plan) -> Self {
+        Self {
+            folders: plan.modules.clone(),
+            packages: plan.packages.clone(),
+        }
+    }
+
+    /// The recorded directory of a module. Fails if the call's source no longer matches it.
+    fn directory(&self, request: &ModuleRequest<'_>) -> Result<Arc<str>, Diags> {
+        let Some(directory) = self.folders.get(request.path) else {
+            // If a local module is missing, reading its directory reports that.
+            if matches!(request.source, ModuleSource::Local(_)) {
+                return Ok(local_directory(request)?.into());
+            }
+            let detail = format!(
+                "The stored configuration does not include {}. Create a new plan.",
+                request.path
+            );
+            return Err(call_error(request, "Module not installed", detail));
+        };
+        let is_match = match request.source {
+            ModuleSource::Local(_) => local_directory(request)? == **directory,
+            ModuleSource::Registry(_) | ModuleSource::Remote(_) => {
+                let call = call_key(request.path);
+                match self.packages.get(request.path) {
+                    // The plan may have been created with any data directory.
+                    Some(pin) => {
+                        pin.source == package_name(request.source)
+                            && allows_version(request, pin.version.as_deref())
+                            && format!("/{directory}/").contains(&format!("/modules/{call}/"))
+                    }
+                    None => Path::new(&**directory).starts_with(format!("{DEFAULT_DIRECTORY}/{call}")),
+                }
+            }
+        };
+        if is_match {
+            return Ok(directory.clone());
+        }
+        let detail = format!(
+            "The source of {} is now {}, which does not match the module that was installed in {directory}. \
+             Create a new plan.",
+            request.path,
+            package_name(request.source)
+        );
+        Err(call_error(request, "Module source has changed", detail))
+    }
+}
+
+/// Finds modules among files that are already in memory.
+pub struct InMemoryResolver<'f> {
+    /// The paths and contents of the files of all modules.
+    pub files: &'f [(Arc<str>, Arc<str>)],
+    /// The recorded module locations. With `None`, only local sources are resolved.
+    pub laid: Option<&'f ModuleLocations>,
+    /// File access for functions in a module's `source` and `version`.
+    pub caps: Option<Arc<dyn Caps>>,
+    /// The configuration's language dialect.
+    pub dialect: Dialect,
+}
+
+impl InMemoryResolver<'_> {
+    fn read(&self, request: &ModuleRequest<'_>, directory: Arc<str>) -> Result<FoundModule, Diags> {
+        let is_inside = |name: &str| {
+            // The names of the root module's files have no directory prefix.
+            let rest = match &*directory {
+                "." => Some(name),
+                directory => name
+                    .strip_prefix(directory)
+                    .and_then(|rest| rest.strip_prefix('/')),
+            };
+            rest.is_some_and(|rest| !rest.contains('/') && is_config(rest, self.dialect))
+        };
+        let files: Files = self
+            .files
+            .iter()
+            .filter(|(name, _)| is_inside(name))
+            .cloned()
+            .collect();
+        if files.is_empty() {
+            let detail = format!(
+                "The source directory {directory:?} of {} is missing or contains no configuration files. \
+                 Check the source path, which is relative to the calling module.",
+                request.path
+            );
+            return Err(Diag::error("Unreadable module directory", detail)
+                .within(request.span)
+                .into());
+        }
+        Ok(FoundModule {
+            folder: directory,
+            files,
+        })
+    }
+}
+
+impl Library for InMemoryResolver<'_> {
+    fn files(&self) -> Option<Arc<dyn Caps>> {
+        self.caps.clone()
+    }
+
+    fn find(&mut self, request: &ModuleRequest<'_>) -> Result<FoundModule, Diags> {
+        let directory = match self.laid {
+            Some(locations) => locations.directory(request)?,
+            None => local_directory(request)?.into(),
+        };
+        self.read(request, directory)
+    }
+}
+
+/// Finds the modules of a local plan. Their directories may be the targets of symbolic links that have changed since.
+pub(crate) struct LocalPlanResolver<'f>(pub(crate) InMemoryResolver<'f>);
+
+impl Library for LocalPlanResolver<'_> {
+    fn files(&self) -> Option<Arc<dyn Caps>> {
+        self.0.files()
+    }
+
+    fn find(&mut self, request: &ModuleRequest<'_>) -> Result<FoundModule, Diags> {
+        let planned = self
+            .0
+            .laid
+            .and_then(|locations| locations.folders.get(request.path));
+        match (request.source, planned) {
+            (ModuleSource::Local(_), Some(directory)) => self.0.read(request, directory.clone()),
+            _ => self.0.find(request),
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests;

@@ -1,0 +1,230 @@
+//! Selects and installs the executable, or finds the sidecar, of each provider in a run.
+
+use std::collections::BTreeMap;
+
+use ashlar_addr::{Constraints, Provider, Version};
+use ashlar_config::Tree;
+use ashlar_diag::{Diag, Diags, Sources};
+use ashlar_install::{InUse, Installed, Platform};
+use ashlar_plan::{Plan, ProviderPin};
+use ashlar_provider::{Binary, Sidecar};
+use ashlar_state::State;
+use futures::{StreamExt, stream};
+
+use super::{
+    declaration::{describe_constraints, with_declaration},
+    install::{install_allowed, pin_executable},
+    lock_file::LockFile,
+    origin::PackageOrigin,
+};
+use crate::settings::Settings;
+
+/// The limit for one run. The installer also limits the total of all runs.
+const MAX_CONCURRENT_INSTALLS: usize = 4;
+
+/// The providers that a run uses.
+#[derive(Default)]
+pub(crate) struct SelectedProviders {
+    pub(crate) binaries: BTreeMap<Provider, Binary>,
+    pub(crate) sidecars: BTreeMap<Provider, Sidecar>,
+    pub(crate) pins: Vec<ProviderPin>,
+    /// The lock file entries for this selection.
+    pub(crate) locks: LockFile,
+    /// Protects the executables from cache eviction. Must be held while the run can start a provider.
+    pub(crate) in_use: Vec<InUse>,
+    pub(crate) warnings: Diags,
+}
+
+impl SelectedProviders {
+    fn retain_entries(&mut self, origin: &PackageOrigin) {
+        for (address, locked) in origin.entries() {
+            self.locks.0.entry(address.clone()).or_insert(locked.clone());
+        }
+    }
+
+    fn add_executable(&mut self, installed: Installed, binary: Binary, pin: ProviderPin) {
+        self.binaries.insert(pin.provider.clone(), binary);
+        self.pins.push(pin);
+        self.in_use.extend(installed.in_use);
+    }
+
+    fn add_sidecar(&mut self, provider: Provider, sidecar: &Sidecar) {
+        self.pins.push(ProviderPin {
+            provider: provider.clone(),
+            version: sidecar_version(sidecar),
+            digest: sidecar.pin(),
+        });
+        self.sidecars.insert(provider, sidecar.clone());
+    }
+}
+
+/// The version that a plan records. A sidecar from `TF_REATTACH_PROVIDERS` has no known version.
+fn sidecar_version(sidecar: &Sidecar) -> String {
+    sidecar
+        .version()
+        .map_or_else(|| "0.0.0".to_owned(), ToString::to_string)
+}
+
+fn sidecar_error(provider: &Provider, sidecar: &Sidecar, constraints: &Constraints) -> Option<Diag> {
+    let version = sidecar.version()?;
+    let detail = format!(
+        "The sidecar for {} at {sidecar} runs version {version}, but the configuration requires \
+         {constraints}. Change the sidecar's version or the constraint.",
+        provider.for_display()
+    );
+    let error = Diag::error("Failed to query available provider packages", detail);
+    (!constraints.allow_provider(version)).then_some(error)
+}
+
+/// Installs the locked or pinned version of each provider, or else the newest that the configuration allows. A provider
+/// that only the state uses has no version constraints.
+pub(crate) async fn select(
+    settings: &Settings,
+    tree: &Tree,
+    sources: &Sources,
+    state: &State,
+    locks: &LockFile,
+) -> Result<SelectedProviders, Diags> {
+    let mut required = tree.requirements();
+    for resource in state.resources.values() {
+        required.entry(resource.provider.provider.clone()).or_default();
+    }
+    required.retain(|provider, _| !provider.is_builtin());
+    if let Some(legacy) = required.keys().find(|provider| provider.is_legacy()) {
+        let detail = format!(
+            "The state uses the provider address {legacy}, from Terraform 0.12 or earlier. Replace it with the \
+             provider's source address, for example with `ashlar state replace-provider {legacy} hashicorp/{}`.",
+            legacy.name
+        );
+        return Err(Diag::error("Invalid legacy provider address", detail).into());
+    }
+    let locate = |provider: &Provider, error| with_declaration(tree, provider, error);
+    settings.allowed_providers.check(required.keys(), locate)?;
+    let mut diags = Diags::new();
+    let mut selected = SelectedProviders::default();
+    let origin_of =
+        |provider: &Provider| PackageOrigin::new(&settings.installer, provider, tree.root().dialect, locks);
+    for (provider, sidecar) in settings.sidecars.iter() {
+        let Some(constraints) = required.remove(provider) else {
+            continue;
+        };
+        // Preserve the lock entries for later runs that do not use the sidecar.
+        selected.retain_entries(&origin_of(provider));
+        match sidecar_error(provider, sidecar, &constraints) {
+            None => selected.add_sidecar(provider.clone(), sidecar),
+            Some(error) => diags.push(locate(provider, error)),
+        }
+    }
+    let installer = &settings.installer;
+    let requirements = describe_constraints(tree, sources);
+    let results: Vec<_> = stream::iter(required)
+        .map(|(provider, constraints)| {
+            let origin = origin_of(&provider);
+            let requirements = requirements.get(&provider).map(Vec::as_slice).unwrap_or_default();
+            async move {
+                let pinned = settings.pinned_versions.get(&provider);
+                let installed = install_allowed(&origin, pinned, &constraints, requirements).await;
+                let installed = installed.map_err(|error| with_declaration(tree, &provider, error))?;
+                let (binary, pin) = pin_executable(&origin, &installed).await?;
+                Ok::<_, Diag>((installed, binary, pin, constraints, origin))
+            }
+        })
+        .buffered(MAX_CONCURRENT_INSTALLS)
+        .collect()
+        .await;
+    for result in results {
+        let Some((installed, binary, pin, constraints, origin)) = diags.take(result.map_err(Diags::from))
+        else {
+            continue;
+        };
+        selected.retain_entries(&origin);
+        let entry = origin.updated_entry(&installed, constraints.canonical());
+        selected.locks.0.extend(entry);
+        selected.warnings.extend(origin.warning(&installed));
+        selected.add_executable(installed, binary, pin);
+    }
+    if diags.has_errors() {
+        return Err(diags);
+    }
+    let used: Vec<String> = installer
+        .overrides()
+        .iter()
+        .filter(|(provider, _)| selected.binaries.contains_key(provider))
+        .map(|(provider, directory)| format!("\n - {} in {}", provider.for_display(), directory.display()))
+        .collect();
+    if !used.is_empty() {
+        let detail = format!(
+            "dev_overrides in the CLI configuration replaces these providers with local builds:{}\nVersion \
+             constraints are ignored, and released versions might not be able to read the resulting state.",
+            used.concat()
+        );
+        let warning = Diag::warning("Provider development overrides are in effect", detail);
+        selected.warnings.push(warning);
+    }
+    Ok(selected)
+}
+
+fn changed_error(planned: &ProviderPin, reason: &str) -> Diag {
+    let detail = format!(
+        "The plan was created with version {} of provider {}, but {reason}. Create a new plan.",
+        planned.version,
+        planned.provider.for_display()
+    );
+    Diag::error("Provider changed since the plan was made", detail)
+}
+
+/// Finds the binaries that a plan was created with. `locks` only selects their registry; the plan's digests verify them.
+pub(crate) async fn select_planned(
+    settings: &Settings,
+    plan: &Plan,
+    locks: &LockFile,
+) -> Result<SelectedProviders, Diags> {
+    let pins = &plan.providers;
+    let providers = pins.iter().map(|pin| &pin.provider);
+    settings.allowed_providers.check(providers, |_, error| error)?;
+    let installer = &settings.installer;
+    let mut selected = SelectedProviders::default();
+    let mut to_install = Vec::new();
+    for planned in pins {
+        match settings.sidecars.get(&planned.provider) {
+            None => to_install.push(planned.clone()),
+            Some(sidecar)
+                if sidecar.pin() == planned.digest && sidecar_version(sidecar) == planned.version =>
+            {
+                selected.add_sidecar(planned.provider.clone(), sidecar);
+            }
+            Some(_) => return Err(changed_error(planned, "the provider's sidecar has changed").into()),
+        }
+    }
+    let results: Vec<_> = stream::iter(to_install)
+        .map(|planned| async move {
+            let origin = PackageOrigin::new(installer, &planned.provider, plan.options.dialect, locks);
+            let changed = |reason| Err(changed_error(&planned, reason));
+            let installed = match planned.version.parse::<Version>() {
+                Ok(version) => match origin.install_unlocked(&version, &Platform::here()).await {
+                    Err(error) if error.is_absence() => {
+                        return changed("that version is no longer available from any mirror or registry");
+                    }
+                    installed => installed?,
+                },
+                Err(_) => match installer.overridden(&planned.provider).await {
+                    Some(installed) => installed?,
+                    None => return changed("its dev_overrides entry has been removed"),
+                },
+            };
+            let (binary, pin) = pin_executable(&origin, &installed).await?;
+            // An apply must use exactly the executable that created its plan.
+            if pin.digest != planned.digest {
+                return changed("the provider's executable has changed");
+            }
+            Ok((installed, binary, pin))
+        })
+        .buffered(MAX_CONCURRENT_INSTALLS)
+        .collect()
+        .await;
+    for result in results {
+        let (installed, binary, pin) = result?;
+        selected.add_executable(installed, binary, pin);
+    }
+    Ok(selected)
+}

@@ -1,0 +1,75 @@
+//! Sends each block of a configuration to its provider for validation.
+
+use ashlar_addr::{Mode, Provider};
+use ashlar_config::{About, Question, Tree, check_schemas};
+use ashlar_diag::Diags;
+use ashlar_funcs::Caps;
+use ashlar_plan::{Schemas, provider_diags::place_all};
+use ashlar_provider::{Plugins, Validation};
+use futures::future::join_all;
+use tokio::runtime::Handle;
+
+use crate::provider_functions::UnconfiguredProviders;
+
+const MAX_CONCURRENT_VALIDATIONS: usize = 256;
+
+/// Checks a configuration against the schemas and the providers' own validation. The run can reuse the processes that
+/// this starts.
+pub(crate) async fn validate_config(
+    tree: &Tree,
+    schemas: &Schemas,
+    functions: &dyn Caps,
+    plugins: &Plugins,
+) -> Diags {
+    let started = UnconfiguredProviders::default();
+    let validate_all = async |blocks: &[Question<'_>]| {
+        let mut results = Vec::with_capacity(blocks.len());
+        for batch in blocks.chunks(MAX_CONCURRENT_VALIDATIONS) {
+            let requests = batch
+                .iter()
+                .map(|block| validate(block, schemas, plugins, &started));
+            results.extend(join_all(requests).await);
+        }
+        results
+    };
+    let diags = tokio::task::block_in_place(|| {
+        let schema_of = |provider: &Provider| schemas.get(provider).cloned();
+        let run = |blocks: &[Question<'_>]| Handle::current().block_on(validate_all(blocks));
+        check_schemas(tree, &schema_of, functions, &run)
+    });
+    for (provider, process) in started.0.into_inner() {
+        plugins.give_back(&provider, process).await;
+    }
+    diags
+}
+
+async fn validate(
+    block: &Question<'_>,
+    schemas: &Schemas,
+    plugins: &Plugins,
+    started: &UnconfiguredProviders,
+) -> Diags {
+    let provider = &block.provider.provider;
+    if !schemas.contains_key(provider) {
+        return Diags::new();
+    }
+    let (request, address) = match &block.about {
+        About::Provider => (Validation::Provider, block.provider.to_string()),
+        About::Resource(resource, path) => {
+            let kind = &resource.kind;
+            let request = match resource.mode {
+                Mode::Managed => Validation::Resource(kind),
+                Mode::Data => Validation::Data(kind),
+                Mode::Ephemeral => Validation::Ephemeral(kind),
+                Mode::List => Validation::List(kind),
+            };
+            (request, resource.within_config((*path).clone()).to_string())
+        }
+        About::Action(kind, address) => (Validation::Action(kind), address.clone()),
+    };
+    let process = started.get(plugins, provider);
+    match plugins.validate(provider, request, &block.config, process).await {
+        Ok(diags) => place_all(diags, block.body, &address),
+        Err(diags) => diags,
+    }
+}

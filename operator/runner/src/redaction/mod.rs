@@ -1,0 +1,312 @@
+//! Removes a run's secrets from provider logs and diagnostics.
+
+mod secret_forms;
+
+use std::{collections::HashSet, ffi::OsString, ops::Range, sync::Arc};
+
+use aho_corasick::AhoCorasick;
+use ashlar_addr::{ProviderConfig, ResourceInstance};
+use ashlar_plan::Hooks;
+use ashlar_provider::{Listener, Redactor};
+use ashlar_state::{State, sensitive_texts};
+use ashlar_value::{Data, Mark, Marks, Type, Value};
+use parking_lot::Mutex;
+
+pub use self::secret_forms::{credential_fields, is_setting, json_fields, secret_forms};
+use crate::extensions::Extensions;
+
+const REDACTED: &str = "(sensitive value)";
+/// Shorter secrets are not redacted, because they would match too much unrelated text.
+const MIN_SECRET_BYTES: usize = 4;
+
+/// A redactor, and the listener that adds secrets to it during the run.
+#[derive(Clone)]
+pub(crate) struct Redaction {
+    pub(crate) redact: Redactor,
+    pub(crate) secrets: Listener,
+}
+
+impl Redaction {
+    /// Redacts nothing.
+    pub(crate) fn none() -> Self {
+        Self {
+            redact: Arc::new(str::to_owned),
+            secrets: Arc::new(|_, _| {}),
+        }
+    }
+}
+
+/// Adds the sensitive arguments of each block to a run's secrets, before a provider or provisioner can quote them.
+pub(crate) struct RedactingHooks<'a> {
+    pub(crate) inner: &'a dyn Hooks,
+    pub(crate) secrets: Listener,
+}
+
+impl Hooks for RedactingHooks<'_> {
+    fn preserved_attributes(&self, address: &ResourceInstance) -> Vec<String> {
+        self.inner.preserved_attributes(address)
+    }
+
+    fn only_reads(&self) -> bool {
+        self.inner.only_reads()
+    }
+
+    fn ignores_prevent_destroy(&self) -> bool {
+        self.inner.ignores_prevent_destroy()
+    }
+
+    fn provider_evaluated(&self, config: &ProviderConfig, arguments: &Value) {
+        self.inner.provider_evaluated(config, arguments);
+    }
+
+    fn arguments_evaluated(&self, arguments: &Value) {
+        self.inner.arguments_evaluated(arguments);
+        arguments.walk(&mut |_, value| {
+            if is_secret(value.marks()) {
+                (self.secrets)(&Value::null(Type::Dynamic), value);
+            }
+            !is_secret(value.marks()) && is_secret(value.marks_deep())
+        });
+    }
+}
+
+/// The strings to redact.
+///
+/// Additions alternate with searches, so rebuilding one automaton each time would be quadratic. Instead, each set is at
+/// least twice as large as the next, and an addition rebuilds only the smallest sets.
+#[derive(Default)]
+struct Secrets {
+    seen: HashSet<String>,
+    /// The texts whose lines and encoded forms were added.
+    expanded: HashSet<String>,
+    /// The strings that are not in a set yet.
+    pending: Vec<String>,
+    sets: Vec<PatternSet>,
+}
+
+struct PatternSet {
+    texts: Vec<String>,
+    /// `None` if the automaton could not be built.
+    automaton: Option<AhoCorasick>,
+}
+
+/// Redacts the sensitive parts of `values` and `state`, the non-public values in `env`, and any additional secrets.
+pub(crate) fn redactor<'a>(
+    values: impl IntoIterator<Item = &'a Value>,
+    state: &State,
+    env: &[(OsString, OsString)],
+    extensions: Extensions<'_>,
+) -> Redaction {
+    let mut texts: Vec<String> = extensions.secrets.to_vec();
+    for value in values {
+        collect_secrets(value, false, &mut texts);
+    }
+    for output in state.outputs.values() {
+        collect_secrets(&output.value, output.sensitive, &mut texts);
+    }
+    for (_, _, object) in state.objects() {
+        texts.extend(sensitive_texts(object));
+    }
+    let is_public = |name: &OsString| extensions.public_env.iter().any(|public| name == &**public);
+    let secret_env = env.iter().filter(|(name, _)| !is_public(name));
+    texts.extend(secret_env.filter_map(|(_, value)| value.to_str().map(str::to_owned)));
+    let known = Arc::new(Mutex::new(Secrets::default()));
+    known.lock().add(texts);
+    let shared = known.clone();
+    Redaction {
+        redact: Arc::new(move |text: &str| known.lock().redact(text)),
+        secrets: Arc::new(move |config: &Value, result: &Value| {
+            // A configured value does not become a secret just because the provider returns it.
+            let (mut configured, mut returned) = (Vec::new(), Vec::new());
+            collect_secrets(config, true, &mut configured);
+            collect_secrets(result, true, &mut returned);
+            returned.retain(|text| !configured.contains(text));
+            shared.lock().add(returned);
+        }),
+    }
+}
+
+impl Secrets {
+    /// Also adds each line of a multi-line secret, because logs are redacted line by line.
+    fn add(&mut self, texts: Vec<String>) {
+        for text in texts {
+            if !self.expanded.insert(text.clone()) {
+                continue;
+            }
+            if text.contains('\n') {
+                for line in text.lines() {
+                    self.add_one(line.trim());
+                }
+            }
+            secret_forms(&text).iter().for_each(|form| self.add_one(form));
+            self.add_one(&text);
+        }
+    }
+
+    fn add_one(&mut self, text: &str) {
+        if text.len() >= MIN_SECRET_BYTES && !self.seen.contains(text) {
+            self.seen.insert(text.to_owned());
+            self.pending.push(text.to_owned());
+        }
+    }
+
+    fn build(&mut self) {
+        let mut texts = std::mem::take(&mut self.pending);
+        if texts.is_empty() {
+            return;
+        }
+        while let Some(last) = self.sets.pop_if(|last| last.texts.len() < 2 * texts.len()) {
+            texts.extend(last.texts);
+        }
+        let automaton = AhoCorasick::new(&texts).ok();
+        self.sets.push(PatternSet { texts, automaton });
+    }
+
+    /// Replaces every occurrence of a secret, including nested and overlapping ones.
+    fn redact(&mut self, text: &str) -> String {
+        self.build();
+        let mut spans: Vec<Range<usize>> = Vec::new();
+        for set in &self.sets {
+            // Without an automaton the secrets cannot be located, so hide the whole text.
+            let Some(automaton) = &set.automaton else {
+                return REDACTED.to_owned();
+            };
+            // Matches arrive ordered by their end. Merge overlaps immediately, or a crafted text could exhaust memory.
+            let first = spans.len();
+            for occurrence in automaton.find_overlapping_iter(text) {
+                let mut span = occurrence.range();
+                while let Some(last) = spans
+                    .get(first..)
+                    .and_then(<[_]>::last)
+                    .filter(|last| last.end > span.start)
+                {
+                    span.start = span.start.min(last.start);
+                    spans.pop();
+                }
+                spans.push(span);
+            }
+        }
+        spans.sort_by_key(|span| span.start);
+        let (mut redacted, mut offset) = (String::new(), 0);
+        for span in spans {
+            if span.start >= offset {
+                redacted.push_str(text.get(offset..span.start).unwrap_or_default());
+                redacted.push_str(REDACTED);
+            }
+            offset = offset.max(span.end);
+        }
+        redacted.push_str(text.get(offset..).unwrap_or_default());
+        redacted
+    }
+}
+
+fn is_secret(marks: Marks) -> bool {
+    marks.contains(Mark::Sensitive) || marks.contains(Mark::Ephemeral)
+}
+
+fn collect_secrets(value: &Value, sensitive: bool, secrets: &mut Vec<String>) {
+    let sensitive = sensitive || is_secret(value.marks());
+    match value.data() {
+        Data::String(text) if sensitive => secrets.push(text.to_string()),
+        Data::Number(number) if sensitive => secrets.push(number.to_string()),
+        Data::List(_, items) | Data::Set(_, items) | Data::Tuple(items) => {
+            items
+                .iter()
+                .for_each(|item| collect_secrets(item, sensitive, secrets));
+        }
+        Data::Map(_, entries) | Data::Object(entries) => {
+            entries
+                .values()
+                .for_each(|entry| collect_secrets(entry, sensitive, secrets));
+        }
+        _ => {}
+    }
+}
+
+#[cfg(test)]
+mod tests {
+
+    use super::*;
+
+    #[test]
+    fn public_environment_values_are_not_redacted() {
+        let env = [
+            ("REGION".into(), "north".into()),
+            ("TOKEN".into(), "hunter2".into()),
+        ];
+        let public = ["REGION".to_owned()];
+        let redaction = redactor(
+            [],
+            &State::default(),
+            &env,
+            Extensions::default().with_public_env(&public),
+        );
+        assert_eq!((redaction.redact)("north hunter2"), "north (sensitive value)");
+    }
+
+    #[test]
+    fn sensitive_texts_and_environment_are_replaced() {
+        let secret = Value::list(Type::String, vec![Value::string("hunter22")]).with_marks(Marks::SENSITIVE);
+        let text = br#"{"version":4,"serial":1,"lineage":"l","outputs":{},"resources":[{"mode":"managed","type":"a","name":"b",
+            "provider":"provider[\"registry.terraform.io/hashicorp/a\"]","instances":[{"schema_version":0,
+            "attributes":{"keys":[{"pem":"BEGIN\nsecret line\nEND"}],"open":"public2"},
+            "sensitive_attributes":[[{"type":"get_attr","value":"keys"},
+                {"type":"index","value":{"value":0,"type":"number"}},{"type":"get_attr","value":"pem"}]]}]}]}"#;
+        let state = ashlar_state::read(text).unwrap();
+        let redact = redactor(
+            [&secret, &Value::string("public")],
+            &state,
+            &[("TOKEN".into(), "abcdef".into())],
+            Extensions::default(),
+        );
+        assert_eq!(
+            (redact.redact)("hunter22 public public2 abcdef: secret line."),
+            "(sensitive value) public public2 (sensitive value): (sensitive value)."
+        );
+    }
+
+    #[test]
+    fn ephemeral_results_are_redacted_once_reported() {
+        let redact = redactor([], &State::default(), &[], Extensions::default());
+        assert_eq!((redact.redact)("at north: token-1"), "at north: token-1");
+        let object = |token: Value| {
+            Value::object(vec![
+                (Arc::from("place"), Value::string("north")),
+                (Arc::from("token"), token),
+            ])
+        };
+        (redact.secrets)(
+            &object(Value::null(Type::String)),
+            &object(Value::string("token-1")),
+        );
+        assert_eq!(
+            (redact.redact)("at north: token-1"),
+            "at north: (sensitive value)"
+        );
+    }
+
+    #[test]
+    fn overlapping_and_incrementally_added_secrets_are_redacted() {
+        let redact = redactor(
+            [],
+            &State::default(),
+            &[("A".into(), "north".into())],
+            Extensions::default(),
+        );
+        let null = Value::null(Type::Dynamic);
+        // The first contains a known secret, and the second overlaps with the first.
+        for text in ["x-north-y", "-y-and-z"] {
+            assert!((redact.redact)(text).contains(text.split('-').next_back().unwrap()));
+            (redact.secrets)(&null, &Value::string(text));
+        }
+        assert_eq!((redact.redact)("at x-north-y-and-z."), "at (sensitive value).");
+        for number in 0..1000 {
+            (redact.secrets)(&null, &Value::string(format!("secret {number:04}")));
+            let redacted = (redact.redact)(&format!("north, secret {number:04}, secret 0000"));
+            assert_eq!(
+                redacted,
+                "(sensitive value), (sensitive value), (sensitive value)"
+            );
+        }
+    }
+}

@@ -1,0 +1,304 @@
+//! Finds the credentials inside a structured secret, and the escaped forms in which a provider may quote them.
+
+use std::sync::LazyLock;
+
+use base64::{Engine, prelude::BASE64_STANDARD_NO_PAD};
+use percent_encoding::{AsciiSet, NON_ALPHANUMERIC, percent_decode_str, utf8_percent_encode};
+use regex::Regex;
+use serde_json::Value as Json;
+
+/// Matches the end of a credential's name.
+const NAME: &str = "(?:pass(?:words?|wd|phrase)?|pwd|secret(?:[_-]?id)?|tokens?|key(?:-data)?|credentials?|auth|sig(?:nature)?\
+                    |dsn|salt|webhook(?:[_-]?url)?)";
+/// Suffixes of names that denote ordinary settings.
+const SETTINGS: [&str; 19] = [
+    "account",
+    "addr",
+    "address",
+    "arn",
+    "database",
+    "email",
+    "endpoint",
+    "host",
+    "id",
+    "location",
+    "name",
+    "namespace",
+    "owner",
+    "port",
+    "project",
+    "region",
+    "url",
+    "user",
+    "zone",
+];
+
+/// Longer secrets, such as private keys, get only their base64 form. Their lines reveal the other encodings.
+const MAX_ESCAPED_BYTES: usize = 256;
+const MAX_BASE64_BYTES: usize = 16 << 10;
+/// A shorter secret leaves too few characters that do not depend on the text around it.
+const MIN_EMBEDDED_BYTES: usize = 8;
+/// After a name such as `key`, a shorter value is usually not a credential.
+const MIN_AMBIGUOUS_BYTES: usize = 16;
+const UNRESERVED: &AsciiSet = &NON_ALPHANUMERIC
+    .remove(b'-')
+    .remove(b'_')
+    .remove(b'.')
+    .remove(b'~');
+
+static CREDENTIAL_NAME: LazyLock<Option<Regex>> =
+    LazyLock::new(|| Regex::new(&format!("(?i-u:{NAME})$")).ok());
+
+/// Each group other than `name` is a credential.
+static PATTERNS: LazyLock<Vec<Regex>> = LazyLock::new(|| {
+    let name = format!("(?P<name>(?i-u:[a-z0-9_]*{NAME}))");
+    let patterns = [
+        // An assignment in JSON, YAML, HCL or INI text, in a connection string or in a URL's query.
+        format!(r#"{name}["']?[ \t]*[=:][ \t]*(?:"((?:[^"\\]|\\.)*)"|'([^']*)'|([^\s;&,"'{{}}]+))"#),
+        // An unquoted value that extends to the end of its line.
+        format!(r"{name}(?:: +| *= *)([^\r\n]*[^\s])"),
+        r#"://[^\s/:"]*:([^\s"]+)@"#.to_owned(),
+        // The first `@` ends the password if the query or a further URL has another.
+        r#"://[^\s/:"]*:([^\s"@]+)@"#.to_owned(),
+        r#"://([^\s/:@"]{12,})@"#.to_owned(),
+        // A MySQL data source name.
+        r#":([^\s"]+)@(?:tcp|unix)\("#.to_owned(),
+    ];
+    patterns
+        .iter()
+        .filter_map(|pattern| Regex::new(pattern).ok())
+        .collect()
+});
+
+/// The texts that reveal `secret` or one of its credential fields, other than the secret itself.
+///
+/// Other fields, such as a region or a user name, are not included. They would mask unrelated values.
+pub fn secret_forms(secret: &str) -> Vec<String> {
+    let mut forms = credential_fields(secret);
+    forms.extend(
+        json_fields(secret)
+            .into_iter()
+            .filter(|field| looks_generated(field)),
+    );
+    let plain = forms.iter().map(String::as_str).chain([secret, secret.trim()]);
+    forms.extend(Vec::from_iter(plain.flat_map(encodings)));
+    forms.retain(|form| form != secret);
+    forms.sort();
+    forms.dedup();
+    forms
+}
+
+/// The passwords, tokens and keys in a document, URL or connection string.
+pub fn credential_fields(text: &str) -> Vec<String> {
+    let mut fields = Vec::new();
+    credentials(text, &mut fields);
+    visit_json(text, &mut |path, value| {
+        // A string can be a document or URL itself.
+        credentials(value, &mut fields);
+        if is_field(path) && is_below_credential(path, value) {
+            fields.push(value.to_owned());
+        }
+    });
+    fields.retain(|field| !["true", "false", "null"].contains(&&**field));
+    fields
+}
+
+/// The strings and numbers of a JSON document, except its settings.
+pub fn json_fields(text: &str) -> Vec<String> {
+    let mut fields = Vec::new();
+    visit_json(text, &mut |path, value| {
+        fields.extend(is_field(path).then(|| value.to_owned()))
+    });
+    fields
+}
+
+/// Whether `name` denotes a setting that is often stored with credentials, such as a region or a user.
+pub fn is_setting(name: &str) -> bool {
+    let name = name.to_ascii_lowercase();
+    SETTINGS.iter().any(|end| name.ends_with(end)) && !name.contains("secret") && !name.contains("webhook")
+}
+
+fn encodings(text: &str) -> Vec<String> {
+    let mut forms = Vec::new();
+    if (4..=MAX_BASE64_BYTES).contains(&text.len()) {
+        forms.push(BASE64_STANDARD_NO_PAD.encode(text));
+    }
+    if (4..=MAX_ESCAPED_BYTES).contains(&text.len()) {
+        forms.extend(escapes(text));
+    }
+    if (MIN_EMBEDDED_BYTES..=MAX_ESCAPED_BYTES).contains(&text.len()) {
+        // Inside a longer text, such as `user:password`, a group of three bytes can start at any offset.
+        let groups = |offset| text.as_bytes()[offset..].as_chunks::<3>().0.as_flattened();
+        forms.extend((0..3).map(|offset| BASE64_STANDARD_NO_PAD.encode(groups(offset))));
+    }
+    forms
+}
+
+fn escapes(text: &str) -> [String; 3] {
+    let quoted = Json::from(text).to_string();
+    let escaped = &quoted[1..quoted.len() - 1];
+    [
+        escaped.to_owned(),
+        // Go and `jsonencode` also escape the characters of HTML.
+        escaped
+            .replace('&', r"\u0026")
+            .replace('<', r"\u003c")
+            .replace('>', r"\u003e"),
+        utf8_percent_encode(text, UNRESERVED).to_string(),
+    ]
+}
+
+fn credentials(text: &str, fields: &mut Vec<String>) {
+    if !text.contains([':', '=']) {
+        return;
+    }
+    for captures in PATTERNS.iter().flat_map(|pattern| pattern.captures_iter(text)) {
+        let name = captures.name("name");
+        // An ARN such as `arn:…:secret:NAME` only refers to a secret.
+        if name.is_some_and(|name| text[..name.start()].ends_with(':') && text[name.end()..].starts_with(':'))
+        {
+            continue;
+        }
+        let values = captures
+            .iter()
+            .skip(1)
+            .flatten()
+            .filter(|value| Some(*value) != name);
+        let name = name
+            .map(|name| name.as_str().to_ascii_lowercase())
+            .unwrap_or_default();
+        for value in values
+            .map(|value| value.as_str())
+            .filter(|value| is_credential(&name, value))
+        {
+            fields.push(value.to_owned());
+            fields.push(percent_decode_str(value).decode_utf8_lossy().into_owned());
+            fields.extend(serde_json::from_str::<String>(&format!("\"{value}\"")));
+        }
+    }
+}
+
+/// Kubernetes manifests and Helm values use some of the names for references and labels.
+fn is_credential(name: &str, value: &str) -> bool {
+    match name {
+        "key" | "auth" => value.len() >= MIN_AMBIGUOUS_BYTES,
+        "topologykey" => false,
+        _ => !name.starts_with("existing"),
+    }
+}
+
+fn is_field(path: &[String]) -> bool {
+    !path.last().is_some_and(|name| is_setting(name))
+}
+
+fn is_below_credential(path: &[String], value: &str) -> bool {
+    let matches = |name: &str| {
+        CREDENTIAL_NAME
+            .as_ref()
+            .is_some_and(|pattern| pattern.is_match(name))
+    };
+    let is_named = |name: &String| matches(name) && is_credential(&name.to_ascii_lowercase(), value);
+    // An object with credentials also has short words, such as their type.
+    path.last().is_some_and(is_named) || (value.len() >= MIN_AMBIGUOUS_BYTES && path.iter().any(is_named))
+}
+
+/// Names, addresses and UUIDs do not mix digits with both cases, and have separators that a hexadecimal key lacks.
+fn looks_generated(text: &str) -> bool {
+    let classes = [u8::is_ascii_digit, u8::is_ascii_lowercase, u8::is_ascii_uppercase];
+    let is_mixed = classes.iter().all(|class| text.as_bytes().iter().any(class))
+        && text
+            .bytes()
+            .all(|byte| byte.is_ascii_alphanumeric() || b"_-+/=".contains(&byte));
+    text.len() >= MIN_AMBIGUOUS_BYTES && (is_mixed || text.bytes().all(|byte| byte.is_ascii_hexdigit()))
+}
+
+/// Calls `visit` with each string and number of a JSON object or array, and the names of the members that contain it.
+fn visit_json(text: &str, visit: &mut dyn FnMut(&[String], &str)) {
+    fn walk(json: Json, path: &mut Vec<String>, visit: &mut dyn FnMut(&[String], &str)) {
+        match json {
+            Json::String(text) => visit(path, &text),
+            Json::Number(number) => visit(path, &number.to_string()),
+            Json::Array(items) => items.into_iter().for_each(|item| walk(item, path, visit)),
+            Json::Object(members) => {
+                for (name, member) in members {
+                    path.push(name);
+                    walk(member, path, visit);
+                    path.pop();
+                }
+            }
+            Json::Null | Json::Bool(_) => {}
+        }
+    }
+    if let Ok(document @ (Json::Object(_) | Json::Array(_))) = serde_json::from_str(text) {
+        walk(document, &mut Vec::new(), visit);
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn credential_fields_are_found_and_other_fields_are_not() {
+        for (secret, credential) in [
+            (r#"{"region":"north","password":"hunter22"}"#, "hunter22"),
+            (r#"{"region":"north","clientSecret":"a\"b\\c"}"#, r#"a"b\c"#),
+            (
+                r#"{"region":"north","db":"{\"token\":\"hunter22\"}"}"#,
+                "hunter22",
+            ),
+            ("region: north\npassword: two words\n", "two words"),
+            (
+                "auth_region = north\naws_secret_access_key = hunter22\n",
+                "hunter22",
+            ),
+            ("postgres://north:p%40ss@db/shop", "p@ss"),
+            ("https://host/?region=north&sig=abcd&x=1", "abcd"),
+            ("smtp://north@example.com:hunter22@mail", "hunter22"),
+            ("north:hunter22@tcp(db:3306)/shop", "hunter22"),
+            ("https://0123456789abcdef@example.com/north", "0123456789abcdef"),
+            ("mongodb://north:hunter22@db/?appName=@north@", "hunter22"),
+            ("DB_PASSWORD=ab&cdefgh\n", "ab&cdefgh"),
+            ("existingSecret: north\n- key: north\ntoken: abcd", "abcd"),
+            (r#"{"region":"north","tokens":["abcd","efgh"]}"#, "efgh"),
+            (
+                r#"{"credentials":{"user":"north","a":"a long plain phrase"}}"#,
+                "a long plain phrase",
+            ),
+            (
+                r#"{"stage":"north","billing":"live_0aB1cD2eF3gH"}"#,
+                "live_0aB1cD2eF3gH",
+            ),
+            (
+                "region: north\nslack_webhook_url: https://hooks/a\n",
+                "https://hooks/a",
+            ),
+            ("id=arn:aws:secretsmanager:r:1:secret:north;token=abcd", "abcd"),
+            ("Server=north;Pwd=hunter22;", "hunter22"),
+            ("host=north password='a b c'", "a b c"),
+        ] {
+            let forms = secret_forms(secret);
+            assert!(forms.iter().any(|form| form == credential), "{secret}: {forms:?}");
+            assert!(forms.iter().all(|form| form != "north"), "{secret}: {forms:?}");
+        }
+    }
+
+    #[test]
+    fn a_setting_that_looks_generated_is_no_credential_field() {
+        assert_eq!(credential_fields(r#"{"size":"Standard_D16s_v5"}"#), [""; 0]);
+    }
+
+    #[test]
+    fn a_plain_secret_has_only_encoded_forms() {
+        assert_eq!(secret_forms("hunter2"), ["aHVudGVyMg"]);
+        assert!(secret_forms("p@ss\n").contains(&"p%40ss".to_owned()));
+        for user in ["a", "ab", "abc"] {
+            let header = BASE64_STANDARD_NO_PAD.encode(format!("{user}:hunter22!"));
+            assert!(secret_forms("hunter22").iter().any(|form| header.contains(form)));
+        }
+        assert_eq!(
+            secret_forms(r"a\b&"),
+            ["YVxiJg", "a%5Cb%26", r"a\\b&", r"a\\b\u0026"]
+        );
+    }
+}
