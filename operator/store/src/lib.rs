@@ -11,14 +11,19 @@
 //!
 //! Invariants:
 //! - Saving the state is atomic.
-//! - A lock is taken over only after its holder is gone. Fencing tokens reject late writes by that holder.
+//! - A lock is taken over only after its holder is gone. Fencing numbers reject late writes by that holder.
 //! - A journal is replayed only over the state that it was written for.
 //! - Errors and logs name objects and causes, never stored values.
+//!
+//! [`mod@file`] and [`kube`] are independent. Both import `recovery` (journal replay), and `lock_info` below it.
 
+mod compat;
 pub mod file;
 pub mod kube;
 mod lock_info;
 mod recovery;
 
+#[doc(hidden)]
+pub use compat::*;
 pub use lock_info::LockInfo;
-pub use recovery::{ArchivedState, CompletedOperation, Pulled, Recovered, StateOwner};
+pub use recovery::{ArchivedState, CompletedOperation, PulledState, Recovered, StateOwner};

@@ -1,40 +1,40 @@
-//! Who holds a lock, as Terraform tells it, so that its users and ours can read each other's locks.
+//! Describes a lock holder in Terraform's format, so that each tool can display the other's locks.
 //!
-//! Source: Terraform `internal/states/statemgr/locker.go`.
+//! Behavior reference: Terraform `internal/states/statemgr/locker.go`.
 
 use std::fmt;
 
 use serde::{Deserialize, Serialize};
 
-/// The version that Ashlar presents itself as.
+/// The Terraform version that the store writes to locks and recovered states.
 pub(crate) const TERRAFORM_VERSION: &str = "1.15.5";
 
 /// The `Info` of a CLI command's lock that expires. A stored format. Terraform displays it, and replaces it with its next lock.
 const EXPIRING: &str = "expires unless renewed";
 
-/// Written beside a lock while it is held.
+/// The description that is stored with a held lock.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "PascalCase", default)]
 pub struct LockInfo {
-    /// Identifies this holding of the lock.
+    /// A unique ID for this acquisition of the lock.
     #[serde(rename = "ID")]
     pub id: String,
-    /// What is being done: `OperationTypeApply`.
+    /// The holder's operation, such as `OperationTypeApply`.
     pub operation: String,
-    /// Anything more to say.
+    /// Optional additional text.
     pub info: String,
-    /// `user@host`.
+    /// The holder, as `user@host`.
     pub who: String,
     /// The version of Terraform.
     pub version: String,
-    /// Since when, RFC 3339.
+    /// When the lock was acquired, in RFC 3339 format.
     pub created: String,
-    /// The state file, if it is one.
+    /// The name of the state file. Empty for a state in a cluster.
     pub path: String,
 }
 
 impl LockInfo {
-    /// A new lock, taken now.
+    /// Describes a new lock, with a random ID and the current time.
     pub fn new(operation: &str, who: &str, info: &str) -> Self {
         Self {
             id: uuid::Uuid::new_v4().to_string(),
@@ -47,7 +47,7 @@ impl LockInfo {
         }
     }
 
-    /// A new lock for a command line on this host.
+    /// Describes a new lock of the current user on this host.
     pub fn here(operation: &str) -> Self {
         Self::new(operation, &who(), "")
     }
@@ -75,7 +75,7 @@ impl LockInfo {
     }
 }
 
-/// `user@host`, as far as it can be told.
+/// Returns `user@host`. The user is empty if the environment does not name one.
 fn who() -> String {
     let user = std::env::var("USER")
         .or_else(|_| std::env::var("LOGNAME"))
@@ -103,7 +103,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_lock_reads_as_terraform_writes_it() {
+    fn terraforms_lock_info_round_trips() {
         let text = r#"{"ID":"i","Operation":"OperationTypeApply","Info":"","Who":"root@host","Version":"1.15.5","Created":"2026-11-29T20:33:13.667010925Z","Path":""}"#;
         let lock = LockInfo::from_json(text).unwrap();
         assert_eq!(lock.to_json(), text);

@@ -1,4 +1,4 @@
-//! What a run starts from: the saved state, and what the journal of a run that broke off adds to it.
+//! Combines a saved state with the journal of an interrupted run.
 
 use ashlar_diag::{Diag, Diags};
 use ashlar_port::{Intent, Record, Subject};
@@ -8,12 +8,12 @@ use sha2::{Digest, Sha256};
 
 use crate::lock_info::TERRAFORM_VERSION;
 
-/// A workspace, as the state that it applied to names it.
+/// The Workspace that owns a state. A stored format.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct StateOwner {
-    /// The object's name.
+    /// The Workspace's name.
     pub name: String,
-    /// Its uid: one of the same name that was made anew is another.
+    /// The Workspace's UID, which distinguishes it from a recreated one with the same name.
     pub uid: String,
 }
 
@@ -40,19 +40,19 @@ pub struct CompletedOperation {
     pub uid: String,
 }
 
-/// The state as far as anyone can know it.
+/// A state after its journal has been replayed, with its stored metadata.
 #[derive(Clone, Debug, Default)]
 pub struct Recovered {
-    /// The saved state and all outcomes since. Its serial is that of the saved state.
+    /// The saved state plus all later outcomes. Replaying does not change the serial.
     pub state: State,
-    /// Does the journal add something that is not saved yet? Never so once a store was opened: that saves it.
+    /// Whether the journal added unsaved changes. Always false after opening a store, which saves them.
     pub changed: bool,
-    /// Changes that were begun and of which nobody knows whether they were made. Whoever finds out (by refresh, import
-    /// or asking) journals an outcome; until then each run gets them again.
+    /// Changes that started but have no recorded outcome. Each run receives them until a refresh, an import or a user
+    /// resolves them.
     pub uncertain: Vec<Intent>,
-    /// The digest of the last plan whose apply began: its approval is spent.
+    /// The digest of the last plan whose apply started. Its approval is consumed.
     pub begun: Option<String>,
-    /// The workspace that this apply was of. While that exists, the state is no one else's.
+    /// The owning Workspace. While it exists, no other Workspace may use the state.
     pub owner: Option<StateOwner>,
     /// The text that was stored with `KubeStore::set_record`.
     pub record: Option<String>,
@@ -64,45 +64,44 @@ pub struct Recovered {
     pub encryption_key: Option<String>,
     /// Whether some stored data does not use the active key. Opening the store rewrites it.
     pub needs_reencryption: bool,
-    /// What a person should know of how it was found.
+    /// Warnings about recovered and uncertain changes.
     pub warnings: Diags,
 }
 
-/// A state as whoever looks from outside gets it.
-pub struct Pulled {
-    /// What was found.
+/// A state that was read without a lock, for export.
+pub struct PulledState {
+    /// The decoded state and its metadata.
     pub recovered: Recovered,
-    /// The state file that says so; `None` if there is no state.
+    /// The state file, including recovered changes. `None` if there is no state.
     pub bytes: Option<Vec<u8>>,
 }
 
-impl Pulled {
-    /// Of what is stored and what the journal adds to it.
+impl PulledState {
     pub(crate) fn new(mut recovered: Recovered, stored: Option<Vec<u8>>) -> Result<Self, Diags> {
-        let bytes = recovered.unsaved()?.or(stored);
+        let bytes = recovered.take_unsaved()?.or(stored);
         Ok(Self { recovered, bytes })
     }
 }
 
-/// A saved state, as it says of itself.
-pub(crate) struct Saved {
-    /// Its digest.
+/// Records how much of the journal a saved state includes.
+pub(crate) struct Checkpoint {
+    /// The state's digest.
     pub(crate) state: String,
-    /// The number of the last journal record that it contains.
+    /// The number of the last journal record that the state includes.
     pub(crate) covered: u64,
 }
 
-/// The name of a stored state, by which the journal knows it.
+/// The digest by which a journal identifies a state file.
 pub(crate) fn digest(bytes: &[u8]) -> String {
     hex::encode(Sha256::digest(bytes))
 }
 
-/// Puts both together. `bytes` is the stored state; `noted` stands beside it, and whoever else wrote the state may have
-/// left it there.
+/// Replays the journal over the state file `bytes`, but only if the journal or the checkpoint names that file's digest.
+/// Otherwise, another tool has replaced the state.
 pub(crate) fn recover(
     bytes: Option<&[u8]>,
     journal: &Journal,
-    noted: Option<&Saved>,
+    checkpoint: Option<&Checkpoint>,
 ) -> Result<Recovered, Diags> {
     let saved = match bytes {
         Some(bytes) if !bytes.is_empty() => ashlar_state::read(bytes)?,
@@ -116,21 +115,21 @@ pub(crate) fn recover(
     }
     let digest = digest(bytes.unwrap_or_default());
     let covered = journal.covered_by(&digest).or_else(|| {
-        let noted = noted.filter(|noted| noted.state == digest)?;
-        Some(noted.covered)
+        let checkpoint = checkpoint.filter(|checkpoint| checkpoint.state == digest)?;
+        Some(checkpoint.covered)
     });
     match covered {
-        Some(covered) => replayed(saved, &journal.since(covered)),
+        Some(covered) => recover_by_replay(saved, &journal.since(covered)),
         None => {
-            let known = noted.map_or(0, |noted| noted.covered);
-            overtaken(saved, &journal.since(known.max(journal.covered())))
+            let known = checkpoint.map_or(0, |checkpoint| checkpoint.covered);
+            recover_replaced(saved, &journal.since(known.max(journal.covered())))
         }
     }
 }
 
-/// Someone else wrote the state after the run that broke off had. What that run did beyond what it saved cannot be put
-/// on top: it may be known, undone or made again.
-fn overtaken(saved: State, records: &[Record]) -> Result<Recovered, Diags> {
+/// Handles a state that another tool wrote after the interrupted run. That tool may have imported, reverted or repeated
+/// the unsaved changes, so they are reported as uncertain instead of replayed.
+fn recover_replaced(saved: State, records: &[Record]) -> Result<Recovered, Diags> {
     let uncertain = doubts(&saved, records)?;
     let mut warnings = Diags::new();
     if !uncertain.is_empty() {
@@ -140,7 +139,7 @@ fn overtaken(saved: State, records: &[Record]) -> Result<Recovered, Diags> {
                 "An earlier run stopped before saving the state, and another client has written the state \
                  since. These changes may be out of date and were not recovered: {}. A refresh updates the \
                  resources that are in the state. Check the other remote objects manually.",
-                list(&uncertain)
+                describe_changes(&uncertain)
             ),
         ));
     }
@@ -152,9 +151,8 @@ fn overtaken(saved: State, records: &[Record]) -> Result<Recovered, Diags> {
     })
 }
 
-/// Changes as a list for people.
-pub(crate) fn list(intents: &[Intent]) -> String {
-    let list: Vec<String> = intents
+pub(crate) fn describe_changes(intents: &[Intent]) -> String {
+    let changes: Vec<String> = intents
         .iter()
         .map(|Intent { subject, action }| match subject {
             Subject::Object(address, Some(key)) => format!("{address} (deposed {key}, {action})"),
@@ -162,10 +160,10 @@ pub(crate) fn list(intents: &[Intent]) -> String {
             Subject::Action(invoked) => invoked.to_string(),
         })
         .collect();
-    list.join(", ")
+    changes.join(", ")
 }
 
-fn replayed(saved: State, records: &[Record]) -> Result<Recovered, Diags> {
+fn recover_by_replay(saved: State, records: &[Record]) -> Result<Recovered, Diags> {
     let (state, uncertain) = replay(saved.clone(), records)?;
     let mut warnings = Diags::new();
     let changed = !ashlar_state::same_content(&saved, &state);
@@ -183,7 +181,7 @@ fn replayed(saved: State, records: &[Record]) -> Result<Recovered, Diags> {
                 "An earlier run stopped during these changes, so their outcome is unknown: {}. A refresh \
                  updates the resources that are in the state. Check other remote objects and the effects \
                  of actions manually. Interrupted actions are not retried automatically.",
-                list(&uncertain)
+                describe_changes(&uncertain)
             ),
         ));
     }
@@ -197,13 +195,14 @@ fn replayed(saved: State, records: &[Record]) -> Result<Recovered, Diags> {
 }
 
 impl Recovered {
-    /// What is to be stored at once, if the journal added something: until then only Ashlar knows of it.
-    pub(crate) fn unsaved(&mut self) -> Result<Option<Vec<u8>>, Diags> {
+    /// If the journal added changes, increments the serial and returns the state file. Terraform cannot see the changes
+    /// until it is saved.
+    pub(crate) fn take_unsaved(&mut self) -> Result<Option<Vec<u8>>, Diags> {
         if !std::mem::take(&mut self.changed) {
             return Ok(None);
         }
         if self.state.lineage.is_empty() {
-            // The run broke off before it saved for the first time, and took the lineage of its plan with it.
+            // The run was interrupted before its first save, so its plan's lineage was never stored.
             self.state.lineage = uuid::Uuid::new_v4().to_string();
         }
         self.state.serial += 1;

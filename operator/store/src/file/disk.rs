@@ -1,4 +1,4 @@
-//! Files that are whole or not there: written aside, flushed, renamed.
+//! Durable file operations. A write is atomic: it creates a temporary file, syncs it, and renames it.
 
 use std::{
     fs::{self, File, OpenOptions},
@@ -9,10 +9,10 @@ use std::{
 
 use ashlar_diag::{Diag, Diags};
 
-/// Only the owner may read what is written: it may hold secrets.
+/// Only the owner may read these files, because they can contain secrets.
 const MODE: u32 = 0o600;
 
-/// What could not be done with a file.
+/// A failed file operation.
 #[derive(Debug, thiserror::Error)]
 #[error("cannot {action} {}", path.display())]
 pub(super) struct DiskError {
@@ -30,13 +30,12 @@ impl DiskError {
         }
     }
 
-    /// As a diagnostic with this summary.
     pub(super) fn diags(&self, summary: &'static str) -> Diags {
         Diag::error(summary, format!("Ashlar {self}: {}.", self.source)).into()
     }
 }
 
-/// The content, or nothing if there is no such file.
+/// Returns `None` if the file does not exist.
 pub(super) fn read(path: &Path) -> Result<Option<Vec<u8>>, DiskError> {
     match fs::read(path) {
         Ok(bytes) => Ok(Some(bytes)),
@@ -45,19 +44,19 @@ pub(super) fn read(path: &Path) -> Result<Option<Vec<u8>>, DiskError> {
     }
 }
 
-/// Puts `bytes` at `path`, durably; a crash leaves the old file or the new one. `before` is called with the new file
-/// before it takes its place. Permissions of the file it replaces are kept.
+/// Replaces `path` durably and preserves its permissions. A crash leaves either the old file or the new one.
+/// `before_rename` receives the new file before other processes can see it at `path`.
 pub(super) fn write(
     path: &Path,
     bytes: &[u8],
-    before: impl FnOnce(&File) -> io::Result<()>,
+    before_rename: impl FnOnce(&File) -> io::Result<()>,
 ) -> Result<File, DiskError> {
-    let mut aside = path.as_os_str().to_owned();
-    aside.push(".new");
-    let aside = PathBuf::from(aside);
+    let mut temporary = path.as_os_str().to_owned();
+    temporary.push(".new");
+    let temporary = PathBuf::from(temporary);
     let attempt = || -> io::Result<File> {
-        // What a crash left behind may be someone else's link: never write through it.
-        match fs::remove_file(&aside) {
+        // An existing temporary file could be a link, so remove it instead of writing through it.
+        match fs::remove_file(&temporary) {
             Err(error) if error.kind() != io::ErrorKind::NotFound => return Err(error),
             _ => {}
         }
@@ -66,45 +65,45 @@ pub(super) fn write(
             .write(true)
             .create_new(true)
             .mode(MODE)
-            .open(&aside)?;
+            .open(&temporary)?;
         if let Ok(old) = fs::metadata(path) {
             file.set_permissions(fs::Permissions::from_mode(old.permissions().mode() & 0o777))?;
         }
         file.write_all(bytes)?;
         file.sync_all()?;
-        before(&file)?;
-        fs::rename(&aside, path)?;
+        before_rename(&file)?;
+        fs::rename(&temporary, path)?;
         Ok(file)
     };
     let file = attempt().map_err(|error| DiskError::new("write", path, error))?;
-    flush_folder(path)?;
+    sync_parent(path)?;
     Ok(file)
 }
 
-/// Makes a rename, a new file or a removal in the file's folder durable.
-pub(super) fn flush_folder(path: &Path) -> Result<(), DiskError> {
-    let folder = path
+/// Syncs the directory that contains `path`, which makes a creation, rename or removal durable.
+pub(super) fn sync_parent(path: &Path) -> Result<(), DiskError> {
+    let directory = path
         .parent()
-        .filter(|folder| !folder.as_os_str().is_empty())
+        .filter(|directory| !directory.as_os_str().is_empty())
         .unwrap_or(Path::new("."));
-    File::open(folder)
-        .and_then(|folder| folder.sync_all())
-        .map_err(|error| DiskError::new("flush", folder, error))
+    File::open(directory)
+        .and_then(|directory| directory.sync_all())
+        .map_err(|error| DiskError::new("flush", directory, error))
 }
 
-/// Removes a file, durably; it may be gone already.
+/// Removes a file durably, if it exists.
 pub(super) fn remove(path: &Path) -> Result<(), DiskError> {
     match fs::remove_file(path) {
-        Ok(()) => flush_folder(path),
+        Ok(()) => sync_parent(path),
         Err(error) if error.kind() == io::ErrorKind::NotFound => Ok(()),
         Err(error) => Err(DiskError::new("remove", path, error)),
     }
 }
 
-/// Opens a file to append to, making it if need be.
+/// Opens or creates a file for appending.
 pub(super) fn open_log(path: &Path) -> Result<File, DiskError> {
     let file = OpenOptions::new().append(true).create(true).mode(MODE).open(path);
     let file = file.map_err(|error| DiskError::new("open", path, error))?;
-    flush_folder(path)?;
+    sync_parent(path)?;
     Ok(file)
 }

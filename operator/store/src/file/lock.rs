@@ -1,8 +1,8 @@
-//! The lock on a folder: one writer at a time, Terraform included.
+//! The lock on a local state, which excludes both other Ashlar processes and Terraform.
 //!
-//! Ours is `flock` on a file of its own. Terraform locks the state file with `fcntl`; we take that too, so that neither
-//! starts while the other works. Such a lock ends when *any* handle of this process on that file is closed, so the state
-//! file is never opened a second time while it is held. The kernel frees both when the process ends.
+//! Ashlar holds an `flock` on a separate file, and also the `fcntl` lock that Terraform takes on the state file.
+//! Closing *any* descriptor of a file releases the process's `fcntl` lock, so the state file must not be opened again
+//! while it is locked. The kernel releases both locks when the process exits.
 
 use std::{
     fs::{self, File, OpenOptions, TryLockError},
@@ -18,23 +18,22 @@ use crate::LockInfo;
 
 pub(super) const SUMMARY: &str = "Error acquiring the state lock";
 
-/// Held until dropped.
+/// Ashlar's `flock`, which is held until this value is dropped.
 pub(super) struct Lock {
-    /// Kept open: closing it frees the lock.
-    _own: File,
+    /// Closing the file releases the lock.
+    _file: File,
     info_file: PathBuf,
-    told: bool,
+    wrote_info: bool,
 }
 
-/// How often and with which pause a lock that is held is asked for again. A process that this one has just started holds
-/// a copy of every handle until it becomes its program, and so, for a moment, locks that were given back.
-const TRIES: u32 = 20;
-const PAUSE: std::time::Duration = std::time::Duration::from_millis(50);
+/// A released lock can remain held briefly, because a forked child shares all descriptors until it calls `exec`.
+const MAX_ATTEMPTS: u32 = 20;
+const RETRY_DELAY: std::time::Duration = std::time::Duration::from_millis(50);
 
-fn patiently(file: &File) -> Result<(), TryLockError> {
-    for _ in 1..TRIES {
+fn lock_with_retries(file: &File) -> Result<(), TryLockError> {
+    for _ in 1..MAX_ATTEMPTS {
         match file.try_lock() {
-            Err(TryLockError::WouldBlock) => std::thread::sleep(PAUSE),
+            Err(TryLockError::WouldBlock) => std::thread::sleep(RETRY_DELAY),
             other => return other,
         }
     }
@@ -42,39 +41,40 @@ fn patiently(file: &File) -> Result<(), TryLockError> {
 }
 
 impl Lock {
-    /// Takes the lock. `own` is our lock file, `info_file` where the holder is told.
-    pub(super) fn take(own: &Path, info_file: PathBuf) -> Result<Self, Diags> {
+    /// Locks the file at `path`. `info_file` describes the current holder.
+    pub(super) fn acquire(path: &Path, info_file: PathBuf) -> Result<Self, Diags> {
         let file = OpenOptions::new()
             .write(true)
             .create(true)
             .truncate(false)
             .mode(0o600)
-            .open(own);
-        let file = file.map_err(|error| DiskError::new("open", own, error).diags(SUMMARY))?;
-        match patiently(&file) {
+            .open(path);
+        let file = file.map_err(|error| DiskError::new("open", path, error).diags(SUMMARY))?;
+        match lock_with_retries(&file) {
             Ok(()) => Ok(Self {
-                _own: file,
+                _file: file,
                 info_file,
-                told: false,
+                wrote_info: false,
             }),
-            Err(TryLockError::WouldBlock) => Err(held(&info_file)),
-            Err(TryLockError::Error(error)) => Err(DiskError::new("lock", own, error).diags(SUMMARY)),
+            Err(TryLockError::WouldBlock) => Err(locked_error(&info_file)),
+            Err(TryLockError::Error(error)) => Err(DiskError::new("lock", path, error).diags(SUMMARY)),
         }
     }
 
-    /// Tells who holds it, once Terraform's lock is ours too: until then the file may be Terraform's.
-    pub(super) fn tell(&mut self, info: &LockInfo) -> Result<(), Diags> {
+    /// Records the holder. Call this only after [`lock_state`], because until then the info file may belong to
+    /// Terraform.
+    pub(super) fn write_info(&mut self, info: &LockInfo) -> Result<(), Diags> {
         let written = disk::write(&self.info_file, info.to_json().as_bytes(), |_| Ok(()));
         written.map_err(|error| error.diags(SUMMARY))?;
-        self.told = true;
+        self.wrote_info = true;
         Ok(())
     }
 }
 
 impl Drop for Lock {
     fn drop(&mut self) {
-        // Only information: whoever locks next writes it anew.
-        if self.told
+        // A leftover info file is harmless: the next holder overwrites it.
+        if self.wrote_info
             && let Err(error) = fs::remove_file(&self.info_file)
         {
             tracing::debug!(%error, "failed to remove the lock info file");
@@ -87,8 +87,8 @@ pub(super) fn lock_state(file: &File) -> std::io::Result<()> {
     Ok(fcntl_lock(file, FlockOperation::NonBlockingLockExclusive)?)
 }
 
-/// The error that tells who holds the lock.
-pub(super) fn held(info_file: &Path) -> Diags {
+/// The error for a locked state, which names the holder.
+pub(super) fn locked_error(info_file: &Path) -> Diags {
     let holder = fs::read_to_string(info_file)
         .ok()
         .and_then(|text| LockInfo::from_json(&text));

@@ -1,7 +1,10 @@
-use ashlar_port::{Intent, Outcome, Subject};
-use ashlar_state::{Object, Status, outcome_object};
+use std::{fs, path::Path};
 
-use super::*;
+use ashlar_port::{Intent, Outcome, Subject};
+use ashlar_state::{Journal, Object, Status, outcome_object};
+
+use super::{paths::STATE, *};
+use crate::recovery::digest;
 
 const APPLY: &str = "OperationTypeApply";
 
@@ -43,161 +46,171 @@ fn outcome(address: &str) -> Record {
     })
 }
 
-/// Serial, objects and uncertain intents, as text.
-fn tell(found: &Recovered) -> String {
-    let objects: Vec<String> = found
+/// The serial, the objects, and the uncertain changes marked with `?`.
+fn summarize(recovered: &Recovered) -> String {
+    let objects: Vec<String> = recovered
         .state
         .objects()
         .map(|(address, ..)| address.to_string())
         .collect();
-    let uncertain: Vec<String> = found
+    let uncertain: Vec<String> = recovered
         .uncertain
         .iter()
         .map(|intent| format!("{}?", intent.subject))
         .collect();
     format!(
         "{} {}",
-        found.state.serial,
+        recovered.state.serial,
         [objects, uncertain].concat().join(" ")
     )
 }
 
-/// What a run finds, and whoever looks after it.
-async fn check(folder: &Path, want: &str) {
-    let (store, found) = FileStore::open(folder, APPLY).await.unwrap();
-    assert_eq!(tell(&found), want);
+/// Checks the result of opening the store, and of reading it afterwards without a lock.
+async fn check(directory: &Path, expected: &str) {
+    let (store, recovered) = FileStore::open(directory, APPLY).await.unwrap();
+    assert_eq!(summarize(&recovered), expected);
     drop(store);
-    assert_eq!(tell(&FileStore::peek(folder).await.unwrap()), want);
+    assert_eq!(summarize(&FileStore::peek(directory).await.unwrap()), expected);
 }
 
 #[tokio::test]
-async fn a_run_that_breaks_off_loses_nothing() {
-    let folder = tempfile::tempdir().unwrap();
-    let (store, found) = FileStore::open(folder.path(), APPLY).await.unwrap();
-    assert_eq!(tell(&found), "0 ");
+async fn an_interrupted_run_is_recovered() {
+    let directory = tempfile::tempdir().unwrap();
+    let (store, recovered) = FileStore::open(directory.path(), APPLY).await.unwrap();
+    assert_eq!(summarize(&recovered), "0 ");
     store.save(state(1), 0).await.unwrap();
     store.journal(vec![intent("t.a"), intent("t.b")]).await.unwrap();
     store.journal(vec![outcome("t.a")]).await.unwrap();
     drop(store);
-    assert_eq!(tell(&FileStore::peek(folder.path()).await.unwrap()), "1 t.a t.b?");
-    // A second run finds it too, and saves it before anything else: Terraform sees it from then on.
-    let (store, found) = FileStore::open(folder.path(), APPLY).await.unwrap();
-    assert_eq!((tell(&found).as_str(), found.changed), ("2 t.a t.b?", false));
-    let stored = fs::read(folder.path().join(STATE)).unwrap();
-    assert_eq!(ashlar_state::read(&stored).unwrap(), found.state);
     assert_eq!(
-        fs::read(folder.path().join("terraform.tfstate.backup")).unwrap(),
+        summarize(&FileStore::peek(directory.path()).await.unwrap()),
+        "1 t.a t.b?"
+    );
+    // The next run saves the recovered state immediately, which makes it visible to Terraform.
+    let (store, recovered) = FileStore::open(directory.path(), APPLY).await.unwrap();
+    assert_eq!(
+        (summarize(&recovered).as_str(), recovered.changed),
+        ("2 t.a t.b?", false)
+    );
+    let stored = fs::read(directory.path().join(STATE)).unwrap();
+    assert_eq!(ashlar_state::read(&stored).unwrap(), recovered.state);
+    assert_eq!(
+        fs::read(directory.path().join("terraform.tfstate.backup")).unwrap(),
         state(1)
     );
-    // What is still open stays.
+    // Uncertain changes survive a save.
     store.journal(vec![intent("t.c")]).await.unwrap();
     store.save(state(3), 1).await.unwrap();
     drop(store);
-    check(folder.path(), "3 t.b? t.c?").await;
-    let (store, _) = FileStore::open(folder.path(), APPLY).await.unwrap();
+    check(directory.path(), "3 t.b? t.c?").await;
+    let (store, _) = FileStore::open(directory.path(), APPLY).await.unwrap();
     store.journal(vec![outcome("t.b"), outcome("t.c")]).await.unwrap();
     store.save(state(4), 2).await.unwrap();
     drop(store);
-    check(folder.path(), "4 ").await;
-    assert!(!folder.path().join(".ashlar/journal.jsonl").exists());
+    check(directory.path(), "4 ").await;
+    assert!(!directory.path().join(".ashlar/journal.jsonl").exists());
 }
 
 #[tokio::test]
-async fn a_state_that_someone_else_wrote_is_not_overwritten_by_an_old_journal() {
-    let folder = tempfile::tempdir().unwrap();
-    let path = folder.path().join(STATE);
-    let (store, _) = FileStore::open(folder.path(), APPLY).await.unwrap();
+async fn a_journal_is_not_replayed_over_a_replaced_state() {
+    let directory = tempfile::tempdir().unwrap();
+    let path = directory.path().join(STATE);
+    let (store, _) = FileStore::open(directory.path(), APPLY).await.unwrap();
     store.save(state(1), 0).await.unwrap();
     store
         .journal(vec![intent("t.a"), outcome("t.a"), intent("t.b")])
         .await
         .unwrap();
     drop(store);
-    // Terraform was at it, and wrote a state of its own.
+    // Terraform replaces the state.
     fs::write(&path, state(7)).unwrap();
     for _ in 0..2 {
-        let (store, found) = FileStore::open(folder.path(), APPLY).await.unwrap();
-        assert_eq!(tell(&found), "7 t.a? t.b?");
+        let (store, recovered) = FileStore::open(directory.path(), APPLY).await.unwrap();
+        assert_eq!(summarize(&recovered), "7 t.a? t.b?");
         drop(store);
     }
     assert_eq!(fs::read(&path).unwrap(), state(7));
-    let found = FileStore::peek(folder.path()).await.unwrap();
-    assert!(!found.changed);
-    // A person finds out, and the journal goes on from the state that is there.
-    let (store, _) = FileStore::open(folder.path(), APPLY).await.unwrap();
+    let recovered = FileStore::peek(directory.path()).await.unwrap();
+    assert!(!recovered.changed);
+    // A user resolves one change. The journal now applies to Terraform's state.
+    let (store, _) = FileStore::open(directory.path(), APPLY).await.unwrap();
     store.journal(vec![outcome("t.a")]).await.unwrap();
     drop(store);
-    check(folder.path(), "8 t.a t.b?").await;
+    check(directory.path(), "8 t.a t.b?").await;
 }
 
 #[tokio::test]
-async fn the_warning_says_that_someone_else_wrote_the_state() {
-    let folder = tempfile::tempdir().unwrap();
-    let (store, _) = FileStore::open(folder.path(), APPLY).await.unwrap();
+async fn a_replaced_state_causes_a_warning() {
+    let directory = tempfile::tempdir().unwrap();
+    let (store, _) = FileStore::open(directory.path(), APPLY).await.unwrap();
     store.journal(vec![intent("t.a"), outcome("t.a")]).await.unwrap();
     drop(store);
-    fs::write(folder.path().join(STATE), state(7)).unwrap();
-    let told = FileStore::peek(folder.path()).await.unwrap().warnings.to_string();
+    fs::write(directory.path().join(STATE), state(7)).unwrap();
+    let message = FileStore::peek(directory.path())
+        .await
+        .unwrap()
+        .warnings
+        .to_string();
     assert!(
-        told.contains("after an interrupted run") && told.contains("t.a (create)"),
-        "{told}"
+        message.contains("after an interrupted run") && message.contains("t.a (create)"),
+        "{message}"
     );
 }
 
 #[tokio::test]
-async fn a_crash_between_state_and_journal_does_not_replay_what_is_saved() {
-    let folder = tempfile::tempdir().unwrap();
-    let journal = folder.path().join(".ashlar/journal.jsonl");
-    let (store, _) = FileStore::open(folder.path(), APPLY).await.unwrap();
+async fn saved_records_are_not_replayed_after_a_crash() {
+    let directory = tempfile::tempdir().unwrap();
+    let journal = directory.path().join(".ashlar/journal.jsonl");
+    let (store, _) = FileStore::open(directory.path(), APPLY).await.unwrap();
     store.journal(vec![intent("t.a"), outcome("t.a")]).await.unwrap();
     let before = fs::read(&journal).unwrap();
     let mut model = Journal::read(&before).unwrap().0;
     let mark = model.saving(&digest(&state(1)), 2).unwrap();
     store.save(state(1), 2).await.unwrap();
     drop(store);
-    check(folder.path(), "1 ").await;
+    check(directory.path(), "1 ").await;
     fs::write(&journal, [before.clone(), mark].concat()).unwrap();
-    check(folder.path(), "1 ").await;
-    fs::remove_file(folder.path().join(STATE)).unwrap();
+    check(directory.path(), "1 ").await;
+    fs::remove_file(directory.path().join(STATE)).unwrap();
     fs::write(&journal, before).unwrap();
-    check(folder.path(), "1 t.a").await;
+    check(directory.path(), "1 t.a").await;
 }
 
 #[tokio::test]
-async fn a_torn_line_is_cut_off_before_more_is_written() {
-    let folder = tempfile::tempdir().unwrap();
-    let journal = folder.path().join(".ashlar/journal.jsonl");
-    let (store, _) = FileStore::open(folder.path(), APPLY).await.unwrap();
+async fn an_incomplete_line_is_truncated_before_appending() {
+    let directory = tempfile::tempdir().unwrap();
+    let journal = directory.path().join(".ashlar/journal.jsonl");
+    let (store, _) = FileStore::open(directory.path(), APPLY).await.unwrap();
     store.journal(vec![intent("t.a"), intent("t.b")]).await.unwrap();
     drop(store);
     let bytes = fs::read(&journal).unwrap();
     fs::write(&journal, &bytes[..bytes.len() - 5]).unwrap();
-    check(folder.path(), "0 t.a?").await;
-    let (store, _) = FileStore::open(folder.path(), APPLY).await.unwrap();
+    check(directory.path(), "0 t.a?").await;
+    let (store, _) = FileStore::open(directory.path(), APPLY).await.unwrap();
     store.journal(vec![intent("t.c")]).await.unwrap();
     drop(store);
-    check(folder.path(), "0 t.a? t.c?").await;
-    // So is a torn first record, behind the line that names the state.
+    check(directory.path(), "0 t.a? t.c?").await;
+    // The same applies to a truncated header or first record.
     let bytes = fs::read(&journal).unwrap();
     let first = bytes.iter().position(|byte| *byte == b'\n').unwrap();
     for cut in [5, first, first + 1, first + 9] {
         fs::write(&journal, &bytes[..cut]).unwrap();
-        let (store, found) = FileStore::open(folder.path(), APPLY).await.unwrap();
-        assert_eq!(tell(&found), "0 ");
+        let (store, recovered) = FileStore::open(directory.path(), APPLY).await.unwrap();
+        assert_eq!(summarize(&recovered), "0 ");
         store.journal(vec![intent("t.d")]).await.unwrap();
         drop(store);
-        check(folder.path(), "0 t.d?").await;
+        check(directory.path(), "0 t.d?").await;
     }
 }
 
 #[tokio::test]
-async fn only_one_may_hold_a_folder() {
-    let folder = tempfile::tempdir().unwrap();
-    let (store, _) = FileStore::open(folder.path(), APPLY).await.unwrap();
+async fn the_lock_is_exclusive() {
+    let directory = tempfile::tempdir().unwrap();
+    let (store, _) = FileStore::open(directory.path(), APPLY).await.unwrap();
     store.save(state(1), 0).await.unwrap();
-    let told = fs::read_to_string(folder.path().join(".terraform.tfstate.lock.info")).unwrap();
-    assert_eq!(LockInfo::from_json(&told).unwrap().operation, APPLY);
-    let diags = FileStore::open(folder.path(), "OperationTypePlan")
+    let message = fs::read_to_string(directory.path().join(".terraform.tfstate.lock.info")).unwrap();
+    assert_eq!(LockInfo::from_json(&message).unwrap().operation, APPLY);
+    let diags = FileStore::open(directory.path(), "OperationTypePlan")
         .await
         .map(drop)
         .unwrap_err();
@@ -208,19 +221,19 @@ async fn only_one_may_hold_a_folder() {
         "{diags}"
     );
     drop(store);
-    assert!(!folder.path().join(".terraform.tfstate.lock.info").exists());
-    FileStore::open(folder.path(), APPLY).await.map(drop).unwrap();
+    assert!(!directory.path().join(".terraform.tfstate.lock.info").exists());
+    FileStore::open(directory.path(), APPLY).await.map(drop).unwrap();
 }
 
 #[tokio::test]
-async fn files_with_secrets_are_the_owners_alone() {
+async fn only_the_owner_can_read_the_state_and_journal() {
     use std::os::unix::fs::PermissionsExt;
-    let folder = tempfile::tempdir().unwrap();
-    let (store, _) = FileStore::open(folder.path(), APPLY).await.unwrap();
+    let directory = tempfile::tempdir().unwrap();
+    let (store, _) = FileStore::open(directory.path(), APPLY).await.unwrap();
     store.save(state(1), 0).await.unwrap();
     store.journal(vec![intent("t.a")]).await.unwrap();
     for file in ["terraform.tfstate", ".ashlar/journal.jsonl"] {
-        let mode = fs::metadata(folder.path().join(file))
+        let mode = fs::metadata(directory.path().join(file))
             .unwrap()
             .permissions()
             .mode();
@@ -229,22 +242,22 @@ async fn files_with_secrets_are_the_owners_alone() {
 }
 
 #[tokio::test]
-async fn a_damaged_state_is_an_error_and_stays() {
-    let folder = tempfile::tempdir().unwrap();
-    fs::write(folder.path().join(STATE), "{").unwrap();
-    assert!(FileStore::open(folder.path(), APPLY).await.is_err());
-    assert_eq!(fs::read(folder.path().join(STATE)).unwrap(), b"{");
+async fn a_corrupt_state_is_rejected_and_left_unchanged() {
+    let directory = tempfile::tempdir().unwrap();
+    fs::write(directory.path().join(STATE), "{").unwrap();
+    assert!(FileStore::open(directory.path(), APPLY).await.is_err());
+    assert_eq!(fs::read(directory.path().join(STATE)).unwrap(), b"{");
 }
 
 #[tokio::test]
-async fn each_change_by_hand_keeps_a_backup_of_its_own() {
-    let folder = tempfile::tempdir().unwrap();
+async fn each_manual_edit_has_its_own_backup() {
+    let directory = tempfile::tempdir().unwrap();
     for serial in 1..=4 {
-        let (store, _) = FileStore::open(folder.path(), APPLY).await.unwrap();
-        store.keep_backup().await.unwrap();
+        let (store, _) = FileStore::open(directory.path(), APPLY).await.unwrap();
+        store.use_timestamped_backup().await.unwrap();
         store.save(state(serial), 0).await.unwrap();
     }
-    let files = fs::read_dir(folder.path())
+    let files = fs::read_dir(directory.path())
         .unwrap()
         .map(|file| file.unwrap().path());
     assert_eq!(

@@ -1,4 +1,4 @@
-//! Moves a retained state to the place where a Workspace reads it.
+//! Moves a retained state to the Secret that a Workspace uses.
 //!
 //! 1. The source is marked with its target. From then on, no other target can adopt it.
 //! 2. The uncertain changes are journaled at the target.
@@ -10,25 +10,26 @@
 
 use std::time::{Duration, Instant};
 
-use ::kube::{Api, Client, ResourceExt, api::ListParams};
+use ::kube::{Client, api::ListParams};
 use ashlar_addr::Mode;
 use ashlar_diag::{Diag, Diags};
 use ashlar_port::{Record, RunStore, StopFlag};
 use k8s_openapi::api::core::v1::Secret;
 
 use super::{
-    call::{Fault, persist},
     entry::StateEntry,
-    guarded::{Claimant, Guarded, annotate, annotation},
+    guarded::{Claimant, GuardedSecret, annotate, annotation},
     history::History,
     journal,
-    lease::{Asked, Lock, acquire_by_hand},
-    names::{BEGUN, OPERATIONS, OWNER, RECORD, Slot, short_hash},
-    run::{KubeStore, pull},
-    state::{self, remove},
+    lease::{Lock, LockAttempt, acquire_for_cli},
+    names::{OPERATIONS, OWNER, RECORD, STARTED_PLAN, Slot, short_hash},
+    read::pull,
+    request::{OrDiags, StoreResult, list_names, remove},
+    run::KubeStore,
+    state,
     stored_keys::{key_reference, state_metadata},
 };
-use crate::{LockInfo, Pulled, Recovered, StateOwner, recovery::digest};
+use crate::{LockInfo, PulledState, Recovered, StateOwner, recovery::digest};
 
 const SUMMARY: &str = "Failed to adopt the state";
 /// On the source: the namespace and name of the target.
@@ -108,16 +109,16 @@ impl Adoption<'_> {
         let start = Instant::now();
         loop {
             let info = LockInfo::here("OperationTypeAdopt").expiring();
-            match acquire_by_hand(self.client, slot, info, self.stop.clone()).await? {
-                Asked::Held(lock) => return Ok(lock),
-                Asked::Busy(holder) if self.stop.is_set() || start.elapsed() >= self.lock_timeout => {
+            match acquire_for_cli(self.client, slot, info, self.stop.clone()).await? {
+                LockAttempt::Held(lock) => return Ok(lock),
+                LockAttempt::Busy(holder) if self.stop.is_set() || start.elapsed() >= self.lock_timeout => {
                     return Err(rejected(format!(
                         "Failed to lock Secret {}. {}",
                         path(slot),
                         holder.describe_state(slot)
                     )));
                 }
-                Asked::Busy(_) => tokio::time::sleep(LOCK_INTERVAL).await,
+                LockAttempt::Busy(_) => tokio::time::sleep(LOCK_INTERVAL).await,
             }
         }
     }
@@ -129,9 +130,9 @@ impl Adoption<'_> {
             fence: source_lock.shared().fence(),
             is_new: true,
         };
-        let claim = |template| Guarded::claim(client, slot.namespace(), template, claimant);
-        let journal = claim(journal::template(slot)).await.map_err(failed)?;
-        let mut secret = claim(state::template(slot)).await.map_err(failed)?;
+        let claim = |template| GuardedSecret::claim(client, slot.namespace(), template, claimant);
+        let journal = claim(journal::template(slot)).await.or_diags(SUMMARY)?;
+        let mut secret = claim(state::template(slot)).await.or_diags(SUMMARY)?;
         if StateEntry::from_metadata(&secret.secret().metadata).as_ref() != Some(self.source) {
             return Err(rejected(format!(
                 "Secret {} was deleted or has changed. Run the command again.",
@@ -154,16 +155,14 @@ impl Adoption<'_> {
             let released = target_lock.release().await;
             copied.and(released)?;
         }
-        source_lock.shared().check().map_err(failed)?;
+        source_lock.shared().check().or_diags(SUMMARY)?;
         delete_source(client, self.source, journal, secret)
             .await
-            .map_err(|error| {
-                error.diags("The state was adopted, but its source was not deleted; run the command again")
-            })
+            .or_diags("The state was adopted, but its source was not deleted; run the command again")
     }
 
     /// If the key Secret that the source names is gone, the Workspace's own may have the key.
-    async fn read_source(&self) -> Result<Pulled, Diags> {
+    async fn read_source(&self) -> Result<PulledState, Diags> {
         let (slot, keyring) = (&self.source.slot, self.target.keyring());
         match pull(self.client, slot).await {
             Err(error) if self.source.is_encrypted => {
@@ -176,13 +175,13 @@ impl Adoption<'_> {
 
     async fn copy(
         &self,
-        pulled: Pulled,
-        source: &mut Guarded,
+        pulled: PulledState,
+        source: &mut GuardedSecret,
         source_lock: &Lock,
         target_lock: &Lock,
     ) -> Result<(), Diags> {
         let (store, existing) = KubeStore::open(self.client, target_lock, None).await?;
-        let Pulled { recovered, bytes } = pulled;
+        let PulledState { recovered, bytes } = pulled;
         if !is_replaceable(&existing, &recovered) {
             return Err(rejected(format!(
                 "The state in Secret {} has resources or uncertain changes, and is never overwritten. Adopt the retained \
@@ -194,7 +193,7 @@ impl Adoption<'_> {
         source
             .update(|| shared.check(), |secret| annotate(secret, ADOPTED_BY, &target))
             .await
-            .map_err(failed)?;
+            .or_diags(SUMMARY)?;
 
         let missing = recovered
             .uncertain
@@ -204,25 +203,26 @@ impl Adoption<'_> {
         if !missing.is_empty() {
             store.journal(missing).await?;
         }
-        // The new name keeps other Workspaces out. The earlier UID makes this one claim the state as any recreated Workspace does.
+        // The new name excludes other Workspaces. With the old UID, this Workspace claims the state as a recreated one
+        // would.
         let owner = recovered.owner.as_ref().map(|owner| StateOwner {
             name: self.workspace.to_owned(),
             uid: owner.uid.clone(),
         });
         let record = (self.merge_records)(recovered.record.as_deref(), existing.record.as_deref());
-        let mut notes = vec![
+        let mut annotations = vec![
             (OWNER, owner.map(|owner| serde_json::json!(owner).to_string())),
             (RECORD, record),
             (RECEIPT, Some(receipt(&self.source.slot, source.secret()))),
         ];
-        for key in [BEGUN, OPERATIONS] {
-            notes.extend(annotation(source.secret(), key).map(|value| (key, Some(value.to_owned()))));
+        for key in [STARTED_PLAN, OPERATIONS] {
+            annotations.extend(annotation(source.secret(), key).map(|value| (key, Some(value.to_owned()))));
         }
         match bytes {
-            Some(bytes) => store.save_with(&bytes, 0, &notes).await?,
-            None => store.note(&notes).await?,
+            Some(bytes) => store.save_with(&bytes, 0, &annotations).await?,
+            None => store.set_annotations(&annotations).await?,
         }
-        store.leave(&recovered.uncertain).await
+        store.close_retained(&recovered.uncertain).await
     }
 }
 
@@ -236,7 +236,8 @@ fn is_replaceable(target: &Recovered, source: &Recovered) -> bool {
             .all(|intent| source.uncertain.contains(intent))
 }
 
-/// Changes if a Workspace uses the source, but not if its other Secrets are deleted.
+/// Identifies a version of the source. It changes if a Workspace uses the source, but not if its other Secrets are
+/// deleted.
 fn receipt(slot: &Slot, source: &Secret) -> String {
     let stored = source.data.as_ref().and_then(|data| data.get(state::KEY));
     let stored = digest(stored.map_or(&[][..], |value| &value.0[..]));
@@ -244,13 +245,13 @@ fn receipt(slot: &Slot, source: &Secret) -> String {
         source.metadata.uid.as_deref().unwrap_or_default(),
         stored.as_str(),
         annotation(source, OWNER).unwrap_or_default(),
-        annotation(source, BEGUN).unwrap_or_default(),
+        annotation(source, STARTED_PLAN).unwrap_or_default(),
     ]);
     format!("{} {version}", path(slot))
 }
 
 async fn stored_receipt(client: &Client, target: &Slot) -> Result<Option<String>, Diags> {
-    let metadata = state_metadata(client, target).await.map_err(failed)?;
+    let metadata = state_metadata(client, target).await.or_diags(SUMMARY)?;
     Ok(metadata.and_then(|metadata| metadata.annotations?.remove(RECEIPT)))
 }
 
@@ -258,22 +259,17 @@ async fn stored_receipt(client: &Client, target: &Slot) -> Result<Option<String>
 async fn delete_source(
     client: &Client,
     source: &StateEntry,
-    mut journal_secret: Guarded,
-    mut state_secret: Guarded,
-) -> Result<(), Fault> {
+    mut journal_secret: GuardedSecret,
+    mut state_secret: GuardedSecret,
+) -> StoreResult<()> {
     let slot = &source.slot;
-    let api: Api<Secret> = Api::namespaced(client.clone(), slot.namespace());
+    let api = slot.secrets(client);
     History::new(client, slot).archive(None, 0, &state_secret).await?;
     state::chunks(client, slot)
         .sweep_fenced(&[], &state_secret)
         .await?;
-    let (what, params) = (
-        format!("Secrets in {}", slot.namespace()),
-        ListParams::default().labels(&slot.selector()),
-    );
-    let labelled = persist("list", &what, || api.list_metadata(&params)).await?;
-    let names = labelled.iter().map(ResourceExt::name_any);
-    let mut names = Vec::from_iter(names.filter(|name| slot.part(name).is_some()));
+    let mut names = list_names(&api, &ListParams::default().labels(&slot.selector())).await?;
+    names.retain(|name| slot.part(name).is_some());
     // Any other key Secret belongs to a user.
     let keys = key_reference(&state_secret.secret().metadata).map(|reference| reference.secret);
     names.extend(keys.filter(|name| source.moved_from.is_some() && *name == slot.moved_keys()));
@@ -295,8 +291,4 @@ fn path(slot: &Slot) -> String {
 
 fn rejected(detail: String) -> Diags {
     Diag::error(SUMMARY, detail).into()
-}
-
-fn failed(error: Fault) -> Diags {
-    error.diags(SUMMARY)
 }

@@ -5,8 +5,8 @@
 use serde::{Deserialize, Serialize};
 
 use super::{
-    call::Fault,
-    chunks::{CHUNK, Chunks, Manifest, split},
+    chunks::{CHUNK_BYTES, Chunks, Manifest, split},
+    request::{StoreError, StoreResult},
 };
 
 #[derive(Serialize, Deserialize)]
@@ -20,28 +20,28 @@ pub(super) async fn store(
     chunks: &Chunks,
     bytes: Vec<u8>,
     note: String,
-) -> Result<(Vec<u8>, Option<Manifest>), Fault> {
-    if bytes.len() <= CHUNK {
+) -> StoreResult<(Vec<u8>, Option<Manifest>)> {
+    if bytes.len() <= CHUNK_BYTES {
         return Ok((bytes, None));
     }
     let manifest = chunks.put(&split(&bytes)).await?;
     let pointer = Pointer { note, manifest };
-    let json =
-        serde_json::to_vec(&pointer).map_err(|_| Fault::damaged("the manifest", "JSON encoding failed"))?;
+    let json = serde_json::to_vec(&pointer)
+        .map_err(|_| StoreError::unusable("the manifest", "JSON encoding failed"))?;
     Ok((json, Some(pointer.manifest)))
 }
 
 /// Returns the bytes that [`store`] received, and their chunks.
 pub(super) async fn load(
     chunks: &Chunks,
-    what: &str,
+    object: &str,
     value: &[u8],
-) -> Result<(Vec<u8>, Option<Manifest>), Fault> {
+) -> StoreResult<(Vec<u8>, Option<Manifest>)> {
     if !value.starts_with(b"{") {
         return Ok((value.to_vec(), None));
     }
     let pointer: Pointer = serde_json::from_slice(value)
-        .map_err(|_| Fault::damaged(what, "its chunk manifest has an unknown format"))?;
+        .map_err(|_| StoreError::unusable(object, "its chunk manifest has an unknown format"))?;
     Ok((
         chunks.get(&pointer.manifest).await?.concat(),
         Some(pointer.manifest),

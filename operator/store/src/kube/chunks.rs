@@ -1,32 +1,29 @@
-//! Bytes too large for one Secret, in several that never change.
+//! Splits data that is too large for one Secret across several immutable ones.
 //!
-//! Chunks are written under new names; only then does someone write the manifest, which makes them count. Nothing is
-//! overwritten, so a crash leaves the old bytes or the new ones, and at worst chunks that no manifest names: they are
-//! swept up later. Each chunk and the whole are checked by hash when they are read.
+//! Chunks are written under new names, and take effect when the caller stores their manifest. A crash therefore leaves
+//! either the old data or the new, and at worst unreferenced chunks that a later sweep deletes. Reads verify the
+//! checksum of each chunk and of the whole.
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use ::kube::{
-    Api, Client,
-    api::{DeleteParams, ListParams},
-};
-use k8s_openapi::{ByteString, api::core::v1::Secret, apimachinery::pkg::apis::meta::v1::OwnerReference};
+use ::kube::{Api, Client, ResourceExt, api::ListParams};
+use k8s_openapi::{api::core::v1::Secret, apimachinery::pkg::apis::meta::v1::OwnerReference};
 use serde::{Deserialize, Serialize};
 use sha2::{Digest, Sha256};
 
 use super::{
-    call::{Fault, as_ashlar, call, persist},
-    guarded::Guarded,
-    names::{GROUP, ours},
+    guarded::{GuardedSecret, into_entry},
+    names::{GROUP, hash_parts, new_secret},
+    request::{StoreError, StoreResult, remove, send, with_retries, write_params},
 };
 
-/// How much goes into one Secret: the limit is 1 MiB, less for what else it holds.
-pub(super) const CHUNK: usize = 900 * 1024;
-/// How many chunks there may be; more would not be a state or a plan.
+/// A Secret is limited to 1 MiB. This leaves space for its other contents.
+pub(super) const CHUNK_BYTES: usize = 900 * 1024;
+/// More than any valid state or plan needs.
 const MAX_CHUNKS: usize = 600;
 const KEY: &str = "chunk";
 
-/// Where the bytes are.
+/// The names and checksums of the chunks of one value. A stored format.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub(super) struct Manifest {
     sha256: String,
@@ -40,7 +37,6 @@ struct Chunk {
 }
 
 impl Manifest {
-    /// The Secrets it names.
     pub(super) fn names(&self) -> impl Iterator<Item = &str> {
         self.chunks.iter().map(|chunk| chunk.name.as_str())
     }
@@ -50,14 +46,14 @@ impl Manifest {
 pub(super) struct Chunks {
     api: Api<Secret>,
     namespace: String,
-    /// A label value, and the beginning of every name.
+    /// The label value and name prefix of the chunks.
     group: String,
     owner: Option<OwnerReference>,
     labels: BTreeMap<String, String>,
 }
 
 impl Chunks {
-    /// `group` begins the names, so it is unique in the namespace. With the owner the chunks go.
+    /// `group` must be unique in the namespace. If there is an `owner`, the chunks are garbage collected with it.
     pub(super) fn new(
         client: &Client,
         namespace: &str,
@@ -78,75 +74,73 @@ impl Chunks {
         Self { labels, ..self }
     }
 
-    /// Writes these pieces, none larger than [`CHUNK`] by more than a few bytes. They count once the manifest is kept.
-    pub(super) async fn put(&self, pieces: &[impl AsRef<[u8]>]) -> Result<Manifest, Fault> {
+    /// Writes each piece, of at most about [`CHUNK_BYTES`] bytes, to a new Secret. The caller must store the returned
+    /// manifest.
+    pub(super) async fn put(&self, pieces: &[impl AsRef<[u8]>]) -> StoreResult<Manifest> {
         if pieces.len() > MAX_CHUNKS {
-            return Err(Fault::damaged(
+            return Err(StoreError::unusable(
                 &self.group,
                 format!("the data exceeds the limit of {MAX_CHUNKS} Secrets"),
             ));
         }
-        // A name of its own for each attempt: what an earlier one left may be about to be collected.
+        // Each attempt uses new names, because a sweep may be about to delete the chunks of an earlier one.
         let attempt = hex::encode(rand::random::<[u8; 4]>());
         let mut manifest = Manifest {
-            sha256: digest_of(pieces),
+            sha256: hex::encode(hash_parts(pieces)),
             chunks: Vec::with_capacity(pieces.len()),
         };
-        for (at, piece) in pieces.iter().enumerate() {
+        for (index, piece) in pieces.iter().enumerate() {
             let piece = piece.as_ref();
             let chunk = Chunk {
-                name: format!("{}-{attempt}-{at}", self.group),
+                name: format!("{}-{attempt}-{index}", self.group),
                 sha256: hex::encode(Sha256::digest(piece)),
             };
             let result = self.create(&chunk, piece).await;
             manifest.chunks.push(chunk);
-            if let Err(fault) = result {
+            if let Err(error) = result {
                 self.remove(&manifest).await;
-                return Err(fault);
+                return Err(error);
             }
         }
         Ok(manifest)
     }
 
-    async fn create(&self, chunk: &Chunk, piece: &[u8]) -> Result<(), Fault> {
-        let mut metadata = ours(&chunk.name, self.owner.as_ref());
-        let labels = metadata.labels.get_or_insert_default();
-        labels.insert(GROUP.to_owned(), self.group.clone());
-        labels.extend(self.labels.clone());
-        let secret = Secret {
-            metadata,
-            data: Some(BTreeMap::from([(KEY.to_owned(), ByteString(piece.to_vec()))])),
-            immutable: Some(true),
-            ..Secret::default()
-        };
-        let what = format!("Secret {}/{}", self.namespace, chunk.name);
-        let params = as_ashlar();
-        match persist("create", &what, || self.api.create(&params, &secret)).await {
+    async fn create(&self, chunk: &Chunk, piece: &[u8]) -> StoreResult<()> {
+        let mut secret = new_secret(&chunk.name, self.owner.as_ref(), KEY, piece.to_vec());
+        secret.labels_mut().insert(GROUP.to_owned(), self.group.clone());
+        secret.labels_mut().extend(self.labels.clone());
+        secret.immutable = Some(true);
+        let object = format!("Secret {}/{}", self.namespace, chunk.name);
+        let params = write_params();
+        match with_retries("create", &object, || self.api.create(&params, &secret)).await {
             Ok(_) => Ok(()),
-            // An attempt whose answer was lost. It cannot be anyone else's, but look.
-            Err(fault) if fault.is_already_exists() => self.fetch(chunk).await.map(drop),
-            Err(fault) => Err(fault),
+            // The response to an earlier attempt was lost. Verify that the content is the same.
+            Err(error) if error.is_already_exists() => self.fetch(chunk).await.map(drop),
+            Err(error) => Err(error),
         }
     }
 
-    /// Reads what a manifest names, piece by piece, and checks it.
-    pub(super) async fn get(&self, manifest: &Manifest) -> Result<Vec<Vec<u8>>, Fault> {
+    /// Reads and verifies the chunks of a manifest.
+    pub(super) async fn get(&self, manifest: &Manifest) -> StoreResult<Vec<Vec<u8>>> {
         if manifest.chunks.len() > MAX_CHUNKS {
-            return Err(Fault::damaged(&self.group, "its manifest lists too many chunks"));
+            return Err(StoreError::unusable(
+                &self.group,
+                "its manifest lists too many chunks",
+            ));
         }
         let mut pieces = Vec::with_capacity(manifest.chunks.len());
         for chunk in &manifest.chunks {
-            // Whoever can write a manifest must not make us read other Secrets.
+            // A forged manifest must not give access to other Secrets.
             if !chunk.name.starts_with(&self.group) {
-                return Err(Fault::damaged(
+                return Err(StoreError::unusable(
                     &self.group,
                     "its manifest lists a Secret that is not one of its chunks",
                 ));
             }
             pieces.push(self.fetch(chunk).await?);
         }
-        if digest_of(&pieces) != manifest.sha256 {
-            return Err(Fault::damaged(
+        if hex::encode(hash_parts(&pieces)) != manifest.sha256 {
+            return Err(StoreError::unusable(
                 &self.group,
                 "its chunks do not match the recorded checksum",
             ));
@@ -154,17 +148,13 @@ impl Chunks {
         Ok(pieces)
     }
 
-    async fn fetch(&self, chunk: &Chunk) -> Result<Vec<u8>, Fault> {
-        let what = format!("Secret {}/{}", self.namespace, chunk.name);
-        let secret = persist("read", &what, || self.api.get(&chunk.name)).await?;
-        let piece = secret
-            .data
-            .and_then(|mut data| data.remove(KEY))
-            .unwrap_or_default()
-            .0;
+    async fn fetch(&self, chunk: &Chunk) -> StoreResult<Vec<u8>> {
+        let object = format!("Secret {}/{}", self.namespace, chunk.name);
+        let secret = with_retries("read", &object, || self.api.get(&chunk.name)).await?;
+        let piece = into_entry(secret, KEY);
         if hex::encode(Sha256::digest(&piece)) != chunk.sha256 {
-            return Err(Fault::damaged(
-                what,
+            return Err(StoreError::unusable(
+                object,
                 "its data does not match the recorded checksum",
             ));
         }
@@ -173,9 +163,9 @@ impl Chunks {
 
     /// Removes chunks that no manifest in `keep` names. Only a writer of this group's manifests may do this. Without
     /// an owner, it also removes the owner references of the remaining chunks.
-    pub(super) async fn sweep(&self, keep: &[&Manifest]) -> Result<(), Fault> {
+    pub(super) async fn sweep(&self, keep: &[&Manifest]) -> StoreResult<()> {
         for name in self.obsolete(keep).await? {
-            self.delete(&name).await?;
+            remove(&self.api, &name).await?;
         }
         Ok(())
     }
@@ -183,33 +173,34 @@ impl Chunks {
     /// Like [`Self::sweep`], for a lock holder that may have been paused for longer than its lock lasts. `claimed` holds the manifests,
     /// or is the Secret of their state.
     ///
-    /// A later holder claims that Secret before it writes a chunk. If the claim is intact after the list, no listed chunk is its.
-    pub(super) async fn sweep_fenced(&self, keep: &[&Manifest], claimed: &Guarded) -> Result<(), Fault> {
+    /// A later holder claims that Secret before it writes a chunk. If the claim is intact after listing, none of the
+    /// listed chunks belongs to a later holder.
+    pub(super) async fn sweep_fenced(&self, keep: &[&Manifest], claimed: &GuardedSecret) -> StoreResult<()> {
         let obsolete = self.obsolete(keep).await?;
         if !obsolete.is_empty() {
             claimed.confirm_claim().await?;
         }
         for name in obsolete {
-            self.delete(&name).await?;
+            remove(&self.api, &name).await?;
         }
         Ok(())
     }
 
     /// Returns the chunks that `keep` does not name. Without an owner, it removes the owner references of the others.
-    async fn obsolete(&self, keep: &[&Manifest]) -> Result<Vec<String>, Fault> {
-        let kept: BTreeSet<&str> = keep.iter().flat_map(|manifest| manifest.names()).collect();
-        // From the server's cache: what is not seen yet is swept next time, and a real list would read every Secret.
+    async fn obsolete(&self, keep: &[&Manifest]) -> StoreResult<Vec<String>> {
+        let referenced: BTreeSet<&str> = keep.iter().flat_map(|manifest| manifest.names()).collect();
+        // Use the server's cache, because a consistent list reads every Secret. The next sweep finds any missed chunks.
         let params = ListParams::default()
             .labels(&format!("{GROUP}={}", self.group))
             .match_any();
-        let what = format!("Secrets in {}", self.namespace);
-        let found = persist("list", &what, || self.api.list_metadata(&params)).await?;
+        let object = format!("Secrets in {}", self.namespace);
+        let listed = with_retries("list", &object, || self.api.list_metadata(&params)).await?;
         let mut obsolete = Vec::new();
-        for object in found.items {
-            let name = object.metadata.name.unwrap_or_default();
-            if !kept.contains(name.as_str()) {
+        for secret in listed.items {
+            let name = secret.metadata.name.unwrap_or_default();
+            if !referenced.contains(name.as_str()) {
                 obsolete.push(name);
-            } else if self.owner.is_none() && object.metadata.owner_references.is_some() {
+            } else if self.owner.is_none() && secret.metadata.owner_references.is_some() {
                 disown(&self.api, &name).await?;
             }
         }
@@ -218,42 +209,23 @@ impl Chunks {
 
     pub(super) async fn remove(&self, manifest: &Manifest) {
         for name in manifest.names() {
-            if let Err(error) = self.delete(name).await {
+            if let Err(error) = remove(&self.api, name).await {
                 tracing::debug!(%error, name, "failed to delete a chunk; the next cleanup will retry");
             }
-        }
-    }
-
-    async fn delete(&self, name: &str) -> Result<(), Fault> {
-        let what = format!("Secret {}/{name}", self.namespace);
-        match call("delete", what, self.api.delete(name, &DeleteParams::default())).await {
-            Err(fault) if !fault.is_not_found() => Err(fault),
-            _ => Ok(()),
         }
     }
 }
 
 /// Removes the owner references of a Secret, which is allowed even if it is immutable.
-pub(super) async fn disown(api: &Api<Secret>, name: &str) -> Result<(), Fault> {
-    let what = format!("Secret {name}");
-    let mut secret = persist("read", &what, || api.get(name)).await?;
+pub(super) async fn disown(api: &Api<Secret>, name: &str) -> StoreResult<()> {
+    let object = format!("Secret {name}");
+    let mut secret = with_retries("read", &object, || api.get(name)).await?;
     if secret.metadata.owner_references.take().is_some() {
-        call("write", &what, api.replace(name, &as_ashlar(), &secret)).await?;
+        send("write", &object, api.replace(name, &write_params(), &secret)).await?;
     }
     Ok(())
 }
 
-/// Bytes as pieces of the size of a chunk.
 pub(super) fn split(bytes: &[u8]) -> Vec<&[u8]> {
-    bytes.chunks(CHUNK).collect()
-}
-
-/// Over lengths and pieces, so that moving bytes from one to the next is seen.
-fn digest_of(pieces: &[impl AsRef<[u8]>]) -> String {
-    let mut hash = Sha256::new();
-    for piece in pieces {
-        hash.update((piece.as_ref().len() as u64).to_be_bytes());
-        hash.update(piece);
-    }
-    hex::encode(hash.finalize())
+    bytes.chunks(CHUNK_BYTES).collect()
 }

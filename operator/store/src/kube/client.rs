@@ -141,14 +141,14 @@ mod tests {
             (Method::PUT, "Conflict", "secrets", 1, "Conflict"),
             (Method::DELETE, "Conflict", "Secret", 1, "Conflict"),
         ] {
-            let found = check(method.clone(), reason, kind, 2).await;
-            assert_eq!(found, (attempts, result.to_owned()), "{method} {reason} {kind}");
+            let actual = check(method.clone(), reason, kind, 2).await;
+            assert_eq!(actual, (attempts, result.to_owned()), "{method} {reason} {kind}");
         }
     }
 
     #[tokio::test(start_paused = true)]
     async fn a_persistent_conflict_is_returned() {
-        let found = check(Method::POST, "Conflict", "resourcequotas", usize::MAX).await;
-        assert_eq!(found, (RETRY_DELAYS_MS.len() + 1, "Conflict".to_owned()));
+        let actual = check(Method::POST, "Conflict", "resourcequotas", usize::MAX).await;
+        assert_eq!(actual, (RETRY_DELAYS_MS.len() + 1, "Conflict".to_owned()));
     }
 }

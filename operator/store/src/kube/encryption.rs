@@ -13,7 +13,7 @@ use hkdf::Hkdf;
 use serde::{Deserialize, Serialize};
 use sha2::Sha256;
 
-use super::call::Fault;
+use super::request::{StoreError, StoreResult};
 
 const HEADER: &[u8] = b"ashlar-encrypted-v1\n";
 const SALT: &[u8] = b"ashlar.dev/state-key/v1";
@@ -69,7 +69,7 @@ impl Key {
 impl Keyring {
     /// Derives keys from the entries of a Secret. Without `active`, data is decrypted and written unencrypted.
     ///
-    /// The error describes the Secret, and lacks a subject.
+    /// The error completes a sentence that starts with the Secret's name.
     pub fn new(secret: &str, data: &BTreeMap<String, Vec<u8>>, active: Option<&str>) -> Result<Self, String> {
         let keyring = Self::of_entries(secret, data);
         match active {
@@ -124,7 +124,7 @@ impl Keyring {
         })
     }
 
-    /// Whether [`Self::encrypt`] would use the same key, or the same absence of one, as this value does.
+    /// Whether `value` is encrypted with the active key, or is unencrypted while no key is active.
     pub(super) fn is_current(&self, value: &[u8]) -> bool {
         let used = value
             .strip_prefix(HEADER)
@@ -133,7 +133,7 @@ impl Keyring {
     }
 
     /// Returns `plaintext` unchanged if there is no active key.
-    pub(super) fn encrypt(&self, content: Content, plaintext: Vec<u8>) -> Result<Vec<u8>, Fault> {
+    pub(super) fn encrypt(&self, content: Content, plaintext: Vec<u8>) -> StoreResult<Vec<u8>> {
         let Some(key) = self.active() else {
             return Ok(plaintext);
         };
@@ -145,25 +145,25 @@ impl Keyring {
         let ciphertext = key
             .cipher()
             .encrypt(&nonce.into(), payload)
-            .map_err(|_| Fault::damaged("the state", "it is too large to encrypt"))?;
+            .map_err(|_| StoreError::unusable("the state", "it is too large to encrypt"))?;
         Ok([HEADER, &key.fingerprint, &nonce, &ciphertext].concat())
     }
 
-    /// Returns an unencrypted value unchanged. `what` names the object in an error.
+    /// Returns an unencrypted value unchanged. `object` names the object in an error.
     pub(super) fn decrypt<'a>(
         &self,
         content: Content,
-        what: &str,
+        object: &str,
         value: &'a [u8],
-    ) -> Result<Cow<'a, [u8]>, Fault> {
+    ) -> StoreResult<Cow<'a, [u8]>> {
         let Some(rest) = value.strip_prefix(HEADER) else {
             return Ok(value.into());
         };
-        let corrupt = || Fault::damaged(what, "its encrypted data is truncated or corrupt");
+        let corrupt = || StoreError::unusable(object, "its encrypted data is truncated or corrupt");
         let (fingerprint, rest) = rest.split_at_checked(FINGERPRINT_BYTES).ok_or_else(corrupt)?;
         let (nonce, ciphertext) = rest.split_at_checked(NONCE_BYTES).ok_or_else(corrupt)?;
         let key = self.keys.values().find(|key| key.fingerprint == fingerprint);
-        let key = key.ok_or_else(|| self.missing_key(what))?;
+        let key = key.ok_or_else(|| self.missing_key(object))?;
         let payload = Payload {
             msg: ciphertext,
             aad: &[content as u8],
@@ -172,15 +172,15 @@ impl Keyring {
         plaintext.map(Cow::Owned).map_err(|_| corrupt())
     }
 
-    fn missing_key(&self, what: &str) -> Fault {
-        let why = match &*self.secret {
+    fn missing_key(&self, object: &str) -> StoreError {
+        let reason = match &*self.secret {
             "" => "it is encrypted, but spec.state.encryption is not set. Set it to the Secret with the key"
                 .to_owned(),
             secret => format!(
                 "it is encrypted with a key that is not in Secret {secret:?}. Add the original key to that Secret, under any name"
             ),
         };
-        Fault::damaged(what, why)
+        StoreError::unusable(object, reason)
     }
 }
 

@@ -11,6 +11,7 @@ use ashlar_diag::Diags;
 use super::{
     listing::{self, annotation, label},
     names::{ENCRYPTION, MOVED_FROM, OWNER, RECORD, Slot, is_subdomain},
+    request::OrDiags,
 };
 use crate::StateOwner;
 
@@ -21,11 +22,11 @@ pub(super) const STATES: &str = "tfstate=true";
 #[derive(Clone, Debug, PartialEq)]
 #[non_exhaustive]
 pub struct StateEntry {
-    /// Where it is stored, without keys.
+    /// The state's location, without a keyring.
     pub slot: Slot,
     /// The last Workspace that owned it, which may no longer exist.
     pub owner: Option<StateOwner>,
-    /// The text that its owner stored with it.
+    /// The text that the owner stored with `KubeStore::set_record`.
     pub record: Option<String>,
     /// The namespace and name of the Secret that it was moved from.
     pub moved_from: Option<(String, String)>,
@@ -36,7 +37,7 @@ pub struct StateEntry {
 impl StateEntry {
     /// Returns `None` for a Secret whose name does not match its labels, such as a copy or a further part.
     pub fn from_metadata(secret: &ObjectMeta) -> Option<Self> {
-        let slot = labelled_slot(secret).filter(|slot| secret.name == Some(slot.secret()))?;
+        let slot = labeled_slot(secret).filter(|slot| secret.name == Some(slot.secret()))?;
         let moved_from = annotation(secret, MOVED_FROM)
             .and_then(|text| text.split_once('/'))
             .filter(|(namespace, name)| is_subdomain(namespace) && is_subdomain(name))
@@ -86,7 +87,7 @@ pub async fn related_suffixes(client: &Client, slot: &Slot, name: &str) -> Resul
     let selector = format!("{STATES},tfstateWorkspace={}", slot.workspace());
     let secrets = listing::list(client, slot.namespace(), &selector)
         .await
-        .map_err(|fault| fault.diags("Failed to list states"))?;
+        .or_diags("Failed to list states")?;
     let related = secrets.iter().filter_map(|secret| {
         let suffix = label(secret, "tfstateSecretSuffix")?;
         is_related_suffix(suffix, owner(secret).as_ref(), slot, name).then(|| suffix.to_owned())
@@ -103,7 +104,7 @@ fn owner(secret: &ObjectMeta) -> Option<StateOwner> {
 }
 
 /// The state that the labels of a Secret or Lease name, whatever the object's own name is.
-pub(super) fn labelled_slot(object: &ObjectMeta) -> Option<Slot> {
+pub(super) fn labeled_slot(object: &ObjectMeta) -> Option<Slot> {
     Slot::new(
         object.namespace.as_deref()?,
         label(object, "tfstateWorkspace")?,

@@ -1,9 +1,9 @@
-//! A Secret that only the holder of a lock writes.
+//! A Secret that only the current lock holder can write.
 //!
-//! Two guards: each write names the version it replaces, or that there is none, and the Secret tells the fencing number of
-//! its writer. A new holder claims the Secret before it reads it; from then on every write of an earlier holder meets
-//! another version, looks, finds the higher number and gives up. A write whose answer was lost is recognised by what the
-//! Secret holds, however long ago it was.
+//! Each write is conditional on the resource version, and records the writer's fencing number. A new holder *claims*
+//! the Secret by writing its own number before it uses the data. An earlier holder's next write then conflicts, and
+//! that holder stops when it reads the higher number. If a response is lost, the Secret's content shows whether the
+//! write succeeded.
 
 mod fencing;
 #[cfg(test)]
@@ -17,8 +17,8 @@ use k8s_openapi::api::core::v1::Secret;
 
 use self::fencing::Writer;
 use super::{
-    call::{Fault, RETRY_AFTER, as_ashlar, call, persist},
     names::FENCE,
+    request::{RETRY_DELAYS, StoreError, StoreResult, get_optional, put, send, with_retries},
 };
 
 /// The fencing number with which a Secret is claimed.
@@ -30,26 +30,24 @@ pub(super) struct Claimant {
 }
 
 /// A claimed Secret, as it was last seen.
-pub(super) struct Guarded {
+pub(super) struct GuardedSecret {
     api: Api<Secret>,
     name: String,
-    what: String,
+    object: String,
     writer: Writer,
 }
 
-/// The fencing number a Secret tells.
+/// The fencing number of the Secret's last writer, or 0 if it has none.
 pub(super) fn fence_of(secret: &Secret) -> u64 {
     annotation(secret, FENCE)
         .and_then(|text| text.parse().ok())
         .unwrap_or(0)
 }
 
-/// One annotation.
 pub(super) fn annotation<'a>(secret: &'a Secret, key: &str) -> Option<&'a str> {
     secret.metadata.annotations.as_ref()?.get(key).map(String::as_str)
 }
 
-/// Sets an annotation.
 pub(super) fn annotate(secret: &mut Secret, key: &str, value: impl ToString) {
     secret
         .metadata
@@ -58,75 +56,78 @@ pub(super) fn annotate(secret: &mut Secret, key: &str, value: impl ToString) {
         .insert(key.to_owned(), value.to_string());
 }
 
+/// The value of one entry in the Secret's data. Empty if it is missing.
+pub(super) fn into_entry(secret: Secret, key: &str) -> Vec<u8> {
+    let value = secret.data.and_then(|mut data| data.remove(key));
+    value.unwrap_or_default().0
+}
+
 /// Deletes a Secret, and fails if it no longer has this resource version.
 pub(super) async fn remove_version(
     api: &Api<Secret>,
     name: &str,
     resource_version: Option<String>,
-) -> Result<(), Fault> {
+) -> StoreResult<()> {
     let params = DeleteParams::default().preconditions(Preconditions {
         uid: None,
         resource_version,
     });
-    let what = format!("Secret {}/{name}", api.namespace().unwrap_or_default());
-    match persist("delete", &what, || api.delete(name, &params)).await {
-        Err(fault) if !fault.is_not_found() => Err(fault),
+    let object = format!("Secret {}/{name}", api.namespace().unwrap_or_default());
+    match with_retries("delete", &object, || api.delete(name, &params)).await {
+        Err(error) if !error.is_not_found() => Err(error),
         _ => Ok(()),
     }
 }
 
-impl Guarded {
-    /// Claims the Secret for the holder with this fencing number. If there is none, the first write makes it from
-    /// `template`.
+impl GuardedSecret {
+    /// Claims the Secret for a lock holder. If it does not exist, the first write creates it from `template`.
     pub(super) async fn claim(
         client: &Client,
         namespace: &str,
         template: Secret,
         claimant: Claimant,
-    ) -> Result<Self, Fault> {
+    ) -> StoreResult<Self> {
         let name = template.metadata.name.clone().unwrap_or_default();
         let mut claimed = Self {
             api: Api::namespaced(client.clone(), namespace),
-            what: format!("Secret {namespace}/{name}"),
+            object: format!("Secret {namespace}/{name}"),
             name,
             writer: Writer::new(claimant.fence, template),
         };
-        let (api, what) = (claimed.api.clone(), claimed.what.clone());
-        for (attempt, pause) in RETRY_AFTER.into_iter().enumerate() {
-            match persist("read", &what, || api.get_opt(&claimed.name)).await? {
-                Some(found) => {
-                    let wanted = fencing::claim(found, claimant, attempt)
-                        .map_err(|rejection| rejection.fault(&what))?;
-                    match claimed.put(&wanted).await {
+        let (api, object) = (claimed.api.clone(), claimed.object.clone());
+        for (attempt, delay) in RETRY_DELAYS.into_iter().enumerate() {
+            match get_optional(&api, &claimed.name).await? {
+                Some(current) => {
+                    let desired = fencing::claim(current, claimant, attempt)
+                        .map_err(|rejection| rejection.into_error(&object))?;
+                    match put(&api, "write", &claimed.name, &desired).await {
                         Ok(last) => {
                             claimed.writer.record_success(last);
                             return Ok(claimed);
                         }
-                        // Read again: the content may be another now.
-                        Err(fault) if fault.may_pass() => tokio::time::sleep(pause).await,
-                        Err(fault) => return Err(fault),
+                        // Read again, because the content may have changed.
+                        Err(error) if error.is_retryable() => tokio::time::sleep(delay).await,
+                        Err(error) => return Err(error),
                     }
                 }
                 None => return Ok(claimed),
             }
         }
-        Err(Fault::Silent {
+        Err(StoreError::Timeout {
             action: "claim",
-            what,
+            object,
         })
     }
 
-    /// The Secret as last seen, or as it would be made.
+    /// The Secret as last seen, or its template if it does not exist.
     pub(super) fn secret(&self) -> &Secret {
         &self.writer.last
     }
 
-    /// The fencing number of this writer.
     pub(super) fn fence(&self) -> u64 {
         self.writer.fence
     }
 
-    /// Is there such a Secret?
     pub(super) fn exists(&self) -> bool {
         self.writer.last.metadata.resource_version.is_some()
     }
@@ -137,46 +138,46 @@ impl Guarded {
     /// example by calling a provider, and the lock can be taken over while that response is delayed.
     pub(super) async fn update(
         &mut self,
-        still_held: impl Fn() -> Result<(), Fault>,
+        still_held: impl Fn() -> StoreResult<()>,
         change: impl Fn(&mut Secret),
-    ) -> Result<(), Fault> {
-        let mut pauses = RETRY_AFTER.iter();
+    ) -> StoreResult<()> {
+        let mut delays = RETRY_DELAYS.iter();
         loop {
             still_held()?;
-            let wanted = self.writer.prepare(&change);
-            let fault = match self.put(&wanted).await {
+            let desired = self.writer.prepare(&change);
+            let error = match put(&self.api, "write", &self.name, &desired).await {
                 Ok(written) => {
                     self.writer.record_success(written);
                     return still_held();
                 }
-                Err(fault) => fault,
+                Err(error) => error,
             };
-            if !fault.may_pass() {
-                return Err(fault);
+            if !error.is_retryable() {
+                return Err(error);
             }
-            self.writer.record_failure(&wanted);
-            let Some(pause) = pauses.next() else {
-                return Err(fault);
+            self.writer.record_failure(&desired);
+            let Some(delay) = delays.next() else {
+                return Err(error);
             };
-            if fault.is_passing() {
-                tokio::time::sleep(*pause).await;
+            if error.is_transient() {
+                tokio::time::sleep(*delay).await;
             }
-            match call("read", &self.what, self.api.get_opt(&self.name)).await {
-                Ok(found) => {
-                    let resolved = self.writer.resolve(found, &wanted);
-                    if resolved.map_err(|rejection| rejection.fault(&self.what))? {
+            match send("read", &self.object, self.api.get_opt(&self.name)).await {
+                Ok(current) => {
+                    let resolved = self.writer.resolve(current, &desired);
+                    if resolved.map_err(|rejection| rejection.into_error(&self.object))? {
                         return still_held();
                     }
                 }
-                // The next attempt still names the version it replaces.
-                Err(fault) if fault.is_passing() => {}
-                Err(fault) => return Err(fault),
+                // Retrying is safe, because the write is still conditional on the last known version.
+                Err(error) if error.is_transient() => {}
+                Err(error) => return Err(error),
             }
         }
     }
 
     /// Fails unless the Secret still has this writer's fencing number, or is still absent, so that no later holder has claimed it.
-    pub(super) async fn confirm_claim(&self) -> Result<(), Fault> {
+    pub(super) async fn confirm_claim(&self) -> StoreResult<()> {
         match self.read_claimed().await? {
             None if self.exists() => Err(self.fenced()),
             _ => Ok(()),
@@ -184,34 +185,24 @@ impl Guarded {
     }
 
     /// The current metadata, if the Secret exists. Fails if it lacks this writer's fencing number.
-    async fn read_claimed(&self) -> Result<Option<ObjectMeta>, Fault> {
-        let found = persist("read", &self.what, || self.api.get_metadata_opt(&self.name)).await?;
-        match found {
+    async fn read_claimed(&self) -> StoreResult<Option<ObjectMeta>> {
+        let current = with_retries("read", &self.object, || self.api.get_metadata_opt(&self.name)).await?;
+        match current {
             Some(secret) if secret.annotations().get(FENCE) != Some(&self.fence().to_string()) => {
                 Err(self.fenced())
             }
-            found => Ok(found.map(|secret| secret.metadata)),
+            current => Ok(current.map(|secret| secret.metadata)),
         }
     }
 
-    fn fenced(&self) -> Fault {
-        Fault::Fenced {
-            what: self.what.clone(),
-        }
-    }
-
-    /// Writes over the version last seen, or makes the Secret where none was.
-    async fn put(&self, wanted: &Secret) -> Result<Secret, Fault> {
-        let params = as_ashlar();
-        if wanted.metadata.resource_version.is_some() {
-            call("write", &self.what, self.api.replace(&self.name, &params, wanted)).await
-        } else {
-            call("create", &self.what, self.api.create(&params, wanted)).await
+    fn fenced(&self) -> StoreError {
+        StoreError::Fenced {
+            object: self.object.clone(),
         }
     }
 
     /// Deletes the Secret, unless a later holder has claimed it.
-    pub(super) async fn delete(&mut self) -> Result<(), Fault> {
+    pub(super) async fn delete(&mut self) -> StoreResult<()> {
         if self.exists()
             && let Some(current) = self.read_claimed().await?
         {
@@ -243,18 +234,20 @@ mod tests {
             takeover.store(true, Ordering::SeqCst);
             std::future::ready(Ok::<_, std::io::Error>(Response::new(request.into_body())))
         });
-        let mut guarded = Guarded {
+        let mut guarded = GuardedSecret {
             api: Api::namespaced(Client::new(server, "ns"), "ns"),
             name: "journal".to_owned(),
-            what: String::new(),
+            object: String::new(),
             writer: Writer::new(1, Secret::default()),
         };
         let still_held = || match is_lost.load(Ordering::SeqCst) {
-            true => Err(Fault::LockLost { what: String::new() }),
+            true => Err(StoreError::LockLost {
+                object: String::new(),
+            }),
             false => Ok(()),
         };
         let result = guarded.update(still_held, |_| {}).await;
-        assert!(matches!(result, Err(Fault::LockLost { .. })), "{result:?}");
+        assert!(matches!(result, Err(StoreError::LockLost { .. })), "{result:?}");
         assert_eq!(fence_of(guarded.secret()), 1, "the write was sent");
     }
 }

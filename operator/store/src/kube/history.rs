@@ -18,15 +18,16 @@ pub(super) use self::retry::Purpose;
 use self::retry::{Need, has_same_objects, need_after_failure};
 use super::{
     blob,
-    call::{Fault, persist},
     chunks::Chunks,
-    guarded::{Guarded, remove_version},
+    guarded::{GuardedSecret, into_entry, remove_version},
     names::{GROUP, Slot, short_hash},
-    state::{decode, remove},
+    request::{OrDiags, StoreResult, remove, with_retries},
+    state::decode,
 };
 
 use crate::ArchivedState;
 
+const READ_FAILED: &str = "Failed to read the state history";
 const KEY: &str = "state";
 const LABEL: &str = "ashlar.dev/history-of";
 const DESCRIPTION: &str = "ashlar.dev/archived-state";
@@ -69,13 +70,13 @@ impl History {
 
     /// The available versions, newest first.
     pub async fn list(&self) -> Result<Vec<ArchivedState>, Diags> {
-        let (entries, _) = self.entries().await.map_err(read_error)?;
+        let (entries, _) = self.entries().await.or_diags(READ_FAILED)?;
         Ok(entries.into_iter().map(|entry| entry.state).collect())
     }
 
     /// The state file of a version.
     pub async fn load(&self, state: &ArchivedState) -> Result<Vec<u8>, Diags> {
-        self.read(&self.name(state)).await.map_err(read_error)
+        self.read(&self.name(state)).await.or_diags(READ_FAILED)
     }
 
     /// Adds a version, if there is one that needs an entry, and retains the newest `limit`. Returns the versions that remain.
@@ -83,8 +84,8 @@ impl History {
         &self,
         added: Option<Version<'_>>,
         limit: usize,
-        claimed: &Guarded,
-    ) -> Result<Vec<ArchivedState>, Fault> {
+        claimed: &GuardedSecret,
+    ) -> StoreResult<Vec<ArchivedState>> {
         let mut entries = self.entries_without_orphans(claimed).await?;
         if let Some(version) = added
             && self.needs_entry(&version, entries.first()).await
@@ -133,7 +134,7 @@ impl History {
         match need_after_failure(newest.purpose.as_ref(), &version.purpose) {
             Need::Always => true,
             Need::Never => false,
-            // An entry that cannot be read is no substitute.
+            // An unreadable entry cannot serve as a backup, so a new one is needed.
             Need::IfObjectsDiffer => !self
                 .load(&newest.state)
                 .await
@@ -142,14 +143,15 @@ impl History {
         }
     }
 
-    /// Rewrites each version with the active key. One that is already unreadable is left unchanged.
+    /// Rewrites each readable version with the active key.
     ///
-    /// One that has this key is rewritten too, which rejects a delayed write of an earlier holder with another key.
-    pub(super) async fn reencrypt(&self, claimed: &Guarded) -> Result<(), Fault> {
+    /// This includes versions that already use that key, so that an earlier holder's delayed write with another key
+    /// conflicts.
+    pub(super) async fn reencrypt(&self, claimed: &GuardedSecret) -> StoreResult<()> {
         for entry in self.entries_without_orphans(claimed).await? {
             match self.read(&entry.name).await {
                 Ok(bytes) => self.write(&entry, &bytes, claimed).await?,
-                Err(error) if error.is_not_found() || matches!(error, Fault::Damaged { .. }) => {
+                Err(error) if error.is_unreadable() => {
                     tracing::warn!(%error, "skipping an earlier state that cannot be read");
                 }
                 Err(error) => return Err(error),
@@ -175,8 +177,13 @@ impl History {
     }
 
     fn chunks(&self, name: &str) -> Chunks {
-        Chunks::new(&self.client, self.slot.namespace(), self.slot.chunks(name), None)
-            .with_labels(self.labels())
+        Chunks::new(
+            &self.client,
+            self.slot.namespace(),
+            self.slot.chunk_group(name),
+            None,
+        )
+        .with_labels(self.labels())
     }
 
     /// The labels of the versions and of their chunks.
@@ -190,7 +197,7 @@ impl History {
         ])
     }
 
-    async fn entries_without_orphans(&self, claimed: &Guarded) -> Result<Vec<Entry>, Fault> {
+    async fn entries_without_orphans(&self, claimed: &GuardedSecret) -> StoreResult<Vec<Entry>> {
         let (entries, orphans) = self.entries().await?;
         // The chunks of a successor's unfinished write look like orphans.
         if !orphans.is_empty() {
@@ -203,10 +210,10 @@ impl History {
     }
 
     /// Also returns the chunks that an interrupted write has left without a version.
-    async fn entries(&self) -> Result<(Vec<Entry>, Vec<String>), Fault> {
+    async fn entries(&self) -> StoreResult<(Vec<Entry>, Vec<String>)> {
         let params = ListParams::default().labels(&format!("{LABEL}={}", self.group()));
-        let what = format!("Secrets in {}", self.slot.namespace());
-        let secrets = persist("list", &what, || self.api.list_metadata(&params)).await?;
+        let object = format!("Secrets in {}", self.slot.namespace());
+        let secrets = with_retries("list", &object, || self.api.list_metadata(&params)).await?;
         let entries = secrets.iter().filter_map(|secret| {
             let annotations = secret.annotations();
             let state = serde_json::from_str(annotations.get(DESCRIPTION)?).ok()?;
@@ -235,7 +242,7 @@ impl History {
             entries
                 .iter()
                 .filter(|entry| entry.is_chunked)
-                .map(|entry| self.slot.chunks(&entry.name)),
+                .map(|entry| self.slot.chunk_group(&entry.name)),
         );
         let orphans = secrets.iter().filter(|secret| {
             secret
@@ -247,19 +254,11 @@ impl History {
     }
 
     /// The state file in an entry.
-    async fn read(&self, name: &str) -> Result<Vec<u8>, Fault> {
-        let what = self.slot.tell("Secret", name);
-        let secret = persist("read", &what, || self.api.get(name)).await?;
-        let value = secret
-            .data
-            .and_then(|mut data| data.remove(KEY))
-            .unwrap_or_default();
-        let (stored, _) = blob::load(&self.chunks(name), &what, &value.0).await?;
-        decode(&self.slot, &what, &stored)
+    async fn read(&self, name: &str) -> StoreResult<Vec<u8>> {
+        let object = self.slot.describe("Secret", name);
+        let secret = with_retries("read", &object, || self.api.get(name)).await?;
+        let value = into_entry(secret, KEY);
+        let (stored, _) = blob::load(&self.chunks(name), &object, &value).await?;
+        decode(&self.slot, &object, &stored)
     }
-}
-
-#[expect(clippy::needless_pass_by_value, reason = "used with map_err")]
-fn read_error(error: Fault) -> Diags {
-    error.diags("Failed to read the state history")
 }

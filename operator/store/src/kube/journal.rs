@@ -1,8 +1,8 @@
-//! The journal in a Secret.
+//! Stores the journal in a Secret, which the first record creates. It has no owner reference.
 //!
-//! Each append replaces the Secret, so what it holds is kept small: beyond a limit it rolls into chunks, and what the
-//! saved state covers is left out the next time something is written. Lines stay readable to people. The first record
-//! creates it. Like the chunks of a state, it has no owner reference.
+//! Each append rewrites the Secret, so it must stay small. Above a size limit, its lines are *rolled* into chunks.
+//! Records that a saved state includes are dropped at the next write. Unless they are encrypted, the lines are plain
+//! text.
 
 use std::collections::BTreeMap;
 
@@ -13,46 +13,46 @@ use ashlar_state::Journal;
 use k8s_openapi::{ByteString, api::core::v1::Secret};
 
 use super::{
-    call::Fault,
     chunks::{Chunks, Manifest, split},
     encryption::Content,
-    guarded::{Claimant, Guarded},
-    lease::Shared,
-    names::{Slot, ours},
+    guarded::{Claimant, GuardedSecret},
+    lease::LockState,
+    names::{Slot, managed_metadata},
+    request::{OrDiags, StoreError, StoreResult},
 };
-use crate::recovery::Saved;
+use crate::recovery::Checkpoint;
 
 const LINES: &str = "journal";
 pub(super) const ROLLED: &str = "rolled";
-/// How much the Secret itself may hold.
-const ROLL: usize = 700 * 1024;
-/// How often it may roll before the state must be saved: what is rolled is read in whole at the next start.
+/// Above this size, the lines are rolled into chunks.
+const MAX_TAIL_BYTES: usize = 700 * 1024;
+/// The maximum number of rolled segments between saves. The next run has to read them all.
 const MAX_ROLLED: usize = 64;
 
+const READ_FAILED: &str = "Failed to read the journal";
 pub(super) const SUMMARY: &str = "Failed to write the journal";
 
-/// The journal as its one writer has it.
+/// The lock holder's handle to the journal.
 pub(super) struct JournalSecret {
     client: Client,
     slot: Slot,
-    secret: Guarded,
+    secret: GuardedSecret,
     journal: Journal,
     rolled: Vec<Manifest>,
-    /// The lines that are, or are to be, in the Secret itself.
+    /// The lines that have not been rolled into chunks.
     tail: Vec<u8>,
-    /// Does the Secret hold what may be left out?
-    behind: bool,
+    /// Whether the Secret has obsolete records or uses an obsolete key.
+    is_stale: bool,
 }
 
 impl JournalSecret {
     /// Claims the journal, if there is one, and reads it.
     pub(super) async fn claim(client: &Client, slot: &Slot, claimant: Claimant) -> Result<Self, Diags> {
-        let fault = |fault: Fault| fault.diags(SUMMARY);
-        let secret = Guarded::claim(client, slot.namespace(), template(slot), claimant)
+        let secret = GuardedSecret::claim(client, slot.namespace(), template(slot), claimant)
             .await
-            .map_err(fault)?;
+            .or_diags(SUMMARY)?;
         let (journal, rolled) = read(client, slot, secret.secret()).await?;
-        let tail = decrypt(slot, lines(secret.secret())).map_err(fault)?;
+        let tail = decrypt(slot, lines(secret.secret())).or_diags(SUMMARY)?;
         let claimed = Self {
             client: client.clone(),
             slot: slot.clone(),
@@ -60,7 +60,7 @@ impl JournalSecret {
             journal,
             rolled,
             tail,
-            behind: false,
+            is_stale: false,
         };
         let keep: Vec<&Manifest> = claimed.rolled.iter().collect();
         if claimed.secret.exists()
@@ -71,45 +71,43 @@ impl JournalSecret {
         Ok(claimed)
     }
 
-    /// What it says.
     pub(super) fn journal(&self) -> &Journal {
         &self.journal
     }
 
-    /// Adds records.
-    pub(super) async fn append(&mut self, lock: &Shared, records: Vec<Record>) -> Result<(), Diags> {
-        let more = self.journal.lines(&records)?;
-        self.write(lock, &more).await?;
+    pub(super) async fn append(&mut self, lock: &LockState, records: Vec<Record>) -> Result<(), Diags> {
+        let new_lines = self.journal.lines(&records)?;
+        self.write(lock, &new_lines).await?;
         self.journal.push(records);
         Ok(())
     }
 
-    /// Notes that a saved state contains these records; the Secret follows when it is written next.
-    pub(super) fn saved(&mut self, saved: &Saved) -> Result<(), Diags> {
+    /// Drops the records that a saved state includes. The Secret changes only at its next write.
+    pub(super) fn compact(&mut self, saved: &Checkpoint) -> Result<(), Diags> {
         self.journal.drop_covered(&saved.state, saved.covered);
-        self.begin_anew()
+        self.reset_tail()
     }
 
-    /// Notes that the state with this digest contains all there is to know but for these intents; the Secret follows when
-    /// it is written next. Numbers go on from `number` at least.
+    /// Restarts the journal from the state with this digest, retaining only the `open` intents. Record numbers continue
+    /// from at least `number`. The Secret changes only at its next write.
     pub(super) fn rebase(&mut self, state: &str, open: &[Intent], number: u64) -> Result<(), Diags> {
         self.journal.rebase(state, open, number);
-        self.begin_anew()
+        self.reset_tail()
     }
 
-    fn begin_anew(&mut self) -> Result<(), Diags> {
+    fn reset_tail(&mut self) -> Result<(), Diags> {
         self.tail = self.journal.bytes()?;
         self.rolled.clear();
         let secret = self.secret.secret();
         let is_stored = decrypt(&self.slot, lines(secret)).is_ok_and(|stored| stored == self.tail);
-        self.behind = lists_chunks(secret) || !is_stored || !self.slot.keyring().is_current(lines(secret));
+        self.is_stale = lists_chunks(secret) || !is_stored || !self.slot.keyring().is_current(lines(secret));
         Ok(())
     }
 
-    /// Brings the Secret, if there is one, up to what was noted. This also removes the owner reference of format 1.
-    pub(super) async fn settle(&mut self, lock: &Shared) -> Result<(), Diags> {
+    /// Rewrites the Secret if it is stale. This also removes the owner reference of format 1.
+    pub(super) async fn flush(&mut self, lock: &LockState) -> Result<(), Diags> {
         let is_owned = self.secret.secret().metadata.owner_references.is_some();
-        if self.secret.exists() && (self.behind || is_owned) {
+        if self.secret.exists() && (self.is_stale || is_owned) {
             self.write(lock, &[]).await?;
         }
         Ok(())
@@ -119,29 +117,24 @@ impl JournalSecret {
         chunks(&self.client, &self.slot)
     }
 
-    /// Writes the Secret with more lines, and waits out an outage of the API server. On failure nothing is changed here, so that it
-    /// can be tried again.
-    async fn write(&mut self, lock: &Shared, more: &[u8]) -> Result<(), Diags> {
-        let mut patience = lock.retries();
-        loop {
-            match self.try_write(lock, more).await {
-                Ok(()) => return Ok(()),
-                Err(fault) => patience
-                    .again(fault)
-                    .await
-                    .map_err(|fault| fault.diags(SUMMARY))?,
-            }
+    /// Writes the Secret with additional lines, retrying during an API server outage. After a failure the journal in
+    /// memory is unchanged, so the call can be repeated.
+    async fn write(&mut self, lock: &LockState, new_lines: &[u8]) -> Result<(), Diags> {
+        let mut retries = lock.retries();
+        while let Err(error) = self.try_write(lock, new_lines).await {
+            retries.wait_or_fail(error).await.or_diags(SUMMARY)?;
         }
+        Ok(())
     }
 
-    async fn try_write(&mut self, lock: &Shared, more: &[u8]) -> Result<(), Fault> {
-        let mut tail = [&self.tail, more].concat();
+    async fn try_write(&mut self, lock: &LockState, new_lines: &[u8]) -> StoreResult<()> {
+        let mut tail = [&self.tail, new_lines].concat();
         let (mut rolled, keyring) = (self.rolled.clone(), self.slot.keyring());
-        if tail.len() > ROLL {
+        if tail.len() > MAX_TAIL_BYTES {
             if rolled.len() >= MAX_ROLLED {
-                let what = self.slot.tell("Secret", &self.slot.journal());
-                return Err(Fault::damaged(
-                    what,
+                let object = self.slot.describe("Secret", &self.slot.journal());
+                return Err(StoreError::unusable(
+                    object,
                     "the journal has reached its size limit and cannot grow until the state is saved",
                 ));
             }
@@ -150,7 +143,7 @@ impl JournalSecret {
             rolled.push(self.chunks().put(&split(&stored)).await?);
         }
         let list = serde_json::to_vec(&rolled)
-            .map_err(|_| Fault::damaged("the manifest", "JSON encoding failed"))?;
+            .map_err(|_| StoreError::unusable("the manifest", "JSON encoding failed"))?;
         let stored = keyring.encrypt(Content::Journal, tail.clone())?;
         let change = |secret: &mut Secret| {
             secret.metadata.owner_references = None;
@@ -162,9 +155,9 @@ impl JournalSecret {
                 data.insert(ROLLED.to_owned(), ByteString(list.clone()));
             }
         };
-        let had = lists_chunks(self.secret.secret());
+        let had_chunks = lists_chunks(self.secret.secret());
         self.secret.update(|| lock.check(), change).await?;
-        if had
+        if had_chunks
             && rolled.is_empty()
             && let Err(error) = self.chunks().sweep_fenced(&[], &self.secret).await
         {
@@ -172,12 +165,11 @@ impl JournalSecret {
         }
         self.tail = tail;
         self.rolled = rolled;
-        self.behind = false;
+        self.is_stale = false;
         Ok(())
     }
 
-    /// Removes the journal for good.
-    pub(super) async fn delete(mut self) -> Result<(), Fault> {
+    pub(super) async fn delete(mut self) -> StoreResult<()> {
         self.secret.delete().await?;
         self.chunks().sweep_fenced(&[], &self.secret).await
     }
@@ -186,30 +178,30 @@ impl JournalSecret {
 /// The Secret before its first write.
 pub(super) fn template(slot: &Slot) -> Secret {
     Secret {
-        metadata: ours(&slot.journal(), None),
+        metadata: managed_metadata(&slot.journal(), None),
         type_: Some("Opaque".to_owned()),
         ..Secret::default()
     }
 }
 
 pub(super) fn chunks(client: &Client, slot: &Slot) -> Chunks {
-    Chunks::new(client, slot.namespace(), slot.chunks("journal"), None)
+    Chunks::new(client, slot.namespace(), slot.chunk_group("journal"), None)
 }
 
-fn decrypt(slot: &Slot, stored: &[u8]) -> Result<Vec<u8>, Fault> {
-    let what = slot.tell("Secret", &slot.journal());
-    Ok(slot.keyring().decrypt(Content::Journal, &what, stored)?.into())
+fn decrypt(slot: &Slot, stored: &[u8]) -> StoreResult<Vec<u8>> {
+    let object = slot.describe("Secret", &slot.journal());
+    Ok(slot.keyring().decrypt(Content::Journal, &object, stored)?.into())
 }
 
 /// The chunks with the earlier lines of a journal.
-pub(super) fn rolled(slot: &Slot, secret: &Secret) -> Result<Vec<Manifest>, Fault> {
+pub(super) fn rolled(slot: &Slot, secret: &Secret) -> StoreResult<Vec<Manifest>> {
     let Some(list) = secret.data.as_ref().and_then(|data| data.get(ROLLED)) else {
         return Ok(Vec::new());
     };
     let list: Option<Vec<Manifest>> = serde_json::from_slice(&list.0).ok();
     list.filter(|list| list.len() <= MAX_ROLLED).ok_or_else(|| {
-        Fault::damaged(
-            slot.tell("Secret", &slot.journal()),
+        StoreError::unusable(
+            slot.describe("Secret", &slot.journal()),
             "its list of chunks is corrupt",
         )
     })
@@ -233,13 +225,16 @@ pub(super) async fn read(
     slot: &Slot,
     secret: &Secret,
 ) -> Result<(Journal, Vec<Manifest>), Diags> {
-    let fault = |fault: Fault| fault.diags("Failed to read the journal");
     let mut bytes = Vec::new();
-    let rolled = rolled(slot, secret).map_err(fault)?;
+    let rolled = rolled(slot, secret).or_diags(READ_FAILED)?;
     for manifest in &rolled {
-        let stored = chunks(client, slot).get(manifest).await.map_err(fault)?.concat();
-        bytes.extend(decrypt(slot, &stored).map_err(fault)?);
+        let stored = chunks(client, slot)
+            .get(manifest)
+            .await
+            .or_diags(READ_FAILED)?
+            .concat();
+        bytes.extend(decrypt(slot, &stored).or_diags(READ_FAILED)?);
     }
-    bytes.extend(decrypt(slot, lines(secret)).map_err(fault)?);
+    bytes.extend(decrypt(slot, lines(secret)).or_diags(READ_FAILED)?);
     Ok((Journal::read(&bytes)?.0, rolled))
 }

@@ -1,30 +1,31 @@
-//! The operator's key, and the keys that follow from it for each workspace.
+//! The operator's master key, and the keys that are derived from it for each Workspace.
 //!
-//! The key Secret is made when it is absent and never changed. What is derived is bound to the workspace's uid: no
-//! workspace can read plans of another, nor confirm a guess of a value by comparing hashes.
+//! The key Secret is created once and never changed. Derived keys depend on the Workspace's UID, so a Workspace can
+//! neither decrypt another's plans nor confirm a guessed value by comparing hashes.
 
-use std::{collections::BTreeMap, fmt};
+use std::fmt;
 
 use ::kube::{Api, Client};
 use ashlar_diag::Diags;
 use hkdf::Hkdf;
 use hmac::{Hmac, Mac};
-use k8s_openapi::{ByteString, api::core::v1::Secret};
+use k8s_openapi::api::core::v1::Secret;
 use serde::{Deserialize, Serialize};
 use sha2::Sha256;
 
 use super::{
-    call::{Fault, as_ashlar, persist},
-    names::ours,
+    guarded::into_entry,
+    names::new_secret,
+    request::{OrDiags, StoreError, StoreResult, get_optional, with_retries, write_params},
 };
 
 const SUMMARY: &str = "Failed to load the operator's master key";
 const KEY: &str = "key";
 const LENGTH: usize = 32;
-/// Separates our use of the key from any other.
+/// Provides domain separation. Changing it would invalidate all stored plans and keyed hashes.
 const SALT: &[u8] = b"ashlar.dev/operator-key/v1";
 
-/// The key of one installation.
+/// The master key of one installation.
 #[derive(Clone)]
 pub struct OperatorKey([u8; LENGTH]);
 
@@ -33,36 +34,30 @@ pub struct OperatorKey([u8; LENGTH]);
 pub struct WorkspaceKeys {
     pub(super) wrap: [u8; LENGTH],
     hash: [u8; LENGTH],
-    /// Tells which operator key this follows from, without telling the key.
+    /// A fingerprint that identifies the master key without revealing it.
     pub(super) origin: String,
 }
 
 impl OperatorKey {
-    /// A key that is at hand.
+    /// Wraps existing key material.
     pub fn new(key: [u8; LENGTH]) -> Self {
         Self(key)
     }
 
-    /// The key in this Secret, which is made if it is absent.
+    /// Reads the key from a Secret. If the Secret does not exist, creates it with a random key.
     pub async fn load_or_create(client: &Client, namespace: &str, name: &str) -> Result<Self, Diags> {
-        Self::get(client, namespace, name)
-            .await
-            .map_err(|fault| fault.diags(SUMMARY))
+        Self::get(client, namespace, name).await.or_diags(SUMMARY)
     }
 
-    async fn get(client: &Client, namespace: &str, name: &str) -> Result<Self, Fault> {
+    async fn get(client: &Client, namespace: &str, name: &str) -> StoreResult<Self> {
         let api: Api<Secret> = Api::namespaced(client.clone(), namespace);
-        let what = format!("Secret {namespace}/{name}");
+        let object = format!("Secret {namespace}/{name}");
         for _ in 0..3 {
-            if let Some(secret) = persist("read", &what, || api.get_opt(name)).await? {
-                let key = secret
-                    .data
-                    .and_then(|mut data| data.remove(KEY))
-                    .unwrap_or_default()
-                    .0;
+            if let Some(secret) = get_optional(&api, name).await? {
+                let key = into_entry(secret, KEY);
                 return key.try_into().map(Self).map_err(|_| {
-                    Fault::damaged(
-                        what,
+                    StoreError::unusable(
+                        object,
                         format!(
                             "the {KEY:?} entry must contain {LENGTH} bytes. Restore the Secret from a \
                              backup, or delete it to generate a new key. A new key invalidates all stored \
@@ -71,41 +66,34 @@ impl OperatorKey {
                     )
                 });
             }
-            let secret = Secret {
-                metadata: ours(name, None),
-                data: Some(BTreeMap::from([(
-                    KEY.to_owned(),
-                    ByteString(rand::random::<[u8; LENGTH]>().to_vec()),
-                )])),
-                immutable: Some(true),
-                type_: Some("Opaque".to_owned()),
-                ..Secret::default()
-            };
-            let params = as_ashlar();
-            match persist("create", &what, || api.create(&params, &secret)).await {
-                // Whoever was faster, what stands there now is the key: read it.
+            let mut secret = new_secret(name, None, KEY, rand::random::<[u8; LENGTH]>().to_vec());
+            secret.immutable = Some(true);
+            secret.type_ = Some("Opaque".to_owned());
+            let params = write_params();
+            match with_retries("create", &object, || api.create(&params, &secret)).await {
+                // Another replica may have created the Secret first, so always read the key back.
                 Ok(_) => {}
-                Err(fault) if fault.is_conflict() => {}
-                Err(fault) => return Err(fault),
+                Err(error) if error.is_conflict() => {}
+                Err(error) => return Err(error),
             }
         }
-        Err(Fault::damaged(
-            what,
+        Err(StoreError::unusable(
+            object,
             "another client deletes it as soon as it is created",
         ))
     }
 
-    /// The keys of the workspace with this uid.
+    /// Derives the keys of the Workspace with this UID.
     pub fn workspace(&self, uid: &str) -> WorkspaceKeys {
         let derive = |purpose: &str, uid: &str| {
             let mut key = [0; LENGTH];
             let info = [purpose.as_bytes(), b"\0", uid.as_bytes()];
             let derived = Hkdf::<Sha256>::new(Some(SALT), &self.0).expand_multi_info(&info, &mut key);
-            #[expect(clippy::expect_used, reason = "HKDF gives up to 8160 bytes")]
+            #[expect(clippy::expect_used, reason = "HKDF can derive up to 8160 bytes")]
             derived.expect("32 bytes can be derived");
             key
         };
-        // Bound to no workspace: the plans of all of them tell the same operator key.
+        // The fingerprint is the same for all Workspaces.
         let origin = hex::encode(&derive("origin", "")[..8]);
         WorkspaceKeys {
             wrap: derive("plan", uid),
@@ -121,10 +109,10 @@ impl WorkspaceKeys {
         &self.hash
     }
 
-    /// A keyed hash of bytes, as hex: equal bytes give equal hashes within the workspace only.
+    /// The HMAC of `bytes`, in hexadecimal. Hashes are comparable only within one Workspace.
     pub fn keyed_hash(&self, bytes: &[u8]) -> String {
         #[expect(clippy::expect_used, reason = "HMAC takes keys of any length")]
-        let mut hash = Hmac::<Sha256>::new_from_slice(&self.hash).expect("any length will do");
+        let mut hash = Hmac::<Sha256>::new_from_slice(&self.hash).expect("HMAC accepts any key length");
         hash.update(bytes);
         hex::encode(hash.finalize().into_bytes())
     }

@@ -4,27 +4,27 @@
 
 use std::collections::BTreeMap;
 
-use ::kube::{Api, Client};
+use ::kube::Client;
 use ashlar_diag::{Diag, Diags};
 use k8s_openapi::{ByteString, api::core::v1::Secret};
 
 use super::{
     companion::{companion, read, write},
+    envelope::{self, Binding, Envelope},
     key::{OperatorKey, WorkspaceKeys},
     names::Slot,
-    sealed::{self, Place, Seal},
-    state::remove,
+    request::{OrDiags, remove},
 };
 
-const SAVING: &str = "Failed to update the copy of the state's keys";
-const SEAL: &str = "seal";
+const SAVE_FAILED: &str = "Failed to update the copy of the state's keys";
+const ENVELOPE: &str = "seal";
 const KEYS: &str = "keys";
 
 /// The copy of the keys of one state. The store does not interpret its content.
 pub struct KeyCopy {
     client: Client,
     keys: WorkspaceKeys,
-    /// The namespace and name of the original state Secret, for which alone the copy can be decrypted.
+    /// The namespace and name of the original state Secret. The copy cannot be decrypted for any other state.
     origin: (String, String),
     slot: Slot,
 }
@@ -51,44 +51,43 @@ impl KeyCopy {
     pub async fn load(&self) -> Result<Option<Vec<u8>>, Diags> {
         let secret = read(&self.client, &self.slot, &self.slot.key_copy())
             .await
-            .map_err(|fault| fault.diags("Failed to read the copy of the state's keys"))?;
-        Ok(secret.and_then(|secret| self.open(secret)))
+            .or_diags("Failed to read the copy of the state's keys")?;
+        Ok(secret.and_then(|secret| self.decrypt(secret)))
     }
 
     /// Replaces the copy in one write.
     pub async fn save(&self, content: &[u8]) -> Result<(), Diags> {
-        let (seal, mut pieces) = sealed::seal(&self.keys, self.place(), content)
-            .map_err(|error| Diag::error(SAVING, format!("Encryption failed: {error}.")))?;
+        let (envelope, mut pieces) = envelope::encrypt(&self.keys, self.binding(), content)
+            .map_err(|error| Diag::error(SAVE_FAILED, format!("Encryption failed: {error}.")))?;
         let Some(piece) = pieces.pop().filter(|_| pieces.is_empty()) else {
-            return Err(Diag::error(SAVING, "The key Secret has more than 900 KiB of data.").into());
+            return Err(Diag::error(SAVE_FAILED, "The key Secret has more than 900 KiB of data.").into());
         };
-        let seal = serde_json::json!(seal).to_string().into_bytes();
+        let envelope = serde_json::json!(envelope).to_string().into_bytes();
         let data = BTreeMap::from([
-            (SEAL.to_owned(), ByteString(seal)),
+            (ENVELOPE.to_owned(), ByteString(envelope)),
             (KEYS.to_owned(), ByteString(piece)),
         ]);
         let secret = companion(&self.slot, &self.slot.key_copy(), Some(data));
         write(&self.client, &self.slot, secret)
             .await
-            .map_err(|fault| fault.diags(SAVING))
+            .or_diags(SAVE_FAILED)
     }
 
     /// Deletes the copy, if there is one.
     pub async fn remove(&self) -> Result<(), Diags> {
-        let api: Api<Secret> = Api::namespaced(self.client.clone(), self.slot.namespace());
-        remove(&api, &self.slot.key_copy())
+        remove(&self.slot.secrets(&self.client), &self.slot.key_copy())
             .await
-            .map_err(|fault| fault.diags(SAVING))
+            .or_diags(SAVE_FAILED)
     }
 
-    fn open(&self, secret: Secret) -> Option<Vec<u8>> {
+    fn decrypt(&self, secret: Secret) -> Option<Vec<u8>> {
         let mut data = secret.data?;
-        let seal: Seal = serde_json::from_slice(&data.get(SEAL)?.0).ok()?;
-        sealed::open(&self.keys, self.place(), &seal, &[data.remove(KEYS)?.0]).ok()
+        let envelope: Envelope = serde_json::from_slice(&data.get(ENVELOPE)?.0).ok()?;
+        envelope::decrypt(&self.keys, self.binding(), &envelope, &[data.remove(KEYS)?.0]).ok()
     }
 
-    fn place(&self) -> Place<'_> {
-        Place {
+    fn binding(&self) -> Binding<'_> {
+        Binding {
             namespace: &self.origin.0,
             uid: &self.origin.1,
             digest: KEYS,

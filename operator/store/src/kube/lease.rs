@@ -1,16 +1,15 @@
-//! The lock on a state: Terraform's Lease, made to run out.
+//! The state lock: the Lease of Terraform's `kubernetes` backend, extended to expire.
 //!
-//! To Terraform it looks like a lock of its own kind. Beyond that it has a duration, is renewed, counts how often it was
-//! taken (the fencing number), and names the replica that holds it. A CLI command's lock expires only if it is marked
-//! with [`LockInfo::expiring`], which Terraform's never is. Where this process no longer *knows* that it holds the lock, it
-//! acts as if it did not.
+//! Terraform sees an ordinary lock. Ashlar also renews it, counts its acquisitions (the *fencing number*), and records
+//! the replica that holds it. A CLI command's lock expires only if it is marked with [`LockInfo::expiring`], which
+//! Terraform's never is. A holder stops writing as soon as it cannot be certain that it still has the lock.
 
 mod claim;
 pub(super) mod force;
 mod holder;
-mod keeping;
 #[cfg(test)]
 mod model;
+mod renewal;
 
 use std::{
     sync::Arc,
@@ -21,97 +20,93 @@ use ::kube::{Api, Client};
 use ashlar_diag::Diags;
 use ashlar_port::StopFlag;
 use jiff::Timestamp;
-use k8s_openapi::api::{coordination::v1::Lease, core::v1::Secret};
+use k8s_openapi::api::coordination::v1::Lease;
 
-use claim::{Claim, Contender, Step, judge, next_step, taken};
+use claim::{Contender, LeaseStatus, Step, acquired, classify, next_step};
 pub use holder::Holder;
-pub(super) use keeping::Shared;
-use keeping::{End, keep};
+pub(super) use renewal::LockState;
+use renewal::{ReleaseMode, renew_periodically};
 
 use super::{
-    call::{Fault, as_ashlar, call, persist},
     names::{FENCE, Slot},
     presence::Presence,
-    time::{DURATION, OBSERVATION},
+    request::{OrDiags, StoreResult, get_metadata, get_optional, put, send},
+    time::{LEASE_DURATION, OBSERVATION_PERIOD},
 };
 use crate::LockInfo;
 
 const SUMMARY: &str = "Error acquiring the state lock";
-const LOST: &str = "State lock lost";
-const RELEASE: &str = "Error releasing the state lock";
+const RELEASE_FAILED: &str = "Error releasing the state lock";
 
-/// The answer to asking for a lock.
-pub enum Asked {
-    /// Ours now.
+/// The result of trying to acquire a lock.
+pub enum LockAttempt {
+    /// The lock was acquired.
     Held(Lock),
-    /// Someone else's.
+    /// Another client holds the lock.
     Busy(Holder),
 }
 
 /// A lock that is held, and renewed until it is released or dropped.
 pub struct Lock {
-    shared: Arc<Shared>,
+    shared: Arc<LockState>,
     task: tokio::task::AbortHandle,
     previous: Option<Box<Holder>>,
 }
 
-/// Has this state ever been locked, and its Lease not been removed since?
+/// Whether the state's Lease exists, even if no client holds it.
 pub async fn lock_exists(client: &Client, slot: &Slot) -> Result<bool, Diags> {
     let api: Api<Lease> = Api::namespaced(client.clone(), slot.namespace());
-    let name = slot.lease();
-    let found = persist("read", &slot.tell("Lease", &name), || api.get_metadata_opt(&name)).await;
-    found
-        .map(|found| found.is_some())
-        .map_err(|fault| fault.diags(SUMMARY))
+    let metadata = get_metadata(&api, &slot.lease()).await;
+    Ok(metadata.or_diags(SUMMARY)?.is_some())
 }
 
 /// The current holder of the lock, unless the lock is free or its Lease has expired.
 pub async fn lock_holder(client: &Client, slot: &Slot) -> Result<Option<Holder>, Diags> {
-    Ok(match current_claim(client, slot).await? {
-        Claim::Held(holder) => Some(holder),
-        Claim::Free | Claim::Mine | Claim::RunOut(_) => None,
+    Ok(match current_status(client, slot).await? {
+        LeaseStatus::Held(holder) => Some(holder),
+        LeaseStatus::Free | LeaseStatus::HeldBySelf | LeaseStatus::Expired(_) => None,
     })
 }
 
 /// Whether the lock has no holder, not even an expired one.
 pub async fn is_unlocked(client: &Client, slot: &Slot) -> Result<bool, Diags> {
-    Ok(current_claim(client, slot).await? == Claim::Free)
+    Ok(current_status(client, slot).await? == LeaseStatus::Free)
 }
 
-async fn current_claim(client: &Client, slot: &Slot) -> Result<Claim, Diags> {
+async fn current_status(client: &Client, slot: &Slot) -> Result<LeaseStatus, Diags> {
     let api: Api<Lease> = Api::namespaced(client.clone(), slot.namespace());
     let name = slot.lease();
-    let found = call("read", slot.tell("Lease", &name), api.get_opt(&name))
+    let current = send("read", slot.describe("Lease", &name), api.get_opt(&name))
         .await
-        .map_err(|fault| fault.diags(SUMMARY))?;
-    Ok(judge(found.as_ref(), "", Timestamp::now()))
+        .or_diags(SUMMARY)?;
+    Ok(classify(current.as_ref(), "", Timestamp::now()))
 }
 
-/// Asks once for the lock. `stop` is set if the lock is lost later.
+/// Tries once to acquire the lock. `stop` is set if the lock is lost later.
 pub async fn acquire(
     client: &Client,
     slot: &Slot,
     presence: &Presence,
     info: LockInfo,
     stop: StopFlag,
-) -> Result<Asked, Diags> {
+) -> Result<LockAttempt, Diags> {
     try_acquire(client, slot, Some(presence), info, stop)
         .await
-        .map_err(|fault| fault.diags(SUMMARY))
+        .or_diags(SUMMARY)
 }
 
 /// Tries once to acquire the lock for a CLI command. It takes over the expired lock of another command, but never a replica's.
 ///
 /// The lock is renewed while it is held. If the process stops, it expires only if `info` is [`LockInfo::expiring`].
-pub async fn acquire_by_hand(
+pub async fn acquire_for_cli(
     client: &Client,
     slot: &Slot,
     info: LockInfo,
     stop: StopFlag,
-) -> Result<Asked, Diags> {
+) -> Result<LockAttempt, Diags> {
     try_acquire(client, slot, None, info, stop)
         .await
-        .map_err(|fault| fault.diags(SUMMARY))
+        .or_diags(SUMMARY)
 }
 
 async fn try_acquire(
@@ -120,21 +115,19 @@ async fn try_acquire(
     presence: Option<&Presence>,
     info: LockInfo,
     stop: StopFlag,
-) -> Result<Asked, Fault> {
+) -> StoreResult<LockAttempt> {
     let api: Api<Lease> = Api::namespaced(client.clone(), slot.namespace());
     let name = slot.lease();
-    let what = slot.tell("Lease", &name);
-    let params = as_ashlar();
     let recorded = recorded_fence(client, slot).await?;
     let replica = presence.map(Presence::id);
     let (mut attempts, mut observed, mut first_write) = (0, None, None);
     loop {
-        let found = persist("read", &what, || api.get_opt(&name)).await?;
-        let claim = judge(found.as_ref(), &info.id, Timestamp::now());
-        let version = found
+        let current = get_optional(&api, &name).await?;
+        let status = classify(current.as_ref(), &info.id, Timestamp::now());
+        let version = current
             .as_ref()
             .and_then(|lease| lease.metadata.resource_version.clone());
-        let is_holder_gone = match claim.expired_replica().zip(presence) {
+        let is_holder_gone = match status.expired_replica().zip(presence) {
             Some((holder, presence)) if holder != presence.id() => presence.is_gone(holder).await?,
             _ => false,
         };
@@ -143,65 +136,59 @@ async fn try_acquire(
             is_holder_gone,
             is_unchanged: observed.as_ref().map(|observed| *observed == version),
         };
-        let previous = match next_step(claim, contender) {
+        let previous = match next_step(status, contender) {
             Step::Resume => {
-                let lock = Lock::start(api, slot, info.id, found.unwrap_or_default(), stop);
-                // The Lease has been running since that write, however late this read is.
-                if let Some(began) = first_write {
-                    lock.shared.hold_until(began + DURATION);
+                let lock = Lock::start(api, slot, info.id, current.unwrap_or_default(), stop);
+                // The Lease's duration counts from the write whose response was lost, not from this read.
+                if let Some(started) = first_write {
+                    lock.shared.hold_until(started + LEASE_DURATION);
                 }
-                return Ok(Asked::Held(lock));
+                return Ok(LockAttempt::Held(lock));
             }
             Step::Observe(_) if wait_for_renewal(&stop).await => {
                 observed = Some(version);
                 continue;
             }
-            Step::Observe(holder) | Step::Yield(holder) => return Ok(Asked::Busy(holder)),
-            // No run of the operator was lost, so this is not reported as `Lock::taken_from`.
+            Step::Observe(holder) | Step::Yield(holder) => return Ok(LockAttempt::Busy(holder)),
+            // No run of the operator was lost, so this is not reported as `Lock::previous_holder`.
             Step::Take(Some(holder)) if holder.replica.is_none() => {
                 tracing::info!(holder = %holder.info, "taking over the expired state lock of a CLI command");
                 None
             }
             Step::Take(previous) => previous.map(Box::new),
         };
-        let lease = taken(found, slot, replica, &info, recorded);
-        let began = Instant::now();
-        first_write.get_or_insert(began);
-        let answer = if lease.metadata.resource_version.is_none() {
-            call("create", &what, api.create(&params, &lease)).await
-        } else {
-            call("acquire", &what, api.replace(&name, &params, &lease)).await
-        };
-        match answer {
+        let lease = acquired(current, slot, replica, &info, recorded);
+        let started = Instant::now();
+        first_write.get_or_insert(started);
+        match put(&api, "acquire", &name, &lease).await {
             Ok(lease) => {
                 let mut lock = Lock::start(api, slot, info.id, lease, stop);
                 lock.previous = previous;
-                lock.shared.hold_until(began + DURATION);
-                return Ok(Asked::Held(lock));
+                lock.shared.hold_until(started + LEASE_DURATION);
+                return Ok(LockAttempt::Held(lock));
             }
-            Err(fault) if attempts < 3 && (fault.is_conflict() || fault.is_passing()) => attempts += 1,
-            Err(fault) => return Err(fault),
+            Err(error) if attempts < 3 && (error.is_conflict() || error.is_transient()) => attempts += 1,
+            Err(error) => return Err(error),
         }
     }
 }
 
 /// Returns false if the run was stopped meanwhile.
 async fn wait_for_renewal(stop: &StopFlag) -> bool {
-    let end = Instant::now() + OBSERVATION;
+    let end = Instant::now() + OBSERVATION_PERIOD;
     while Instant::now() < end && !stop.is_set() {
         tokio::time::sleep(Duration::from_millis(200)).await;
     }
     !stop.is_set()
 }
 
-/// The highest fencing number that state and journal remember.
-async fn recorded_fence(client: &Client, slot: &Slot) -> Result<u64, Fault> {
-    let secrets: Api<Secret> = Api::namespaced(client.clone(), slot.namespace());
+/// The highest fencing number on the state and journal Secrets.
+async fn recorded_fence(client: &Client, slot: &Slot) -> StoreResult<u64> {
+    let secrets = slot.secrets(client);
     let mut highest = 0;
     for name in [slot.secret(), slot.journal()] {
-        let what = slot.tell("Secret", &name);
-        let found = persist("read", &what, || secrets.get_metadata_opt(&name)).await?;
-        let fence = found.and_then(|secret| secret.metadata.annotations?.get(FENCE)?.parse::<u64>().ok());
+        let metadata = get_metadata(&secrets, &name).await?;
+        let fence = metadata.and_then(|metadata| metadata.annotations?.get(FENCE)?.parse::<u64>().ok());
         highest = highest.max(fence.unwrap_or(0));
     }
     Ok(highest)
@@ -209,8 +196,8 @@ async fn recorded_fence(client: &Client, slot: &Slot) -> Result<u64, Fault> {
 
 impl Lock {
     fn start(api: Api<Lease>, slot: &Slot, id: String, lease: Lease, stop: StopFlag) -> Self {
-        let shared = Arc::new(Shared::new(api, slot.clone(), id, lease, stop));
-        let task = tokio::spawn(keep(shared.clone())).abort_handle();
+        let shared = Arc::new(LockState::new(api, slot.clone(), id, lease, stop));
+        let task = tokio::spawn(renew_periodically(shared.clone())).abort_handle();
         Self {
             shared,
             task,
@@ -218,17 +205,17 @@ impl Lock {
         }
     }
 
-    pub(super) fn shared(&self) -> Arc<Shared> {
+    pub(super) fn shared(&self) -> Arc<LockState> {
         self.shared.clone()
     }
 
-    /// The state it locks.
+    /// The location of the locked state.
     pub fn slot(&self) -> &Slot {
         &self.shared.slot
     }
 
     /// The previous holder, if it was a replica that ended without releasing the lock.
-    pub fn taken_from(&self) -> Option<&Holder> {
+    pub fn previous_holder(&self) -> Option<&Holder> {
         self.previous.as_deref()
     }
 
@@ -237,22 +224,22 @@ impl Lock {
         &self.shared.id
     }
 
-    /// Gives the lock back. The Lease stays, as Terraform leaves it.
+    /// Releases the lock. The Lease remains, as it does with Terraform.
     pub async fn release(self) -> Result<(), Diags> {
         self.task.abort();
         self.shared
-            .end(End::Freed)
+            .release(ReleaseMode::KeepLease)
             .await
-            .map_err(|fault| fault.diags(RELEASE))
+            .or_diags(RELEASE_FAILED)
     }
 
-    /// Gives the lock back by removing the Lease, once there is no state to lock any more.
+    /// Releases the lock by deleting the Lease.
     pub async fn delete(self) -> Result<(), Diags> {
         self.task.abort();
         self.shared
-            .end(End::Removed)
+            .release(ReleaseMode::DeleteLease)
             .await
-            .map_err(|fault| fault.diags(RELEASE))
+            .or_diags(RELEASE_FAILED)
     }
 }
 
@@ -260,9 +247,4 @@ impl Drop for Lock {
     fn drop(&mut self) {
         self.task.abort();
     }
-}
-
-/// The diagnostic for a lock that is lost.
-pub(super) fn lost(fault: &Fault) -> Diags {
-    fault.diags(LOST)
 }

@@ -10,7 +10,7 @@ use ::kube::{
 use k8s_openapi::api::core::v1::Secret;
 use serde::Deserialize;
 
-use super::call::{Fault, persist};
+use super::request::{StoreResult, with_retries};
 
 #[derive(Deserialize)]
 struct List {
@@ -56,12 +56,12 @@ pub(super) async fn list_once(
 }
 
 /// Like [`list_once`], for a label selector and with retries.
-pub(super) async fn list(client: &Client, namespace: &str, selector: &str) -> Result<Vec<ObjectMeta>, Fault> {
-    let (params, what) = (
+pub(super) async fn list(client: &Client, namespace: &str, selector: &str) -> StoreResult<Vec<ObjectMeta>> {
+    let (params, object) = (
         ListParams::default().labels(selector),
         format!("Secrets in {namespace}"),
     );
-    persist("list", &what, || list_once(client, Some(namespace), &params)).await
+    with_retries("list", &object, || list_once(client, Some(namespace), &params)).await
 }
 
 pub(super) fn label<'a>(object: &'a ObjectMeta, key: &str) -> Option<&'a str> {

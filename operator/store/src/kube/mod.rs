@@ -1,17 +1,17 @@
-//! The store of the operator: state, journal and plans in Secrets, locks in Leases.
+//! The operator's store: states, journals and plans in Secrets, and locks in Leases.
 //!
-//! A run takes the lock ([`acquire`]), opens the store ([`KubeStore::open`]), journals and saves, closes the store and
-//! releases the lock. Each process announces its [`Presence`] once. All of it stays right when the process dies between
-//! any two requests, and when it is cut off from the API server while another takes over.
+//! A run takes the lock ([`acquire`]), opens the store ([`KubeStore::open`]), journals and saves its changes, closes
+//! the store and releases the lock. Each process announces its [`Presence`] once. The stored data stays consistent if a
+//! process crashes between any two requests, or is disconnected from the API server while another takes over.
 
 mod adopt;
 mod blob;
-mod call;
 mod chunks;
 mod client;
 mod companion;
 mod encryption;
 mod entry;
+mod envelope;
 mod guarded;
 mod gzip;
 mod history;
@@ -24,11 +24,12 @@ mod names;
 mod payload;
 mod plans;
 mod presence;
+mod read;
 mod relocate;
+mod remote_state;
+mod request;
 mod run;
-mod sealed;
 mod state;
-mod states;
 mod stored_keys;
 mod time;
 
@@ -39,15 +40,22 @@ pub use entry::{StateEntry, related_suffixes};
 pub use history::{Attempt, History};
 pub use key::{OperatorKey, WorkspaceKeys};
 pub use key_copy::KeyCopy;
-pub use lease::force::{Unlocked, force_unlock};
-pub use lease::{Asked, Holder, Lock, acquire, acquire_by_hand, is_unlocked, lock_exists, lock_holder};
+pub use lease::force::{UnlockOutcome, force_unlock};
+pub use lease::{Holder, Lock, LockAttempt, acquire, acquire_for_cli, is_unlocked, lock_exists, lock_holder};
 pub use names::Slot;
 pub use payload::Payload;
 pub use plans::PlanStore;
 pub use presence::Presence;
+pub use read::{owner_of, peek, pull};
 pub use relocate::{
-    SpareKeys, StateCopy, delete_remains, delete_unused_leases, is_held, move_state, move_state_with_keys,
+    SpareKeys, StateCopy, delete_leftovers, delete_unused_leases, is_held, move_state, move_state_with_keys,
     owned_states,
 };
-pub use run::{KubeStore, owner_of, peek, pull};
-pub use states::SecretStates;
+pub use remote_state::SecretStates;
+pub use run::KubeStore;
+
+#[doc(hidden)]
+pub use self::{
+    LockAttempt as Asked, UnlockOutcome as Unlocked, acquire_for_cli as acquire_by_hand,
+    delete_leftovers as delete_remains,
+};

@@ -1,32 +1,38 @@
-//! What the objects of one state are called, and how they are labelled.
+//! The names, labels and annotations of a state's objects. All of them are stored formats.
 //!
-//! Source: Terraform `internal/backend/remote-state/kubernetes`; `ashlar-…` names and `ashlar.dev/…` keys are ours. The
-//! state and its lock alone have all four `tfstate` labels, because Terraform treats any Secret with them as a part.
+//! Only the state and its Lease have all four of Terraform's labels, because Terraform treats any Secret with them as a
+//! part of the state. Behavior reference: Terraform `internal/backend/remote-state/kubernetes`.
 
 use std::{collections::BTreeMap, sync::Arc};
 
+use ::kube::{Api, Client};
 use ashlar_diag::{Diag, Diags};
-use k8s_openapi::apimachinery::pkg::apis::meta::v1::{ObjectMeta, OwnerReference};
+use k8s_openapi::{
+    ByteString,
+    api::core::v1::Secret,
+    apimachinery::pkg::apis::meta::v1::{ObjectMeta, OwnerReference},
+};
+use sha2::{Digest, Sha256};
 
 use super::encryption::Keyring;
 
 /// The size limit of a decompressed state.
-pub(super) const MAX_STATE: u64 = 256 * 1024 * 1024;
+pub(super) const MAX_STATE_BYTES: u64 = 256 * 1024 * 1024;
 
-/// The fencing number of whoever wrote an object last.
+/// The fencing number of the object's last writer.
 pub(super) const FENCE: &str = "ashlar.dev/fence";
-/// The number of the last journal record that the state contains, and the digest of that state: whoever else writes the
-/// state leaves this as it was.
+/// The number of the last journal record that the state includes, and that state's digest. Other tools do not update
+/// it.
 pub(super) const COVERED: &str = "ashlar.dev/journal-covered";
 /// The digest of the last plan whose apply began.
-pub(super) const BEGUN: &str = "ashlar.dev/begun-plan";
-/// The workspace of that apply.
+pub(super) const STARTED_PLAN: &str = "ashlar.dev/begun-plan";
+/// The Workspace that owns the state.
 pub(super) const OWNER: &str = "ashlar.dev/workspace";
-/// What the Workspace must remember even if its status is lost. The store does not interpret it.
+/// Data that the Workspace needs even if its status is lost. The store does not interpret it.
 pub(super) const RECORD: &str = "ashlar.dev/record";
 /// The namespace and name of the Secret that a state was moved from.
 pub(super) const MOVED_FROM: &str = "ashlar.dev/moved-from";
-/// For people: the changes whose outcome nobody knew when the workspace let the state go.
+/// Informational: the changes whose outcome was unknown when the Workspace released the state.
 pub(super) const UNCERTAIN: &str = "ashlar.dev/uncertain-changes";
 /// The key that encrypts the state.
 pub(super) const ENCRYPTION: &str = "ashlar.dev/encryption";
@@ -36,27 +42,27 @@ pub(super) const REENCRYPTING: &str = "ashlar.dev/reencrypting";
 pub(super) const HISTORY: &str = "ashlar.dev/history";
 /// The last Operations that changed the state.
 pub(super) const OPERATIONS: &str = "ashlar.dev/operations";
-/// Which replica holds a lock under which ID.
+/// The ID of a lock and the replica that holds it.
 pub(super) const LOCKED_BY: &str = "ashlar.dev/lock";
-/// On chunks: what they are chunks of.
+/// The label that identifies a chunk's group.
 pub(super) const GROUP: &str = "ashlar.dev/chunks-of";
-/// Terraform's own note of who holds the lock.
+/// Terraform's description of the lock holder.
 pub(super) const LOCK_INFO: &str = "app.terraform.io/lock-info";
 
-/// Where one state is kept.
+/// The location of one state in a cluster, and the settings for reading it.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Slot {
     namespace: String,
     workspace: String,
     suffix: String,
     labels: BTreeMap<String, String>,
-    largest: u64,
+    max_bytes: u64,
     keyring: Option<Arc<Keyring>>,
 }
 
 impl Slot {
-    /// The state of Terraform's backend `kubernetes` with these settings. `labels` are set beside Terraform's own, and
-    /// are part of how Terraform finds the state.
+    /// The location that Terraform's `kubernetes` backend uses with these settings. `labels` are added to Terraform's
+    /// own, and are part of the selector with which Terraform finds the state.
     pub fn new(
         namespace: &str,
         workspace: &str,
@@ -68,15 +74,15 @@ impl Slot {
             workspace: workspace.into(),
             suffix: suffix.into(),
             labels,
-            largest: MAX_STATE,
+            max_bytes: MAX_STATE_BYTES,
             keyring: None,
         };
-        let invalid = |why: &str| {
+        let invalid = |reason: &str| {
             Diags::from(Diag::error(
                 "Invalid state Secret name",
                 format!(
                     "Terraform workspace {workspace:?} and suffix {suffix:?} do not form a valid Secret \
-                     name: {why}."
+                     name: {reason}."
                 ),
             ))
         };
@@ -102,7 +108,7 @@ impl Slot {
         Ok(slot)
     }
 
-    /// The namespace of all its objects.
+    /// The namespace of the state's objects.
     pub fn namespace(&self) -> &str {
         &self.namespace
     }
@@ -117,22 +123,26 @@ impl Slot {
         &self.suffix
     }
 
-    /// The Secret with the state.
+    pub(super) fn secrets(&self, client: &Client) -> Api<Secret> {
+        Api::namespaced(client.clone(), &self.namespace)
+    }
+
+    /// The name of the state Secret.
     pub fn secret(&self) -> String {
         format!("tfstate-{}-{}", self.workspace, self.suffix)
     }
 
-    /// The Lease that locks it.
+    /// The name of the Lease that locks the state.
     pub fn lease(&self) -> String {
         format!("lock-{}", self.secret())
     }
 
-    /// The Secret with the journal.
+    /// The name of the journal Secret.
     pub fn journal(&self) -> String {
         format!("ashlar-journal-{}-{}", self.workspace, self.suffix)
     }
 
-    /// The number of a Secret that holds a further part of what Terraform wrote.
+    /// If `name` is an additional part of a state that Terraform split, returns its number.
     pub(super) fn part(&self, name: &str) -> Option<u32> {
         let number = name.strip_prefix(&self.secret())?.strip_prefix("-part-")?;
         number
@@ -141,11 +151,12 @@ impl Slot {
             .filter(|parsed: &u32| *parsed > 0 && parsed.to_string() == number)
     }
 
-    /// What its chunks begin with. A hash, since the name may be as long as names can be.
-    pub(super) fn chunks(&self, of: &str) -> String {
+    /// The name prefix of the chunks for `kind`. It is a hash, because the state's name may already have the maximum
+    /// length.
+    pub(super) fn chunk_group(&self, kind: &str) -> String {
         format!(
             "ashlar-chunk-{}",
-            short_hash(&[of, &self.workspace, &self.suffix])
+            short_hash(&[kind, &self.workspace, &self.suffix])
         )
     }
 
@@ -173,10 +184,10 @@ impl Slot {
         pairs.join(",")
     }
 
-    /// Of it no state that unpacks to more bytes than these is read.
+    /// Rejects a state whose decompressed size exceeds `bytes`.
     #[must_use]
-    pub fn no_larger(mut self, bytes: u64) -> Self {
-        self.largest = bytes.min(MAX_STATE);
+    pub fn with_max_bytes(mut self, bytes: u64) -> Self {
+        self.max_bytes = bytes.min(MAX_STATE_BYTES);
         self
     }
 
@@ -205,26 +216,25 @@ impl Slot {
         format!("ashlar-chunk-keys-{}-{}", self.workspace, self.suffix)
     }
 
-    pub(super) fn largest(&self) -> u64 {
-        self.largest
+    pub(super) fn max_bytes(&self) -> u64 {
+        self.max_bytes
     }
 
-    /// The command that writes out the state.
-    pub(super) fn pulled_by(&self) -> String {
+    pub(super) fn pull_command(&self) -> String {
         format!(
             "ashlar state pull --namespace {} --workspace {} --suffix {}",
             self.namespace, self.workspace, self.suffix
         )
     }
 
-    /// For messages: `Secret namespace/name`.
-    pub(super) fn tell(&self, kind: &str, name: &str) -> String {
+    /// Formats `KIND namespace/name` for a message.
+    pub(super) fn describe(&self, kind: &str, name: &str) -> String {
         format!("{kind} {}/{name}", self.namespace)
     }
 }
 
-/// An object of ours with this name.
-pub(super) fn ours(name: &str, owner: Option<&OwnerReference>) -> ObjectMeta {
+/// The metadata of a new object that Ashlar manages.
+pub(super) fn managed_metadata(name: &str, owner: Option<&OwnerReference>) -> ObjectMeta {
     ObjectMeta {
         name: Some(name.to_owned()),
         labels: Some(BTreeMap::from([(
@@ -236,19 +246,32 @@ pub(super) fn ours(name: &str, owner: Option<&OwnerReference>) -> ObjectMeta {
     }
 }
 
-/// Names whose parts may be too long for a name: 24 hex digits that stand for them.
+/// A new Secret with one data entry.
+pub(super) fn new_secret(name: &str, owner: Option<&OwnerReference>, key: &str, value: Vec<u8>) -> Secret {
+    Secret {
+        metadata: managed_metadata(name, owner),
+        data: Some(BTreeMap::from([(key.to_owned(), ByteString(value))])),
+        ..Secret::default()
+    }
+}
+
+/// Hashes strings of any length to 24 hexadecimal digits, for use in an object's name.
 pub(super) fn short_hash(parts: &[&str]) -> String {
-    use sha2::{Digest, Sha256};
+    hex::encode(&hash_parts(parts)[..12])
+}
+
+/// SHA-256 with length prefixes, so that moving bytes between parts changes the result.
+pub(super) fn hash_parts(parts: impl IntoIterator<Item = impl AsRef<[u8]>>) -> [u8; 32] {
     let mut hash = Sha256::new();
     for part in parts {
-        hash.update((part.len() as u64).to_be_bytes());
+        hash.update((part.as_ref().len() as u64).to_be_bytes());
         hash.update(part);
     }
-    hex::encode(&hash.finalize()[..12])
+    hash.finalize().into()
 }
 
 pub(super) fn is_subdomain(name: &str) -> bool {
-    // The Lease and the journal are longer by a prefix.
+    // Leave space for the prefixes of the Lease and journal names.
     name.len() <= 253 - "ashlar-journal-".len()
         && name.split('.').all(|part| {
             !part.is_empty()
@@ -288,20 +311,20 @@ mod tests {
     #[test]
     fn only_parts_of_this_state_count() {
         let slot = slot("default", "a").unwrap();
-        let found = |name: &str| slot.part(name);
-        assert_eq!(found("tfstate-default-a-part-12"), Some(12));
+        let actual = |name: &str| slot.part(name);
+        assert_eq!(actual("tfstate-default-a-part-12"), Some(12));
         for other in [
             "tfstate-default-a",
             "tfstate-default-a-part-0",
             "tfstate-default-a-part-01",
             "tfstate-default-a-b-part-1",
         ] {
-            assert_eq!(found(other), None, "{other}");
+            assert_eq!(actual(other), None, "{other}");
         }
     }
 
     #[test]
-    fn what_terraform_could_not_find_again_is_refused() {
+    fn invalid_and_reserved_names_are_rejected() {
         for (workspace, suffix) in [
             ("a", "b-part-1"),
             ("a", "part-7"),

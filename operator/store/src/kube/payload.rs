@@ -5,7 +5,10 @@ use ashlar_diag::Diags;
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::OwnerReference;
 use serde::{Deserialize, Serialize};
 
-use super::chunks::{Chunks, Manifest, split};
+use super::{
+    chunks::{Chunks, Manifest, split},
+    request::OrDiags,
+};
 
 /// The names and checksums of the Secrets.
 #[derive(Serialize, Deserialize)]
@@ -26,7 +29,7 @@ impl Payload {
         let manifest = Chunks::new(client, namespace, group.clone(), Some(owner))
             .put(&split(bytes))
             .await;
-        let manifest = manifest.map_err(|fault| fault.diags("Failed to store data in Secrets"))?;
+        let manifest = manifest.or_diags("Failed to store data in Secrets")?;
         Ok(Self { group, manifest })
     }
 
@@ -35,8 +38,6 @@ impl Payload {
         let pieces = Chunks::new(client, namespace, self.group, None)
             .get(&self.manifest)
             .await;
-        Ok(pieces
-            .map_err(|fault| fault.diags("Failed to read data from Secrets"))?
-            .concat())
+        Ok(pieces.or_diags("Failed to read data from Secrets")?.concat())
     }
 }

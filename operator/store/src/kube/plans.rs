@@ -1,28 +1,30 @@
-//! Plans in Secrets: sealed, in chunks, found by digest.
+//! Stores encrypted plans in Secrets, by digest.
 //!
-//! The manifest Secret is written last, so a plan is never read before it is complete. Planning again with the same digest
-//! gives other bytes (times, ids) for the same change: the manifest then points at the new ones.
+//! The manifest Secret is written after the chunks, so an incomplete plan is never read. Two plans with the same digest
+//! can differ in timestamps and IDs. Saving the second replaces the first.
 
 use std::collections::BTreeMap;
 
 use ::kube::{Api, Client, api::ListParams};
 use ashlar_diag::{Diag, Diags};
-use k8s_openapi::{ByteString, api::core::v1::Secret, apimachinery::pkg::apis::meta::v1::OwnerReference};
+use k8s_openapi::{api::core::v1::Secret, apimachinery::pkg::apis::meta::v1::OwnerReference};
 use serde::{Deserialize, Serialize};
 
 use super::{
-    call::{Fault, as_ashlar, call, persist},
     chunks::{Chunks, Manifest, disown},
+    envelope::{self, Binding, Envelope},
+    guarded::into_entry,
     key::{OperatorKey, WorkspaceKeys},
-    names::{ours, short_hash},
-    sealed::{self, Place, Seal},
-    state::remove,
+    names::{new_secret, short_hash},
+    request::{
+        OrDiags, StoreError, StoreResult, get_optional, list_names, remove, send, with_retries, write_params,
+    },
 };
 
-const KEEPING: &str = "Failed to store the plan";
-const READING: &str = "Failed to read plan";
+const STORE_FAILED: &str = "Failed to store the plan";
+const READ_FAILED: &str = "Failed to read plan";
 const KEY: &str = "manifest";
-/// On manifests: the uid of the workspace.
+/// On manifests: the UID of the Workspace.
 const PLANS_OF: &str = "ashlar.dev/plans-of";
 /// On chunks: the same UID. Earlier releases would mistake a chunk with the other label for a manifest.
 const CHUNKS_OF: &str = "ashlar.dev/plan-chunks-of";
@@ -37,15 +39,16 @@ pub struct PlanStore {
     is_owned: bool,
 }
 
+/// The content of a manifest Secret. A stored format.
 #[derive(Serialize, Deserialize)]
-struct Kept {
+struct StoredPlan {
     digest: String,
-    seal: Seal,
+    seal: Envelope,
     manifest: Manifest,
 }
 
 impl PlanStore {
-    /// The plans of the workspace that `owner` refers to; with it they go.
+    /// The plans of the Workspace `owner`. They are garbage collected with it.
     pub fn new(client: &Client, key: &OperatorKey, namespace: &str, owner: OwnerReference) -> Self {
         Self::with_keys(client, key.workspace(&owner.uid), namespace, owner)
     }
@@ -73,23 +76,21 @@ impl PlanStore {
 
     /// Removes the owner references of a stored plan.
     pub async fn disown(&self, digest: &str) -> Result<(), Diags> {
-        self.try_disown(&self.name(digest))
-            .await
-            .map_err(|fault| fault.diags(KEEPING))
+        self.try_disown(&self.name(digest)).await.or_diags(STORE_FAILED)
     }
 
-    async fn try_disown(&self, name: &str) -> Result<(), Fault> {
-        let secret = persist("read", &self.what(name), || self.api.get_opt(name)).await?;
+    async fn try_disown(&self, name: &str) -> StoreResult<()> {
+        let secret = get_optional(&self.api, name).await?;
         let Some(secret) = secret.filter(|secret| secret.metadata.owner_references.is_some()) else {
             return Ok(());
         };
-        let kept = secret
+        let stored = secret
             .data
-            .and_then(|data| serde_json::from_slice::<Kept>(&data.get(KEY)?.0).ok());
+            .and_then(|data| serde_json::from_slice::<StoredPlan>(&data.get(KEY)?.0).ok());
         // A manifest that a user has edited must not affect other Secrets.
-        for chunk in kept
+        for chunk in stored
             .iter()
-            .flat_map(|kept| kept.manifest.names())
+            .flat_map(|stored| stored.manifest.names())
             .filter(|chunk| chunk.starts_with(name))
         {
             disown(&self.api, chunk).await?;
@@ -99,9 +100,9 @@ impl PlanStore {
 
     /// Deletes one plan.
     pub async fn remove(&self, digest: &str) -> Result<(), Diags> {
-        self.drop_plan(&self.name(digest), &self.chunks(digest))
+        self.delete_plan(&self.name(digest), &self.chunks(digest))
             .await
-            .map_err(|fault| fault.diags(KEEPING))
+            .or_diags(STORE_FAILED)
     }
 
     /// The workspace's keys.
@@ -109,108 +110,92 @@ impl PlanStore {
         &self.keys
     }
 
-    /// Keeps a plan under its digest.
+    /// Encrypts a plan and stores it under its digest.
     pub async fn save(&self, digest: &str, plan: &[u8]) -> Result<(), Diags> {
-        let place = self.place(digest);
-        let sealed = sealed::seal(&self.keys, place, plan);
-        let (seal, pieces) =
-            sealed.map_err(|error| Diag::error(KEEPING, format!("Encryption failed: {error}.")))?;
-        self.write(digest, seal, &pieces)
-            .await
-            .map_err(|fault| fault.diags(KEEPING))
+        let binding = self.binding(digest);
+        let encrypted = envelope::encrypt(&self.keys, binding, plan);
+        let (envelope, pieces) =
+            encrypted.map_err(|error| Diag::error(STORE_FAILED, format!("Encryption failed: {error}.")))?;
+        self.write(digest, envelope, &pieces).await.or_diags(STORE_FAILED)
     }
 
-    async fn write(&self, digest: &str, seal: Seal, pieces: &[Vec<u8>]) -> Result<(), Fault> {
+    async fn write(&self, digest: &str, envelope: Envelope, pieces: &[Vec<u8>]) -> StoreResult<()> {
         let manifest = self.chunks(digest).put(pieces).await?;
-        let kept = Kept {
+        let stored = StoredPlan {
             digest: digest.to_owned(),
-            seal,
+            seal: envelope,
             manifest,
         };
-        let json =
-            serde_json::to_vec(&kept).map_err(|_| Fault::damaged("the manifest", "JSON encoding failed"))?;
+        let json = serde_json::to_vec(&stored)
+            .map_err(|_| StoreError::unusable("the manifest", "JSON encoding failed"))?;
         let name = self.name(digest);
-        let what = self.what(&name);
-        let data = BTreeMap::from([(KEY.to_owned(), ByteString(json))]);
-        let mut metadata = ours(&name, self.is_owned.then_some(&self.owner));
-        metadata
-            .labels
-            .get_or_insert_default()
-            .insert(PLANS_OF.to_owned(), self.owner.uid.clone());
-        let fresh = Secret {
-            metadata,
-            data: Some(data),
-            type_: Some("Opaque".to_owned()),
-            ..Secret::default()
-        };
-        let params = as_ashlar();
-        match persist("create", &what, || self.api.create(&params, &fresh)).await {
-            Err(fault) if fault.is_already_exists() => {
-                let mut found = persist("read", &what, || self.api.get(&name)).await?;
-                found.data = fresh.data;
-                call("write", &what, self.api.replace(&name, &params, &found)).await?;
+        let object = self.describe(&name);
+        let mut secret = new_secret(&name, self.is_owned.then_some(&self.owner), KEY, json);
+        let labels = secret.metadata.labels.get_or_insert_default();
+        labels.insert(PLANS_OF.to_owned(), self.owner.uid.clone());
+        secret.type_ = Some("Opaque".to_owned());
+        let params = write_params();
+        match with_retries("create", &object, || self.api.create(&params, &secret)).await {
+            Err(error) if error.is_already_exists() => {
+                let mut current = with_retries("read", &object, || self.api.get(&name)).await?;
+                current.data = secret.data;
+                send("write", &object, self.api.replace(&name, &params, &current)).await?;
             }
-            // After a refusal, such as by a quota, nothing refers to the chunks.
-            Err(fault) if !fault.is_passing() => {
-                self.chunks(digest).remove(&kept.manifest).await;
-                return Err(fault);
+            // After a definite rejection, such as by a quota, nothing refers to the chunks.
+            Err(error) if !error.is_transient() => {
+                self.chunks(digest).remove(&stored.manifest).await;
+                return Err(error);
             }
             // Other chunks of this plan are deleted with it. They may belong to a writer that is about to replace the manifest.
             result => return result.map(drop),
         }
-        if let Err(error) = self.chunks(digest).sweep(&[&kept.manifest]).await {
+        if let Err(error) = self.chunks(digest).sweep(&[&stored.manifest]).await {
             tracing::warn!(%error, "failed to delete the chunks of an earlier plan");
         }
         Ok(())
     }
 
-    /// The plan with this digest, if there is one. One that cannot be opened any more is an error: make it anew.
+    /// Returns the plan with this digest, if it exists. Fails if it is corrupt or cannot be decrypted.
     pub async fn load(&self, digest: &str) -> Result<Option<Vec<u8>>, Diags> {
+        self.read(digest).await.or_diags(READ_FAILED)
+    }
+
+    async fn read(&self, digest: &str) -> StoreResult<Option<Vec<u8>>> {
         let name = self.name(digest);
-        let what = self.what(&name);
-        let fault = |fault: Fault| fault.diags(READING);
-        let Some(secret) = persist("read", &what, || self.api.get_opt(&name))
-            .await
-            .map_err(fault)?
-        else {
+        let object = self.describe(&name);
+        let Some(secret) = get_optional(&self.api, &name).await? else {
             return Ok(None);
         };
-        let json = secret
-            .data
-            .and_then(|mut data| data.remove(KEY))
-            .unwrap_or_default()
-            .0;
-        let kept: Kept = serde_json::from_slice(&json)
-            .map_err(|_| fault(Fault::damaged(&what, "its plan manifest is missing or corrupt")))?;
-        if kept.digest != digest {
-            return Err(fault(Fault::damaged(
-                &what,
+        let json = into_entry(secret, KEY);
+        let stored: StoredPlan = serde_json::from_slice(&json)
+            .map_err(|_| StoreError::unusable(&object, "its plan manifest is missing or corrupt"))?;
+        if stored.digest != digest {
+            return Err(StoreError::unusable(
+                &object,
                 "it contains a plan with a different digest",
-            )));
+            ));
         }
-        let pieces = self.chunks(digest).get(&kept.manifest).await.map_err(fault)?;
-        let plan = sealed::open(&self.keys, self.place(digest), &kept.seal, &pieces);
+        let pieces = self.chunks(digest).get(&stored.manifest).await?;
+        let plan = envelope::decrypt(&self.keys, self.binding(digest), &stored.seal, &pieces);
         plan.map(Some)
-            .map_err(|error| fault(Fault::damaged(what, error.to_string())))
+            .map_err(|error| StoreError::unusable(object, error.to_string()))
     }
 
     /// Deletes all plans of this Workspace but these. Without any digest, this also deletes the chunks of unfinished saves.
     pub async fn retain(&self, digests: &[&str]) -> Result<(), Diags> {
-        self.try_retain(digests)
-            .await
-            .map_err(|fault| fault.diags(KEEPING))
+        self.try_retain(digests).await.or_diags(STORE_FAILED)
     }
 
-    async fn try_retain(&self, digests: &[&str]) -> Result<(), Fault> {
+    async fn try_retain(&self, digests: &[&str]) -> StoreResult<()> {
         let keep: Vec<String> = digests.iter().map(|digest| self.name(digest)).collect();
-        for name in self.labelled(PLANS_OF).await? {
+        for name in self.names_with_label(PLANS_OF).await? {
             if !keep.contains(&name) {
-                self.drop_plan(&name, &self.chunks_of(&name)).await?;
+                self.delete_plan(&name, &self.chunks_of(&name)).await?;
             }
         }
         // Otherwise, a chunk without a manifest may belong to a save in progress, which needs no lock.
         if digests.is_empty() {
-            for name in self.labelled(CHUNKS_OF).await? {
+            for name in self.names_with_label(CHUNKS_OF).await? {
                 remove(&self.api, &name).await?;
             }
         }
@@ -218,25 +203,19 @@ impl PlanStore {
     }
 
     /// The names of the Secrets in which this label has the Workspace's UID.
-    async fn labelled(&self, label: &str) -> Result<Vec<String>, Fault> {
+    async fn names_with_label(&self, label: &str) -> StoreResult<Vec<String>> {
         let params = ListParams::default().labels(&format!("{label}={}", self.owner.uid));
-        let what = format!("Secrets in {}", self.namespace);
-        let found = persist("list", &what, || self.api.list_metadata(&params)).await?;
-        Ok(found
-            .items
-            .into_iter()
-            .filter_map(|object| object.metadata.name)
-            .collect())
+        list_names(&self.api, &params).await
     }
 
     /// The manifest is deleted last, so that an interrupted deletion is repeated.
-    async fn drop_plan(&self, name: &str, chunks: &Chunks) -> Result<(), Fault> {
+    async fn delete_plan(&self, name: &str, chunks: &Chunks) -> StoreResult<()> {
         chunks.sweep(&[]).await?;
         remove(&self.api, name).await
     }
 
-    fn place<'a>(&'a self, digest: &'a str) -> Place<'a> {
-        Place {
+    fn binding<'a>(&'a self, digest: &'a str) -> Binding<'a> {
+        Binding {
             namespace: &self.namespace,
             uid: &self.owner.uid,
             digest,
@@ -247,7 +226,7 @@ impl PlanStore {
         format!("ashlar-plan-{}", short_hash(&[&self.owner.uid, digest]))
     }
 
-    fn what(&self, name: &str) -> String {
+    fn describe(&self, name: &str) -> String {
         format!("Secret {}/{name}", self.namespace)
     }
 

@@ -1,7 +1,7 @@
-//! The presence of a replica: a Lease that says it lives, wherever it runs.
+//! A replica's *presence*: a Lease that shows that its process is alive.
 //!
-//! A lock is taken from its holder only when the holder's presence has run out too. So each process has a presence of
-//! its own, never that of an earlier one: a replica that starts again does not vouch for the locks it once held.
+//! A replica's lock is taken over only after its presence has also expired. Each process has a new ID, so a restarted
+//! replica does not keep the locks of its previous process alive.
 
 use std::{collections::BTreeMap, sync::Arc, time::Instant};
 
@@ -11,9 +11,9 @@ use jiff::Timestamp;
 use k8s_openapi::api::coordination::v1::{Lease, LeaseSpec};
 
 use super::{
-    call::{Fault, as_ashlar, call, persist},
-    names::ours,
-    time::{RENEW, RENEW_AGAIN, duration_seconds, now, runs_out},
+    names::managed_metadata,
+    request::{OrDiags, StoreResult, get_optional, put, remove, send, with_retries},
+    time::{RENEW_INTERVAL, RENEW_RETRY_DELAY, duration_seconds, expires_at, now},
 };
 
 const SUMMARY: &str = "Failed to register the operator replica";
@@ -21,10 +21,10 @@ const LABEL: &str = "ashlar.dev/presence";
 /// No replica's ID contains a slash.
 pub(super) const JOB_PREFIX: &str = "job/";
 const PREFIX: &str = "ashlar-replica-";
-/// Presences of replicas that are gone are removed once in so many renewals.
+/// Expired presences are deleted once per this many renewals.
 const SWEEP_EVERY: u32 = 40;
 
-/// This process, announced. Renewed until it is dropped.
+/// This process's liveness Lease, which is renewed until the last clone is dropped.
 #[derive(Clone)]
 pub struct Presence {
     inner: Arc<Inner>,
@@ -33,24 +33,24 @@ pub struct Presence {
 struct Inner {
     id: String,
     /// The Leases, and the task that renews this one. A Job has neither.
-    registered: Option<(Register, tokio::task::AbortHandle)>,
+    registered: Option<(Registry, tokio::task::AbortHandle)>,
 }
 
 /// The Leases of all replicas.
 #[derive(Clone)]
-struct Register {
+struct Registry {
     api: Api<Lease>,
     namespace: String,
 }
 
 impl Presence {
-    /// Announces a replica in the operator's namespace. `name` is its Pod or host; the ID adds to it.
+    /// Registers a replica in the operator's namespace. Its ID is `name`, the Pod or host name, plus a random suffix.
     pub async fn announce(client: &Client, namespace: &str, name: &str) -> Result<Self, Diags> {
-        let register = Register {
+        let registry = Registry {
             api: Api::namespaced(client.clone(), namespace),
             namespace: namespace.to_owned(),
         };
-        let plain: String = name
+        let sanitized: String = name
             .to_lowercase()
             .chars()
             .map(|c| if c.is_ascii_alphanumeric() { c } else { '-' })
@@ -58,16 +58,16 @@ impl Presence {
             .collect();
         let id = format!(
             "{}-{}",
-            plain.trim_matches('-'),
+            sanitized.trim_matches('-'),
             hex::encode(rand::random::<[u8; 4]>())
         );
         let id = id.trim_start_matches('-').to_owned();
-        register.renew(&id).await.map_err(|fault| fault.diags(SUMMARY))?;
-        let task = tokio::spawn(keep(register.clone(), id.clone())).abort_handle();
+        registry.renew(&id).await.or_diags(SUMMARY)?;
+        let task = tokio::spawn(renew_periodically(registry.clone(), id.clone())).abort_handle();
         Ok(Self {
             inner: Arc::new(Inner {
                 id,
-                registered: Some((register, task)),
+                registered: Some((registry, task)),
             }),
         })
     }
@@ -86,21 +86,19 @@ impl Presence {
         &self.inner.id
     }
 
-    /// Takes the presence back, so that nobody waits for it to run out. Locks should have been released before.
+    /// Deletes the Lease, so that other replicas need not wait for it to expire. Release all locks first.
     pub async fn leave(self) -> Result<(), Diags> {
-        let Some((register, task)) = &self.inner.registered else {
+        let Some((registry, task)) = &self.inner.registered else {
             return Ok(());
         };
         task.abort();
-        register
-            .remove(&self.inner.id)
-            .await
-            .map_err(|fault| fault.diags(SUMMARY))
+        let name = format!("{PREFIX}{}", self.inner.id);
+        remove(&registry.api, &name).await.or_diags(SUMMARY)
     }
 
-    /// Is this replica gone?
-    pub(super) async fn is_gone(&self, id: &str) -> Result<bool, Fault> {
-        let Some((register, _)) = self
+    /// Whether the presence of the replica `id` is missing or expired.
+    pub(super) async fn is_gone(&self, id: &str) -> StoreResult<bool> {
+        let Some((registry, _)) = self
             .inner
             .registered
             .as_ref()
@@ -109,12 +107,8 @@ impl Presence {
             return Ok(true);
         };
         let name = format!("{PREFIX}{id}");
-        let what = format!("Lease {}/{name}", register.namespace);
-        let found = persist("read", &what, || register.api.get_opt(&name)).await?;
-        let end = found
-            .and_then(|lease| lease.spec)
-            .and_then(|spec| runs_out(&spec));
-        Ok(end.is_none_or(|end| end <= Timestamp::now()))
+        let lease = get_optional(&registry.api, &name).await?;
+        Ok(lease.is_none_or(|lease| is_expired(&lease, Timestamp::now())))
     }
 }
 
@@ -126,37 +120,36 @@ impl Drop for Inner {
     }
 }
 
-async fn keep(register: Register, id: String) {
+async fn renew_periodically(registry: Registry, id: String) {
     let mut renewals = 0_u32;
     loop {
-        let began = Instant::now();
-        let pause = match register.renew(&id).await {
-            Ok(()) => RENEW,
+        let started = Instant::now();
+        let delay = match registry.renew(&id).await {
+            Ok(()) => RENEW_INTERVAL,
             Err(error) => {
                 tracing::warn!(%error, "failed to renew this replica's Lease");
-                RENEW_AGAIN
+                RENEW_RETRY_DELAY
             }
         };
         if renewals.is_multiple_of(SWEEP_EVERY)
-            && let Err(error) = register.sweep().await
+            && let Err(error) = registry.sweep().await
         {
             tracing::debug!(%error, "failed to delete expired replica Leases");
         }
         renewals = renewals.wrapping_add(1);
-        tokio::time::sleep(pause.saturating_sub(began.elapsed())).await;
+        tokio::time::sleep(delay.saturating_sub(started.elapsed())).await;
     }
 }
 
-impl Register {
-    /// Nobody else writes this Lease, so whatever stands there is replaced.
-    async fn renew(&self, id: &str) -> Result<(), Fault> {
+impl Registry {
+    /// Creates or renews the replica's Lease, which no other process writes.
+    async fn renew(&self, id: &str) -> StoreResult<()> {
         let name = format!("{PREFIX}{id}");
-        let what = format!("Lease {}/{name}", self.namespace);
-        let params = as_ashlar();
-        let mut lease = match call("read", &what, self.api.get_opt(&name)).await? {
+        let object = format!("Lease {}/{name}", self.namespace);
+        let mut lease = match send("read", &object, self.api.get_opt(&name)).await? {
             Some(lease) => lease,
             None => {
-                let mut metadata = ours(&name, None);
+                let mut metadata = managed_metadata(&name, None);
                 metadata
                     .labels
                     .get_or_insert_with(BTreeMap::new)
@@ -168,42 +161,25 @@ impl Register {
         spec.holder_identity = Some(id.to_owned());
         spec.lease_duration_seconds = duration_seconds();
         spec.renew_time = Some(now());
-        if lease.metadata.resource_version.is_none() {
-            call("create", &what, self.api.create(&params, &lease)).await?;
-        } else {
-            call("renew", &what, self.api.replace(&name, &params, &lease)).await?;
-        }
-        Ok(())
+        put(&self.api, "renew", &name, &lease).await.map(drop)
     }
 
-    /// Each replica with the time at which it counts as gone.
-    async fn all(&self) -> Result<Vec<(String, Option<Timestamp>)>, Fault> {
-        let what = format!("Leases in {}", self.namespace);
-        let params = ListParams::default().labels(&format!("{LABEL}=true"));
-        let list = persist("list", &what, || self.api.list(&params)).await?;
-        let found = list.items.into_iter().filter_map(|lease| {
-            let id = lease.metadata.name?.strip_prefix(PREFIX)?.to_owned();
-            Some((id, lease.spec.and_then(|spec| runs_out(&spec))))
-        });
-        Ok(found.collect())
-    }
-
-    async fn sweep(&self) -> Result<(), Fault> {
+    /// Deletes the expired Leases of all replicas.
+    async fn sweep(&self) -> StoreResult<()> {
         let time = Timestamp::now();
-        for (id, end) in self.all().await? {
-            if end.is_none_or(|end| end <= time) {
-                self.remove(&id).await?;
+        let object = format!("Leases in {}", self.namespace);
+        let params = ListParams::default().labels(&format!("{LABEL}=true"));
+        for lease in with_retries("list", &object, || self.api.list(&params)).await? {
+            let name = lease.metadata.name.as_deref().unwrap_or_default();
+            if name.starts_with(PREFIX) && is_expired(&lease, time) {
+                remove(&self.api, name).await?;
             }
         }
         Ok(())
     }
+}
 
-    async fn remove(&self, id: &str) -> Result<(), Fault> {
-        let name = format!("{PREFIX}{id}");
-        let what = format!("Lease {}/{name}", self.namespace);
-        match call("delete", what, self.api.delete(&name, &Default::default())).await {
-            Err(fault) if !fault.is_not_found() => Err(fault),
-            _ => Ok(()),
-        }
-    }
+fn is_expired(lease: &Lease, time: Timestamp) -> bool {
+    let expiry = lease.spec.as_ref().and_then(expires_at);
+    expiry.is_none_or(|expiry| expiry <= time)
 }

@@ -1,16 +1,13 @@
 //! Moves the states out of a namespace in which no objects can be created.
 //!
-//! Together, [`move_state`], [`StateCopy::move_to`] and [`delete_remains`] remove every Secret for which [`is_held`] is true.
+//! Together, [`move_state`], [`StateCopy::move_to`] and [`delete_leftovers`] remove every Secret for which [`is_held`] is true.
 
 mod held;
 mod keys;
 mod leases;
 mod unchanged;
 
-use ::kube::{
-    Api, Client,
-    api::{DeleteParams, ObjectMeta, Preconditions},
-};
+use ::kube::{Api, Client, api::ObjectMeta};
 use ashlar_diag::Diags;
 use ashlar_port::{Record, RunStore};
 use k8s_openapi::api::core::v1::Secret;
@@ -18,22 +15,25 @@ use k8s_openapi::api::core::v1::Secret;
 use self::leases::lock;
 pub use self::{held::is_held, keys::SpareKeys, leases::delete_unused_leases};
 use super::{
-    call::{Fault, call, persist},
-    entry::{STATES, StateEntry, labelled_slot},
-    guarded::{Claimant, Guarded},
+    entry::{STATES, StateEntry, labeled_slot},
+    guarded::{Claimant, GuardedSecret},
     journal,
-    lease::{Asked, Lock, is_unlocked, lock_holder},
+    lease::{Lock, LockAttempt, is_unlocked, lock_holder},
     listing,
     names::{Slot, short_hash},
     presence::Presence,
-    run::{KubeStore, pull},
-    state::{self, remove},
-    stored_keys::key_reference,
+    read::pull,
+    request::{OrDiags, StoreResult, get_metadata, remove, remove_unchanged},
+    run::KubeStore,
+    state,
+    stored_keys::{key_reference, state_metadata},
 };
+
+const SUMMARY: &str = "Failed to move the state";
 
 /// The states in a namespace that a Workspace owns or has owned.
 pub async fn owned_states(client: &Client, namespace: &str) -> Result<Vec<Slot>, Diags> {
-    let secrets = listing::list(client, namespace, STATES).await.map_err(failed)?;
+    let secrets = listing::list(client, namespace, STATES).await.or_diags(SUMMARY)?;
     let states = secrets.iter().filter(|secret| held::is_state(secret));
     Ok(states.filter_map(own_slot).collect())
 }
@@ -55,11 +55,11 @@ impl StateCopy {
     /// The state Secrets in a namespace that [`owned_states`] omits.
     pub async fn list(client: &Client, namespace: &str) -> Result<Vec<Self>, Diags> {
         let mut copies = Vec::new();
-        for secret in listing::list(client, namespace, STATES).await.map_err(failed)? {
+        for secret in listing::list(client, namespace, STATES).await.or_diags(SUMMARY)? {
             if !held::is_state(&secret) || own_slot(&secret).is_some() {
                 continue;
             }
-            let (name, source) = (held::name(&secret).to_owned(), labelled_slot(&secret));
+            let (name, source) = (held::name(&secret).to_owned(), labeled_slot(&secret));
             let workspace = source.as_ref().map_or("default", Slot::workspace);
             let suffix = format!("copy-h{}", short_hash(&[&name]));
             let alias = Slot::new(namespace, workspace, &suffix, Default::default())?;
@@ -114,43 +114,43 @@ pub async fn move_state_with_keys(
         return Ok(false);
     }
     // Locking the target could delay a destroy that already uses it.
-    if metadata(client, from, &from.secret()).await?.is_none() {
+    if state_metadata(client, from).await.or_diags(SUMMARY)?.is_none() {
         return Ok(true);
     }
     // An expired lock is taken over by the usual rules, and the claim rejects the writes of its holder.
     if !is_unlocked(client, from).await? {
-        let Asked::Held(expired) = lock(client, presence, from, from.namespace()).await? else {
+        let LockAttempt::Held(expired) = lock(client, presence, from, from.namespace()).await? else {
             return Ok(false);
         };
         let claimed = fence(client, &expired).await;
         expired.release().await?;
-        claimed.map_err(failed)?;
+        claimed.or_diags(SUMMARY)?;
     }
     move_secret(client, presence, from, &from.secret(), to, spare).await
 }
 
 /// Deletes all journals, chunks and copies of keys in a namespace whose states have been moved.
-pub async fn delete_remains(client: &Client, namespace: &str) -> Result<(), Diags> {
+pub async fn delete_leftovers(client: &Client, namespace: &str) -> Result<(), Diags> {
     let api: Api<Secret> = Api::namespaced(client.clone(), namespace);
     for secret in listing::list(client, namespace, held::PARTS)
         .await
-        .map_err(failed)?
+        .or_diags(SUMMARY)?
     {
         if held::is_part(&secret) {
-            remove(&api, held::name(&secret)).await.map_err(failed)?;
+            remove(&api, held::name(&secret)).await.or_diags(SUMMARY)?;
         }
     }
     Ok(())
 }
 
-async fn fence(client: &Client, lock: &Lock) -> Result<(), Fault> {
+async fn fence(client: &Client, lock: &Lock) -> StoreResult<()> {
     let slot = lock.slot();
     let claimant = Claimant {
         fence: lock.shared().fence(),
         is_new: true,
     };
     for template in [journal::template(slot), state::template(slot)] {
-        Guarded::claim(client, slot.namespace(), template, claimant).await?;
+        GuardedSecret::claim(client, slot.namespace(), template, claimant).await?;
     }
     Ok(())
 }
@@ -163,7 +163,7 @@ async fn move_secret(
     to: &Slot,
     spare: &SpareKeys,
 ) -> Result<bool, Diags> {
-    let Asked::Held(target) = lock(client, presence, to, from.namespace()).await? else {
+    let LockAttempt::Held(target) = lock(client, presence, to, from.namespace()).await? else {
         return Ok(false);
     };
     let moved = move_locked(client, from, name, &target, spare).await;
@@ -179,36 +179,32 @@ async fn move_locked(
     lock: &Lock,
     spare: &SpareKeys,
 ) -> Result<bool, Diags> {
-    let Some(original) = metadata(client, from, name).await? else {
+    let api = from.secrets(client);
+    let Some(original) = get_metadata(&api, name).await.or_diags(SUMMARY)? else {
         return Ok(true);
     };
     let is_copy = name != from.secret();
     if !is_copy && !is_unlocked(client, from).await? {
         return Ok(false);
     }
-    // Whatever prevents folding, an unchanged copy loses nothing.
-    let is_folded = !is_copy
+    // If merging fails for any reason, an unchanged copy loses nothing.
+    let is_merged = !is_copy
         && key_reference(&original).is_none()
-        && copy_folded(client, from, lock, &original).await.is_ok();
-    if !is_folded {
+        && copy_merged(client, from, lock, &original).await.is_ok();
+    if !is_merged {
         unchanged::copy(client, from, name, lock, spare)
             .await
-            .map_err(failed)?;
+            .or_diags(SUMMARY)?;
     }
 
-    let api: Api<Secret> = Api::namespaced(client.clone(), from.namespace());
-    let params = DeleteParams::default().preconditions(Preconditions {
-        uid: original.uid,
-        resource_version: original.resource_version,
-    });
-    match call("delete", from.tell("Secret", name), api.delete(name, &params)).await {
-        Err(fault) if fault.is_conflict() => Ok(false),
-        result => result.map(|_| true).map_err(failed),
+    match remove_unchanged(&api, name, &original).await {
+        Err(error) if error.is_conflict() => Ok(false),
+        result => result.map(|_| true).or_diags(SUMMARY),
     }
 }
 
-/// Folds the journal into the copy, so that Terraform can read all of it.
-async fn copy_folded(client: &Client, from: &Slot, lock: &Lock, original: &ObjectMeta) -> Result<(), Diags> {
+/// Merges the journal into the copied state, so that Terraform can read all of it.
+async fn copy_merged(client: &Client, from: &Slot, lock: &Lock, original: &ObjectMeta) -> Result<(), Diags> {
     let pulled = pull(client, from).await?;
     let (store, _) = KubeStore::open(client, lock, None).await?;
     if let Some(bytes) = pulled.bytes {
@@ -220,17 +216,8 @@ async fn copy_folded(client: &Client, from: &Slot, lock: &Lock, original: &Objec
             .journal(uncertain.iter().cloned().map(Record::Intent).collect())
             .await?;
     }
-    store.note(&unchanged::moved_notes(original)).await?;
-    store.leave(&uncertain).await
-}
-
-async fn metadata(client: &Client, from: &Slot, name: &str) -> Result<Option<ObjectMeta>, Diags> {
-    let api: Api<Secret> = Api::namespaced(client.clone(), from.namespace());
-    let what = from.tell("Secret", name);
-    let found = persist("read", &what, || api.get_metadata_opt(name)).await;
-    Ok(found.map_err(failed)?.map(|secret| secret.metadata))
-}
-
-fn failed(fault: Fault) -> Diags {
-    fault.diags("Failed to move the state")
+    store
+        .set_annotations(&unchanged::moved_annotations(original))
+        .await?;
+    store.close_retained(&uncertain).await
 }

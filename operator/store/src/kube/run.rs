@@ -1,47 +1,43 @@
-//! The store of one run in the cluster: state and journal, written under a lock.
+//! The store of one run: a state and its journal, written under the state lock.
 
 use std::sync::{
     Arc, OnceLock,
     atomic::{AtomicBool, Ordering},
 };
 
-use ::kube::{Api, Client};
+use ::kube::Client;
 use ashlar_diag::{Diag, Diags};
 use ashlar_port::{Intent, Record, RunStore};
 use ashlar_state::State;
 use async_trait::async_trait;
-use k8s_openapi::api::core::v1::Secret;
-use serde::de::DeserializeOwned;
 use tokio::sync::Mutex;
 
 use super::{
-    call::{Fault, persist},
     guarded::{Claimant, annotation},
     history::{Attempt, History, Purpose, Version},
     journal::{self, JournalSecret},
-    lease::{Lock, Shared, lost},
-    names::{BEGUN, HISTORY, OPERATIONS, OWNER, RECORD, REENCRYPTING, Slot, UNCERTAIN},
-    state::{self, Notes, StateSecret},
+    lease::{Lock, LockState},
+    names::{HISTORY, OPERATIONS, OWNER, RECORD, REENCRYPTING, STARTED_PLAN, UNCERTAIN},
+    read::{READ_FAILED, add_metadata, parse_annotation},
+    request::{OrDiags, StoreError},
+    state::{self, AnnotationEdits, StateSecret},
     stored_keys::{key_reference, state_metadata, with_stored_keys},
 };
 use crate::{
-    CompletedOperation, Pulled, Recovered, StateOwner,
-    recovery::{Saved, digest, list, recover},
+    CompletedOperation, Recovered, StateOwner,
+    recovery::{Checkpoint, describe_changes, digest, recover},
 };
 
-const SAVING: &str = "Failed to save state";
-const READING: &str = "Failed to read state";
-/// How often a state that is being written to is read before what was found must do.
-const LOOKS: u32 = 5;
-/// How much is told of changes with unknown outcome: annotations are small.
-const LONGEST_NOTE: usize = 4096;
+const SAVE_FAILED: &str = "Failed to save state";
+/// The size limit of the annotation that lists uncertain changes.
+const MAX_UNCERTAIN_BYTES: usize = 4096;
 /// How many completed Operations a state records.
 const MAX_OPERATIONS: usize = 100;
 
-/// State and journal, as the holder of the lock has them. They have locks of their own: a save that takes long must not
-/// keep a record waiting.
+/// The lock holder's access to a state and its journal. Each has its own mutex, so a slow save does not delay journal
+/// writes.
 pub struct KubeStore {
-    lock: Arc<Shared>,
+    lock: Arc<LockState>,
     owner: Option<StateOwner>,
     state: Mutex<StateSecret>,
     journal: Mutex<JournalSecret>,
@@ -50,69 +46,71 @@ pub struct KubeStore {
     exists: AtomicBool,
     record: OnceLock<String>,
     /// The number of the last record before this run.
-    before: u64,
+    base_record: u64,
 }
 
 impl KubeStore {
-    /// Claims state and journal for the holder of the lock, and reads them. What the journal of a broken run adds to the
-    /// state is saved. `owner` is the workspace: the state names it once it was applied to.
+    /// Claims and reads the state and its journal. If the journal has changes from an interrupted run, saves them
+    /// first. `owner` is the Workspace that [`Self::begin`] and [`Self::claim`] record.
     pub async fn open(
         client: &Client,
         lock: &Lock,
         owner: Option<StateOwner>,
     ) -> Result<(Self, Recovered), Diags> {
         let shared = lock.shared();
-        let unreadable = |fault: Fault| fault.diags(READING);
         let metadata = match lock.slot().has_keyring() {
             true => None,
-            false => state_metadata(client, lock.slot()).await.map_err(unreadable)?,
+            false => state_metadata(client, lock.slot()).await.or_diags(READ_FAILED)?,
         };
         let slot = &*with_stored_keys(client, lock.slot(), metadata.as_ref())
             .await
-            .map_err(unreadable)?;
+            .or_diags(READ_FAILED)?;
         let claimant = Claimant {
             fence: shared.fence(),
             is_new: !shared.was_opened.load(Ordering::SeqCst),
         };
-        // The journal first: an earlier holder that is still about must not add to it once the state was read.
+        // Claim the journal first, so that an earlier holder cannot append to it after the state has been read.
         let mut journal = JournalSecret::claim(client, slot, claimant).await?;
         let (mut state, mut bytes) = StateSecret::claim(client, slot, claimant)
             .await
-            .map_err(unreadable)?;
+            .or_diags(READ_FAILED)?;
         shared.was_opened.store(true, Ordering::SeqCst);
-        let noted = state::saved(slot, state.secret());
-        let mut recovered = recover(bytes.as_deref(), journal.journal(), noted.as_ref())?;
+        let checkpoint = state::checkpoint(slot, state.secret());
+        let mut recovered = recover(bytes.as_deref(), journal.journal(), checkpoint.as_ref())?;
         if state.needs_reencryption {
             // While any part is encrypted, an annotation must name the Secret with its key.
-            let mut notes = vec![(REENCRYPTING, Some("true".to_owned()))];
-            notes.extend(
+            let mut annotations = vec![(REENCRYPTING, Some("true".to_owned()))];
+            annotations.extend(
                 key_reference(&state.secret().metadata)
                     .is_none()
-                    .then(|| state::encryption_note(slot)),
+                    .then(|| state::encryption_annotation(slot)),
             );
-            state.note(&shared, &notes).await.map_err(|fault| tell(&fault))?;
+            state
+                .set_annotations(&shared, &annotations)
+                .await
+                .map_err(save_error)?;
         }
-        // A journal that was removed counts on from what the state says.
-        let number = noted
-            .map_or(0, |noted| noted.covered)
+        // If the journal was deleted, record numbers continue from the last one that the state includes.
+        let number = checkpoint
+            .map_or(0, |checkpoint| checkpoint.covered)
             .max(journal.journal().last());
         let mut stored = digest(bytes.as_deref().unwrap_or_default());
-        if let Some(unsaved) = recovered.unsaved()? {
+        if let Some(unsaved) = recovered.take_unsaved()? {
             stored = digest(&unsaved);
-            let saved = Saved {
+            let saved = Checkpoint {
                 state: stored.clone(),
                 covered: number,
             };
             let written = state.write(&shared, &unsaved, &saved, &[]).await;
-            written.map_err(|fault| tell(&fault))?;
-            // It already uses the active key.
+            written.map_err(save_error)?;
+            // That write used the active key, so the state needs no re-encryption below.
             bytes = None;
         }
         journal.rebase(&stored, &recovered.uncertain, number)?;
         let history = History::new(client, slot);
         if state.needs_reencryption {
-            journal.settle(&shared).await?;
-            let saved = Saved {
+            journal.flush(&shared).await?;
+            let saved = Checkpoint {
                 state: stored,
                 covered: journal.journal().last(),
             };
@@ -122,19 +120,22 @@ impl KubeStore {
                 }
                 history.reencrypt(state.claimed()).await?;
                 state
-                    .note(&shared, &[state::encryption_note(slot), (REENCRYPTING, None)])
+                    .set_annotations(
+                        &shared,
+                        &[state::encryption_annotation(slot), (REENCRYPTING, None)],
+                    )
                     .await
             };
-            rewritten.await.map_err(|fault| tell(&fault))?;
+            rewritten.await.map_err(save_error)?;
         }
-        mark(&mut recovered, state.secret());
+        add_metadata(&mut recovered, state.secret());
         let opened = Self {
             history,
             lock: shared,
             owner,
             exists: state.exists().into(),
             record: OnceLock::new(),
-            before: journal.journal().last(),
+            base_record: journal.journal().last(),
             state: Mutex::new(state),
             journal: Mutex::new(journal),
         };
@@ -148,9 +149,9 @@ impl KubeStore {
 
     /// Records that the apply of this plan begins, which consumes its approval, and that the Workspace owns the state.
     pub async fn begin(&self, digest: &str) -> Result<(), Diags> {
-        let mut notes = self.ownership();
-        notes.push((BEGUN, Some(digest.to_owned())));
-        self.note(&notes).await
+        let mut annotations = self.ownership();
+        annotations.push((STARTED_PLAN, Some(digest.to_owned())));
+        self.set_annotations(&annotations).await
     }
 
     /// Adds the stored state, which `current` describes, to its history. Only the newest `limit` versions are retained.
@@ -174,7 +175,7 @@ impl KubeStore {
         current: &State,
         limit: usize,
     ) -> Result<(), Diags> {
-        let failed = |fault: Fault| fault.diags("Failed to update the state history");
+        let failed = |error: StoreError| error.diags("Failed to update the state history");
         let mut state = self.state.lock().await;
         let bytes = match limit {
             0 => None,
@@ -199,7 +200,10 @@ impl KubeStore {
             .await
             .map_err(failed)?;
         let index = (!retained.is_empty()).then(|| serde_json::json!(retained).to_string());
-        state.note(&self.lock, &[(HISTORY, index)]).await.map_err(failed)
+        state
+            .set_annotations(&self.lock, &[(HISTORY, index)])
+            .await
+            .map_err(failed)
     }
 
     /// Like [`RunStore::save`], but records in the same write that this Operation produced the state.
@@ -210,7 +214,7 @@ impl KubeStore {
         operation: CompletedOperation,
     ) -> Result<(), Diags> {
         let mut completed: Vec<CompletedOperation> =
-            parse(self.state.lock().await.secret(), OPERATIONS).unwrap_or_default();
+            parse_annotation(self.state.lock().await.secret(), OPERATIONS).unwrap_or_default();
         completed.insert(0, operation);
         completed.truncate(MAX_OPERATIONS);
         self.save_with(
@@ -228,19 +232,23 @@ impl KubeStore {
 
     /// Records that the Workspace owns the state, if there is one.
     pub async fn claim(&self) -> Result<(), Diags> {
-        let notes = self.ownership();
+        let annotations = self.ownership();
         let state = self.state.lock().await;
-        let is_due = state.exists()
-            && notes
+        let is_outdated = state.exists()
+            && annotations
                 .iter()
                 .any(|(key, value)| annotation(state.secret(), key) != value.as_deref());
         drop(state);
-        if is_due { self.note(&notes).await } else { Ok(()) }
+        if is_outdated {
+            self.set_annotations(&annotations).await
+        } else {
+            Ok(())
+        }
     }
 
     /// Stores the record and the owner now. Without a state, this creates a Secret that holds only them.
     pub async fn save_record(&self) -> Result<(), Diags> {
-        self.note(&self.ownership()).await
+        self.set_annotations(&self.ownership()).await
     }
 
     fn ownership(&self) -> Vec<(&'static str, Option<String>)> {
@@ -248,93 +256,92 @@ impl KubeStore {
             .owner
             .as_ref()
             .and_then(|owner| serde_json::to_string(owner).ok());
-        let notes = [(OWNER, owner), (RECORD, self.record.get().cloned())];
-        notes.into_iter().filter(|(_, value)| value.is_some()).collect()
+        let annotations = [(OWNER, owner), (RECORD, self.record.get().cloned())];
+        annotations
+            .into_iter()
+            .filter(|(_, value)| value.is_some())
+            .collect()
     }
 
-    pub(super) async fn note(&self, notes: &Notes<'_>) -> Result<(), Diags> {
+    pub(super) async fn set_annotations(&self, annotations: &AnnotationEdits<'_>) -> Result<(), Diags> {
         let mut state = self.state.lock().await;
-        let noted = state.note(&self.lock, notes).await;
-        self.remember(&state);
-        noted.map_err(|fault| tell(&fault))
+        let result = state.set_annotations(&self.lock, annotations).await;
+        self.update_exists(&state);
+        result.map_err(save_error)
     }
 
-    /// Ends the run: leaves out of the journal what is saved. A store that is dropped instead loses nothing.
+    /// Removes the saved records from the journal. Dropping the store without this call loses no data.
     pub async fn close(self) -> Result<(), Diags> {
-        self.settle().await
+        self.flush().await
     }
 
-    async fn settle(&self) -> Result<(), Diags> {
+    async fn flush(&self) -> Result<(), Diags> {
         if !self.exists.load(Ordering::SeqCst) {
             return Ok(());
         }
         let mut journal = self.journal.lock().await;
-        journal.settle(&self.lock).await?;
-        let settled = journal.journal().is_empty();
+        journal.flush(&self.lock).await?;
+        let is_resolved = journal.journal().is_empty();
         drop(journal);
-        let noted = annotation(self.state.lock().await.secret(), UNCERTAIN).is_some();
-        if settled && noted {
-            self.note(&[(UNCERTAIN, None)]).await?;
+        let lists_uncertain = annotation(self.state.lock().await.secret(), UNCERTAIN).is_some();
+        if is_resolved && lists_uncertain {
+            self.set_annotations(&[(UNCERTAIN, None)]).await?;
         }
         Ok(())
     }
 
-    /// Ends the last run of a workspace that leaves the state to others. Which changes have no known outcome is noted on
-    /// the state for people; the next run on it, of whatever workspace, gets them from the journal.
-    pub async fn leave(self, uncertain: &[Intent]) -> Result<(), Diags> {
+    /// Closes the store when a Workspace releases a retained state. Lists the uncertain changes in an annotation for
+    /// users. The next run on this state still reads them from the journal.
+    pub async fn close_retained(self, uncertain: &[Intent]) -> Result<(), Diags> {
         if !uncertain.is_empty() {
-            let mut told = list(uncertain);
-            if told.len() > LONGEST_NOTE {
-                told.truncate(told.floor_char_boundary(LONGEST_NOTE));
-                told.push('…');
+            let mut text = describe_changes(uncertain);
+            if text.len() > MAX_UNCERTAIN_BYTES {
+                text.truncate(text.floor_char_boundary(MAX_UNCERTAIN_BYTES));
+                text.push('…');
             }
-            self.note(&[(UNCERTAIN, Some(told))]).await?;
+            self.set_annotations(&[(UNCERTAIN, Some(text))]).await?;
         }
-        self.settle().await
+        self.flush().await
     }
 
     /// Deletes the state, its journal and its history.
     pub async fn delete(self) -> Result<(), Diags> {
-        let failed = |fault: Fault| fault.diags("Failed to remove state");
+        let failed = |error: StoreError| error.diags("Failed to remove state");
         self.lock.check().map_err(failed)?;
         let state = self.state.into_inner();
         self.history
             .archive(None, 0, state.claimed())
             .await
             .map_err(failed)?;
-        let removed = state.delete(&self.lock).await;
-        let removed = match removed {
-            Ok(()) => self.journal.into_inner().delete().await,
-            Err(fault) => Err(fault),
-        };
-        removed.map_err(failed)
+        state.delete(&self.lock).await.map_err(failed)?;
+        self.journal.into_inner().delete().await.map_err(failed)
     }
 
     pub(super) async fn save_with(
         &self,
         state: &[u8],
         covered: usize,
-        notes: &Notes<'_>,
+        annotations: &AnnotationEdits<'_>,
     ) -> Result<(), Diags> {
-        let saved = Saved {
+        let saved = Checkpoint {
             state: digest(state),
-            covered: self.before + covered as u64,
+            covered: self.base_record + covered as u64,
         };
         let mut secret = self.state.lock().await;
         if saved.covered > self.journal.lock().await.journal().last() {
             let detail = "The state refers to journal entries that do not exist. This is a bug in Ashlar; \
                 please report it.";
-            return Err(Diag::error(SAVING, detail).into());
+            return Err(Diag::error(SAVE_FAILED, detail).into());
         }
-        let mut patience = self.lock.retries();
-        while let Err(fault) = secret.write(&self.lock, state, &saved, notes).await {
-            patience.again(fault).await.map_err(|fault| tell(&fault))?;
+        let mut retries = self.lock.retries();
+        while let Err(error) = secret.write(&self.lock, state, &saved, annotations).await {
+            retries.wait_or_fail(error).await.map_err(save_error)?;
         }
-        self.remember(&secret);
-        self.journal.lock().await.saved(&saved)
+        self.update_exists(&secret);
+        self.journal.lock().await.compact(&saved)
     }
 
-    fn remember(&self, state: &StateSecret) {
+    fn update_exists(&self, state: &StateSecret) {
         self.exists.store(state.exists(), Ordering::SeqCst);
     }
 
@@ -344,16 +351,18 @@ impl KubeStore {
             return Ok(());
         }
         let mut state = self.state.lock().await;
-        let ensured = state.ensure(&self.lock).await;
-        self.remember(&state);
-        ensured.map_err(|fault| fault.diags(journal::SUMMARY))
+        let ensured = state.ensure_exists(&self.lock).await;
+        self.update_exists(&state);
+        ensured.or_diags(journal::SUMMARY)
     }
 }
 
-fn tell(fault: &Fault) -> Diags {
-    match fault {
-        Fault::LockLost { .. } | Fault::LockUnsure { .. } | Fault::Fenced { .. } => lost(fault),
-        _ => fault.diags(SAVING),
+fn save_error(error: StoreError) -> Diags {
+    match error {
+        StoreError::LockLost { .. } | StoreError::LockUnconfirmed { .. } | StoreError::Fenced { .. } => {
+            error.diags("State lock lost")
+        }
+        _ => error.diags(SAVE_FAILED),
     }
 }
 
@@ -367,89 +376,5 @@ impl RunStore for KubeStore {
 
     async fn save(&self, state: Vec<u8>, covered: usize) -> Result<(), Diags> {
         self.save_with(&state, covered, &[]).await
-    }
-}
-
-/// Adds the facts in the annotations of the state Secret.
-fn mark(recovered: &mut Recovered, secret: &Secret) {
-    recovered.begun = annotation(secret, BEGUN).map(str::to_owned);
-    recovered.record = annotation(secret, RECORD).map(str::to_owned);
-    recovered.owner = parse(secret, OWNER);
-    recovered.operations = parse(secret, OPERATIONS).unwrap_or_default();
-    recovered.history = parse(secret, HISTORY).unwrap_or_default();
-    recovered.encryption_key = key_reference(&secret.metadata).map(|reference| reference.key);
-}
-
-fn parse<T: DeserializeOwned>(secret: &Secret, key: &str) -> Option<T> {
-    serde_json::from_str(annotation(secret, key)?).ok()
-}
-
-/// The Workspace that owns a state. The state itself need not be readable.
-pub async fn owner_of(client: &Client, slot: &Slot) -> Result<Option<StateOwner>, Diags> {
-    let metadata = state_metadata(client, slot)
-        .await
-        .map_err(|fault| fault.diags(READING))?;
-    Ok(metadata.and_then(|metadata| serde_json::from_str(metadata.annotations?.get(OWNER)?).ok()))
-}
-
-/// Reads what is there without a lock: it may change the moment after.
-pub async fn peek(client: &Client, slot: &Slot) -> Result<Recovered, Diags> {
-    Ok(look(client, slot).await?.0)
-}
-
-/// Reads the state file without a lock.
-pub async fn pull(client: &Client, slot: &Slot) -> Result<Pulled, Diags> {
-    let (recovered, stored) = look(client, slot).await?;
-    Pulled::new(recovered, stored)
-}
-
-async fn look(client: &Client, slot: &Slot) -> Result<(Recovered, Option<Vec<u8>>), Diags> {
-    let api: Api<Secret> = Api::namespaced(client.clone(), slot.namespace());
-    let fault = |fault: Fault| fault.diags(READING);
-    let (name, journal) = (slot.secret(), slot.journal());
-    let what = slot.tell("Secret", &journal);
-    let mut looks = 0;
-    loop {
-        let lines = persist("read", &what, || api.get_opt(&journal))
-            .await
-            .map_err(fault)?;
-        let read = async {
-            let found = persist("read", &slot.tell("Secret", &name), || api.get_opt(&name))
-                .await
-                .map_err(fault)?;
-            let metadata = found.as_ref().map(|secret| &secret.metadata);
-            let slot = &*with_stored_keys(client, slot, metadata).await.map_err(fault)?;
-            let (bytes, needs_reencryption) = match &found {
-                Some(secret) => {
-                    let found = state::find(client, slot, secret).await.map_err(fault)?;
-                    (found.bytes, found.needs_reencryption)
-                }
-                None => (None, false),
-            };
-            let journal = journal::read(client, slot, &lines.clone().unwrap_or_default())
-                .await?
-                .0;
-            let noted = found.as_ref().and_then(|secret| state::saved(slot, secret));
-            let mut recovered = recover(bytes.as_deref(), &journal, noted.as_ref())?;
-            recovered.needs_reencryption = needs_reencryption;
-            if let Some(secret) = &found {
-                mark(&mut recovered, secret);
-            }
-            Ok::<_, Diags>((recovered, bytes))
-        };
-        let read = read.await;
-        looks += 1;
-        if looks >= LOOKS {
-            return read;
-        }
-        // A writer that moved on between the two would make them say what never was; it may also have swept up the
-        // chunks that we were about to read.
-        let now = persist("read", &what, || api.get_metadata_opt(&journal))
-            .await
-            .map_err(fault)?;
-        let before = lines.and_then(|secret| secret.metadata.resource_version);
-        if read.is_ok() && now.and_then(|secret| secret.metadata.resource_version) == before {
-            return read;
-        }
     }
 }

@@ -1,8 +1,8 @@
-//! The state in Secrets: exactly as Terraform's backend has it, or, when it is too large for one Secret, in chunks.
+//! Stores a state in the format of Terraform's `kubernetes` backend, or in chunks if it is too large for one Secret.
 //!
-//! Chunks are pointed at from the very place where Terraform keeps the state, and by something that is no gzip stream:
-//! Terraform then fails at once instead of finding no state and making everything anew, and what its `state push` writes
-//! replaces the pointer. What Terraform wrote in several parts is read, and written back as ours.
+//! The pointer to the chunks replaces the state's own entry, and is not a gzip stream. Terraform therefore fails
+//! instead of finding no state and recreating everything, and `terraform state push` replaces the pointer. A state that
+//! Terraform split into parts can be read, and is saved in Ashlar's format.
 
 use std::collections::BTreeMap;
 
@@ -11,76 +11,73 @@ use k8s_openapi::{ByteString, api::core::v1::Secret, apimachinery::pkg::apis::me
 
 use super::{
     blob,
-    call::{Fault, call, persist},
     chunks::{Chunks, Manifest},
     encryption::{Content, is_encrypted},
-    guarded::{Claimant, Guarded, annotate, annotation},
-    gzip::{pack, unpack},
-    lease::Shared,
+    guarded::{Claimant, GuardedSecret, annotate, annotation, into_entry},
+    gzip::{compress, decompress},
+    lease::LockState,
     names::{COVERED, ENCRYPTION, REENCRYPTING, Slot},
+    request::{StoreError, StoreResult, list_names, remove, with_retries},
     stored_keys::key_reference,
 };
-use crate::recovery::Saved;
+use crate::recovery::Checkpoint;
 
 pub(super) const KEY: &str = "tfstate";
 
 /// Annotations to set or, without a value, to remove.
-pub(super) type Notes<'a> = [(&'a str, Option<String>)];
+pub(super) type AnnotationEdits<'a> = [(&'a str, Option<String>)];
 
-/// What was found of a state.
-pub(super) struct Found {
+/// A state file and the Secrets that it was read from.
+pub(super) struct StoredState {
     /// The state file; `None` if there is none yet.
     pub(super) bytes: Option<Vec<u8>>,
-    /// The chunks it is in.
     manifest: Option<Manifest>,
-    /// Further Secrets that Terraform wrote.
+    /// The additional Secrets of a state that Terraform split.
     parts: Vec<String>,
     /// Whether the state, its journal or its history may not use the slot's active key.
     pub(super) needs_reencryption: bool,
 }
 
-/// The state as its one writer has it.
+/// The lock holder's handle to the state Secret.
 pub(super) struct StateSecret {
     client: Client,
     slot: Slot,
-    secret: Guarded,
+    secret: GuardedSecret,
     api: Api<Secret>,
     manifest: Option<Manifest>,
     parts: Vec<String>,
-    /// As of the claim.
+    /// Whether re-encryption was needed when the Secret was claimed.
     pub(super) needs_reencryption: bool,
 }
 
 impl StateSecret {
-    /// Claims the state, if there is one, and reads it. A run that only looks leaves nothing behind: Terraform takes any
-    /// such Secret for a workspace.
+    /// Claims and reads the state. Does not create a missing Secret, because Terraform would list it as a workspace.
     pub(super) async fn claim(
         client: &Client,
         slot: &Slot,
         claimant: Claimant,
-    ) -> Result<(Self, Option<Vec<u8>>), Fault> {
-        let secret = Guarded::claim(client, slot.namespace(), template(slot), claimant).await?;
-        let found = find(client, slot, secret.secret()).await?;
+    ) -> StoreResult<(Self, Option<Vec<u8>>)> {
+        let secret = GuardedSecret::claim(client, slot.namespace(), template(slot), claimant).await?;
+        let loaded = read_state(client, slot, secret.secret()).await?;
         let exists = secret.exists();
-        let api = Api::namespaced(client.clone(), slot.namespace());
-        let (client, slot) = (client.clone(), slot.clone());
         let mut state = Self {
-            client,
-            slot,
+            client: client.clone(),
+            slot: slot.clone(),
             secret,
-            api,
-            manifest: found.manifest,
-            parts: found.parts,
-            needs_reencryption: found.needs_reencryption,
+            api: slot.secrets(client),
+            manifest: loaded.manifest,
+            parts: loaded.parts,
+            needs_reencryption: loaded.needs_reencryption,
         };
         if exists {
-            state.find_remains().await;
+            state.sweep_leftovers().await;
         }
-        Ok((state, found.bytes))
+        Ok((state, loaded.bytes))
     }
 
-    /// What runs that broke off left behind: chunks that nothing names go now, parts after the next write.
-    async fn find_remains(&mut self) {
+    /// Deletes the unreferenced chunks of interrupted runs, and finds leftover Terraform parts to delete after the next
+    /// write.
+    async fn sweep_leftovers(&mut self) {
         let keep: Vec<&Manifest> = self.manifest.iter().collect();
         let swept = self.chunks().sweep_fenced(&keep, &self.secret).await;
         let parts = part_names(&self.api, &self.slot, true).await;
@@ -91,7 +88,6 @@ impl StateSecret {
         }
     }
 
-    /// Is there one?
     pub(super) fn exists(&self) -> bool {
         self.secret.exists()
     }
@@ -102,12 +98,12 @@ impl StateSecret {
     }
 
     /// The claim, which also fences the writes of the history.
-    pub(super) fn claimed(&self) -> &Guarded {
+    pub(super) fn claimed(&self) -> &GuardedSecret {
         &self.secret
     }
 
     /// Creates the Secret if it does not exist.
-    pub(super) async fn ensure(&mut self, lock: &Shared) -> Result<(), Fault> {
+    pub(super) async fn ensure_exists(&mut self, lock: &LockState) -> StoreResult<()> {
         if !self.secret.exists() {
             self.secret.update(|| lock.check(), |_| {}).await?;
         }
@@ -119,55 +115,59 @@ impl StateSecret {
     }
 
     /// Reads the stored state file again.
-    pub(super) async fn read(&self) -> Result<Option<Vec<u8>>, Fault> {
-        Ok(find(&self.client, &self.slot, self.secret()).await?.bytes)
+    pub(super) async fn read(&self) -> StoreResult<Option<Vec<u8>>> {
+        Ok(read_state(&self.client, &self.slot, self.secret()).await?.bytes)
     }
 
     /// Writes the state and its annotations atomically.
     pub(super) async fn write(
         &mut self,
-        lock: &Shared,
+        lock: &LockState,
         bytes: &[u8],
-        saved: &Saved,
-        notes: &Notes<'_>,
-    ) -> Result<(), Fault> {
+        saved: &Checkpoint,
+        annotations: &AnnotationEdits<'_>,
+    ) -> StoreResult<()> {
         let encoded = encode(&self.slot, bytes)?;
         let had_chunks = self.manifest.is_some();
         lock.check()?;
         let (value, manifest) = blob::store(&self.chunks(), encoded, pointer_note(&self.slot)).await?;
         let value = ByteString(value);
         let mut own = vec![
-            (COVERED, Some(covered_note(&self.slot, saved)?)),
+            (COVERED, Some(checkpoint_annotation(&self.slot, saved)?)),
             ("encoding", Some("gzip".to_owned())),
         ];
-        // After decrypting, the journal and history still need the key.
-        own.extend(Some(encryption_note(&self.slot)).filter(|(_, reference)| reference.is_some()));
+        // When encryption is turned off, the annotation stays until the journal and history no longer need the key.
+        own.extend(Some(encryption_annotation(&self.slot)).filter(|(_, reference)| reference.is_some()));
         let change = |secret: &mut Secret| {
             secret
                 .data
                 .get_or_insert_default()
                 .insert(KEY.to_owned(), value.clone());
-            apply_notes(secret, &own);
-            apply_notes(secret, notes);
+            edit_annotations(secret, &own);
+            edit_annotations(secret, annotations);
         };
         self.secret.update(|| lock.check(), change).await?;
         self.manifest = manifest;
-        if let Err(error) = self.tidy(had_chunks).await {
-            // The state is saved; what is left over is found again by the next write.
+        if let Err(error) = self.delete_obsolete(had_chunks).await {
+            // The state is saved, and a later write or run repeats the cleanup.
             tracing::warn!(%error, "failed to delete obsolete state chunks");
         }
         Ok(())
     }
 
     /// Sets annotations on the state, or removes them.
-    pub(super) async fn note(&mut self, lock: &Shared, notes: &Notes<'_>) -> Result<(), Fault> {
+    pub(super) async fn set_annotations(
+        &mut self,
+        lock: &LockState,
+        annotations: &AnnotationEdits<'_>,
+    ) -> StoreResult<()> {
         self.secret
-            .update(|| lock.check(), |secret| apply_notes(secret, notes))
+            .update(|| lock.check(), |secret| edit_annotations(secret, annotations))
             .await
     }
 
-    /// Removes what the state is no longer in.
-    async fn tidy(&mut self, had_chunks: bool) -> Result<(), Fault> {
+    /// Deletes the chunks and parts of earlier versions.
+    async fn delete_obsolete(&mut self, had_chunks: bool) -> StoreResult<()> {
         if had_chunks || self.manifest.is_some() {
             let keep: Vec<&Manifest> = self.manifest.iter().collect();
             self.chunks().sweep_fenced(&keep, &self.secret).await?;
@@ -179,8 +179,7 @@ impl StateSecret {
         Ok(())
     }
 
-    /// Removes the state for good.
-    pub(super) async fn delete(mut self, lock: &Shared) -> Result<(), Fault> {
+    pub(super) async fn delete(mut self, lock: &LockState) -> StoreResult<()> {
         lock.check()?;
         while let Some(name) = self.parts.pop() {
             remove(&self.api, &name).await?;
@@ -206,12 +205,12 @@ pub(super) fn template(slot: &Slot) -> Secret {
         type_: Some("Opaque".to_owned()),
         ..Secret::default()
     };
-    apply_notes(&mut template, &[encryption_note(slot)]);
+    edit_annotations(&mut template, &[encryption_annotation(slot)]);
     template
 }
 
-pub(super) fn apply_notes(secret: &mut Secret, notes: &Notes<'_>) {
-    for (key, value) in notes {
+pub(super) fn edit_annotations(secret: &mut Secret, annotations: &AnnotationEdits<'_>) {
+    for (key, value) in annotations {
         match value {
             Some(value) => annotate(secret, key, value),
             None => drop(secret.metadata.annotations.get_or_insert_default().remove(*key)),
@@ -219,7 +218,7 @@ pub(super) fn apply_notes(secret: &mut Secret, notes: &Notes<'_>) {
     }
 }
 
-pub(super) fn encryption_note(slot: &Slot) -> (&'static str, Option<String>) {
+pub(super) fn encryption_annotation(slot: &Slot) -> (&'static str, Option<String>) {
     let reference = slot.keyring().reference();
     (
         ENCRYPTION,
@@ -231,78 +230,60 @@ pub(super) fn pointer_note(slot: &Slot) -> String {
     format!(
         "This state is larger than one Secret and is kept in chunks by Ashlar. Terraform cannot read it: \
          export it with `{}` first.",
-        slot.pulled_by()
+        slot.pull_command()
     )
-}
-
-pub(super) async fn remove(api: &Api<Secret>, name: &str) -> Result<(), Fault> {
-    match call(
-        "delete",
-        format!("Secret {name}"),
-        api.delete(name, &Default::default()),
-    )
-    .await
-    {
-        Err(fault) if !fault.is_not_found() => Err(fault),
-        _ => Ok(()),
-    }
 }
 
 /// Chunks have no owner. After a restore, an owner reference would name a UID that no longer exists, and the garbage collector
 /// would delete them.
 pub(super) fn chunks(client: &Client, slot: &Slot) -> Chunks {
-    Chunks::new(client, slot.namespace(), slot.chunks("state"), None)
+    Chunks::new(client, slot.namespace(), slot.chunk_group("state"), None)
 }
 
 /// Reads the state that this Secret holds or points at.
-pub(super) async fn find(client: &Client, slot: &Slot, secret: &Secret) -> Result<Found, Fault> {
-    let what = slot.tell("Secret", &slot.secret());
-    let damaged = |why: &str| Fault::damaged(&what, why);
+pub(super) async fn read_state(client: &Client, slot: &Slot, secret: &Secret) -> StoreResult<StoredState> {
+    let object = slot.describe("Secret", &slot.secret());
     let keyring = slot.keyring();
     let is_marked =
         key_reference(&secret.metadata) == keyring.reference() && annotation(secret, REENCRYPTING).is_none();
-    let mut found = Found {
+    let mut loaded = StoredState {
         bytes: None,
         manifest: None,
         parts: Vec::new(),
         needs_reencryption: !is_marked,
     };
     let Some(first) = secret.data.as_ref().and_then(|data| data.get(KEY)) else {
-        return Ok(found);
+        return Ok(loaded);
     };
-    let (stored, manifest) = blob::load(&chunks(client, slot), &what, &first.0).await?;
-    found.needs_reencryption |= !keyring.is_current(&stored);
-    let decoded = decode(slot, &what, &stored);
+    let (stored, manifest) = blob::load(&chunks(client, slot), &object, &first.0).await?;
+    loaded.needs_reencryption |= !keyring.is_current(&stored);
+    let decoded = decode(slot, &object, &stored);
     // Otherwise, this may be the first of several parts that Terraform wrote.
     if decoded.is_ok() || manifest.is_some() || is_encrypted(&stored) {
-        return Ok(Found {
+        return Ok(StoredState {
             bytes: Some(decoded?),
             manifest,
-            ..found
+            ..loaded
         });
     }
-    let api = Api::namespaced(client.clone(), slot.namespace());
+    let api = slot.secrets(client);
     let parts = part_names(&api, slot, false).await?;
     let mut pieces = vec![first.0.clone()];
     for name in &parts {
-        let part = persist("read", &slot.tell("Secret", name), || api.get(name)).await?;
-        pieces.push(
-            part.data
-                .and_then(|mut data| data.remove(KEY))
-                .unwrap_or_default()
-                .0,
-        );
+        let part = with_retries("read", &slot.describe("Secret", name), || api.get(name)).await?;
+        pieces.push(into_entry(part, KEY));
     }
-    let bytes = unpack(&pieces, slot.largest()).map_err(|why| damaged(&why))?;
-    Ok(Found {
+    let bytes =
+        decompress(&pieces, slot.max_bytes()).map_err(|reason| StoreError::unusable(object, reason))?;
+    Ok(StoredState {
         bytes: Some(bytes),
         parts,
-        ..found
+        ..loaded
     })
 }
 
-/// What was noted when Ashlar wrote the state last: perhaps of one that someone else has replaced since.
-pub(super) fn saved(slot: &Slot, secret: &Secret) -> Option<Saved> {
+/// The checkpoint of Ashlar's last save. Another tool may have replaced the state since then.
+pub(super) fn checkpoint(slot: &Slot, secret: &Secret) -> Option<Checkpoint> {
     let text = annotation(secret, COVERED)?;
     let text = match hex::decode(text) {
         Ok(encrypted) => String::from_utf8(
@@ -315,14 +296,14 @@ pub(super) fn saved(slot: &Slot, secret: &Secret) -> Option<Saved> {
         Err(_) => text.to_owned(),
     };
     let (covered, state) = text.split_once(' ')?;
-    Some(Saved {
+    Some(Checkpoint {
         state: state.to_owned(),
         covered: covered.parse().ok()?,
     })
 }
 
 /// The digest of an encrypted state is encrypted too, because it could confirm a guess of the content.
-fn covered_note(slot: &Slot, saved: &Saved) -> Result<String, Fault> {
+fn checkpoint_annotation(slot: &Slot, saved: &Checkpoint) -> StoreResult<String> {
     let text = format!("{} {}", saved.covered, saved.state);
     let value = slot.keyring().encrypt(Content::Annotation, text.clone().into())?;
     Ok(if is_encrypted(&value) {
@@ -333,22 +314,20 @@ fn covered_note(slot: &Slot, saved: &Saved) -> Result<String, Fault> {
 }
 
 /// Compresses a state file, and encrypts it if the slot has an active key.
-pub(super) fn encode(slot: &Slot, bytes: &[u8]) -> Result<Vec<u8>, Fault> {
-    slot.keyring().encrypt(Content::State, pack(bytes))
+pub(super) fn encode(slot: &Slot, bytes: &[u8]) -> StoreResult<Vec<u8>> {
+    slot.keyring().encrypt(Content::State, compress(bytes))
 }
 
-pub(super) fn decode(slot: &Slot, what: &str, stored: &[u8]) -> Result<Vec<u8>, Fault> {
-    let compressed = slot.keyring().decrypt(Content::State, what, stored)?;
-    unpack(&[compressed], slot.largest()).map_err(|why| Fault::damaged(what, why))
+pub(super) fn decode(slot: &Slot, object: &str, stored: &[u8]) -> StoreResult<Vec<u8>> {
+    let compressed = slot.keyring().decrypt(Content::State, object, stored)?;
+    decompress(&[compressed], slot.max_bytes()).map_err(|reason| StoreError::unusable(object, reason))
 }
 
-/// The names of Terraform's further parts, in order; `cached` ones may be a moment old.
-async fn part_names(api: &Api<Secret>, slot: &Slot, cached: bool) -> Result<Vec<String>, Fault> {
-    let what = format!("Secrets in {}", slot.namespace());
+/// The names of Terraform's additional parts, in order. With `cached`, the list may be slightly outdated.
+async fn part_names(api: &Api<Secret>, slot: &Slot, cached: bool) -> StoreResult<Vec<String>> {
     let params = ListParams::default().labels(&slot.selector());
     let params = if cached { params.match_any() } else { params };
-    let found = persist("list", &what, || api.list_metadata(&params)).await?;
-    let names = found.items.into_iter().filter_map(|object| object.metadata.name);
+    let names = list_names(api, &params).await?.into_iter();
     let mut numbered: Vec<(u32, String)> = names.filter_map(|name| Some((slot.part(&name)?, name))).collect();
     numbered.sort();
     Ok(numbered.into_iter().map(|(_, name)| name).collect())

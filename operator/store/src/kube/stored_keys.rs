@@ -2,13 +2,12 @@
 
 use std::{borrow::Cow, collections::BTreeMap};
 
-use ::kube::{Api, Client};
-use k8s_openapi::{api::core::v1::Secret, apimachinery::pkg::apis::meta::v1::ObjectMeta};
+use ::kube::{Client, api::ObjectMeta};
 
 use super::{
-    call::{Fault, persist},
     encryption::{KeyReference, Keyring},
     names::{ENCRYPTION, Slot, is_subdomain},
+    request::{StoreError, StoreResult, get_metadata, get_optional},
 };
 
 /// The key that the annotation of a state Secret names.
@@ -17,26 +16,16 @@ pub(super) fn key_reference(state: &ObjectMeta) -> Option<KeyReference> {
     is_subdomain(&reference.secret).then_some(reference)
 }
 
-pub(super) async fn key_secret(
-    client: &Client,
-    slot: &Slot,
-    reference: &KeyReference,
-) -> Result<Option<Secret>, Fault> {
-    let api: Api<Secret> = Api::namespaced(client.clone(), slot.namespace());
-    let name = &reference.secret;
-    persist("read", &slot.tell("Secret", name), || api.get_opt(name)).await
-}
-
 /// Completes a slot that has no keyring, reading the key Secret with the client's own permissions.
 pub(super) async fn with_stored_keys<'a>(
     client: &Client,
     slot: &'a Slot,
     state: Option<&ObjectMeta>,
-) -> Result<Cow<'a, Slot>, Fault> {
+) -> StoreResult<Cow<'a, Slot>> {
     let Some(reference) = state.and_then(key_reference).filter(|_| !slot.has_keyring()) else {
         return Ok(Cow::Borrowed(slot));
     };
-    let data = key_secret(client, slot, &reference)
+    let data = get_optional(&slot.secrets(client), &reference.secret)
         .await?
         .and_then(|secret| secret.data);
     let data: BTreeMap<_, _> = data
@@ -45,21 +34,15 @@ pub(super) async fn with_stored_keys<'a>(
         .map(|(name, value)| (name, value.0))
         .collect();
     let keyring = Keyring::for_reference(&reference, &data).ok_or_else(|| {
-        let why = format!(
+        let reason = format!(
             "it is encrypted with key {:?} of Secret {:?}, which is missing or has changed. Restore the original key",
             reference.key, reference.secret
         );
-        Fault::damaged(slot.tell("Secret", &slot.secret()), why)
+        StoreError::unusable(slot.describe("Secret", &slot.secret()), reason)
     })?;
     Ok(Cow::Owned(slot.clone().with_keyring(keyring)))
 }
 
-pub(super) async fn state_metadata(client: &Client, slot: &Slot) -> Result<Option<ObjectMeta>, Fault> {
-    let api: Api<Secret> = Api::namespaced(client.clone(), slot.namespace());
-    let name = slot.secret();
-    let found = persist("read", &slot.tell("Secret", &name), || {
-        api.get_metadata_opt(&name)
-    })
-    .await?;
-    Ok(found.map(|secret| secret.metadata))
+pub(super) async fn state_metadata(client: &Client, slot: &Slot) -> StoreResult<Option<ObjectMeta>> {
+    get_metadata(&slot.secrets(client), &slot.secret()).await
 }

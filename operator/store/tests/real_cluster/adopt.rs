@@ -17,7 +17,7 @@ use serde_json::json;
 
 use crate::{
     clients::{Pausable, interrupting},
-    world::*,
+    fixture::*,
 };
 
 const KEYS: &str = "state-keys";
@@ -25,29 +25,31 @@ const RECORD: &str = r#"{"providers":[]}"#;
 const CHUNKED: usize = 1_000_000;
 
 /// A namespace whose state is encrypted with a key that consists of this letter.
-async fn encrypted(letter: &str) -> World {
-    let (mut world, key) = (world().await, letter.repeat(32));
+async fn encrypted(letter: &str) -> Fixture {
+    let (mut fixture, key) = (fixture().await, letter.repeat(32));
     let secret = json!({"metadata": {"name": KEYS}, "stringData": {"key": key}});
     let secret: Secret = serde_json::from_value(secret).unwrap();
-    world
+    fixture
         .secrets()
         .create(&Default::default(), &secret)
         .await
         .unwrap();
     let keyring = Keyring::new(KEYS, &[("key".to_owned(), key.into_bytes())].into(), Some("key"));
-    let slot = Slot::new(&world.namespace, "default", "sample", BTreeMap::new()).unwrap();
-    world.slot = slot.with_keyring(keyring.unwrap());
-    world
+    let slot = Slot::new(&fixture.namespace, "default", "sample", BTreeMap::new()).unwrap();
+    fixture.slot = slot.with_keyring(keyring.unwrap());
+    fixture
 }
 
 /// Leaves a state with a history, a record, a copy of its keys, and a journal with a completed and an uncertain change.
-async fn retain(world: &World, size: usize) -> StateEntry {
+async fn retain(fixture: &Fixture, size: usize) -> StateEntry {
     let owner = StateOwner {
         name: "earlier".to_owned(),
         uid: "1".to_owned(),
     };
-    let lock = world.lock().await;
-    let (store, _) = KubeStore::open(&world.client, &lock, Some(owner)).await.unwrap();
+    let lock = fixture.lock().await;
+    let (store, _) = KubeStore::open(&fixture.client, &lock, Some(owner))
+        .await
+        .unwrap();
     let first = state(1, 0);
     store.save(first.clone(), 0).await.unwrap();
     store
@@ -60,12 +62,12 @@ async fn retain(world: &World, size: usize) -> StateEntry {
     let records = vec![intent("t.done"), outcome("t.done", 1), intent("t.open")];
     store.journal(records).await.unwrap();
     lock.release().await.unwrap();
-    let copy = KeyCopy::new(&world.client, &OperatorKey::new([7; 32]), &world.slot);
+    let copy = KeyCopy::new(&fixture.client, &OperatorKey::new([7; 32]), &fixture.slot);
     copy.save(b"keys").await.unwrap();
-    StateEntry::from_metadata(&world.secrets().get(STATE).await.unwrap().metadata).unwrap()
+    StateEntry::from_metadata(&fixture.secrets().get(STATE).await.unwrap().metadata).unwrap()
 }
 
-async fn adopt(client: &Client, source: &StateEntry, target: &World) -> Result<(), Diags> {
+async fn adopt(client: &Client, source: &StateEntry, target: &Fixture) -> Result<(), Diags> {
     let merge = |adopted: Option<&str>, _: Option<&str>| adopted.map(str::to_owned);
     adopt_state(
         client,
@@ -129,14 +131,14 @@ async fn an_adoption_can_be_repeated_after_any_write() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_rejected_adoption_changes_neither_state() {
-    let (from, occupied, plain) = (encrypted("a").await, encrypted("b").await, world().await);
+    let (from, occupied, plain) = (encrypted("a").await, encrypted("b").await, fixture().await);
     let source = retain(&from, 0).await;
     retain(&occupied, 16).await;
     let before = (
-        tell(&from.peek().await),
+        summarize(&from.peek().await),
         occupied.peek().await.state.objects().count(),
     );
-    let rejection = async |target: &World| {
+    let rejection = async |target: &Fixture| {
         adopt(&from.client, &source, target)
             .await
             .unwrap_err()
@@ -153,7 +155,7 @@ async fn a_rejected_adoption_changes_neither_state() {
     }
     assert_eq!(
         (
-            tell(&from.peek().await),
+            summarize(&from.peek().await),
             occupied.peek().await.state.objects().count()
         ),
         before
@@ -169,7 +171,7 @@ async fn the_key_can_be_in_the_targets_secret_alone() {
     let error = adopt(&from.client, &source, &other).await.unwrap_err();
     assert!(error.to_string().contains("Restore the original key"), "{error}");
     adopt(&from.client, &source, &same).await.unwrap();
-    assert!(tell(&same.peek().await).ends_with("t.done t.open?"));
+    assert!(summarize(&same.peek().await).ends_with("t.done t.open?"));
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -200,15 +202,15 @@ async fn a_paused_adoption_deletes_nothing_that_a_successor_has_written() {
         if !pausable.interleave(number, adoption, successor).await {
             break;
         }
-        let found = from.peek().await;
-        let summary = tell(&found);
+        let recovered = from.peek().await;
+        let summary = summarize(&recovered);
         assert!(
             summary.starts_with("9 t.big") && summary.contains("t.new?"),
             "request {number}: {summary}"
         );
         let history = History::new(&from.client, &from.slot);
         assert_eq!(
-            history.load(&found.history[0]).await.unwrap(),
+            history.load(&recovered.history[0]).await.unwrap(),
             archived,
             "request {number}"
         );

@@ -6,14 +6,14 @@ use ashlar_port::RunStore;
 use ashlar_store::{
     CompletedOperation,
     kube::{
-        History, KeyCopy, Keyring, KubeStore, OperatorKey, Slot, delete_remains, is_held, move_state,
+        History, KeyCopy, Keyring, KubeStore, OperatorKey, Slot, delete_leftovers, is_held, move_state,
         move_state_with_keys, peek,
     },
 };
 use k8s_openapi::{ByteString, api::core::v1::Secret};
 use kube::{ResourceExt, api::ObjectMeta};
 
-use crate::world::*;
+use crate::fixture::*;
 
 const KEYS: &str = "state-keys";
 const LARGE: usize = 1_000_000;
@@ -25,23 +25,27 @@ fn entries(names: &[&str]) -> BTreeMap<String, Vec<u8>> {
         .collect()
 }
 
-fn use_keys(world: &mut World, names: &[&str], active: Option<&str>) {
-    world.slot = world
+fn use_keys(fixture: &mut Fixture, names: &[&str], active: Option<&str>) {
+    fixture.slot = fixture
         .slot
         .clone()
         .with_keyring(Keyring::new(KEYS, &entries(names), active).unwrap());
 }
 
-/// A slot as the CLI has it.
+/// A slot without a keyring, as the CLI creates it.
 fn without_keys(namespace: &str) -> Slot {
     Slot::new(namespace, "default", "sample", BTreeMap::new()).unwrap()
 }
 
-async fn create(world: &World, secret: &Secret) {
-    world.secrets().create(&Default::default(), secret).await.unwrap();
+async fn create(fixture: &Fixture, secret: &Secret) {
+    fixture
+        .secrets()
+        .create(&Default::default(), secret)
+        .await
+        .unwrap();
 }
 
-async fn create_key_secret(world: &World, name: &str) {
+async fn create_key_secret(fixture: &Fixture, name: &str) {
     let data = entries(&[name])
         .into_iter()
         .map(|(name, key)| (name, ByteString(key)));
@@ -53,12 +57,12 @@ async fn create_key_secret(world: &World, name: &str) {
         data: Some(data.collect()),
         ..Secret::default()
     };
-    create(world, &secret).await;
+    create(fixture, &secret).await;
 }
 
 /// Stores serial 2, serial 1 in the history, and a journal with a completed and an uncertain change.
-async fn populate(world: &World, size: usize) {
-    let (lock, store, _) = world.open().await;
+async fn populate(fixture: &Fixture, size: usize) {
+    let (lock, store, _) = fixture.open().await;
     let first = state(1, size);
     store.save(first.clone(), 0).await.unwrap();
     store
@@ -75,8 +79,8 @@ async fn populate(world: &World, size: usize) {
     lock.release().await.unwrap();
 }
 
-async fn archived_serials(world: &World) -> Vec<u64> {
-    let (history, mut serials) = (History::new(&world.client, &world.slot), Vec::new());
+async fn archived_serials(fixture: &Fixture) -> Vec<u64> {
+    let (history, mut serials) = (History::new(&fixture.client, &fixture.slot), Vec::new());
     for version in history.list().await.unwrap() {
         serials.push(
             ashlar_state::read(&history.load(&version).await.unwrap())
@@ -87,16 +91,16 @@ async fn archived_serials(world: &World) -> Vec<u64> {
     serials
 }
 
-async fn reopen(world: &World) {
-    assert!(world.peek().await.needs_reencryption);
-    let (lock, store, _) = world.open().await;
+async fn reopen(fixture: &Fixture) {
+    assert!(fixture.peek().await.needs_reencryption);
+    let (lock, store, _) = fixture.open().await;
     store.close().await.unwrap();
     lock.release().await.unwrap();
-    assert!(!world.peek().await.needs_reencryption);
+    assert!(!fixture.peek().await.needs_reencryption);
 }
 
-async fn has_plaintext(world: &World) -> bool {
-    let secrets = world.secrets().list(&Default::default()).await.unwrap();
+async fn has_plaintext(fixture: &Fixture) -> bool {
+    let secrets = fixture.secrets().list(&Default::default()).await.unwrap();
     let mut values = secrets
         .into_iter()
         .flat_map(|secret| secret.data.unwrap_or_default().into_values());
@@ -108,52 +112,52 @@ async fn has_plaintext(world: &World) -> bool {
 #[tokio::test(flavor = "multi_thread")]
 async fn encrypting_rotating_and_decrypting_cover_the_journal_and_history() {
     for (size, big) in [(0, ""), (LARGE, "t.big ")] {
-        let mut world = world().await;
-        populate(&world, size).await;
-        assert!(has_plaintext(&world).await);
+        let mut fixture = fixture().await;
+        populate(&fixture, size).await;
+        assert!(has_plaintext(&fixture).await);
         for (names, active) in [(&["a"][..], Some("a")), (&["a", "b"], Some("b")), (&["b"], None)] {
-            use_keys(&mut world, names, active);
-            reopen(&world).await;
+            use_keys(&mut fixture, names, active);
+            reopen(&fixture).await;
             // Only the active key is needed from now on.
-            use_keys(&mut world, active.as_slice(), active);
-            let found = world.peek().await;
-            assert_eq!(tell(&found), format!("3 {big}t.done t.open?"));
-            assert_eq!(found.encryption_key.as_deref(), active);
-            assert_eq!(archived_serials(&world).await, [1]);
-            assert_eq!(has_plaintext(&world).await, active.is_none());
+            use_keys(&mut fixture, active.as_slice(), active);
+            let recovered = fixture.peek().await;
+            assert_eq!(summarize(&recovered), format!("3 {big}t.done t.open?"));
+            assert_eq!(recovered.encryption_key.as_deref(), active);
+            assert_eq!(archived_serials(&fixture).await, [1]);
+            assert_eq!(has_plaintext(&fixture).await, active.is_none());
         }
     }
 }
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_missing_key_is_an_error_even_before_the_first_save() {
-    let mut world = world().await;
-    use_keys(&mut world, &["a"], Some("a"));
-    let (lock, store, _) = world.open().await;
+    let mut fixture = fixture().await;
+    use_keys(&mut fixture, &["a"], Some("a"));
+    let (lock, store, _) = fixture.open().await;
     store.journal(vec![intent("t.open")]).await.unwrap();
     lock.release().await.unwrap();
-    let cli = without_keys(&world.namespace);
-    use_keys(&mut world, &["b"], Some("b"));
-    for slot in [&world.slot, &cli, &cli.clone().with_keyring(Keyring::default())] {
-        let error = format!("{:?}", peek(&world.client, slot).await.unwrap_err());
+    let cli = without_keys(&fixture.namespace);
+    use_keys(&mut fixture, &["b"], Some("b"));
+    for slot in [&fixture.slot, &cli, &cli.clone().with_keyring(Keyring::default())] {
+        let error = format!("{:?}", peek(&fixture.client, slot).await.unwrap_err());
         assert!(error.contains("it is encrypted"), "{error}");
     }
-    let lock = world.lock().await;
-    assert!(KubeStore::open(&world.client, &lock, None).await.is_err());
+    let lock = fixture.lock().await;
+    assert!(KubeStore::open(&fixture.client, &lock, None).await.is_err());
     lock.release().await.unwrap();
 
-    create_key_secret(&world, "a").await;
-    world.slot = cli;
-    let (_lock, store, found) = world.open().await;
-    assert_eq!(tell(&found), "0 t.open?");
+    create_key_secret(&fixture, "a").await;
+    fixture.slot = cli;
+    let (_lock, store, recovered) = fixture.open().await;
+    assert_eq!(summarize(&recovered), "0 t.open?");
     store.save(state(1, 0), 0).await.unwrap();
-    assert!(!has_plaintext(&world).await);
+    assert!(!has_plaintext(&fixture).await);
 }
 
 #[tokio::test(flavor = "multi_thread")]
 async fn an_encrypted_state_is_moved_with_or_without_its_key() {
     for has_key in [true, false] {
-        let (mut origin, mut target) = (world().await, world().await);
+        let (mut origin, mut target) = (fixture().await, fixture().await);
         use_keys(&mut origin, &["a"], Some("a"));
         populate(&origin, LARGE).await;
         if has_key {
@@ -167,7 +171,7 @@ async fn an_encrypted_state_is_moved_with_or_without_its_key() {
         );
         assert_eq!(peek(&target.client, &to).await.is_ok(), has_key);
         use_keys(&mut target, &["a"], Some("a"));
-        assert_eq!(tell(&target.peek().await), "2 t.big t.done t.open?");
+        assert_eq!(summarize(&target.peek().await), "2 t.big t.done t.open?");
     }
 }
 
@@ -175,7 +179,7 @@ async fn an_encrypted_state_is_moved_with_or_without_its_key() {
 async fn spare_keys_open_a_moved_state_whose_key_was_deleted_or_replaced() {
     let key = OperatorKey::new([7; 32]);
     for replacement in [None, Some("b")] {
-        let (mut origin, target) = (world().await, world().await);
+        let (mut origin, target) = (fixture().await, fixture().await);
         use_keys(&mut origin, &["a"], Some("a"));
         populate(&origin, 0).await;
         if let Some(name) = replacement {
@@ -187,10 +191,10 @@ async fn spare_keys_open_a_moved_state_whose_key_was_deleted_or_replaced() {
         let spare = entries(&["a"]);
         let moved = move_state_with_keys(&origin.client, &origin.presence, &from, &to, &spare).await;
         assert!(moved.unwrap());
-        delete_remains(&origin.client, &origin.namespace).await.unwrap();
+        delete_leftovers(&origin.client, &origin.namespace).await.unwrap();
 
         assert_eq!(
-            tell(&peek(&target.client, &to).await.unwrap()),
+            summarize(&peek(&target.client, &to).await.unwrap()),
             "2 t.done t.open?"
         );
         assert_eq!(copy.load().await.unwrap(), None);
@@ -200,18 +204,18 @@ async fn spare_keys_open_a_moved_state_whose_key_was_deleted_or_replaced() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn the_copy_of_the_keys_is_held_and_opens_only_for_its_state_and_installation() {
-    let (world, key) = (world().await, OperatorKey::new([7; 32]));
-    let copy = KeyCopy::new(&world.client, &key, &world.slot);
+    let (fixture, key) = (fixture().await, OperatorKey::new([7; 32]));
+    let copy = KeyCopy::new(&fixture.client, &key, &fixture.slot);
     for content in ["first", "second"] {
         copy.save(content.as_bytes()).await.unwrap();
         assert_eq!(copy.load().await.unwrap(), Some(content.as_bytes().to_vec()));
     }
-    let secrets = world.secrets().list(&Default::default()).await.unwrap().items;
+    let secrets = fixture.secrets().list(&Default::default()).await.unwrap().items;
     assert!(matches!(&secrets[..], [secret] if is_held(&secret.metadata)));
 
     for other in [
-        KeyCopy::new(&world.client, &OperatorKey::new([8; 32]), &world.slot),
-        KeyCopy::new(&world.client, &key, &without_keys("other")).moved_to(world.slot.clone()),
+        KeyCopy::new(&fixture.client, &OperatorKey::new([8; 32]), &fixture.slot),
+        KeyCopy::new(&fixture.client, &key, &without_keys("other")).moved_to(fixture.slot.clone()),
     ] {
         assert_eq!(other.load().await.unwrap(), None);
     }
@@ -223,8 +227,8 @@ async fn the_copy_of_the_keys_is_held_and_opens_only_for_its_state_and_installat
 
 #[tokio::test(flavor = "multi_thread")]
 async fn the_history_retains_the_newest_states_and_is_deleted_with_the_state() {
-    let world = world().await;
-    let (_lock, store, _) = world.open().await;
+    let fixture = fixture().await;
+    let (_lock, store, _) = fixture.open().await;
     for (serial, size, limit, expected) in [
         (1, LARGE, 2, &[1][..]),
         (1, 0, 2, &[1]),
@@ -239,14 +243,17 @@ async fn the_history_retains_the_newest_states_and_is_deleted_with_the_state() {
             .archive(&ashlar_state::read(&bytes).unwrap(), limit)
             .await
             .unwrap();
-        assert_eq!(archived_serials(&world).await, expected);
+        assert_eq!(archived_serials(&fixture).await, expected);
         assert_eq!(
-            Vec::from_iter(world.peek().await.history.iter().map(|version| version.serial)),
+            Vec::from_iter(fixture.peek().await.history.iter().map(|version| version.serial)),
             expected
         );
     }
     store.delete().await.unwrap();
-    assert_eq!(world.secrets().list(&Default::default()).await.unwrap().items, []);
+    assert_eq!(
+        fixture.secrets().list(&Default::default()).await.unwrap().items,
+        []
+    );
 }
 
 /// Records the fixture if it does not exist. It must never be recorded again.
@@ -254,10 +261,10 @@ async fn the_history_retains_the_newest_states_and_is_deleted_with_the_state() {
 async fn the_first_encrypted_format_opens() {
     let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../tests/upgrade/v3/encrypted-state.json");
     if std::env::var_os("ASHLAR_RECORD_FIXTURE").is_some() && !path.exists() {
-        let mut world = world().await;
-        use_keys(&mut world, &["a"], Some("a"));
-        populate(&world, 0).await;
-        let mut secrets = world.secrets().list(&Default::default()).await.unwrap().items;
+        let mut fixture = fixture().await;
+        use_keys(&mut fixture, &["a"], Some("a"));
+        populate(&fixture, 0).await;
+        let mut secrets = fixture.secrets().list(&Default::default()).await.unwrap().items;
         for secret in &mut secrets {
             secret.metadata = ObjectMeta {
                 name: Some(secret.name_any()),
@@ -268,44 +275,44 @@ async fn the_first_encrypted_format_opens() {
         }
         std::fs::write(&path, serde_json::to_string_pretty(&secrets).unwrap() + "\n").unwrap();
     }
-    let mut world = world().await;
+    let mut fixture = fixture().await;
     for secret in serde_json::from_slice::<Vec<Secret>>(&std::fs::read(path).unwrap()).unwrap() {
-        create(&world, &secret).await;
+        create(&fixture, &secret).await;
     }
-    use_keys(&mut world, &["a"], Some("a"));
-    let found = world.peek().await;
-    assert_eq!(tell(&found), "2 t.done t.open?");
+    use_keys(&mut fixture, &["a"], Some("a"));
+    let recovered = fixture.peek().await;
+    assert_eq!(summarize(&recovered), "2 t.done t.open?");
     assert_eq!(
         (
-            &*found.operations[0].name,
-            found.history[0].serial,
-            found.needs_reencryption
+            &*recovered.operations[0].name,
+            recovered.history[0].serial,
+            recovered.needs_reencryption
         ),
         ("repair", 1, false)
     );
-    assert_eq!(archived_serials(&world).await, [1]);
+    assert_eq!(archived_serials(&fixture).await, [1]);
 }
 
 #[tokio::test(flavor = "multi_thread")]
 async fn the_owner_references_of_format_1_are_removed() {
-    let world = world().await;
-    let (lock, store, _) = world.open().await;
+    let fixture = fixture().await;
+    let (lock, store, _) = fixture.open().await;
     store.save(state(1, LARGE), 0).await.unwrap();
     store.journal(vec![intent("t.open")]).await.unwrap();
     lock.release().await.unwrap();
-    let owner = world.owner().await;
-    for mut secret in world.secrets().list(&Default::default()).await.unwrap() {
+    let owner = fixture.owner().await;
+    for mut secret in fixture.secrets().list(&Default::default()).await.unwrap() {
         if secret.name_any() != STATE {
             secret.owner_references_mut().push(owner.clone());
-            world
+            fixture
                 .secrets()
                 .replace(&secret.name_any(), &Default::default(), &secret)
                 .await
                 .unwrap();
         }
     }
-    let (_lock, store, _) = world.open().await;
+    let (_lock, store, _) = fixture.open().await;
     store.close().await.unwrap();
-    let secrets = world.secrets().list(&Default::default()).await.unwrap();
+    let secrets = fixture.secrets().list(&Default::default()).await.unwrap();
     assert!(secrets.items.len() > 3 && secrets.iter().all(|secret| secret.owner_references().is_empty()));
 }

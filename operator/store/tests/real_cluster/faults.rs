@@ -1,4 +1,4 @@
-//! An API server that is away, does not answer, or is used by others at the wrong moment.
+//! API server outages, lost responses and concurrent clients.
 
 use std::{
     sync::{
@@ -11,7 +11,7 @@ use std::{
 use ashlar_port::{RunStore, StopFlag};
 use ashlar_store::{
     LockInfo,
-    kube::{Asked, KubeStore, Lock, acquire, peek},
+    kube::{KubeStore, Lock, LockAttempt, acquire, peek},
 };
 use http::{Method, Request};
 use k8s_openapi::{ByteString, api::core::v1::Secret, apimachinery::pkg::apis::meta::v1::ObjectMeta};
@@ -22,31 +22,31 @@ use kube::{
 };
 use tokio::sync::Notify;
 
-use crate::world::*;
+use crate::fixture::*;
 
 const UP: u8 = 0;
-/// Nothing gets through.
-const AWAY: u8 = 1;
-/// Requests that change something get through, their answers do not.
-const DEAF: u8 = 2;
-/// Whenever something is about to be made, someone else is faster.
-const LATE: u8 = 3;
+/// All requests fail.
+const UNREACHABLE: u8 = 1;
+/// Writes succeed, but their responses are lost.
+const LOSES_RESPONSES: u8 = 2;
+/// Another client creates the state Secret just before each creation.
+const LOSES_CREATE_RACE: u8 = 3;
 
-/// A connection that fails when it is told to.
+/// Injects failures into a client's requests.
 #[derive(Clone)]
-struct Line {
+struct FaultInjector {
     mode: Arc<AtomicU8>,
-    /// After so many failures it works again.
+    /// The number of failures that remain.
     failures: Arc<AtomicUsize>,
 }
 
-impl Line {
+impl FaultInjector {
     fn set(&self, mode: u8, failures: usize) {
         self.failures.store(failures, Ordering::SeqCst);
         self.mode.store(mode, Ordering::SeqCst);
     }
 
-    /// Does this request fail?
+    /// Consumes one failure if this mode is active.
     fn fails(&self, mode: u8) -> bool {
         if self.mode.load(Ordering::SeqCst) != mode {
             return false;
@@ -61,19 +61,19 @@ impl Line {
     }
 }
 
-fn client_over(client: &Client, line: &Line) -> Client {
-    let (client, line) = (client.clone(), line.clone());
+fn faulty_client(client: &Client, injector: &FaultInjector) -> Client {
+    let (client, injector) = (client.clone(), injector.clone());
     let service = tower::service_fn(move |request: Request<Body>| {
-        let (client, line) = (client.clone(), line.clone());
+        let (client, injector) = (client.clone(), injector.clone());
         async move {
-            let broken = || std::io::Error::other("the line is broken");
-            if line.fails(AWAY) {
+            let broken = || std::io::Error::other("injected connection failure");
+            if injector.fails(UNREACHABLE) {
                 return Err(broken());
             }
-            let changes = request.method() != Method::GET;
-            if request.method() == Method::POST && line.fails(LATE) {
-                let folder = request.uri().path().to_owned();
-                let path = format!("{folder}?fieldManager=other");
+            let is_write = request.method() != Method::GET;
+            if request.method() == Method::POST && injector.fails(LOSES_CREATE_RACE) {
+                let collection = request.uri().path().to_owned();
+                let path = format!("{collection}?fieldManager=other");
                 let other = serde_json::to_vec(&other_state()).unwrap_or_default();
                 let post = Request::post(path)
                     .header("Content-Type", "application/json")
@@ -81,18 +81,18 @@ fn client_over(client: &Client, line: &Line) -> Client {
                     .map_err(std::io::Error::other)?;
                 client.send(post).await.map_err(std::io::Error::other)?;
             }
-            let answer = client.send(request).await.map_err(std::io::Error::other)?;
-            if changes && line.fails(DEAF) {
+            let response = client.send(request).await.map_err(std::io::Error::other)?;
+            if is_write && injector.fails(LOSES_RESPONSES) {
                 Err(broken())
             } else {
-                Ok(answer)
+                Ok(response)
             }
         }
     });
     Client::new(service, "default")
 }
 
-/// What someone else puts in the state's place.
+/// The state Secret that the other client creates.
 fn other_state() -> Secret {
     Secret {
         metadata: ObjectMeta {
@@ -104,165 +104,167 @@ fn other_state() -> Secret {
     }
 }
 
-/// A run over a line.
-async fn run(world: &World) -> (Line, Lock, KubeStore, StopFlag) {
-    let line = Line {
+/// Locks and opens the store through a client with fault injection.
+async fn open_faulty(fixture: &Fixture) -> (FaultInjector, Lock, KubeStore, StopFlag) {
+    let injector = FaultInjector {
         mode: Arc::default(),
         failures: Arc::default(),
     };
-    let client = client_over(&world.client, &line);
+    let client = faulty_client(&fixture.client, &injector);
     let stop = StopFlag::new();
     let info = LockInfo::new("OperationTypeApply", "ashlar@test", "");
-    let asked = acquire(&client, &world.slot, &world.presence, info, stop.clone()).await;
-    let Asked::Held(lock) = asked.unwrap() else {
-        panic!("the lock is free");
+    let attempt = acquire(&client, &fixture.slot, &fixture.presence, info, stop.clone()).await;
+    let LockAttempt::Held(lock) = attempt.unwrap() else {
+        panic!("the lock should be free");
     };
     let (store, _) = KubeStore::open(&client, &lock, None).await.unwrap();
-    (line, lock, store, stop)
+    (injector, lock, store, stop)
 }
 
-async fn after(line: &Line, seconds: u64) {
-    line.set(AWAY, usize::MAX);
-    let line = line.clone();
+async fn start_outage(injector: &FaultInjector, seconds: u64) {
+    injector.set(UNREACHABLE, usize::MAX);
+    let injector = injector.clone();
     tokio::spawn(async move {
         tokio::time::sleep(Duration::from_secs(seconds)).await;
-        line.set(UP, 0);
+        injector.set(UP, 0);
     });
 }
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_short_outage_is_waited_out() {
-    let world = world().await;
-    let (line, _lock, store, stop) = run(&world).await;
+    let fixture = fixture().await;
+    let (injector, _lock, store, stop) = open_faulty(&fixture).await;
     store.begin("sha256:ab").await.unwrap();
-    after(&line, 20).await;
-    let (journalled, saved) = tokio::join!(
+    start_outage(&injector, 20).await;
+    let (journaled, saved) = tokio::join!(
         store.journal(vec![intent("t.a"), outcome("t.a", 1)]),
         store.save(state(1, 0), 0)
     );
-    journalled.unwrap();
+    journaled.unwrap();
     saved.unwrap();
     assert!(!stop.is_set());
     drop(store);
-    assert_eq!(tell(&world.peek().await), "1 t.a");
+    assert_eq!(summarize(&fixture.peek().await), "1 t.a");
 }
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_run_resumes_after_an_outage_that_is_longer_than_its_lease() {
-    let world = world().await;
-    let (line, _lock, store, stop) = run(&world).await;
+    let fixture = fixture().await;
+    let (injector, _lock, store, stop) = open_faulty(&fixture).await;
     store.journal(vec![intent("t.a")]).await.unwrap();
-    after(&line, 80).await;
-    let (journalled, saved) =
-        tokio::join!(store.journal(vec![outcome("t.a", 1)]), store.save(state(1, 0), 0));
-    journalled.unwrap();
+    start_outage(&injector, 80).await;
+    let (journaled, saved) = tokio::join!(store.journal(vec![outcome("t.a", 1)]), store.save(state(1, 0), 0));
+    journaled.unwrap();
     saved.unwrap();
     assert!(!stop.is_set());
     drop(store);
-    assert_eq!(tell(&world.peek().await), "1 t.a");
+    assert_eq!(summarize(&fixture.peek().await), "1 t.a");
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn writes_whose_answers_are_lost_are_recognised() {
-    let world = world().await;
-    let (line, _lock, store, _) = run(&world).await;
-    for (at, failures) in [(0, 1), (1, 1), (2, 3), (3, 7)] {
-        line.set(DEAF, failures);
-        let name = format!("t.a[{at}]");
+async fn writes_with_lost_responses_are_recognized() {
+    let fixture = fixture().await;
+    let (injector, _lock, store, _) = open_faulty(&fixture).await;
+    for (index, failures) in [(0, 1), (1, 1), (2, 3), (3, 7)] {
+        injector.set(LOSES_RESPONSES, failures);
+        let name = format!("t.a[{index}]");
         store
             .journal(vec![intent(&name), outcome(&name, 1)])
             .await
             .unwrap();
-        line.set(DEAF, failures);
-        store.save(state(at + 1, 0), 0).await.unwrap();
+        injector.set(LOSES_RESPONSES, failures);
+        store.save(state(index + 1, 0), 0).await.unwrap();
     }
-    line.set(DEAF, 3);
+    injector.set(LOSES_RESPONSES, 3);
     store.save(state(5, 1_500_000), 0).await.unwrap();
     drop(store);
-    assert_eq!(tell(&world.peek().await), "5 t.a[0] t.a[1] t.a[2] t.a[3] t.big");
+    assert_eq!(
+        summarize(&fixture.peek().await),
+        "5 t.a[0] t.a[1] t.a[2] t.a[3] t.big"
+    );
 }
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_state_that_appears_meanwhile_is_not_overwritten() {
-    let world = world().await;
-    let (line, _lock, store, _) = run(&world).await;
+    let fixture = fixture().await;
+    let (injector, _lock, store, _) = open_faulty(&fixture).await;
     store.save(state(1, 0), 0).await.unwrap();
-    world
+    fixture
         .secrets()
         .delete(STATE, &DeleteParams::default())
         .await
         .unwrap();
-    // The store finds out that it is gone, and before it can make it anew someone puts another one there.
-    line.set(LATE, 1);
-    let told = store.save(state(2, 0), 0).await.unwrap_err().to_string();
-    assert!(told.contains("without holding the state lock"), "{told}");
-    let found = world.secrets().get(STATE).await.unwrap();
-    assert_eq!(found.data, other_state().data);
+    // Another client creates the Secret just before the store recreates it.
+    injector.set(LOSES_CREATE_RACE, 1);
+    let message = store.save(state(2, 0), 0).await.unwrap_err().to_string();
+    assert!(message.contains("without holding the state lock"), "{message}");
+    let secret = fixture.secrets().get(STATE).await.unwrap();
+    assert_eq!(secret.data, other_state().data);
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_journal_that_was_left_alone_does_not_shut_anyone_out() {
-    let world = world().await;
-    let (lock, store, _) = world.open().await;
+async fn an_orphaned_journal_does_not_fence_new_holders() {
+    let fixture = fixture().await;
+    let (lock, store, _) = fixture.open().await;
     store.journal(vec![intent("t.a")]).await.unwrap();
     drop(store);
     lock.delete().await.unwrap();
-    let mut journal = world.secrets().get(JOURNAL).await.unwrap();
-    let notes = journal.metadata.annotations.as_mut().unwrap();
-    notes.insert("ashlar.dev/fence".into(), "400".into());
+    let mut journal = fixture.secrets().get(JOURNAL).await.unwrap();
+    let annotations = journal.metadata.annotations.as_mut().unwrap();
+    annotations.insert("ashlar.dev/fence".into(), "400".into());
     journal.metadata.resource_version = None;
-    world
+    fixture
         .secrets()
         .delete(JOURNAL, &DeleteParams::default())
         .await
         .unwrap();
-    world
+    fixture
         .secrets()
         .delete(STATE, &DeleteParams::default())
         .await
         .unwrap();
-    world
+    fixture
         .secrets()
         .create(&PostParams::default(), &journal)
         .await
         .unwrap();
-    let (_lock, store, found) = world.open().await;
-    assert_eq!(tell(&found), "0 t.a?");
+    let (_lock, store, recovered) = fixture.open().await;
+    assert_eq!(summarize(&recovered), "0 t.a?");
     store.journal(vec![intent("t.b")]).await.unwrap();
     store.save(state(1, 0), 0).await.unwrap();
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn whoever_looks_while_a_run_saves_sees_no_less_than_there_is() {
-    let world = world().await;
-    let (_lock, store, _) = world.open().await;
+async fn a_read_during_a_save_misses_no_change() {
+    let fixture = fixture().await;
+    let (_lock, store, _) = fixture.open().await;
     store.save(state(1, 0), 0).await.unwrap();
     store
         .journal(vec![intent("t.big"), outcome("t.big", 1)])
         .await
         .unwrap();
-    let (looked, went_on) = (Arc::new(Notify::new()), Arc::new(Notify::new()));
-    let (client, told, awaited) = (world.client.clone(), looked.clone(), went_on.clone());
+    let (paused, resumed) = (Arc::new(Notify::new()), Arc::new(Notify::new()));
+    let (client, notifier, on_resume) = (fixture.client.clone(), paused.clone(), resumed.clone());
     let first = Arc::new(AtomicBool::new(true));
-    // Between the first and the second request of whoever looks, the run saves and leaves out what is saved.
+    // The run saves and compacts the journal between the reader's first and second requests.
     let service = tower::service_fn(move |request: Request<Body>| {
-        let (client, told, awaited) = (client.clone(), told.clone(), awaited.clone());
+        let (client, notifier, on_resume) = (client.clone(), notifier.clone(), on_resume.clone());
         let first = first.swap(false, Ordering::SeqCst);
         async move {
-            let answer = client.send(request).await;
+            let response = client.send(request).await;
             if first {
-                told.notify_one();
-                awaited.notified().await;
+                notifier.notify_one();
+                on_resume.notified().await;
             }
-            answer
+            response
         }
     });
     let client = Client::new(service, "default");
-    let (found, ()) = tokio::join!(peek(&client, &world.slot), async {
-        looked.notified().await;
+    let (recovered, ()) = tokio::join!(peek(&client, &fixture.slot), async {
+        paused.notified().await;
         store.save(state(2, 10), 2).await.unwrap();
         store.journal(vec![intent("t.z")]).await.unwrap();
-        went_on.notify_one();
+        resumed.notify_one();
     });
-    assert_eq!(tell(&found.unwrap()), "2 t.big t.z?");
+    assert_eq!(summarize(&recovered.unwrap()), "2 t.big t.z?");
 }

@@ -11,7 +11,7 @@ use http::{Method, Request, Response};
 use kube::{Client, client::Body};
 use serde_json::{Value, json};
 
-use crate::world::*;
+use crate::fixture::*;
 
 /// Rejects the first attempt to create each object.
 fn with_quota_conflicts(client: &Client) -> Client {
@@ -39,23 +39,30 @@ fn with_quota_conflicts(client: &Client) -> Client {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_quota_conflict_does_not_mean_that_the_object_exists() {
-    let mut world = world().await;
-    let owner = world.owner().await;
-    world.client = with_quota_conflicts(&world.client);
-    let (_lock, store, _) = world.open().await;
+    let mut fixture = fixture().await;
+    let owner = fixture.owner().await;
+    fixture.client = with_quota_conflicts(&fixture.client);
+    let (_lock, store, _) = fixture.open().await;
     let bytes = state(1, 1_500_000);
     store.save(bytes.clone(), 0).await.unwrap();
-    assert_eq!(tell(&world.peek().await), "1 t.big");
+    assert_eq!(summarize(&fixture.peek().await), "1 t.big");
 
     store
         .archive(&ashlar_state::read(&bytes).unwrap(), 3)
         .await
         .unwrap();
-    let listed = world.peek().await.history;
-    let archived = History::new(&world.client, &world.slot).load(&listed[0]).await;
+    let listed = fixture.peek().await.history;
+    let archived = History::new(&fixture.client, &fixture.slot)
+        .load(&listed[0])
+        .await;
     assert!(archived.unwrap() == bytes);
 
-    let plans = PlanStore::new(&world.client, &OperatorKey::new([7; 32]), &world.namespace, owner);
+    let plans = PlanStore::new(
+        &fixture.client,
+        &OperatorKey::new([7; 32]),
+        &fixture.namespace,
+        owner,
+    );
     plans.save("sha256:ab", b"plan").await.unwrap();
     assert_eq!(plans.load("sha256:ab").await.unwrap(), Some(b"plan".to_vec()));
 }

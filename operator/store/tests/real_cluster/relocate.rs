@@ -6,8 +6,8 @@ use ashlar_port::{RunStore, StopFlag};
 use ashlar_store::{
     LockInfo,
     kube::{
-        Asked, KubeStore, Presence, Slot, StateCopy, acquire, delete_remains, delete_unused_leases, is_held,
-        move_state, owned_states, peek,
+        KubeStore, LockAttempt, Presence, Slot, StateCopy, acquire, delete_leftovers, delete_unused_leases,
+        is_held, move_state, owned_states, peek,
     },
 };
 use k8s_openapi::{
@@ -18,15 +18,15 @@ use k8s_openapi::{
 };
 use kube::{ResourceExt, api::ListParams};
 
-use crate::world::*;
+use crate::fixture::*;
 
 const LARGE: usize = 1_500_000;
 const MOVED_FROM: &str = "ashlar.dev/moved-from";
 const OWNER: &str = "ashlar.dev/workspace";
 
 /// Stores a state that has a record and an uncertain change, but no owner.
-async fn populate(world: &World, size: usize) {
-    let (lock, store, _) = world.open().await;
+async fn populate(fixture: &Fixture, size: usize) {
+    let (lock, store, _) = fixture.open().await;
     store.save(state(1, size), 0).await.unwrap();
     store.journal(vec![intent("t.open")]).await.unwrap();
     store.set_record("pins".to_owned());
@@ -34,33 +34,33 @@ async fn populate(world: &World, size: usize) {
     lock.release().await.unwrap();
 }
 
-async fn try_move(origin: &World, target: &World) -> bool {
+async fn try_move(origin: &Fixture, target: &Fixture) -> bool {
     move_state(&origin.client, &origin.presence, &origin.slot, &target.slot)
         .await
         .unwrap()
 }
 
-async fn edit(world: &World, name: &str, change: impl FnOnce(&mut Secret)) -> Secret {
-    let (api, params) = (world.secrets(), Default::default());
+async fn edit(fixture: &Fixture, name: &str, change: impl FnOnce(&mut Secret)) -> Secret {
+    let (api, params) = (fixture.secrets(), Default::default());
     let mut secret = api.get(name).await.unwrap();
     change(&mut secret);
     api.replace(name, &params, &secret).await.unwrap()
 }
 
-async fn secrets(world: &World, selector: &str) -> Vec<Secret> {
+async fn secrets(fixture: &Fixture, selector: &str) -> Vec<Secret> {
     let params = ListParams::default().labels(selector);
-    world.secrets().list(&params).await.unwrap().items
+    fixture.secrets().list(&params).await.unwrap().items
 }
 
-async fn state_leases(world: &World) -> Vec<String> {
+async fn state_leases(fixture: &Fixture) -> Vec<String> {
     let params = ListParams::default().labels("tfstate");
-    let leases = world.leases().list(&params).await.unwrap();
+    let leases = fixture.leases().list(&params).await.unwrap();
     leases.items.iter().map(ResourceExt::name_any).collect()
 }
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_state_without_an_owner_is_moved_with_its_record_and_leaves_no_lease() {
-    let (origin, target) = (world().await, world().await);
+    let (origin, target) = (fixture().await, fixture().await);
     populate(&origin, LARGE).await;
     assert!(
         owned_states(&origin.client, &origin.namespace)
@@ -73,7 +73,7 @@ async fn a_state_without_an_owner_is_moved_with_its_record_and_leaves_no_lease()
         assert!(state_leases(&target).await.is_empty());
     }
     let moved = target.peek().await;
-    assert_eq!(tell(&moved), "1 t.big t.open?");
+    assert_eq!(summarize(&moved), "1 t.big t.open?");
     assert_eq!((moved.record.as_deref(), moved.owner), (Some("pins"), None));
     assert_eq!(
         target.secrets().get(STATE).await.unwrap().annotations()[MOVED_FROM],
@@ -84,16 +84,16 @@ async fn a_state_without_an_owner_is_moved_with_its_record_and_leaves_no_lease()
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_locked_state_is_moved_only_after_its_lock_has_expired() {
-    let (origin, target) = (world().await, world().await);
+    let (origin, target) = (fixture().await, fixture().await);
     let other = Presence::announce(&origin.client, &origin.namespace, "other")
         .await
         .unwrap();
     let info = LockInfo::new("OperationTypeApply", "ashlar@other", "");
-    let Asked::Held(lock) = acquire(&origin.client, &origin.slot, &other, info, StopFlag::new())
+    let LockAttempt::Held(lock) = acquire(&origin.client, &origin.slot, &other, info, StopFlag::new())
         .await
         .unwrap()
     else {
-        panic!("the lock is free");
+        panic!("the lock should be free");
     };
     let (store, _) = KubeStore::open(&origin.client, &lock, None).await.unwrap();
     store.save(state(1, 0), 0).await.unwrap();
@@ -104,12 +104,12 @@ async fn a_locked_state_is_moved_only_after_its_lock_has_expired() {
     drop(lock);
     let past = MicroTime(Timestamp::now() - SignedDuration::from_secs(600));
     origin
-        .meddle(|lease| lease.spec.as_mut().unwrap().renew_time = Some(past))
+        .edit_lease(|lease| lease.spec.as_mut().unwrap().renew_time = Some(past))
         .await;
     assert!(!try_move(&origin, &target).await, "its replica is still present");
     other.leave().await.unwrap();
     assert!(try_move(&origin, &target).await);
-    assert_eq!(tell(&target.peek().await), "2 t.done t.open?");
+    assert_eq!(summarize(&target.peek().await), "2 t.done t.open?");
     assert!(store.journal(vec![outcome("t.open", 1)]).await.is_err());
     assert!(state_leases(&target).await.is_empty());
 }
@@ -121,7 +121,7 @@ async fn a_corrupt_state_or_journal_is_copied_unchanged_and_stays_unreadable() {
         (STATE, "tfstate", "{not a manifest"),
         (JOURNAL, "rolled", "not a list"),
     ] {
-        let (origin, target) = (world().await, world().await);
+        let (origin, target) = (fixture().await, fixture().await);
         populate(&origin, 0).await;
         let corrupt = edit(&origin, name, |secret| {
             let data = secret.data.get_or_insert_default();
@@ -138,7 +138,7 @@ async fn a_corrupt_state_or_journal_is_copied_unchanged_and_stays_unreadable() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn the_remaining_chunks_of_an_incomplete_state_are_copied() {
-    let (origin, target) = (world().await, world().await);
+    let (origin, target) = (fixture().await, fixture().await);
     populate(&origin, LARGE).await;
     let mut chunks = secrets(&origin, CHUNKS).await;
     let lost = chunks.pop().unwrap().name_any();
@@ -157,7 +157,7 @@ async fn the_remaining_chunks_of_an_incomplete_state_are_copied() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn copies_of_a_state_secret_are_moved_and_no_held_secret_remains() {
-    let (origin, target) = (world().await, world().await);
+    let (origin, target) = (fixture().await, fixture().await);
     let (client, presence) = (&origin.client, &origin.presence);
     populate(&origin, LARGE).await;
     let original = edit(&origin, STATE, |secret| {
@@ -198,26 +198,26 @@ async fn copies_of_a_state_secret_are_moved_and_no_held_secret_remains() {
                 .await
                 .unwrap()
         );
-        results.push(peek(client, &to).await.ok().map(|moved| tell(&moved)));
+        results.push(peek(client, &to).await.ok().map(|moved| summarize(&moved)));
     }
     // Without its labels, the chunks of a copy cannot be found.
     assert_eq!(results, [Some("1 t.big".to_owned()), None]);
     assert_eq!(secrets(&target, "tfstate").await.len(), 3);
-    delete_remains(client, &origin.namespace).await.unwrap();
+    delete_leftovers(client, &origin.namespace).await.unwrap();
     assert!(secrets(&origin, "").await.is_empty());
     assert!(state_leases(&target).await.is_empty());
 }
 
 #[tokio::test(flavor = "multi_thread")]
 async fn only_unused_leases_with_the_prefix_are_deleted() {
-    let world = world().await;
-    let (client, presence) = (&world.client, &world.presence);
-    let delete = |prefix| delete_unused_leases(client, presence, &world.namespace, prefix);
-    let lock = world.lock().await;
+    let fixture = fixture().await;
+    let (client, presence) = (&fixture.client, &fixture.presence);
+    let delete = |prefix| delete_unused_leases(client, presence, &fixture.namespace, prefix);
+    let lock = fixture.lock().await;
     assert!(!delete("sam").await.unwrap());
     lock.release().await.unwrap();
     assert!(delete("other").await.unwrap());
-    assert_eq!(state_leases(&world).await, [world.slot.lease()]);
+    assert_eq!(state_leases(&fixture).await, [fixture.slot.lease()]);
     assert!(delete("sam").await.unwrap());
-    assert!(state_leases(&world).await.is_empty());
+    assert!(state_leases(&fixture).await.is_empty());
 }

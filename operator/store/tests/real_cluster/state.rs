@@ -1,4 +1,4 @@
-//! The state in Secrets: as Terraform has it, in chunks, and changed by others.
+//! State Secrets: Terraform's format, chunks, and changes by other clients.
 
 use std::{collections::BTreeMap, io::Write};
 
@@ -11,17 +11,17 @@ use flate2::{Compression, read::GzDecoder, write::GzEncoder};
 use k8s_openapi::{ByteString, api::core::v1::Secret, apimachinery::pkg::apis::meta::v1::ObjectMeta};
 use kube::api::{ListParams, PostParams};
 
-use crate::world::*;
+use crate::fixture::*;
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_small_state_is_laid_out_as_terraform_has_it() {
-    let world = world().await;
-    let (lock, store, found) = world.open().await;
-    assert_eq!(tell(&found), "0 ");
+async fn a_small_state_uses_terraforms_format() {
+    let fixture = fixture().await;
+    let (lock, store, recovered) = fixture.open().await;
+    assert_eq!(summarize(&recovered), "0 ");
     store.save(state(1, 0), 0).await.unwrap();
-    let secret = world.secrets().get("tfstate-default-sample").await.unwrap();
+    let secret = fixture.secrets().get("tfstate-default-sample").await.unwrap();
     let labels = secret.metadata.labels.unwrap();
-    let want = [
+    let expected = [
         ("app.kubernetes.io/managed-by", "terraform"),
         ("team", "demo"),
         ("tfstate", "true"),
@@ -30,7 +30,8 @@ async fn a_small_state_is_laid_out_as_terraform_has_it() {
     ];
     assert_eq!(
         labels,
-        want.into_iter()
+        expected
+            .into_iter()
             .map(|(k, v)| (k.to_owned(), v.to_owned()))
             .collect()
     );
@@ -38,8 +39,8 @@ async fn a_small_state_is_laid_out_as_terraform_has_it() {
     assert_eq!(secret.type_.unwrap(), "Opaque");
     let data = secret.data.unwrap();
     assert_eq!(data.keys().collect::<Vec<_>>(), ["tfstate"]);
-    assert_eq!(unpack(&data["tfstate"].0), state(1, 0));
-    let lease = world.leases().get("lock-tfstate-default-sample").await.unwrap();
+    assert_eq!(decompress(&data["tfstate"].0), state(1, 0));
+    let lease = fixture.leases().get("lock-tfstate-default-sample").await.unwrap();
     assert_eq!(lease.spec.unwrap().holder_identity.as_deref(), Some(lock.id()));
     let info = &lease.metadata.annotations.unwrap()["app.terraform.io/lock-info"];
     assert_eq!(serde_json::from_str::<LockInfo>(info).unwrap().id, lock.id());
@@ -47,60 +48,63 @@ async fn a_small_state_is_laid_out_as_terraform_has_it() {
     store.begin("sha256:ab").await.unwrap();
     store.close().await.unwrap();
     lock.release().await.unwrap();
-    let lease = world.leases().get("lock-tfstate-default-sample").await.unwrap();
+    let lease = fixture.leases().get("lock-tfstate-default-sample").await.unwrap();
     let spec = lease.spec.unwrap();
     assert!(
         spec.holder_identity.is_none() && spec.renew_time.is_none(),
         "{spec:?}"
     );
-    let found = peek(&world.client, &world.slot).await.unwrap();
+    let recovered = peek(&fixture.client, &fixture.slot).await.unwrap();
     assert_eq!(
-        (tell(&found), found.begun.as_deref()),
+        (summarize(&recovered), recovered.begun.as_deref()),
         ("1 ".to_owned(), Some("sha256:ab"))
     );
 }
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_large_state_goes_to_chunks_and_back() {
-    let world = world().await;
-    let (lock, store, _) = world.open().await;
+    let fixture = fixture().await;
+    let (lock, store, _) = fixture.open().await;
     store.save(state(1, 2_500_000), 0).await.unwrap();
-    let chunks = world.chunks().await;
+    let chunks = fixture.chunks().await;
     assert!(chunks >= 3, "{chunks}");
-    let secret = world.secrets().get("tfstate-default-sample").await.unwrap();
+    let secret = fixture.secrets().get("tfstate-default-sample").await.unwrap();
     assert!(
         GzDecoder::new(secret.data.unwrap()["tfstate"].0.as_slice())
             .header()
             .is_none()
     );
     store.save(state(2, 1_500_000), 0).await.unwrap();
-    assert!(world.chunks().await < chunks);
-    assert_eq!(tell(&peek(&world.client, &world.slot).await.unwrap()), "2 t.big");
-    // In whole and as it was, for whoever takes it elsewhere.
-    let kept = state(2, 1_400_000);
-    store.save(kept.clone(), 0).await.unwrap();
-    let pulled = pull(&world.client, &world.slot).await.unwrap();
-    assert!(pulled.bytes.unwrap() == kept && pulled.recovered.warnings.is_empty());
+    assert!(fixture.chunks().await < chunks);
+    assert_eq!(
+        summarize(&peek(&fixture.client, &fixture.slot).await.unwrap()),
+        "2 t.big"
+    );
+    // Pulling returns exactly the saved bytes.
+    let saved = state(2, 1_400_000);
+    store.save(saved.clone(), 0).await.unwrap();
+    let pulled = pull(&fixture.client, &fixture.slot).await.unwrap();
+    assert!(pulled.bytes.unwrap() == saved && pulled.recovered.warnings.is_empty());
     store
         .journal(vec![intent("t.a"), outcome("t.a", 1)])
         .await
         .unwrap();
-    let pulled = pull(&world.client, &world.slot).await.unwrap();
-    let found = ashlar_state::read(&pulled.bytes.unwrap()).unwrap();
-    assert_eq!((found.serial, found.objects().count()), (3, 2));
+    let pulled = pull(&fixture.client, &fixture.slot).await.unwrap();
+    let recovered = ashlar_state::read(&pulled.bytes.unwrap()).unwrap();
+    assert_eq!((recovered.serial, recovered.objects().count()), (3, 2));
     store.save(state(2, 1_500_000), 2).await.unwrap();
     drop(store);
     lock.release().await.unwrap();
-    let (lock, store, found) = world.open().await;
-    assert_eq!(tell(&found), "2 t.big");
+    let (lock, store, recovered) = fixture.open().await;
+    assert_eq!(summarize(&recovered), "2 t.big");
     store.save(state(3, 0), 0).await.unwrap();
-    assert_eq!(world.chunks().await, 0);
+    assert_eq!(fixture.chunks().await, 0);
     store.save(state(4, 1_500_000), 0).await.unwrap();
     store.delete().await.unwrap();
     lock.delete().await.unwrap();
-    assert_eq!(world.chunks().await, 0);
+    assert_eq!(fixture.chunks().await, 0);
     assert!(
-        world
+        fixture
             .secrets()
             .get_opt("tfstate-default-sample")
             .await
@@ -108,7 +112,7 @@ async fn a_large_state_goes_to_chunks_and_back() {
             .is_none()
     );
     assert!(
-        world
+        fixture
             .leases()
             .get_opt("lock-tfstate-default-sample")
             .await
@@ -118,16 +122,16 @@ async fn a_large_state_goes_to_chunks_and_back() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn what_terraform_wrote_in_parts_is_read_and_replaced() {
-    let world = world().await;
-    let mut packed = GzEncoder::new(Vec::new(), Compression::default());
-    packed.write_all(&state(7, 3_000)).unwrap();
-    let packed = packed.finish().unwrap();
-    let size = packed.len() / 11;
-    for (at, piece) in packed.chunks(size).enumerate() {
+async fn a_state_that_terraform_split_is_read_and_replaced() {
+    let fixture = fixture().await;
+    let mut compressed = GzEncoder::new(Vec::new(), Compression::default());
+    compressed.write_all(&state(7, 3_000)).unwrap();
+    let compressed = compressed.finish().unwrap();
+    let size = compressed.len() / 11;
+    for (index, piece) in compressed.chunks(size).enumerate() {
         let name = "tfstate-default-sample".to_owned()
-            + &if at > 0 {
-                format!("-part-{at}")
+            + &if index > 0 {
+                format!("-part-{index}")
             } else {
                 String::new()
             };
@@ -155,16 +159,16 @@ async fn what_terraform_wrote_in_parts_is_read_and_replaced() {
             )])),
             ..Secret::default()
         };
-        world
+        fixture
             .secrets()
             .create(&PostParams::default(), &secret)
             .await
             .unwrap();
     }
-    let (lock, store, found) = world.open().await;
-    assert_eq!(tell(&found), "7 t.big");
+    let (lock, store, recovered) = fixture.open().await;
+    assert_eq!(summarize(&recovered), "7 t.big");
     store.save(state(8, 0), 0).await.unwrap();
-    let left = world
+    let left = fixture
         .secrets()
         .list(&ListParams::default().labels("tfstate=true"))
         .await
@@ -177,30 +181,30 @@ async fn what_terraform_wrote_in_parts_is_read_and_replaced() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_change_from_outside_stops_a_save_unless_it_is_only_a_label() {
-    let world = world().await;
-    let (_lock, store, _) = world.open().await;
+    let fixture = fixture().await;
+    let (_lock, store, _) = fixture.open().await;
     store.save(state(1, 0), 0).await.unwrap();
-    let mut secret = world.secrets().get("tfstate-default-sample").await.unwrap();
+    let mut secret = fixture.secrets().get("tfstate-default-sample").await.unwrap();
     secret
         .metadata
         .labels
         .as_mut()
         .unwrap()
         .insert("other".into(), "label".into());
-    world
+    fixture
         .secrets()
         .replace("tfstate-default-sample", &PostParams::default(), &secret)
         .await
         .unwrap();
     store.save(state(2, 0), 0).await.unwrap();
-    let mut secret = world.secrets().get("tfstate-default-sample").await.unwrap();
+    let mut secret = fixture.secrets().get("tfstate-default-sample").await.unwrap();
     assert_eq!(secret.metadata.labels.as_ref().unwrap()["other"], "label");
     secret
         .data
         .as_mut()
         .unwrap()
         .insert("tfstate".into(), ByteString(b"other".to_vec()));
-    world
+    fixture
         .secrets()
         .replace("tfstate-default-sample", &PostParams::default(), &secret)
         .await
@@ -214,16 +218,16 @@ async fn a_change_from_outside_stops_a_save_unless_it_is_only_a_label() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_deleted_state_is_written_again() {
-    let world = world().await;
-    let (_lock, store, _) = world.open().await;
+    let fixture = fixture().await;
+    let (_lock, store, _) = fixture.open().await;
     store.save(state(1, 1_500_000), 0).await.unwrap();
-    world
+    fixture
         .secrets()
         .delete("tfstate-default-sample", &Default::default())
         .await
         .unwrap();
     store.save(state(2, 1_500_000), 0).await.unwrap();
-    for chunk in world
+    for chunk in fixture
         .secrets()
         .list_metadata(&ListParams::default().labels(CHUNKS))
         .await
@@ -232,5 +236,8 @@ async fn a_deleted_state_is_written_again() {
     {
         assert_eq!(chunk.metadata.owner_references, None);
     }
-    assert_eq!(tell(&peek(&world.client, &world.slot).await.unwrap()), "2 t.big");
+    assert_eq!(
+        summarize(&peek(&fixture.client, &fixture.slot).await.unwrap()),
+        "2 t.big"
+    );
 }

@@ -1,10 +1,12 @@
 //! Decides whether a lock holder may claim or write a Secret, and what a failed write means. Pure.
 
 use k8s_openapi::api::core::v1::Secret;
-use sha2::{Digest, Sha256};
 
 use super::{Claimant, annotate, fence_of};
-use crate::kube::{call::Fault, names::FENCE};
+use crate::kube::{
+    names::{FENCE, hash_parts},
+    request::StoreError,
+};
 
 /// Why a lock holder must stop writing.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -16,29 +18,29 @@ pub(super) enum Rejection {
 }
 
 impl Rejection {
-    pub(super) fn fault(self, what: &str) -> Fault {
-        let what = what.to_owned();
+    pub(super) fn into_error(self, object: &str) -> StoreError {
+        let object = object.to_owned();
         match self {
-            Self::Fenced => Fault::Fenced { what },
-            Self::Changed => Fault::Changed { what },
+            Self::Fenced => StoreError::Fenced { object },
+            Self::Changed => StoreError::Changed { object },
         }
     }
 }
 
 /// The fencing check.
-fn is_superseded(fence: u64, found: &Secret) -> bool {
-    fence_of(found) > fence
+fn is_superseded(fence: u64, current: &Secret) -> bool {
+    fence_of(current) > fence
 }
 
-/// The write that claims `found`. `attempt` counts from 0.
-pub(super) fn claim(mut found: Secret, claimant: Claimant, attempt: usize) -> Result<Secret, Rejection> {
+/// The write that claims `current`. `attempt` counts from 0.
+pub(super) fn claim(mut current: Secret, claimant: Claimant, attempt: usize) -> Result<Secret, Rejection> {
     // Before the first write, an equal number belongs to the holder of a Lease that was deleted.
-    let is_reused = claimant.is_new && attempt == 0 && fence_of(&found) == claimant.fence;
-    if is_superseded(claimant.fence, &found) || is_reused {
+    let is_reused = claimant.is_new && attempt == 0 && fence_of(&current) == claimant.fence;
+    if is_superseded(claimant.fence, &current) || is_reused {
         return Err(Rejection::Fenced);
     }
-    annotate(&mut found, FENCE, claimant.fence);
-    Ok(found)
+    annotate(&mut current, FENCE, claimant.fence);
+    Ok(current)
 }
 
 /// What a lock holder knows about a Secret that it has claimed.
@@ -62,10 +64,10 @@ impl Writer {
 
     /// The next write. It is conditional on the version that was last seen.
     pub(super) fn prepare(&self, change: impl FnOnce(&mut Secret)) -> Secret {
-        let mut wanted = self.last.clone();
-        change(&mut wanted);
-        annotate(&mut wanted, FENCE, self.fence);
-        wanted
+        let mut desired = self.last.clone();
+        change(&mut desired);
+        annotate(&mut desired, FENCE, self.fence);
+        desired
     }
 
     pub(super) fn record_success(&mut self, written: Secret) {
@@ -73,34 +75,34 @@ impl Writer {
         self.unconfirmed.clear();
     }
 
-    pub(super) fn record_failure(&mut self, wanted: &Secret) {
-        let digest = data_digest(wanted);
+    pub(super) fn record_failure(&mut self, desired: &Secret) {
+        let digest = data_digest(desired);
         if !self.unconfirmed.contains(&digest) {
             self.unconfirmed.push(digest);
         }
     }
 
     /// Interprets what a read finds after a failed write. Returns whether the write is complete. If not, it can be repeated.
-    pub(super) fn resolve(&mut self, found: Option<Secret>, wanted: &Secret) -> Result<bool, Rejection> {
-        let Some(found) = found else {
+    pub(super) fn resolve(&mut self, current: Option<Secret>, desired: &Secret) -> Result<bool, Rejection> {
+        let Some(current) = current else {
             // The Secret was deleted, so this may be the only copy of its data.
             self.last.metadata.resource_version = None;
             self.last.metadata.uid = None;
             return Ok(false);
         };
-        if is_superseded(self.fence, &found) {
+        if is_superseded(self.fence, &current) {
             return Err(Rejection::Fenced);
         }
-        let digest = data_digest(&found);
+        let digest = data_digest(&current);
         // An earlier holder can still create a Secret that did not exist to be claimed. It may write the same intent as this
         // holder, and then only one of them may call the provider.
-        let is_own = fence_of(&found) == self.fence && self.unconfirmed.contains(&digest);
+        let is_own = fence_of(&current) == self.fence && self.unconfirmed.contains(&digest);
         // Changes to only the labels or annotations are preserved.
         if !is_own && digest != data_digest(&self.last) {
             return Err(Rejection::Changed);
         }
-        let is_complete = digest == data_digest(wanted) && has_same_metadata(&found, wanted);
-        self.last = found;
+        let is_complete = digest == data_digest(desired) && has_same_metadata(&current, desired);
+        self.last = current;
         if is_complete {
             self.unconfirmed.clear();
         }
@@ -109,14 +111,8 @@ impl Writer {
 }
 
 fn data_digest(secret: &Secret) -> [u8; 32] {
-    let mut hash = Sha256::new();
-    for (key, value) in secret.data.iter().flatten() {
-        for part in [key.as_bytes(), &value.0] {
-            hash.update((part.len() as u64).to_be_bytes());
-            hash.update(part);
-        }
-    }
-    hash.finalize().into()
+    let entries = secret.data.iter().flatten();
+    hash_parts(entries.flat_map(|(key, value)| [key.as_bytes(), &value.0]))
 }
 
 /// Compares Ashlar's annotations and the owner references.
@@ -145,10 +141,14 @@ mod tests {
             (3, Err(Rejection::Fenced)),
         ] {
             let mut writer = Writer::new(2, Secret::default());
-            let wanted = writer.prepare(intent);
-            writer.record_failure(&wanted);
-            let found = Writer::new(author, Secret::default()).prepare(intent);
-            assert_eq!(writer.resolve(Some(found), &wanted), expected, "holder {author}");
+            let desired = writer.prepare(intent);
+            writer.record_failure(&desired);
+            let current = Writer::new(author, Secret::default()).prepare(intent);
+            assert_eq!(
+                writer.resolve(Some(current), &desired),
+                expected,
+                "holder {author}"
+            );
         }
     }
 }

@@ -114,20 +114,20 @@ impl World {
 
 impl JournalModel {
     /// A conditional write. Returns the response, unless the client sees an error.
-    fn put(&self, world: &mut World, index: usize, wanted: &Secret, network: Network) -> Option<Secret> {
+    fn put(&self, world: &mut World, index: usize, desired: &Secret, network: Network) -> Option<Secret> {
         if network == Network::Delays {
-            world.delayed = Some((index, Stored(Arc::new(wanted.clone()))));
+            world.delayed = Some((index, Stored(Arc::new(desired.clone()))));
             return None;
         }
         let current = &world.secrets[index].0;
         let version = &current.metadata.resource_version;
-        if wanted.metadata.resource_version != *version {
+        if desired.metadata.resource_version != *version {
             return None;
         }
-        world.has_stale_write |= fence_of(wanted) < fence_of(current);
-        let (mut written, has_new_data) = (wanted.clone(), wanted.data != current.data);
+        world.has_stale_write |= fence_of(desired) < fence_of(current);
+        let (mut written, has_new_data) = (desired.clone(), desired.data != current.data);
         // As in Kubernetes, a write that changes nothing keeps the version.
-        if *wanted != **current {
+        if *desired != **current {
             let number = version.as_ref().map_or(0, |version| version.parse().unwrap());
             written.metadata.resource_version = Some((number + 1_u32).to_string());
         }
@@ -148,22 +148,22 @@ impl JournalModel {
         Phase::Perform(0)
     }
 
-    /// One request or provider call, in the order of `Guarded::claim` and `Guarded::update`.
+    /// One request or provider call, in the order of `GuardedSecret::claim` and `GuardedSecret::update`.
     fn step(&self, world: &mut World, run: &mut Run, network: Network) -> Result<Phase, Rejection> {
         let position = match run.phase.clone() {
             Phase::Read(attempt) => {
-                let Some(found) = world.get(run.writers.len()) else {
+                let Some(current) = world.get(run.writers.len()) else {
                     return Ok(self.finish_claim(run, Secret::default()));
                 };
                 let claimant = Claimant {
                     fence: run.fence,
                     is_new: true,
                 };
-                let wanted = fencing::claim(found, claimant, attempt)?;
-                return Ok(Phase::Claim(attempt, Stored(Arc::new(wanted))));
+                let desired = fencing::claim(current, claimant, attempt)?;
+                return Ok(Phase::Claim(attempt, Stored(Arc::new(desired))));
             }
-            Phase::Claim(attempt, wanted) => {
-                return Ok(match self.put(world, run.writers.len(), &wanted.0, network) {
+            Phase::Claim(attempt, desired) => {
+                return Ok(match self.put(world, run.writers.len(), &desired.0, network) {
                     Some(written) => self.finish_claim(run, written),
                     None => Phase::Read(attempt + 1),
                 });
@@ -183,22 +183,22 @@ impl JournalModel {
         }
         let index = operation.secret();
         let writer = Arc::make_mut(&mut run.writers[index]);
-        let wanted = writer.prepare(|secret| operation.change(secret));
+        let desired = writer.prepare(|secret| operation.change(secret));
         if run.phase == Phase::Resolve(position) {
-            let is_complete = network == Network::Reliable && writer.resolve(world.get(index), &wanted)?;
+            let is_complete = network == Network::Reliable && writer.resolve(world.get(index), &desired)?;
             return Ok(if is_complete {
                 next
             } else {
                 Phase::Perform(position)
             });
         }
-        Ok(match self.put(world, index, &wanted, network) {
+        Ok(match self.put(world, index, &desired, network) {
             Some(written) => {
                 writer.record_success(written);
                 next
             }
             None => {
-                writer.record_failure(&wanted);
+                writer.record_failure(&desired);
                 Phase::Resolve(position)
             }
         })
@@ -240,8 +240,8 @@ impl Model for JournalModel {
                 script: Arc::default(),
             }),
             Action::DeliverDelayed => {
-                let (index, wanted) = world.delayed.take()?;
-                self.put(&mut world, index, &wanted.0, Network::Reliable);
+                let (index, desired) = world.delayed.take()?;
+                self.put(&mut world, index, &desired.0, Network::Reliable);
             }
             Action::Step(index, network) => {
                 let mut run = world.runs[index].clone();

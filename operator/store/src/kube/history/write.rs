@@ -4,33 +4,32 @@
 //! that claim was checked, and fails if the successor has written the entry. A creation can have no such precondition, so
 //! the claim is checked again afterwards.
 
-use std::collections::BTreeMap;
-
 use ::kube::ResourceExt;
-use k8s_openapi::{ByteString, api::core::v1::Secret};
+use k8s_openapi::api::core::v1::Secret;
 
 use super::{CHUNKED, DESCRIPTION, Entry, History, KEY, PURPOSE};
 use crate::kube::{
     blob,
-    call::{Fault, RETRY_AFTER, as_ashlar, call, persist},
     chunks::Manifest,
-    guarded::{Guarded, annotate, remove_version},
-    names::{FENCE, ours},
+    guarded::{GuardedSecret, annotate, remove_version},
+    names::{FENCE, new_secret},
+    request::{RETRY_DELAYS, StoreResult, put, send, with_retries},
     state::encode,
     stored_keys::{key_reference, state_metadata},
 };
 
 impl History {
     /// Creates or replaces an entry. `claimed` is the state Secret.
-    pub(super) async fn write(&self, entry: &Entry, bytes: &[u8], claimed: &Guarded) -> Result<(), Fault> {
+    pub(super) async fn write(
+        &self,
+        entry: &Entry,
+        bytes: &[u8],
+        claimed: &GuardedSecret,
+    ) -> StoreResult<()> {
         let chunks = self.chunks(&entry.name);
         let note = format!("An earlier version of {}.", self.slot.secret());
         let (value, manifest) = blob::store(&chunks, encode(&self.slot, bytes)?, note).await?;
-        let mut secret = Secret {
-            metadata: ours(&entry.name, None),
-            data: Some(BTreeMap::from([(KEY.to_owned(), ByteString(value))])),
-            ..Secret::default()
-        };
+        let mut secret = new_secret(&entry.name, None, KEY, value);
         secret.labels_mut().extend(self.labels());
         // This also changes the resource version if the content is the same.
         annotate(&mut secret, FENCE, claimed.fence());
@@ -43,7 +42,7 @@ impl History {
         }
         if let Err(error) = self.store(&entry.name, secret, claimed).await {
             // After a transient error, the write may still succeed.
-            if !error.is_passing()
+            if !error.is_transient()
                 && let Err(error) = self.roll_back(entry, manifest.as_ref(), claimed).await
             {
                 tracing::warn!(%error, "failed to clean up after a failed write to the state history");
@@ -57,41 +56,36 @@ impl History {
     }
 
     /// A write whose response was lost is repeated.
-    async fn store(&self, name: &str, mut secret: Secret, claimed: &Guarded) -> Result<(), Fault> {
-        let mut delays = RETRY_AFTER.into_iter();
+    async fn store(&self, name: &str, mut secret: Secret, claimed: &GuardedSecret) -> StoreResult<()> {
+        let mut delays = RETRY_DELAYS.into_iter();
         while let Err(error) = self.try_store(name, &mut secret, claimed).await {
             match delays.next() {
-                Some(delay) if error.may_pass() => tokio::time::sleep(delay).await,
+                Some(delay) if error.is_retryable() => tokio::time::sleep(delay).await,
                 _ => return Err(error),
             }
         }
         claimed.confirm_claim().await
     }
 
-    async fn try_store(&self, name: &str, secret: &mut Secret, claimed: &Guarded) -> Result<(), Fault> {
-        let (what, params) = (self.slot.tell("Secret", name), as_ashlar());
-        let found = call("read", &what, self.api.get_metadata_opt(name)).await?;
+    async fn try_store(&self, name: &str, secret: &mut Secret, claimed: &GuardedSecret) -> StoreResult<()> {
+        let object = self.slot.describe("Secret", name);
+        let current = send("read", &object, self.api.get_metadata_opt(name)).await?;
         claimed.confirm_claim().await?;
-        secret.metadata.resource_version = found.and_then(|found| found.metadata.resource_version);
-        if secret.metadata.resource_version.is_some() {
-            call("write", &what, self.api.replace(name, &params, secret)).await?;
-        } else {
-            call("create", &what, self.api.create(&params, secret)).await?;
-        }
-        Ok(())
+        secret.metadata.resource_version = current.and_then(|current| current.metadata.resource_version);
+        put(&self.api, "write", name, secret).await.map(drop)
     }
 
-    /// Deletes what a failed write has left, unless a successor can use it.
+    /// Deletes the entry and chunks of a failed write, unless a successor can use them.
     async fn roll_back(
         &self,
         entry: &Entry,
         manifest: Option<&Manifest>,
-        claimed: &Guarded,
-    ) -> Result<(), Fault> {
+        claimed: &GuardedSecret,
+    ) -> StoreResult<()> {
         let (name, fence) = (entry.name.as_str(), claimed.fence().to_string());
-        let what = self.slot.tell("Secret", name);
-        let found = persist("read", &what, || self.api.get_metadata_opt(name)).await?;
-        if let Some(own) = found.filter(|found| found.annotations().get(FENCE) == Some(&fence)) {
+        let object = self.slot.describe("Secret", name);
+        let current = with_retries("read", &object, || self.api.get_metadata_opt(name)).await?;
+        if let Some(own) = current.filter(|current| current.annotations().get(FENCE) == Some(&fence)) {
             let was_replaced = entry.resource_version.is_some();
             if was_replaced || self.is_usable(name).await? {
                 return Ok(());
@@ -104,8 +98,9 @@ impl History {
         Ok(())
     }
 
-    /// Before a late creation, a successor may have deleted its chunks as orphans, changed the key, or deleted the state.
-    async fn is_usable(&self, name: &str) -> Result<bool, Fault> {
+    /// Whether a late entry is readable. A successor may have deleted its chunks as orphans, changed the key, or
+    /// deleted the state.
+    async fn is_usable(&self, name: &str) -> StoreResult<bool> {
         let state = state_metadata(&self.client, &self.slot).await?;
         if state.is_none_or(|state| key_reference(&state) != self.slot.keyring().reference()) {
             return Ok(false);

@@ -1,4 +1,4 @@
-//! What a Lease means to someone who would take the lock, and what it holds once it is taken or free. Pure.
+//! Decides whether a client may acquire a Lease, and builds the acquired and released Leases. Pure.
 
 use std::collections::BTreeMap;
 
@@ -14,33 +14,34 @@ use crate::{
     LockInfo,
     kube::{
         names::{LOCK_INFO, LOCKED_BY, Slot},
-        time::{duration_seconds, now, runs_out},
+        time::{duration_seconds, expires_at, now},
     },
 };
 
-/// Names the replica of a lock, under the ID the lock has then: what a force-unlock leaves behind names no one.
+/// The replica that holds a lock. A stored format. It is valid only for the lock `id`, because a forced unlock can
+/// leave it behind.
 #[derive(Serialize, Deserialize)]
 struct LockedBy {
     id: String,
     replica: String,
 }
 
-/// What a Lease means to someone who would take the lock.
+/// The status of a Lease, as seen by a client that wants to acquire it.
 #[derive(Debug, PartialEq)]
-pub(super) enum Claim {
+pub(super) enum LeaseStatus {
     Free,
-    Mine,
+    HeldBySelf,
     Held(Holder),
     /// Not renewed in time.
-    RunOut(Holder),
+    Expired(Holder),
 }
 
-impl Claim {
+impl LeaseStatus {
     /// The replica whose lock has expired.
     pub(super) fn expired_replica(&self) -> Option<&str> {
         match self {
-            Self::RunOut(holder) => holder.replica.as_deref(),
-            Self::Free | Self::Mine | Self::Held(_) => None,
+            Self::Expired(holder) => holder.replica.as_deref(),
+            Self::Free | Self::HeldBySelf | Self::Held(_) => None,
         }
     }
 }
@@ -67,18 +68,18 @@ pub(super) enum Step {
     Yield(Holder),
 }
 
-pub(super) fn next_step(claim: Claim, contender: Contender<'_>) -> Step {
-    match claim {
-        Claim::Free => Step::Take(None),
-        Claim::Mine => Step::Resume,
-        Claim::Held(holder) => Step::Yield(holder),
+pub(super) fn next_step(status: LeaseStatus, contender: Contender<'_>) -> Step {
+    match status {
+        LeaseStatus::Free => Step::Take(None),
+        LeaseStatus::HeldBySelf => Step::Resume,
+        LeaseStatus::Held(holder) => Step::Yield(holder),
         // A command has no presence, so its Lease is the only evidence.
-        Claim::RunOut(holder) if holder.replica.is_none() => take_over(holder, contender.is_unchanged),
-        Claim::RunOut(holder) if contender.replica.is_none() => Step::Yield(holder),
+        LeaseStatus::Expired(holder) if holder.replica.is_none() => take_over(holder, contender.is_unchanged),
+        LeaseStatus::Expired(holder) if contender.replica.is_none() => Step::Yield(holder),
         // A replica has one run per state, so an earlier run has failed to release the lock.
-        Claim::RunOut(holder) if holder.replica.as_deref() == contender.replica => Step::Take(None),
-        Claim::RunOut(holder) if contender.is_holder_gone => take_over(holder, contender.is_unchanged),
-        Claim::RunOut(holder) => Step::Yield(holder),
+        LeaseStatus::Expired(holder) if holder.replica.as_deref() == contender.replica => Step::Take(None),
+        LeaseStatus::Expired(holder) if contender.is_holder_gone => take_over(holder, contender.is_unchanged),
+        LeaseStatus::Expired(holder) => Step::Yield(holder),
     }
 }
 
@@ -90,43 +91,47 @@ fn take_over(holder: Holder, is_unchanged: Option<bool>) -> Step {
     }
 }
 
-pub(super) fn judge(lease: Option<&Lease>, mine: &str, time: Timestamp) -> Claim {
-    let Some(lease) = lease else { return Claim::Free };
+pub(super) fn classify(lease: Option<&Lease>, own_id: &str, time: Timestamp) -> LeaseStatus {
+    let Some(lease) = lease else {
+        return LeaseStatus::Free;
+    };
     let spec = lease.spec.clone().unwrap_or_default();
     let Some(id) = spec.holder_identity.as_deref().filter(|id| !id.is_empty()) else {
-        return Claim::Free;
+        return LeaseStatus::Free;
     };
-    if id == mine {
-        return Claim::Mine;
+    if id == own_id {
+        return LeaseStatus::HeldBySelf;
     }
-    let note = |key: &str| lease.metadata.annotations.as_ref()?.get(key).map(String::as_str);
-    let mut info = note(LOCK_INFO).and_then(LockInfo::from_json).unwrap_or_default();
+    let annotation = |key: &str| lease.metadata.annotations.as_ref()?.get(key).map(String::as_str);
+    let mut info = annotation(LOCK_INFO)
+        .and_then(LockInfo::from_json)
+        .unwrap_or_default();
     if info.id != id {
-        // What an earlier lock left behind must not make this one expire.
+        // Leftover information from an earlier lock must not make this one expire.
         info.info.clear();
         id.clone_into(&mut info.id);
     }
-    let replica = note(LOCKED_BY)
+    let replica = annotation(LOCKED_BY)
         .and_then(|text| serde_json::from_str::<LockedBy>(text).ok())
-        .filter(|by| by.id == id)
-        .map(|by| by.replica);
+        .filter(|locked_by| locked_by.id == id)
+        .map(|locked_by| locked_by.replica);
     let holder = Holder { info, replica };
-    if holder.can_expire() && runs_out(&spec).is_some_and(|end| end <= time) {
-        Claim::RunOut(holder)
+    if holder.can_expire() && expires_at(&spec).is_some_and(|end| end <= time) {
+        LeaseStatus::Expired(holder)
     } else {
-        Claim::Held(holder)
+        LeaseStatus::Held(holder)
     }
 }
 
-/// The Lease as it is once we have it.
-pub(super) fn taken(
-    found: Option<Lease>,
+/// The Lease that acquires the lock. `recorded` is the highest fencing number on the state and journal.
+pub(super) fn acquired(
+    current: Option<Lease>,
     slot: &Slot,
     replica: Option<&str>,
     info: &LockInfo,
     recorded: u64,
 ) -> Lease {
-    let mut lease = found.unwrap_or_else(|| Lease {
+    let mut lease = current.unwrap_or_else(|| Lease {
         metadata: ObjectMeta {
             name: Some(slot.lease()),
             labels: Some(slot.labels()),
@@ -134,34 +139,34 @@ pub(super) fn taken(
         },
         spec: None,
     });
-    let notes = lease.metadata.annotations.get_or_insert_with(BTreeMap::new);
-    notes.insert(LOCK_INFO.to_owned(), info.to_json());
-    notes.remove(LOCKED_BY);
+    let annotations = lease.metadata.annotations.get_or_insert_with(BTreeMap::new);
+    annotations.insert(LOCK_INFO.to_owned(), info.to_json());
+    annotations.remove(LOCKED_BY);
     if let Some(replica) = replica {
-        let by = LockedBy {
+        let locked_by = LockedBy {
             id: info.id.clone(),
             replica: replica.to_owned(),
         };
-        let by = serde_json::to_string(&by).unwrap_or_default();
-        notes.insert(LOCKED_BY.to_owned(), by);
+        let locked_by = serde_json::to_string(&locked_by).unwrap_or_default();
+        annotations.insert(LOCKED_BY.to_owned(), locked_by);
     }
     let spec = lease.spec.get_or_insert_with(LeaseSpec::default);
-    let before = u64::try_from(spec.lease_transitions.unwrap_or(0)).unwrap_or(0);
+    let previous = u64::try_from(spec.lease_transitions.unwrap_or(0)).unwrap_or(0);
     let time = now();
     spec.holder_identity = Some(info.id.clone());
     spec.lease_duration_seconds = duration_seconds().filter(|_| replica.is_some() || info.is_expiring());
     spec.acquire_time = Some(time.clone());
     spec.renew_time = Some(time);
-    // A Lease that was deleted counts anew, but state and journal remember.
-    spec.lease_transitions = Some(i32::try_from(before.max(recorded) + 1).unwrap_or(i32::MAX));
+    // The fencing number must increase even if the Lease was deleted and its count was lost.
+    spec.lease_transitions = Some(i32::try_from(previous.max(recorded) + 1).unwrap_or(i32::MAX));
     lease
 }
 
-/// The Lease as it is once nobody has it: as Terraform leaves it, but for the count.
-pub(super) fn freed(mut lease: Lease) -> Lease {
-    if let Some(notes) = &mut lease.metadata.annotations {
-        notes.remove(LOCK_INFO);
-        notes.remove(LOCKED_BY);
+/// The Lease that releases the lock. It retains only the fencing number in its spec.
+pub(super) fn released(mut lease: Lease) -> Lease {
+    if let Some(annotations) = &mut lease.metadata.annotations {
+        annotations.remove(LOCK_INFO);
+        annotations.remove(LOCKED_BY);
     }
     let transitions = lease.spec.take().and_then(|spec| spec.lease_transitions);
     lease.spec = Some(LeaseSpec {
@@ -181,35 +186,35 @@ mod tests {
         Slot::new("ns", "default", "sample", BTreeMap::new()).unwrap()
     }
 
-    fn ours() -> Lease {
+    fn replica_lease() -> Lease {
         let info = LockInfo {
             id: "ours".to_owned(),
             who: "ashlar@pod".to_owned(),
             ..LockInfo::default()
         };
-        taken(None, &slot(), Some("replica-1"), &info, 0)
+        acquired(None, &slot(), Some("replica-1"), &info, 0)
     }
 
     fn after(lease: &Lease, seconds: i64) -> Timestamp {
         lease.spec.as_ref().unwrap().renew_time.as_ref().unwrap().0 + SignedDuration::from_secs(seconds)
     }
 
-    /// What another process makes of a Lease some seconds after its renewal.
-    fn check(lease: &Lease, seconds: i64, want: &str) {
-        let found = match judge(Some(lease), "mine", after(&ours(), seconds)) {
-            Claim::Free => "free".to_owned(),
-            Claim::Mine => "mine".to_owned(),
-            Claim::Held(holder) => format!("held {}", holder.replica.as_deref().unwrap_or("cli")),
-            Claim::RunOut(holder) => format!("run out {}", holder.replica.as_deref().unwrap_or("cli")),
+    /// Checks how another client classifies a Lease, this many seconds after its renewal.
+    fn check(lease: &Lease, seconds: i64, expected: &str) {
+        let actual = match classify(Some(lease), "mine", after(&replica_lease(), seconds)) {
+            LeaseStatus::Free => "free".to_owned(),
+            LeaseStatus::HeldBySelf => "mine".to_owned(),
+            LeaseStatus::Held(holder) => format!("held {}", holder.replica.as_deref().unwrap_or("cli")),
+            LeaseStatus::Expired(holder) => format!("expired {}", holder.replica.as_deref().unwrap_or("cli")),
         };
-        assert_eq!(found, want);
+        assert_eq!(actual, expected);
     }
 
     #[test]
     fn a_replicas_lock_expires_and_terraforms_does_not() {
-        check(&ours(), 0, "held replica-1");
-        check(&ours(), 55, "held replica-1");
-        check(&ours(), 65, "run out replica-1");
+        check(&replica_lease(), 0, "held replica-1");
+        check(&replica_lease(), 55, "held replica-1");
+        check(&replica_lease(), 65, "expired replica-1");
         let mut cli = Lease {
             metadata: ObjectMeta::default(),
             spec: Some(LeaseSpec::default()),
@@ -222,11 +227,11 @@ mod tests {
             id: "hand".to_owned(),
             ..LockInfo::default()
         };
-        let by_hand = taken(Some(freed(ours())), &slot(), None, &info, 0);
-        check(&by_hand, 10_000, "held cli");
-        assert!(!by_hand.metadata.annotations.unwrap().contains_key(LOCKED_BY));
-        // Forced open after a crash of ours, then taken by a command line, which leaves the rest as it was.
-        let mut forced = ours();
+        let cli_lease = acquired(Some(released(replica_lease())), &slot(), None, &info, 0);
+        check(&cli_lease, 10_000, "held cli");
+        assert!(!cli_lease.metadata.annotations.unwrap().contains_key(LOCKED_BY));
+        // After a crash and a forced unlock, Terraform acquires the Lease and leaves the other fields unchanged.
+        let mut forced = replica_lease();
         forced.spec.as_mut().unwrap().holder_identity = Some("cli".to_owned());
         check(&forced, 10_000, "held cli");
         forced.spec.as_mut().unwrap().holder_identity = None;
@@ -239,9 +244,9 @@ mod tests {
             id: "command".to_owned(),
             ..LockInfo::default()
         };
-        let mut lease = taken(None, &slot(), None, &info.clone().expiring(), 0);
+        let mut lease = acquired(None, &slot(), None, &info.clone().expiring(), 0);
         check(&lease, 55, "held cli");
-        check(&lease, 65, "run out cli");
+        check(&lease, 65, "expired cli");
         // Terraform changes only the holder and the lock information, so the duration and the renewal time remain.
         lease.spec.as_mut().unwrap().holder_identity = Some("terraform".to_owned());
         check(&lease, 10_000, "held cli");
@@ -257,19 +262,19 @@ mod tests {
     #[test]
     fn the_fencing_number_only_rises() {
         let transitions = |lease: &Lease| lease.spec.as_ref().unwrap().lease_transitions.unwrap();
-        let first = ours();
+        let first = replica_lease();
         assert_eq!(transitions(&first), 1);
-        let again = taken(Some(freed(first)), &slot(), Some("r"), &LockInfo::default(), 0);
-        assert_eq!(transitions(&again), 2);
+        let wait_or_fail = acquired(Some(released(first)), &slot(), Some("r"), &LockInfo::default(), 0);
+        assert_eq!(transitions(&wait_or_fail), 2);
         assert_eq!(
-            transitions(&taken(None, &slot(), Some("r"), &LockInfo::default(), 7)),
+            transitions(&acquired(None, &slot(), Some("r"), &LockInfo::default(), 7)),
             8
         );
     }
 
     #[test]
-    fn a_freed_lease_is_as_terraform_leaves_it() {
-        let lease = freed(ours());
+    fn a_released_lease_retains_only_its_fencing_number() {
+        let lease = released(replica_lease());
         assert_eq!(lease.metadata.annotations, Some(BTreeMap::new()));
         let rest = LeaseSpec {
             lease_transitions: Some(1),

@@ -6,17 +6,19 @@ use jiff::Timestamp;
 use k8s_openapi::api::coordination::v1::Lease;
 
 use super::{
-    claim::{Claim, freed, judge},
+    claim::{LeaseStatus, classify, released},
     holder::Holder,
 };
 use crate::kube::{
-    call::{Fault, as_ashlar, persist},
     names::Slot,
+    request::{OrDiags, get_optional, with_retries, write_params},
 };
+
+const SUMMARY: &str = "Failed to unlock the state";
 
 /// The result of [`force_unlock`].
 #[derive(Debug, PartialEq)]
-pub enum Unlocked {
+pub enum UnlockOutcome {
     /// The lock of this holder was released.
     Released(Holder),
     /// The state was not locked.
@@ -28,24 +30,23 @@ pub enum Unlocked {
 }
 
 /// Releases the lock with this ID, unless a run of the operator is still renewing it.
-pub async fn force_unlock(client: &Client, slot: &Slot, id: &str) -> Result<Unlocked, Diags> {
+pub async fn force_unlock(client: &Client, slot: &Slot, id: &str) -> Result<UnlockOutcome, Diags> {
     let api: Api<Lease> = Api::namespaced(client.clone(), slot.namespace());
-    let (name, params) = (slot.lease(), as_ashlar());
-    let what = slot.tell("Lease", &name);
-    let failed = |error: Fault| error.diags("Failed to unlock the state");
-    let lease = persist("read", &what, || api.get_opt(&name))
-        .await
-        .map_err(failed)?;
-    Ok(match judge(lease.as_ref(), "", Timestamp::now()) {
-        Claim::Free | Claim::Mine => Unlocked::AlreadyFree,
-        Claim::Held(holder) | Claim::RunOut(holder) if holder.info.id != id => Unlocked::OtherLock(holder),
-        Claim::Held(holder) if holder.replica.is_some() => Unlocked::Active(holder),
-        Claim::Held(holder) | Claim::RunOut(holder) => {
-            let lease = freed(lease.unwrap_or_default());
-            persist("release", &what, || api.replace(&name, &params, &lease))
+    let (name, params) = (slot.lease(), write_params());
+    let object = slot.describe("Lease", &name);
+    let lease = get_optional(&api, &name).await.or_diags(SUMMARY)?;
+    Ok(match classify(lease.as_ref(), "", Timestamp::now()) {
+        LeaseStatus::Free | LeaseStatus::HeldBySelf => UnlockOutcome::AlreadyFree,
+        LeaseStatus::Held(holder) | LeaseStatus::Expired(holder) if holder.info.id != id => {
+            UnlockOutcome::OtherLock(holder)
+        }
+        LeaseStatus::Held(holder) if holder.replica.is_some() => UnlockOutcome::Active(holder),
+        LeaseStatus::Held(holder) | LeaseStatus::Expired(holder) => {
+            let lease = released(lease.unwrap_or_default());
+            with_retries("release", &object, || api.replace(&name, &params, &lease))
                 .await
-                .map_err(failed)?;
-            Unlocked::Released(holder)
+                .or_diags(SUMMARY)?;
+            UnlockOutcome::Released(holder)
         }
     })
 }

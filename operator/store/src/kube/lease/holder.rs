@@ -1,4 +1,4 @@
-//! The holder of a lock, and the messages that tell a user how its lock ends.
+//! The holder of a lock, and messages that explain how the lock can be released.
 
 use std::fmt;
 
@@ -7,7 +7,7 @@ use crate::{
     kube::{names::Slot, presence::JOB_PREFIX},
 };
 
-/// Who else holds a lock.
+/// A client that holds a lock.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Holder {
     /// The lock information that the holder wrote. Fields that it omitted are empty.

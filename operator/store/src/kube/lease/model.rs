@@ -13,17 +13,17 @@ use jiff::Timestamp;
 use k8s_openapi::{api::coordination::v1::Lease, apimachinery::pkg::apis::meta::v1::MicroTime};
 use stateright::{Checker, Model, Property};
 
-use super::claim::{Claim, Contender, Step, freed, judge, next_step, taken};
+use super::claim::{Contender, LeaseStatus, Step, acquired, classify, next_step, released};
 use crate::{
     LockInfo,
     kube::{
         names::Slot,
-        time::{DURATION, OBSERVATION, RENEW},
+        time::{LEASE_DURATION, OBSERVATION_PERIOD, RENEW_INTERVAL},
     },
 };
 
-/// Time advances in ticks of `OBSERVATION`. A Lease lasts for this many.
-const LIFETIME: u32 = DURATION.as_secs().div_ceil(OBSERVATION.as_secs()) as u32;
+/// Time advances in ticks of `OBSERVATION_PERIOD`. A Lease lasts for this many.
+const LIFETIME: u32 = LEASE_DURATION.as_secs().div_ceil(OBSERVATION_PERIOD.as_secs()) as u32;
 const IDS: [&str; 3] = ["lock-0", "lock-1", "lock-2"];
 
 /// The replica of each client, or `None` for a CLI command. Clients of the same replica run one after the other.
@@ -110,7 +110,7 @@ enum Action {
 }
 
 fn time(ticks: u32) -> Timestamp {
-    Timestamp::UNIX_EPOCH + OBSERVATION * ticks
+    Timestamp::UNIX_EPOCH + OBSERVATION_PERIOD * ticks
 }
 
 impl World {
@@ -131,7 +131,7 @@ impl World {
     fn store(&mut self, mut lease: Lease) {
         let remembered = self.clients.each_ref().map(|client| match &client.phase {
             Phase::Observing { version, .. } => version.clone(),
-            Phase::Writing(wanted) => wanted.version(),
+            Phase::Writing(desired) => desired.version(),
             _ => None,
         });
         let mut versions = (0..=IDS.len()).map(|number| Some(number.to_string()));
@@ -151,7 +151,7 @@ impl World {
         let holder = self
             .holder()
             .filter(|index| self.clients[*index].phase == Phase::Holding);
-        if let Some(index) = holder.filter(|_| !is_holder_paused && RENEW < OBSERVATION) {
+        if let Some(index) = holder.filter(|_| !is_holder_paused && RENEW_INTERVAL < OBSERVATION_PERIOD) {
             self.store(self.lease().unwrap().clone());
             (self.clients[index].age, self.clients[index].has_stalled) = (Some(0), false);
         }
@@ -175,7 +175,7 @@ impl LockModel {
         } else {
             0
         };
-        let claim = judge(world.lease(), IDS[index], time(world.age + skew));
+        let status = classify(world.lease(), IDS[index], time(world.age + skew));
         let contender = Contender {
             replica: self.replicas[index],
             is_holder_gone: true,
@@ -184,7 +184,7 @@ impl LockModel {
                 _ => None,
             },
         };
-        world.clients[index].phase = match next_step(claim, contender) {
+        world.clients[index].phase = match next_step(status, contender) {
             Step::Yield(_) => Phase::Idle,
             Step::Observe(_) => Phase::Observing {
                 version: world.version(),
@@ -196,12 +196,12 @@ impl LockModel {
             }
             Step::Take(_) => {
                 world.clients[index].age.get_or_insert(0);
-                Phase::Writing(self.taken(world, index))
+                Phase::Writing(self.acquired(world, index))
             }
         };
     }
 
-    fn taken(&self, world: &World, index: usize) -> Stored {
+    fn acquired(&self, world: &World, index: usize) -> Stored {
         let slot = Slot::new("ns", "default", "model", BTreeMap::new()).unwrap();
         let mut info = LockInfo {
             id: IDS[index].to_owned(),
@@ -210,17 +210,17 @@ impl LockModel {
         if self.replicas[index].is_none() && self.do_commands_expire {
             info = info.expiring();
         }
-        let mut lease = taken(world.lease().cloned(), &slot, self.replicas[index], &info, 0);
+        let mut lease = acquired(world.lease().cloned(), &slot, self.replicas[index], &info, 0);
         let spec = lease.spec.as_mut().unwrap();
         (spec.acquire_time, spec.renew_time) = (None, Some(MicroTime(time(0))));
         Stored(Arc::new(lease))
     }
 
     fn write(&self, world: &mut World, index: usize, is_response_lost: bool) -> Option<()> {
-        let Phase::Writing(wanted) = std::mem::take(&mut world.clients[index].phase) else {
+        let Phase::Writing(desired) = std::mem::take(&mut world.clients[index].phase) else {
             return None;
         };
-        if wanted.version() != world.version() {
+        if desired.version() != world.version() {
             return Some(());
         }
         if let Some(previous) = world.holder() {
@@ -229,9 +229,9 @@ impl LockModel {
             world.has_evicted_live_holder |= is_live || !self.can_expire(previous);
             world.has_taken_over = true;
         }
-        world.has_reused_fence |= wanted.fence() <= world.highest_fence;
-        world.highest_fence = wanted.fence();
-        world.store((*wanted.0).clone());
+        world.has_reused_fence |= desired.fence() <= world.highest_fence;
+        world.highest_fence = desired.fence();
+        world.store((*desired.0).clone());
         if !is_response_lost {
             world.clients[index].phase = Phase::Holding;
         }
@@ -246,7 +246,7 @@ impl LockModel {
                 is_holder_gone: true,
                 is_unchanged,
             };
-            next_step(judge(world.lease(), "new", time(LIFETIME)), contender)
+            next_step(classify(world.lease(), "new", time(LIFETIME)), contender)
         };
         match step(None) {
             Step::Observe(_) => matches!(step(Some(true)), Step::Take(_)),
@@ -306,9 +306,9 @@ impl Model for LockModel {
             } => self.write(&mut world, client, is_response_lost)?,
             Action::Release(index) | Action::Abandon(index) => {
                 if action == Action::Release(index)
-                    && judge(world.lease(), IDS[index], time(0)) == Claim::Mine
+                    && classify(world.lease(), IDS[index], time(0)) == LeaseStatus::HeldBySelf
                 {
-                    world.store(freed(world.lease()?.clone()));
+                    world.store(released(world.lease()?.clone()));
                 }
                 world.clients[index] = Client {
                     phase: Phase::Ended,

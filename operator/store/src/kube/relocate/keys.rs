@@ -6,11 +6,10 @@ use ::kube::Client;
 use k8s_openapi::ByteString;
 
 use crate::kube::{
-    call::Fault,
     companion::{companion, read, write},
     encryption::KeyReference,
     names::{Slot, short_hash},
-    stored_keys::key_secret,
+    request::StoreResult,
 };
 
 /// Keys that a state's key Secret once had, by the names of their entries.
@@ -23,8 +22,8 @@ pub(super) async fn copy_keys(
     to: &Slot,
     reference: &KeyReference,
     spare: &SpareKeys,
-) -> Result<(), Fault> {
-    let live = key_secret(client, from, reference).await?;
+) -> StoreResult<()> {
+    let live = read(client, from, &reference.secret).await?;
     let entries = with_spare(live.and_then(|secret| secret.data).unwrap_or_default(), spare);
     if entries.is_empty() {
         return Ok(());
@@ -33,7 +32,7 @@ pub(super) async fn copy_keys(
 }
 
 /// Copies the operator's encrypted copy of the keys, with which the Workspace's destroy continues.
-pub(super) async fn copy_key_copy(client: &Client, from: &Slot, to: &Slot) -> Result<(), Fault> {
+pub(super) async fn copy_key_copy(client: &Client, from: &Slot, to: &Slot) -> StoreResult<()> {
     match read(client, from, &from.key_copy()).await? {
         Some(original) => write(client, to, companion(to, &to.key_copy(), original.data)).await,
         None => Ok(()),

@@ -1,9 +1,6 @@
 //! Deletes the Leases that runs leave next to moved states.
 
-use ::kube::{
-    Api, Client, ResourceExt,
-    api::{DeleteParams, ListParams, Preconditions},
-};
+use ::kube::{Api, Client, ResourceExt, api::ListParams};
 use ashlar_diag::Diags;
 use ashlar_port::StopFlag;
 use k8s_openapi::api::coordination::v1::Lease;
@@ -11,11 +8,11 @@ use k8s_openapi::api::coordination::v1::Lease;
 use crate::{
     LockInfo,
     kube::{
-        call::{call, persist},
-        entry::{STATES, labelled_slot},
-        lease::{Asked, acquire, is_unlocked},
+        entry::{STATES, labeled_slot},
+        lease::{LockAttempt, acquire, is_unlocked},
         names::Slot,
         presence::Presence,
+        request::{OrDiags, remove_unchanged, with_retries},
     },
 };
 
@@ -31,17 +28,17 @@ pub async fn delete_unused_leases(
     suffix_prefix: &str,
 ) -> Result<bool, Diags> {
     let api: Api<Lease> = Api::namespaced(client.clone(), namespace);
-    let (params, what) = (
+    let (params, object) = (
         ListParams::default().labels(STATES),
         format!("Leases in {namespace}"),
     );
-    let leases = persist("list", &what, || api.list_metadata(&params))
+    let leases = with_retries("list", &object, || api.list_metadata(&params))
         .await
-        .map_err(|fault| fault.diags(SUMMARY))?;
+        .or_diags(SUMMARY)?;
     let mut is_complete = true;
     for lease in leases.items {
         let name = lease.name_any();
-        let Some(slot) = labelled_slot(&lease.metadata) else {
+        let Some(slot) = labeled_slot(&lease.metadata) else {
             continue;
         };
         if !slot.suffix().starts_with(suffix_prefix) || slot.lease() != name {
@@ -50,19 +47,15 @@ pub async fn delete_unused_leases(
         if !is_unlocked(client, &slot).await? {
             // An expired lock is taken over by the usual rules.
             match lock(client, presence, &slot, namespace).await? {
-                Asked::Held(expired) => expired.delete().await?,
-                Asked::Busy(_) => is_complete = false,
+                LockAttempt::Held(expired) => expired.delete().await?,
+                LockAttempt::Busy(_) => is_complete = false,
             }
             continue;
         }
         // Acquiring a free lock first could make a destroy wait.
-        let unchanged = DeleteParams::default().preconditions(Preconditions {
-            uid: lease.uid(),
-            resource_version: lease.resource_version(),
-        });
-        match call("delete", slot.tell("Lease", &name), api.delete(&name, &unchanged)).await {
-            Err(fault) if fault.is_conflict() => is_complete = false,
-            Err(fault) if !fault.is_not_found() => return Err(fault.diags(SUMMARY)),
+        match remove_unchanged(&api, &name, &lease.metadata).await {
+            Err(error) if error.is_conflict() => is_complete = false,
+            Err(error) if !error.is_not_found() => return Err(error.diags(SUMMARY)),
             _ => {}
         }
     }
@@ -75,7 +68,7 @@ pub(super) async fn lock(
     presence: &Presence,
     slot: &Slot,
     origin: &str,
-) -> Result<Asked, Diags> {
+) -> Result<LockAttempt, Diags> {
     let info = LockInfo::new("OperationTypeMove", &format!("ashlar@{}", presence.id()), origin);
     acquire(client, slot, presence, info, StopFlag::new()).await
 }

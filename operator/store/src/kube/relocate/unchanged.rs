@@ -12,29 +12,29 @@ use super::{
 };
 use crate::kube::{
     blob,
-    call::Fault,
     chunks::split,
     companion::{companion, read, write},
     encryption::{KeyReference, is_encrypted},
-    guarded::{Claimant, Guarded, annotate, annotation},
-    gzip::pack,
+    guarded::{Claimant, GuardedSecret, annotate, annotation},
+    gzip::compress,
     journal,
     lease::Lock,
     listing,
     names::{
-        BEGUN, COVERED, ENCRYPTION, GROUP, MOVED_FROM, OPERATIONS, OWNER, RECORD, REENCRYPTING, Slot,
+        COVERED, ENCRYPTION, GROUP, MOVED_FROM, OPERATIONS, OWNER, RECORD, REENCRYPTING, STARTED_PLAN, Slot,
         UNCERTAIN, short_hash,
     },
+    request::StoreResult,
     state,
     stored_keys::key_reference,
 };
 
 /// The annotations of any moved state.
-pub(super) fn moved_notes(original: &ObjectMeta) -> Vec<(&'static str, Option<String>)> {
+pub(super) fn moved_annotations(original: &ObjectMeta) -> Vec<(&'static str, Option<String>)> {
     let value = |key| original.annotations.as_ref()?.get(key).cloned();
-    let mut notes = Vec::from([OWNER, BEGUN, RECORD, OPERATIONS].map(|key| (key, value(key))));
-    notes.push((MOVED_FROM, Some(origin(original))));
-    notes
+    let mut annotations = Vec::from([OWNER, STARTED_PLAN, RECORD, OPERATIONS].map(|key| (key, value(key))));
+    annotations.push((MOVED_FROM, Some(origin(original))));
+    annotations
 }
 
 fn origin(original: &ObjectMeta) -> String {
@@ -51,7 +51,7 @@ pub(super) async fn copy(
     name: &str,
     lock: &Lock,
     spare: &SpareKeys,
-) -> Result<(), Fault> {
+) -> StoreResult<()> {
     let Some(original) = read(client, from, name).await? else {
         return Ok(());
     };
@@ -71,7 +71,7 @@ pub(super) async fn copy(
     copy_state(client, from, lock, &original, reference).await
 }
 
-async fn copy_journal(client: &Client, from: &Slot, lock: &Lock, original: &Secret) -> Result<(), Fault> {
+async fn copy_journal(client: &Client, from: &Slot, lock: &Lock, original: &Secret) -> StoreResult<()> {
     let (to, shared) = (lock.slot(), lock.shared());
     let mut target = claim(client, lock, journal::template(to)).await?;
     let mut data = original.data.clone().unwrap_or_default();
@@ -84,10 +84,16 @@ async fn copy_journal(client: &Client, from: &Slot, lock: &Lock, original: &Secr
                 }
                 list.0 = serde_json::json!(rolled).to_string().into();
             }
-            Err(fault) if is_unreadable(&fault) => {
-                copy_parts(client, from, to, &format!("{GROUP}={}", from.chunks("journal"))).await?
+            Err(error) if error.is_unreadable() => {
+                copy_parts(
+                    client,
+                    from,
+                    to,
+                    &format!("{GROUP}={}", from.chunk_group("journal")),
+                )
+                .await?
             }
-            Err(fault) => return Err(fault),
+            Err(error) => return Err(error),
         }
     }
     target
@@ -95,7 +101,7 @@ async fn copy_journal(client: &Client, from: &Slot, lock: &Lock, original: &Secr
         .await
 }
 
-async fn load_rolled(client: &Client, from: &Slot, original: &Secret) -> Result<Vec<Vec<u8>>, Fault> {
+async fn load_rolled(client: &Client, from: &Slot, original: &Secret) -> StoreResult<Vec<Vec<u8>>> {
     let mut segments = Vec::new();
     for manifest in journal::rolled(from, original)? {
         segments.push(journal::chunks(client, from).get(&manifest).await?.concat());
@@ -109,7 +115,7 @@ async fn copy_state(
     lock: &Lock,
     original: &Secret,
     reference: Option<KeyReference>,
-) -> Result<(), Fault> {
+) -> StoreResult<()> {
     let (to, shared) = (lock.slot(), lock.shared());
     let mut target = claim(client, lock, state::template(to)).await?;
     let mut data = original.data.clone().unwrap_or_default();
@@ -121,45 +127,45 @@ async fn copy_state(
                     .await?
                     .0
             }
-            Err(fault) if is_unreadable(&fault) => {
+            Err(error) if error.is_unreadable() => {
                 let selector = match value.starts_with(b"{") {
-                    true => format!("{GROUP}={}", from.chunks("state")),
+                    true => format!("{GROUP}={}", from.chunk_group("state")),
                     false => from.selector(),
                 };
                 copy_parts(client, from, to, &selector).await?;
             }
-            Err(fault) => return Err(fault),
+            Err(error) => return Err(error),
         }
     }
-    let mut notes = moved_notes(&original.metadata);
-    notes.extend(
+    let mut annotations = moved_annotations(&original.metadata);
+    annotations.extend(
         [COVERED, UNCERTAIN, REENCRYPTING].map(|key| (key, annotation(original, key).map(str::to_owned))),
     );
-    notes.push((
+    annotations.push((
         ENCRYPTION,
         reference.map(|reference| serde_json::json!(reference).to_string()),
     ));
     let change = |secret: &mut Secret| {
         secret.data = Some(data.clone());
-        state::apply_notes(secret, &notes);
+        state::edit_annotations(secret, &annotations);
     };
     target.update(|| shared.check(), change).await
 }
 
 /// The compressed or encrypted state that `value` holds or points to.
-async fn load_state(client: &Client, from: &Slot, original: &Secret, value: &[u8]) -> Result<Vec<u8>, Fault> {
-    let what = from.tell("Secret", held::name(&original.metadata));
-    let (stored, _) = blob::load(&state::chunks(client, from), &what, value).await?;
-    if is_encrypted(&stored) || state::decode(from, &what, &stored).is_ok() {
+async fn load_state(client: &Client, from: &Slot, original: &Secret, value: &[u8]) -> StoreResult<Vec<u8>> {
+    let object = from.describe("Secret", held::name(&original.metadata));
+    let (stored, _) = blob::load(&state::chunks(client, from), &object, value).await?;
+    if is_encrypted(&stored) || state::decode(from, &object, &stored).is_ok() {
         return Ok(stored);
     }
     // It may be the first of several parts that Terraform wrote.
-    let found = state::find(client, from, original).await?;
-    Ok(pack(&found.bytes.unwrap_or_default()))
+    let joined = state::read_state(client, from, original).await?;
+    Ok(compress(&joined.bytes.unwrap_or_default()))
 }
 
 /// Copies the chunks, or Terraform's further parts, that match a label selector.
-async fn copy_parts(client: &Client, from: &Slot, to: &Slot, selector: &str) -> Result<(), Fault> {
+async fn copy_parts(client: &Client, from: &Slot, to: &Slot, selector: &str) -> StoreResult<()> {
     for metadata in listing::list(client, from.namespace(), selector).await? {
         let name = held::name(&metadata);
         if (held::is_part(&metadata) || from.part(name).is_some())
@@ -174,16 +180,11 @@ async fn copy_parts(client: &Client, from: &Slot, to: &Slot, selector: &str) -> 
     Ok(())
 }
 
-/// Whether another attempt would fail in the same way.
-fn is_unreadable(fault: &Fault) -> bool {
-    fault.is_not_found() || matches!(fault, Fault::Damaged { .. })
-}
-
 /// A failed attempt to copy the state in the usual way may already have written under this lock.
-async fn claim(client: &Client, lock: &Lock, template: Secret) -> Result<Guarded, Fault> {
+async fn claim(client: &Client, lock: &Lock, template: Secret) -> StoreResult<GuardedSecret> {
     let claimant = Claimant {
         fence: lock.shared().fence(),
         is_new: false,
     };
-    Guarded::claim(client, lock.slot().namespace(), template, claimant).await
+    GuardedSecret::claim(client, lock.slot().namespace(), template, claimant).await
 }

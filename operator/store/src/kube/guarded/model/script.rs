@@ -10,11 +10,11 @@ use crate::{
     Recovered,
     kube::{
         guarded::annotate,
-        names::{BEGUN, COVERED, Slot},
+        names::{COVERED, STARTED_PLAN, Slot},
         state,
     },
     lock_info::TERRAFORM_VERSION,
-    recovery::{Saved, digest, recover},
+    recovery::{Checkpoint, digest, recover},
 };
 
 /// The Secrets, in the order in which a run claims them.
@@ -49,7 +49,7 @@ impl Operation {
             secret.data = Some([(KEY.to_owned(), ByteString(bytes.clone()))].into());
         }
         match self {
-            Self::Begin => annotate(secret, BEGUN, "plan"),
+            Self::Begin => annotate(secret, STARTED_PLAN, "plan"),
             Self::Save { bytes, covered } => {
                 annotate(secret, COVERED, format!("{covered} {}", digest(bytes)))
             }
@@ -62,8 +62,8 @@ fn data(secret: &Secret) -> &[u8] {
     secret.data.as_ref().map_or(&[], |data| &data[KEY].0)
 }
 
-fn noted(secret: &Secret) -> Option<Saved> {
-    state::saved(
+fn checkpoint(secret: &Secret) -> Option<Checkpoint> {
+    state::checkpoint(
         &Slot::new("ns", "default", "model", BTreeMap::new()).unwrap(),
         secret,
     )
@@ -71,8 +71,8 @@ fn noted(secret: &Secret) -> Option<Saved> {
 
 fn read(secrets: [&Secret; 2]) -> (Journal, Recovered) {
     let journal = Journal::read(data(secrets[JOURNAL])).unwrap().0;
-    let noted = noted(secrets[STATE]);
-    let recovered = recover(Some(data(secrets[STATE])), &journal, noted.as_ref()).unwrap();
+    let checkpoint = checkpoint(secrets[STATE]);
+    let recovered = recover(Some(data(secrets[STATE])), &journal, checkpoint.as_ref()).unwrap();
     (journal, recovered)
 }
 
@@ -115,11 +115,11 @@ pub(super) fn summarize(secrets: [&Secret; 2], resources: &[&'static str]) -> Su
 pub(super) fn script(secrets: [&Secret; 2], resources: &[&'static str], fence: u64) -> Arc<[Operation]> {
     let (mut journal, mut recovered) = read(secrets);
     recovered.state.lineage = "lineage".to_owned();
-    let covered = noted(secrets[STATE])
-        .map_or(0, |noted| noted.covered)
+    let covered = checkpoint(secrets[STATE])
+        .map_or(0, |checkpoint| checkpoint.covered)
         .max(journal.last());
     let (mut script, mut stored) = (Vec::new(), digest(data(secrets[STATE])));
-    if let Some(bytes) = recovered.unsaved().unwrap() {
+    if let Some(bytes) = recovered.take_unsaved().unwrap() {
         stored = digest(&bytes);
         script.push(Operation::Save { bytes, covered });
     }

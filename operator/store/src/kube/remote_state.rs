@@ -11,26 +11,30 @@ use ashlar_port::{ClusterAccess, StatePlace, States};
 use ashlar_value::Value;
 use async_trait::async_trait;
 
-use super::{ClientError, Slot, pull, request_client};
+use super::{
+    client::{ClientError, request_client},
+    names::Slot,
+    read::pull,
+};
 use crate::Recovered;
 
-/// Reads them by the rights of a client.
+/// Reads remote states from the `kubernetes` backend.
 pub enum SecretStates {
-    /// Of the cluster that the configuration, Terraform's own variables (`KUBE_CONFIG_PATH`, `KUBE_CTX`, …) or else KUBECONFIG
-    /// names, by the rights of the person who has it: in any namespace.
+    /// For the CLI: reads any namespace with the user's credentials. The backend's arguments select the cluster, or
+    /// else Terraform's variables such as `KUBE_CONFIG_PATH`, or else `KUBECONFIG`.
     OfPerson,
-    /// Of one namespace alone: that of a workspace, whose author may name any Secret in it and none elsewhere.
+    /// For a Workspace: reads only this namespace, with this client.
     OfNamespace(Client, String),
 }
 
-/// Largest state of another workspace that is read for one, in bytes: runs of all share the operator's memory.
-const LARGEST: u64 = 8 << 20;
+/// The largest remote state that a Workspace can read. All runs share the operator's memory.
+const MAX_STATE_BYTES: u64 = 8 << 20;
 
 /// Terraform's own default.
 const DEFAULT_NAMESPACE: &str = "default";
 
 impl SecretStates {
-    /// The namespace that is meant, if it may be read.
+    /// Resolves the backend's `namespace` argument. A Workspace must not read another namespace.
     fn namespace(&self, named: Option<&str>) -> Result<String, String> {
         match (self, named) {
             (Self::OfPerson, Some(named)) => Ok(named.to_owned()),
@@ -51,7 +55,7 @@ fn variable(name: &str) -> Option<String> {
     std::env::var(name).ok().filter(|value| !value.is_empty())
 }
 
-/// The files that tell of clusters, in the order that Terraform's backend has.
+/// The kubeconfig files, selected with the same precedence as in Terraform's backend.
 fn config_paths(access: &ClusterAccess, variable: impl Fn(&str) -> Option<String>) -> Vec<PathBuf> {
     let one = access
         .config_path
@@ -74,19 +78,18 @@ fn config_paths(access: &ClusterAccess, variable: impl Fn(&str) -> Option<String
     expanded.collect()
 }
 
-/// Source: Terraform `internal/backend/remote-state/kubernetes/backend.go`.
-async fn reach(access: &ClusterAccess) -> Result<Client, String> {
-    let told = |error: &dyn std::error::Error| error.to_string();
+/// Behavior reference: Terraform `internal/backend/remote-state/kubernetes/backend.go`.
+async fn user_client(access: &ClusterAccess) -> Result<Client, String> {
     let by_variable =
         || variable("KUBE_IN_CLUSTER_CONFIG").is_some_and(|value| matches!(&*value, "1" | "true"));
     if access.in_cluster.unwrap_or_else(by_variable) {
-        let config = Config::incluster().map_err(|error| told(&error))?;
+        let config = Config::incluster().map_err(|error| error.to_string())?;
         return connect(config);
     }
     let context = access.context.clone().or_else(|| variable("KUBE_CTX"));
     let paths = config_paths(access, variable);
     if paths.is_empty() && context.is_none() {
-        return connect(Config::infer().await.map_err(|error| told(&error))?);
+        return connect(Config::infer().await.map_err(|error| error.to_string())?);
     }
     let read = || {
         if paths.is_empty() {
@@ -101,8 +104,8 @@ async fn reach(access: &ClusterAccess) -> Result<Client, String> {
         context,
         ..KubeConfigOptions::default()
     };
-    let config = Config::from_custom_kubeconfig(read().map_err(|error| told(&error))?, &options);
-    connect(config.await.map_err(|error| told(&error))?)
+    let config = Config::from_custom_kubeconfig(read().map_err(|error| error.to_string())?, &options);
+    connect(config.await.map_err(|error| error.to_string())?)
 }
 
 fn connect(config: Config) -> Result<Client, String> {
@@ -116,49 +119,49 @@ fn connect(config: Config) -> Result<Client, String> {
 impl States for SecretStates {
     async fn outputs(
         &self,
-        place: &StatePlace,
+        location: &StatePlace,
         workspace: &str,
     ) -> Result<Option<BTreeMap<Arc<str>, Value>>, String> {
-        let stored = self.read(place, workspace).await?;
+        let stored = self.read(location, workspace).await?;
         Ok(stored.map(|stored| stored.state.marked_outputs()))
     }
 }
 
 impl SecretStates {
     /// Reads the whole state with its annotations. Returns `None` if it does not exist.
-    pub async fn read(&self, place: &StatePlace, workspace: &str) -> Result<Option<Recovered>, String> {
+    pub async fn read(&self, location: &StatePlace, workspace: &str) -> Result<Option<Recovered>, String> {
         let StatePlace::Kubernetes {
             namespace,
             suffix,
             access,
-        } = place
+        } = location
         else {
             return Err("The state does not use the kubernetes backend.".to_owned());
         };
         let namespace = self.namespace(namespace.as_deref())?;
         let client = match self {
-            Self::OfPerson => reach(access)
+            Self::OfPerson => user_client(access)
                 .await
-                .map_err(|why| format!("Failed to connect to the cluster: {why}."))?,
+                .map_err(|reason| format!("Failed to connect to the cluster: {reason}."))?,
             Self::OfNamespace(client, _) if *access == ClusterAccess::default() => client.clone(),
             Self::OfNamespace(..) => {
-                let why = "A Workspace can read states only in its own cluster. Remove config_path, \
+                let reason = "A Workspace can read states only in its own cluster. Remove config_path, \
                     config_paths, config_context and in_cluster_config.";
-                return Err(why.to_owned());
+                return Err(reason.to_owned());
             }
         };
-        let told = |diags: Diags| {
+        let details = |diags: Diags| {
             diags
                 .iter()
                 .map(|diag| diag.detail.clone())
                 .collect::<Vec<_>>()
                 .join(" ")
         };
-        let mut slot = Slot::new(&namespace, workspace, suffix, BTreeMap::new()).map_err(told)?;
+        let mut slot = Slot::new(&namespace, workspace, suffix, BTreeMap::new()).map_err(details)?;
         if matches!(self, Self::OfNamespace(..)) {
-            slot = slot.no_larger(LARGEST);
+            slot = slot.with_max_bytes(MAX_STATE_BYTES);
         }
-        let pulled = pull(&client, &slot).await.map_err(told)?;
+        let pulled = pull(&client, &slot).await.map_err(details)?;
         Ok(pulled.bytes.map(|_| pulled.recovered))
     }
 }
@@ -168,7 +171,7 @@ mod tests {
     use super::*;
 
     #[tokio::test]
-    async fn a_workspace_reads_its_own_namespace_alone() {
+    async fn a_workspace_reads_only_its_own_namespace() {
         assert_eq!(
             SecretStates::OfPerson.namespace(Some("any")).as_deref(),
             Ok("any")
@@ -185,33 +188,33 @@ mod tests {
                 ..ClusterAccess::default()
             },
         };
-        let why = own.outputs(&elsewhere, "default").await.unwrap_err();
-        assert!(why.contains("Remove config_path"), "{why}");
+        let reason = own.outputs(&elsewhere, "default").await.unwrap_err();
+        assert!(reason.contains("Remove config_path"), "{reason}");
         let foreign = StatePlace::Kubernetes {
             namespace: Some("other".to_owned()),
             suffix: "s".to_owned(),
             access: ClusterAccess::default(),
         };
-        // Refused before anybody is asked.
-        let why = own.outputs(&foreign, "default").await.unwrap_err();
-        assert!(why.contains("own namespace"), "{why}");
+        // The read is rejected before any request is sent.
+        let reason = own.outputs(&foreign, "default").await.unwrap_err();
+        assert!(reason.contains("own namespace"), "{reason}");
     }
 
     #[test]
-    fn files_that_tell_of_clusters_are_taken_in_terraforms_order() {
-        let check = |path: Option<&str>, paths: &[&str], variables: &[(&str, &str)], want: &[&str]| {
+    fn kubeconfig_paths_have_terraforms_precedence() {
+        let check = |path: Option<&str>, paths: &[&str], variables: &[(&str, &str)], expected: &[&str]| {
             let access = ClusterAccess {
                 config_path: path.map(str::to_owned),
                 config_paths: paths.iter().map(|path| (*path).to_owned()).collect(),
                 ..ClusterAccess::default()
             };
             let variable = |name: &str| {
-                let found = variables.iter().find(|(known, _)| *known == name);
-                found.map(|(_, value)| (*value).to_owned())
+                let entry = variables.iter().find(|(known, _)| *known == name);
+                entry.map(|(_, value)| (*value).to_owned())
             };
             assert_eq!(
                 config_paths(&access, variable),
-                want.iter().map(PathBuf::from).collect::<Vec<_>>()
+                expected.iter().map(PathBuf::from).collect::<Vec<_>>()
             );
         };
         let both = [("KUBE_CONFIG_PATH", "/e"), ("KUBE_CONFIG_PATHS", "/f:/g")];

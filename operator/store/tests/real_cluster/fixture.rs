@@ -1,4 +1,4 @@
-//! What the tests share: a namespace for each, states and records, and the words for what was found.
+//! Shared test helpers: a namespace for each test, and sample states and journal records.
 
 use std::{
     collections::BTreeMap,
@@ -10,7 +10,7 @@ use ashlar_port::{Intent, Outcome, Record, StopFlag, Subject};
 use ashlar_state::{Object, State, Status, outcome_object};
 use ashlar_store::{
     LockInfo, Recovered,
-    kube::{Asked, KubeStore, Lock, Presence, Slot, acquire, peek},
+    kube::{KubeStore, Lock, LockAttempt, Presence, Slot, acquire, peek},
 };
 use flate2::{Compression, read::GzDecoder, write::GzEncoder};
 use k8s_openapi::{
@@ -31,14 +31,14 @@ pub(crate) const JOURNAL: &str = "ashlar-journal-default-sample";
 
 pub(crate) const CHUNKS: &str = "ashlar.dev/chunks-of";
 
-pub(crate) struct World {
+pub(crate) struct Fixture {
     pub(crate) client: Client,
     pub(crate) namespace: String,
     pub(crate) slot: Slot,
     pub(crate) presence: Presence,
 }
 
-pub(crate) async fn world() -> World {
+pub(crate) async fn fixture() -> Fixture {
     let client = Client::try_default().await.unwrap();
     let namespace = format!("store-{}", hex::encode(rand::random::<[u8; 6]>()));
     let object = Namespace {
@@ -62,7 +62,7 @@ pub(crate) async fn world() -> World {
     let presence = Presence::announce(&client, &namespace, "Test.Host")
         .await
         .unwrap();
-    World {
+    Fixture {
         client,
         namespace,
         slot,
@@ -70,7 +70,7 @@ pub(crate) async fn world() -> World {
     }
 }
 
-impl World {
+impl Fixture {
     pub(crate) fn secrets(&self) -> Api<Secret> {
         Api::namespaced(self.client.clone(), &self.namespace)
     }
@@ -79,7 +79,7 @@ impl World {
         Api::namespaced(self.client.clone(), &self.namespace)
     }
 
-    pub(crate) async fn ask(&self) -> Asked {
+    pub(crate) async fn try_lock(&self) -> LockAttempt {
         let info = LockInfo::new("OperationTypeApply", "ashlar@test", "");
         acquire(&self.client, &self.slot, &self.presence, info, StopFlag::new())
             .await
@@ -87,45 +87,44 @@ impl World {
     }
 
     pub(crate) async fn lock(&self) -> Lock {
-        match self.ask().await {
-            Asked::Held(lock) => lock,
-            Asked::Busy(holder) => panic!("{holder}"),
+        match self.try_lock().await {
+            LockAttempt::Held(lock) => lock,
+            LockAttempt::Busy(holder) => panic!("{holder}"),
         }
     }
 
     pub(crate) async fn open(&self) -> (Lock, KubeStore, Recovered) {
         let lock = self.lock().await;
-        let (store, found) = KubeStore::open(&self.client, &lock, None).await.unwrap();
-        (lock, store, found)
+        let (store, recovered) = KubeStore::open(&self.client, &lock, None).await.unwrap();
+        (lock, store, recovered)
     }
 
     /// Opens the store as the successor of a holder that does not notice the loss of its lock.
     pub(crate) async fn take_over(&self) -> (Lock, KubeStore, Recovered) {
-        self.meddle(|lease| lease.spec.as_mut().unwrap().holder_identity = None)
+        self.edit_lease(|lease| lease.spec.as_mut().unwrap().holder_identity = None)
             .await;
         self.open().await
     }
 
-    /// What stands there, without a lock.
     pub(crate) async fn peek(&self) -> Recovered {
         peek(&self.client, &self.slot).await.unwrap()
     }
 
-    /// What Terraform finds: the stored bytes, unpacked.
+    /// The saved state without the journal, as Terraform reads it.
     pub(crate) async fn stored(&self) -> State {
         let secret = self.secrets().get(STATE).await.unwrap();
-        ashlar_state::read(&unpack(&secret.data.unwrap()["tfstate"].0)).unwrap()
+        ashlar_state::read(&decompress(&secret.data.unwrap()["tfstate"].0)).unwrap()
     }
 
-    /// Writes the state as Terraform does: annotations stay.
+    /// Replaces the state and preserves the annotations, as Terraform does.
     pub(crate) async fn terraform_writes(&self, state: &[u8]) {
-        let mut packed = GzEncoder::new(Vec::new(), Compression::default());
-        packed.write_all(state).unwrap();
+        let mut compressed = GzEncoder::new(Vec::new(), Compression::default());
+        compressed.write_all(state).unwrap();
         let mut secret = self.secrets().get(STATE).await.unwrap();
         secret
             .data
             .get_or_insert_default()
-            .insert("tfstate".into(), ByteString(packed.finish().unwrap()));
+            .insert("tfstate".into(), ByteString(compressed.finish().unwrap()));
         self.secrets()
             .replace(STATE, &PostParams::default(), &secret)
             .await
@@ -133,7 +132,7 @@ impl World {
     }
 
     /// Changes the Lease as another client would.
-    pub(crate) async fn meddle(&self, change: impl FnOnce(&mut Lease)) {
+    pub(crate) async fn edit_lease(&self, change: impl FnOnce(&mut Lease)) {
         let mut lease = self.leases().get(&self.slot.lease()).await.unwrap();
         change(&mut lease);
         self.leases()
@@ -186,7 +185,7 @@ pub(crate) fn object(attributes: Vec<u8>) -> Object {
     }
 }
 
-/// A state that stays about this large when packed.
+/// A state file whose compressed size is about `size` bytes.
 pub(crate) fn state(serial: u64, size: usize) -> Vec<u8> {
     let mut state = State {
         lineage: "l".into(),
@@ -225,26 +224,26 @@ pub(crate) fn outcome(address: &str, size: usize) -> Record {
     })
 }
 
-pub(crate) fn tell(found: &Recovered) -> String {
-    let objects: Vec<String> = found
+pub(crate) fn summarize(recovered: &Recovered) -> String {
+    let objects: Vec<String> = recovered
         .state
         .objects()
         .map(|(address, ..)| address.to_string())
         .collect();
-    let uncertain: Vec<String> = found
+    let uncertain: Vec<String> = recovered
         .uncertain
         .iter()
         .map(|intent| format!("{}?", intent.subject))
         .collect();
     format!(
         "{} {}",
-        found.state.serial,
+        recovered.state.serial,
         [objects, uncertain].concat().join(" ")
     )
 }
 
-pub(crate) fn unpack(packed: &[u8]) -> Vec<u8> {
+pub(crate) fn decompress(compressed: &[u8]) -> Vec<u8> {
     let mut bytes = Vec::new();
-    GzDecoder::new(packed).read_to_end(&mut bytes).unwrap();
+    GzDecoder::new(compressed).read_to_end(&mut bytes).unwrap();
     bytes
 }

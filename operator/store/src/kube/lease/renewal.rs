@@ -1,0 +1,243 @@
+//! Renews and releases an acquired lock, and tracks how long it is certain to be held.
+
+use std::{
+    sync::{
+        Arc,
+        atomic::{AtomicBool, Ordering},
+    },
+    time::{Duration, Instant},
+};
+
+use ::kube::Api;
+use ashlar_port::StopFlag;
+use k8s_openapi::api::coordination::v1::Lease;
+use parking_lot::Mutex;
+
+use super::claim::released;
+use crate::kube::{
+    names::Slot,
+    request::{StoreError, StoreResult, remove_unchanged, send, write_params},
+    time::{LEASE_DURATION, RENEW_INTERVAL, RENEW_RETRY_DELAY, now},
+};
+
+/// The pause between two series of attempts.
+const OUTAGE_RETRY_DELAY: Duration = Duration::from_secs(2);
+
+/// How long a write is repeated while no other client has taken the lock.
+const MAX_OUTAGE: Duration = Duration::from_secs(1200);
+
+/// The state of an acquired lock, shared by its guard, its renewal task and its writers.
+pub(in crate::kube) struct LockState {
+    api: Api<Lease>,
+    pub(super) slot: Slot,
+    pub(super) id: String,
+    fence: u64,
+    /// Set when the lock is lost, to stop the run.
+    stop: StopFlag,
+    /// Whether another client has taken or released the lock. This is permanent.
+    lost: AtomicBool,
+    /// Whether the state has been claimed under this lock.
+    pub(in crate::kube) was_opened: AtomicBool,
+    /// The lock is certain to be held until this time.
+    until: Mutex<Instant>,
+    /// As last written.
+    lease: tokio::sync::Mutex<Lease>,
+}
+
+/// Renews the lock periodically until it is lost.
+pub(super) async fn renew_periodically(shared: Arc<LockState>) {
+    let mut delay = RENEW_INTERVAL;
+    loop {
+        tokio::time::sleep(delay).await;
+        delay = match shared.renew().await {
+            Ok(()) => RENEW_INTERVAL,
+            Err(StoreError::LockLost { .. }) => {
+                shared.lost.store(true, Ordering::SeqCst);
+                shared.stop.set();
+                tracing::error!(
+                    lock = shared.describe(),
+                    "another client took the state lock; stopping the run"
+                );
+                return;
+            }
+            Err(error) => {
+                tracing::warn!(%error, "failed to renew the state lock");
+                // The run continues. Its next write waits until a renewal shows that the lock is still held.
+                RENEW_RETRY_DELAY
+            }
+        };
+    }
+}
+
+impl LockState {
+    pub(super) fn new(api: Api<Lease>, slot: Slot, id: String, lease: Lease, stop: StopFlag) -> Self {
+        let transitions = lease.spec.as_ref().and_then(|spec| spec.lease_transitions);
+        Self {
+            api,
+            slot,
+            id,
+            fence: u64::try_from(transitions.unwrap_or(0)).unwrap_or(0),
+            stop,
+            lost: AtomicBool::new(false),
+            was_opened: AtomicBool::new(false),
+            until: Mutex::new(Instant::now() + RENEW_INTERVAL),
+            lease: tokio::sync::Mutex::new(lease),
+        }
+    }
+
+    pub(super) fn hold_until(&self, until: Instant) {
+        *self.until.lock() = until;
+    }
+
+    fn describe(&self) -> String {
+        self.slot.describe("Lease", &self.slot.lease())
+    }
+
+    /// The fencing number.
+    pub(in crate::kube) fn fence(&self) -> u64 {
+        self.fence
+    }
+
+    /// Fails unless the lock is certainly held.
+    pub(in crate::kube) fn check(&self) -> StoreResult<()> {
+        let until = *self.until.lock();
+        if self.lost.load(Ordering::SeqCst) {
+            Err(StoreError::LockLost {
+                object: self.describe(),
+            })
+        } else if Instant::now() >= until {
+            Err(StoreError::LockUnconfirmed {
+                object: self.describe(),
+            })
+        } else {
+            Ok(())
+        }
+    }
+
+    /// Repeats a write during an outage. An apply pauses meanwhile, because each change starts with a journal write.
+    pub(in crate::kube) fn retries(&self) -> WriteRetries<'_> {
+        WriteRetries {
+            lock: self,
+            until: Instant::now() + MAX_OUTAGE,
+            cause: None,
+        }
+    }
+
+    /// Fails with [`StoreError::LockLost`] only if the Lease is known to be deleted or to no longer name this holder.
+    async fn renew(&self) -> StoreResult<()> {
+        let name = self.slot.lease();
+        let params = write_params();
+        let mut lease = self.lease.lock().await;
+        for _ in 0..3 {
+            let started = Instant::now();
+            let mut desired = lease.clone();
+            desired.spec.get_or_insert_default().renew_time = Some(now());
+            match send(
+                "renew",
+                self.describe(),
+                self.api.replace(&name, &params, &desired),
+            )
+            .await
+            {
+                Ok(written) => {
+                    *lease = written;
+                    self.hold_until(started + LEASE_DURATION);
+                    return Ok(());
+                }
+                Err(error) if error.is_conflict() || error.is_not_found() => {
+                    *lease = self.read_if_held().await?
+                }
+                Err(error) => return Err(error),
+            }
+        }
+        Err(StoreError::Timeout {
+            action: "renew",
+            object: self.describe(),
+        })
+    }
+
+    /// Reads the Lease, and fails if it no longer names this holder.
+    async fn read_if_held(&self) -> StoreResult<Lease> {
+        let name = self.slot.lease();
+        let current = send("read", self.describe(), self.api.get_opt(&name)).await?;
+        let holder = current
+            .as_ref()
+            .and_then(|lease| lease.spec.as_ref()?.holder_identity.clone());
+        match current {
+            Some(lease) if holder.as_deref() == Some(&self.id) => Ok(lease),
+            _ => Err(StoreError::LockLost {
+                object: self.describe(),
+            }),
+        }
+    }
+
+    pub(super) async fn release(&self, mode: ReleaseMode) -> StoreResult<()> {
+        let name = self.slot.lease();
+        let params = write_params();
+        let mut lease = self.lease.lock().await;
+        let mut attempts = 0;
+        loop {
+            let result = match mode {
+                ReleaseMode::KeepLease => {
+                    let free = released(lease.clone());
+                    let request = self.api.replace(&name, &params, &free);
+                    send("release", self.describe(), request).await.map(drop)
+                }
+                ReleaseMode::DeleteLease => remove_unchanged(&self.api, &name, &lease.metadata).await,
+            };
+            let Err(error) = result else { return Ok(()) };
+            attempts += 1;
+            if attempts > 4 || !error.is_retryable() {
+                return Err(error);
+            }
+            if error.is_transient() {
+                tokio::time::sleep(RENEW_RETRY_DELAY).await;
+            }
+            match self.read_if_held().await {
+                Ok(current) => *lease = current,
+                // The lock is no longer held: an earlier attempt succeeded, or another client changed or deleted the
+                // Lease.
+                Err(StoreError::LockLost { .. }) => return Ok(()),
+                Err(error) if error.is_transient() => {}
+                Err(error) => return Err(error),
+            }
+        }
+    }
+}
+
+#[derive(Clone, Copy)]
+pub(super) enum ReleaseMode {
+    KeepLease,
+    DeleteLease,
+}
+
+/// The retry state of one write during an outage.
+pub(in crate::kube) struct WriteRetries<'a> {
+    lock: &'a LockState,
+    until: Instant,
+    /// The last request error. It explains a failure better than the missed renewal that follows it.
+    cause: Option<StoreError>,
+}
+
+impl WriteRetries<'_> {
+    /// Waits before the next attempt, or returns an error if the write must not be retried.
+    pub(in crate::kube) async fn wait_or_fail(&mut self, error: StoreError) -> StoreResult<()> {
+        let is_unconfirmed = matches!(error, StoreError::LockUnconfirmed { .. });
+        if !is_unconfirmed && !error.is_transient() {
+            return Err(error);
+        }
+        if let Err(lost @ StoreError::LockLost { .. }) = self.lock.check() {
+            return Err(lost);
+        }
+        if Instant::now() >= self.until {
+            let cause = self.cause.take().filter(|_| is_unconfirmed);
+            return Err(cause.unwrap_or(error));
+        }
+        if !is_unconfirmed {
+            tracing::warn!(%error, "state storage request failed; retrying");
+            self.cause = Some(error);
+        }
+        tokio::time::sleep(OUTAGE_RETRY_DELAY).await;
+        Ok(())
+    }
+}
