@@ -248,7 +248,7 @@ pub struct AuthorshipStatus {
     pub attributed_plan: Option<String>,
     /// Keyed hash of the spec that the last author wrote. For internal use.
     pub spec_hash: String,
-    /// First input digest of that spec. For internal use.
+    /// First input digest of the spec that `specHash` identifies. For internal use.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub inputs: Option<String>,
 }

@@ -42,7 +42,7 @@ fn definition<K: CustomResourceExt>() -> Json {
     definition
 }
 
-/// Only the operator writes a Run. Without a status subresource, it can create a complete one in one request.
+/// The Run CRD has no status subresource, so that the operator, its only writer, can create a Run in one request.
 fn run() -> Json {
     let mut definition = definition::<Run>();
     definition["spec"]["versions"][0]["subresources"] = json!({});

@@ -14,7 +14,8 @@ pub struct Dependency {
         regex(pattern = r"^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$")
     )]
     pub name: String,
-    /// Its namespace. Defaults to this one. A Workspace in another namespace must list this one in `spec.outputs.shareWith`.
+    /// Namespace of that Workspace. Defaults to the current namespace. A Workspace in another namespace must list the
+    /// current namespace in `spec.outputs.shareWith`.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schemars(
         length(min = 1, max = 63),
@@ -32,7 +33,8 @@ pub struct OutputRef {
         regex(pattern = r"^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$")
     )]
     pub name: String,
-    /// Its namespace. Defaults to this one. A Workspace in another namespace must list this one in `spec.outputs.shareWith`.
+    /// Namespace of that Workspace. Defaults to the current namespace. A Workspace in another namespace must list the
+    /// current namespace in `spec.outputs.shareWith`.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schemars(
         length(min = 1, max = 63),
@@ -63,9 +65,9 @@ pub struct PublishedOutput {
 /// The namespace and name of a Workspace.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct WorkspaceKey {
-    /// Its namespace.
+    /// Namespace of the Workspace.
     pub namespace: String,
-    /// Its name.
+    /// Name of the Workspace.
     pub name: String,
 }
 

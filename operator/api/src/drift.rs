@@ -57,7 +57,7 @@ pub struct DriftIgnore {
 pub struct DriftStatus {
     /// Number of resource instances with drift that is not ignored. It is 0 if all drift is ignored.
     pub count: i64,
-    /// First 50 of them.
+    /// First 50 resource instances with drift that is not ignored.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[schemars(length(max = 50))]
     pub resources: Vec<DriftedResource>,

@@ -1,4 +1,4 @@
-//! Holds: decisions about changes that outlive the plan in which they were made.
+//! Holds: changes that need approval in every plan, for example because a user has rejected them.
 
 use std::collections::{BTreeMap, BTreeSet};
 

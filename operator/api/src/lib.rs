@@ -74,8 +74,8 @@ pub use reason::Reason;
 pub use review::{InputChange, PlanReview, PlannedProvisioner};
 pub use run::{ApprovalMethod, Run, RunApproval, RunDiagnostic, RunOutcome, RunReport, RunSpec, RunType};
 pub use source::{
-    ConfigMapRef, FileText, GitRef, GitSource, Inline, ModuleCredential, OciRef, OciSource, Source,
-    SourceKind, SourceRef,
+    ConfigMapRef, FileText, GitRef, GitSource, Inline, ModuleCredential, OciRef, OciSource, SecretRef,
+    Source, SourceKind, SourceRef,
 };
 pub use state::{ContinuationStatus, StateEncryption, StateVersion};
 pub use status::{
@@ -86,8 +86,8 @@ pub use status::{
 pub use validation::{PlanPolicyStatus, ValidationStatus};
 pub use variable::{EnvVariable, Format, InputKind, KeyRef, ValueSource, Variable, VariablesFrom};
 pub use workspace::{
-    DeletionPolicy, Dialect, Mode, Outputs, PlanSettings, ProviderSettings, SecretRef, StateSettings,
-    Workspace, WorkspaceSpec,
+    DeletionPolicy, Dialect, Mode, Outputs, PlanSettings, ProviderSettings, StateSettings, Workspace,
+    WorkspaceSpec,
 };
 
 /// Delays deletion until runs have ended and, with `deletionPolicy: Destroy`, the resources are destroyed.
@@ -110,7 +110,7 @@ pub const UPGRADE_MODULES: &str = "ashlar.dev/upgradeModules";
 pub const UPGRADE_PROVIDERS: &str = "ashlar.dev/upgradeProviders";
 /// Comma-separated addresses from `status.run.uncertain` that a user has resolved.
 pub const SETTLED: &str = "ashlar.dev/settled";
-/// The operator sets this on a Workspace that manages objects. A copy that lacks its state then creates nothing.
+/// Set by the operator on a Workspace that manages objects, so that a copy without the state creates no duplicates.
 pub const HAS_STATE: &str = "ashlar.dev/has-state";
 /// A new value makes a Workspace check its branch or tag. The operator sets it if a dependent has another revision.
 pub const CHECK_SOURCE: &str = "ashlar.dev/check-source";

@@ -107,7 +107,7 @@ pub enum OperationType {
     Import,
     /// Marks a resource instance for replacement.
     Taint,
-    /// Removes that mark.
+    /// Removes the replacement mark from a resource instance.
     Untaint,
     /// Replaces the state with an earlier version.
     RestoreState,
@@ -147,13 +147,13 @@ pub enum OperationPhase {
     Pending,
     /// Its plan needs approval.
     AwaitingApproval,
-    /// It is being planned or carried out.
+    /// The Operation is being planned or carried out.
     Running,
-    /// It was carried out.
+    /// The Operation was carried out.
     Succeeded,
-    /// It changed nothing, and is not retried.
+    /// The Operation changed nothing, and is not retried.
     Failed,
-    /// It is a copy of an earlier Operation.
+    /// The Operation is a copy of an earlier Operation.
     Skipped,
 }
 

@@ -11,7 +11,7 @@ use crate::{
     plan::{PlanRef, PlanSpec},
 };
 
-/// The API server can escape one byte as six, and etcd limits an object to 1.5 MiB.
+/// The size limit of an uncompressed diff. JSON escaping can turn one byte into six, and etcd allows 1.5 MiB.
 const MAX_PLAIN_BYTES: usize = 192 << 10;
 const PART_BYTES: usize = 512 << 10;
 const MAX_PARTS: usize = 32;

@@ -12,7 +12,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::{credentials::CredentialFile, rules, validation::ValidationStatus, variable::EnvVariable};
 
-/// The provider, and the environment and files that only it receives.
+/// A provider, with the environment variables and files that are passed only to that provider.
 #[derive(CustomResource, KubeSchema, Clone, Debug, Default, Deserialize, Serialize, PartialEq)]
 #[kube(
     group = "ashlar.dev",
@@ -48,7 +48,7 @@ pub struct ProviderConfigSpec {
     pub credential_files: Vec<CredentialFile>,
 }
 
-/// The provider, the environment and files that only it receives, and the namespaces that may use them.
+/// A provider, its environment variables and files, and the namespaces that may use them.
 #[derive(CustomResource, KubeSchema, Clone, Debug, Default, Deserialize, Serialize, PartialEq)]
 #[kube(
     group = "ashlar.dev",

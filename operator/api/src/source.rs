@@ -6,7 +6,7 @@ use kube::KubeSchema;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-use crate::{rules, workspace::SecretRef};
+use crate::rules;
 
 /// Location of the root module. Exactly one kind of source is set.
 #[derive(KubeSchema, Clone, Debug, Default, Deserialize, Serialize, PartialEq)]
@@ -71,6 +71,15 @@ pub struct ConfigMapRef {
     pub name: String,
 }
 
+/// Reference to a Secret in the Workspace's namespace.
+#[derive(KubeSchema, Clone, Debug, Default, Deserialize, Serialize, PartialEq)]
+pub struct SecretRef {
+    /// Name of the Secret, in the Workspace's namespace.
+    #[schemars(length(min = 1, max = 253))]
+    #[x_kube(validation = rules::object_name())]
+    pub name: String,
+}
+
 /// Reference to a Flux source.
 #[derive(KubeSchema, Clone, Debug, Deserialize, Serialize, PartialEq)]
 pub struct SourceRef {
@@ -102,7 +111,7 @@ pub enum SourceKind {
 }
 
 impl SourceKind {
-    /// All of them.
+    /// Every supported kind.
     pub const ALL: [SourceKind; 4] = [
         SourceKind::GitRepository,
         SourceKind::OCIRepository,
@@ -110,7 +119,7 @@ impl SourceKind {
         SourceKind::ExternalArtifact,
     ];
 
-    /// As Kubernetes names it.
+    /// The value of the `kind` field.
     pub fn as_str(self) -> &'static str {
         match self {
             SourceKind::GitRepository => "GitRepository",

@@ -58,7 +58,7 @@ pub struct WorkspaceStatus {
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[schemars(length(max = 16))]
     pub holds: Vec<Hold>,
-    /// Number of changes to `holds`, which shows whether the copy in the state is newer. For internal use.
+    /// Version number of `holds`, which is compared with that of the copy in the state. For internal use.
     #[serde(default, skip_serializing_if = "is_zero")]
     pub holds_version: i32,
     /// Changes of the pending plan, and those of up to three earlier plans that may still be planned. Rejecting one of
@@ -111,7 +111,7 @@ pub struct WorkspaceStatus {
     /// Digest of the last plan that was applied successfully.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub last_applied_plan: Option<String>,
-    /// Digest of a stored plan that was not completely applied. Until an apply succeeds, a destroy uses it if its inputs are gone.
+    /// Digest of the stored plan that a destroy uses if the inputs are gone and no apply has succeeded yet.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub fallback_plan: Option<String>,
     /// Hash of the dependencies with which the latest plan was created. For internal use.
@@ -120,7 +120,7 @@ pub struct WorkspaceStatus {
     /// Value of `inputs.digest` when the infrastructure was last up to date.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub synced_inputs: Option<String>,
-    /// Hash of the source and variables at that time, without the outputs of other Workspaces.
+    /// Hash of the source and variables behind `syncedInputs`, without the outputs of other Workspaces.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub synced_edits: Option<String>,
     /// Digests of the last 10 plans whose apply started, newest first. Their approvals are consumed, even if the state
@@ -148,7 +148,7 @@ pub struct WorkspaceStatus {
     /// Last value of the `ashlar.dev/requestedAt` or `reconcile.fluxcd.io/requestedAt` annotation that a plan handled.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub last_handled_reconcile_at: Option<String>,
-    /// Value that the other of those two annotations had at that time, if both were set.
+    /// If both `requestedAt` annotations were set, the handled value that is not in `lastHandledReconcileAt`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub other_handled_reconcile_at: Option<String>,
     /// Last value of the `ashlar.dev/settled` annotation that the operator handled. Only a different value has an

@@ -33,7 +33,7 @@ pub struct Variable {
     pub sensitive: bool,
 }
 
-/// Shows no value: it may be sensitive.
+/// Omits the value, which may be sensitive.
 impl std::fmt::Debug for Variable {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         f.debug_struct("Variable")
@@ -110,7 +110,7 @@ pub enum InputKind {
 }
 
 impl InputKind {
-    /// As Kubernetes names it.
+    /// The value of the `kind` field.
     pub fn as_str(self) -> &'static str {
         match self {
             InputKind::Secret => "Secret",
@@ -148,7 +148,7 @@ pub struct EnvVariable {
     pub value_from: Option<ValueSource>,
 }
 
-/// Shows no value: it may be a credential.
+/// Omits the value, which may be a credential.
 impl std::fmt::Debug for EnvVariable {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         f.debug_struct("EnvVariable")

@@ -20,7 +20,7 @@ use crate::{
     policy::ApplyWindow,
     provider_config::ProviderConfigRef,
     rules,
-    source::{ConfigMapRef, ModuleCredential, Source},
+    source::{ConfigMapRef, ModuleCredential, SecretRef, Source},
     state::StateEncryption,
     status::WorkspaceStatus,
     variable::{EnvVariable, Variable, VariablesFrom},
@@ -327,15 +327,6 @@ pub struct Outputs {
     )]
     #[x_kube(merge_strategy = ListMerge::Set)]
     pub share_with: Vec<String>,
-}
-
-/// Reference to a Secret in the Workspace's namespace.
-#[derive(KubeSchema, Clone, Debug, Default, Deserialize, Serialize, PartialEq)]
-pub struct SecretRef {
-    /// Name of the Secret, in the Workspace's namespace.
-    #[schemars(length(min = 1, max = 253))]
-    #[x_kube(validation = rules::object_name())]
-    pub name: String,
 }
 
 /// Settings for the Terraform state.

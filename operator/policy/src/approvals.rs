@@ -19,16 +19,16 @@ pub struct Review {
     pub created: Timestamp,
     /// The content of the object.
     pub spec: PlanApprovalSpec,
-    /// Set, with the cause, if the identity in `spec` is not proven.
+    /// Why the approver's identity is not verified. `None` if it is verified.
     pub unverified: Option<String>,
 }
 
 /// The users who wrote the change.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Authors {
-    /// Their usernames.
+    /// The usernames of the known authors.
     pub known: BTreeSet<String>,
-    /// Whether `known` contains all of them.
+    /// Whether `known` contains every author.
     pub complete: bool,
 }
 
@@ -112,7 +112,7 @@ fn is_rejection(review: &Review) -> bool {
     review.spec.decision == ApprovalDecision::Reject
 }
 
-/// Creation times are whole seconds, so a rejection wins a tie. An unverified approval replaces nothing.
+/// Each user's latest decision. A rejection wins within the same second, and an unverified approval ranks lowest.
 fn latest_by_user(reviews: &[Review]) -> impl Iterator<Item = &Review> {
     let mut ordered: Vec<_> = reviews.iter().collect();
     ordered.sort_by_key(|review| {

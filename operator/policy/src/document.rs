@@ -18,7 +18,7 @@ use crate::{
     names::is_match,
 };
 
-/// Only a rule that selects changes has the last variable.
+/// The built-in variables. `change` is defined only for a rule that selects changes.
 pub(crate) const VARIABLES: [Variable; 3] = [
     (
         "plan",
@@ -128,7 +128,7 @@ impl Change {
         actions.extend(is_replacement.then_some(ChangeAction::Replace));
         actions.extend(change.get("importing").map(|_| ChangeAction::Import));
         actions.extend(resource.get("previous_address").map(|_| ChangeAction::Move));
-        // A value that is sensitive on one side is often the same on the other.
+        // Mask a value both before and after the change if either is sensitive, because they are often equal.
         let sensitive = [&change["before_sensitive"], &change["after_sensitive"]];
         let values = [
             attributes("change.before", &change["before"], &Json::Null, sensitive),

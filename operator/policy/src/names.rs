@@ -30,17 +30,17 @@ impl RuleName<'_> {
         types.map(|(_, text)| &**text)
     }
 
-    /// Whether the rule names resource types, and each is one of `known`. A pattern is none of them.
+    /// Whether the rule names at least one resource type, and all are in `known`. A pattern never counts as known.
     pub fn has_only_types(&self, known: &[&str]) -> bool {
         self.types().next().is_some() && self.types().all(|ty| known.contains(&ty))
     }
 
-    /// Whether the rule names this resource type, or none at all.
+    /// Whether the rule names this resource type, or names no type.
     pub fn may_select(&self, ty: &str) -> bool {
         self.types().next().is_none() || self.types().any(|pattern| is_match(pattern, ty))
     }
 
-    /// The `known` name that the author probably meant. A rule that also has that name lists alternatives on purpose.
+    /// The `known` name that this name probably misspells. A rule that has both names is assumed to be correct.
     pub fn intended<'k>(&self, known: &[&'k str]) -> Option<&'k str> {
         if self.is_among(known) {
             return None;

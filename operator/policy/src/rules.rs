@@ -185,7 +185,7 @@ impl Rules {
                 message: bounded(&message),
             });
         }
-        // A tenant's expressions share one limit.
+        // All `autoWhen` expressions share one cost limit, because a tenant controls them.
         let evaluator = Evaluator::new(cost_limit);
         for (index, source) in self.auto_when.iter().enumerate() {
             let rule = format!("autoWhen[{index}]");

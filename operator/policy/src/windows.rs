@@ -12,7 +12,7 @@ use jiff::{Timestamp, tz::TimeZone};
 /// Bounds the search for the next opening, which may not exist.
 const MAX_STEPS: usize = 64;
 
-/// A time at which no apply may start.
+/// A period in which the apply windows are closed, so that no apply may start.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Closure {
     /// The active `Deny` window. `None` if the cause is that no `Allow` window is active.
@@ -86,7 +86,7 @@ pub fn closure(windows: &[ApplyWindow], now: Timestamp) -> Result<Option<Closure
     }))
 }
 
-/// If no apply may start at `time`, returns the active `Deny` window and a later time before which that cannot change.
+/// If no apply may start at `time`, returns the active `Deny` window and the earliest time to check again.
 fn closed_until<'a>(windows: &[Window<'a>], time: Timestamp) -> Option<(Option<&'a str>, Timestamp)> {
     let of_kind = |kind| windows.iter().filter(move |window| window.spec.kind == kind);
     let denied =

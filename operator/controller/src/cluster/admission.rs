@@ -17,7 +17,7 @@ use serde::{Serialize, de::DeserializeOwned};
 /// An API server loads policies once a second, and timestamps are whole seconds.
 const ACTIVATION_DELAY: SignedDuration = SignedDuration::from_secs(2);
 
-/// An annotation of a policy: the last generation that continues the enforcement of the first one.
+/// An annotation of the admission policy. Edits up to this generation did not interrupt its enforcement.
 const TRUSTED_GENERATIONS: &str = "ashlar.dev/trusted-generations";
 
 pub(super) enum Enforcement {
@@ -27,7 +27,7 @@ pub(super) enum Enforcement {
 }
 
 impl Enforcement {
-    /// What is wrong with the policy, for an object that was created at this time.
+    /// Why the policy may not have verified an object that was created at this time.
     pub(super) fn problem(&self, created: Timestamp) -> Option<&'static str> {
         match self {
             Self::Since(time) => (created < *time).then_some("was created or changed later; try again"),
@@ -36,7 +36,7 @@ impl Enforcement {
     }
 }
 
-/// The policy and its binding have the same name. The policy must deny the object `forged`.
+/// Checks that the policy and binding called `name` are enforced. They must deny the test object `forged`.
 pub(super) async fn check<K>(
     client: &Client,
     name: &str,
@@ -87,7 +87,7 @@ where
     )
 }
 
-/// A policy may have been ineffective until its spec last changed.
+/// The time of the policy's creation or last untrusted edit. It may not have been enforced before then.
 fn last_change(metadata: &ObjectMeta) -> Timestamp {
     let writes = metadata.managed_fields.iter().flatten();
     let trusted = metadata

@@ -33,7 +33,7 @@ impl StoredApproval {
         !self.annotations().contains_key(ORIGINAL_UID)
     }
 
-    /// The admission policy applies the same test, and does not verify the approver of a copy.
+    /// Whether this is a restored copy. The admission policy uses the same test, and does not verify copies.
     fn is_copy(&self) -> bool {
         let original = self.annotations().get(ORIGINAL_UID);
         self.labels().contains_key(VELERO_RESTORE)
@@ -108,7 +108,7 @@ impl Approvals {
             .is_ok_and(|stored| !stored.is_empty())
     }
 
-    /// Deletes the PlanApprovals with the Workspace's label, except those for these digests. Another tool may manage the others.
+    /// Deletes the PlanApprovals with the Workspace's label, except for these digests. Others may belong to a tool.
     pub(crate) async fn prune(
         &self,
         client: &Client,
@@ -122,7 +122,7 @@ impl Approvals {
                     .delete(&approval.name_any(), &DeleteParams::default())
                     .await;
                 match deleted {
-                    // The garbage collector was faster.
+                    // The garbage collector has already deleted the object.
                     Err(kube::Error::Api(status)) if status.code == 404 => {}
                     deleted => drop(deleted.map_err(|error| api_error(&error))?),
                 }
@@ -155,7 +155,7 @@ pub(crate) async fn record_uids(client: &Client, namespace: &str, workspace: &st
     Ok(())
 }
 
-/// An approval of no plan, in the name of a user other than the operator.
+/// A test object that the admission policy must deny, because its approver is not the requesting user.
 fn forged_approval() -> PlanApproval {
     let spec = PlanApprovalSpec {
         workspace: "identity-check".to_owned(),
@@ -170,7 +170,7 @@ fn api(client: &Client, workspace: &WorkspaceRef) -> Api<StoredApproval> {
     Api::namespaced(client.clone(), &workspace.namespace)
 }
 
-/// Stands for every PlanApproval of a Workspace.
+/// The index key that represents all PlanApprovals of a Workspace.
 pub(crate) fn watch_key(namespace: &str, workspace: &str) -> ObjectKey {
     ObjectKey::new("PlanApproval", namespace, workspace)
 }

@@ -1,6 +1,6 @@
 //! Reads the Workspaces that a Workspace depends on.
 //!
-//! A Workspace in another namespace is visible only if it shares with the reader's. Otherwise it looks like a missing one.
+//! A Workspace in another namespace is treated as missing unless it lists the reader's namespace in `shareWith`.
 
 pub(crate) mod dependents;
 
@@ -19,7 +19,6 @@ const MAX_SEARCHED: usize = 500;
 /// Why the dependencies of a Workspace do not let it proceed.
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) enum Blocker {
-    /// Holds a message.
     NotReady(String),
     /// The path from the Workspace back to itself.
     Cycle(Vec<WorkspaceKey>),
@@ -29,10 +28,10 @@ pub(crate) enum Blocker {
 pub(crate) struct Dependencies {
     /// The direct dependencies that exist and are visible.
     pub(crate) workspaces: BTreeMap<WorkspaceKey, Workspace>,
-    /// The other direct dependencies.
+    /// The direct dependencies that are missing or not visible.
     pub(crate) missing: Vec<WorkspaceKey>,
     pub(crate) blocker: Option<Blocker>,
-    /// The direct dependencies, and those that they use in turn, as in `status.dependencies`.
+    /// The direct and indirect dependencies, in the format of `status.dependencies`.
     pub(crate) used: BTreeSet<String>,
     pub(crate) peers: Vec<Peer>,
 }
@@ -43,8 +42,8 @@ pub(crate) struct Peer {
     pub(crate) generation: Option<i64>,
     pub(crate) revision: Option<String>,
     pub(crate) is_suspended: bool,
-    /// Completes "Workspace KEY, which".
-    pub(crate) unreadiness: Option<String>,
+    /// Why the peer is not ready, as a phrase such as "is not ready".
+    pub(crate) not_ready_reason: Option<String>,
 }
 
 pub(crate) fn key_of(workspace: &Workspace) -> WorkspaceKey {
@@ -59,7 +58,7 @@ pub(crate) fn watch_key(key: &WorkspaceKey) -> ObjectKey {
     ObjectKey::new("Workspace", &key.namespace, &key.name)
 }
 
-/// Stands for any new Workspace in the namespace, which could be the successor of a deleted one.
+/// The index key for any new Workspace in the namespace, which could take over a deleted Workspace's state.
 pub(crate) fn new_workspace_key(namespace: &str) -> ObjectKey {
     ObjectKey::new("Workspace", namespace, "")
 }
@@ -103,7 +102,7 @@ pub(crate) async fn read(client: &Client, workspace: &Workspace) -> Result<Depen
                 "does not exist, or does not list namespace {} in spec.outputs.shareWith",
                 own.namespace
             )),
-            Some(dependency) => unreadiness(dependency),
+            Some(dependency) => not_ready_reason(dependency),
         };
         if let Some(problem) = problem {
             dependencies.blocker.get_or_insert(Blocker::NotReady(format!(
@@ -127,7 +126,7 @@ pub(crate) async fn read(client: &Client, workspace: &Workspace) -> Result<Depen
                     .as_ref()
                     .and_then(|status| status.source.as_ref()?.revision.clone()),
                 is_suspended: other.spec.suspend,
-                unreadiness: unreadiness(other)
+                not_ready_reason: not_ready_reason(other)
                     .or_else(|| (!is_planned(other)).then(|| "has not planned its revision yet".to_owned())),
             };
             peers.insert(key.clone(), peer);
@@ -137,7 +136,7 @@ pub(crate) async fn read(client: &Client, workspace: &Workspace) -> Result<Depen
         dependencies.blocker = Some(Blocker::Cycle(cycle));
     }
     let prefix = format!("{}/", own.namespace);
-    // The spec of a dependency can have moved on before its objects have.
+    // Include the recorded dependencies: resources may still use a Workspace that was removed from a spec.
     reached.extend(
         workspace
             .status
@@ -156,8 +155,8 @@ pub(crate) async fn read(client: &Client, workspace: &Workspace) -> Result<Depen
     Ok(dependencies)
 }
 
-/// The message names no reason, so that it changes rarely.
-fn unreadiness(workspace: &Workspace) -> Option<String> {
+/// Describes a Workspace that is not ready. The text omits the condition's reason, so that it rarely changes.
+fn not_ready_reason(workspace: &Workspace) -> Option<String> {
     let mut conditions = workspace.status.iter().flat_map(|status| &status.conditions);
     let ready = conditions.find(|condition| condition.type_ == "Ready");
     let is_ready = ready.is_some_and(|ready| {
@@ -225,7 +224,7 @@ async fn search(
     Ok(None)
 }
 
-/// A Workspace stays ready while it checks its source again.
+/// Whether the latest plan has the current inputs. `Ready` does not show this: it stays true during a source check.
 fn is_planned(workspace: &Workspace) -> bool {
     let status = workspace.status.as_ref();
     let both = status.and_then(|status| status.plan.as_ref().zip(status.inputs.as_ref()));

@@ -76,7 +76,7 @@ impl ReferenceIndex {
         }
     }
 
-    /// Adds a reference that another object has revealed. It remains until the next [`Self::set`].
+    /// Adds a reference that was found in an object other than the Workspace. The next [`Self::set`] removes it.
     pub(crate) fn add(&self, namespace: &str, workspace: &str, object: ObjectKey) {
         let mut tables = self.0.lock().unwrap_or_else(PoisonError::into_inner);
         let reader = (namespace.to_owned(), workspace.to_owned());

@@ -63,7 +63,7 @@ impl Membership {
         }
     }
 
-    /// After an error, the previous view remains.
+    /// Updates `ownership` once. After an error, the previous members remain.
     pub(crate) async fn observe(&mut self, ownership: &Ownership) {
         let Some(mut members) = attempt("list the operator's replicas", self.list()).await else {
             return;

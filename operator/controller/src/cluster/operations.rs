@@ -80,8 +80,8 @@ impl Operations {
         Ok(stored.into_iter().map(Operation::from).collect())
     }
 
-    /// Why the API server may not have verified the requester and their permission.
-    pub(crate) async fn objection(
+    /// Returns an error message unless the API server is known to have verified the requester and their permission.
+    pub(crate) async fn identity_error(
         &self,
         client: &Client,
         operation: &Operation,
@@ -148,7 +148,7 @@ pub(crate) async fn delete(client: &Client, operation: &Operation) -> kube::Resu
         .map(drop)
 }
 
-/// Stands for every Operation of a Workspace.
+/// The index key that represents all Operations of a Workspace.
 pub(crate) fn watch_key(namespace: &str, workspace: &str) -> ObjectKey {
     ObjectKey::new("Operation", namespace, workspace)
 }

@@ -1,4 +1,4 @@
-//! Lists a kind that an older installation has neither a CRD nor permissions for.
+//! Lists the objects of a kind whose CRD or permissions may be missing in an older installation.
 
 use std::{
     fmt::Debug,

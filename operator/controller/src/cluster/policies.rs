@@ -58,7 +58,7 @@ pub(crate) fn watch_keys(namespace: &str) -> [ObjectKey; 2] {
     [policy_key(), namespace_key(namespace)]
 }
 
-/// Stands for every PlanPolicy.
+/// The index key that represents all PlanPolicies.
 pub(crate) fn policy_key() -> ObjectKey {
     ObjectKey::new("PlanPolicy", "", "")
 }

@@ -1,4 +1,4 @@
-//! Determines which Workspace uses a state. A state that none uses is *retained*.
+//! Determines which Workspace uses a state. A state without a Workspace is *retained*.
 
 use std::collections::BTreeMap;
 
@@ -42,7 +42,8 @@ impl StateUsers {
         Ok(())
     }
 
-    /// The entries that a Workspace has used, and that none uses now. A namespace that the client may not list counts as empty, as a deleted one is.
+    /// Selects the states that once had a Workspace and no longer do. A namespace that the client may not list is
+    /// treated like a deleted namespace, which has no Workspaces.
     pub async fn retained(client: &Client, mut entries: Vec<StateEntry>) -> kube::Result<Vec<StateEntry>> {
         entries.retain(StateEntry::is_from_workspace);
         let mut users = Self::default();
@@ -66,7 +67,7 @@ impl StateUsers {
         self.of_state(slot).map(|user| user.name.as_str()).collect()
     }
 
-    /// Whether a Workspace names this state, other than one that is being deleted and retains it.
+    /// Whether a Workspace names this state. Workspaces that are being deleted without a destroy do not count.
     pub(crate) fn is_managed(&self, slot: &Slot) -> bool {
         self.of_state(slot).any(|user| !user.is_deleted || user.destroys)
     }
@@ -76,7 +77,7 @@ impl StateUsers {
         if let Some(name) = self.naming(&entry.slot).first() {
             return Some(format!("{}/{name}", entry.slot.namespace()));
         }
-        // A Workspace in a terminating namespace continues with the moved state. One in a later namespace of that name does not.
+        // Only a Workspace in the original namespace uses a moved state, not one in a recreated namespace.
         let (namespace, secret) = entry.moved_from.as_ref()?;
         let user = self.of(namespace).iter().find(|user| {
             entry.owner.as_ref().is_some_and(|owner| owner.uid == user.uid)

@@ -25,7 +25,7 @@ pub(crate) struct FakeRun {
 }
 
 /// Every request and result passes through its serialized form, as it would to reach another process.
-fn transmit<T: Serialize + DeserializeOwned>(value: &T) -> T {
+fn round_trip<T: Serialize + DeserializeOwned>(value: &T) -> T {
     rmp_serde::from_slice(&rmp_serde::to_vec_named(value).unwrap()).unwrap()
 }
 
@@ -43,7 +43,7 @@ impl FakeExecutor {
     }
 
     pub(crate) fn finish(&self, outcome: Result<Outcome, RunError>) {
-        self.update(|run| run.state = RunState::Finished(Box::new(transmit(&RunResult::from(outcome)))));
+        self.update(|run| run.state = RunState::Finished(Box::new(round_trip(&RunResult::from(outcome)))));
     }
 
     fn update(&self, change: impl FnOnce(&mut FakeRun)) {
@@ -58,7 +58,7 @@ impl Executor for FakeExecutor {
             return Err(ExecutorError::Busy);
         }
         *self.0.lock().unwrap() = Some(FakeRun {
-            request: Arc::new(transmit(&request)),
+            request: Arc::new(round_trip(&request)),
             state: RunState::Started,
             confirmed: false,
             cancelled: false,

@@ -157,7 +157,7 @@ impl InProcessExecutor {
             | RunKind::Reencrypt
             | RunKind::Apply(PlanKind::Operation) => self.limits.plan.clone(),
             RunKind::Apply(_) => self.limits.apply.clone(),
-            // These are short, and neither a deletion nor a decision must wait for other Workspaces.
+            // These runs are short and must not wait for other Workspaces, so they bypass the shared queues.
             RunKind::Finalize | RunKind::StoreHolds => FairQueue::new(1),
         }
     }
@@ -199,7 +199,7 @@ impl Executor for InProcessExecutor {
             },
         );
 
-        // A second task reports, so that a run that is busy or panics is still visible.
+        // A separate task reports progress, so that reports continue if the run is busy or panics.
         let runs = self.runs.clone();
         let report = async move {
             let result = loop {

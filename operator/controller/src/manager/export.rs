@@ -96,7 +96,7 @@ fn parse_url(flag: &str, text: &str, example: &str) -> anyhow::Result<Url> {
         .ok()
         .filter(|url| matches!(url.scheme(), "http" | "https"))
         .with_context(|| format!("{flag} must be an http or https URL, such as {example}"))?;
-    // The URL appears in logs, and Jobs receive that of the collector.
+    // The URL must contain no secret: it is logged, and the collector's URL is passed to Jobs.
     ensure!(
         url.username().is_empty() && url.password().is_none() && url.query().is_none(),
         "{flag} must not contain credentials or a query; use a receiver in the cluster that authenticates to the backend"

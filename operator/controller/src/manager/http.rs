@@ -61,14 +61,12 @@ impl Readiness {
     }
 }
 
-/// `/healthz` and `/readyz`.
 pub(super) fn probes(readiness: Arc<Readiness>) -> Router {
     Router::new()
         .route("/healthz", get(|| async { "ok" }))
         .route("/readyz", get(move || async move { readiness.response() }))
 }
 
-/// `/metrics`.
 pub(super) fn metrics(metrics: Arc<Metrics>) -> Router {
     let headers = [
         (header::CONTENT_TYPE, CONTENT_TYPE),

@@ -49,7 +49,7 @@ use crate::{
     },
     model::{kubeconfig::cluster_entry, workspace_ref::WorkspaceRef},
     resolve::{
-        Offers,
+        Capabilities,
         execution::{JobMode, JobPolicy},
     },
     run::{credentials::CredentialStore, env::SharedResources, queue::FairQueue},
@@ -116,7 +116,7 @@ pub async fn run(args: OperatorArgs) -> anyhow::Result<()> {
     let dispatcher: Arc<dyn Executor> = match job_settings {
         None => executor.clone(),
         Some(settings) => {
-            // No Workspace has this UID.
+            // "jobs" is not a valid UID, so no Workspace has the same keys.
             let keys = key.workspace("jobs");
             let sign = Box::new(move |bytes: &[u8]| keys.keyed_hash(bytes));
             let jobs = JobExecutor {
@@ -137,7 +137,7 @@ pub async fn run(args: OperatorArgs) -> anyhow::Result<()> {
         protects_namespaces: args.protect_namespaces,
         namespace_protection: protection.clone(),
         operator_namespace: args.operator_namespace.clone(),
-        offers: Offers {
+        capabilities: Capabilities {
             sidecars,
             jobs: JobPolicy {
                 mode: args.jobs.jobs,
@@ -184,7 +184,7 @@ pub async fn run(args: OperatorArgs) -> anyhow::Result<()> {
         .map(|protection| protection.clone().maintain())
         .collect();
     let mut membership = Membership::new(&client, &args.operator_namespace, &group(&args, &scopes), &name);
-    // Without this, a new replica would briefly take every Workspace for its own.
+    // Find the other replicas first, or this replica would briefly claim every Workspace.
     membership.observe(&context.ownership).await;
     let (stop_watches, watches_stopped) = watch::channel(false);
     let watches = Watches {
@@ -226,7 +226,7 @@ pub async fn run(args: OperatorArgs) -> anyhow::Result<()> {
             _ = shutdown.wait_for(|requested| *requested) => {}
         }
         tracing::info!("shutting down; waiting for active runs");
-        // A successor with other settings would revert each update.
+        // Stop annotating namespaces now, to avoid competing with a new replica that has other settings.
         drop(annotating);
         let hand_over = async {
             context.draining.store(true, Ordering::SeqCst);
@@ -304,7 +304,7 @@ fn scopes(args: &OperatorArgs) -> Vec<Scope> {
     if scopes.is_empty() { vec![None] } else { scopes }
 }
 
-/// Replicas divide Workspaces only with others that watch the same ones.
+/// Identifies the group of replicas that watch the same Workspaces and divide them among themselves.
 fn group(args: &OperatorArgs, scopes: &[Scope]) -> String {
     serde_json::json!([args.key_secret, scopes, args.watch_label_selector]).to_string()
 }

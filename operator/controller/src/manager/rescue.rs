@@ -29,7 +29,7 @@ use crate::{
 
 const INTERVAL: Duration = Duration::from_secs(2);
 const MAX_INTERVAL: Duration = Duration::from_secs(30);
-/// Begins the suffix of every moved state.
+/// The start of every moved state's `secret_suffix`.
 const MOVED_PREFIX: &str = "retained-h";
 
 pub(super) struct StateRescue {
@@ -37,7 +37,7 @@ pub(super) struct StateRescue {
     pub(super) key: OperatorKey,
     pub(super) presence: Presence,
     pub(super) operator_namespace: String,
-    /// The RoleBinding that keeps the permissions for this in a namespace, until it is deleted here.
+    /// The RoleBinding that permits the move in a terminating namespace. It is deleted after the move.
     pub(super) binding: Option<String>,
     pub(super) scopes: Vec<Scope>,
     /// The UID of each terminating namespace that may still have states.
@@ -63,7 +63,7 @@ impl StateRescue {
     pub(super) async fn run(self: Arc<Self>) {
         // The time of the next attempt and the delay before it, by namespace UID.
         let mut retries = BTreeMap::<String, (Instant, Duration)>::new();
-        // Each change to a terminating namespace, including its removal, can follow a run that left a Lease.
+        // Clean up after each change to a terminating namespace, including its removal: a run may have left a Lease.
         let mut cleanup = Some(Instant::now());
         loop {
             tokio::time::sleep(INTERVAL).await;
@@ -98,7 +98,7 @@ impl StateRescue {
         }
     }
 
-    /// Returns whether no moved state has a Lease any more.
+    /// Deletes the Leases of moved states. Returns true if none remains.
     async fn delete_leases(&self) -> bool {
         delete_unused_leases(
             &self.client,
@@ -138,7 +138,7 @@ impl StateRescue {
             let api = Api::<RoleBinding>::namespaced(self.client.clone(), namespace);
             match api.delete(name, &Default::default()).await {
                 Ok(_) => {}
-                // The binding itself grants this permission, so either code means that it is gone.
+                // The permission comes from the binding itself, so both 403 and 404 mean that it is already deleted.
                 Err(kube::Error::Api(status)) if matches!(status.code, 403 | 404) => {}
                 Err(error) => return Err(failed(error)),
             }
@@ -183,7 +183,7 @@ impl StateRescue {
         move_state_with_keys(&self.client, &self.presence, from, &to, &spare).await
     }
 
-    /// The keys in the operator's copy, which replace those that a user has removed too early.
+    /// The operator's copy of the encryption keys, for use if a user has removed a key too early.
     async fn spare_keys(&self, slot: &Slot) -> Result<SpareKeys, Diags> {
         let copy = KeyCopy::new(&self.client, &self.key, slot).load().await?;
         let keys = copy.and_then(|bytes| KeySet::decode(&bytes));

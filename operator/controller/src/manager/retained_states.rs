@@ -67,7 +67,7 @@ async fn count(
             entry.moved_from = None;
         }
     }
-    // One series always exists, so that no retained states can be distinguished from no count.
+    // Always export one series, so that a count of zero differs from a missing metric.
     let mut counts = BTreeMap::from([(operator_namespace.to_owned(), 0)]);
     for entry in StateUsers::retained(client, entries).await? {
         *counts.entry(entry.origin().to_owned()).or_insert(0) += 1;

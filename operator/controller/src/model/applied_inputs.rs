@@ -11,7 +11,7 @@ const MAX_SHOWN_BYTES: usize = 300;
 /// How much of a long value is shown before its first difference.
 const CONTEXT_BYTES: usize = 60;
 
-/// A stored format.
+/// The source revision and input values of a plan. A stored format.
 #[derive(Clone, Default, Serialize, Deserialize)]
 pub(crate) struct AppliedInputs {
     pub(crate) revision: Option<String>,
@@ -28,7 +28,7 @@ pub(crate) struct Input {
 }
 
 impl AppliedInputs {
-    /// A provider configuration that this plan does not use has no changes.
+    /// Lists the inputs that differ from `earlier`, ignoring provider configurations that this plan does not use.
     pub(crate) fn changes_since(&self, earlier: &Self, redactor: &Redactor) -> Vec<InputChange> {
         let (mut changes, none) = (Vec::new(), BTreeMap::new());
         for (group, current) in &self.groups {
@@ -52,7 +52,7 @@ impl AppliedInputs {
 }
 
 fn shown(sides: [Option<&Input>; 2], redactor: &Redactor) -> [Option<String>; 2] {
-    // A value that is masked on one side is often similar on the other, and an earlier value may have become a secret.
+    // Mask both values if either is masked: they are often similar, and the earlier value may now be a secret.
     let is_masked = sides.iter().flatten().any(|input| input.text.is_none())
         || sides[0]
             .and_then(|input| input.text.as_ref())

@@ -1,4 +1,4 @@
-//! What the last apply, or plan without changes, knew. Later plans use it to explain their changes. A stored format.
+//! Facts from the last apply or empty plan, which later plans use to explain their changes. A stored format.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -18,13 +18,13 @@ pub(crate) type KnownDrift = BTreeMap<String, BTreeMap<String, String>>;
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub(crate) struct Baseline {
-    /// An apply saves refreshed values even if it does not correct them. This keeps them recognizable as drift.
+    /// The drift that an apply saved to the state without correcting it, so that later plans still recognize it.
     #[serde(skip_serializing_if = "BTreeMap::is_empty")]
     pub(crate) drift: KnownDrift,
     /// A keyed hash of the inputs of each provider configuration.
     #[serde(skip_serializing_if = "BTreeMap::is_empty")]
     pub(crate) providers: BTreeMap<String, String>,
-    /// One of the resources with `prevent_destroy`. Adding it changes no object, so the last applied plan may lack it.
+    /// A resource with `prevent_destroy`. Adding the argument needs no apply, so the last applied plan may lack it.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(crate) protected: Option<String>,
     /// The outputs that contain a secret without being sensitive. Each save of an apply updates this in the same write.
@@ -39,7 +39,7 @@ pub(crate) struct Baseline {
     /// The outputs that are no longer withheld. A restore can bring back their earlier values.
     #[serde(skip_serializing_if = "BTreeSet::is_empty")]
     pub(crate) once_withheld: BTreeSet<String>,
-    /// The withheld outputs that a restore could only suspect, because it has no configuration.
+    /// The outputs that a restore withheld as a precaution, because it had no configuration to analyze.
     #[serde(skip_serializing_if = "BTreeSet::is_empty")]
     pub(crate) suspected: BTreeSet<String>,
 }

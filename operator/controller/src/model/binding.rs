@@ -16,7 +16,7 @@ pub(crate) fn for_digest(
     keys: &WorkspaceKeys,
 ) -> String {
     let variables = inputs.variables.iter().filter(|(name, _)| {
-        // A document can set any variable.
+        // A variables file, whose key starts with NUL, can set any variable.
         ephemeral.contains(name.as_str()) || (name.starts_with('\0') && !ephemeral.is_empty())
     });
     let variables = variables.map(|(name, value)| match value.is_from_secret {

@@ -62,11 +62,11 @@ pub(crate) fn extend(changes: &mut ChangeSet, other: &ChangeSet) {
 }
 
 pub(crate) fn filter(changes: &ChangeSet, is_kept: impl Fn(&str, &str) -> bool) -> ChangeSet {
-    let mut kept = ChangeSet::new();
+    let mut selected = ChangeSet::new();
     for (action, address) in pairs(changes).filter(|(action, address)| is_kept(action, address)) {
-        insert(&mut kept, action, address);
+        insert(&mut selected, action, address);
     }
-    kept
+    selected
 }
 
 /// Returns a function that checks whether `changes` includes everything that an action and an address stand for.
@@ -83,7 +83,7 @@ pub(crate) fn includes(changes: &ChangeSet) -> impl Fn(&str, &str) -> bool {
     }
 }
 
-/// The changes that are in both sets. Where a pattern meets an address, the address remains.
+/// The changes that are in both sets. The intersection of a pattern and a matching address is the address.
 pub(crate) fn intersection(one: &ChangeSet, other: &ChangeSet) -> ChangeSet {
     let mut common = filter(one, includes(other));
     extend(&mut common, &filter(other, includes(one)));
@@ -135,7 +135,7 @@ fn addresses_size(addresses: &BTreeSet<String>) -> usize {
     addresses.iter().map(|address| address.len() + 4).sum()
 }
 
-/// A set of about `max_bytes` at most that includes `changes`.
+/// A superset of `changes` that fits in about `max_bytes`.
 pub(crate) fn bounded(changes: &ChangeSet, max_bytes: usize) -> ChangeSet {
     let mut changes = filter(changes, |action, _| ACTIONS.contains(&action));
     while size(&changes) > max_bytes.max(ACTIONS.len() * 8)

@@ -42,26 +42,26 @@ pub(crate) struct RunInputs {
     /// The strings in the referenced outputs that their Workspaces withhold.
     #[serde(default)]
     pub(crate) withheld: Vec<NamedSecret>,
-    /// The variables of a destroy whose values are gone. The empty name stands for those of a whole object.
+    /// The variables whose values a destroy can no longer read. The empty name means a whole Secret or ConfigMap.
     #[serde(default)]
     pub(crate) unavailable: BTreeSet<String>,
     /// Set if the run executes in a Job.
     pub(crate) job: Option<Execution>,
-    /// Knows every sensitive value in these inputs.
+    /// Redacts every sensitive value in these inputs.
     pub(crate) redactor: Redactor,
 }
 
 /// The provider inputs that an approval binds, by the name of their field, such as `env.AWS_REGION`.
 pub(crate) type ProviderSettings = BTreeMap<String, Setting>;
 
-/// The encoding enters plan digests.
+/// The value of a provider setting. Its encoding is part of plan digests.
 #[derive(Clone, PartialEq, Serialize, Deserialize)]
 pub(crate) enum Setting {
     Value(String),
     SecretKey { name: String, key: String },
 }
 
-/// What only one provider receives.
+/// The environment variables and files for one provider.
 #[derive(Clone, Serialize, Deserialize)]
 pub(crate) struct ProviderInputs {
     /// The full source address.
@@ -74,7 +74,7 @@ pub(crate) struct ProviderInputs {
 pub(crate) struct EnvVar {
     pub(crate) name: String,
     pub(crate) value: String,
-    /// Whether the value is a reference or looks like a credential. It only enters digests: the redactor knows the secrets.
+    /// Whether the value is a reference or looks like a credential. This affects only digests, not redaction.
     pub(crate) sensitive: bool,
 }
 

@@ -1,6 +1,6 @@
 //! Recognizes a Workspace under another name or UID, by the settings that determine which objects it manages. Pure.
 //!
-//! The hashes are stored formats. They have no key, because a restored cluster has another one.
+//! The hashes are stored formats. They are not keyed, because a restored cluster has a different operator key.
 
 use ashlar_api::{HAS_STATE, Workspace, WorkspaceSpec};
 use kube::ResourceExt;

@@ -204,7 +204,7 @@ pub(crate) struct HandledAnnotations {
 }
 
 impl HandledAnnotations {
-    /// Whether a reconcile is requested with another value than the one that was `handled` last.
+    /// Whether the value of the reconcile request differs from the last `handled` value.
     pub(crate) fn is_new_request(&self, handled: Option<&String>) -> bool {
         self.requested_at.is_some() && self.requested_at.as_ref() != handled
     }
@@ -247,7 +247,7 @@ pub(crate) struct PlanParams {
     /// The digest of a plan that awaits approval, if this plan only checks whether that one is still valid.
     #[serde(default)]
     pub(crate) recheck: Option<String>,
-    /// The digest of a pending plan that an earlier release created for the same inputs. An equal plan keeps it.
+    /// The digest that an earlier release gave the pending plan. An identical new plan keeps this digest.
     #[serde(default)]
     pub(crate) unbound_digest: Option<String>,
 }
@@ -395,7 +395,7 @@ impl RunSettings {
 pub(crate) struct History {
     /// The digests of the plans whose approvals are consumed.
     pub(crate) consumed_approvals: Vec<String>,
-    /// The state that the stored one must continue.
+    /// The last known state. The stored state must be this version or a later one.
     pub(crate) expected_state: Option<StateStatus>,
     /// The digest of the last plan that was applied completely.
     pub(crate) last_applied: Option<String>,
@@ -423,7 +423,7 @@ pub(crate) struct History {
 
 #[derive(Clone, Serialize, Deserialize)]
 pub(crate) struct Elsewhere {
-    /// A clause with the evidence, and then the remedy.
+    /// The message text: the evidence of another state, followed by the remedy.
     pub(crate) text: String,
     /// Whether a plan may proceed if it creates no object with a provider.
     pub(crate) is_of_provider_objects: bool,

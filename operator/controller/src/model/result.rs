@@ -91,7 +91,7 @@ pub(crate) enum Outcome {
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub(crate) struct PlanContents {
     pub(crate) changes: ChangeSet,
-    /// The changes that recreate or drop the objects of a provider that found none of them after its inputs changed.
+    /// The changes that recreate or drop objects because a provider with changed inputs found none of its objects.
     pub(crate) lost_objects: ChangeSet,
     /// The held creations of lost objects that an earlier apply removed from the state. No refresh can find them again.
     pub(crate) dropped_objects: ChangeSet,

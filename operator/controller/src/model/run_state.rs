@@ -20,7 +20,7 @@ pub(crate) struct Run {
 pub(crate) enum RunState {
     /// Does not hold the state lock: waiting for a concurrency slot or the lock, or fetching.
     Started,
-    /// Changes nothing until the reconciler confirms its precondition. Only a plan can lack the lock.
+    /// The run waits for the reconciler to confirm its precondition. Only a plan run can wait without the lock.
     AwaitingConfirmation {
         lock_id: Option<String>,
     },

@@ -82,7 +82,7 @@ pub(crate) struct FetchRequest {
     pub(crate) credentials: Option<CredentialSecret>,
     /// Credentials for child modules, with their host.
     pub(crate) module_credentials: Vec<(String, CredentialSecret)>,
-    /// An error matters only if a module's source or version depends on variables.
+    /// The variable values. An error here matters only if a module's source or version depends on variables.
     pub(crate) variables: Result<RawValues, InputError>,
     pub(crate) pins: Vec<ModulePin>,
     /// Whether the pins come from the state instead of the authenticated status.

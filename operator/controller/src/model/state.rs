@@ -37,7 +37,7 @@ pub(crate) fn has_managed_resources(stored: &Recovered) -> bool {
         .any(|(address, ..)| address.resource.resource.mode == ashlar_addr::Mode::Managed)
 }
 
-/// Whether it has objects outside the state itself, unlike those of `terraform_data`.
+/// Whether the state tracks real infrastructure. `terraform_data` objects exist only in the state.
 pub(crate) fn has_provider_objects(stored: &Recovered) -> bool {
     stored.state.resources.iter().any(|(address, resource)| {
         address.resource.mode == ashlar_addr::Mode::Managed
@@ -83,7 +83,7 @@ pub(crate) fn plan_basis(inputs_digest: &str, stored: &Recovered) -> Basis {
     }
 }
 
-/// How to use the state with this suffix in the same namespace.
+/// The advice for adopting the state with this suffix in the same namespace.
 pub(crate) fn adoption(suffix: &str) -> String {
     format!(
         "To adopt that state, delete this Workspace and create it again with spec.state.secretSuffix: {suffix:?}"

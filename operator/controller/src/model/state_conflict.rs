@@ -1,4 +1,4 @@
-//! Detects a stored state that does not continue the one that the Workspace last saw. Pure.
+//! Detects a stored state that is not the last known state or a later version of it. Pure.
 //!
 //! Planning against a missing, replaced or rolled-back state would create resources twice or destroy unrelated ones.
 
@@ -22,8 +22,8 @@ pub(crate) struct Conflict {
     pub(crate) message: String,
 }
 
-/// The state that the stored one must continue. An empty state that the Workspace never applied to is only the placeholder that
-/// `terraform init` writes, and may be replaced.
+/// The last known state, against which the stored state is checked. An empty state without any apply is ignored: it is
+/// only the placeholder that `terraform init` writes, and may be replaced.
 pub(crate) fn expected(status: &WorkspaceStatus) -> Option<&StateStatus> {
     status
         .state
@@ -40,7 +40,7 @@ pub(crate) fn divergence(expected: &StateStatus, found: &StateStatus) -> Option<
     } else if found.lineage != expected.lineage {
         Some(Divergence::OtherLineage)
     } else {
-        // `terraform state push -force` increments the serial of a backup, which can bring it level with the expected one.
+        // Compare resource counts too: `terraform state push -force` can give a backup the expected serial.
         ((found.serial, found.resource_count) < (expected.serial, expected.resource_count))
             .then_some(Divergence::OlderSerial)
     }

@@ -70,7 +70,7 @@ impl StateRecord {
         }
     }
 
-    /// A Workspace that adopts the state under another name also continues its record.
+    /// Reads the record of a state, even if a Workspace with another name wrote it.
     pub(crate) fn read(stored: &Recovered) -> Self {
         Self::parse(stored.record.as_deref())
     }
@@ -89,7 +89,7 @@ impl StateRecord {
         self.encode()
     }
 
-    /// Completes a status that has never described a state.
+    /// Copies the record to a status that has no state yet, as after a restore from a backup.
     pub(crate) fn restore(&self, status: &mut WorkspaceStatus) {
         // The Secret may have been edited, and a list beyond the schema's limit would make every status update fail.
         let limited = |list: &[String], limit| list.iter().take(limit).cloned().collect();

@@ -6,13 +6,13 @@ use ashlar_api::OutputStatus;
 use ashlar_value::{Data, Value};
 use serde::{Deserialize, Serialize};
 
-/// By output name, the positions among its [`strings`] of those that contain a secret. An empty list stands for all of them.
+/// For each output, the indexes of its [`strings`] that contain a secret. An empty list means all strings.
 pub(crate) type Withheld = BTreeMap<String, Vec<usize>>;
 
 /// A secret string that has no sensitive mark.
 #[derive(Clone, Serialize, Deserialize)]
 pub(crate) struct NamedSecret {
-    /// The name of its attribute or variable, which can show that it is only a setting.
+    /// The name of the attribute or variable, which helps to distinguish ordinary settings from credentials.
     pub(crate) name: String,
     pub(crate) text: String,
 }
@@ -26,7 +26,7 @@ impl NamedSecret {
     }
 }
 
-/// Completes the stored outputs. A run in a read-only mode reports them only in the status.
+/// Adds the withheld outputs from the status, because a run in a read-only mode does not store them in the state.
 pub(crate) fn with_reported(mut withheld: Withheld, reported: &[OutputStatus]) -> Withheld {
     for output in reported.iter().filter(|output| output.withheld) {
         withheld.entry(output.name.clone()).or_default();

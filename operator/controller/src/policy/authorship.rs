@@ -30,7 +30,7 @@ pub(crate) fn track(
     keys: &WorkspaceKeys,
 ) -> Option<AuthorshipStatus> {
     let author: String = author(workspace)?.chars().take(MAX_USERNAME_CHARS).collect();
-    // Anyone may create the missing input.
+    // Anyone may create a missing input, so its author is unknown.
     let awaits_input = matches!(inputs, Some(Err(InputError::Missing(_))));
     let inputs = inputs.and_then(|inputs| inputs.as_deref().ok());
     let is_applied = inputs.is_some_and(|inputs| is_applied(workspace.spec.mode, status, inputs));
@@ -147,7 +147,7 @@ fn has_changed_object(workspace: &Workspace, status: &WorkspaceStatus) -> bool {
         .any(|(old, new)| (&old.kind, &old.name) == (&new.kind, &new.name) && old.hash != new.hash)
 }
 
-/// Whether a change that is not applied may precede the one that added the annotation.
+/// Whether there may be unapplied changes from before the author annotation was added.
 fn has_earlier_changes(workspace: &Workspace) -> bool {
     let generation = workspace.metadata.generation.unwrap_or_default();
     match workspace
@@ -180,7 +180,7 @@ pub(crate) fn is_applied(mode: Mode, status: &WorkspaceStatus, inputs: &str) -> 
     })
 }
 
-/// Leaves out the fields that the admission policy lets anyone change without becoming the author.
+/// Hashes the spec, except for the fields that anyone may change without becoming the author.
 fn spec_hash(spec: &WorkspaceSpec, keys: &WorkspaceKeys) -> String {
     let authored = WorkspaceSpec {
         approval: Approval::default(),

@@ -18,7 +18,7 @@ use crate::model::{policies::Policies, rules_mac};
 
 const READ_RETRY: SignedDuration = SignedDuration::from_secs(10);
 
-/// The default value leaves the decision to the Workspace's approval policy.
+/// The effect of policies, approvals and windows on a plan. By default, the Workspace's approval policy decides.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub(crate) struct Verdict {
     /// Whether the plan was not checked against the current rules. If so, the other fields are meaningless.
@@ -35,7 +35,7 @@ pub(crate) struct Verdict {
     pub(crate) explanation: Vec<String>,
     /// Delays the apply of an approved plan.
     pub(crate) pause: Option<Obstacle>,
-    /// When the verdict can change although no object does.
+    /// When to evaluate again, because the verdict can change with time alone.
     pub(crate) recheck_at: Option<Timestamp>,
 }
 
@@ -60,7 +60,7 @@ pub(crate) enum Quorum {
 pub(crate) struct Admission {
     /// Whether only approvers can change `spec.approval`.
     pub(crate) restricts_spec: bool,
-    /// The users that apply what others wrote.
+    /// The users that apply other people's changes, such as GitOps controllers.
     pub(crate) automation_users: Vec<String>,
 }
 
@@ -80,7 +80,7 @@ pub(crate) struct Subject<'a> {
     pub(crate) now: Timestamp,
 }
 
-type Covering<'a> = Vec<(&'a str, &'a PlanPolicySpec)>;
+type CoveringPolicies<'a> = Vec<(&'a str, &'a PlanPolicySpec)>;
 
 /// Returns the rules for the Workspace's plans, and the verdict on its pending plan.
 pub(crate) fn review(
@@ -106,7 +106,7 @@ pub(crate) fn review(
     };
     let verdict = covering.and_then(|covering| {
         let reviews = reviews.as_ref().map_err(|error| unreadable(error))?;
-        judge(subject, plan, &covering, &rules, reviews)
+        compute_verdict(subject, plan, &covering, &rules, reviews)
     });
     let verdict = verdict.unwrap_or_else(|obstacle| Verdict {
         recheck_at: subject
@@ -120,7 +120,7 @@ pub(crate) fn review(
     (rules, verdict)
 }
 
-fn covering(policies: &Policies) -> Result<Covering<'_>, Obstacle> {
+fn covering(policies: &Policies) -> Result<CoveringPolicies<'_>, Obstacle> {
     let mut covering = Vec::new();
     for (name, policy) in &policies.by_name {
         if covers(policy, &policies.namespace_labels)
@@ -132,10 +132,10 @@ fn covering(policies: &Policies) -> Result<Covering<'_>, Obstacle> {
     Ok(covering)
 }
 
-fn judge(
+fn compute_verdict(
     subject: Subject<'_>,
     plan: &PlanStatus,
-    covering: &Covering<'_>,
+    covering: &CoveringPolicies<'_>,
     rules: &Rules,
     reviews: &[Review],
 ) -> Result<Verdict, Obstacle> {

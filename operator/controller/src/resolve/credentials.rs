@@ -13,7 +13,7 @@ use crate::model::{
 /// No user's file has a name that starts with a dot.
 const KUBERNETES_TOKEN: &str = ".kubernetes-token";
 const KUBECONFIG: &str = ".kubeconfig";
-/// Every message of a run is searched for each line of these files.
+/// The size limit of secret files. Redaction searches every message for each of their lines.
 const MAX_SECRET_BYTES: usize = 64 * 1024;
 
 pub(super) fn add(
@@ -130,7 +130,7 @@ fn check_secret_size(files: &[FileRequest]) -> Result<(), InputError> {
     }
 }
 
-/// Without a token, the default kubeconfig would make every destroy fail in a terminating namespace, or without its account.
+/// Whether providers get a kubeconfig. If `lacks_tokens`, the default is no, so that a destroy can still succeed.
 fn wants_kubeconfig(spec: &WorkspaceSpec, lacks_tokens: bool) -> bool {
     let explicit = spec.providers.as_ref().and_then(|providers| providers.kubeconfig);
     let files = spec.credential_files.iter().filter_map(|file| file.env.as_ref());

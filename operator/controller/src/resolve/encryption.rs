@@ -51,12 +51,12 @@ impl KeySet {
         rmp_serde::from_slice(bytes).ok()
     }
 
-    /// Whether a Workspace may use this copy: it made it, or its `permitted` key Secret has the same name.
+    /// Whether the Workspace `reader` may use this copy: it created the copy, or may read a Secret of the same name.
     pub(crate) fn is_for(&self, reader: &str, permitted: Option<&str>) -> bool {
         self.reader == reader || permitted == Some(&*self.secret)
     }
 
-    /// Adds the keys that only `earlier` has. They only decrypt.
+    /// Adds the keys that only `earlier` has, for decryption only.
     pub(crate) fn with_retired(mut self, earlier: &Self) -> Self {
         for key in earlier.entries.values() {
             if !self.entries.values().any(|own| own == key) {

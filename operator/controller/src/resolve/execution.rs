@@ -53,7 +53,7 @@ impl JobPolicy {
             (JobMode::Disabled | JobMode::Optional, None) | (_, Some(ExecutionMode::InProcess)) => {
                 return Ok(None);
             }
-            // In-process execution is not assumed, because providers could then have another identity.
+            // Do not fall back to in-process execution, which could give providers a different identity.
             _ if is_namespace_terminating => {
                 return invalid(
                     "Jobs cannot be created in a terminating namespace. If the installation allows it and the providers do not depend on the Job's Pod, set spec.execution.mode to InProcess.",
@@ -73,7 +73,7 @@ impl JobPolicy {
         if sidecars.is_some_and(|sidecars| !sidecars.is_empty()) {
             return invalid("A Job cannot use the operator's sidecars. Remove spec.providers.sidecars.");
         }
-        // No container can run within such a limit. Such a request works, so it is only a warning.
+        // A tiny limit is an error, because no container can run within it. A tiny request is only a warning.
         if let Some(resources) = &execution.resources
             && let Some(message) = tiny_sizes("limits", &resources.limits).first()
         {

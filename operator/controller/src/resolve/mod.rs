@@ -60,7 +60,7 @@ impl Resolution {
 
 /// What the administrator makes available to Workspaces.
 #[derive(Default)]
-pub(crate) struct Offers {
+pub(crate) struct Capabilities {
     pub(crate) sidecars: Sidecars,
     pub(crate) jobs: JobPolicy,
 }
@@ -70,7 +70,7 @@ pub(crate) fn resolve(
     history: source::History<'_>,
     objects: &ReferencedObjects,
     configs: &SharedConfigs,
-    offers: &Offers,
+    capabilities: &Capabilities,
     keys: &WorkspaceKeys,
 ) -> Resolution {
     let spec = &workspace.spec;
@@ -83,10 +83,10 @@ pub(crate) fn resolve(
         };
     }
     let complete = |inputs: Result<RunInputs, InputError>| {
-        let job = offers.jobs.select(spec, objects.is_namespace_terminating)?;
+        let job = capabilities.jobs.select(spec, objects.is_namespace_terminating)?;
         let sidecars = match job {
             Some(_) => Default::default(),
-            None => sidecars::select(&offers.sidecars, &objects.namespace, spec)?,
+            None => sidecars::select(&capabilities.sidecars, &objects.namespace, spec)?,
         };
         let mut inputs = RunInputs {
             sidecars,

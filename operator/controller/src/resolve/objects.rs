@@ -162,7 +162,7 @@ impl ReadError {
 pub(crate) struct ReferencedObjects {
     pub(crate) namespace: String,
     pub(crate) data: BTreeMap<(InputKind, String), ObjectData>,
-    /// Copies of existing objects, from which a destroy takes the required keys that were removed.
+    /// Earlier copies of existing objects. A destroy reads a required key from here if the key was removed.
     pub(crate) earlier: BTreeMap<(InputKind, String), ObjectData>,
     /// Whether a destroy continues without permission to read the objects, so that absent ones may still exist.
     pub(crate) is_forbidden: bool,
@@ -173,9 +173,9 @@ pub(crate) struct ReferencedObjects {
     /// Set if a destroy continues without its ServiceAccount. It is the error for anything that needs the account.
     pub(crate) missing_account: Option<InputError>,
     pub(crate) outputs: DependencyOutputs,
-    /// The strings in those of them that are withheld.
+    /// The secret strings in the withheld outputs of dependencies.
     pub(crate) withheld: Vec<crate::model::withheld::NamedSecret>,
-    /// If so, neither Jobs nor tokens can be created.
+    /// Whether the namespace is terminating, so that neither Jobs nor tokens can be created.
     pub(crate) is_namespace_terminating: bool,
 }
 

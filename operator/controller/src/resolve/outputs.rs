@@ -46,7 +46,7 @@ pub(crate) async fn read(
             peek(if is_shared { operator } else { tenant }, &slot).await
         };
         let read = match read.await {
-            // An optional reference would otherwise take its default.
+            // Report an error, or an optional reference would silently fall back to the variable's default.
             Ok(stored) if !is_current(producer, &stored) => {
                 Err("Its state is missing, or is not the one in its status.".to_owned())
             }

@@ -48,7 +48,7 @@ pub(crate) struct ConfigReader<'a> {
     pub(crate) client: &'a Client,
     pub(crate) namespace: &'a str,
     pub(crate) operator_namespace: &'a str,
-    /// Is called before each object is read.
+    /// Registers a watch. It is called before each object is read.
     pub(crate) watch: &'a (dyn Fn(ObjectKey) + Sync),
 }
 

@@ -11,7 +11,7 @@ use super::{
     provider_configs::{SharedConfig, SharedConfigs},
 };
 
-/// A stored format.
+/// Copies of a Workspace's Secrets, ConfigMaps and ProviderConfigs. A stored format.
 #[derive(Clone, Default, PartialEq, Serialize, Deserialize)]
 pub(crate) struct RetainedInputs {
     objects: Objects,
@@ -86,10 +86,10 @@ impl RetainedInputs {
         }
     }
 
-    /// Adds what only an earlier copy has, because some inputs are missing now.
+    /// Fills in the inputs that are now missing from an earlier copy.
     pub(crate) fn or(self, earlier: Self) -> Self {
         let merged = self.clone().merge(earlier.clone());
-        // What one account has read must not pass to another, so its copy stays whole while it has anything more.
+        // Never mix data that different accounts have read. Keep the earlier copy unchanged if it has more data.
         if self.account == earlier.account || merged == self {
             merged
         } else {

@@ -74,7 +74,7 @@ impl ResolvedSource {
 pub(crate) struct History<'a> {
     /// Includes the result of a fetch that has just finished.
     pub(crate) status: Option<&'a SourceStatus>,
-    /// Is used if the status is missing or was signed with another key.
+    /// The fallback if the status is missing or was signed with another key.
     pub(crate) record: &'a StateRecord,
 }
 

@@ -55,9 +55,9 @@ fn resolution(workspace: &Workspace, source: Option<&SourceStatus>, secret: &str
         },
         &objects,
         &Vec::new(),
-        &Offers {
+        &Capabilities {
             sidecars: ashlar_provider::Sidecar::offered(&sidecars).unwrap(),
-            ..Offers::default()
+            ..Capabilities::default()
         },
         &keys(workspace),
     )

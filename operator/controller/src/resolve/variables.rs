@@ -234,7 +234,7 @@ pub(super) fn env_var(
     let Some(value) = value else { return Ok(None) };
     let is_credential = looks_like_credential(&name, &value);
     match reference {
-        // Everyone who can read the status can read a ConfigMap, but a log goes further.
+        // Redact credentials from a ConfigMap too, because logs have more readers than the ConfigMap.
         Some((InputKind::ConfigMap, _)) => credential_fields(&value)
             .iter()
             .for_each(|field| redactor.add_with_parts(field)),

@@ -48,7 +48,7 @@ pub(crate) struct SharedResources {
 #[derive(Default)]
 pub(crate) struct ActiveRuns(Arc<()>);
 
-/// Counts until it is dropped.
+/// A guard that counts as one active run until it is dropped.
 pub(super) type ActiveRun = Arc<()>;
 
 impl ActiveRuns {

@@ -173,7 +173,7 @@ impl RunHandle {
         self.transition(RunState::Finished(Box::new(result)));
     }
 
-    /// The state changes before the run wakes up, so that the reconciler never answers twice.
+    /// Confirms the run. The state changes before the run wakes up, so that the reconciler never confirms twice.
     pub(crate) fn confirm(&self) {
         let mut inner = self.inner();
         if let RunState::AwaitingConfirmation { lock_id } = &inner.state {
@@ -246,7 +246,7 @@ impl RunHandle {
         change_set::insert(&mut self.inner().completed, action, &task.address);
     }
 
-    /// An apply counts changes, and a plan counts reads.
+    /// Whether the activity counts as progress: changes during an apply, and reads during a plan.
     fn counts(&self, activity: Activity) -> bool {
         let applying = matches!(self.kind, RunKind::Apply(_));
         match activity {

@@ -74,8 +74,8 @@ impl LockedState {
             locked.unlock().await;
             return Err(error);
         }
-        // The lost run may be what ended its replica, so it is not repeated without a backoff.
-        // The operator has already reported a lost Job.
+        // The previous run may have crashed its replica, so fail now and retry with a backoff. This does not apply to a
+        // lost Job, which the operator has already reported.
         let lost = locked.lock.taken_from().filter(|holder| !holder.is_job());
         if let Some(error) = lost.map(lost_holder) {
             locked.unlock().await;
@@ -96,7 +96,7 @@ impl LockedState {
         baseline: Option<Baseline>,
         requester: Option<&str>,
     ) -> Result<StateRecord, Diags> {
-        // A full quota must not prevent the apply, which may be the one that repairs it.
+        // Continue if archiving fails: a full quota must not block an apply that could free it.
         if let Err(diags) = self.archive(session, change).await {
             let error = format_errors(&diags);
             tracing::warn!(error, "failed to archive the state");
@@ -134,7 +134,7 @@ impl LockedState {
         self.store.save_record().await
     }
 
-    /// The stored record, with the holds of the request unless its own are newer.
+    /// The stored record, with the request's holds unless the stored holds are newer.
     pub(super) fn record_with_holds(&self, session: &RunSession) -> StateRecord {
         let wanted = &session.history.record;
         let mut record = match self.stored.record {

@@ -1,4 +1,4 @@
-//! Marks the plans that hold no state lock, so that one that ends with its process is noticed after a container restart.
+//! Marker files that reveal, after a container restart, that a plan without a state lock was interrupted.
 
 use std::{
     fs::{self, File},

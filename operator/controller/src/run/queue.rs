@@ -89,7 +89,7 @@ impl FairQueue {
                     (state.free, state.turn) = (state.free - 1, state.turn + 1);
                     (share.running, share.last_turn) = (share.running + 1, state.turn);
                 }
-                // The waiter has left, and this permit was never counted.
+                // The waiter was cancelled. Its permit was never counted, so dropping it must not release a slot.
                 Some(Err(mut unused)) => unused.queue = None,
                 None => {}
             }

@@ -81,7 +81,7 @@ impl RemoteStates {
         lock(&self.withheld).clone()
     }
 
-    /// The original is read first. That checks the Workspace's permission, and a move deletes it last.
+    /// Tries the original location first. That checks the Workspace's permission, and a move deletes the original last.
     async fn read(&self, place: &StatePlace, workspace: &str) -> Result<Option<Recovered>, String> {
         match (self.states.read(place, workspace).await?, &self.moved, place) {
             (None, Some(moved), StatePlace::Kubernetes { suffix, .. }) => moved.read(suffix, workspace).await,

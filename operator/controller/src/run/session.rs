@@ -32,7 +32,7 @@ use crate::model::{
 };
 
 const BUSY_MEMORY_PERCENT: u64 = 75;
-/// Memory that the allocator retains must not stop all runs during a long apply.
+/// Limits the wait for memory, which the allocator may retain throughout a long apply.
 const MAX_MEMORY_WAIT: Duration = Duration::from_secs(60);
 const MEMORY_POLL: Duration = Duration::from_millis(200);
 

@@ -9,7 +9,7 @@ use sha2::{Digest, Sha256};
 use super::session::RunSession;
 use crate::model::{hash::canonical, operation::StateOperation};
 
-/// A stored format.
+/// The result of a state edit. A stored format.
 #[derive(Serialize, Deserialize)]
 pub(super) struct StoredEdit {
     /// The new state file. The apply assigns its serial, and its lineage if that is empty.

@@ -59,9 +59,9 @@ pub(super) fn remaining_ephemeral(plan: &Plan, values: &RawValues, tfvars: Files
 pub(super) fn available(plan: &Plan, inputs: &RunInputs, tfvars: Files) -> ParsedValues {
     let parse = |tfvars| parse_valid(&plan.config, plan.options.dialect, &inputs.variables, tfvars).0;
     let (of_spec, mut parsed) = (parse(Files::new()), parse(tfvars));
-    // A value of lower precedence must not replace one that is gone.
+    // If a value is unavailable, do not substitute a value of lower precedence.
     parsed.retain(|name, input| {
-        // The value may be meant for a later declaration.
+        // The variable's type may have changed since the earlier plan.
         let fits = match (&input.value, plan.variables.get(name)) {
             (InputValue::Value(value, _), Some(stored)) => convert(value, &stored.ty()).is_ok(),
             (_, stored) => stored.is_some(),

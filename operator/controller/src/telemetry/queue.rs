@@ -4,7 +4,7 @@ use std::time::Instant;
 
 use prometheus_client::metrics::{gauge::Gauge, histogram::Histogram};
 
-/// The metrics of one lane.
+/// The metrics of one run queue.
 pub(crate) struct QueueMetrics {
     pub(super) depth: Gauge,
     pub(super) wait: Histogram,

@@ -107,7 +107,7 @@ impl RunTrace {
         hex::encode(&Sha256::digest(format!("{} {number}", self.id))[..8])
     }
 
-    /// A slow collector must not delay the run.
+    /// Queues a span without blocking, so that a slow collector cannot delay the run.
     fn send(&self, span: TraceSpan) {
         if self.exporter.try_send(span).is_err() {
             self.dropped.fetch_add(1, Ordering::Relaxed);

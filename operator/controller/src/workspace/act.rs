@@ -18,7 +18,7 @@ use super::{
 use crate::model::{field_manager::patch_params, workspace_ref::WorkspaceRef};
 
 /// How the reconcile continues.
-pub(super) enum Acted {
+pub(super) enum ActionOutcome {
     PublishStatus,
     /// The action triggers another reconcile, which publishes the status.
     SkipStatus,
@@ -29,20 +29,20 @@ pub(super) async fn act(
     context: &Context,
     observed: &Observed,
     decision: &Decision,
-) -> Result<Acted, ReconcileError> {
+) -> Result<ActionOutcome, ReconcileError> {
     let workspace = &observed.workspace;
     Ok(match decision {
         Decision::Idle(Idle::Gone) => forget(context, workspace).await,
-        Decision::Watch(_) | Decision::Idle(_) | Decision::Wait(_) => Acted::PublishStatus,
+        Decision::Watch(_) | Decision::Idle(_) | Decision::Wait(_) => ActionOutcome::PublishStatus,
         Decision::Cancel(_) => {
             if let Some(run) = &observed.run {
                 context.executor.cancel(&run.info).await?;
             }
-            Acted::PublishStatus
+            ActionOutcome::PublishStatus
         }
         Decision::AddFinalizer => {
             set_finalizer(context, workspace, true).await?;
-            Acted::SkipStatus
+            ActionOutcome::SkipStatus
         }
         Decision::RemoveFinalizer => {
             retained::discard(context, &observed.reference).await?;
@@ -66,9 +66,9 @@ pub(super) async fn act(
         }
         Decision::Fetch(_) => {
             start(context, observed, decision).await?;
-            Acted::PublishStatus
+            ActionOutcome::PublishStatus
         }
-        // Until one replica holds the lock, it is not known which of them will report the run.
+        // Do not publish the status yet: only the replica that acquires the lock reports the run.
         Decision::Plan { .. }
         | Decision::Apply { .. }
         | Decision::Settle(_)
@@ -76,7 +76,7 @@ pub(super) async fn act(
         | Decision::StoreHolds
         | Decision::Finalize { .. } => {
             start(context, observed, decision).await?;
-            Acted::SkipStatus
+            ActionOutcome::SkipStatus
         }
     })
 }
@@ -99,12 +99,12 @@ async fn start(context: &Context, observed: &Observed, decision: &Decision) -> R
     Ok(context.executor.start(request, observed.keys.clone()).await?)
 }
 
-async fn forget(context: &Context, workspace: &Workspace) -> Acted {
+async fn forget(context: &Context, workspace: &Workspace) -> ActionOutcome {
     let WorkspaceRef {
         namespace, name, uid, ..
     } = WorkspaceRef::of(workspace);
     context.forget(&namespace, &name, &uid).await;
-    Acted::Deleted
+    ActionOutcome::Deleted
 }
 
 /// The patch is conditional on the resource version, so that it cannot drop another controller's finalizer.

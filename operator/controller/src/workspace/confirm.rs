@@ -1,4 +1,4 @@
-//! The second check of a plan or apply, made when its turn has come. An apply then holds the state lock.
+//! Checks a plan or apply again when it leaves the queue. An apply holds the state lock during this check.
 //!
 //! A run can wait a long time for its turn. Meanwhile the approval can be revoked, an input can change, or another replica can
 //! do the same work. An unconfirmed run releases the lock and changes nothing.
@@ -55,7 +55,7 @@ async fn confirm_apply(context: &Context, run: &RunInfo, is_job: bool) -> Option
     let observed = observe(read_snapshot(context, uncached, workspace, None, memo, now).await);
     run_request(&observed, &decide_under_lock(&observed.observation))
         .filter(|current| current.info.precondition == run.precondition)?;
-    // The approvers are on record before anything changes.
+    // Record the approvers before anything changes.
     history::begin_apply(context, &observed.workspace, run).await;
     Some(())
 }

@@ -18,7 +18,7 @@ use crate::{
     },
     executor::Executor,
     model::{ownership::Ownership, workspace_ref::WorkspaceRef},
-    resolve::Offers,
+    resolve::Capabilities,
     telemetry::metrics::Metrics,
 };
 
@@ -30,7 +30,7 @@ pub(crate) struct Options {
     /// The ID under which this replica holds state locks.
     pub(crate) replica: String,
     pub(crate) operator_namespace: String,
-    pub(crate) offers: Offers,
+    pub(crate) capabilities: Capabilities,
     /// Whether states are moved to the operator's namespace when their own is deleted.
     pub(crate) protects_namespaces: bool,
     pub(crate) namespace_protection: Option<Arc<NamespaceProtection>>,

@@ -31,7 +31,7 @@ fn sign(mut continuation: ContinuationStatus, keys: &WorkspaceKeys) -> Continuat
     continuation
 }
 
-/// Call this before the other functions.
+/// Removes a continuation whose MAC is invalid. Call this before the other functions of this module.
 pub(super) fn discard_forged(status: &mut WorkspaceStatus, keys: &WorkspaceKeys) {
     status
         .continuation
@@ -74,7 +74,7 @@ pub(super) fn merge_outcome(status: &mut WorkspaceStatus, outcome: &Outcome, key
     status.continuation = Some(sign(continuation, keys));
 }
 
-/// Call this before the status records the apply that the state shows as started.
+/// Updates the continuation from the stored state. Call this before the status records the state's last apply.
 pub(super) fn merge_state(status: &mut WorkspaceStatus, stored: &Recovered, keys: &WorkspaceKeys) {
     let serial = state_identity(stored).serial;
     let started = stored

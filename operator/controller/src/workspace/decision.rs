@@ -1,4 +1,4 @@
-//! The one thing that a reconcile does.
+//! The action that a reconcile takes.
 
 use ashlar_api::{PlanKind, Reason, WorkspaceKey};
 use jiff::Timestamp;
@@ -34,7 +34,7 @@ pub(super) enum Decision {
     Settle(Vec<String>),
     /// Rewrite the state, its journal and its history with the active key.
     Reencrypt,
-    /// Copy the holds to the state. This follows a decision to rest, and does not affect the conditions.
+    /// Copy the holds to the state. This happens only when no other run is due, and does not affect the conditions.
     StoreHolds,
     /// Fetch or poll the source for a plan of this kind.
     Fetch(PlanKind),

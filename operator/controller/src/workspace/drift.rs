@@ -23,7 +23,7 @@ pub(super) enum Correction {
     Allowed,
     /// The plan reverts drift that is not to be reverted automatically, and waits for an approval.
     NeedsApproval,
-    /// The plan does nothing else, so the Workspace stays ready.
+    /// The plan only reverts such drift, so it is not applied automatically and the Workspace stays ready.
     Withheld,
 }
 
@@ -66,7 +66,7 @@ pub(super) fn correction(
     }
 }
 
-/// Whether the plan's drift was sorted by other ignore rules than those in the spec.
+/// Whether the ignore rules in the spec have changed since the plan's drift was classified.
 pub(super) fn is_outdated(spec: &WorkspaceSpec, plan: &PlanStatus) -> bool {
     let rules = spec
         .drift_detection

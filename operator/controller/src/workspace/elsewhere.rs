@@ -16,7 +16,7 @@ use crate::{
     },
 };
 
-/// A Workspace that has applied a plan knows where its state is.
+/// Looks for evidence of another state, unless the Workspace already has resources or has applied a plan.
 pub(super) async fn find(context: &Context, observed: &Observed) -> Result<Option<Elsewhere>, String> {
     let (workspace, reference, observation) =
         (&observed.workspace, &observed.reference, &observed.observation);

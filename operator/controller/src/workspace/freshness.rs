@@ -40,7 +40,7 @@ pub(super) fn merge_check(
     let wanted = format!("{:.16}", keys.keyed_hash(subject.to_string().as_bytes()));
     let is_spec_handled = generation == Some(status.observed_generation);
     if let Some(status) = &mut status.source {
-        // Flux checks its own sources. After an upgrade, not every Workspace fetches at the same moment.
+        // Skip the fetch if Flux watches the source, or after an upgrade, when all Workspaces would fetch together.
         if (source.is_watched() && source.error().is_none())
             || (status.checked_for.is_none() && is_spec_handled)
         {

@@ -1,4 +1,4 @@
-//! Reads the objects that a Workspace references. For a deleted Workspace, its copy replaces those that are gone.
+//! Reads the objects that a Workspace references. A deleted Workspace uses stored copies of missing objects.
 
 use ashlar_api::Workspace;
 use k8s_openapi::api::core::v1::ServiceAccount;
@@ -46,7 +46,7 @@ pub(super) async fn read_objects(
         spec,
     )
     .await;
-    // Only the account that made the copy can be replaced by it. Otherwise, naming another account would borrow its permissions.
+    // Tolerate lost access only for the account that created the copy, so that no other account gains its data.
     let account = spec.service_account_name.as_ref();
     let mut objects = match account.filter(|_| {
         retained
@@ -91,7 +91,7 @@ pub(super) async fn read_objects(
     Ok((objects, configs))
 }
 
-/// Treats the objects as gone if the account or its permissions are. An account that has withdrawn its consent remains an error.
+/// Treats the objects as missing if the account or its permissions are gone. An account's opt-out remains an error.
 async fn without_access(
     client: &Client,
     namespace: &str,

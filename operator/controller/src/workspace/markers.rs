@@ -32,7 +32,7 @@ pub(super) async fn update(
             annotate(context, &own, HAS_STATE, wanted.as_deref()).await?;
         }
     }
-    // Either side may have the older revision. The Workspace's own annotation comes last, and records that it has asked.
+    // Ask both sides to fetch, because either may be behind. Annotating this Workspace last marks the request as sent.
     if let Some(check) = &observed.source_check
         && check.is_awaited(decision)
         && workspace.annotations().get(CHECK_SOURCE) != Some(&check.token)

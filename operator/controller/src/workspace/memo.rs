@@ -106,7 +106,7 @@ impl Memos {
         current.1 > 0 && memo.is_some_and(|memo| memo.logged.replace(current.clone()) != Some(current))
     }
 
-    /// No watch reports a corrected permission, so the first retries come early. Returns their delay while `is_blocked` holds.
+    /// The retry delay while `is_blocked` is true. It starts short, because no watch reports a corrected permission.
     pub(super) fn early_retry(&self, uid: &str, is_blocked: bool, now: Timestamp) -> Option<Duration> {
         let mut memos = self.0.lock().unwrap_or_else(PoisonError::into_inner);
         let since = &mut memos.get_mut(uid)?.blocked_since;

@@ -59,7 +59,7 @@ use tracing::Instrument;
 
 pub(crate) use self::operations::orphans::report_orphaned_operation;
 use self::{
-    act::{Acted, act},
+    act::{ActionOutcome, act},
     context::Context,
     decide::{decide, stores_holds},
     decision::{Decision, Wait},
@@ -81,7 +81,7 @@ use crate::{
 /// How often the Pod of a Job is checked. A Job's own reports trigger a reconcile immediately.
 const JOB_POLL: Duration = Duration::from_secs(5);
 
-/// Reconciles a Workspace that this replica owns or still has a run for. Any other costs no request.
+/// Reconciles a Workspace that this replica owns or still has a run for. Others are skipped without an API request.
 pub(crate) async fn reconcile_if_owned(
     context: &Context,
     namespace: &str,
@@ -149,7 +149,7 @@ async fn reconcile_decoded(context: &Context, mut workspace: Workspace) -> Resul
         context.executor.remove(&recorded.info).await?;
     }
     let is_cancelled = operations::intake::run(context, &mut workspace, run.as_ref()).await?;
-    // The edit may correct what keeps the Pod from starting.
+    // Cancel a pending Job after an edit of the spec, which may fix whatever prevents its Pod from starting.
     if let Some(outdated) = run
         .as_ref()
         .filter(|run| run.pending.is_some() && Some(run.info.generation) != workspace.metadata.generation)
@@ -189,9 +189,9 @@ async fn reconcile_decoded(context: &Context, mut workspace: Workspace) -> Resul
         return Ok(Action::requeue(retry.unwrap_or_default()));
     }
     let retry = match act(context, &observed, &decision).await? {
-        Acted::Deleted => return Ok(Action::await_change()),
-        Acted::SkipStatus => None,
-        Acted::PublishStatus => status::publish(context, &observed, &decision).await?,
+        ActionOutcome::Deleted => return Ok(Action::await_change()),
+        ActionOutcome::SkipStatus => None,
+        ActionOutcome::PublishStatus => status::publish(context, &observed, &decision).await?,
     };
     if retry.is_none() && stores_holds(&observed.observation, &decision) {
         act(context, &observed, &Decision::StoreHolds).await?;

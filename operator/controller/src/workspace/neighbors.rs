@@ -1,4 +1,4 @@
-//! Reads what other Workspaces mean for this one.
+//! Reads the related Workspaces: dependencies, dependents and the successor.
 
 use std::collections::BTreeSet;
 
@@ -16,7 +16,7 @@ use crate::{
     model::{message::api_error, workspace_ref::WorkspaceRef},
 };
 
-/// How long a pruned Workspace waits for the rest of the sync.
+/// How long a Workspace that Argo CD has pruned waits for the same sync to create its successor.
 const SUCCESSOR_DELAY: SignedDuration = SignedDuration::from_secs(30);
 /// Argo CD tracks an object with one of these annotations or labels.
 const TRACKING_KEYS: [&str; 3] = [

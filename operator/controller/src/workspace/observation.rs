@@ -40,7 +40,7 @@ pub(super) struct Observation {
     pub(super) state: ObservedState,
     /// Why the state or the inputs could not be read.
     pub(super) unreadable: Option<String>,
-    /// Set if the stored state does not continue the one in the status.
+    /// Set if the stored state is neither the state in the status nor a later version of it.
     pub(super) conflict: Option<Conflict>,
     pub(super) plan: Option<ObservedPlan>,
     /// The digest of the last applied plan. A destroy can be planned from it when the inputs are gone.
@@ -146,7 +146,7 @@ pub(super) struct ObservedSource {
     pub(super) requested: bool,
     /// Whether the branch or tag must be checked first, because of an edit or an Operation.
     pub(super) needs_check: bool,
-    /// Whether that check has yet to succeed.
+    /// Whether the check of the branch or tag has not succeeded yet.
     pub(super) is_unverified: bool,
     /// Why the source is not ready. After a failed poll, the last revision can still be planned.
     pub(super) error: Option<InputError>,
@@ -177,7 +177,7 @@ pub(super) struct ObservedState {
     pub(super) uncertain: Vec<String>,
     /// Whether a state exists that this Workspace has not taken ownership of.
     pub(super) foreign: bool,
-    /// Whether its owner is another Workspace that is being deleted, and may hand it to this one.
+    /// Whether the state's owner is another Workspace that is being deleted, and may hand the state over.
     pub(super) is_owner_deleted: bool,
     /// Whether the state has yet to be moved out of a terminating namespace.
     pub(super) awaits_move: bool,

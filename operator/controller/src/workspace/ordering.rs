@@ -37,7 +37,7 @@ impl SourceCheck {
     }
 }
 
-/// What a plan that starts now establishes about the dependencies.
+/// The effect of the next plan on `status.dependencies`.
 #[derive(Default)]
 pub(super) struct Tracking {
     /// The next value of `status.plannedDependencies`. It is set only if a dependency is to be removed.
@@ -100,7 +100,7 @@ pub(super) fn await_peers(
     let own = status.source.as_ref()?.revision.as_ref()?;
     let differs = |peer: &&Peer| peer.revision.as_ref() != Some(own);
     let problem = neighbors.peers.iter().find_map(|peer| {
-        let problem = match (&peer.unreadiness, peer.is_suspended) {
+        let problem = match (&peer.not_ready_reason, peer.is_suspended) {
             (Some(problem), _) => problem.clone(),
             _ if !differs(&peer) => return None,
             (None, true) => format!("is suspended, and has not processed revision {own:.150}"),

@@ -33,7 +33,7 @@ use crate::{
         workspace_ref::{Relocation, WorkspaceRef},
     },
     resolve::{
-        Offers,
+        Capabilities,
         objects::{ReadError, ReferencedObjects, referenced_keys},
         provider_configs::SharedConfigs,
     },
@@ -48,7 +48,7 @@ pub(super) struct Snapshot<'a> {
     pub(super) memo: Memo,
     pub(super) draining: bool,
     pub(super) keys: WorkspaceKeys,
-    pub(super) offers: &'a Offers,
+    pub(super) capabilities: &'a Capabilities,
     pub(super) admission: &'a crate::policy::Admission,
     pub(super) contents: Contents,
     pub(super) operations: Result<Vec<Operation>, String>,
@@ -128,7 +128,7 @@ pub(super) async fn read_snapshot(
         Err(diags) => Contents::InvalidStateName(format_errors(&diags)),
         Ok(slot) => {
             let dependencies = dependencies::read(client, &workspace).await;
-            // A dependency's status can be newer than its cached outputs. Stale outputs must not end its protection.
+            // Bypass the cache before removing a dependency, because its cached outputs can be older than its status.
             let may_release = dependencies.as_ref().is_ok_and(|read| {
                 let mut applied = workspace.status.iter().flat_map(|status| &status.dependencies);
                 applied.any(|name| !read.used.contains(name))
@@ -185,7 +185,7 @@ pub(super) async fn read_snapshot(
         memo,
         draining: is_handed_over || (context.draining.load(Ordering::SeqCst) && !is_running_as_job),
         keys: context.key.workspace(&reference.uid),
-        offers: &context.options.offers,
+        capabilities: &context.options.capabilities,
         admission: &context.options.admission,
         contents,
         operations,
@@ -271,7 +271,7 @@ async fn read_state(
     }))
 }
 
-/// Two Workspaces that shared a state would destroy each other's resources.
+/// Finds another Workspace that owns the state. Two Workspaces with one state would destroy each other's resources.
 pub(super) async fn other_owner(
     context: &Context,
     workspace: &WorkspaceRef,
@@ -334,7 +334,7 @@ pub(super) fn watched_objects(workspace: &Workspace) -> BTreeSet<ObjectKey> {
         objects.extend(targets.map(|(kind, name)| ObjectKey::new(kind, &reference.namespace, name)));
     }
     let mut conditions = workspace.status.iter().flat_map(|status| &status.conditions);
-    // A restored, migrated or adopted state unblocks a stalled Workspace, and replaces the plan of one that had none.
+    // Watch the state: restoring, migrating or adopting it unblocks the Workspace, or invalidates its first plan.
     let lacks_state = workspace
         .status
         .as_ref()

@@ -49,7 +49,7 @@ pub(super) fn run_request(observed: &Observed, decision: &Decision) -> Option<Ru
         RunAction::ApplyOperation(params) => Some(&params.operation.spec),
         _ => None,
     };
-    // Requests for a plan are left to the Workspace's own next plan.
+    // This run does not handle reconcile requests. The Workspace's next regular plan does.
     if operation.is_some() || matches!(decision, Decision::Reencrypt | Decision::StoreHolds) {
         annotations = HandledAnnotations::default();
         history.record.providers.clone_from(&observed.status.providers);
@@ -190,7 +190,7 @@ fn cause(observed: &Observed, decision: &Decision) -> Option<String> {
     }
 }
 
-/// A destroy that is planned from the last applied plan does not use the fetched revision.
+/// The source revision of a run. A destroy that is planned from the last applied plan has none.
 fn revision(observed: &Observed, inputs_digest: Option<&str>) -> Option<String> {
     // The input digest of an import ends with that of the Workspace.
     let is_current = inputs_digest?.ends_with(observed.observation.inputs_digest()?);
@@ -219,7 +219,7 @@ pub(super) fn unchanged(workspace: &Workspace) -> Precondition {
     }
 }
 
-/// A check usually finds no changes, and a first plan has no state to protect.
+/// Whether to plan without the lock: a drift check usually finds no changes, and a first plan has no state.
 fn defers_lock(observation: &Observation, cause: Cause) -> bool {
     let is_settled = observation
         .plan

@@ -13,7 +13,7 @@ use crate::{
     resolve::retained::RetainedInputs,
 };
 
-/// A failure is only logged, because it matters only if the referenced objects are deleted first.
+/// Updates the stored copy. A failure is only logged, because the copy is needed only if the originals are deleted.
 pub(super) async fn update(context: &Context, observed: &Observed) {
     if let Err(diags) = try_update(context, observed).await {
         tracing::warn!(

@@ -54,14 +54,14 @@ pub(super) async fn read(
         (Ok(current), Some(copy)) => current.with_retired(copy),
         (Ok(current), None) => current,
         (Err(_), Some(copy)) if is_deleted => copy.clone(),
-        // A state that is absent or not encrypted yet needs no key to be deleted. Reading any other fails.
+        // Deleting an absent or unencrypted state needs no key. Reading an encrypted state fails later.
         (Err(_), None) if is_deleted => {
             return Ok(StateKeys {
                 keyring: Keyring::new(&encryption.secret_ref.name, &BTreeMap::new(), None)?,
                 ..StateKeys::default()
             });
         }
-        // A state that was written with a key that only the operator has would be missing from every backup.
+        // Do not continue with the copy alone: no backup would have the key that decrypts the state.
         (Err(cause), copy) => {
             let remedy = copy.as_ref().map_or(
                 "",
@@ -79,7 +79,7 @@ pub(super) async fn read(
     })
 }
 
-/// The copy leaves a terminating namespace with its state, and the original is deleted afterwards.
+/// Loads the copy of the keys after it has been moved out of a terminating namespace together with the state.
 async fn load_moved(context: &Context, slot: &Slot) -> Option<Vec<u8>> {
     let uid = terminating_uid(&context.client, slot.namespace()).await.ok()??;
     let moved = Relocation::of(&context.options.operator_namespace, &uid, slot).slot(slot.workspace());

@@ -164,9 +164,9 @@ impl Undecodable {
             .map(drop)
     }
 
-    /// Names the field at fault. The decoder's own message is not used, because it can quote a value.
+    /// Names the invalid field. The decoder's own message is not used, because it can quote a value.
     fn cause(&self) -> String {
-        // The decoder allows 127 levels. These stand for the levels around a value, with a margin.
+        // The decoder allows 127 levels of nesting. These brackets simulate the enclosing object, with a margin.
         let (open, close) = ("[".repeat(27), "]".repeat(27));
         let is_invalid = |value: &RawValue| decode::<Value>(&format!("{open}{value}{close}")).is_err();
         let is_invalid_status =

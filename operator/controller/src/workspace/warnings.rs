@@ -25,7 +25,7 @@ pub(super) struct Facts<'a> {
     pub(super) modules: Option<&'a [ModulePin]>,
 }
 
-/// A warning, and whether it applies. One that cannot be decided now keeps its previous state, so that its event is not repeated.
+/// A warning, and whether it applies. With `None`, it keeps its previous state, so that its event is not repeated.
 type Candidate = (String, Option<bool>);
 
 pub(super) fn find(spec: &WorkspaceSpec, status: &WorkspaceStatus, facts: &Facts<'_>) -> Vec<String> {
@@ -133,7 +133,7 @@ fn module_credentials(spec: &WorkspaceSpec, facts: &Facts<'_>) -> Vec<Candidate>
         .collect()
 }
 
-/// Any source other than Git can refer the download to a host that it does not name.
+/// Whether downloading `source` may contact `host`. Any source other than Git can redirect to another host.
 fn may_use(source: &str, host: &str) -> bool {
     let host = without_default_port(host);
     !source.starts_with("git::")

@@ -12,7 +12,7 @@ use super::{
     meter::{Access, IS_UNKNOWN, MATCHES, SPLIT},
 };
 
-/// The evaluator is recursive, and its stack frames are large.
+/// The nesting limit. It is low because the evaluator is recursive, with large stack frames.
 const MAX_DEPTH: usize = 40;
 
 /// Functions whose time and result are linear in their arguments.
@@ -56,7 +56,7 @@ struct Visitor {
 
 impl Visitor {
     fn operand(&mut self, node: &mut IdedExpr, access: Access) -> Result<(), String> {
-        // The evaluator recognizes the loops of macros by their unwrapped accumulator.
+        // Do not wrap the accumulator: the evaluator uses it to recognize the loop of a macro.
         if is_accumulator(node) {
             return Ok(());
         }
@@ -160,7 +160,7 @@ impl Visitor {
             accumulates |= is_accumulator(operand);
             let access = match (name, index) {
                 (IS_UNKNOWN, _) => None,
-                // The steps of `map` and `filter` append in place only if they keep their shape.
+                // Wrapping a step of `map` or `filter` would prevent the evaluator from appending in place.
                 (operators::ADD, _) if accumulates => None,
                 (operators::CONDITIONAL, 1..) => None,
                 (operators::INDEX | operators::OPT_INDEX | operators::OPT_SELECT, 0) => Some(Access::Read),

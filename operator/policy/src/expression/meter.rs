@@ -19,7 +19,7 @@ use regex::bytes::{Regex, RegexBuilder};
 
 use super::value::{Contents, Obstacle, as_unavailable};
 
-/// A program's size bounds the time of compiling it, and the time of matching per byte.
+/// The size limit of a compiled regex. It bounds both the compile time and the matching time per byte.
 const MAX_REGEX_BYTES: usize = 64 << 10;
 const MAX_PATTERN_BYTES: usize = 512;
 const REGEX_COMPILE_COST: u64 = 20_000;
@@ -173,7 +173,7 @@ impl Meter {
     }
 }
 
-/// Patterns match bytes, because translating Unicode classes takes time and memory that no size limit bounds.
+/// Compiles a byte regex. Unicode classes are disabled, because no size limit bounds the cost of compiling them.
 pub(super) fn compile(pattern: &str) -> Result<Regex, String> {
     let enables_unicode = pattern.split("(?").skip(1).any(|group| {
         group

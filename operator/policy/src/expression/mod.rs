@@ -111,7 +111,7 @@ impl<'v> Evaluator<'v> {
     }
 }
 
-/// The crate's messages quote values. A user who can read the status may not be allowed to read the plan.
+/// Describes an error without the values that `cel` quotes: readers of the status may lack access to the plan.
 fn describe(error: ExecutionError, source: &str) -> String {
     use ExecutionError as Error;
     match error {

@@ -84,7 +84,7 @@ impl Type {
         }
     }
 
-    /// The type of a value that has either type. Its size never exceeds that of the two, however often a macro repeats it.
+    /// The union of two types. It is never larger than both together, however often a macro repeats it.
     pub(super) fn union(self, other: Self) -> Self {
         match (self, other) {
             (Self::Literals(mut all), Self::Literals(more)) => {
@@ -113,7 +113,7 @@ impl Type {
 }
 
 impl Values {
-    /// Why no value equals `text`, if that is so.
+    /// Explains why no possible value equals `text`. Returns `None` if a value may equal it.
     pub(super) fn exclusion(self, text: &str) -> Option<String> {
         let (noun, advice) = match self {
             Self::OneOf(noun, values) if !values.contains(&text) => {
@@ -141,7 +141,7 @@ impl Values {
         Some(format!("{noun} is never {text:?}; {advice}"))
     }
 
-    /// Why a string function with the argument `text` is false for every value, if that is so. `test` calls the function.
+    /// Explains why the string function `test` is always false for `text`. Returns `None` if it can be true.
     pub(super) fn mismatch(self, function: &str, text: &str, test: impl Fn(&str) -> bool) -> Option<String> {
         let begins_module = text.starts_with("module.") || "module.".starts_with(text);
         let (noun, advice) = match self {

@@ -71,7 +71,7 @@ pub(super) enum Change<'a> {
     Failed,
 }
 
-/// What was known when a request was sent.
+/// The state of the watch at the time a request was sent.
 pub(super) struct Ticket {
     path: ApiPath,
     is_read: bool,
@@ -81,7 +81,7 @@ pub(super) struct Ticket {
 }
 
 impl Watch {
-    /// The empty string stands for all namespaces.
+    /// Whether the namespace is known to have no objects. The empty string means all namespaces.
     fn is_empty(&self, namespace: &str) -> bool {
         self.is_complete
             && self
@@ -133,7 +133,7 @@ impl Table {
             metadata.namespace.clone().unwrap_or_default(),
             metadata.name.clone().unwrap_or_default(),
         );
-        // No response matches this, so an API server with other versions is always asked.
+        // A non-numeric version matches no stored response, so reads of the object go to the API server.
         let version = numeric_version(metadata).unwrap_or(u64::MAX);
         watch.newest = watch.newest.max(version);
         let known = watch.versions.get(&key).copied().unwrap_or(0);
@@ -166,7 +166,7 @@ impl Table {
         }
     }
 
-    /// A write invalidates its object first, because its response may never arrive.
+    /// Registers a request. A write invalidates the cached object now, because its response may never arrive.
     pub(super) fn begin(&mut self, path: ApiPath, is_read: bool) -> Option<Ticket> {
         let id = self.watch_of(&path)?;
         let watch = self.watches.get_mut(&id)?;
@@ -201,7 +201,7 @@ impl Table {
                 return;
             };
             let key = (ticket.path.namespace.clone(), name.clone());
-            // Otherwise the watch has already reported a newer version, or the deletion.
+            // Discard the response if the watch has already reported a newer version or a deletion.
             if watch
                 .versions
                 .get(&key)

@@ -12,15 +12,15 @@ use crate::{
     model::{message::api_error, state_record::StateRecord, workspace_ref::WorkspaceRef},
 };
 
-/// What the order of destruction needs to know about a Workspace.
+/// A Workspace in the dependency graph that orders destroys.
 #[derive(Clone)]
 struct Node {
     key: WorkspaceKey,
-    /// Its own namespace and those in `shareWith`. Only these can delay it.
+    /// The Workspace's namespace and its `shareWith` list. Only dependents there can delay its destroy.
     namespaces: BTreeSet<String>,
-    /// Its own key, and those of the deleted Workspaces whose state it has.
+    /// The keys of the Workspace and of the former owners of its state.
     names: BTreeSet<String>,
-    /// The dependencies in its spec.
+    /// The dependencies in the Workspace's spec.
     declared: BTreeSet<String>,
     /// `status.dependencies`.
     applied: BTreeSet<String>,
@@ -113,7 +113,7 @@ async fn list_states(client: &Client, namespace: &str) -> Result<Vec<StateEntry>
     states.map_err(|error| format!("Failed to list the states: {}.", api_error(&error)))
 }
 
-/// After a restore or a handover, only the state Secret shows what a Workspace uses.
+/// Builds the nodes of one namespace. After a restore or a handover, only the state Secret lists the dependencies.
 async fn nodes(client: &Client, workspaces: &[Workspace], moved: &[StateEntry]) -> Result<Vec<Node>, String> {
     let Some(namespace) = workspaces.first().and_then(ResourceExt::namespace) else {
         return Ok(Vec::new());
@@ -156,7 +156,7 @@ async fn nodes(client: &Client, workspaces: &[Workspace], moved: &[StateEntry]) 
             node.applied.extend(dependencies);
             node.may_have_resources = true;
         }
-        // A former owner can outlast the handover. Its name stops counting only when it stands for another state.
+        // A former owner may still exist. Its name is an alias of this node unless it now uses another state.
         let former = baseline
             .former_owners
             .iter()
@@ -175,12 +175,12 @@ fn search(own: &Node, namespaces: &BTreeMap<String, Vec<Node>>) -> Result<Vec<Wo
     while let Some((used, shown)) = pending.pop() {
         for namespace in &used.namespaces {
             for node in namespaces.get(namespace).ok_or(namespace)? {
-                // If an edit has reversed a dependency, both would wait. The applied direction decides.
+                // If an edit has reversed a dependency, follow the applied direction to avoid a deadlock.
                 let goes_last = node.is_destroyed && !own.applied.is_disjoint(&node.names);
                 if goes_last || !node.uses(used) || !seen.insert(&node.key) {
                     continue;
                 }
-                // The names in a namespace that `own` does not share with belong to another tenant.
+                // Do not reveal names from a namespace that `own` does not share with: they belong to another tenant.
                 let shown = if own.namespaces.contains(namespace) {
                     &node.key
                 } else {

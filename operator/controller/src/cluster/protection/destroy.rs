@@ -15,7 +15,7 @@ use crate::model::workspace_ref::WorkspaceRef;
 
 /// The types of the providers that read `KUBE_CONFIG_PATH`.
 const KUBERNETES_PROVIDERS: [&str; 3] = ["kubernetes", "helm", "kubectl"];
-/// The message has no count, so that it rarely changes in a large namespace.
+/// How many Workspaces a message names. It omits the total, so that it rarely changes in a large namespace.
 const MAX_NAMED: usize = 5;
 
 /// The facts about a Workspace whose deletion would destroy something.
@@ -32,8 +32,8 @@ pub(super) struct Destroy {
     token_use: Option<&'static str>,
 }
 
-/// What the rest of the cluster means for one destroy.
-pub(super) struct Circumstances<'a> {
+/// The facts outside the Workspace object that affect its destroy.
+pub(super) struct DestroyContext<'a> {
     pub(super) jobs_by_default: bool,
     /// The rules that cover the namespace and pass [`may_hold_destroys`], with the names of their policies.
     pub(super) rules: &'a [(&'a str, &'a PolicyRule)],
@@ -51,7 +51,7 @@ impl Destroy {
     pub(super) fn of(workspace: &Workspace) -> Option<Self> {
         let (spec, status) = (&workspace.spec, workspace.status.as_ref()?);
         let destroys = spec.deletion_policy == DeletionPolicy::Destroy && spec.mode.changes_infrastructure();
-        // Removing outputs takes a plan too.
+        // A state that has only outputs also needs a destroy plan.
         let has_entries = may_have_resources(status) || !status.outputs.is_empty();
         (destroys && has_entries).then(|| Self {
             workspace: WorkspaceRef::of(workspace),
@@ -74,24 +74,24 @@ impl Destroy {
     }
 
     /// What the destroy needs, and would not get in a terminating namespace.
-    pub(super) fn obstacle(&self, circumstances: &Circumstances<'_>) -> Option<String> {
-        if let Some(address) = circumstances.protected {
+    pub(super) fn obstacle(&self, context: &DestroyContext<'_>) -> Option<String> {
+        if let Some(address) = context.protected {
             return Some(format!("prevent_destroy to be removed from {address:.200}"));
         }
-        if let Some(dependent) = &circumstances.dependent {
+        if let Some(dependent) = &context.dependent {
             return Some(format!("its dependent {dependent} to be deleted first"));
         }
         let uses_jobs = self
             .execution
-            .map_or(circumstances.jobs_by_default, |mode| mode == ExecutionMode::Job);
+            .map_or(context.jobs_by_default, |mode| mode == ExecutionMode::Job);
         if uses_jobs {
             return Some("Jobs".to_owned());
         }
         if self.requires_approvals {
             return Some("PlanApprovals for spec.approval.require".to_owned());
         }
-        let mut rules = circumstances.rules.iter();
-        if let Some((policy, rule)) = rules.find(|(_, rule)| may_select(rule, circumstances.types)) {
+        let mut rules = context.rules.iter();
+        if let Some((policy, rule)) = rules.find(|(_, rule)| may_select(rule, context.types)) {
             let need = if rule.effect == RuleEffect::Deny {
                 "a change of policy"
             } else {
@@ -99,7 +99,7 @@ impl Destroy {
             };
             return Some(format!("{need} if rule {policy}/{} matches", rule.name));
         }
-        let config = circumstances
+        let config = context
             .token_config
             .map(|config| format!("{} {}", config.kind.as_str(), config.name));
         let purpose = self.token_use.map(str::to_owned).or(config)?;
@@ -137,7 +137,7 @@ pub(super) fn has_token(files: &[CredentialFile]) -> bool {
     files.iter().any(|file| file.service_account_token.is_some())
 }
 
-/// A terminating namespace has no default kubeconfig, which matters only to the providers that read it.
+/// What the Workspace needs a token for. The default kubeconfig counts only if a provider reads it.
 fn token_use(spec: &WorkspaceSpec, status: &WorkspaceStatus) -> Option<&'static str> {
     if has_token(&spec.credential_files) {
         return Some("spec.credentialFiles");

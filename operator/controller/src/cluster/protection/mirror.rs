@@ -9,7 +9,7 @@ pub(super) type Key = (String, String);
 
 pub(super) struct Mirror<T> {
     items: BTreeMap<Key, T>,
-    /// False until the first list has ended, and during each later one.
+    /// Whether the watch has listed all objects. False while a list is in progress.
     pub(super) is_listed: bool,
 }
 

@@ -47,7 +47,7 @@ use crate::model::{field_manager::patch_params, message::api_error, workspace_re
 
 const TICK: Duration = Duration::from_millis(200);
 const RETRY: Duration = Duration::from_secs(2);
-/// Applies if the permission is missing.
+/// The retry delay if the operator lacks the permission.
 const SLOW_RETRY: Duration = Duration::from_secs(60);
 const FLUSH_TIMEOUT: Duration = Duration::from_secs(5);
 const MAX_CONCURRENT_UPDATES: usize = 16;
@@ -162,7 +162,7 @@ impl NamespaceProtection {
             return Ok(None);
         };
         let mut recheck = (!update.released.is_empty()).then_some(RELEASE_TIME);
-        // A delayed watch must not end the protection.
+        // The watch may lag, so ask the API server before removing the protection.
         let key = self.settings.key(HAS_WORKSPACES);
         if update.changes.get(&key) == Some(&None) && self.has_workspaces(namespace, &update.released).await?
         {

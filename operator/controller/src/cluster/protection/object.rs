@@ -1,4 +1,4 @@
-//! An object as the watches of this module decode it. One that is invalid must not make a whole list fail.
+//! Decodes watched objects leniently, so that one invalid object does not fail a whole list.
 
 use std::borrow::Cow;
 
@@ -12,7 +12,7 @@ use serde_json::value::RawValue;
 
 use crate::cluster::identity::annotated_metadata;
 
-/// With `Identity` as `K`, only the metadata is requested.
+/// An object that may fail to decode as `K`. If `K` is an `Identity`, only the metadata is requested.
 #[derive(Clone, Debug)]
 pub(super) struct Lenient<K> {
     pub(super) metadata: ObjectMeta,

@@ -11,7 +11,7 @@ use ashlar_policy::covers;
 use kube::api::ObjectMeta;
 
 use super::{
-    destroy::{Circumstances, Destroy, may_hold_destroys, rejection, type_patterns},
+    destroy::{Destroy, DestroyContext, may_hold_destroys, rejection, type_patterns},
     mirror::{Key, Mirror},
 };
 use crate::cluster::trigger::Scope;
@@ -49,7 +49,7 @@ pub(super) struct Contents {
     pub(super) workspaces: Mirror<Member>,
     /// The ProviderConfigs that have a token.
     pub(super) token_configs: Mirror<()>,
-    /// By state Secret, unless its record has neither of these facts.
+    /// The facts from each state Secret's record. Secrets without any are omitted.
     pub(super) states: Mirror<StateFacts>,
 }
 
@@ -67,7 +67,7 @@ pub(super) struct View {
     /// The ClusterProviderConfigs that have a token.
     pub(super) token_configs: Mirror<()>,
     pub(super) scopes: BTreeMap<Scope, Contents>,
-    /// Read only for Workspaces that a rule with resource types covers.
+    /// The resource types in each Workspace's state. They are read only if a rule selects by type.
     types: BTreeMap<Key, Types>,
     /// When the types of each Workspace are to be read.
     unread: BTreeMap<Key, Instant>,
@@ -109,7 +109,7 @@ impl View {
         *scheduled = time.min(*scheduled);
     }
 
-    /// Also schedules the namespaces that share outputs with this one, because it may have gained or lost a dependent of theirs.
+    /// Schedules a namespace and the namespaces that share outputs with it, whose dependents may have changed.
     pub(super) fn schedule_with_dependencies(&mut self, namespace: &str, time: Instant) {
         let members = self
             .scopes
@@ -226,7 +226,7 @@ impl View {
             let types = self.types.get(&(namespace.to_owned(), name.to_owned()));
             let secret = destroy.state.as_ref().map(|state| state.secret.as_str());
             let facts = secret.and_then(|secret| contents.states.get(namespace, secret));
-            let circumstances = Circumstances {
+            let context = DestroyContext {
                 jobs_by_default: settings.jobs_by_default,
                 rules: &rules,
                 types: types.map(|types| &types.names),
@@ -234,7 +234,7 @@ impl View {
                 protected: facts.and_then(|facts| facts.protected.as_deref()),
                 dependent: self.foreign_dependent(destroy, facts.map_or(&[], |facts| &facts.former_owners)),
             };
-            Some((name, destroy.obstacle(&circumstances)?))
+            Some((name, destroy.obstacle(&context)?))
         }))
     }
 
@@ -242,7 +242,7 @@ impl View {
     fn foreign_dependent(&self, destroy: &Destroy, former_names: &[String]) -> Option<String> {
         let own = &destroy.workspace;
         let workspaces = &self.contents(&own.namespace)?.workspaces;
-        // A name that is in use again stands for that Workspace.
+        // Skip a former owner's name if an existing Workspace has that name.
         let names = former_names
             .iter()
             .filter(|name| workspaces.get(&own.namespace, name).is_none());
@@ -258,7 +258,7 @@ impl View {
         })
     }
 
-    /// Drops the types that are no longer needed, and queues the outdated ones. Those remain in use meanwhile.
+    /// Drops unneeded resource types, and schedules a read of outdated types, which stay in use until then.
     fn request_types(&mut self, namespace: &str, now: Instant) {
         let rules = self.rules(namespace);
         let is_needed = rules.iter().any(|(_, rule)| !type_patterns(rule).is_empty());

@@ -53,7 +53,7 @@ impl JobExecutor {
         keys: &WorkspaceKeys,
     ) -> Result<(), LaunchError> {
         let workspace = &request.info.workspace;
-        // A locked state is tried every few seconds, which is too often to start a Pod.
+        // Check the lock here: a locked state is retried every few seconds, too often to start a Pod each time.
         if let Some(holder) = lock_holder(&self.client, &workspace.slot()?).await? {
             return Err(LaunchError::Failed(RunError::lock_held(holder, workspace)));
         }
@@ -98,7 +98,7 @@ impl JobExecutor {
         }
     }
 
-    /// RBAC rules that were copied from an earlier chart lack the permission.
+    /// Lists the LimitRanges. Returns none if that is forbidden, as with the RBAC rules of an earlier chart.
     async fn limit_ranges(&self, namespace: &str) -> kube::Result<Vec<LimitRange>> {
         let api = Api::<LimitRange>::namespaced(self.client.clone(), namespace);
         match api.list(&ListParams::default()).await {
@@ -115,7 +115,7 @@ impl JobExecutor {
             (WORKSPACE_LABEL, &run.workspace.uid),
         ];
         Secret {
-            // It has no owner, because a foreground deletion of the Workspace would revoke the token during an apply.
+            // No owner reference: a foreground deletion of the Workspace would revoke the token during an apply.
             metadata: ObjectMeta {
                 name: Some(job::secret_name(&run.workspace.name)),
                 labels: Some(

@@ -154,7 +154,7 @@ fn configure_container(
     append(&mut container["env"], inherited.chain(connection));
 }
 
-/// The administrator's node selector cannot be overridden.
+/// Adds the Workspace's scheduling settings. They cannot override the administrator's node selector.
 fn schedule(pod: &mut Value, execution: &Execution) {
     for (label, value) in &execution.node_selector {
         if pod["nodeSelector"][label].is_null() {
@@ -170,7 +170,7 @@ fn schedule(pod: &mut Value, execution: &Execution) {
     }
 }
 
-/// The tokens for credential files, and the default one with which the run acts as the account.
+/// The tokens to project: those for credential files, and a default token for the run's own API requests.
 fn token_sources(request: &RunRequest) -> Vec<Value> {
     let files = request.inputs().into_iter().flat_map(|inputs| inputs.all_files());
     let requested = files.filter_map(|file| match &file.content {

@@ -38,7 +38,7 @@ pub(crate) struct JobExecutor {
     pub(crate) client: Client,
     pub(crate) cached_client: Client,
     pub(crate) sign: Signer,
-    /// Is called for each Job, so that rotated files take effect.
+    /// Reads the settings again for each Job, so that rotated files take effect.
     pub(crate) settings: Arc<dyn Fn() -> JobSettings + Send + Sync>,
 }
 
@@ -138,7 +138,7 @@ impl JobExecutor {
         }
     }
 
-    /// Tenants may be able to write Secrets, but cannot make the operator believe in a run that it did not start.
+    /// Verifies the run's MAC, so that a tenant who can write Secrets cannot forge a run.
     fn is_signed(&self, secret: &Secret) -> bool {
         job::entry(secret, key::INFO)
             .is_some_and(|info| job::entry(secret, key::MAC) == Some((self.sign)(info).as_bytes()))
@@ -157,7 +157,7 @@ impl JobExecutor {
             .map(|(secret, _)| secret))
     }
 
-    /// The Pods of a Job. If one that has not started has none, its Events show why.
+    /// Lists the Pods of a Job. If the Job has not started and has no Pod, also reads the cause from its Events.
     async fn job_pods(
         &self,
         namespace: &str,

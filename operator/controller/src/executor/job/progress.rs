@@ -97,7 +97,7 @@ pub(super) fn may_be_running(secret: &Secret, pods: &[Pod], now: Timestamp) -> b
             .any(|pod| pod_problem(pod, SignedDuration::ZERO, now).is_none())
 }
 
-/// Includes the effect of commands that the Job has not seen yet, so that the reconciler never answers twice.
+/// The run's state, including the effect of commands that the Job has not seen yet, so that none is sent twice.
 pub(super) fn reported_state(reported: Option<RunState>, secret: &Secret) -> RunState {
     let has = |command| entry(secret, command).is_some();
     match reported {
@@ -142,7 +142,7 @@ pub(super) fn pending(job: &str, pods: &[Pod], creation: &PodCreation) -> String
     }
 }
 
-/// Why a Job that has not reported a result never will.
+/// The error of a Job that can no longer report a result.
 pub(super) fn failure(
     job: &str,
     is_apply: bool,
@@ -157,7 +157,7 @@ pub(super) fn failure(
     let problem = match problems?.pop() {
         Some(problem) => problem,
         None if has_started || matches!(creation, PodCreation::Succeeded) => "its Pod was deleted".to_owned(),
-        // A quota can have room again once another Pod has ended.
+        // Keep waiting: another Pod may end and free some quota.
         None if age < POD_CREATION_TIMEOUT => return None,
         None => match creation {
             PodCreation::Rejected(cause) => format!("it has no Pod ({cause})"),

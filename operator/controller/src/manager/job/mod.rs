@@ -131,7 +131,7 @@ async fn resources(
         presence,
         credentials,
     );
-    // The Pod is the sandbox.
+    // The Pod provides the isolation for `local-exec`.
     if args.allow_local_exec {
         resources.runner.provisioners.programs = LocalPrograms::Allowed;
     }

@@ -97,7 +97,7 @@ fn files(args: &OperatorArgs) -> BTreeMap<&'static str, BTreeMap<String, Vec<u8>
     files
 }
 
-/// Sidecars, process reuse, and the user and cgroups of providers do not apply to a Job.
+/// The settings as environment variables. Jobs inherit no sidecars, process reuse, provider user or cgroups.
 fn env(args: &OperatorArgs) -> Vec<Setting> {
     let OperatorArgs {
         providers,

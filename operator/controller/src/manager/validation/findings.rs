@@ -83,7 +83,7 @@ impl Findings {
     }
 }
 
-/// `new_matches` are added to the counts in the current status, so that replicas and shards need not see each other's Workspaces.
+/// Computes a policy's status. `new_matches` are added to its counts, so each replica reports only its own matches.
 pub(super) fn policy_status(
     policy: &PlanPolicy,
     namespaces: &[Labels],

@@ -42,7 +42,7 @@ use crate::{
 /// Events within this time are handled together.
 const TICK: Duration = Duration::from_millis(500);
 const RETRY: Duration = Duration::from_secs(10);
-/// Applies if a permission or a CRD is missing.
+/// The retry delay if a permission or a CRD is missing.
 const SLOW_RETRY: Duration = Duration::from_secs(600);
 
 pub(super) struct Validator {
@@ -103,7 +103,7 @@ impl Validator {
         }
     }
 
-    /// Removes the `matches` that it has written.
+    /// Validates all PlanPolicies, and removes the counts from `matches` once they are in a status.
     async fn policies(&self, matches: &mut Matches) -> kube::Result<()> {
         let policies: Vec<PlanPolicy> = custom::list(&self.context.cached_client, None).await?;
         if policies.is_empty() {
@@ -138,7 +138,8 @@ impl Validator {
         Ok(())
     }
 
-    /// The references of a ClusterProviderConfig resolve differently for each installation, so only one that can use it checks them.
+    /// Validates ClusterProviderConfigs. Their references resolve differently in each installation, so only an
+    /// installation that can use a configuration checks them.
     async fn cluster_configs(&self) -> kube::Result<()> {
         self.context.validation.references.set("", "", BTreeSet::new());
         let configs: Vec<ClusterProviderConfig> = custom::list(&self.context.cached_client, None).await?;
@@ -192,7 +193,7 @@ impl Validator {
         if operations.is_empty() {
             return Ok(());
         }
-        let Some(problem) = self.absence(namespace, workspace).await? else {
+        let Some(problem) = self.not_found_message(namespace, workspace).await? else {
             return Ok(());
         };
         for operation in operations {
@@ -207,11 +208,11 @@ impl Validator {
 
     /// The status is final, because a digest is valid only for the Workspace that created the plan.
     async fn approvals(&self, namespace: &str, workspace: &str) -> kube::Result<()> {
-        let Some(problem) = self.absence(namespace, workspace).await? else {
+        let Some(problem) = self.not_found_message(namespace, workspace).await? else {
             return Ok(());
         };
         for approval in custom::list::<PlanApproval>(&self.context.cached_client, Some(namespace)).await? {
-            // One with the label is about to be deleted with its Workspace.
+            // A labeled PlanApproval is about to be deleted with its Workspace.
             if approval.spec.workspace == workspace && !approval.labels().contains_key(WORKSPACE_LABEL) {
                 let message = format!("{problem} The decision has no effect.");
                 let findings = Findings {
@@ -226,7 +227,7 @@ impl Validator {
     }
 
     /// A message, if the Workspace does not exist in any shard.
-    async fn absence(&self, namespace: &str, name: &str) -> kube::Result<Option<String>> {
+    async fn not_found_message(&self, namespace: &str, name: &str) -> kube::Result<Option<String>> {
         // Other characters could change the request path.
         let is_name = !name.starts_with('.')
             && name

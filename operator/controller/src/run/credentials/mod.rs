@@ -55,7 +55,7 @@ struct Writer(Mutex<Contents>);
 
 #[derive(Default)]
 struct Contents {
-    /// Knows the current and all earlier secrets.
+    /// Redacts the current and all earlier secrets.
     redactor: Redactor,
     closed: bool,
 }

@@ -12,9 +12,9 @@ use crate::model::{
     withheld::{NamedSecret, Withheld, strings},
 };
 
-/// A provider publishes a value on purpose in an attribute with such a name.
+/// By convention, an attribute with one of these prefixes exposes its value on purpose.
 const PUBLIC_PREFIXES: [&str; 2] = ["insecure_", "nonsensitive_"];
-/// The positions share an annotation with the rest of the state record.
+/// Limits the positions per output, because the whole state record must fit in one annotation.
 const MAX_POSITIONS: usize = 16;
 
 #[derive(Clone)]
@@ -102,7 +102,7 @@ impl OutputGuard<'_> {
     }
 }
 
-/// Adds the suspect outputs of an earlier state that replaces `current`. Its configuration is unknown, so every object counts.
+/// Withholds the outputs of `restored` that may contain a secret. Without a configuration, every object is a source.
 pub(in crate::run) fn after_restore(restored: &State, current: &State, baseline: &mut Baseline) {
     let secrets = of_objects(restored, |_| true);
     let contains = secrets.search();

@@ -13,7 +13,7 @@ use crate::model::{
     withheld::{NamedSecret, strings},
 };
 
-/// The secrets that a stored plan may contain. Its apply does not configure a provider that has no changes.
+/// The provider secrets to store with a plan. The apply needs them, because it skips providers without changes.
 pub(in crate::run) fn storable(
     arguments: &BTreeMap<ProviderConfig, Value>,
     schemas: &Schemas,

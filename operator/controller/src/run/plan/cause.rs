@@ -53,7 +53,7 @@ pub(super) struct Causes {
 
 impl<'a> DriftScope<'a> {
     pub(super) fn new(plan: &'a Plan, schemas: &'a Schemas, known: Vec<Drifted>) -> Self {
-        // An object that is already gone is no obstacle to a destroy.
+        // A destroy ignores drift, such as an object that is already gone.
         let is_destroy = plan.options.mode == Mode::Destroy;
         let found = if is_destroy {
             Vec::new()
@@ -226,7 +226,7 @@ impl<'a> DriftScope<'a> {
         paths
     }
 
-    /// A data source or the time changes a plan although nobody edited anything. In `other`, the time is unknown.
+    /// Whether a user's edit causes the change, rather than a data source or the time, which is unknown in `other`.
     fn is_edit(&self, change: &Change, other: &Change, changed_data: &BTreeSet<ConfigResource>) -> bool {
         let is_update = change.action == Action::Update || change.action.is_replace();
         other.action != Action::NoOp

@@ -34,7 +34,7 @@ use crate::{
 /// How a plan departs from its request.
 #[derive(Default)]
 pub(super) struct Variant {
-    /// Are added to the root module.
+    /// Files to add to the root module.
     pub(super) extra_files: Files,
     pub(super) preserved: Preserved,
     /// Plans against the stored objects, without a refresh. Such a plan is only compared, so its progress is not reported.

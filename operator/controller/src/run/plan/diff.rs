@@ -19,7 +19,7 @@ use crate::model::message::{REDACTED, Redactor};
 pub(super) struct Rendered {
     pub(super) text: String,
     pub(super) json: Json,
-    /// Masks only what is marked as sensitive. A value that merely contains a secret would make a rule inconclusive.
+    /// The plan for rules. Only marked values are masked: masking copies of secrets would make rules inconclusive.
     pub(super) for_rules: Option<Json>,
 }
 
@@ -183,7 +183,7 @@ fn mask_change(change: &mut Json) {
     if let Some(importing) = change.get_mut("importing") {
         *importing = json!({});
     }
-    // A value that is sensitive on one side is often the same on the other.
+    // Mask a value both before and after the change if either is sensitive, because they are often equal.
     for sensitive in [
         change["before_sensitive"].clone(),
         change["after_sensitive"].clone(),
@@ -222,7 +222,7 @@ fn hide(value: &mut Json) {
     }
 }
 
-/// A tree of flags would reveal the keys of a sensitive map.
+/// Reduces a tree of flags to one flag, so that it does not reveal the keys of a sensitive map.
 fn collapse(flags: &mut Json) {
     *flags = any_set(flags).into();
 }

@@ -23,12 +23,12 @@ const MAX_LIST_BYTES: usize = 150;
 
 /// The drift that a plan acts on. An instance is in both lists if only some of its attributes are ignored.
 #[derive(Default)]
-pub(super) struct SortedDrift {
+pub(super) struct ClassifiedDrift {
     pub(super) reported: Vec<Drifted>,
     pub(super) ignored: Vec<Drifted>,
 }
 
-impl SortedDrift {
+impl ClassifiedDrift {
     pub(super) fn new(drift: &[Drifted], rules: &[DriftIgnore]) -> Self {
         let mut sorted = Self::default();
         for drifted in drift {
@@ -254,7 +254,7 @@ mod tests {
                 attributes: ignored.iter().map(|path| (*path).to_owned()).collect(),
                 preserve: false,
             };
-            let reported = SortedDrift::new(&[drifted], &[rule]).reported.pop();
+            let reported = ClassifiedDrift::new(&[drifted], &[rule]).reported.pop();
             let found = reported.map(|drifted| Vec::from_iter(drifted.attributes).join(" "));
             assert_eq!(found.as_deref(), expected, "{address}");
         }

@@ -13,7 +13,7 @@ use ashlar_store::{Recovered, kube::Slot};
 use super::{
     cause::{DriftScope, Evidence},
     create::{Created, Variant, create},
-    drift::SortedDrift,
+    drift::ClassifiedDrift,
     known_drift::DriftMemory,
     moves,
     protection::protected_resource,
@@ -74,7 +74,7 @@ pub(super) async fn explain(
         key: session.env.keys.hash_key(),
     };
     let scope = DriftScope::new(plan, schemas, memory.reverted_by(plan, schemas));
-    // The inputs of a check are those of a plan that left nothing to do.
+    // A drift check (`defer_lock`) has the inputs of a completed plan, so the configuration has not changed.
     let is_obvious = !scope.affects_plan() || (params.defer_lock && scope.only_restores_values());
     let hypothetical = match is_obvious {
         true => None,
@@ -87,7 +87,7 @@ pub(super) async fn explain(
         .as_ref()
         .map_or(Evidence::Dependencies, Evidence::Hypothetical);
     let mut causes = scope.causes(&evidence, &edited);
-    let mut drift = SortedDrift::new(&scope.reverted, rules);
+    let mut drift = ClassifiedDrift::new(&scope.reverted, rules);
 
     let unconfigured = scope
         .reverted
@@ -131,7 +131,7 @@ pub(super) async fn explain(
             discard_changes(&mut created.plan);
             drift.ignored.clear();
             causes.of_changes.clear();
-            // The plan has not shown that these inputs are right.
+            // Keep the earlier hashes, because the new provider inputs may select the wrong account.
             if !lost_objects.is_empty() {
                 baseline.providers.clone_from(&earlier.providers);
             }
@@ -139,8 +139,8 @@ pub(super) async fn explain(
             let sparing = plan_with(&drift.ignored, false).await?;
             let Created { plan, schemas, .. } = &sparing;
             let scope = DriftScope::new(plan, schemas, memory.reverted_by(plan, schemas));
-            let remaining = SortedDrift::new(&scope.reverted, rules);
-            // It differs if a set has both ignored and reported drift, or if more has drifted in the meantime.
+            let remaining = ClassifiedDrift::new(&scope.reverted, rules);
+            // The drift differs if a set has both ignored and reported drift, or if more has drifted since.
             if remaining.reported == drift.reported {
                 (causes, drift) = (scope.causes(&Evidence::Correction, &edited), remaining);
                 created = sparing;
@@ -179,7 +179,7 @@ fn preserving(always: &Preserved, drift: &[Drifted]) -> Preserved {
     }
 }
 
-/// The changes that state edits hold.
+/// The changes that are held because of state edits.
 fn edited_changes(session: &RunSession) -> ChangeSet {
     let (mut edited, holds) = (ChangeSet::new(), &session.history.record.holds);
     for hold in holds

@@ -43,7 +43,7 @@ pub(super) fn of_plan(session: &RunSession, inputs: &RunInputs, created: &Create
         general.extend(masker.leaves(&format!("var.{name}"), &value.clone().with_marks(marks)));
     }
     for name in &plan.given_again {
-        // A document can set any variable.
+        // A variables file can set any variable.
         let values = inputs
             .variables
             .iter()

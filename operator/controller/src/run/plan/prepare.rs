@@ -39,14 +39,14 @@ pub(super) struct Prepared {
     pub(super) variables: ParsedValues,
     pub(super) dialect: Dialect,
     pub(super) is_from_last_applied: bool,
-    /// Whether a later configuration has removed every `prevent_destroy` of this one.
+    /// Whether a later configuration has removed all of this configuration's `prevent_destroy` arguments.
     pub(super) is_unprotected: bool,
 }
 
 /// Why the current configuration cannot be planned.
 struct Invalid {
     error: RunError,
-    /// Whether it may set `prevent_destroy`, so that an earlier one must not replace it.
+    /// Whether the configuration may set `prevent_destroy`. If so, a destroy must not use an earlier configuration.
     may_protect: bool,
 }
 

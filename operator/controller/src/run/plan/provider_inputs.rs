@@ -35,7 +35,7 @@ pub(super) fn hashes(
     // The operator's own files follow from the ServiceAccount.
     let files = Vec::from_iter(inputs.files.iter().filter(|file| !file.name.starts_with('.')));
     let shared = json!([env, files, session.settings.service_account, inputs.sidecars]);
-    // A document can set any variable.
+    // A variables file can set any variable.
     let ephemeral = inputs
         .variables
         .iter()
@@ -55,7 +55,7 @@ pub(super) fn hashes(
     arguments.into_iter().map(hash).collect()
 }
 
-/// An ephemeral resource can return a new token in every run.
+/// Excludes ephemeral values from the hash, because an ephemeral resource can return a new token in every run.
 pub(super) fn without_ephemeral(arguments: &Value) -> Value {
     let stable = arguments.transform::<OpError>(&mut |_, value| {
         Ok(match value.marks().contains(Mark::Ephemeral) {

@@ -45,7 +45,7 @@ fn runs(provisioner: &Provisioner, change: &Change, plan: &Plan) -> bool {
     if !provisioner.on_destroy {
         return change.action.words().contains(&"create");
     }
-    // A tainted object, and one that is deposed or replaced after the creation of its successor, is destroyed without them.
+    // Destroy provisioners do not run for tainted or deposed objects, or for create-before-destroy replacements.
     let object = plan.prior_state.object(&change.address, None);
     matches!(change.action, Action::Delete | Action::DeleteThenCreate)
         && change.deposed.is_none()

@@ -84,7 +84,7 @@ async fn publish(session: &RunSession, plan: &PlanStatus, diff: &PlanDiff) -> Re
             .insert(PUBLISHED_AT.to_owned(), now.clone());
         object.owner_references_mut().push(workspace.owner_reference());
         if let Err(error) = ensure(&api(session), &object).await {
-            // An incomplete diff must not displace a complete one. Anything that remains is pruned later.
+            // Delete the parts created so far, so that they do not displace a complete diff. Pruning removes the rest.
             for created in reference.names().take_while(|created| *created != name) {
                 let _ = api(session).delete(&created, &DeleteParams::default()).await;
             }

@@ -143,7 +143,7 @@ pub(super) async fn record(
     // After a handover, a restore or an adoption, no applied plan is stored.
     let history = &session.history;
     let is_wanted = history.last_applied.is_none() || (history.has_only_fallback && !params.defer_lock);
-    // A configuration that does not find the objects would orphan them. To replace a fallback, it must find all.
+    // A fallback plan must find the objects, or a destroy would orphan them. A replacement fallback must find all.
     let finds_objects = !has_changes
         || !has_managed_resources(stored)
         || (refreshes_all
@@ -151,7 +151,7 @@ pub(super) async fn record(
             && plan.options.mode == Mode::Normal
             && lost_objects.is_empty()
             && (history.last_applied.is_none() || plan.vanished().is_empty()));
-    // A plan from the fallback would invalidate itself by replacing it.
+    // A plan that was created from the fallback must not replace it, which would invalidate the plan itself.
     let is_fallback = is_wanted
         && matches!(params.configuration, Configuration::Current(_))
         && finds_objects

@@ -11,7 +11,7 @@ use serde_json::Value as Json;
 use crate::model::message::Redactor;
 
 pub(super) fn mark_secret_copies(plan: &mut Plan, redactor: &Redactor) {
-    let known = &Known {
+    let known = &RunSecrets {
         redactor: redactor.clone(),
         key_sets: sensitive_key_sets(plan),
     };
@@ -40,7 +40,7 @@ pub(super) fn mark_secret_copies(plan: &mut Plan, redactor: &Redactor) {
 
 /// The secrets that can occur in any resource.
 #[derive(Default)]
-struct Known {
+struct RunSecrets {
     redactor: Redactor,
     /// The keys of each sensitive map. A map with the same keys and a secret value is a copy.
     key_sets: BTreeSet<Vec<Arc<str>>>,
@@ -69,7 +69,7 @@ fn keys(value: &Value) -> Option<Vec<Arc<str>>> {
 
 /// The secrets of the run, and the sensitive values of one resource.
 struct Secrets<'a> {
-    known: &'a Known,
+    known: &'a RunSecrets,
     /// The strings inside `values`.
     strings: Redactor,
     /// Compared as a whole, which also covers short values and map keys.
@@ -77,7 +77,7 @@ struct Secrets<'a> {
 }
 
 impl<'a> Secrets<'a> {
-    fn new(known: &'a Known, objects: &[&Value]) -> Self {
+    fn new(known: &'a RunSecrets, objects: &[&Value]) -> Self {
         let (mut strings, mut values) = (Redactor::default(), Vec::new());
         for object in objects {
             object.walk(&mut |_, value| {
@@ -177,7 +177,7 @@ mod tests {
                 ("secret", secret.with_marks(Marks::SENSITIVE)),
                 ("other", other.clone()),
             ]);
-            let marked = Secrets::new(&Known::default(), &[&object]).mark(&object);
+            let marked = Secrets::new(&RunSecrets::default(), &[&object]).mark(&object);
             assert_eq!(
                 marked.attr("other").unwrap().marks().contains(Mark::Sensitive),
                 is_copy,

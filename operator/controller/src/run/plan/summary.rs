@@ -86,7 +86,7 @@ pub(super) fn plan_status(
         warnings,
         basis,
         partial: !plan.options.selection.is_whole(),
-        // These two keep the spelling of the spec, because later plans compare them with it.
+        // `invokes` and `replaced` keep the spelling of the spec, because later plans compare them with the spec.
         invokes: if plan.options.invoke.is_empty() {
             Vec::new()
         } else {
@@ -101,7 +101,7 @@ pub(super) fn plan_status(
     }
 }
 
-/// The status of a refresh-only plan lists the outside changes themselves.
+/// Sets the cause of each listed change. For a refresh-only plan, the listed changes are the drift itself.
 pub(super) fn add_causes(status: &mut PlanStatus, plan: &Plan, causes: &BTreeMap<String, ChangeCause>) {
     let mut planned = plan.changes.iter().filter(|change| is_of_interest(change));
     for change in &mut status.changes {

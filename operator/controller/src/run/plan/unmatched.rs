@@ -147,7 +147,7 @@ fn rule_names(schemas: &Schemas, planned: &[(&str, &Block)], rules: &Rules) -> V
     texts.into_iter().map(warning).collect()
 }
 
-/// A policy also names the types of other Workspaces, so a type is suspect only if it points to a provider of this plan.
+/// Warns about an unknown type, but only if it resembles this plan's types: a policy also covers other Workspaces.
 fn unknown_type(name: RuleName<'_>, types: &[&str]) -> Option<String> {
     let text = name.text;
     if let Some(intended) = name.intended(types) {

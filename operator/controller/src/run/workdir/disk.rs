@@ -105,7 +105,7 @@ pub(super) fn scan(top: &Path, initial: &Snapshot, limit: u64) -> Result<Scan, S
             if visited > initial.0.len() + MAX_NEW_ENTRIES {
                 return Err(ScanError::TooMany);
             }
-            // One byte more shows that a file is both modified and too large.
+            // Read one extra byte to detect a file that is both modified and too large.
             let longest = remaining.max(before.map_or(0, size)) + 1;
             let Some(entry) = read(&directory, name, longest).map_err(|error| unreadable(&path, error))?
             else {
@@ -178,7 +178,7 @@ pub(crate) fn remove(top: &Path) {
     }
 }
 
-/// Some build tools leave read-only directories.
+/// Makes a tree writable so that it can be removed. Some build tools leave read-only directories.
 fn make_writable(top: &Path) -> io::Result<()> {
     let mut directories = vec![top.to_owned()];
     while let Some(directory) = directories.pop() {

@@ -98,7 +98,7 @@ impl Workdirs {
         self.live.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// No namespace or Workspace has a name that starts with a dot.
+    /// A unique name. It starts with a dot, so that it cannot collide with a namespace or Workspace.
     fn unused_name(&self) -> String {
         format!(".{}", self.next.fetch_add(1, Ordering::Relaxed))
     }

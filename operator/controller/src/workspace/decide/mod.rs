@@ -146,7 +146,7 @@ fn next_step(observed: &Observation) -> Decision {
     }
 }
 
-/// A Workspace that is being deleted must not create anything more.
+/// Watches or cancels the active run. A Workspace that is being deleted must not create anything more.
 fn supervise(observed: &Observation, run: RunKind) -> Decision {
     let serves_deletion = match run {
         RunKind::Fetch(kind) | RunKind::Plan(kind, _) | RunKind::Apply(kind) => {
@@ -157,7 +157,7 @@ fn supervise(observed: &Observation, run: RunKind) -> Decision {
         RunKind::Settle | RunKind::Reencrypt | RunKind::StoreHolds | RunKind::Finalize => true,
     };
     let is_cancelled = observed.is_cancelled && matches!(run, RunKind::Plan(..) | RunKind::Apply(_));
-    // The server may not be answering.
+    // An outdated fetch may be waiting for an unresponsive server, and must not delay a destroy.
     let delays_destroy = matches!(run, RunKind::Fetch(_))
         && observed.is_run_outdated
         && (observed.deleting || observed.mode == Mode::Destroy);

@@ -93,8 +93,8 @@ pub(super) fn decide(observed: &Observation, kind: PlanKind) -> Decision {
     })
 }
 
-/// Inputs are often deleted together with their Workspace. The destroy is then planned from the last applied plan, as it
-/// is in `Destroy` mode if the source or an input is unavailable.
+/// Selects the input digest and configuration to plan. If the source or an input is unavailable, a destroy uses the
+/// last applied plan, because inputs are often deleted together with their Workspace.
 fn select_inputs(observed: &Observation) -> Result<(String, PlanFrom), Wait> {
     let destroys = observed.deleting || observed.mode == Mode::Destroy;
     let fallback = last_applied_inputs(observed).filter(|_| destroys);

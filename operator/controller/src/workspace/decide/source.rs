@@ -15,7 +15,7 @@ pub(super) fn precedes(observed: &Observation, kind: PlanKind, next: &Decision) 
     if kind != PlanKind::Destroy {
         return is_fetch_due(observed, true);
     }
-    // A destroy does not wait for the source. A pending one still notices a commit that adds `prevent_destroy`.
+    // A destroy does not wait for a fetch, but a pending destroy still notices a commit that adds `prevent_destroy`.
     let proceeds = match next {
         Decision::Plan { cause, .. } => !matches!(cause, Cause::Interval | Cause::Requested),
         next => matches!(next, Decision::Apply { .. }),

@@ -109,7 +109,7 @@ pub(super) async fn record(context: &Context, observed: &Observed) -> Result<(),
 /// Closes the Run of an apply that the `new` status no longer reports, and for which this replica has no result.
 pub(super) async fn close_lost_apply(context: &Context, observed: &Observed, new: &WorkspaceStatus) {
     let api = api(context, &observed.workspace);
-    // The status never reports an apply that is lost in its first moments.
+    // An apply that is lost immediately after it starts never appears in the status.
     if let Some(Err(RunError::Failed {
         reason: Reason::RunLost,
         ..

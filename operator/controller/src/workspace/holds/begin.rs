@@ -86,7 +86,7 @@ pub(super) fn rejections(status: &mut WorkspaceStatus, reviews: &[Review], now: 
     }
 }
 
-/// Holds what the run would have changed.
+/// Creates a hold on the changes that the cancelled run would have made.
 pub(in crate::workspace) fn cancellation(
     status: &mut WorkspaceStatus,
     workspace: &Workspace,
@@ -113,7 +113,7 @@ fn cancelled(workspace: &Workspace, user: Option<&str>, changes: &ChangeSet, now
     }
 }
 
-/// A restored Workspace has lost the record of handled requests, so the hold itself names those that must not end it.
+/// Hashes the current reconcile requests, which must not end a new hold, even after a restore has lost the status.
 pub(super) fn reconcile_requests(workspace: &Workspace) -> Vec<String> {
     let values = [REQUESTED_AT, FLUX_REQUESTED_AT]
         .into_iter()

@@ -47,7 +47,7 @@ fn planned(status: &mut WorkspaceStatus, contents: &PlanContents, now: Timestamp
         follow_changes(changes, &contents.moves);
     }
     if contents.is_exhaustive {
-        // Every plan that reads all objects examines this again, in any mode.
+        // In any mode, a plan that reads all objects narrows these holds to the objects that are still missing.
         let mut missing = contents.lost_objects.clone();
         change_set::extend(&mut missing, &contents.dropped_objects);
         let holds = status.holds.iter_mut();
@@ -55,7 +55,7 @@ fn planned(status: &mut WorkspaceStatus, contents: &PlanContents, now: Timestamp
             hold.changes = change_set::intersection(&hold.changes, &missing);
         }
     }
-    // A plan for the wrong account has other changes than the one for the right account.
+    // Lost objects suggest the wrong account, so such a plan does not show that a held change is obsolete.
     if contents.is_exhaustive && contents.is_managing && contents.lost_objects.is_empty() {
         let planned = change_set::with_implied(&changes);
         shrink(status, |earlier| {
@@ -82,7 +82,7 @@ fn applied(status: &mut WorkspaceStatus, digest: &str) {
         .as_ref()
         .is_some_and(|plan| plan.kind != PlanKind::Operation && !plan.partial && plan.deferred.is_empty());
     status.unapplied_plans.retain(|plan| plan.digest != digest);
-    // Tainting an object asks for the replacement that an earlier edit of its address may hold.
+    // Tainting an object requests its replacement, which ends the hold from an earlier edit of that address.
     let listed = status.plan.iter().flat_map(|plan| &plan.changes);
     for tainted in listed.filter(|change| change.action == "taint") {
         for hold in status
@@ -105,7 +105,7 @@ fn shrink(status: &mut WorkspaceStatus, remaining: impl Fn(&ChangeSet) -> Change
     }
 }
 
-/// A reconcile request lets the approval policy decide on cancelled changes again.
+/// Ends the holds of cancellations after a new reconcile request, so that the approval policy decides again.
 pub(super) fn cancellations(status: &mut WorkspaceStatus, workspace: &Workspace) {
     let requests = begin::reconcile_requests(workspace);
     status.holds.retain(|hold| {

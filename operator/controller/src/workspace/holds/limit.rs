@@ -21,7 +21,7 @@ pub(super) fn conclude(status: &mut WorkspaceStatus, before: &[Hold]) {
     let holds = &mut status.holds;
     holds.retain(|hold| !hold.changes.is_empty());
     while holds.len() > MAX_HOLDS {
-        merge_two(holds);
+        merge_oldest_pair(holds);
     }
     if holds
         .iter()
@@ -39,8 +39,8 @@ pub(super) fn conclude(status: &mut WorkspaceStatus, before: &[Hold]) {
     }
 }
 
-/// Merges the oldest hold that shares its reason into the next one with that reason.
-fn merge_two(holds: &mut Vec<Hold>) {
+/// Finds the oldest two holds with the same reason, and merges the older into the newer.
+fn merge_oldest_pair(holds: &mut Vec<Hold>) {
     let next_alike =
         |index: usize| (index + 1..holds.len()).find(|next| holds[*next].reason == holds[index].reason);
     let (older, newer) = (0..holds.len())

@@ -23,7 +23,7 @@ use crate::model::{change_set, request::RunKind, run_state::Run, state_record::S
 /// What a reconcile has learned.
 pub(super) struct Facts<'a> {
     pub(super) workspace: &'a Workspace,
-    /// Its result, if it has one, is already in the status.
+    /// The current run. Its result, if any, is already in the status.
     pub(super) run: Option<&'a Run>,
     /// Empty if the state was not read.
     pub(super) record: &'a StateRecord,
@@ -47,7 +47,7 @@ pub(super) fn update(status: &mut WorkspaceStatus, facts: &Facts<'_>) {
     if stored_version > status.holds_version || has_diverged || (has_operation && stored_version > 0) {
         status.holds.clone_from(&facts.record.holds);
         status.holds_version = status.holds_version.max(stored_version);
-        // The state may come from another Workspace, and then lacks the decisions about this one.
+        // Keep the status's holds too, because a state from another Workspace lacks them.
         for hold in std::mem::replace(&mut before, facts.record.holds.clone()) {
             begin::add(status, hold);
         }
@@ -80,7 +80,7 @@ pub(super) fn pending_changes(status: &WorkspaceStatus) -> Option<&ChangeSet> {
     begin::changes_of(status, &plan.digest)
 }
 
-/// Each enforced hold that the pending plan runs into, with the changes that they share.
+/// Each enforced hold that overlaps the pending plan, with the changes that they share.
 pub(super) fn of_pending_plan<'a>(
     spec: &WorkspaceSpec,
     status: &'a WorkspaceStatus,
@@ -99,7 +99,7 @@ pub(super) fn of_pending_plan<'a>(
         .collect()
 }
 
-/// The time of the latest rejection that the pending plan runs into.
+/// The time of the latest rejection whose hold overlaps the pending plan.
 pub(super) fn rejected_at(spec: &WorkspaceSpec, status: &WorkspaceStatus) -> Option<Timestamp> {
     let held = of_pending_plan(spec, status).into_iter();
     held.filter(|(hold, _)| hold.reason == Reason::ApprovalRejected.as_str())

@@ -19,7 +19,7 @@ pub(in crate::workspace) fn hold_operation(
     operation: &OperationSpec,
     now: Timestamp,
 ) {
-    // These ask for the change that follows them.
+    // These Operations request the resulting change, so it needs no hold.
     if matches!(operation.ty, OperationType::Taint | OperationType::Resolve) {
         return;
     }

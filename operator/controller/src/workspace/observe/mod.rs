@@ -96,7 +96,7 @@ pub(super) fn observe(snapshot: Snapshot<'_>) -> Observed {
         memo,
         draining,
         keys,
-        offers,
+        capabilities,
         admission,
         contents,
         operations,
@@ -158,7 +158,7 @@ pub(super) fn observe(snapshot: Snapshot<'_>) -> Observed {
                         status: status.source.as_ref(),
                         record: &stored.record,
                     };
-                    let resolved = resolve(&workspace, history, &objects, &configs, offers, &keys);
+                    let resolved = resolve(&workspace, history, &objects, &configs, capabilities, &keys);
                     retainable = objects
                         .identity_error
                         .is_none()
@@ -200,7 +200,7 @@ pub(super) fn observe(snapshot: Snapshot<'_>) -> Observed {
         Vec::new()
     });
     let result = run.as_ref().and_then(Run::result);
-    // A run that succeeded was not stopped in time.
+    // Discard a cancellation that came too late to stop the run.
     status
         .cancellation
         .take_if(|_| result.is_some_and(|result| result.outcome.is_ok()));
@@ -255,7 +255,7 @@ pub(super) fn observe(snapshot: Snapshot<'_>) -> Observed {
     let source_check = ordering::await_peers(&mut others, spec, &status);
     let tracking = ordering::track(&mut status, spec.mode, &others, digest, !is_source_unverified);
     annotations.dependencies = tracking.planned_for;
-    // Repeating an uncertain change needs a decision of its own.
+    // An earlier approval does not cover repeating an uncertain change.
     let continues = match state.uncertain.is_empty() {
         true => continuation::continued_plans(&status).to_vec(),
         false => Vec::new(),
@@ -428,7 +428,7 @@ fn observe_operation(
     }
 }
 
-/// The outputs of a state that the Workspace does not own are published only once a plan has shown that they are its own.
+/// Whether to publish the outputs. If the Workspace does not own the state, a plan must first show that it matches.
 fn publishes_outputs(observed: &Observation) -> bool {
     let is_in_sync = observed
         .plan
@@ -480,7 +480,7 @@ fn observe_failure(status: &WorkspaceStatus) -> Option<Failure> {
     })
 }
 
-/// The result counts only if the spec, and with it the deletion policy, is unchanged.
+/// The result of a finalize run. It is ignored if the spec, and so possibly the deletion policy, has changed.
 fn finalization(run: &Run, workspace: &Workspace) -> Option<Result<(), String>> {
     if run.info.kind != RunKind::Finalize || Some(run.info.generation) != workspace.metadata.generation {
         return None;

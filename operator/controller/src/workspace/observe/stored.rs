@@ -47,11 +47,11 @@ pub(super) struct Stored {
     pub(super) conflict: Option<Conflict>,
     /// The `ashlar.dev/settled` annotation, if a run must handle it.
     pub(super) settled: Option<String>,
-    /// Whether another tool has changed its addresses or IDs.
+    /// Whether another tool has changed addresses or IDs in the state.
     pub(super) is_edited: bool,
-    /// Whether the Workspace is about to take it over from another tool.
+    /// Whether the Workspace is about to adopt the state from another tool.
     pub(super) is_adopted: bool,
-    /// Whether the Workspace may update its record.
+    /// Whether the Workspace may update the state's record.
     pub(super) is_writable: bool,
 }
 
@@ -89,7 +89,7 @@ pub(super) fn merge(
         found.record = StateRecord::read(&stored);
         if has_lost_history(status, &stored) {
             found.record.restore(status);
-            // A Workspace that waited for its state has fetched its modules without their pins.
+            // Fetch again if the modules were fetched before the state, with its pins, was restored.
             let pins = &found.record.modules;
             status
                 .source
@@ -99,7 +99,7 @@ pub(super) fn merge(
     }
     // The status keeps describing the expected state until a conflict is resolved.
     if found.error.is_none() && found.conflict.is_none() {
-        // A Secret that only had holds keeps its owner when a state is pushed to it.
+        // Detect `state push` separately: a Secret that stored only holds already has an owner.
         let is_pushed = stored.begun.is_none()
             && found.record.baseline.former_owners.is_empty()
             && status.last_applied_plan.is_none()
@@ -172,7 +172,7 @@ fn observe_state(stored: &Recovered, workspace: &Workspace, status: &WorkspaceSt
     }
 }
 
-/// A plan without changes saves its refresh, which can change the ID of an object.
+/// Whether the run may have changed addresses or IDs. Even an empty plan can, because it saves its refresh.
 fn may_have_changed_objects(run: &Run) -> bool {
     match run.result().map(|result| &result.outcome) {
         None | Some(Err(RunError::LockHeld(_) | RunError::Abandoned)) => false,

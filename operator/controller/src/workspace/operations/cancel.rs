@@ -68,7 +68,7 @@ pub(super) async fn step(
         &reference.requester,
         Timestamp::now(),
     );
-    // The apply may not have begun, and would then find its approval unused.
+    // Consume the approval here, because an apply that has not begun has not consumed it.
     if let Some(plan) = status.plan.clone().filter(|_| stopped == Stopped::Apply) {
         consume_approval(&mut status, &plan.digest);
     }
@@ -77,7 +77,7 @@ pub(super) async fn step(
     Ok(Some((Running, STOPPING.to_owned())))
 }
 
-/// A cancellation succeeds once the Workspace's status has its backoff, which prevents an immediate retry.
+/// The result of a cancellation. It succeeds once the status records the backoff that prevents an immediate retry.
 async fn conclusion(
     context: &Context,
     workspace: &Workspace,
@@ -98,7 +98,7 @@ async fn conclusion(
                 };
                 Some((Failed, message.to_owned()))
             }
-            // Storing the holds need not change the status, so no further reconcile may follow that run.
+            // Conclude even with a finished run: storing holds may change no status, so no reconcile may follow.
             None if run.is_none_or(|run| run.result().is_some())
                 && is_recorded
                 && status.cancellation.is_none()

@@ -18,14 +18,14 @@ use crate::{
     workspace::{context::Context, error::ReconcileError},
 };
 
-/// Returns whether a user has cancelled the run. That updates the status of `workspace`.
+/// Processes new Operations. Returns whether a user has cancelled the run, and records that in `workspace`.
 pub(in crate::workspace) async fn run(
     context: &Context,
     workspace: &mut Workspace,
     run: Option<&Run>,
 ) -> Result<bool, ReconcileError> {
     let reference = WorkspaceRef::of(workspace);
-    // The Workspace reports a failure to list them.
+    // Ignore a failed list here. The Workspace's status reports it.
     let all = context
         .operations
         .list(&context.cached_client, &reference)
@@ -86,7 +86,7 @@ pub(super) fn abandoned(operation: &Operation) -> Step {
     (Failed, message)
 }
 
-/// Returns `None` for an Operation that has a status and is not a copy. Only the operator writes a status, so it has been verified.
+/// Verifies a new or copied Operation. Returns `None` for any other: its status shows that it was verified.
 pub(super) async fn verify(context: &Context, operation: &mut Operation) -> kube::Result<Option<Step>> {
     let step = match operation.annotations().get(ORIGINAL_UID) {
         Some(uid) if Some(uid) != operation.metadata.uid.as_ref() => (
@@ -95,12 +95,15 @@ pub(super) async fn verify(context: &Context, operation: &mut Operation) -> kube
         ),
         Some(_) if operation.status.is_some() => return Ok(None),
         _ => {
-            let objection = context.operations.objection(&context.client, operation).await?;
+            let error = context
+                .operations
+                .identity_error(&context.client, operation)
+                .await?;
             let uid = operation.uid().unwrap_or_default();
             *operation = operations::annotate(&context.client, operation, ORIGINAL_UID, &uid).await?;
-            objection.map_or_else(
+            error.map_or_else(
                 || (Pending, "The Operation was accepted.".to_owned()),
-                |objection| (Failed, objection),
+                |error| (Failed, error),
             )
         }
     };
@@ -117,7 +120,7 @@ async fn unlock(
         Err(diags) => return Ok((Failed, format_errors(&diags))),
     };
     let failed = |diags| ReconcileError::Lock(format_errors(&diags));
-    // The requester is authorized only for this Workspace, which can name the state of another.
+    // The requester is authorized only for this Workspace, whose spec can name another Workspace's state.
     if let Some(owner) = owner_of(&context.client, &slot).await.map_err(failed)?
         && let Some(error) = crate::workspace::read::other_owner(context, workspace, &slot, &owner).await
     {

@@ -24,14 +24,14 @@ pub(crate) async fn report_orphaned_operation(
     mut operation: Operation,
     problem: &str,
 ) -> kube::Result<()> {
-    let objection = verify(context, &mut operation)
+    let rejection = verify(context, &mut operation)
         .await?
         .filter(|step| step.0 != Pending);
-    let is_verified = objection.is_none();
+    let is_verified = rejection.is_none();
     // Earlier releases did not set the annotation.
     let was_accepted = operation.annotations().contains_key(ACCEPTED_BY)
         || phase(&operation).is_some_and(|phase| phase != Pending);
-    let step = match objection {
+    let step = match rejection {
         Some(step) => step,
         None if was_accepted => abandoned(&operation),
         None => (

@@ -104,7 +104,7 @@ fn peer(revision: Option<&str>) -> Peer {
         generation: Some(1),
         revision: revision.map(str::to_owned),
         is_suspended: false,
-        unreadiness: None,
+        not_ready_reason: None,
     }
 }
 
@@ -140,7 +140,7 @@ fn a_workspace_waits_until_its_peer_is_ready_at_its_revision() {
         ..peer(Some(revision))
     };
     let unready = Peer {
-        unreadiness: Some("is not ready".to_owned()),
+        not_ready_reason: Some("is not ready".to_owned()),
         ..peer(Some("b"))
     };
     let behind = Some("has the same source, but is not at revision b");

@@ -51,15 +51,15 @@ pub(super) fn entries(
 fn text(value: &Value) -> Option<String> {
     match value.data() {
         Data::String(text) => Some(text.to_string()),
-        _ => Some(also_valid_as_hcl(
+        _ => Some(escape_for_hcl(
             &String::from_utf8(json::encode(value, &value.ty()).ok()?).ok()?,
         )),
     }
 }
 
-/// A variable reads the text as HCL, in which `${` and `%{` start a template, and `\b` and `\f` are invalid. Unicode escapes mean
-/// the same in both languages.
-fn also_valid_as_hcl(json: &str) -> String {
+/// Escapes JSON so that a variable can also read it as HCL, in which `${` and `%{` start a template, and `\b` and `\f`
+/// are invalid. Unicode escapes mean the same in both languages.
+fn escape_for_hcl(json: &str) -> String {
     let parts = json
         .split(r"\\")
         .map(|part| part.replace(r"\b", r"\u0008").replace(r"\f", r"\u000c"));
@@ -96,7 +96,7 @@ mod tests {
     #[test]
     fn escaping_preserves_the_json_value() {
         let original = serde_json::json!({"${a}": ["$${b} %{ c }", "\u{8}\u{c}", r"\b\\f"]});
-        let escaped = also_valid_as_hcl(&original.to_string());
+        let escaped = escape_for_hcl(&original.to_string());
         assert!(!escaped.contains("${") && !escaped.contains("%{") && escaped.contains(r"\u0008\u000c"));
         assert_eq!(
             serde_json::from_str::<serde_json::Value>(&escaped).unwrap(),

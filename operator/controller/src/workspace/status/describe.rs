@@ -56,7 +56,7 @@ pub(super) fn describe(
     }
 }
 
-/// Periodic polls and plans leave `Ready` unchanged unless they find something.
+/// Whether this is a periodic poll or plan, which leaves `Ready` unchanged unless it finds something.
 fn is_routine(observed: &Observation, decision: &Decision) -> bool {
     match decision {
         Decision::Fetch(_) => observed

@@ -184,7 +184,7 @@ fn complete(observed: &Observed, decision: &Decision, replica: &str) -> Workspac
     }
     match decision {
         Decision::Wait(Wait::Lock(wait)) => status.lock = Some(wait.lock.status.clone()),
-        // A fetch does not take the lock, so it learns nothing about it.
+        // A fetch does not take the lock, so it has no new information about the holder.
         _ if matches!(decision.subject(), Some(RunKind::Fetch(_))) => {}
         _ => status.lock = None,
     }

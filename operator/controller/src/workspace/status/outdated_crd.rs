@@ -1,4 +1,4 @@
-//! Detects an older CRD that drops status fields. Unless that is a failure, the plan is created again in a tight loop.
+//! Reports an older CRD that drops status fields as a failure. Otherwise, planning would repeat in a tight loop.
 
 use ashlar_api::{FailureStatus, Reason, Workspace, WorkspaceStatus};
 use jiff::Timestamp;

@@ -75,7 +75,7 @@ pub(in crate::workspace) fn merge_result(
     }
 }
 
-/// Keeps a cancelled run from being repeated at once. `run` is set if this replica has its result.
+/// Delays the retry of a cancelled run. `run` is set if this replica has its result.
 pub(in crate::workspace) fn merge_cancellation(
     status: &mut WorkspaceStatus,
     run: Option<&RunInfo>,
@@ -217,7 +217,7 @@ impl Merge<'_> {
         self.note_synced();
     }
 
-    /// The changes that follow an Operation, an invocation or a deferral are not corrections of drift.
+    /// Updates `status.syncedInputs`. Changes after an Operation, invocation or deferral must not look like drift.
     fn note_synced(&mut self) {
         if let Some(plan) = self
             .status
@@ -234,7 +234,7 @@ impl Merge<'_> {
         }
     }
 
-    /// Leaves the failure of the Workspace's own plan or apply, and with it the backoff.
+    /// Clears only a failure with this run's inputs, so that a failed regular plan or apply keeps its backoff.
     fn clear_own_failure(&mut self) {
         let inputs = self.run.inputs_digest.as_deref().unwrap_or_default();
         self.status

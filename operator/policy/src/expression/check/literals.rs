@@ -7,7 +7,7 @@ use cel::{
 
 use crate::expression::types::ACTIONS;
 
-/// Whether comparing a count with `bound` always has the same result. `is_left` gives the side of the count.
+/// Whether comparing a count with `bound` always has the same result. `is_left` means that the count is on the left.
 pub(super) fn is_constant(operator: &str, is_left: bool, bound: &IdedExpr) -> bool {
     let bound = match &bound.expr {
         Expr::Literal(LiteralValue::Int(number)) => *number.inner() as f64,

@@ -23,7 +23,7 @@ fn obstacle(spec: Value, status: Value, rule: Option<Value>, jobs_by_default: bo
     let Some(destroy) = Destroy::of(&serde_json::from_str(&object.to_string()).unwrap()) else {
         return String::new();
     };
-    let circumstances = Circumstances {
+    let context = DestroyContext {
         jobs_by_default,
         rules: &rules,
         types: Some(&types),
@@ -31,7 +31,7 @@ fn obstacle(spec: Value, status: Value, rule: Option<Value>, jobs_by_default: bo
         protected: None,
         dependent: None,
     };
-    destroy.obstacle(&circumstances).unwrap_or_default()
+    destroy.obstacle(&context).unwrap_or_default()
 }
 
 fn state(resources: i64) -> Value {

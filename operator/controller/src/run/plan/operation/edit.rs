@@ -9,7 +9,7 @@ use ashlar_store::Recovered;
 
 use crate::model::message::format_errors;
 
-/// Where the objects come from that an Operation adds.
+/// The origin of the objects that an Operation adds.
 pub(super) enum Source {
     None,
     Imported(State),
@@ -25,7 +25,7 @@ pub(super) struct Edit {
 
 #[derive(Clone, Debug, PartialEq)]
 pub(super) enum Effect {
-    /// Holds the previous address.
+    /// A move from this previous address.
     Move(ResourceInstance),
     Forget,
     Import,
@@ -38,7 +38,7 @@ pub(super) enum Effect {
 /// An error is a message for the requester.
 pub(super) fn apply(spec: &OperationSpec, stored: &Recovered, source: Source) -> Result<Edit, String> {
     let (before, mut state) = (&stored.state, stored.state.clone());
-    // The requester may have no access to the Secret, which that command needs.
+    // Remove the advice to run `ashlar state list`: the requester may have no access to the state Secret.
     let failed =
         |diags| format_errors(&diags).replace(" Run `ashlar state list` to see the available addresses.", "");
     let mut resolves = Vec::new();
