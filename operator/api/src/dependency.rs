@@ -14,8 +14,7 @@ pub struct Dependency {
         regex(pattern = r"^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$")
     )]
     pub name: String,
-    /// Namespace of that Workspace. Defaults to the current namespace. A Workspace in another namespace must list the
-    /// current namespace in `spec.outputs.shareWith`.
+    /// Namespace of the dependency, if it is not your own. Its `spec.outputs.shareWith` must list your namespace.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schemars(
         length(min = 1, max = 63),
@@ -33,8 +32,7 @@ pub struct OutputRef {
         regex(pattern = r"^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$")
     )]
     pub name: String,
-    /// Namespace of that Workspace. Defaults to the current namespace. A Workspace in another namespace must list the
-    /// current namespace in `spec.outputs.shareWith`.
+    /// Namespace of the dependency, if it is not your own. Its `spec.outputs.shareWith` must list your namespace.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schemars(
         length(min = 1, max = 63),

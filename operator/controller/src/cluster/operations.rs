@@ -81,7 +81,7 @@ impl Operations {
     }
 
     /// Returns an error message unless the API server is known to have verified the requester and their permission.
-    pub(crate) async fn identity_error(
+    pub(crate) async fn auth_error(
         &self,
         client: &Client,
         operation: &Operation,

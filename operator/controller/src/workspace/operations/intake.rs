@@ -86,7 +86,7 @@ pub(super) fn abandoned(operation: &Operation) -> Step {
     (Failed, message)
 }
 
-/// Verifies a new or copied Operation. Returns `None` for any other: its status shows that it was verified.
+/// Verifies a new or copied Operation, or returns `None`. A status proves verification: only the operator writes it.
 pub(super) async fn verify(context: &Context, operation: &mut Operation) -> kube::Result<Option<Step>> {
     let step = match operation.annotations().get(ORIGINAL_UID) {
         Some(uid) if Some(uid) != operation.metadata.uid.as_ref() => (
@@ -95,10 +95,7 @@ pub(super) async fn verify(context: &Context, operation: &mut Operation) -> kube
         ),
         Some(_) if operation.status.is_some() => return Ok(None),
         _ => {
-            let error = context
-                .operations
-                .identity_error(&context.client, operation)
-                .await?;
+            let error = context.operations.auth_error(&context.client, operation).await?;
             let uid = operation.uid().unwrap_or_default();
             *operation = operations::annotate(&context.client, operation, ORIGINAL_UID, &uid).await?;
             error.map_or_else(
