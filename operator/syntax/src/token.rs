@@ -144,8 +144,7 @@ pub(crate) fn errors(text: &str, origin: &Origin<'_>, tokens: &[Token]) -> Vec<D
                 if semicolons > 1 {
                     continue;
                 }
-                let detail = "Semicolons are not allowed. Separate arguments and blocks with line \
-                    breaks, and collection elements with commas.";
+                let detail = "Replace the semicolon with a line break, or with a comma inside brackets.";
                 Diag::error("Invalid character", detail)
             }
             Kind::QuotedNewline => {

@@ -290,3 +290,62 @@ impl Nesting {
         }
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn paths_select_attributes_but_not_blocks_or_elements() {
+        let attribute = |name: &str, ty| {
+            let attribute = Attribute {
+                ty,
+                required: false,
+                optional: true,
+                computed: false,
+                sensitive: false,
+                write_only: false,
+                deprecated: Some(name.to_owned()),
+            };
+            BTreeMap::from([(Arc::from(name), attribute)])
+        };
+        let (nesting, attributes) = (
+            Nesting::List,
+            attribute("port", AttributeType::Plain(Type::Dynamic)),
+        );
+        let block = Block {
+            attributes: attribute("peers", AttributeType::Nested { nesting, attributes }),
+            ..Block::default()
+        };
+        let mut root = Block::default();
+        root.blocks.insert(
+            "rule".into(),
+            NestedBlock {
+                nesting,
+                block,
+                min_items: 0,
+                max_items: 0,
+            },
+        );
+        for (path, expected) in [
+            ("rule", None),
+            ("rule 0 peers", Some("peers")),
+            ("rule peers 0", None),
+            ("rule peers 0 port", Some("port")),
+            ("rule peers other port", Some("port")),
+            ("rule other peers", None),
+            ("rule peers port 0", None),
+        ] {
+            let step = |text: &str| {
+                text.parse::<i64>()
+                    .map_or(PathStep::Attr(text.into()), PathStep::from)
+            };
+            let found = root.attribute_at(&path.split(' ').map(step).collect::<Vec<_>>());
+            assert_eq!(
+                found.and_then(|found| found.deprecated.as_deref()),
+                expected,
+                "{path}"
+            );
+        }
+    }
+}

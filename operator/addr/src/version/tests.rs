@@ -68,11 +68,12 @@ fn prereleases_must_be_requested_explicitly() {
 #[test]
 fn versions_sort_by_semver_precedence() {
     let texts = [
-        "1.0.0-alpha",
-        "1.0.0-alpha.1",
-        "1.0.0-alpha.beta",
-        "1.0.0-beta.2",
-        "1.0.0-beta.11",
+        "1.0.0-7",
+        "1.0.0-dev",
+        "1.0.0-dev.9",
+        "1.0.0-dev.30",
+        "1.0.0-dev.arm",
+        "1.0.0-nightly",
         "1.0.0",
         "1.0.1",
         "1.10.0",
@@ -108,5 +109,19 @@ fn versions_and_constraints_are_parsed_and_normalized() {
     }
     for bad in ["", ">= 1,", "=> 1", "~ 1", ">= 1 < 2"] {
         assert!(bad.parse::<Constraints>().is_err(), "{bad}");
+    }
+}
+
+#[test]
+fn canonical_form_is_sorted_padded_and_deduplicated() {
+    for (text, expected) in [
+        ("< 7, >= 4.1, >= 4.1.0", ">= 4.1.0, < 7.0.0"),
+        ("~> 4, ~> 4.0.0, = 4", "4.0.0, ~> 4.0.0, ~> 4.0"),
+        (
+            "!= 4, < 4, <= 4, >= 4, > 4",
+            "> 4.0.0, >= 4.0.0, <= 4.0.0, < 4.0.0, != 4.0.0",
+        ),
+    ] {
+        assert_eq!(text.parse::<Constraints>().unwrap().canonical(), expected);
     }
 }

@@ -265,8 +265,7 @@ impl BlockHeader {
             format!("{expected} is required here. Each property name is the {label} label of a {kind} block.")
         });
         if properties.is_empty() {
-            let detail =
-                format!("Expected at least one property, whose name is the {label} label of a {kind} block.");
+            let detail = format!("The {kind} block has no {label} label. Add the label as a property name.");
             content
                 .faults
                 .push(Diag::error("Missing block label", detail).at(start));

@@ -68,7 +68,7 @@ impl Expr {
         }
     }
 
-    /// Parses a JSON string's contents as a native expression. Returns `None` for other kinds of expression.
+    /// Returns the expression written inside a JSON string, such as `"set(bool)"`, or `None` for any other node.
     pub fn parse_json_string(&self) -> Option<(Expr, Vec<Diag>)> {
         let ExprKind::JsonString(string) = &self.kind else {
             return None;

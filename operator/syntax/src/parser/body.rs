@@ -127,8 +127,7 @@ impl Parser<'_> {
             (Kind::Ident, Kind::OpenQuote | Kind::OpenBrace | Kind::Ident) => (
                 between(span, self.next_span()),
                 "Argument definition required",
-                "A single-line block can contain only one argument, written as name = value. Put a \
-                 nested block on its own line.",
+                "Expected name = value. To nest a block, start a new line after the opening brace.",
             ),
             (Kind::Ident, _) => (
                 span,
@@ -278,7 +277,7 @@ impl Parser<'_> {
             }
             Kind::Comma => {
                 let detail =
-                    "A single-line block can contain only one argument. Put each argument on its own line.";
+                    "To set several arguments, put each of them and the closing brace on a new line.";
                 self.error(at, None, INVALID_INLINE, detail);
             }
             Kind::Newline => {

@@ -92,8 +92,8 @@ fn decode_escape(parser: &mut Parser<'_>, escape: &str, start: usize, out: &mut 
         _ => {}
     }
     let detail = match selector.as_bytes().first() {
-        Some(b'u') if selector.len() != 5 => "\\u must be followed by four hexadecimal digits.".to_owned(),
-        Some(b'U') if selector.len() != 9 => "\\U must be followed by eight hexadecimal digits.".to_owned(),
+        Some(b'u') if selector.len() != 5 => "Write \\u with 4 hex digits, as in \\u20ac.".to_owned(),
+        Some(b'U') if selector.len() != 9 => "Write \\U with 8 hex digits, as in \\U0001f9f1.".to_owned(),
         Some(b'u' | b'U') => {
             let digits = selector.get(1..).unwrap_or("");
             match u32::from_str_radix(digits, 16).ok().and_then(char::from_u32) {

@@ -191,3 +191,20 @@ fn long_inputs_are_accepted() {
     assert!(parse_all(format!("a = {{\n{keys}}}\n")).is_empty());
     assert!(parse_all(format!("a = <<-E\n{lines}  E\n")).is_empty());
 }
+
+#[test]
+fn repeated_invalid_characters_are_reported_selectively() {
+    for (text, expected) in [
+        ("^~&|^~", &[0, 1, 2, 3][..]),
+        ("''''''", &[0, 2]),
+        ("`'`'`'`'`'", &[0, 1, 4, 5]),
+        (";;@;@", &[0, 2, 4]),
+    ] {
+        let diags = parse_all(text.to_owned());
+        let offsets = diags
+            .iter()
+            .filter(|diag| matches!(&*diag.summary, "Invalid character" | "Unsupported operator"))
+            .map(|diag| diag.subject.unwrap().start);
+        assert_eq!(offsets.collect::<Vec<_>>(), expected, "{text}");
+    }
+}

@@ -14,7 +14,7 @@ pub(super) fn explain(keys: Marks, from: &Type, to: &Type) -> String {
             for expected in to.attrs() {
                 match from.get(&expected.name) {
                     None if expected.optional => {}
-                    None => return format!("attribute {:?} is required", expected.name),
+                    None => return format!("the object lacks the attribute {:?}", expected.name),
                     Some(actual)
                         if actual.ty != expected.ty && !super::is_possible(&actual.ty, &expected.ty) =>
                     {
@@ -40,14 +40,14 @@ pub(super) fn explain(keys: Marks, from: &Type, to: &Type) -> String {
             .unwrap_or_else(|| "the tuple element types do not match".to_owned()),
         (Type::Tuple(from), Type::List(to) | Type::Set(to)) => {
             element_mismatch(keys, from.iter().map(|from| (from, &**to)))
-                .unwrap_or_else(|| "all elements must have the same type".to_owned())
+                .unwrap_or_else(|| "the elements have no common type".to_owned())
         }
         (Type::Object(from), Type::Map(to)) => from
             .attrs()
             .iter()
             .find(|attr| !super::is_possible(&attr.ty, to))
             .map_or_else(
-                || "all elements must have the same type".to_owned(),
+                || "the elements have no common type".to_owned(),
                 |attr| {
                     format!(
                         "element {}: {}",
@@ -58,7 +58,7 @@ pub(super) fn explain(keys: Marks, from: &Type, to: &Type) -> String {
             ),
         (Type::List(from) | Type::Set(from), Type::List(to) | Type::Set(to))
         | (Type::Map(from), Type::Map(to)) => {
-            format!("incorrect element type: {}", explain(keys, from, to))
+            format!("in each element: {}", explain(keys, from, to))
         }
         _ => generic_message(from, to),
     }
@@ -73,7 +73,7 @@ fn element_mismatch<'a>(keys: Marks, pairs: impl Iterator<Item = (&'a Type, &'a 
 
 fn generic_message(from: &Type, to: &Type) -> String {
     match to {
-        Type::Bool | Type::Number if from.is_primitive() => format!("a {} is required", to.friendly_name()),
+        Type::Bool | Type::Number if from.is_primitive() => format!("expected a {}", to.friendly_name()),
         _ => format!("expected {}, found {}", to.friendly_name(), from.friendly_name()),
     }
 }

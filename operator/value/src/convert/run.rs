@@ -38,10 +38,10 @@ pub(super) fn run(plan: &Plan, value: &Value) -> Result<Value, ConvertError> {
         (Type::Bool, Data::String(text)) => match &**text {
             "true" | "1" => Value::bool(true),
             "false" | "0" => Value::bool(false),
-            _ => return Err(error("a bool is required (true or false, in lowercase)")),
+            _ => return Err(error("expected true or false, in lowercase")),
         },
         (_, Data::String(text)) => {
-            Value::number(Number::parse(text).ok_or_else(|| error("a number is required"))?)
+            Value::number(Number::parse(text).ok_or_else(|| error("expected a number"))?)
         }
     };
     Ok(converted.with_marks(value.marks()))
@@ -92,7 +92,7 @@ fn attributes(
                 "the map is missing the required attribute {name:?}"
             ))),
             (Some(value), Action::Reject) => Err(error(format!(
-                "the map's element type does not match attribute {name:?}: {}",
+                "cannot convert the map entry {name:?}: {}",
                 mismatch(&value.ty(), &attr.ty)
             ))),
             (Some(value), _) => member(action, value, || match source.data() {
@@ -133,7 +133,7 @@ fn assemble(to: &Type, source: &Value, items: Vec<Value>) -> Result<Value, Conve
         (_, Data::Tuple(_)) => ("list", ops::list_of(items)),
         _ => ("list", ops::list_of(unmark_nulls(items))),
     };
-    collection.ok_or_else(|| error(format!("element types must all match for conversion to {kind}")))
+    collection.ok_or_else(|| error(format!("a {kind} cannot hold elements of different types")))
 }
 
 /// Returns an empty collection. An element type of `any` is taken from the source.

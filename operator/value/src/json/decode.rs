@@ -136,7 +136,7 @@ impl<'t> Decoder<'t> {
             },
             _ => None,
         };
-        let value = value.ok_or_else(|| self.error(format!("a {} is required", ty.friendly_name())))?;
+        let value = value.ok_or_else(|| self.error(format!("expected a {}", ty.friendly_name())))?;
         self.reserve(|budget| match value.data() {
             Data::String(text) => budget.text(text),
             Data::Number(number) => budget.number(number),
@@ -147,7 +147,7 @@ impl<'t> Decoder<'t> {
 
     fn open(&mut self, kind: ValueKind, expected: ValueKind, description: &str) -> Result<(), WireError> {
         if kind != expected {
-            return Err(self.error(format!("{description} is required")));
+            return Err(self.error(format!("expected {description}")));
         }
         self.reader.open();
         Ok(())
@@ -189,7 +189,7 @@ impl<'t> Decoder<'t> {
     }
 
     fn mixed_types_error(&self) -> WireError {
-        self.error("all elements must have the same type")
+        self.error("the elements have different types")
     }
 
     fn map(&mut self, element: &Type, kind: ValueKind) -> Result<Value, WireError> {
@@ -242,7 +242,7 @@ impl<'t> Decoder<'t> {
             let name = self.read(Reader::key)?;
             // Names are compared without Unicode normalization.
             let Some(attr) = object.get_at(count, &name) else {
-                return Err(self.error(format!("unsupported attribute {name:?}")));
+                return Err(self.error(format!("the object type has no attribute {name:?}")));
             };
             count += 1;
             let value = self.child(PathStep::Attr(attr.name.clone()), |decoder| {

@@ -40,7 +40,10 @@ struct Encoder {
 impl Encoder {
     fn value(&mut self, value: &Value, ty: &Type) -> Result<(), WireError> {
         if !value.is_known() {
-            return Err(WireError::at(&self.path, "the value is not known yet"));
+            return Err(WireError::at(
+                &self.path,
+                "JSON cannot represent an unknown value",
+            ));
         }
         if self.path.len() > DEPTH_LIMIT {
             return Err(WireError::at(&self.path, "the value is nested too deeply"));

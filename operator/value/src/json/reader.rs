@@ -7,7 +7,7 @@ use super::{DEPTH_LIMIT, string::find_special};
 /// The message of a syntax error.
 pub(super) type SyntaxError = &'static str;
 
-pub(super) const UNEXPECTED_END: SyntaxError = "unexpected end of JSON input";
+pub(super) const UNEXPECTED_END: SyntaxError = "the JSON text is incomplete";
 const UNEXPECTED_CHARACTER: SyntaxError = "unexpected character in JSON";
 
 /// The kind of a JSON value, determined from its first character.

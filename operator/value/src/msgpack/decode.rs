@@ -60,7 +60,7 @@ impl<'b> Decoder<'b> {
     }
 
     fn type_error(&self, description: &str) -> WireError {
-        self.error(format!("{description} is required"))
+        self.error(format!("expected {description}"))
     }
 
     pub(super) fn peek(&self) -> Result<Marker, WireError> {
@@ -265,7 +265,7 @@ impl<'b> Decoder<'b> {
     }
 
     fn mixed_types_error(&self) -> WireError {
-        self.error("all elements must have the same type")
+        self.error("the elements have different types")
     }
 
     fn items(&mut self, element: &Type, description: &str) -> Result<Vec<Value>, WireError> {
@@ -324,7 +324,7 @@ impl<'b> Decoder<'b> {
             let name = self.text("a string key")?;
             // Names are compared without Unicode normalization.
             let Some(attr) = object.get_at(index, name) else {
-                return Err(self.error(format!("unsupported attribute {name:?}")));
+                return Err(self.error(format!("the object type has no attribute {name:?}")));
             };
             let value = self.child(PathStep::Attr(attr.name.clone()), &attr.ty)?;
             attrs.insert(attr.name.clone(), value);

@@ -14,7 +14,7 @@ use unicode_normalization::{
 use unicode_segmentation::UnicodeSegmentation;
 
 /// Characters that go-cty assumes never combine with the next character, so a prefix may end with one.
-const DELIMITERS: &str = "-_:;/\\,.(){}[]|?!~ \t@#$%^&*+\"'";
+const DELIMITERS: &str = "\t !\"#$%&'()*+,-./:;?@[\\]^_{|}~";
 
 /// The second characters of all compositions in NFC.
 const COMPOSING_CHARS: &[RangeInclusive<u32>] = &[

@@ -233,3 +233,43 @@ fn safe_prefix_removes_the_unstable_suffix() {
     check("a-\nbc", "a-\nb");
     check("語\u{1161}", "");
 }
+
+#[test]
+fn refining_retains_the_stricter_bound() {
+    let above = |(limit, inclusive)| Refinement {
+        min: bound(limit, inclusive),
+        ..Refinement::default()
+    };
+    for (first, second, expected) in [
+        (("4", true), ("6", true), ("6", true)),
+        (("4", true), ("4", false), ("4", false)),
+        (("4", true), ("-inf", false), ("4", true)),
+    ] {
+        for (first, second) in [(first, second), (second, first)] {
+            let value = refine(unknown_refined(Type::Number, above(first)), &above(second));
+            assert_eq!(range(&value.unwrap()), above(expected));
+        }
+    }
+}
+
+#[test]
+fn an_unknown_member_leaves_absence_undecided() {
+    let set = Value::set(Type::Number, vec![number("4"), Value::unknown(Type::Number)]);
+    for (member, expected) in [
+        (number("4"), Some("true")),
+        (number("6"), UNKNOWN_BOOL),
+        (Value::dynamic(), UNKNOWN_BOOL),
+        (Value::unknown(Type::String), Some("false")),
+        (Value::null(Type::Dynamic), Some("false")),
+    ] {
+        check(has_element(&set, &member), expected);
+    }
+}
+
+#[test]
+fn nested_strings_sort_in_quoted_form() {
+    check_set(
+        r#"[["k"], ["k "], ["\t"], ["\n"], ["K"]]"#,
+        r#"set[["K"], ["\n"], ["\t"], ["k "], ["k"]]"#,
+    );
+}

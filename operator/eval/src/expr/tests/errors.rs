@@ -116,7 +116,7 @@ fn errors_name_the_offending_input() {
         (r#"jsondecode("[trué]")"#, "found 'é'"),
         (r#"jsondecode("[1.x]")"#, "found 'x'"),
         (r#"jsondecode("\"ab\\q\"")"#, "column 4: invalid escape"),
-        (r#"jsondecode("\"ab")"#, "column 4: unexpected end of JSON input."),
+        (r#"jsondecode("\"ab")"#, "column 4: the JSON text is incomplete."),
         (r#"jsondecode("\ufeff{}")"#, "byte order mark"),
         (r#"jsondecode("{\u0000}\u0000")"#, "UTF-16"),
         (
