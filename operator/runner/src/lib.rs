@@ -46,7 +46,7 @@ mod remote_state;
 mod settings;
 mod stop;
 
-pub use ashlar_apply::{Counts, Kept as Persistence, Patience as GracePeriods};
+pub use ashlar_apply::{Counts, GracePeriods, Persistence};
 pub use ashlar_funcs::{EvaluationLimits, is_limit_error, is_memory_shortage};
 pub use commands::{
     apply::{
