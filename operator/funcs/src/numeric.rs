@@ -1,7 +1,6 @@
 //! Functions on numbers.
 //!
-//! Exact ones work on [`Number`], `log` and `pow` on 64-bit floats with Terraform's rounding ([`float`]), whose last
-//! digit differs from the C library's. Nothing here turns numbers into text.
+//! Most use the full precision of [`Number`]. `log` and `pow` use 64-bit floats with Terraform's rounding ([`float`]).
 
 mod float;
 
@@ -11,77 +10,77 @@ use ashlar_value::{Marks, Number, Type, Value, convert, describe, ops};
 use dashu_int::{IBig, UBig};
 
 use crate::{
-    Args, Builtin, Code, FuncError, Rule, Ty,
-    protocol::{PURE, any, number},
+    Args, Builtin, Code, FuncError, Ty, TypeRule,
+    builtin::{PURE, any, number},
 };
 
-/// Most digits that `parseint` reads: far over any use, low enough that none takes long.
-const MOST_DIGITS: usize = 100_000;
+/// Limits the input of `parseint`, and therefore its running time.
+const MAX_DIGITS: usize = 100_000;
 
-/// Longest list that `range` makes.
-const LONGEST_RANGE: usize = 1024;
+/// The maximum length of the result of `range`.
+const MAX_RANGE_LENGTH: usize = 1024;
 
 pub(crate) const TABLE: &[Builtin] = &[
     Builtin {
         name: "abs",
-        doc: "Returns the absolute value of a number.",
+        doc: "Drops the sign of a number.",
         params: &[number("num").dynamic().marked()],
-        examples: &["abs(-12.5) == 12.5", "abs(0) == 0"],
+        examples: &["abs(3 - 10) == 7", "abs(0.75) == 0.75"],
         code: Code::Run(|args| ops::absolute(args.get(0)).map_err(FuncError::from)),
-        ..NUMBER
+        ..RETURNS_NUMBER
     },
     Builtin {
         name: "ceil",
         doc: "Rounds a number up to the nearest whole number.",
         params: &[number("num")],
-        examples: &["ceil(5.1) == 6", "ceil(-5.1) == -5"],
+        examples: &["ceil(70 / 32) == 3", "ceil(-2.75) == -2"],
         code: Code::Run(|args| Ok(Value::number(args.number(0)?.ceil()))),
-        ..NUMBER
+        ..RETURNS_NUMBER
     },
     Builtin {
         name: "floor",
         doc: "Rounds a number down to the nearest whole number.",
         params: &[number("num")],
-        examples: &["floor(4.9) == 4", "floor(-4.1) == -5"],
+        examples: &["floor(70 / 32) == 2", "floor(-2.75) == -3"],
         code: Code::Run(|args| Ok(Value::number(args.number(0)?.floor()))),
-        ..NUMBER
+        ..RETURNS_NUMBER
     },
     Builtin {
         name: "log",
-        doc: "Returns the logarithm of a number in the given base, in double precision.",
+        doc: "Computes the exponent to which `base` must be raised to give `num`, in double precision.",
         params: &[number("num"), number("base")],
-        examples: &["log(16, 2) == 4", "ceil(log(15, 2)) == 4"],
+        examples: &["log(256, 4) == 4", "floor(log(4500, 10)) == 3"],
         code: Code::Run(|args| from_float(float::log(args.float(0)?) / float::log(args.float(1)?))),
-        ..NUMBER
+        ..RETURNS_NUMBER
     },
     Builtin {
         name: "max",
-        doc: "Returns the largest of the given numbers.",
+        doc: "Picks the argument with the highest numeric value.",
         variadic: Some(number("numbers").dynamic()),
-        examples: &["max(12, 54, 3) == 54", r#"max("10", 9) == 10"#],
-        code: Code::Run(|args| extreme(args, Ordering::Greater)),
-        ..NUMBER
+        examples: &["max(-8, 6, 2.5) == 6", r#"max("10", 9) == 10"#],
+        code: Code::Run(|args| extremum(args, Ordering::Greater)),
+        ..RETURNS_NUMBER
     },
     Builtin {
         name: "min",
-        doc: "Returns the smallest of the given numbers.",
+        doc: "Picks the argument with the lowest numeric value.",
         variadic: Some(number("numbers").dynamic()),
-        examples: &["min(12, 54, 3) == 3", "min([3, 2]...) == 2"],
-        code: Code::Run(|args| extreme(args, Ordering::Less)),
-        ..NUMBER
+        examples: &["min(-8, 6, 2.5) == -8", "min([300, 60]...) == 60"],
+        code: Code::Run(|args| extremum(args, Ordering::Less)),
+        ..RETURNS_NUMBER
     },
     Builtin {
         name: "parseint",
         doc: "Parses a string as a whole number in a base from 2 to 62.",
         params: &[any("number").unknown(), number("base").unknown()],
-        result: Rule::Is(Ty::Number),
+        result: TypeRule::Is(Ty::Number),
         examples: &[
-            r#"parseint("-FF", 16) == -255"#,
-            r#"parseint("1011", 2) == 11"#,
-            r#"parseint("aA", 62) == 656"#,
+            r#"parseint("755", 8) == 493"#,
+            r#"parseint("-7e", 16) == -126"#,
+            r#"parseint("Zz", 62) == 3817"#,
         ],
         code: Code::Run(parse_int),
-        ..NUMBER
+        ..RETURNS_NUMBER
     },
     Builtin {
         name: "pow",
@@ -89,18 +88,18 @@ pub(crate) const TABLE: &[Builtin] = &[
         params: &[number("num"), number("power")],
         examples: &["pow(2, 10) == 1024", "pow(2, -1) == 0.5"],
         code: Code::Run(|args| from_float(float::pow(args.float(0)?, args.float(1)?))),
-        ..NUMBER
+        ..RETURNS_NUMBER
     },
     Builtin {
         name: "range",
-        doc: "Generates a list of numbers from a start (default 0) up to, but not including, an end, \
-            with an optional step.",
+        doc: "Counts from a start (default 0) toward an end, which is excluded. An optional third argument \
+              sets the step.",
         variadic: Some(number("params")),
-        result: Rule::Is(Ty::List(&Ty::Number)),
+        result: TypeRule::Is(Ty::List(&Ty::Number)),
         examples: &[
-            "range(3) == tolist([0, 1, 2])",
-            "range(1, 8, 2) == tolist([1, 3, 5, 7])",
-            "range(4, 1) == tolist([4, 3, 2])",
+            "range(5) == tolist([0, 1, 2, 3, 4])",
+            "range(100, 400, 100) == tolist([100, 200, 300])",
+            "range(9, 7) == tolist([9, 8])",
         ],
         code: Code::Run(range),
         ..PURE
@@ -109,23 +108,22 @@ pub(crate) const TABLE: &[Builtin] = &[
         name: "signum",
         doc: "Returns the sign of a whole number: -1, 0 or 1.",
         params: &[number("num")],
-        examples: &["signum(-13) == -1", "signum(0) == 0", "signum(344) == 1"],
+        examples: &["signum(2 - 9) == -1", "signum(9 - 9) == 0", "signum(9 - 2) == 1"],
         code: Code::Run(|args| Ok(Value::number(args.int(0)?.signum()))),
-        ..NUMBER
+        ..RETURNS_NUMBER
     },
     Builtin {
         name: "sum",
-        doc: "Returns the sum of the numbers in a list, set or tuple.",
+        doc: "Adds up a non-empty list, set or tuple.",
         params: &[any("list")],
-        examples: &["sum([10, 13, 6, 4.5]) == 33.5", r#"sum(["1", 2]) == 3"#],
+        examples: &["sum([0.25, 0.5, 2]) == 2.75", r#"sum(["40", 60]) == 100"#],
         code: Code::Run(sum),
-        ..NUMBER
+        ..RETURNS_NUMBER
     },
 ];
 
-/// Entries that give a number.
-const NUMBER: Builtin = Builtin {
-    result: Rule::Is(Ty::Number),
+const RETURNS_NUMBER: Builtin = Builtin {
+    result: TypeRule::Is(Ty::Number),
     ..PURE
 };
 
@@ -136,14 +134,14 @@ fn from_float(result: f64) -> Result<Value, FuncError> {
     }
 }
 
-fn extreme(args: &Args<'_>, better: Ordering) -> Result<Value, FuncError> {
+fn extremum(args: &Args<'_>, direction: Ordering) -> Result<Value, FuncError> {
     if args.len() == 0 {
         return Err(FuncError::call("at least one number is required"));
     }
     let mut best = args.number(0)?;
     for index in 1..args.len() {
         let number = args.number(index)?;
-        if number.compare(best) == better {
+        if number.compare(best) == direction {
             best = number;
         }
     }
@@ -163,32 +161,31 @@ fn parse_int(args: &Args<'_>) -> Result<Value, FuncError> {
     let text = args.text(0)?;
     let base = args.int(1).map_err(|error| error.at(1))?;
     let base = u32::try_from(base).ok().filter(|base| (2..=62).contains(base));
-    let base =
-        base.ok_or_else(|| FuncError::argument(1, "the base must be a whole number between 2 and 62"))?;
+    let base = base.ok_or_else(|| FuncError::argument(1, "only bases 2 to 62 are supported"))?;
     match parse_digits(text, base) {
         Some(number) => Ok(Value::number(Number::from_big(number)).with_marks(marks)),
         None => {
             let message = format!(
                 "{} is not a whole number in base {}",
                 args.quote(0, text),
-                args.show(1, base)
+                args.redact(1, base)
             );
             Err(FuncError::argument(0, message))
         }
     }
 }
 
-/// In bases above 36 lower-case letters come before upper-case ones; in others case does not matter.
+/// Parses a signed integer. In bases above 36, lowercase letters precede uppercase ones. Other bases ignore case.
 fn parse_digits(text: &str, base: u32) -> Option<IBig> {
     let (negative, digits) = match text.strip_prefix(['+', '-']) {
         Some(digits) => (text.starts_with('-'), digits),
         None => (false, text),
     };
-    if digits.is_empty() || digits.len() > MOST_DIGITS {
+    if digits.is_empty() || digits.len() > MAX_DIGITS {
         return None;
     }
     let mut value = UBig::ZERO;
-    // Several digits at once, as many as a word holds.
+    // Accumulate digits in a machine word to reduce the number of big integer operations.
     let (mut word, mut scale) = (0, 1);
     for byte in digits.bytes() {
         let digit = match byte {
@@ -212,7 +209,7 @@ fn parse_digits(text: &str, base: u32) -> Option<IBig> {
     Some(if negative { -value } else { value })
 }
 
-/// A step of zero is not refused as such, as in Terraform: it only makes the list too long, unless that is empty.
+/// As in Terraform, a step of zero has no error of its own. It exceeds the length limit unless the range is empty.
 fn range(args: &Args<'_>) -> Result<Value, FuncError> {
     let (start, end) = match args.len() {
         1 => (Number::from(0), args.number(0)?),
@@ -223,26 +220,30 @@ fn range(args: &Args<'_>) -> Result<Value, FuncError> {
         3 => args.number(2)?.clone(),
         _ => Number::from(if end.compare(&start).is_lt() { -1 } else { 1 }),
     };
-    let down = step.sign() < 0;
-    if down && end.compare(&start).is_gt() {
+    let descends = step.sign() < 0;
+    if descends && end.compare(&start).is_gt() {
         return Err(FuncError::argument(
             1,
-            "the end must not be greater than the start when the step is negative",
+            "a negative step cannot reach an end above the start",
         ));
     }
-    if !down && end.compare(&start).is_lt() {
+    if !descends && end.compare(&start).is_lt() {
         return Err(FuncError::argument(
             1,
-            "the end must not be less than the start when the step is positive",
+            "a positive step cannot reach an end below the start",
         ));
     }
     let mut items = Vec::new();
     let mut next = start;
-    let before_end = if down { Ordering::Greater } else { Ordering::Less };
+    let before_end = if descends {
+        Ordering::Greater
+    } else {
+        Ordering::Less
+    };
     while next.compare(end) == before_end {
-        if items.len() >= LONGEST_RANGE {
+        if items.len() >= MAX_RANGE_LENGTH {
             return Err(FuncError::call(format!(
-                "the list would have more than {LONGEST_RANGE} elements"
+                "the list would have more than {MAX_RANGE_LENGTH} elements"
             )));
         }
         items.push(Value::number(next.clone()));
@@ -255,8 +256,8 @@ fn range(args: &Args<'_>) -> Result<Value, FuncError> {
 
 fn sum(args: &Args<'_>) -> Result<Value, FuncError> {
     let list = args.get(0);
-    let wrong = || FuncError::argument(0, "a list, set or tuple of numbers is required");
-    let items = list.as_items().ok_or_else(wrong)?;
+    let type_error = || FuncError::argument(0, "a list, set or tuple of numbers is required");
+    let items = list.as_items().ok_or_else(type_error)?;
     if items.is_empty() {
         return Err(FuncError::argument(0, "the collection must not be empty"));
     }
@@ -265,12 +266,15 @@ fn sum(args: &Args<'_>) -> Result<Value, FuncError> {
     }
     let mut total: Option<Number> = None;
     for (index, item) in items.iter().enumerate() {
-        let wrong = || {
-            let shown = args.show(0, describe::value(item, Marks::NONE));
-            FuncError::argument(0, format!("element {index} must be a number, but is {shown}"))
+        let type_error = || {
+            let description = args.redact(0, describe::value(item, Marks::NONE));
+            FuncError::argument(
+                0,
+                format!("element {index} must be a number, but is {description}"),
+            )
         };
-        let item = convert(item, &Type::Number).map_err(|_| wrong())?;
-        let number = item.as_number().ok_or_else(wrong)?;
+        let item = convert(item, &Type::Number).map_err(|_| type_error())?;
+        let number = item.as_number().ok_or_else(type_error)?;
         total = Some(match total {
             None => number.clone(),
             Some(total) => total

@@ -1,0 +1,405 @@
+//! The stored form of a plan: MessagePack, versioned.
+//!
+//! The model's types do not implement serde traits, so changing them does not change the format. The bytes contain
+//! secrets in plain text, which the caller must protect. A plan with another format version is rejected.
+
+use std::{collections::BTreeMap, sync::Arc};
+
+use ashlar_diag::{Diag, Diags};
+use ashlar_state::State;
+use ashlar_value::Dialect;
+use serde::{Deserialize, Serialize};
+
+use crate::model::{
+    CallSite, Check, CheckStatus, FunctionResults, LocalFiles, Mode, Options, PackagePin, Plan, ProviderPin,
+    Selection, Step, StepId,
+    encoding::{ValueWire, damaged, value_in, value_out},
+};
+
+mod change;
+mod convert;
+mod dependencies;
+mod op;
+
+use change::{
+    ChangeWire, InvocationWire, OutputWire, decode_changes, decode_deferred, decode_invocation,
+    decode_output, encode_change, encode_deferred, encode_invocation, encode_output,
+};
+use convert::{
+    decode_map, decode_module, decode_variant, encode_map, encode_module, encode_variant, parse, parse_all,
+    to_strings,
+};
+pub(crate) use dependencies::DependenciesWire;
+use op::{OpWire, decode_op, encode_op};
+
+/// Increment this for every format change, except for appending a field that has a default.
+const FORMAT_VERSION: u32 = 8;
+/// The nesting limit, which prevents a corrupt plan from overflowing the stack. Values are embedded as bytes, and have
+/// their own limit.
+const MAX_DEPTH: usize = 64;
+
+#[derive(Serialize, Deserialize)]
+struct PlanWire {
+    format: u32,
+    mode: u8,
+    refresh: bool,
+    replace: Vec<String>,
+    parallelism: usize,
+    workspace: String,
+    dialect: u8,
+    config: Vec<(String, String)>,
+    modules: Vec<(Vec<String>, String)>,
+    packages: Vec<(Vec<String>, PackageWire)>,
+    variables: Vec<(String, ValueWire)>,
+    #[serde(with = "serde_bytes")]
+    previous_state: Vec<u8>,
+    #[serde(with = "serde_bytes")]
+    prior_state: Vec<u8>,
+    changes: Vec<ChangeWire>,
+    drift: Vec<ChangeWire>,
+    outputs: Vec<(String, OutputWire)>,
+    checks: Vec<(String, u8, Vec<String>, bool)>,
+    steps: Vec<(OpWire, Vec<u32>)>,
+    providers: Vec<(String, String, String)>,
+    /// The concatenated hashes of function calls and their results.
+    #[serde(with = "serde_bytes")]
+    functions: Vec<u8>,
+    timestamp: String,
+    errored: bool,
+    invoke: Vec<String>,
+    invocations: Vec<InvocationWire>,
+    targets: Vec<String>,
+    excludes: Vec<String>,
+    generated: Vec<(String, String)>,
+    given_again: Vec<String>,
+    #[serde(default)]
+    given: Vec<(String, ValueWire)>,
+    #[serde(default)]
+    module_outputs: Vec<(String, Vec<String>)>,
+    #[serde(default)]
+    allow_deferral: bool,
+    #[serde(default)]
+    deferred: Vec<(u8, ChangeWire)>,
+    #[serde(default)]
+    local_files: Option<LocalFilesWire>,
+}
+
+#[derive(Serialize, Deserialize)]
+struct LocalFilesWire {
+    planned_at: i64,
+    directory_id: String,
+    calls: Vec<FileCallWire>,
+}
+
+#[derive(Serialize, Deserialize)]
+struct FileCallWire {
+    function: String,
+    args: Vec<String>,
+    location: Option<(String, usize)>,
+    is_sensitive: bool,
+}
+
+#[derive(Serialize, Deserialize)]
+struct PackageWire {
+    source: String,
+    version: Option<String>,
+    revision: String,
+    digest: String,
+}
+
+const MODES: [Mode; 3] = [Mode::Normal, Mode::Destroy, Mode::RefreshOnly];
+
+const STATUSES: [CheckStatus; 4] = [
+    CheckStatus::Pass,
+    CheckStatus::Fail,
+    CheckStatus::Error,
+    CheckStatus::Unknown,
+];
+
+/// Writes a plan.
+pub fn encode(plan: &Plan, terraform_version: &str) -> Result<Vec<u8>, Diags> {
+    write(plan, terraform_version).map_err(write_error)
+}
+
+/// Reports outputs that a state cannot contain, and changes, outputs and variables that nest too deeply, as [`encode`]
+/// does. It encodes the whole plan only if a value is deep.
+pub fn check(plan: &Plan, terraform_version: &str) -> Result<(), Diags> {
+    /// Well within the nesting limits of all formats.
+    const SAFE_DEPTH: u32 = 16;
+    let changes = plan.changes.iter().chain(&plan.drift);
+    let objects = changes.flat_map(|change| [&change.before, &change.after]);
+    let outputs = plan.outputs.values().map(|output| &output.after);
+    let mut values = objects.chain(outputs).chain(plan.variables.values());
+    if values.any(|value| value.depth() > SAFE_DEPTH) {
+        return encode(plan, terraform_version).map(drop);
+    }
+    let outputs = State {
+        outputs: plan.prior_state.outputs.clone(),
+        ..State::default()
+    };
+    ashlar_state::write(&outputs, terraform_version)
+        .map(drop)
+        .map_err(write_error)
+}
+
+fn write_error(errors: Diags) -> Diags {
+    errors.map(|error| {
+        let detail = format!("The plan cannot be saved or applied: {}", error.detail);
+        Diag::error("Failed to write plan file", detail)
+    })
+}
+
+fn write(plan: &Plan, terraform_version: &str) -> Result<Vec<u8>, Diags> {
+    let previous_state = ashlar_state::write(&plan.previous_state, terraform_version)?;
+    let prior_state = match plan.prior_state == plan.previous_state {
+        true => previous_state.clone(),
+        false => ashlar_state::write(&plan.prior_state, terraform_version)?,
+    };
+    let wire = PlanWire {
+        format: FORMAT_VERSION,
+        mode: encode_variant(&MODES, &plan.options.mode),
+        refresh: plan.options.refresh,
+        allow_deferral: plan.options.allow_deferral,
+        replace: to_strings(&plan.options.replace),
+        parallelism: plan.options.parallelism,
+        workspace: plan.options.workspace.clone(),
+        dialect: encode_variant(&Dialect::ALL, &plan.options.dialect),
+        config: plan
+            .config
+            .iter()
+            .map(|(name, text)| (name.to_string(), text.to_string()))
+            .collect(),
+        modules: plan
+            .modules
+            .iter()
+            .map(|(path, directory)| (encode_module(path), directory.to_string()))
+            .collect(),
+        packages: plan
+            .packages
+            .iter()
+            .map(|(path, pin)| (encode_module(path), encode_package(pin.clone())))
+            .collect(),
+        variables: encode_map(&plan.variables, value_out)?,
+        previous_state,
+        prior_state,
+        changes: plan.changes.iter().map(encode_change).collect::<Result<_, _>>()?,
+        deferred: plan
+            .deferred
+            .iter()
+            .map(encode_deferred)
+            .collect::<Result<_, _>>()?,
+        drift: plan.drift.iter().map(encode_change).collect::<Result<_, _>>()?,
+        outputs: encode_map(&plan.outputs, encode_output)?,
+        checks: plan
+            .checks
+            .iter()
+            .map(|(address, check)| {
+                (
+                    address.clone(),
+                    encode_variant(&STATUSES, &check.status),
+                    check.problems.clone(),
+                    check.vacant,
+                )
+            })
+            .collect(),
+        steps: plan
+            .steps
+            .iter()
+            .map(|step| (encode_op(&step.op), step.after.iter().map(|id| id.0).collect()))
+            .collect(),
+        providers: plan
+            .providers
+            .iter()
+            .map(|pin| (pin.provider.to_string(), pin.version.clone(), pin.digest.clone()))
+            .collect(),
+        functions: plan.functions.to_bytes(),
+        local_files: plan.functions.local_files.clone().map(encode_local_files),
+        timestamp: plan.timestamp.clone(),
+        errored: plan.errored,
+        invoke: to_strings(&plan.options.invoke),
+        invocations: plan
+            .invocations
+            .iter()
+            .map(encode_invocation)
+            .collect::<Result<_, _>>()?,
+        targets: to_strings(&plan.options.selection.targets),
+        excludes: to_strings(&plan.options.selection.excludes),
+        generated: plan
+            .generated
+            .iter()
+            .map(|(address, block)| (address.to_string(), block.to_string()))
+            .collect(),
+        given_again: to_strings(&plan.given_again),
+        given: encode_map(&plan.given, value_out)?,
+        module_outputs: plan
+            .module_outputs
+            .iter()
+            .map(|(module, names)| (module.to_string(), to_strings(names)))
+            .collect(),
+    };
+    rmp_serde::to_vec(&wire).map_err(|error| damaged(&error.to_string()))
+}
+
+/// Reads a plan.
+pub fn decode(bytes: &[u8]) -> Result<Plan, Diags> {
+    let mut reader = rmp_serde::Deserializer::from_read_ref(bytes);
+    reader.set_max_depth(MAX_DEPTH);
+    let wire = PlanWire::deserialize(&mut reader).map_err(|error| damaged(&error.to_string()))?;
+    if wire.format != FORMAT_VERSION {
+        return Err(damaged(&format!(
+            "its format version is {}, but version {FORMAT_VERSION} is required",
+            wire.format
+        )));
+    }
+    let variables = decode_map(wire.variables, value_in)?;
+    let given = decode_map(wire.given, value_in)?;
+    let outputs = decode_map(wire.outputs, decode_output)?;
+    let mut checks = BTreeMap::new();
+    for (address, status, problems, vacant) in wire.checks {
+        checks.insert(
+            address,
+            Check {
+                status: decode_variant(&STATUSES, status)?,
+                problems,
+                vacant,
+            },
+        );
+    }
+    let providers = wire.providers.into_iter().map(|(provider, version, digest)| {
+        Ok(ProviderPin {
+            provider: parse(&provider)?,
+            version,
+            digest,
+        })
+    });
+    let steps = wire.steps.into_iter().map(|(op, after)| {
+        Ok(Step {
+            op: decode_op(op)?,
+            after: after.into_iter().map(StepId).collect(),
+        })
+    });
+    let mut functions = FunctionResults::from_bytes(&wire.functions)
+        .ok_or_else(|| damaged("the recorded function results are truncated"))?;
+    functions.local_files = wire.local_files.map(decode_local_files);
+    let previous_state = ashlar_state::read(&wire.previous_state)?;
+    let prior_state = match wire.prior_state == wire.previous_state {
+        true => previous_state.clone(),
+        false => ashlar_state::read(&wire.prior_state)?,
+    };
+    drop((wire.previous_state, wire.prior_state));
+    Ok(Plan {
+        options: Options {
+            mode: decode_variant(&MODES, wire.mode)?,
+            refresh: wire.refresh,
+            allow_deferral: wire.allow_deferral,
+            replace: parse_all(&wire.replace)?,
+            parallelism: wire.parallelism,
+            workspace: wire.workspace,
+            dialect: decode_variant(&Dialect::ALL, wire.dialect)?,
+            invoke: parse_all(&wire.invoke)?,
+            selection: Selection {
+                targets: parse_all(&wire.targets)?,
+                excludes: parse_all(&wire.excludes)?,
+            },
+        },
+        config: wire
+            .config
+            .into_iter()
+            .map(|(name, text)| (name.into(), text.into()))
+            .collect(),
+        modules: wire
+            .modules
+            .into_iter()
+            .map(|(path, directory)| (decode_module(path), directory.into()))
+            .collect(),
+        packages: wire
+            .packages
+            .into_iter()
+            .map(|(path, pin)| (decode_module(path), decode_package(pin)))
+            .collect(),
+        variables,
+        previous_state,
+        prior_state,
+        changes: decode_changes(wire.changes)?,
+        deferred: wire
+            .deferred
+            .iter()
+            .map(decode_deferred)
+            .collect::<Result<_, _>>()?,
+        drift: decode_changes(wire.drift)?,
+        outputs,
+        checks,
+        steps: steps.collect::<Result<_, Diags>>()?,
+        providers: providers.collect::<Result<_, Diags>>()?,
+        functions,
+        timestamp: wire.timestamp,
+        errored: wire.errored,
+        invocations: wire
+            .invocations
+            .iter()
+            .map(decode_invocation)
+            .collect::<Result<_, _>>()?,
+        generated: wire
+            .generated
+            .into_iter()
+            .map(|(address, block)| Ok((parse(&address)?, block.into())))
+            .collect::<Result<_, Diags>>()?,
+        given_again: wire.given_again.into_iter().map(Arc::from).collect(),
+        given,
+        module_outputs: wire
+            .module_outputs
+            .into_iter()
+            .map(|(module, names)| Ok((parse(&module)?, names.into_iter().map(Arc::from).collect())))
+            .collect::<Result<_, Diags>>()?,
+    })
+}
+
+fn encode_local_files(files: LocalFiles) -> LocalFilesWire {
+    let calls = files
+        .calls
+        .into_iter()
+        .map(|((function, args), site)| FileCallWire {
+            function,
+            args,
+            location: site.location,
+            is_sensitive: site.is_sensitive,
+        });
+    LocalFilesWire {
+        planned_at: files.planned_at,
+        directory_id: files.directory_id,
+        calls: calls.collect(),
+    }
+}
+
+fn decode_local_files(wire: LocalFilesWire) -> LocalFiles {
+    let calls = wire.calls.into_iter().map(|call| {
+        let site = CallSite {
+            location: call.location,
+            is_sensitive: call.is_sensitive,
+        };
+        ((call.function, call.args), site)
+    });
+    LocalFiles {
+        planned_at: wire.planned_at,
+        directory_id: wire.directory_id,
+        calls: calls.collect(),
+    }
+}
+
+fn encode_package(pin: PackagePin) -> PackageWire {
+    PackageWire {
+        source: pin.source,
+        version: pin.version,
+        revision: pin.revision,
+        digest: pin.digest,
+    }
+}
+
+fn decode_package(wire: PackageWire) -> PackagePin {
+    PackagePin {
+        source: wire.source,
+        version: wire.version,
+        revision: wire.revision,
+        digest: wire.digest,
+    }
+}

@@ -1,0 +1,131 @@
+//! The JSON form of check results, grouped by the block that declares them.
+
+use std::collections::BTreeMap;
+
+use ashlar_addr::{ModuleInstance, ResourceInstance};
+use serde_json::{Value as Json, json};
+
+use super::change::index;
+use crate::{Check, CheckStatus, model::parse_check_address};
+
+/// The JSON addresses of a checked object and of its declaration.
+struct CheckAddresses {
+    declared: Json,
+    object: Json,
+}
+
+/// A declaration's address, its worst status, and the result of each of its objects.
+type Declaration = (Json, CheckStatus, Vec<Json>);
+
+/// The `checks` of a plan.
+pub(super) fn of_plan(checks: &BTreeMap<String, Check>) -> Json {
+    let mut by_declaration: BTreeMap<String, Declaration> = BTreeMap::new();
+    for (address, check) in checks {
+        let CheckAddresses { declared, object } = addresses(address);
+        let display = declared["to_display"].as_str().unwrap_or_default().to_owned();
+        let Check {
+            status,
+            problems,
+            vacant,
+        } = check;
+        let mut instance = json!({ "address": object, "status": status.as_str() });
+        if !problems.is_empty() {
+            let mut problems: Vec<&String> = problems.iter().collect();
+            problems.sort_unstable();
+            instance["problems"] = problems
+                .into_iter()
+                .map(|message| json!({ "message": message }))
+                .collect();
+        }
+        let (_, worst, instances) = by_declaration
+            .entry(display)
+            .or_insert_with(|| (declared, *status, Vec::new()));
+        *worst = worst.worse(*status);
+        if !vacant {
+            instances.push(instance);
+        }
+    }
+    let results = by_declaration.into_values().map(|(declared, status, instances)| {
+        let mut result = json!({ "address": declared, "status": status.as_str() });
+        if !instances.is_empty() {
+            result["instances"] = instances.into();
+        }
+        result
+    });
+    results.collect()
+}
+
+/// The `checks` of a state, from the `check_results` of its file.
+pub(super) fn of_state(results: &Json) -> Json {
+    let status = |text: &Json| match text.as_str() {
+        Some("pass") => CheckStatus::Pass,
+        Some("fail") => CheckStatus::Fail,
+        Some("error") => CheckStatus::Error,
+        _ => CheckStatus::Unknown,
+    };
+    let text = |text: &Json| text.as_str().unwrap_or_default().to_owned();
+    let mut checks = BTreeMap::new();
+    for result in results.as_array().into_iter().flatten() {
+        let objects = result["objects"].as_array().map_or(&[][..], Vec::as_slice);
+        if objects.is_empty() {
+            let check = Check {
+                vacant: true,
+                ..Check::of(status(&result["status"]))
+            };
+            checks.insert(text(&result["config_addr"]), check);
+        }
+        for object in objects {
+            let problems = object["failure_messages"].as_array().into_iter().flatten();
+            let check = Check {
+                problems: problems.map(text).collect(),
+                ..Check::of(status(&object["status"]))
+            };
+            checks.insert(text(&object["object_addr"]), check);
+        }
+    }
+    of_plan(&checks)
+}
+
+/// Converts the printed address of a checked object to JSON.
+fn addresses(text: &str) -> CheckAddresses {
+    let mut declared = json!({});
+    let mut object = json!({});
+    object["to_display"] = text.into();
+    let mut set_module = |module: &ModuleInstance| {
+        if !module.is_root() {
+            declared["module"] = module.config().to_string().into();
+            object["module"] = module.to_string().into();
+        }
+    };
+    if let Some((module, keyword, name)) = parse_check_address(text) {
+        set_module(&module);
+        let kind = if keyword == "output" {
+            "output_value"
+        } else {
+            keyword
+        };
+        let config = module.config();
+        let prefix = if config.is_root() {
+            String::new()
+        } else {
+            format!("{config}.")
+        };
+        declared["to_display"] = format!("{prefix}{keyword}.{name}").into();
+        declared["kind"] = kind.into();
+        declared["name"] = name.into();
+    } else if let Ok(instance) = text.parse::<ResourceInstance>() {
+        set_module(&instance.resource.module);
+        let config = instance.resource.config();
+        declared["to_display"] = config.to_string().into();
+        declared["kind"] = "resource".into();
+        declared["mode"] = config.resource.mode.as_str().into();
+        declared["type"] = (*config.resource.kind).into();
+        declared["name"] = (*config.resource.name).into();
+        if let Some(key) = index(&instance.key) {
+            object["instance_key"] = key;
+        }
+    } else {
+        declared["to_display"] = text.into();
+    }
+    CheckAddresses { declared, object }
+}

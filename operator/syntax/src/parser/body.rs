@@ -1,0 +1,297 @@
+//! Parses bodies, which consist of arguments and blocks. After an invalid item, parsing continues with the next one.
+
+use std::{collections::HashSet, sync::Arc};
+
+use ashlar_diag::Span;
+use foldhash::fast::RandomState;
+
+use super::{Parser, between, expect::Message};
+use crate::{
+    Attribute, Block, Body, Ident,
+    token::{Kind, Token},
+};
+
+const UNCLOSED: Message = (
+    "Unclosed configuration block",
+    "The file ends before this block is closed. Check for unbalanced braces.",
+);
+const ITEM_REQUIRED: &str = "Argument or block definition required";
+const INVALID_INLINE: &str = "Invalid single-argument block definition";
+
+/// A body whose end has not been read yet.
+struct OpenBody {
+    body: Body,
+    names: HashSet<Arc<str>, RandomState>,
+    start: Span,
+}
+
+impl OpenBody {
+    fn new(start: Span) -> Self {
+        Self {
+            body: Body::default(),
+            names: HashSet::default(),
+            start,
+        }
+    }
+}
+
+/// Returns an empty body that stands in for one that could not be parsed.
+fn placeholder(span: Span, end: Span) -> Body {
+    Body {
+        span: Some(span),
+        end: Some(end),
+        ..Body::default()
+    }
+}
+
+impl Parser<'_> {
+    /// Reads a body through `end`. Each iteration handles one line, which adds an item, opens a block or closes one.
+    pub(crate) fn body(&mut self, end: Kind) -> Body {
+        let mut current = OpenBody::new(self.last_span());
+        let mut ancestors: Vec<(OpenBody, Block)> = Vec::new();
+        loop {
+            let first = self.read();
+            match (first.kind, self.peek().kind) {
+                (Kind::Newline, _) => {}
+                (Kind::Ident, Kind::Assign) => self.add_attribute(first, &mut current),
+                (Kind::Ident, Kind::OpenQuote | Kind::OpenBrace | Kind::Ident) => {
+                    if !self.enter(2) {
+                        continue;
+                    }
+                    let mut block = self.header(first);
+                    match (self.open_brace(&mut block), self.peek().kind) {
+                        (true, Kind::Newline | Kind::End | Kind::CloseBrace) => {
+                            let parent = std::mem::replace(&mut current, OpenBody::new(block.open));
+                            ancestors.push((parent, block));
+                            continue;
+                        }
+                        (true, _) => self.inline_block(&mut block),
+                        (false, _) => {}
+                    }
+                    self.leave(2);
+                    current.body.blocks.push(block);
+                }
+                (Kind::Ident, _) => self.reject_item(first),
+                _ => {
+                    let Some((parent, mut block)) = ancestors.pop() else {
+                        return self.close_body(current, first, end);
+                    };
+                    block.body = self.close_body(current, first, Kind::CloseBrace);
+                    self.end_block(&mut block);
+                    self.leave(2);
+                    current = parent;
+                    current.body.blocks.push(block);
+                }
+            }
+        }
+    }
+
+    /// Ends a body at a token that cannot start an item.
+    fn close_body(&mut self, mut open: OpenBody, found: Token, expected: Kind) -> Body {
+        let mut last = self.span(found);
+        if found.kind != expected {
+            last = self.last_span();
+            if !self.recovering {
+                self.unexpected_in_body(found, open.start, expected);
+            }
+            self.recover(expected);
+        }
+        open.body.attributes.shrink_to_fit();
+        open.body.blocks.shrink_to_fit();
+        Body {
+            span: Some(between(open.start, last)),
+            end: Some(last.end_point()),
+            ..open.body
+        }
+    }
+
+    fn unexpected_in_body(&mut self, token: Token, start: Span, end: Kind) {
+        let at = self.span(token);
+        match token.kind {
+            Kind::OpenQuote => {
+                let detail = "Remove the quotes around the argument name.";
+                self.error(at, None, "Invalid argument name", detail);
+            }
+            Kind::End if end == Kind::CloseBrace => self.report(start, None, UNCLOSED),
+            _ => {
+                let detail = "Expected an argument name or a block type.";
+                self.error(at, None, ITEM_REQUIRED, detail);
+            }
+        }
+    }
+
+    /// Reports and skips a line that starts with `first` but is not a valid item here.
+    fn reject_item(&mut self, first: Token) {
+        let span = self.span(first);
+        let (span, summary, detail) = match (first.kind, self.peek().kind) {
+            (Kind::Ident, Kind::OpenQuote | Kind::OpenBrace | Kind::Ident) => (
+                between(span, self.next_span()),
+                "Argument definition required",
+                "Expected name = value. To nest a block, start a new line after the opening brace.",
+            ),
+            (Kind::Ident, _) => (
+                span,
+                ITEM_REQUIRED,
+                "Expected an equals sign and a value to set an argument, or braces to define a block.",
+            ),
+            _ => (span, ITEM_REQUIRED, "Expected an argument name."),
+        };
+        self.error(span, None, summary, detail);
+        self.recover_after_item();
+    }
+
+    /// Requires a line break after the item that begins at `start`.
+    fn end_line(&mut self, start: Span, message: Message<'_>) {
+        if matches!(self.peek().kind, Kind::Newline | Kind::End) {
+            self.read();
+            return;
+        }
+        self.unexpected(Some(start), message);
+        self.recover_after_item();
+    }
+
+    /// Reads `= value`. Also returns whether an error caused the rest of the line to be skipped.
+    fn assignment(&mut self, name: Token) -> (Attribute, bool) {
+        let (equals, mark) = (self.read(), self.mark());
+        let attribute = Attribute {
+            name: self.ident(name),
+            equals: self.span(equals),
+            expr: self.expr(),
+            span: between(self.span(name), self.last_span()),
+        };
+        let skipped = self.failed_since(mark);
+        if skipped {
+            self.recover_after_item();
+        }
+        (attribute, skipped)
+    }
+
+    fn add_attribute(&mut self, name: Token, parent: &mut OpenBody) {
+        let (attribute, skipped) = self.assignment(name);
+        let (name, span) = (&attribute.name.name, attribute.name.span);
+        if !skipped {
+            let error = match self.peek().kind {
+                Kind::Comma => (
+                    "Unexpected comma after argument",
+                    "Remove the comma and put each argument on its own line.",
+                ),
+                _ => (
+                    "Missing newline after argument",
+                    "Expected a line break after the argument's value.",
+                ),
+            };
+            self.end_line(span, error);
+        }
+        if parent.names.insert(name.clone()) {
+            parent.body.attributes.push(attribute);
+        } else {
+            let detail = format!("The argument {name:?} is already set. Remove one of the definitions.");
+            self.error(span, None, "Attribute redefined", detail);
+        }
+    }
+
+    /// Reads the labels of a block. Its braces and body are placeholders until they are read.
+    fn header(&mut self, kind: Token) -> Block {
+        let span = self.span(kind);
+        Block {
+            kind: self.ident(kind),
+            labels: std::iter::from_fn(|| self.label()).collect(),
+            body: placeholder(span, span),
+            open: span,
+            close: span,
+            bracket: None,
+        }
+    }
+
+    fn label(&mut self) -> Option<Ident> {
+        if self.at(Kind::OpenQuote) {
+            let (name, span) = self.quoted_literal();
+            return Some(Ident {
+                name: self.name(&name),
+                span,
+            });
+        }
+        let token = self.at(Kind::Ident).then(|| self.read())?;
+        Some(self.ident(token))
+    }
+
+    /// Reads a block's opening brace and returns whether it was present.
+    fn open_brace(&mut self, block: &mut Block) -> bool {
+        let present = self.at(Kind::OpenBrace);
+        if present {
+            block.open = self.next_span();
+            self.read();
+        } else {
+            self.report_invalid_header(block.kind.span, self.peek());
+            self.recover_after_item();
+        }
+        present
+    }
+
+    fn end_block(&mut self, block: &mut Block) {
+        block.close = self.last_span();
+        let detail = "Expected a line break after the block's closing brace.";
+        self.end_line(
+            block.kind.span,
+            ("Missing newline after block definition", detail),
+        );
+    }
+
+    fn report_invalid_header(&mut self, kind: Span, token: Token) {
+        let detail = match token.kind {
+            Kind::Assign => {
+                "A block header cannot contain an equals sign. Remove it, or remove the labels to set an argument."
+            }
+            Kind::Newline => "The opening brace must be on the same line as the block type and labels.",
+            _ if self.recovering => return,
+            _ => "Expected a quoted label or an opening brace after the block type.",
+        };
+        let at = self.span(token);
+        self.error(at, Some(between(kind, at)), "Invalid block definition", detail);
+    }
+
+    /// Reads the rest of a single-line block, which contains exactly one argument.
+    fn inline_block(&mut self, block: &mut Block) {
+        let (first, mark) = (self.read(), self.mark());
+        match (first.kind, self.peek().kind) {
+            (Kind::Ident, Kind::Assign) => block.body.attributes.push(self.assignment(first).0),
+            _ => self.reject_item(first),
+        }
+        // Terraform lists errors about the braces before errors about the contents.
+        let content_errors = self.diags.split_off(mark);
+        self.close_inline_block(block.kind.span, block.open);
+        self.diags.extend(content_errors);
+        self.end_block(block);
+        let content = block.body.attributes.first().map(|attribute| attribute.span);
+        block.body.span = Some(content.unwrap_or(between(block.open, block.close)));
+        block.body.end = Some(content.map_or(block.close, |span| span.end_point()));
+    }
+
+    fn close_inline_block(&mut self, kind: Span, open: Span) {
+        let next = self.peek();
+        let at = self.span(next);
+        match next.kind {
+            Kind::CloseBrace => {
+                self.read();
+                return;
+            }
+            Kind::Comma => {
+                let detail =
+                    "To set several arguments, put each of them and the closing brace on a new line.";
+                self.error(at, None, INVALID_INLINE, detail);
+            }
+            Kind::Newline => {
+                let detail =
+                    "Close the block on this line, or move the argument to the line after the opening brace.";
+                self.error(at, None, INVALID_INLINE, detail);
+            }
+            _ if self.recovering => {}
+            Kind::End => self.report(open, Some(kind), UNCLOSED),
+            _ => {
+                let detail = "Expected a closing brace after the argument of a single-line block.";
+                self.error(at, None, INVALID_INLINE, detail);
+            }
+        }
+        self.recover(Kind::CloseBrace);
+    }
+}

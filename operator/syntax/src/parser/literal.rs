@@ -1,0 +1,212 @@
+//! Decodes string escapes and validates number literals. Strings are normalized to NFC once, after adjacent tokens are
+//! joined.
+
+use std::{borrow::Cow, sync::Arc};
+
+use unicode_normalization::{IsNormalized, UnicodeNormalization, is_nfc_quick};
+
+use super::Parser;
+use crate::{
+    Literal,
+    token::{Kind, Token},
+};
+
+/// Creates a string literal in NFC.
+pub(super) fn string(text: &str) -> Literal {
+    if text.is_ascii() || is_nfc_quick(text.chars()) == IsNormalized::Yes {
+        return Literal::String(text.into());
+    }
+    Literal::String(text.nfc().collect::<String>().into())
+}
+
+/// Decodes a [`Kind::QuotedText`] or [`Kind::PlainText`] token.
+pub(super) fn text<'t>(parser: &mut Parser<'t>, token: Token) -> Cow<'t, str> {
+    let raw = parser.token_text(token);
+    if token.kind != Kind::QuotedText {
+        return unescape_sequences(raw);
+    }
+    // In quoted text, `$${` and `%%{` are always separate tokens.
+    let doubled = raw.starts_with("$${") || raw.starts_with("%%{");
+    let mut rest = raw.get(usize::from(doubled)..).unwrap_or(raw);
+    if !rest.contains('\\') {
+        return Cow::Borrowed(rest);
+    }
+    let mut out = String::with_capacity(rest.len());
+    while let Some(offset) = rest.find('\\') {
+        let (before, escape) = rest.split_at(offset);
+        out.push_str(before);
+        let length = escape_length(escape);
+        let (escape, after) = escape.split_at(length.min(escape.len()));
+        let start = token.end as usize - after.len() - escape.len();
+        decode_escape(parser, escape, start, &mut out);
+        rest = after;
+    }
+    out.push_str(rest);
+    Cow::Owned(out)
+}
+
+/// Replaces `$${` and `%%{` in unquoted text with `${` and `%{`. Repeated signs are paired from the left.
+fn unescape_sequences(raw: &str) -> Cow<'_, str> {
+    if !raw.contains("$${") && !raw.contains("%%{") {
+        return Cow::Borrowed(raw);
+    }
+    let mut out = String::with_capacity(raw.len());
+    let mut rest = raw;
+    while let Some(offset) = rest.find(['$', '%']) {
+        let (before, from) = rest.split_at(offset);
+        out.push_str(before);
+        let mut chars = from.chars();
+        let (first, second, third) = (chars.next(), chars.next(), chars.next());
+        let length = if first == second { 2 } else { 1 };
+        let output_length = if length == 2 && third == Some('{') {
+            1
+        } else {
+            length
+        };
+        out.push_str(from.get(..output_length).unwrap_or(""));
+        rest = from.get(length..).unwrap_or("");
+    }
+    out.push_str(rest);
+    Cow::Owned(out)
+}
+
+/// The length of the possibly incomplete escape at the start of the text.
+fn escape_length(text: &str) -> usize {
+    let mut chars = text.chars().skip(1);
+    let max_digits = match chars.next() {
+        Some('u') => 4,
+        Some('U') => 8,
+        Some(other) => return 1 + other.len_utf8(),
+        None => return 1,
+    };
+    2 + chars.take(max_digits).take_while(char::is_ascii_hexdigit).count()
+}
+
+fn decode_escape(parser: &mut Parser<'_>, escape: &str, start: usize, out: &mut String) {
+    let selector = escape.get(1..).unwrap_or("");
+    match selector {
+        "n" => return out.push('\n'),
+        "r" => return out.push('\r'),
+        "t" => return out.push('\t'),
+        "\"" | "\\" => return out.push_str(selector),
+        _ => {}
+    }
+    let detail = match selector.as_bytes().first() {
+        Some(b'u') if selector.len() != 5 => "Write \\u with 4 hex digits, as in \\u20ac.".to_owned(),
+        Some(b'U') if selector.len() != 9 => "Write \\U with 8 hex digits, as in \\U0001f9f1.".to_owned(),
+        Some(b'u' | b'U') => {
+            let digits = selector.get(1..).unwrap_or("");
+            match u32::from_str_radix(digits, 16).ok().and_then(char::from_u32) {
+                Some(c) => return out.push(c),
+                None => format!("U+{digits} is not a valid Unicode character."),
+            }
+        }
+        _ => format!(
+            "Unknown escape character {selector:?}. Use \\n, \\r, \\t, \\\", \\u or \\U, or \\\\ for a \
+             literal backslash."
+        ),
+    };
+    let span = parser.range_span(start, start + escape.len());
+    parser.error(span, None, "Invalid escape sequence", detail);
+    out.push_str(if matches!(selector.as_bytes().first(), Some(b'u' | b'U')) {
+        escape
+    } else {
+        selector
+    });
+}
+
+/// Converts a [`Kind::Number`] token to a literal, or reports an error and returns `None`.
+pub(super) fn number(parser: &mut Parser<'_>, token: Token) -> Option<Literal> {
+    let text = parser.token_text(token);
+    if is_number(text) {
+        return Some(Literal::Number(Arc::from(text)));
+    }
+    let detail = "The number is malformed or out of range. Use a form such as 12, 0.5 or 1.5e3, or add \
+        quotes for a string.";
+    parser.error(parser.span(token), None, "Invalid number literal", detail);
+    None
+}
+
+/// Whether Go's `big.ParseFloat` accepts the token. It requires a binary exponent, which it derives from the mantissa
+/// and the decimal exponent, to fit in 32 bits.
+pub(crate) fn is_number(text: &str) -> bool {
+    let (mantissa, exponent) = text.split_once(['e', 'E']).unwrap_or((text, "0"));
+    let Ok(exponent) = exponent.parse::<i64>() else {
+        return false;
+    };
+    let (whole, fraction) = mantissa.split_once('.').unwrap_or((mantissa, ""));
+    if fraction.contains('.') {
+        return false;
+    }
+    let digits = || {
+        whole
+            .bytes()
+            .chain(fraction.bytes())
+            .skip_while(|digit| *digit == b'0')
+    };
+    let count = digits().count();
+    if count == 0 {
+        return true;
+    }
+    let leading = digits()
+        .take(17)
+        .fold(0f64, |sum, digit| sum * 10.0 + f64::from(digit - b'0'));
+    let extra_digits = i64::try_from(count.saturating_sub(17)).unwrap_or(i64::MAX);
+    #[expect(
+        clippy::cast_precision_loss,
+        clippy::cast_possible_truncation,
+        reason = "a digit count fits in both f64 and i64"
+    )]
+    let bits = (leading.log2() + extra_digits as f64 * 10f64.log2()).floor() as i64 + 1;
+    let point = i64::try_from(fraction.len()).unwrap_or(i64::MAX);
+    let binary = exponent.saturating_sub(point).saturating_add(bits);
+    i32::try_from(binary).is_ok()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn numbers_follow_big_parse_float() {
+        let good = [
+            "0",
+            "007",
+            "1.5",
+            "1.e3",
+            "1e400",
+            "1e-3",
+            "0e9223372036854775807",
+            "1e2147483646",
+        ];
+        let bad = [
+            "1.5.2",
+            "1e5e5",
+            "1..5",
+            "1e2147483647",
+            "1e9223372036854775808",
+            "1e-2147483650",
+        ];
+        assert!(good.iter().all(|text| is_number(text)));
+        for text in bad {
+            assert!(!is_number(text), "{text}");
+        }
+    }
+
+    #[test]
+    fn values_are_in_nfc() {
+        assert_eq!(string("e\u{301}"), Literal::String("é".into()));
+    }
+
+    #[test]
+    fn repeated_signs_are_paired_from_the_left() {
+        for (raw, expected) in [
+            ("a $${b} %%{c}", "a ${b} %{c}"),
+            ("$$${", "$$${"),
+            ("$$$${", "$$${"),
+            ("é$${", "é${"),
+        ] {
+            assert_eq!(unescape_sequences(raw), expected);
+        }
+    }
+}
