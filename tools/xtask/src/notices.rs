@@ -26,6 +26,10 @@ Ashlar is licensed under Apache-2.0. It includes the following work of others.
 
 - The Rust crates listed below. The source of each is at https://crates.io/crates/NAME/VERSION.
 - The Rust standard library (MIT OR Apache-2.0), copyright The Rust Project Developers.
+- Polynomial coefficients for log and pow from the public-domain release of SLEEF and from fdlibm:
+  Copyright (C) 1993 by Sun Microsystems, Inc. All rights reserved. Developed at SunPro, a Sun Microsystems, Inc.
+  business. Permission to use, copy, modify, and distribute this software is freely granted, provided that this
+  notice is preserved.
 - Names and field numbers from the definitions of the Terraform plugin protocol and of go-plugin
   (MPL-2.0, https://mozilla.org/MPL/2.0/). Ashlar's declarations are in the proto directory of its source.
 - In the CRDs and their reference pages, field descriptions from the Kubernetes API (Apache-2.0),

@@ -97,15 +97,15 @@ fn every_schema_has_a_chapter() {
 
 #[test]
 fn every_form_that_a_decoder_uses_is_listed() {
-    let forms = std::fs::read_to_string(crates().join("config/src/forms.rs")).unwrap();
+    let forms = std::fs::read_to_string(crates().join("config/src/blocks/catalog.rs")).unwrap();
     let mut found = 0;
-    for folder in ["config/src", "config/src/check", "eval/src"] {
+    for folder in ["config/src/blocks", "eval/src", "eval/src/variable"] {
         for entry in std::fs::read_dir(crates().join(folder)).unwrap() {
             let path = entry.unwrap().path();
             let Some(stem) = path.file_stem().filter(|_| path.is_file()) else {
                 continue;
             };
-            let stem = stem.to_string_lossy();
+            let stem = if stem == "mod" { "super".into() } else { stem.to_string_lossy() };
             let text = std::fs::read_to_string(&path).unwrap();
             for line in text.lines().filter(|line| line.contains(": Shape = Shape {")) {
                 let name = line.split(':').next().unwrap().split(' ').next_back().unwrap();
