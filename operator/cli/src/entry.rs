@@ -35,6 +35,11 @@ pub fn main(arguments: Vec<OsString>) -> ExitCode {
         Ok(cli) => cli,
         // Clap would exit with status 2, which means that a plan has changes.
         Err(error) => {
+            // Scripts look for Terraform's capitalized prefix.
+            if let Some(message) = error.to_string().strip_prefix("error: ") {
+                Printer::new(true).error(message.trim_end());
+                return ExitCode::FAILURE;
+            }
             let failed = error.use_stderr();
             return match error.print() {
                 Ok(()) if !failed => ExitCode::SUCCESS,

@@ -75,6 +75,14 @@ fn no_color_removes_the_frame_in_every_command() {
 }
 
 #[test]
+fn usage_errors_have_the_same_prefix_as_diagnostics() {
+    assert_unframed(
+        &run_err(project("").path(), &["plan", "-no-color", "-typo"]),
+        "Error: unexpected argument",
+    );
+}
+
+#[test]
 fn no_color_removes_the_frame_from_the_warnings_of_a_saved_plan() {
     let temp = project(
         "locals { ok = false }\ncheck \"c\" {\nassert {\ncondition = local.ok\nerror_message = \"No.\"\n}\n}",
