@@ -1,4 +1,4 @@
-//! Finds the drift that matters: changes made outside that a plan would revert or, if it only refreshes, record.
+//! Finds the drift that a plan would revert or, in refresh-only mode, record.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -10,7 +10,7 @@ use crate::{
     Action, Change, Mode, Plan, Schemas, model::schema_of, render::text::changed_attributes, unmarked,
 };
 
-/// A resource instance that changed outside.
+/// A resource instance that was changed outside Ashlar.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Drifted {
     /// The instance.
@@ -56,7 +56,7 @@ impl Plan {
         drifted.collect()
     }
 
-    /// Whether the plan only reverts this drift, and updates the values that are unknown until it has.
+    /// Whether the plan only reverts this drift and updates values that are unknown as a result.
     pub fn is_explained_by(&self, drift: &[Drifted], schemas: &Schemas) -> bool {
         let instances = BTreeMap::from_iter(
             drift
@@ -133,7 +133,7 @@ pub fn values_at(object: &Value, path: &str) -> Vec<(String, Value)> {
     found
 }
 
-/// Whether a dotted attribute path is `parent` or lies below it.
+/// Whether a dotted attribute path is `parent` or is nested in it.
 pub fn is_within(path: &str, parent: &str) -> bool {
     path.strip_prefix(parent)
         .is_some_and(|rest| rest.is_empty() || rest.starts_with('.'))

@@ -1,8 +1,7 @@
-//! Objects of the stored state that planning did not find.
+//! Finds stored objects that the refresh reported as missing.
 //!
-//! Whoever applies the plan drops them from the state. Terraform does so without a word where nothing else is to be done, for there a
-//! person asked for the run; where runs begin by themselves it has to pass the gate, because credentials for another account find
-//! nothing either. Changes nothing.
+//! Applying the plan drops them from the state. Terraform does so silently if there are no other changes. An unattended
+//! run needs approval, because credentials for the wrong account also make objects appear to be missing.
 
 use std::collections::HashMap;
 
@@ -12,8 +11,8 @@ use ashlar_state::State;
 use crate::model::Plan;
 
 impl Plan {
-    /// Managed objects that the stored state has and the one that the plan goes on from has not, in the order of addresses. In a plan
-    /// that destroys those that moved may be among them; without any that is gone there is none.
+    /// The managed objects that are in the stored state but not in the refreshed one, sorted by address. In a destroy
+    /// plan, a non-empty result may also include moved objects.
     pub fn vanished(&self) -> Vec<(ResourceInstance, Option<DeposedKey>)> {
         let imported = self
             .changes
@@ -35,7 +34,7 @@ impl Plan {
             .collect()
     }
 
-    /// Has somebody to be asked before it is applied by a program that begins runs by itself?
+    /// Whether an unattended run must pass the approval gate before it applies the plan.
     pub fn wants_approval(&self) -> bool {
         self.wants_apply() || !self.vanished().is_empty()
     }
@@ -106,7 +105,7 @@ mod tests {
                 Some(key) => format!("{address}/{key}"),
             });
         assert_eq!(told.collect::<Vec<_>>(), expected, "{before:?} {after:?}");
-        // An approval says which objects go.
+        // The digest covers the vanished objects.
         assert_eq!(digest(&plan, seed) != unchanged, !expected.is_empty());
         assert_eq!(plan.wants_approval(), !expected.is_empty() || !moved.is_empty());
     }

@@ -1,8 +1,4 @@
-//! Nodes of the plan's graph, and the passes that build it.
-//!
-//! Nodes are data; what happens at each is decided in `walk`. The passes are plain functions in one visible list. A node
-//! stands for something of the configuration in all instances of its module: which those are is known only during the walk.
-//! Source: Terraform `graph_builder_plan.go`, `transform_module_expansion.go`, `transform_reference.go`.
+//! The nodes of the graph, and the inputs that it is built from.
 
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -31,42 +27,41 @@ use crate::{
     },
 };
 
-/// One thing of the configuration or state that planning visits.
+/// An item of the configuration or the state that planning visits.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Node {
     /// A provider configuration.
     Provider(ProviderConfig),
-    /// A called module: which instances it has. All that is in it comes after.
+    /// The expansion of a module call. Every node in the module depends on it.
     Call(ModuleAddr),
     /// A variable of a called module, or one of the root module that has no value.
     Variable(ModuleAddr, Arc<str>),
-    /// Validations of a variable's value. What uses the variable comes after.
+    /// The validation rules of a variable. References to the variable depend on this node too.
     Validation(ModuleAddr, Arc<str>),
     /// A local value.
     Local(ModuleAddr, Arc<str>),
     /// A resource or data source in the configuration, with all its instances.
     Resource(ConfigResource),
-    /// A resource that only state knows, by its full address: the configuration may hold one of the same type and name in
-    /// another module.
+    /// A resource that is in the state but not in the configuration. Each module instance has its own node.
     Orphan(AbsResource),
     /// An output.
     Output(ModuleAddr, Arc<str>),
     /// A check.
     Check(ModuleAddr, Arc<str>),
-    /// A called module whose every part has been visited.
+    /// The completion of a child module. It depends on every node in the module.
     Close(ModuleAddr),
-    /// An action with all its instances: what they are configured with.
+    /// The configuration of all instances of an action.
     Action(ConfigAction),
-    /// An entry of a resource's `action_trigger` block, by the block and the entry.
+    /// An entry of an `action_trigger` block: the resource, the block index and the entry index.
     Trigger(ConfigResource, usize, usize),
-    /// An action that a person asked for.
+    /// An action that the user asked to invoke.
     Request(ActionInstance),
-    /// An ephemeral resource that nothing needs any more. It is closed also where what needs it has failed.
+    /// Closes an ephemeral resource after its dependents, even if they failed.
     Release(ConfigResource),
 }
 
 impl Node {
-    /// The module that it belongs to. What an orphan's module is does not matter.
+    /// The module that contains the node. Orphans and requests have none.
     pub fn module(&self) -> Option<&ModuleAddr> {
         match self {
             Node::Call(module)
@@ -80,7 +75,6 @@ impl Node {
             Node::Trigger(resource, ..) => Some(&resource.module),
             Node::Action(action) => Some(&action.module),
             Node::Provider(provider) => Some(&provider.module),
-            // Nothing waits for a request.
             Node::Orphan(_) | Node::Request(_) => None,
         }
     }
@@ -110,28 +104,28 @@ impl fmt::Display for Node {
     }
 }
 
-/// What the passes look at.
+/// The inputs that a graph is built from.
 pub struct Sight<'a> {
     /// The configuration.
     pub tree: &'a Tree,
     /// The prior state.
     pub state: &'a State,
-    /// Schemas: they tell which part of a block is an argument and which an iterator's name.
+    /// The provider schemas, which are needed to distinguish references from iterator names in a block.
     pub schemas: &'a Schemas,
-    /// The actions that a person asked for; then nothing is triggered.
+    /// The actions that the user asked to invoke. If there are any, action triggers are ignored.
     pub invoke: &'a [ActionInstance],
-    /// The root module's variables whose values do not fit.
+    /// The errors of root variables with invalid values.
     pub refused: &'a BTreeMap<Arc<str>, Diags>,
-    /// What the run is limited to.
+    /// The targeted or excluded addresses.
     pub selection: &'a Selection,
-    /// Is it for an apply? Imports are done by then, so what they refer to is no dependency of what is written.
+    /// Whether the graph is for an apply. Imports are complete by then, so their references add no edges.
     pub applying: bool,
 }
 
-/// One pass.
+/// One stage of building the graph.
 pub type Pass = fn(&mut Graph<Node>, &Sight<'_>);
 
-/// The passes in their order, by name.
+/// The passes with their names, in execution order.
 pub const PASSES: &[(&str, Pass)] = &[
     ("variables", add_variables),
     ("locals", add_locals),
@@ -148,10 +142,10 @@ pub const PASSES: &[(&str, Pass)] = &[
     ("releases", add_releases),
 ];
 
-/// The last pass that takes nothing away.
+/// The last pass before targeting removes nodes.
 const WHOLE: &str = "references";
 
-/// All that there is, whatever the run is limited to: for what is recorded of everything.
+/// Builds the graph without targeting, which must not affect the dependencies recorded in the state.
 pub fn build_whole(sight: &Sight<'_>) -> Graph<Node> {
     build(sight, Some(WHOLE))
 }
@@ -168,7 +162,7 @@ pub fn build(sight: &Sight<'_>, until: Option<&str>) -> Graph<Node> {
     graph
 }
 
-/// The fault of a graph whose nodes need each other in a circle.
+/// Reports each dependency cycle.
 pub fn cycle_faults(graph: &Graph<Node>) -> Diags {
     let fault = |group: Vec<Node>| {
         let names: Vec<String> = group.iter().map(Node::to_string).collect();
@@ -181,8 +175,7 @@ pub fn cycle_faults(graph: &Graph<Node>) -> Diags {
     }
 }
 
-/// The faults of objects whose resource is gone together with the provider configuration they were made with: nothing else
-/// may destroy them.
+/// Reports orphaned objects whose provider configuration was removed. No other configuration may destroy them.
 pub fn provider_faults(graph: &Graph<Node>, sight: &Sight<'_>) -> Diags {
     let mut faults = Diags::new();
     for node in graph.nodes() {
@@ -213,13 +206,12 @@ pub fn provider_faults(graph: &Graph<Node>, sight: &Sight<'_>) -> Diags {
     faults
 }
 
-/// Does the configuration hold this provider configuration? The default one of each provider is always there, empty if it has
-/// no block.
+/// Whether the provider configuration exists. A default configuration in the root module needs no block.
 fn is_present(tree: &Tree, provider: &ProviderConfig) -> bool {
     provider.module.is_root() && provider.alias.is_none() || tree.provider_block(provider).is_some()
 }
 
-/// Adds what each module declares, as `names` tells, in the order of modules.
+/// Adds a node for each name that `names` returns for each module.
 fn add<'a, N>(
     graph: &mut Graph<Node>,
     sight: &Sight<'a>,
@@ -235,7 +227,7 @@ fn add<'a, N>(
     }
 }
 
-/// The root module's variables have values already, but those whose values were refused.
+/// Root variables already have values, so they need a node only to report an invalid one.
 fn add_variables(graph: &mut Graph<Node>, sight: &Sight<'_>) {
     for (path, member) in &sight.tree.members {
         let variables = &member.module.variables;
@@ -295,7 +287,7 @@ fn add_actions(graph: &mut Graph<Node>, sight: &Sight<'_>) {
     }
 }
 
-/// What may trigger an action comes after the resource, one after the other: whether it does is known then.
+/// Adds the requested actions or, without any, chains each resource's trigger entries after the resource.
 fn add_triggers(graph: &mut Graph<Node>, sight: &Sight<'_>) {
     for action in sight.invoke {
         graph.depend(Node::Request(action.clone()), Node::Action(action.config()));
@@ -348,7 +340,7 @@ fn link_providers(graph: &mut Graph<Node>, sight: &Sight<'_>) {
     }
 }
 
-/// All that is in a called module comes after its expansion and before its end, the modules it calls included.
+/// Orders the contents of each child module, including nested calls, between its `Call` and `Close` nodes.
 fn link_modules(graph: &mut Graph<Node>, sight: &Sight<'_>) {
     let in_modules = graph
         .nodes()
@@ -397,5 +389,4 @@ fn add_releases(graph: &mut Graph<Node>, _: &Sight<'_>) {
     ephemeral::add_releases(graph, release, |node| matches!(node, Node::Close(_)));
 }
 
-/// Nodes without doubles.
 pub(crate) type Nodes = BTreeSet<Node>;

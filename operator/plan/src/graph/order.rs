@@ -1,4 +1,4 @@
-//! What follows from the graph for each resource: what it depends on, and whether its replacement must come first.
+//! Derives each resource's transitive dependencies and effective `create_before_destroy` from the graph.
 
 use std::{
     collections::{BTreeSet, HashMap},
@@ -14,7 +14,7 @@ use crate::graph::{
     references::NamedKeys,
 };
 
-/// Facts about resources that the whole graph decides.
+/// The transitive dependencies and the replacement order of each resource.
 pub struct Order {
     dependencies: Dependencies,
     created_first: HashMap<ConfigResource, Instances>,
@@ -23,16 +23,17 @@ pub struct Order {
 /// The transitive dependencies of each resource that has any.
 type Dependencies = HashMap<ConfigResource, Arc<[ConfigResource]>, RandomState>;
 
-/// Which instances of a resource something holds for.
+/// A subset of a resource's instances.
 enum Instances {
     All,
     These(BTreeSet<InstanceKey>),
 }
 
 impl Order {
-    /// Reads them off the graph of everything and, where a run is limited, the acyclic part of it that is walked: what is
-    /// recorded is the same whatever is left out, but what is left out forces no order. `visited` tells with which instances
-    /// something is done while applying, if only to decide their conditions.
+    /// Analyzes the acyclic graph `walked`. A targeted run also passes the `untargeted` graph: omitted resources are
+    /// still recorded as dependencies, but do not force `create_before_destroy`.
+    ///
+    /// `visited` returns whether an instance has an apply step, even one that only checks conditions.
     pub fn of(
         whole: Option<&Graph<Node>>,
         walked: &Graph<Node>,
@@ -45,20 +46,18 @@ impl Order {
         }
     }
 
-    /// All resources that this one depends on, transitively, sorted by their printed form: what state records.
+    /// The transitive dependencies of a resource, sorted by printed address as in the state.
     pub fn dependencies(&self, resource: &ConfigResource) -> Arc<[ConfigResource]> {
         self.dependencies.get(resource).cloned().unwrap_or_default()
     }
 
-    /// Does its replacement come before its destruction? Its own wish, or that of anything that depends on it: a resource
-    /// that waits for its dependents' old objects to go could otherwise never be destroyed in order (Terraform
-    /// `transform_destroy_cbd.go`).
+    /// Whether the resource or one of its dependents sets `create_before_destroy`. Without inheriting the flag, their
+    /// replacements would form a cycle. Behavior reference: Terraform `transform_destroy_cbd.go`.
     pub fn is_created_first(&self, resource: &ConfigResource) -> bool {
         self.created_first.contains_key(resource)
     }
 
-    /// As [`Self::is_created_first`], of one instance while it is made: only those count that are depended on, where
-    /// references name them by key.
+    /// Like [`Self::is_created_first`], for one instance. A reference with a key passes the flag only to that instance.
     pub fn is_instance_created_first(&self, resource: &ConfigResource, key: &InstanceKey) -> bool {
         match self.created_first.get(resource) {
             Some(Instances::All) => true,
@@ -68,7 +67,8 @@ impl Order {
     }
 }
 
-/// Sets of resources, each stored once. A resource is its rank among the printed addresses, so a set is in state order.
+/// Interned sets of resources. A resource is represented by its index in printed-address order, which the state uses
+/// too.
 struct Sets {
     /// The first set is empty.
     members: Vec<Vec<u32>>,
@@ -175,7 +175,7 @@ fn created_first(
         };
         let mut keys = BTreeSet::new();
         let repeats = config.count.is_some() || config.for_each.is_some();
-        // What names no key depends on all, and so does what names an instance with which nothing is done.
+        // A reference depends on all instances if it has no key, or if the instance that it names has no step.
         let whole = own
             || !repeats
             || by.any(|dependent| match named.of(dependent, resource) {

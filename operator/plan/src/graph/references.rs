@@ -1,6 +1,6 @@
-//! What each node's configuration refers to, as nodes: the edges of the graph that follow from references.
+//! Resolves the references in each node's configuration to the nodes that it depends on.
 //!
-//! Faulty references are left out: evaluation reports those.
+//! Invalid references are skipped here, because evaluation reports them.
 
 use std::{
     cell::OnceCell,
@@ -17,20 +17,20 @@ use ashlar_value::schema::Block;
 
 use crate::graph::node::{Node, Nodes, Sight};
 
-/// What a node refers to.
+/// The references of one node.
 #[derive(Default)]
 pub(crate) struct Needs {
     pub(crate) needed: Nodes,
-    /// The instances of resources that are named by key.
+    /// The instances that are referenced by key.
     keys: Vec<(ConfigResource, InstanceKey)>,
-    /// The resources that are named as a whole.
+    /// The resources that are referenced without a key.
     whole: Vec<ConfigResource>,
 }
 
-/// Instances by the resource they are of.
+/// Instance keys by resource.
 type Keys = BTreeMap<ConfigResource, BTreeSet<InstanceKey>>;
 
-/// Which instances the nodes of a graph name by key; looked for when it is first asked for, of all nodes at once.
+/// The instance keys in each node's references. They are computed for all nodes on first use.
 pub(crate) struct NamedKeys<'a> {
     sight: &'a Sight<'a>,
     graph: &'a Graph<Node>,
@@ -46,8 +46,8 @@ impl<'a> NamedKeys<'a> {
         }
     }
 
-    /// The keys by which a node names instances of a resource; nothing where it names the resource as a whole, or depends on
-    /// it in another way than by a reference.
+    /// The keys with which `node` refers to `resource`. Returns `None` if any reference lacks a key, or if there is
+    /// none.
     pub(crate) fn of(&self, node: &Node, resource: &ConfigResource) -> Option<&BTreeSet<InstanceKey>> {
         let found =
             (self.found).get_or_init(|| needs(self.sight, self.graph).map(Needs::into_keys).collect());
@@ -55,7 +55,7 @@ impl<'a> NamedKeys<'a> {
     }
 }
 
-/// What each node of a graph refers to, in the order of nodes.
+/// The references of every node, in node order.
 pub(crate) fn needs<'a>(sight: &'a Sight<'a>, graph: &'a Graph<Node>) -> impl Iterator<Item = Needs> + 'a {
     // The arguments of a call are looked up for each variable of the module.
     let mut arguments: BTreeMap<&ModuleAddr, BTreeMap<Arc<str>, &Expr>> = BTreeMap::new();
@@ -69,7 +69,7 @@ pub(crate) fn needs<'a>(sight: &'a Sight<'a>, graph: &'a Graph<Node>) -> impl It
     })
 }
 
-/// The nodes that a subject means in a module: with a variable its validations, with a whole module its end.
+/// The nodes that a reference to `subject` depends on.
 pub(crate) fn subject_nodes(module: &ModuleAddr, subject: &Subject) -> Vec<Node> {
     match subject {
         Subject::Var(name) => vec![
@@ -98,7 +98,7 @@ pub(crate) fn subject_nodes(module: &ModuleAddr, subject: &Subject) -> Vec<Node>
     }
 }
 
-/// The nodes that the condition of a trigger refers to.
+/// The nodes that a condition refers to.
 pub(crate) fn condition_nodes(module: &ModuleAddr, condition: &Expr) -> Nodes {
     let mut found = Needs::default();
     found.exprs(module, [condition]);
@@ -242,7 +242,7 @@ impl Needs {
         }
     }
 
-    /// What imports into the resource are made of; they stand in the root module.
+    /// Adds the references of the resource's `import` blocks, which are in the root module.
     fn imports(&mut self, sight: &Sight<'_>, resource: &ConfigResource) {
         let imports = sight.tree.root().imports.iter();
         let own =

@@ -1,4 +1,7 @@
-//! Targeting.
+//! Restricts the graph to a [`Selection`].
+//!
+//! Targeting a resource includes its dependencies, and excluding one omits its dependents. A root output remains if all
+//! its resources do. Individual instances are filtered later, when the walk expands a resource.
 
 use std::collections::HashSet;
 
@@ -10,13 +13,13 @@ use crate::{
     model::Selection,
 };
 
-/// The pass: takes out what is not selected.
+/// Removes the nodes that are not selected.
 pub(crate) fn select(graph: &mut Graph<Node>, sight: &Sight<'_>) {
     if sight.selection.is_whole() {
         return;
     }
     let mut kept = graph.needed_by(chosen(graph, sight));
-    // What a resource triggers comes with it, and may bring further resources.
+    // A resource includes its action triggers, which may depend on further resources.
     loop {
         let comes = |node: &&Node| match node {
             Node::Trigger(resource, ..) => {
@@ -43,12 +46,11 @@ pub(crate) fn select(graph: &mut Graph<Node>, sight: &Sight<'_>) {
     *graph = part;
 }
 
-/// Can a node be named?
 fn is_targetable(node: &Node) -> bool {
     matches!(node, Node::Resource(_) | Node::Orphan(_))
 }
 
-/// The nodes that stay by themselves.
+/// The selected resources, before their dependencies are added.
 fn chosen<'g>(graph: &'g Graph<Node>, sight: &Sight<'_>) -> Vec<&'g Node> {
     let Selection { targets, excludes } = sight.selection;
     let nodes = || graph.nodes().filter(|node| is_targetable(node));
@@ -89,13 +91,12 @@ fn chosen<'g>(graph: &'g Graph<Node>, sight: &Sight<'_>) -> Vec<&'g Node> {
     nodes().filter(|node| !excluded.contains(node)).collect()
 }
 
-/// Are some instances of a resource named, and all?
+/// Returns whether the targets match any instance of the resource, and whether they match all.
 fn of_resource(named: &[Target], resource: &ConfigResource) -> (bool, bool) {
     let some = named.iter().any(|target| target.concerns(resource));
     (some, named.iter().any(|target| target.contains_all(resource)))
 }
 
-/// The instances that state holds of a resource.
 fn stored<'s>(
     sight: &Sight<'s>,
     resource: &AbsResource,

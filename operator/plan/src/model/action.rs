@@ -1,30 +1,30 @@
-//! What happens to an object, and why.
+//! The action that is planned for an object, and the reason for it.
 
-/// What happens to one object.
+/// The action that is planned for one object.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Action {
-    /// Nothing.
+    /// Leaves the object unchanged.
     NoOp,
-    /// Made anew.
+    /// Creates an object.
     Create,
-    /// A data source read during apply.
+    /// Reads a data source during apply.
     Read,
-    /// Changed in place.
+    /// Updates the object in place.
     Update,
-    /// Destroyed, then made anew.
+    /// Destroys the object, then creates its replacement.
     DeleteThenCreate,
-    /// Made anew beside the old one, which is destroyed last.
+    /// Creates the replacement, then destroys the old object.
     CreateThenDelete,
-    /// Destroyed.
+    /// Destroys the object.
     Delete,
-    /// Left as it is, and no longer managed.
+    /// Removes the object from the state without destroying it.
     Forget,
-    /// Made anew; the old one is left as it is, and no longer managed. (OpenTofu)
+    /// Forgets the object and creates its replacement. OpenTofu only.
     ForgetThenCreate,
 }
 
 impl Action {
-    /// Is one object replaced by another?
+    /// Whether the action replaces the object.
     pub fn is_replace(self) -> bool {
         matches!(
             self,
@@ -32,7 +32,7 @@ impl Action {
         )
     }
 
-    /// Is an object destroyed?
+    /// Whether the action destroys the object.
     pub fn destroys(self) -> bool {
         matches!(
             self,
@@ -40,7 +40,7 @@ impl Action {
         )
     }
 
-    /// As in Terraform's JSON plans.
+    /// The `actions` list in a JSON plan.
     pub fn words(self) -> &'static [&'static str] {
         match self {
             Action::NoOp => &["no-op"],
@@ -56,22 +56,22 @@ impl Action {
     }
 }
 
-/// Why an action was chosen, where the values alone do not tell.
+/// The reason for an action that the values alone do not explain.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Reason {
-    /// Its creation did not complete.
+    /// The object is tainted, usually because its creation failed.
     ReplaceBecauseTainted,
     /// The provider cannot change these arguments in place.
     ReplaceBecauseCannotUpdate,
-    /// A person asked for it.
+    /// The user requested the replacement.
     ReplaceByRequest,
     /// An object named in `replace_triggered_by` changes.
     ReplaceByTriggers,
-    /// The resource block is gone.
+    /// The resource block was removed.
     DeleteBecauseNoResourceConfig,
-    /// The resource block is gone, also where it was said to have moved.
+    /// The object was moved to an address that has no resource block.
     DeleteBecauseNoMoveTarget,
-    /// It is switched off. (OpenTofu)
+    /// `enabled` is false. OpenTofu only.
     DeleteBecauseEnabledFalse,
     /// count or for_each was added or removed.
     DeleteBecauseWrongRepetition,
@@ -79,22 +79,22 @@ pub enum Reason {
     DeleteBecauseCountIndex,
     /// The key is no longer in for_each.
     DeleteBecauseEachKey,
-    /// Its module has no such instance any more.
+    /// The object's module instance no longer exists.
     DeleteBecauseNoModule,
     /// The configuration is not known before apply.
     ReadBecauseConfigUnknown,
-    /// Something it depends on changes.
+    /// A dependency has pending changes.
     ReadBecauseDependencyPending,
-    /// A check looks at it, after all else is done.
+    /// The data source is in a `check` block, so it is read again at the end of the apply.
     ReadBecauseCheckNested,
-    /// The configuration says that it is not destroyed. (OpenTofu)
+    /// The configuration sets `destroy = false`. OpenTofu only.
     ForgotBecauseLifecycleDestroyInConfig,
-    /// The configuration that it was made with said that it is not destroyed. (OpenTofu)
+    /// The state records `destroy = false` for the object. OpenTofu only.
     ForgotBecauseLifecycleDestroyInState,
 }
 
 impl Reason {
-    /// As in Terraform's JSON plans.
+    /// The `action_reason` in a JSON plan.
     pub fn as_str(self) -> &'static str {
         match self {
             Reason::ReplaceBecauseTainted => "replace_because_tainted",

@@ -1,4 +1,4 @@
-//! The changes that a plan holds: of objects, of outputs, and the actions that are to be invoked.
+//! Planned changes to objects and outputs, and planned action invocations.
 
 use std::sync::Arc;
 
@@ -9,17 +9,17 @@ use ashlar_value::{Path, Value};
 
 use super::action::{Action, Reason};
 
-/// Which object an instance takes in that was not managed before.
+/// Identifies the remote object to import.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Importing {
-    /// By its id, a string; marked where it is not to be shown.
+    /// The import ID: a string, which may be marked as sensitive.
     Id(Value),
-    /// By its identity.
+    /// The resource identity.
     Identity(Value),
 }
 
 impl Importing {
-    /// Is it known which object it is? Only an import that is deferred may not know.
+    /// Whether the ID or identity is known. It can be unknown only if the import is deferred.
     pub(crate) fn is_known(&self) -> bool {
         let (Self::Id(of) | Self::Identity(of)) = self;
         of.is_wholly_known()
@@ -31,40 +31,40 @@ impl Importing {
 pub struct Change {
     /// The instance.
     pub address: ResourceInstance,
-    /// The deposed object meant, if not the current one. For [`Action::CreateThenDelete`] `None`.
+    /// Set if the change applies to a deposed object. It is `None` for [`Action::CreateThenDelete`].
     pub deposed: Option<DeposedKey>,
-    /// Where it was before it moved.
+    /// The instance's address before a move.
     pub previous_address: Option<ResourceInstance>,
-    /// The object that was found for it and is managed from now on.
+    /// Set if the change imports the object.
     pub importing: Option<Importing>,
-    /// The provider configuration it is managed with.
+    /// The provider configuration that manages the object.
     pub provider: ProviderConfig,
-    /// What happens.
+    /// The planned action.
     pub action: Action,
-    /// Why.
+    /// The reason for the action.
     pub reason: Option<Reason>,
     /// The object before; null if there is none.
     pub before: Value,
-    /// The object after, as far as known; null if there is none.
+    /// The planned object, which may contain unknown values; null if there is none.
     pub after: Value,
     /// The arguments that force a replacement.
     pub replace_paths: Vec<Path>,
-    /// To be handed to the provider at apply.
+    /// Private data that is passed back to the provider during apply.
     pub private: Arc<[u8]>,
-    /// Identity before.
+    /// The resource identity before the change.
     pub before_identity: Option<Value>,
-    /// Identity after.
+    /// The planned resource identity.
     pub after_identity: Option<Value>,
-    /// The key under which the old object waits while its replacement is made ([`Action::CreateThenDelete`]).
+    /// The deposed key that [`Action::CreateThenDelete`] gives to the old object.
     pub depose_as: Option<DeposedKey>,
-    /// What it depends on, to be recorded in state; sorted.
+    /// The sorted dependencies to record in the state.
     pub dependencies: Arc<[ConfigResource]>,
-    /// To be recorded in state.
+    /// The `create_before_destroy` flag to record in the state.
     pub create_before_destroy: bool,
 }
 
 impl Change {
-    /// One of the current object, of which no more is told than this.
+    /// Creates a change to the current object, with all other fields empty.
     pub(crate) fn bare(
         address: ResourceInstance,
         provider: ProviderConfig,
@@ -92,7 +92,7 @@ impl Change {
         }
     }
 
-    /// Its object as people are told of it: the instance, with the deposed key if a deposed object is meant.
+    /// The address for messages, including any deposed key.
     pub fn subject(&self) -> String {
         match self.deposed {
             Some(key) => format!("{} (deposed {key})", self.address),
@@ -100,12 +100,14 @@ impl Change {
         }
     }
 
-    /// Does it change an object, or what is kept of one?
+    /// Whether the change acts on, moves or imports the object.
     pub fn is_effective(&self) -> bool {
         self.action != Action::NoOp || self.previous_address.is_some() || self.importing.is_some()
     }
 
-    /// Is anything made, changed, read or decided of its instance while applying? Source: Terraform `transform_diff.go`.
+    /// Whether apply creates, updates or reads the instance, or checks its conditions.
+    ///
+    /// Behavior reference: Terraform `transform_diff.go`.
     pub fn is_visited(&self, tree: &Tree) -> bool {
         match self.action {
             Action::Delete | Action::Forget => false,
@@ -118,21 +120,21 @@ impl Change {
     }
 }
 
-/// An action that is to be invoked.
+/// A planned invocation of an action.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Invocation {
     /// The action.
     pub action: ActionInstance,
-    /// What triggers it; `None` where a person asked for it.
+    /// The trigger, or `None` if the user requested the invocation.
     pub trigger: Option<Trigger>,
-    /// The provider configuration it is invoked with.
+    /// The provider configuration that runs the action.
     pub provider: ProviderConfig,
-    /// What its `config` block holds, as far as known, marked; null where there is none. What is ephemeral in it is null.
+    /// The marked value of the `config` block, or null without one. Ephemeral values are replaced with null.
     pub config: Value,
 }
 
 impl Invocation {
-    /// As those who watch are told of it.
+    /// Identifies the invocation in progress events.
     pub fn invoked(&self) -> Invoked {
         Invoked {
             action: self.action.clone(),
@@ -140,7 +142,7 @@ impl Invocation {
         }
     }
 
-    /// Does it come before the change that triggers it?
+    /// Whether the action runs before the change that triggers it.
     pub fn is_before(&self) -> bool {
         self.trigger
             .as_ref()
@@ -148,16 +150,16 @@ impl Invocation {
     }
 }
 
-/// Which entry of which `action_trigger` block triggers an action, and when.
+/// The `action_trigger` entry and the event that cause an invocation.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Trigger {
-    /// Whose change it is.
+    /// The instance whose change triggers the action.
     pub resource: ResourceInstance,
-    /// The block, counted from nought.
+    /// The zero-based index of the `action_trigger` block.
     pub block: usize,
-    /// The entry of its list of actions.
+    /// The zero-based index in the block's `actions` list.
     pub at: usize,
-    /// When.
+    /// The triggering event.
     pub event: TriggerEvent,
 }
 
@@ -166,15 +168,15 @@ pub struct Trigger {
 pub struct OutputChange {
     /// No-op, create, update or delete.
     pub action: Action,
-    /// Unmarked; null if it was not there.
+    /// The unmarked old value; null for a new output.
     pub before: Value,
-    /// Unmarked; null if it goes.
+    /// The unmarked new value; null for a removed output.
     pub after: Value,
-    /// Is either side sensitive?
+    /// Whether the output is sensitive before and after the change.
     pub sensitive: (bool, bool),
 }
 
-/// The value without what must not be kept: ephemeral marks are refused before, sensitive ones stay.
+/// Returns a copy of the value without sensitive or ephemeral marks at any depth.
 pub fn unmarked(value: &Value) -> Value {
     value.clone().unmark_deep().0
 }

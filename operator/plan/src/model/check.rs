@@ -14,7 +14,7 @@ pub enum CheckStatus {
 }
 
 impl CheckStatus {
-    /// The one that counts for both together.
+    /// Returns the more severe of two statuses.
     #[must_use]
     pub fn worse(self, other: CheckStatus) -> CheckStatus {
         let rank = |status| match status {
@@ -26,7 +26,7 @@ impl CheckStatus {
         if rank(other) > rank(self) { other } else { self }
     }
 
-    /// As in state files and JSON plans.
+    /// The status as written in state files and JSON plans.
     pub fn as_str(self) -> &'static str {
         match self {
             CheckStatus::Pass => "pass",
@@ -42,14 +42,14 @@ impl CheckStatus {
 pub struct Check {
     /// The worst of its conditions' results.
     pub status: CheckStatus,
-    /// What the conditions that did not hold say, in order.
+    /// The error messages of the failed conditions, in order.
     pub problems: Vec<String>,
-    /// Is this no object's, but a declaration's that has no objects?
+    /// Whether the result belongs to a declaration that has no checked instances.
     pub vacant: bool,
 }
 
 impl Check {
-    /// A result of an object, without problems.
+    /// Creates a result without error messages.
     pub fn of(status: CheckStatus) -> Self {
         Self {
             status,
@@ -59,8 +59,7 @@ impl Check {
     }
 }
 
-/// What is no resource, by its address: `[MODULE.]output.NAME`, `[MODULE.]check.NAME`, `[MODULE.]var.NAME` as the module, the
-/// word and the name.
+/// Splits a [`check_address`] into its module, keyword and name. Returns `None` for any other address.
 pub fn parse_check_address(text: &str) -> Option<(ashlar_addr::ModuleInstance, &str, &str)> {
     let (rest, name) = text.rsplit_once('.')?;
     let (module, word) = match rest.rsplit_once('.') {

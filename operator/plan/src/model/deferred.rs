@@ -1,4 +1,6 @@
-//! Changes that a plan leaves to a later one, and why. Source: Terraform `internal/providers/provider.go` (`DeferredReason`).
+//! Changes that are deferred to a later plan.
+//!
+//! Behavior reference: Terraform `internal/providers/provider.go`.
 
 use std::fmt;
 
@@ -6,16 +8,16 @@ use ashlar_port::Deferred;
 
 use super::{action::Action, change::Change};
 
-/// A change that is not made by this plan. It is a preview: the plan that makes it may find another.
+/// A preview of a change that this plan does not apply. A later plan may choose a different change.
 #[derive(Clone, Debug, PartialEq)]
 pub struct DeferredChange {
-    /// Why it has to wait.
+    /// The reason for the deferral.
     pub reason: DeferredReason,
-    /// What is known of it. Its address has wildcards where it is not known which instances there are.
+    /// The expected change. Its address has wildcards in place of unknown instance keys.
     pub change: Change,
 }
 
-/// One line without any value.
+/// Formats one line that contains no attribute values.
 impl fmt::Display for DeferredChange {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let what = if self.change.action == Action::Delete {
@@ -32,7 +34,7 @@ impl fmt::Display for DeferredChange {
     }
 }
 
-/// Why a change has to wait.
+/// The reason why a change is deferred.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[expect(missing_docs, reason = "`explanation` tells of each")]
 pub enum DeferredReason {
@@ -45,7 +47,7 @@ pub enum DeferredReason {
 }
 
 impl DeferredReason {
-    /// All of them, in the order by which stored plans number them.
+    /// All reasons. Stored plans encode a reason as its index, so the order must not change.
     pub(crate) const ALL: [Self; 6] = [
         Self::Unknown,
         Self::InstanceCountUnknown,
@@ -55,7 +57,7 @@ impl DeferredReason {
         Self::DeferredPrereq,
     ];
 
-    /// As Terraform's JSON plans have it.
+    /// The reason as written in a JSON plan.
     pub fn as_str(self) -> &'static str {
         match self {
             Self::Unknown => "unknown",
@@ -67,7 +69,6 @@ impl DeferredReason {
         }
     }
 
-    /// For people.
     fn explanation(self) -> &'static str {
         match self {
             Self::Unknown => "its provider requested deferral without a reason",

@@ -1,4 +1,4 @@
-//! The stored form of values, with their types and marks, and of paths into them.
+//! Serializes paths, and values with their types and marks. Stored plans and hashes depend on the exact encoding.
 
 use ashlar_diag::{Diag, Diags};
 use ashlar_value::{Marks, Path, PathStep, Value, json, msgpack};
@@ -88,7 +88,7 @@ pub(crate) fn path_in(wire: &PathWire) -> Result<Path, Diags> {
     wire.iter().map(step).collect()
 }
 
-/// The bytes that stand for a value in keyed hashes: type, content and marks.
+/// Encodes a value's type, content and marks for hashing.
 pub(crate) fn fingerprint_bytes(value: &Value) -> Vec<u8> {
     value_out(value)
         .ok()

@@ -1,6 +1,7 @@
 //! The results of provider and filesystem functions, so that a call has the same result throughout a plan and its apply.
 //!
-//! Results are kept as hashes, because they may be large or secret. Source: Terraform `lang/function_results.go`.
+//! Only hashes are stored, because results may be large or secret. Behavior reference: Terraform
+//! `lang/function_results.go`.
 
 use std::collections::BTreeMap;
 
@@ -14,7 +15,7 @@ const HASH: usize = 32;
 
 type Hash = [u8; HASH];
 
-/// Results by calls.
+/// Maps the hash of each call to the hash of its result.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct FunctionResults {
     hashes: BTreeMap<Hash, Hash>,
@@ -22,7 +23,7 @@ pub struct FunctionResults {
     pub local_files: Option<LocalFiles>,
 }
 
-/// What is needed to detect edits in the directory of a local plan.
+/// The information needed to detect edits in the directory of a local plan.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct LocalFiles {
     /// The end of planning, in nanoseconds since the Unix epoch.
@@ -43,8 +44,8 @@ pub struct CallSite {
 }
 
 impl FunctionResults {
-    /// Is the result the one that the same call gave before, if it was made before? One that is not known yet may become
-    /// anything, so it is not kept.
+    /// Records the result of a provider function. Returns `false` if the same call had a different result before.
+    /// Unknown results are not recorded.
     pub fn agrees(&mut self, provider: &Provider, name: &str, args: &[Value], result: &Value) -> bool {
         if !result.is_known() {
             return true;
@@ -87,13 +88,13 @@ impl FunctionResults {
             .any(|(call, result)| other.hashes.get(call).is_some_and(|theirs| theirs != result))
     }
 
-    /// The hashes as bytes, to be stored.
+    /// Serializes the hashes.
     pub fn to_bytes(&self) -> Vec<u8> {
         let pairs = self.hashes.iter().flat_map(|(call, result)| [*call, *result]);
         pairs.flatten().collect()
     }
 
-    /// From bytes; `None` if they are not whole.
+    /// The inverse of [`Self::to_bytes`]. Returns `None` if the length is invalid.
     pub fn from_bytes(bytes: &[u8]) -> Option<Self> {
         let (hashes, rest) = bytes.as_chunks::<HASH>();
         let (pairs, odd) = hashes.as_chunks::<2>();

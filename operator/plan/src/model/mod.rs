@@ -1,7 +1,4 @@
-//! The plan: what will be done, why, and everything needed to do it.
-//!
-//! A plan leaves no choices to apply. It is immutable once made and self-contained: the configuration's text, the
-//! variables, the refreshed prior state, the changes with their reasons, and the steps in their order.
+//! The types that make up a [`Plan`].
 
 mod action;
 mod change;
@@ -38,39 +35,39 @@ pub(crate) use self::{
     step::describe,
 };
 
-/// What a run is for.
+/// The planning mode.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Mode {
-    /// Make the objects be as configured.
+    /// Changes the infrastructure to match the configuration.
     #[default]
     Normal,
-    /// Remove all objects.
+    /// Destroys all objects.
     Destroy,
-    /// Take over what changed outside; change nothing.
+    /// Records drift in the state without changing the infrastructure.
     RefreshOnly,
 }
 
-/// Choices of the person who plans.
+/// The user's planning options.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Options {
-    /// What the run is for.
+    /// The planning mode.
     pub mode: Mode,
-    /// Read the objects before planning?
+    /// Whether to refresh objects before planning.
     pub refresh: bool,
-    /// Instances to replace even without need.
+    /// Instances whose replacement is forced.
     pub replace: Vec<ResourceInstance>,
-    /// Provider calls at once.
+    /// The maximum number of concurrent provider calls.
     pub parallelism: usize,
     /// The value of `terraform.workspace`.
     pub workspace: String,
-    /// Whose language the module is in.
+    /// Selects Terraform or OpenTofu behavior.
     pub dialect: Dialect,
-    /// The actions to invoke, and nothing else is done; one without a key stands for all its instances. Only with
+    /// Restricts the plan to invoking these actions. An address without a key selects all instances. Requires
     /// [`Mode::RefreshOnly`].
     pub invoke: Vec<ActionInstance>,
-    /// What the run is limited to.
+    /// The targeted or excluded addresses.
     pub selection: Selection,
-    /// May what cannot be planned yet be left to a later plan? Else it is an error.
+    /// Whether a change that cannot be planned yet is deferred instead of causing an error.
     pub allow_deferral: bool,
 }
 
@@ -90,10 +87,10 @@ impl Default for Options {
     }
 }
 
-/// A provider that the plan was made with.
+/// The exact provider build that a plan was created with.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct ProviderPin {
-    /// Which provider.
+    /// The provider's source address.
     pub provider: Provider,
     /// Its version.
     pub version: String,
@@ -101,71 +98,74 @@ pub struct ProviderPin {
     pub digest: String,
 }
 
-/// The package of a called module that was fetched.
+/// The exact contents of a downloaded module package.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct PackagePin {
-    /// Where it comes from, without what may be secret.
+    /// The source address, without credentials.
     pub source: String,
-    /// The version that was chosen, of a registry's module.
+    /// The selected version of a registry module.
     pub version: Option<String>,
-    /// What the place calls it, such as a commit.
+    /// The revision at the source, such as a commit.
     pub revision: String,
     /// Digest of all its files, `sha256:…`.
     pub digest: String,
 }
 
-/// A whole plan.
+/// A self-contained plan. It fixes every action and the order of the steps, so apply has no choices to make.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Plan {
-    /// The person's choices.
+    /// The options that the plan was created with.
     pub options: Options,
-    /// The configuration's files: name and text. Those of called modules have their module's folder in front.
+    /// The name and text of each configuration file. For a child module, the name includes its directory.
     pub config: Vec<(Arc<str>, Arc<str>)>,
-    /// The folder of each called module.
+    /// The directory of each child module.
     pub modules: BTreeMap<Module, Arc<str>>,
-    /// The packages of those that were fetched: all that functions and providers can read of them.
+    /// The packages of downloaded modules. Their digests cover every file that functions and providers can read there.
     pub packages: BTreeMap<Module, PackagePin>,
     /// The input variables, typed and marked, without those that are ephemeral.
     pub variables: BTreeMap<Arc<str>, Value>,
-    /// The ephemeral ones that were given values, which are not kept: they have to be given again to apply.
+    /// The ephemeral variables that were set. Their values are not stored and must be supplied again for apply.
     pub given_again: BTreeSet<Arc<str>>,
-    /// The values of variables as they were given, for whoever is shown them; `variables` are those that count.
+    /// The variable values as supplied, for display only. Evaluation uses `variables`.
     pub given: BTreeMap<Arc<str>, Value>,
     /// The state as read from storage.
     pub previous_state: State,
-    /// The state after refresh: what the changes start from.
+    /// The refreshed state, to which the changes apply.
     pub prior_state: State,
     /// One per object, no-ops included, sorted by address and deposed key.
     pub changes: Vec<Change>,
-    /// What is left to a later plan, sorted likewise. No step is about any of it.
+    /// The deferred changes, sorted like `changes`. They have no steps.
     pub deferred: Vec<DeferredChange>,
-    /// What changed outside since the last run.
+    /// The changes made outside Ashlar since the last run.
     pub drift: Vec<Change>,
     /// Root outputs.
     pub outputs: BTreeMap<Arc<str>, OutputChange>,
     /// Results of conditions by the object's address, or the declaration's where it has no objects.
     pub checks: BTreeMap<String, Check>,
-    /// What to do and in which order.
+    /// The steps that apply executes, in dependency order.
     pub steps: Vec<Step>,
-    /// The providers it was made with.
+    /// The providers that the plan was created with.
     pub providers: Vec<ProviderPin>,
     /// The results of provider and filesystem functions, which must be the same during apply.
     pub functions: FunctionResults,
-    /// When it was made: the value of `plantimestamp()`.
+    /// The creation time, which `plantimestamp()` returns.
     pub timestamp: String,
-    /// Did planning meet errors? Such a plan cannot be applied.
+    /// Whether planning failed. Such a plan cannot be applied.
     pub errored: bool,
-    /// The actions to invoke: those that a person asked for first, the others by what triggers them.
+    /// The actions to invoke: first those that the user requested, then the others sorted by trigger.
     pub invocations: Vec<Invocation>,
-    /// Blocks that were made up for imported objects. They stand in a file of `config`, too.
+    /// The resource blocks generated for imported objects. `config` also contains them as a file.
     pub generated: BTreeMap<ResourceInstance, Arc<str>>,
-    /// Outputs of called modules that have values. No state keeps those, so with Terraform they count as changed.
+    /// The non-null outputs of child modules. The state does not store these, so Terraform counts them as changed.
     pub module_outputs: BTreeMap<ModuleInstance, BTreeSet<Arc<str>>>,
 }
 
 impl Plan {
-    /// The state to be kept, with the next serial, where nothing is to be applied and the stored one does not say the same;
-    /// else `None`.
+    /// Returns the refreshed state with the next serial, if the plan needs no apply and that state differs from the
+    /// stored one.
+    ///
+    /// Later plans and the order of destruction rely on it. Terraform saves it by applying an empty plan without
+    /// confirmation. Behavior reference: Terraform `internal/backend/local/backend_apply.go`.
     pub fn found_out(&self) -> Option<State> {
         if self.errored || self.wants_apply() {
             return None;
@@ -182,7 +182,8 @@ impl Plan {
         (!same_content(&state, &self.previous_state)).then_some(state)
     }
 
-    /// Why it no longer stands on this state, if it does not. A state that was never written gets its lineage from the plan.
+    /// Returns an error unless `current` is the state that the plan was created from. A state that was never written
+    /// takes its lineage from the plan.
     pub fn base_fault(&self, now: &State) -> Option<Diag> {
         let then = &self.previous_state;
         let first = now.lineage.is_empty() && then.is_empty();
@@ -199,13 +200,13 @@ impl Plan {
         (then.serial != now.serial).then(|| Diag::error("Saved plan is stale", detail))
     }
 
-    /// Would applying it do anything?
+    /// Whether the plan can be applied and would have an effect.
     pub fn is_applyable(&self) -> bool {
         if self.errored {
             return false;
         }
         match self.options.mode {
-            // A move alone, or an output that nothing is known of, gives nothing to take over.
+            // A move or an unknown output alone leaves nothing to record.
             Mode::RefreshOnly => {
                 let known = |output: &&OutputChange| output.after.is_wholly_known();
                 self.drift.iter().any(|change| change.action != Action::NoOp)
@@ -219,8 +220,8 @@ impl Plan {
         }
     }
 
-    /// Has a deposed object changed, or gone, outside? Drift tells of current ones only. A deposed object keeps its key when
-    /// it moves.
+    /// Whether the refresh changed or dropped a deposed object, which `drift` does not cover. Objects are matched by
+    /// deposed key, because a move preserves it.
     fn deposed_have_changed(&self) -> bool {
         let deposed = |state: &State| {
             let objects = state.objects();
@@ -235,7 +236,7 @@ impl Plan {
         before.len() != after.len() || before.iter().any(|one| !after.contains(one))
     }
 
-    /// Does a data source say something else than before, or is one there that was not, or gone? Drift tells of none.
+    /// Whether a data source was added, removed or changed, which `drift` does not cover.
     fn data_have_changed(&self) -> bool {
         let read = |state: &State| {
             let objects = state.objects();
@@ -250,8 +251,7 @@ impl Plan {
         read(&self.previous_state) != read(&self.prior_state)
     }
 
-    /// Is something else noted of an object than before, beside its attributes: the order of its replacement, what the
-    /// provider keeps with it? What it depends on does not count.
+    /// Whether an object's `create_before_destroy` flag, private data or identity changed. Dependencies are ignored.
     fn notes_changed(&self) -> bool {
         let moved: BTreeMap<&ResourceInstance, &ResourceInstance> = self
             .drift
@@ -272,13 +272,13 @@ impl Plan {
         })
     }
 
-    /// Does it hold all that the configuration asks for?
+    /// Whether the plan contains every change that the configuration requires.
     pub fn is_complete(&self) -> bool {
         !self.errored && self.options.selection.is_whole() && self.deferred.is_empty()
     }
 
-    /// Is there anything to apply it for? As [`Plan::is_applyable`], but reading again what checks look at is nothing that
-    /// anybody should have to approve.
+    /// Like [`Plan::is_applyable`], but `false` if the plan only reads the data sources of `check` blocks again, which
+    /// should not need approval.
     pub fn wants_apply(&self) -> bool {
         let is_check = |change: &Change| change.reason == Some(Reason::ReadBecauseCheckNested);
         let acts = |change: &&Change| change.is_effective();
@@ -289,7 +289,7 @@ impl Plan {
         self.is_applyable() && !only_checks
     }
 
-    /// Does any object or output change?
+    /// Whether any object or output changes.
     pub fn has_changes(&self) -> bool {
         self.changes.iter().any(Change::is_effective) || self.changed_outputs().count() > 0
     }
@@ -300,7 +300,7 @@ impl Plan {
             .filter(|output| output.action != Action::NoOp)
     }
 
-    /// The counts people read first.
+    /// Counts the changes by kind.
     pub fn summary(&self) -> Summary {
         let mut summary = Summary {
             drift: self.drift.len(),
@@ -332,7 +332,7 @@ impl Plan {
     }
 }
 
-/// Counts of a plan. A replacement is counted as such alone.
+/// The number of changes of each kind. A replacement is not also counted as a creation and a deletion.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 #[expect(missing_docs, reason = "each is the count of what it names")]
 pub struct Summary {

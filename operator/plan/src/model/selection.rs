@@ -1,25 +1,21 @@
-//! What a run is limited to, and the pass that takes everything else out of the graph.
-//!
-//! A target keeps what it needs and nothing that needs it; what is excluded takes what needs it along. Of the rest, outputs of
-//! the root module stay whose every resource stays. A resource that is named is filtered by instance as it is expanded; one
-//! that is only needed stays whole.
+//! The addresses that a run targets or excludes.
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use ashlar_addr::{AbsResource, ConfigResource, ResourceInstance, Target};
 use ashlar_diag::{Diag, Diags, Span};
 
-/// What a run is limited to. Both lists empty: to nothing.
+/// The addresses that a run targets or excludes. If both lists are empty, everything is selected.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Selection {
-    /// Only these, and what they need.
+    /// Restricts the run to these addresses and their dependencies.
     pub targets: Vec<Target>,
-    /// Not these, and not what needs them. Only looked at where there are no targets.
+    /// Omits these addresses and their dependents. It is ignored if there are targets.
     pub excludes: Vec<Target>,
 }
 
 impl Selection {
-    /// Of a run without limits.
+    /// Selects everything.
     pub const fn whole() -> Self {
         Self {
             targets: Vec::new(),
@@ -27,12 +23,12 @@ impl Selection {
         }
     }
 
-    /// Does it take everything?
+    /// Whether everything is selected.
     pub fn is_whole(&self) -> bool {
         self.targets.is_empty() && self.excludes.is_empty()
     }
 
-    /// Is this instance of a resource in the graph taken? One that is only needed by something else is, whatever is named.
+    /// Whether to plan this instance of a resource in the targeted graph. All instances of a dependency are planned.
     pub(crate) fn takes(&self, instance: &ResourceInstance) -> bool {
         self.takes_alone(instance) || self.is_dependency(&instance.resource.config())
     }
@@ -42,7 +38,7 @@ impl Selection {
         !self.targets.is_empty() && !self.targets.iter().any(|target| target.concerns(resource))
     }
 
-    /// Is an object of this instance taken that nothing can refer to?
+    /// Whether the addresses themselves select this instance, without regard to dependencies.
     pub(crate) fn takes_alone(&self, instance: &ResourceInstance) -> bool {
         let contains = |target: &Target| target.contains(instance);
         if self.targets.is_empty() {
@@ -52,22 +48,22 @@ impl Selection {
         }
     }
 
-    /// What to remark on a plan that is limited.
+    /// The warning for creating a targeted plan.
     pub(crate) fn remark(&self) -> Option<Diag> {
         let detail = "This plan targets or excludes specific addresses, so it may omit changes that the \
             configuration requires. Create a full plan afterwards.";
         (!self.is_whole()).then(|| Diag::warning("Resource targeting is in effect", detail))
     }
 
-    /// What to remark when such a plan was applied.
+    /// The warning for applying a targeted plan.
     pub fn remark_applied(&self) -> Option<Diag> {
         let detail = "The plan targeted or excluded specific addresses, so changes may remain and outputs \
             may be out of date. Create a full plan to check.";
         (!self.is_whole()).then(|| Diag::warning("Applied changes may be incomplete", detail))
     }
 
-    /// The fault of moves that what is selected holds only one end of, or none: `moved` is each new address with the old.
-    /// `span_of` finds the block that moves a resource.
+    /// Reports moves whose source or destination is not selected. `moved` maps new addresses to old ones, and `span_of`
+    /// finds the block that moves a resource.
     pub(crate) fn move_faults(
         &self,
         moved: &BTreeMap<ResourceInstance, ResourceInstance>,

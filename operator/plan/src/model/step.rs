@@ -10,62 +10,61 @@ use super::{Action, Change, Invocation};
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct StepId(pub u32);
 
-/// One step.
+/// One unit of work during apply.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Step {
-    /// What to do.
+    /// The operation to execute.
     pub op: Op,
-    /// Which steps must have succeeded before.
+    /// The steps that must succeed first.
     pub after: Vec<StepId>,
 }
 
-/// The opcodes. A `usize` is an index into the plan's changes.
+/// The operation of a step. Except in `Invoke`, a `usize` is an index into the plan's changes.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Op {
-    /// Starts and configures a provider, as often as its configuration is repeated.
+    /// Starts and configures each instance of a provider configuration.
     Configure(ProviderConfig),
-    /// Finds out which instances a called module has.
+    /// Expands a module call into its instances.
     Call(Module),
     /// Evaluates a variable of a called module.
     Variable(Module, Arc<str>),
-    /// Decides the validations of a variable.
+    /// Checks the validation rules of a variable.
     Validate(Module, Arc<str>),
     /// Evaluates a local value.
     Local(Module, Arc<str>),
-    /// Creates or updates an object, or the creating half of a replacement (which deposes the old object first where the
-    /// new one comes before its destruction).
+    /// Creates or updates an object. With `create_before_destroy`, a replacement first deposes the old object.
     Write(usize),
     /// Reads a data source.
     Read(usize),
-    /// Destroys an object, or the destroying half of a replacement.
+    /// Destroys an object, possibly as part of a replacement.
     Delete(usize),
     /// Removes a data source from state.
     Drop(usize),
-    /// Removes an object from state that stays as it is.
+    /// Removes an object from the state without destroying it.
     Forget(usize),
-    /// Decides the conditions of an instance that does not change.
+    /// Checks the conditions of an unchanged instance.
     Assert(usize),
-    /// Makes up a resource's value from its instances.
+    /// Combines the values of a resource's instances into the value of the resource.
     Settle(ConfigResource),
-    /// Nothing: many steps wait for it, and it for many, which takes fewer edges than each waiting for each.
+    /// A barrier between two groups of steps, which avoids an edge for every pair.
     Join(u32),
-    /// Evaluates an output, that of the root module into state.
+    /// Evaluates an output. A root output is written to the state.
     Output(Module, Arc<str>),
-    /// Nothing: all of a called module is done.
+    /// A barrier that marks a child module as complete.
     Close(Module),
-    /// Decides what a check asserts.
+    /// Evaluates the assertions of a `check` block.
     Check(Module, Arc<str>),
-    /// Evaluates what an action is configured with.
+    /// Evaluates the configuration of an action.
     Action(ConfigAction),
     /// Invokes an action: an index into the plan's invocations.
     Invoke(usize),
     /// Opens an ephemeral resource.
     Open(ConfigResource),
-    /// Closes it again, whatever became of the steps that needed it.
+    /// Closes an ephemeral resource, even if the steps that used it failed.
     Release(ConfigResource),
 }
 
-/// Prints the step as tests and `ashlar graph` show it.
+/// Displays a step as one line. The text is part of the plan digest, so changing it invalidates existing approvals.
 pub struct StepLine<'a> {
     /// The step's index.
     pub id: StepId,
@@ -103,7 +102,7 @@ impl fmt::Display for StepLine<'_> {
     }
 }
 
-/// What a step does, as people read it.
+/// Describes an operation for [`StepLine`] and for cycle errors.
 pub(crate) fn describe(op: &Op, changes: &[Change], invocations: &[Invocation]) -> String {
     let object = |verb: &str, at: &usize| {
         let change = changes.get(*at);
@@ -150,7 +149,7 @@ pub(crate) fn describe(op: &Op, changes: &[Change], invocations: &[Invocation]) 
     }
 }
 
-/// What stands in front of names in a module.
+/// The prefix of the addresses in a module.
 fn prefix(module: &Module) -> String {
     if module.is_root() {
         String::new()

@@ -1,7 +1,7 @@
-//! Takes what is deferred out of what a walk has found. Pure.
+//! Separates the deferred changes from those that the plan applies.
 //!
-//! Beyond what Terraform does: an object is not destroyed while one that is deferred may still use it, and what moves in the
-//! state is told as a change, so that it passes the gate.
+//! Two rules go beyond Terraform: an object is not destroyed while a deferred object may still use it, and the move of
+//! a deferred object remains a change, so that it must pass the approval gate.
 
 use std::collections::{HashMap, HashSet};
 
@@ -58,11 +58,11 @@ pub(crate) fn set_apart(
     graph.part(|node| !found.deferrals.covers(node))
 }
 
-/// A refresh-only plan has no changes: what it defers is the reading of objects.
+/// A refresh-only plan has no changes, so it reports each object that it could not read as a deferred read.
 fn add_unread(found: &mut Found, schemas: &Schemas) {
     for (address, deposed, object) in found.refreshed.objects() {
         let resource = &address.resource.resource;
-        // A managed object is read whatever it depends on, as long as its provider can be asked.
+        // A managed object is refreshed despite deferred dependencies, unless its provider is deferred.
         let is_unread = |reason: &DeferredReason| {
             *reason != DeferredReason::DeferredPrereq
                 || resource.mode == ResourceMode::Data
@@ -84,7 +84,8 @@ fn add_unread(found: &mut Found, schemas: &Schemas) {
     }
 }
 
-/// Defers the destruction of what deferred objects may use. The old object of a replacement that creates first stays deposed.
+/// Defers the destruction of objects that deferred objects may use. With `create_before_destroy`, the old object stays
+/// deposed.
 fn hold_back_destruction(found: &mut Found, order: &Order) {
     let used = in_use(found, order);
     for change in std::mem::take(&mut found.changes) {
@@ -115,15 +116,15 @@ fn hold_back_destruction(found: &mut Found, order: &Order) {
     }
 }
 
-/// Does it destroy an object whose place nothing has to take?
+/// Whether the change destroys an object that does not have to make way for its replacement.
 fn may_wait(change: &Change) -> bool {
     matches!(change.action, Action::Delete | Action::CreateThenDelete)
 }
 
-/// The resources that deferred objects depend on, and those that the objects depend on which stay for them.
+/// The dependencies of deferred objects, and transitively those of the objects that are retained for them.
 ///
-/// Not those that a data source waits for: it would be unknown in each round, so that what is deferred for it would wait for ever,
-/// and what is made from it be replaced again and again.
+/// Resources that a data source waits for are excluded. Otherwise the data source would be unknown in every plan, and
+/// its dependents would be deferred or replaced forever.
 fn in_use(found: &Found, order: &Order) -> HashSet<ConfigResource> {
     let mut leads_to: HashMap<ConfigResource, HashSet<ConfigResource>> = HashMap::new();
     for change in found.changes.iter().filter(|change| may_wait(change)) {
@@ -136,7 +137,7 @@ fn in_use(found: &Found, order: &Order) -> HashSet<ConfigResource> {
             .or_default()
             .extend(recorded);
     }
-    // Dependencies are recorded by the addresses of their time.
+    // Recorded dependencies use the addresses from before a move.
     for (to, from) in &found.moved {
         leads_to
             .entry(from.resource.config())
@@ -159,7 +160,7 @@ fn in_use(found: &Found, order: &Order) -> HashSet<ConfigResource> {
     used
 }
 
-/// An object moves in the state although all else about it waits.
+/// Adds a change for each deferred object that moves, because the move itself is not deferred.
 fn add_moves(found: &mut Found) {
     let current = found.changes.iter().filter(|change| change.deposed.is_none());
     let told: HashSet<&ResourceInstance> = current.map(|change| &change.address).collect();

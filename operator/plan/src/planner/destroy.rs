@@ -1,6 +1,6 @@
-//! A destroy run: after an ordinary plan has refreshed the state, everything left in it is to be removed.
+//! Plans the removal of the selected objects in destroy mode, after a walk has refreshed the state.
 //!
-//! Source: Terraform `internal/terraform/context_plan.go` (`destroyPlan`).
+//! Behavior reference: Terraform `internal/terraform/context_plan.go`.
 
 use std::{
     collections::{BTreeMap, BTreeSet, HashSet},
@@ -35,9 +35,7 @@ use crate::{
     },
 };
 
-/// The providers that objects in state are managed with, and what their configuration needs, and what tells whether an object
-/// may go. What a resource refers to does
-/// not matter, unless it is ephemeral: its value is what state holds.
+/// The nodes needed to configure the providers of the removed resources and to evaluate their `prevent_destroy`.
 pub(crate) fn needs_of_providers(
     graph: &Graph<Node>,
     tree: &Tree,
@@ -53,7 +51,6 @@ pub(crate) fn needs_of_providers(
         let config = tree.resource(&resource.config());
         let provider = config.map(|config| &config.provider_config);
         needed.push(Node::Provider(provider.unwrap_or(&stored.provider).clone()));
-        // Whether it may go at all.
         if let Some(expr) = config.and_then(|config| config.lifecycle.prevent_destroy_when.as_ref()) {
             let module = resource.module.config();
             let read = condition_nodes(&module, expr)
@@ -65,8 +62,8 @@ pub(crate) fn needs_of_providers(
     needs_of_values(graph, needed)
 }
 
-/// What some nodes need where the values of resources are what state holds: of a resource, only which instances its module
-/// has. Of ephemeral ones nothing is stored.
+/// The given nodes and their dependencies, when resources take their values from the state. Such a resource depends
+/// only on its module's expansion. Ephemeral resources are not stored, so they keep all dependencies.
 pub(crate) fn needs_of_values(graph: &Graph<Node>, mut open: Vec<Node>) -> Graph<Node> {
     let mut needed = Graph::new();
     let mut seen = BTreeSet::new();
@@ -87,11 +84,11 @@ pub(crate) fn needs_of_values(graph: &Graph<Node>, mut open: Vec<Node>) -> Graph
     needed
 }
 
-/// One object of the state.
+/// Identifies a current or deposed object.
 pub(crate) type Which = (ResourceInstance, Option<DeposedKey>);
 
-/// The objects that are removed: those that are selected, with all that depends on them. What is excluded keeps all that it
-/// depends on. `more` tells of what objects depend on beside what state says.
+/// The objects to destroy. A target includes its dependents, and an exclusion protects its dependencies.
+/// `extra_dependencies` supplements the dependencies in the state.
 pub(crate) fn selected(
     state: &State,
     selection: &Selection,
@@ -121,7 +118,7 @@ pub(crate) fn selected(
         .collect()
 }
 
-/// What goes before what: an object after those that depend on it.
+/// A node of the destruction order, in which an object follows its dependents.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash)]
 enum Going {
     Object(Box<Which>),
@@ -129,7 +126,7 @@ enum Going {
     Users(ConfigResource, Option<ModuleInstance>),
 }
 
-/// The order in which objects go, by what is recorded with the current ones; `more` tells of what they depend on beside that.
+/// Orders objects by `extra_dependencies` and by the dependencies recorded for each instance's current object.
 fn goings(
     state: &State,
     whiches: impl Iterator<Item = Which>,
@@ -197,7 +194,7 @@ async fn plan_all(
         removed.into_iter().partition(|(_, deposed)| deposed.is_some());
     let mut order = goings(state, current.iter().cloned(), |_| Arc::default());
     if order.sorted_indexes().is_none() {
-        // What is recorded goes in a circle, which is told where the steps are made. Here all are looked at.
+        // Building the steps reports the cycle. Until then, plan all objects in any order.
         order = Graph::new();
     }
     for which in deposed.into_iter().chain(current) {
@@ -236,10 +233,9 @@ async fn plan_all(
     upgrades
 }
 
-/// What is planned for one object.
 struct Planned {
     change: Change,
-    /// The object by the present schema, where no refresh has brought it there.
+    /// The upgraded object, if it was stored with an older schema version.
     upgraded: Option<Arc<Object>>,
 }
 
@@ -264,7 +260,7 @@ async fn plan_which(
     Ok((Some(planned), diags))
 }
 
-/// Conditions are not evaluated, and nothing is counted that they are for, but outputs of the root module that go.
+/// A destroy evaluates no conditions, so all results are unknown. Only removed root outputs are listed as instances.
 fn unknown_checks(tree: &Tree, selection: &Selection) -> BTreeMap<String, Check> {
     let outputs = tree.root().outputs.iter();
     let checked = outputs.filter(|(_, output)| selection.is_whole() && !output.preconditions.is_empty());
@@ -287,7 +283,7 @@ async fn plan_one(
     let whole = config.map_or(&stored, |config| &config.provider_config);
     let schema = engine.resource_schema(&whole.provider, &address.resource.resource);
     if address.resource.resource.mode == ResourceMode::Data {
-        // The provider may have no such data source any more, or of another form.
+        // The provider may have removed the data source or changed its schema.
         let before = schema.and_then(|schema| ashlar_state::decode_object(object, schema));
         let before = before.unwrap_or_else(|_| Value::null(Type::Dynamic));
         let change = forget_data(address, whole.clone(), before);
@@ -296,7 +292,7 @@ async fn plan_one(
     }
     let schema = schema?;
     let provider_config = engine.provider_by_state(config, &address, deposed, &stored)?;
-    // The change is planned and shown all the same.
+    // A change that violates `prevent_destroy` is still planned, so that it can be displayed.
     let current = config.filter(|_| deposed.is_none());
     let kept = kept(engine, config, object);
     let fate = if kept.is_some() {
@@ -328,7 +324,7 @@ async fn plan_one(
     Ok((Planned { change, upgraded }, diags))
 }
 
-/// A data source only leaves the state.
+/// Removing a data source only changes the state.
 fn forget_data(address: ResourceInstance, provider: ProviderConfig, before: Value) -> Change {
     let after = Value::null(before.ty());
     Change::bare(address, provider, Action::Delete, before, after)

@@ -1,6 +1,6 @@
-//! The values of a configuration over a state in which nothing is planned, read or changed: what a console looks at.
+//! Evaluates a configuration against the stored state for the console, without refreshing or planning.
 //!
-//! Source: Terraform `internal/terraform/context_eval.go`, whose walk starts providers for their schemas alone.
+//! Behavior reference: Terraform `internal/terraform/context_eval.go`.
 
 use std::{collections::BTreeMap, sync::Arc};
 
@@ -22,8 +22,7 @@ use crate::{
     },
 };
 
-/// Fills in all locals, resources and what called modules put out; what has a fault has a value of which nothing is known,
-/// and is told.
+/// Evaluates all local values, resources and child module outputs. One that fails is reported and becomes unknown.
 pub fn look<'a>(
     tree: &'a Tree,
     variables: &BTreeMap<Arc<str>, Value>,
@@ -91,7 +90,7 @@ fn visit(
             instance.set_output(name, seen_outside(output, value));
             told
         }),
-        // None is ever open here, and nothing is kept of any.
+        // Ephemeral resources are not stored, and are not opened here.
         Node::Resource(resource) if is_ephemeral(resource) => {
             for (module, address) in values.places(resource) {
                 let value = Value::dynamic().with_marks(Marks::EPHEMERAL);

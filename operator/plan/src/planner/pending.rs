@@ -1,10 +1,10 @@
-//! What keeps a data source from being read while planning: pending changes of the managed resources it watches.
+//! Finds the managed resources whose pending changes postpone the read of a data source until apply.
 //!
-//! It watches the resources that it names itself, in an expression or in `depends_on`. What those depend on does not count,
-//! nor what is only seen through locals; but a local in `depends_on` stands for all resources behind it. With conditions
-//! everything upstream counts, since any change there may be what makes a condition hold.
-//! Source: Terraform `dependsOn` and `dataDependsOn` in `internal/terraform/transform_reference.go`,
-//! `dependenciesHavePendingChanges` in `node_resource_abstract_instance.go`.
+//! These are the resources that it names directly, in an expression or in `depends_on`. Any other entry of
+//! `depends_on`, such as a local value, includes all its dependencies. If the data source has conditions, all
+//! transitive dependencies count, because any change could affect the result.
+//!
+//! Behavior reference: Terraform `internal/terraform/transform_reference.go`, `node_resource_abstract_instance.go`.
 
 use std::collections::BTreeSet;
 

@@ -1,4 +1,4 @@
-//! The whole way from inputs to a plan.
+//! The stages from the inputs to a finished plan.
 
 use std::{
     borrow::Cow,
@@ -43,62 +43,62 @@ use crate::{
     },
 };
 
-/// All that a plan is made from.
+/// The inputs of a plan.
 pub struct Inputs<'a> {
-    /// The configuration, without what [`ashlar_config::limits`] tells of.
+    /// The configuration, for which [`ashlar_config::limits`] must report nothing.
     pub tree: &'a Tree,
-    /// Its files, name and text, as they were loaded.
+    /// The name and text of each configuration file.
     pub files: Vec<(Arc<str>, Arc<str>)>,
-    /// The packages of its modules that were fetched.
+    /// The packages of downloaded modules.
     pub packages: BTreeMap<Module, PackagePin>,
     /// The input variables, typed and marked.
     pub variables: BTreeMap<Arc<str>, Value>,
-    /// Where those of them stand that files give.
+    /// The source ranges of the variable values that come from files.
     pub places: BTreeMap<Arc<str>, Span>,
-    /// What is wrong with values that do not fit their variables: what needs those is not planned.
+    /// The errors of variables with invalid values. Their dependents are not planned.
     pub refused: BTreeMap<Arc<str>, Diags>,
-    /// Which ephemeral ones of them have to be given again to apply.
+    /// The ephemeral variables that must be supplied again for apply.
     pub given_again: BTreeSet<Arc<str>>,
-    /// The state as read.
+    /// The stored state.
     pub state: State,
-    /// The person's choices.
+    /// The user's options.
     pub options: Options,
     /// The schemas of all its providers, from [`fetch_schemas`].
     pub schemas: &'a Schemas,
-    /// Where providers come from.
+    /// Starts providers.
     pub providers: &'a dyn Providers,
     /// Versions and digests of the providers in use.
     pub pins: Vec<ProviderPin>,
     /// Files, time and randomness for functions.
     pub caps: &'a dyn Caps,
-    /// Clock and chance.
+    /// The clock and the source of randomness.
     pub outside: &'a dyn Outside,
-    /// Who watches.
+    /// Receives progress events.
     pub progress: &'a dyn Progress,
-    /// When the plan is made: the value of `plantimestamp()`, RFC 3339.
+    /// The value of `plantimestamp()`, in RFC 3339 format.
     pub timestamp: String,
-    /// The file for what is made up of imported objects that nothing declares, if that is wanted.
+    /// Enables configuration generation for imports, and names the generated file.
     pub generate: Option<Arc<str>>,
-    /// What the check of the configuration told, its providers asked.
+    /// The diagnostics from validating the configuration with its providers.
     pub checked: Diags,
-    /// Is only to be listed what the configuration's query files ask for? Then there is no plan.
+    /// Whether to run only the `list` blocks of the query files. A query produces no plan.
     pub query: bool,
 }
 
-/// A plan and what was remarked on the way. With errors the plan is marked as errored, and may be missing.
+/// The result of planning.
 #[derive(Default)]
 pub struct Planned {
-    /// The plan, as far as it came.
+    /// The plan. After an error, it is either missing, or partial and marked as errored.
     pub plan: Option<Plan>,
-    /// Errors and warnings, in the order of source.
+    /// Errors and warnings, in source order.
     pub diags: Diags,
-    /// What was listed, if it is a query.
+    /// The results of a query.
     pub listings: Vec<Listing>,
 }
 
-/// The schemas of all providers that configuration and state name.
+/// Fetches the schemas of all providers in the configuration and the state.
 pub async fn fetch_schemas(tree: &Tree, state: &State, providers: &dyn Providers) -> Result<Schemas, Diags> {
-    // Functions of any of them may be called.
+    // A provider without resources may still supply functions.
     let mut needed: BTreeSet<ProviderAddr> = tree.requirements().into_keys().collect();
     needed.extend(
         state
@@ -109,7 +109,7 @@ pub async fn fetch_schemas(tree: &Tree, state: &State, providers: &dyn Providers
     fetch_schemas_of(needed, providers).await
 }
 
-/// The schemas of these providers.
+/// Fetches the schemas of the given providers concurrently.
 pub async fn fetch_schemas_of(
     needed: BTreeSet<ProviderAddr>,
     providers: &dyn Providers,
@@ -128,7 +128,7 @@ pub async fn fetch_schemas_of(
     }
 }
 
-/// Makes a plan.
+/// Creates a plan.
 pub async fn plan(inputs: Inputs<'_>) -> Planned {
     plan_with_hooks(inputs, &NoHooks).await
 }
@@ -386,7 +386,7 @@ fn finish(inputs: Inputs<'_>, found: Found, steps: Vec<Step>) -> Planned {
         module_outputs: found.module_outputs,
     };
     if let (Some(name), Some(text)) = (inputs.generate, generated_file(&plan)) {
-        // Where it stands once it is among the module's files, so that the plan that is made then is the same.
+        // Insert the file in sorted position, so that the plan equals one created after the file is written.
         let before = |(file, _): &&(Arc<str>, Arc<str>)| !file.contains('/') && *file < name;
         let at = plan.config.iter().take_while(before).count();
         diags = locate::in_file(diags, &plan.generated, &text);
@@ -400,7 +400,7 @@ fn finish(inputs: Inputs<'_>, found: Found, steps: Vec<Step>) -> Planned {
     }
 }
 
-/// A warning about objects that stay and are no longer managed.
+/// The warning about objects that are removed from the state without being destroyed.
 fn forgotten(changes: &[Change]) -> Option<Diag> {
     let lines: Vec<String> = changes
         .iter()
@@ -417,7 +417,8 @@ fn forgotten(changes: &[Change]) -> Option<Diag> {
     })
 }
 
-/// Two changes of one object would be carried out one after the other in any order. Only a fault here can plan them.
+/// Guards against a planner bug: two changes to one object would be applied in an undefined order. `changes` must be
+/// sorted.
 fn duplicate_faults(changes: &[Change]) -> Diags {
     let pairs = changes.windows(2).filter_map(|pair| match pair {
         [one, other] if (&one.address, one.deposed) == (&other.address, other.deposed) => Some(one),
@@ -433,8 +434,8 @@ fn duplicate_faults(changes: &[Change]) -> Diags {
     pairs.map(fault).collect()
 }
 
-/// The dependencies recorded with the object that a change starts from, or for a new one those it will have. For a data
-/// source none are recorded, so those of its configuration count.
+/// The dependencies that order a change: those in the state for an existing managed object, and otherwise those in the
+/// configuration.
 fn stored_dependencies(change: &Change, state: &State, order: &Order) -> Arc<[ConfigResource]> {
     if change.action == Action::Read {
         return order.dependencies(&change.address.resource.config());
@@ -450,8 +451,8 @@ fn stored_dependencies(change: &Change, state: &State, order: &Order) -> Arc<[Co
     }
 }
 
-/// What may be told several times at one place: Terraform notes beside these what they come from (which check, which
-/// function, which value), and does not look whether that is the same.
+/// The summaries that are never deduplicated. Terraform attaches extra data to these diagnostics, such as the check or
+/// the function, and treats each as distinct.
 const TOLD_EACH: [&str; 16] = [
     "Call to unknown function",
     "Check block assertion failed",
@@ -471,9 +472,10 @@ const TOLD_EACH: [&str; 16] = [
     "Unknown provider function",
 ];
 
-/// In the order of source, and what several instances have in common once; what was checked before is told of each call of
-/// its module. Source: Terraform `internal/backend/local/backend_plan.go`, `backend_local.go`, `internal/tfdiags`
-/// (`AppendWithoutDuplicates`).
+/// Sorts diagnostics and removes the duplicates that multiple instances produce. Those from `validation` are retained
+/// once for each call of their module.
+///
+/// Behavior reference: Terraform `internal/backend/local/backend_plan.go`, `backend_local.go`, `internal/tfdiags`.
 fn told_once(diags: Diags, checked: &Diags) -> Diags {
     let key = |diag: &Diag| {
         let words = (diag.summary.clone(), diag.detail.clone());
@@ -498,7 +500,7 @@ fn told_once(diags: Diags, checked: &Diags) -> Diags {
         .collect()
 }
 
-/// Visits end in any order; people read from top to bottom.
+/// Sorts diagnostics by severity and source position, because concurrent visits finish in any order.
 pub fn in_source_order(diags: Diags) -> Diags {
     let mut diags: Vec<_> = diags.into_iter().collect();
     diags.sort_by(|a, b| {

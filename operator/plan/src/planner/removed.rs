@@ -1,6 +1,6 @@
-//! What `removed` blocks say: which objects are not destroyed when their resource goes, only forgotten.
+//! `removed` blocks, which determine whether orphaned objects are destroyed or forgotten.
 //!
-//! Source: Terraform `internal/refactoring/remove_statement.go`.
+//! Behavior reference: Terraform `internal/refactoring/remove_statement.go`.
 
 use std::collections::BTreeMap;
 
@@ -8,7 +8,7 @@ use ashlar_addr::{AbsResource, ConfigResource, Module as ModuleAddr};
 use ashlar_config::Tree;
 use ashlar_diag::{Diag, Diags};
 
-/// Everything that a `removed` block is about, and whether it is destroyed. What a calling module says comes first.
+/// The `destroy` setting for each address in a `removed` block.
 #[derive(Debug, Default)]
 pub(crate) struct Removed {
     resources: BTreeMap<ConfigResource, bool>,
@@ -18,7 +18,7 @@ pub(crate) struct Removed {
 impl Removed {
     pub(crate) fn of(tree: &Tree) -> Self {
         let mut found = Self::default();
-        // Callers stand before what they call.
+        // Parent modules come first, so their blocks take precedence.
         for (path, member) in &tree.members {
             for removed in &member.module.removed {
                 let module = ModuleAddr(path.0.iter().chain(&*removed.module.0).cloned().collect());
@@ -36,7 +36,7 @@ impl Removed {
         found
     }
 
-    /// What is said to be removed and is still there.
+    /// Reports removed resources and modules that are still declared.
     pub(crate) fn faults(&self, tree: &Tree) -> Diags {
         let resources = self.resources.keys().filter_map(|resource| {
             let config = tree.resource(resource)?;
@@ -57,7 +57,7 @@ impl Removed {
         resources.chain(modules).collect()
     }
 
-    /// Are the objects of a resource that is not wanted any more destroyed? `None` if nothing is said of them.
+    /// Whether to destroy the objects of an orphaned resource, or `None` if no block applies to it.
     pub(crate) fn destroys(&self, resource: &AbsResource) -> Option<bool> {
         let config = resource.config();
         let around = self

@@ -1,4 +1,4 @@
-//! `replace_triggered_by`: does a change elsewhere force this instance's replacement?
+//! Evaluates `replace_triggered_by`.
 //!
 //! Each entry is looked up in the changes planned so far, which yields an [`Observation`].
 
@@ -16,7 +16,7 @@ use crate::{
 
 const INVALID: &str = "Invalid replace_triggered_by expression";
 
-/// Does any of the instance's triggers fire? A change in place or a replacement does, a creation does not.
+/// Whether any trigger of the instance fires. Updates and replacements fire a trigger, but creations do not.
 pub(crate) fn is_triggered(walk: &PlanWalk<'_, '_>, instance: &Instance<'_, '_>) -> Result<bool, Diags> {
     if walk.options.mode == Mode::RefreshOnly {
         return Ok(false);
@@ -27,7 +27,7 @@ pub(crate) fn is_triggered(walk: &PlanWalk<'_, '_>, instance: &Instance<'_, '_>)
     if diags.has_errors() { Err(diags) } else { Ok(fired) }
 }
 
-/// The same of a placeholder, whose keys are not known: is anything altered of a resource that it watches?
+/// For a placeholder, whose key is unknown: whether any instance of a referenced resource is updated or replaced.
 pub(crate) fn may_be_triggered(walk: &PlanWalk<'_, '_>, instance: &Instance<'_, '_>) -> bool {
     let mut found = lock(&walk.found);
     let found = found.indexed();
@@ -43,7 +43,8 @@ pub(crate) fn may_be_triggered(walk: &PlanWalk<'_, '_>, instance: &Instance<'_, 
     })
 }
 
-/// The warning that a replacement may be missed: a trigger fires only in the plan that holds the change it watches.
+/// Warns that a replacement may be missed, because a trigger fires only in the plan that contains the triggering
+/// change.
 pub(crate) fn deferred(address: &ResourceInstance) -> Diag {
     let detail = format!(
         "{address} is deferred, but an object in its replace_triggered_by list changes in this plan. \
@@ -128,8 +129,8 @@ fn fires(walk: &PlanWalk<'_, '_>, instance: &Instance<'_, '_>, expr: &Expr) -> R
     }
 }
 
-/// The value that the steps lead to; `None` if they lead nowhere. A name leads to an attribute only, never to an element of
-/// a map, and nothing leads into a value whose type is not known.
+/// The value at a path, or `None` if there is none. An attribute step never selects a map element, and a value of
+/// unknown type cannot be traversed.
 fn follow(value: &Value, steps: &[Step]) -> Option<Value> {
     steps
         .iter()

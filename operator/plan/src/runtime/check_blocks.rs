@@ -1,6 +1,6 @@
-//! `check` blocks: what they assert is decided and told, and never stops a run.
+//! Evaluates `check` blocks. A failed assertion is a warning and never stops a run.
 //!
-//! Source: Terraform `internal/terraform/node_check.go`.
+//! Behavior reference: Terraform `internal/terraform/node_check.go`.
 
 use std::sync::Arc;
 
@@ -11,8 +11,8 @@ use crate::{
     runtime::{instance::conditions, module_nodes::checked_address, values::ModuleValues},
 };
 
-/// Decides the assertions of a check in one instance of its module, given what its own data source has come to already.
-/// What cannot be decided while planning is told, and decided by apply.
+/// Evaluates the assertions of a check in one module instance. `data` is the result of reading its nested data source.
+/// An unknown assertion causes a warning and is evaluated again during apply.
 pub fn decide(module: &ModuleValues<'_>, name: &Arc<str>, data: Option<&Check>) -> (Check, Diags) {
     if let Some(failed) = data.filter(|check| check.status != CheckStatus::Pass) {
         return (failed.clone(), Diags::new());
@@ -37,12 +37,12 @@ pub fn decide(module: &ModuleValues<'_>, name: &Arc<str>, data: Option<&Check>) 
     (whole, diags)
 }
 
-/// The address that a check's result is told by.
+/// The address under which the check's result is recorded.
 pub fn address(module: &ModuleValues<'_>, name: &str) -> String {
     checked_address(&module.address, "check", name)
 }
 
-/// What the failure of a check's own data source comes to: the check fails, the run goes on.
+/// Converts the errors of a nested data source to warnings and a failed check, so that the run continues.
 pub fn tolerated(faults: Diags) -> (Check, Diags) {
     let mut check = Check::of(CheckStatus::Fail);
     let told = faults

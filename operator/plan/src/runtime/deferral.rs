@@ -1,8 +1,9 @@
-//! What cannot be planned yet, as a walk finds it out: what providers put off, resources whose instances are not known, and all
-//! that needs any of these.
+//! Tracks deferred instances and nodes: those that a provider defers, those with unknown instance keys, and their
+//! dependents.
 //!
-//! The walk plans those as far as it can, for a preview; `apart` takes them out of the plan afterwards. Nothing is deferred
-//! unless the person allowed it, and nothing while applying. Source: Terraform `internal/plans/deferring/deferred.go`.
+//! The walk still plans them as a preview, and `planner::deferred` then separates their changes from the others.
+//! Deferral must be enabled by the user and never happens during apply. Behavior reference: Terraform
+//! `internal/plans/deferring/deferred.go`.
 
 use std::collections::{HashMap, HashSet};
 
@@ -20,16 +21,16 @@ use crate::{
     },
 };
 
-/// What one walk has deferred so far.
+/// The deferrals of one walk.
 #[derive(Default)]
 pub(crate) struct Deferrals {
-    /// Instances that have a reason of their own. All objects of such an instance wait.
+    /// The directly deferred instances. A deferral also covers the instance's deposed objects.
     instances: HashMap<ResourceInstance, DeferredReason>,
-    /// The nodes of those; their other instances go ahead.
+    /// The nodes that contain `instances`. Their other instances are planned normally.
     partly: HashSet<Node>,
-    /// Nodes of which nothing is done or evaluated while applying.
+    /// The nodes that apply skips entirely.
     wholly: HashSet<Node>,
-    /// Those of them whose provider is configured from a preview.
+    /// The deferred nodes whose provider configuration is also deferred.
     unread: HashSet<Node>,
 }
 
@@ -38,18 +39,18 @@ impl Deferrals {
         self.instances.is_empty() && self.wholly.is_empty()
     }
 
-    /// Defers an instance; the first reason counts.
+    /// Defers an instance. The first reason is retained.
     pub(crate) fn defer(&mut self, address: &ResourceInstance, reason: DeferredReason) {
         self.instances.entry(address.clone()).or_insert(reason);
         self.partly.extend(nodes_of(address));
     }
 
-    /// Defers all that a node stands for.
+    /// Defers all instances of a node.
     pub(crate) fn defer_node(&mut self, node: &Node) {
         self.wholly.insert(node.clone());
     }
 
-    /// Defers a node whose turn has come if it needs anything that is deferred, be it one instance that it does not name.
+    /// Defers `node` if any instance of a dependency is deferred, even one that it does not refer to.
     pub(crate) fn pass_on(&mut self, graph: &Graph<Node>, node: &Node) {
         if !self.is_empty() && graph.dependencies(node).any(|needed| self.touches(needed)) {
             self.defer_node(node);
@@ -64,18 +65,18 @@ impl Deferrals {
         }
     }
 
-    /// Is all of a node deferred?
+    /// Whether the whole node is deferred.
     pub(crate) fn covers(&self, node: &Node) -> bool {
         self.wholly.contains(node)
     }
 
-    /// Is anything of a node deferred?
+    /// Whether the node or any of its instances is deferred.
     pub(crate) fn touches(&self, node: &Node) -> bool {
         self.covers(node) || self.partly.contains(node)
     }
 
-    /// Must its provider not be asked for its objects? One that is configured from a preview may look in another place, and
-    /// would tell that they are gone.
+    /// Whether the instance's provider is configured from preview values. It must not read the instance, because it
+    /// might query the wrong endpoint and report the object as deleted.
     pub(crate) fn is_unread(&self, address: &ResourceInstance) -> bool {
         !self.unread.is_empty() && nodes_of(address).iter().any(|node| self.unread.contains(node))
     }
@@ -91,7 +92,7 @@ impl Deferrals {
     }
 }
 
-/// The nodes of which one stands for an instance.
+/// The two nodes that an instance can belong to.
 fn nodes_of(address: &ResourceInstance) -> [Node; 2] {
     [
         Node::Resource(address.resource.config()),
@@ -100,7 +101,7 @@ fn nodes_of(address: &ResourceInstance) -> [Node; 2] {
 }
 
 impl Engine<'_> {
-    /// Takes note of whether a provider's answer puts an instance off, and tells it. An error where it may not.
+    /// Records the deferral in a provider response, and returns whether there is one. Fails if deferral is not allowed.
     pub(crate) fn note_deferred(
         &self,
         provider: &dyn Provider,
@@ -108,7 +109,7 @@ impl Engine<'_> {
         answer: Option<Deferred>,
     ) -> Result<bool, Diags> {
         let Some(reason) = answer else { return Ok(false) };
-        // It may have made up its mind when it was configured, or remember what it missed, and would say the same to each run.
+        // The process may have cached the cause and would defer in later runs too, so it must not be reused.
         provider.keep_apart();
         if !self.defers {
             return Err(deferred_fault(address));
@@ -117,7 +118,7 @@ impl Engine<'_> {
         Ok(true)
     }
 
-    /// Is an instance deferred, by what is known so far?
+    /// Whether the instance has been deferred so far.
     pub(crate) fn is_deferred(&self, address: &ResourceInstance) -> bool {
         lock(&self.deferrals).reason(address).is_some()
     }

@@ -1,6 +1,4 @@
-//! What planning and applying share: the configuration, its values so far, and the providers at hand.
-//!
-//! It starts and configures providers and hands out permits for their calls; what to do with one is decided elsewhere.
+//! The context of one plan or apply walk: the configuration, its evaluated values and the running providers.
 
 use std::{
     collections::{BTreeMap, HashMap},
@@ -35,41 +33,39 @@ use crate::{
     },
 };
 
-/// Shared by all nodes of one walk.
+/// The context that all nodes of one walk share.
 pub struct Engine<'a> {
     /// The configuration.
     pub tree: &'a Tree,
-    /// What expressions refer to.
+    /// The values evaluated so far.
     pub values: Values<'a>,
-    /// All schemas needed.
+    /// The provider schemas.
     pub schemas: &'a Schemas,
-    /// Clock and chance.
+    /// The clock and the source of randomness.
     pub outside: &'a dyn Outside,
-    /// Who watches.
+    /// Receives progress events.
     pub progress: &'a dyn Progress,
-    /// What the run is for.
+    /// The planning mode.
     pub mode: Mode,
-    /// Which ephemeral resources are open.
     pub(crate) ephemerals: Ephemerals<'a>,
-    /// May this walk leave something to a later plan?
+    /// Whether this walk may defer changes.
     pub(crate) defers: bool,
-    /// What it has left so far.
     pub(crate) deferrals: Mutex<Deferrals>,
-    /// What providers are told of that when they are configured: the same in all walks of a plan and its apply.
+    /// The deferral capability that providers are configured with. It is the same in all walks of a plan and its apply.
     allow_deferral: bool,
     pub(crate) hooks: &'a dyn Hooks,
     providers: &'a dyn Providers,
-    /// All that were started, to be stopped and ended.
+    /// Every started provider, including those whose configuration failed.
     started: Mutex<Vec<Arc<dyn Provider>>>,
-    /// Those that took their configuration; nothing may be asked of others.
+    /// The successfully configured providers. Only these may receive resource calls.
     configured: Mutex<BTreeMap<ProviderConfig, Arc<dyn Provider>>>,
-    /// What modules tell providers about themselves, evaluated once.
+    /// Caches the evaluated `provider_meta` blocks.
     metas: Mutex<HashMap<(ModuleAddr, ProviderAddr), Value>>,
-    /// The object types of `schemas` that are in use, by the address of the schema.
+    /// Caches object types by the memory address of their schema.
     object_types: Mutex<HashMap<usize, Type, RandomState>>,
     permits: Semaphore,
     parallelism: usize,
-    /// Did a provider refuse a configuration that no value could mend?
+    /// See [`Engine::record_rejection`].
     refused: AtomicBool,
 }
 
@@ -79,7 +75,7 @@ pub fn lock<T>(mutex: &Mutex<T>) -> std::sync::MutexGuard<'_, T> {
 }
 
 impl<'a> Engine<'a> {
-    /// With no provider configured yet.
+    /// Creates an engine without starting any provider.
     pub fn new(
         tree: &'a Tree,
         values: Values<'a>,
@@ -123,7 +119,7 @@ impl<'a> Engine<'a> {
         Self { hooks, ..self }
     }
 
-    /// What a condition that does not hold comes to.
+    /// The severity of a failed precondition or postcondition in this mode.
     pub fn failed_condition(&self) -> Severity {
         match self.mode {
             Mode::Normal => Severity::Error,
@@ -131,8 +127,8 @@ impl<'a> Engine<'a> {
         }
     }
 
-    /// Notes that a provider refused a configuration. One that refers to nothing is at fault whatever is planned, so that there
-    /// is no plan at all, not even one that shows how far planning came.
+    /// Records that a provider rejected a block. If the block has no references, it is invalid regardless of other
+    /// values, so planning returns no plan instead of a partial one.
     pub fn refuse(&self, body: &Body, block: &Block) {
         let (references, _) = block_references(body, block);
         if references.is_empty() {
@@ -140,7 +136,7 @@ impl<'a> Engine<'a> {
         }
     }
 
-    /// Was there such a configuration?
+    /// Whether a provider rejected a block without references.
     pub(crate) fn has_refused(&self) -> bool {
         self.refused.load(Ordering::Relaxed)
     }
@@ -185,8 +181,8 @@ impl<'a> Engine<'a> {
         })
     }
 
-    /// Starts a provider and gives it its configuration, which may hold unknown values only while planning. Where the
-    /// configuration is repeated, all of them are started.
+    /// Starts and configures every instance of a provider configuration. Unknown arguments are allowed only during
+    /// planning.
     pub async fn configure(&self, config: &ProviderConfig, unknown_allowed: bool) -> Result<Diags, Diags> {
         let block = self.tree.provider_block(config);
         let Some(instances) = block.and_then(|block| block.instances.as_ref()) else {
@@ -232,7 +228,7 @@ impl<'a> Engine<'a> {
         }
     }
 
-    /// Evaluates a provider's configuration and gives it to the provider, unless one has it already.
+    /// Evaluates the configuration, then reuses a provider process that already has it or starts a new one.
     async fn hand_over(
         &self,
         config: &ProviderConfig,
@@ -244,7 +240,7 @@ impl<'a> Engine<'a> {
         let empty = Body::default();
         let body = block.map_or(&empty, |block| &block.body);
         let modules = self.values.instances(&config.module);
-        // A module with provider blocks of its own is called once and without conditions; that was checked.
+        // Validation ensures that a module with provider blocks has exactly one instance.
         let Some(module) = modules.first() else {
             let detail = format!("The module that declares {config} has no instances.");
             return Err(Diag::error("Provider configuration not present", detail).into());
@@ -260,11 +256,11 @@ impl<'a> Engine<'a> {
         self.hooks.provider_evaluated(config, &value);
         self.report_arguments(&schema.provider.block, &value);
         let (value, marks) = value.unmark_deep();
-        // The next round is to see what this apply makes, and a process may remember what it saw before: Kubernetes' provider does,
-        // of the kinds that a cluster has.
+        // With deferral, the next plan must see the results of this apply, but a process may cache earlier ones. For
+        // example, the Kubernetes provider caches the cluster's resource kinds.
         let ends_round = self.allow_deferral && !unknown_allowed;
         let is_passing = marks.contains(Mark::Ephemeral) || ends_round;
-        // A variable without a value is none that will be known later: it was given where nobody can read it any more.
+        // An unknown root variable never becomes known: its value is no longer available.
         let lacking = self.values.lacking();
         if !(value.is_wholly_known() || unknown_allowed && lacking.is_empty()) {
             let detail = match &*lacking {
@@ -317,8 +313,8 @@ impl<'a> Engine<'a> {
         }
     }
 
-    /// What the module that declares a resource tells its provider about itself (`provider_meta`): nothing if there is no such
-    /// resource, or no such block.
+    /// Evaluates the `provider_meta` block that applies to a resource. Returns `None` if the block or the resource is
+    /// not declared.
     pub fn meta(&self, resource: &AbsResource) -> Result<Option<Value>, Diags> {
         let declared = resource.config();
         let member = self.tree.members.get(&declared.module);
@@ -346,7 +342,7 @@ impl<'a> Engine<'a> {
         if let Some(known) = lock(&self.metas).get(&of) {
             return Ok(Some(known.clone()));
         }
-        // It refers to nothing, and the module's instance may be gone.
+        // The block has no references, and the module instance may no longer exist.
         let module = self.values.bare(member, resource.module.clone());
         let (value, diags) = decode_block(&meta.body, &schema.block, &module.scope());
         if diags.has_errors() {
@@ -357,27 +353,27 @@ impl<'a> Engine<'a> {
         Ok(Some(value))
     }
 
-    /// Ends all providers.
+    /// Closes all providers at the end of a walk.
     pub async fn close(&self) {
         lock(&self.configured).clear();
         let providers = std::mem::take(&mut *lock(&self.started));
         futures::future::join_all(providers.iter().map(|provider| provider.close())).await;
     }
 
-    /// Tells providers to abandon what they are doing.
+    /// Asks all providers to cancel their current operations.
     pub async fn stop_providers(&self) {
         let providers = lock(&self.started).clone();
         futures::future::join_all(providers.iter().map(|provider| provider.stop())).await;
     }
 
-    /// Ends providers whatever they are doing; their calls answer with errors.
+    /// Closes all providers immediately, which fails their pending calls.
     pub async fn end_providers(&self) {
         let providers = lock(&self.started).clone();
         futures::future::join_all(providers.iter().map(|provider| provider.close())).await;
     }
 }
 
-/// The schema of a resource type or data source.
+/// Looks up the schema of a resource type, or reports that the provider has no such type.
 pub(crate) fn resource_schema<'a>(
     schemas: &'a Schemas,
     provider: &ProviderAddr,

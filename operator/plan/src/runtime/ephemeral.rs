@@ -1,9 +1,10 @@
-//! Ephemeral resources: opened for one walk, renewed as long as it needs them, closed once all that needs them is done.
+//! Opens, renews and closes ephemeral resources.
 //!
-//! Nothing of them is planned or stored: planning opens them, and applying opens them again. Who opens one is told when it has
-//! to be renewed; that goes on beside the walk, for no step of it may have to wait for a slow one. What a fault or a stop
-//! leaves open is closed all the same, and nothing is closed twice. Source: Terraform `internal/resources/ephemeral`,
-//! `transform_ephemeral_resource_close.go`, which leaves open what a failed walk has opened.
+//! They are never stored, so planning and applying each open their own. Renewals run concurrently with the walk, so
+//! that a slow one blocks no step. Each opened instance is closed exactly once. Unlike in Terraform, that includes
+//! failed and canceled walks.
+//!
+//! Behavior reference: Terraform `internal/resources/ephemeral`, `transform_ephemeral_resource_close.go`.
 
 use std::{
     convert::Infallible,
@@ -37,27 +38,26 @@ use crate::{
     },
 };
 
-/// The least time from one renewal to the next, in milliseconds: a provider that always asks for one at once gets no more.
+/// Prevents a busy loop if a provider always requests immediate renewal.
 const PAUSE: u64 = 100;
 
-/// What is open in a walk.
+/// The open ephemeral resources of a walk.
 pub(crate) struct Ephemerals<'a> {
     /// In the order they were opened.
     open: Mutex<Vec<Arc<Open<'a>>>>,
-    /// Those that have to be renewed, for who does that.
+    /// Sends each instance and its first renewal time to the renewal loop.
     renewing: UnboundedSender<(Arc<Open<'a>>, u64)>,
     renewed: async_lock::Mutex<UnboundedReceiver<(Arc<Open<'a>>, u64)>>,
 }
 
-/// One that was opened.
 struct Open<'a> {
     address: ResourceInstance,
     provider: Arc<dyn Provider>,
     body: &'a Body,
-    /// What the provider wants back when it is closed: what it gave when this was opened, whatever renewals gave since (Terraform
-    /// `node_resource_ephemeral.go`).
+    /// The private data from opening. The close call uses it even after renewals. Behavior reference: Terraform
+    /// `node_resource_ephemeral.go`.
     opened: Vec<u8>,
-    /// What it wants back when it is renewed; nothing once it is closed. Held while it is renewed or closed.
+    /// The private data for the next renewal, or `None` once closed. The lock makes closing wait for a running renewal.
     private: async_lock::Mutex<Option<Vec<u8>>>,
 }
 
@@ -73,7 +73,7 @@ impl Default for Ephemerals<'_> {
 }
 
 impl<'a> Ephemerals<'a> {
-    /// Notes one that was opened, so that it is closed whatever becomes of it.
+    /// Registers an opened instance for renewal and closing.
     pub(crate) fn note(
         &self,
         address: &ResourceInstance,
@@ -89,13 +89,13 @@ impl<'a> Ephemerals<'a> {
             private: async_lock::Mutex::new(Some(opened.private.clone())),
         });
         if let Some(at) = opened.renew_at {
-            // It is only full or closed when nothing goes on any more.
+            // Sending cannot fail, because `self` owns the receiver.
             let _ = self.renewing.unbounded_send((open.clone(), at));
         }
         lock(&self.open).push(open);
     }
 
-    /// Takes those of one resource out, or all of them, what was opened last first.
+    /// Removes the instances of one resource or, with `None`, all instances in reverse order of opening.
     fn take(&self, resource: Option<&ConfigResource>) -> Vec<Arc<Open<'a>>> {
         let mut open = lock(&self.open);
         let Some(resource) = resource else {
@@ -112,7 +112,7 @@ impl<'a> Ephemerals<'a> {
 }
 
 impl<'a> Engine<'a> {
-    /// Does some work, and meanwhile renews what has to be renewed.
+    /// Runs `work` while renewing the open ephemeral resources.
     pub async fn with_renewals<T>(&self, work: impl Future<Output = T>) -> T {
         let work = std::pin::pin!(work);
         let renewals = std::pin::pin!(self.renew());
@@ -133,12 +133,12 @@ impl<'a> Engine<'a> {
         }
     }
 
-    /// Renews one as often as the provider says, until it is closed. One that cannot be renewed is left as it is: as with
-    /// Terraform that is told to who watches, and is no fault of the run, which may be done with it already.
+    /// Renews an instance until it is closed or a renewal fails. As in Terraform, a failure is only a progress event,
+    /// because the run may no longer need the instance.
     async fn keep_renewed(&self, open: Arc<Open<'a>>, mut at: u64) {
         loop {
             wait_until(self.outside, at).await;
-            // No permit: it must not have to wait for the very calls that it is renewed for.
+            // A renewal takes no permit, so that it never waits for the calls that rely on it.
             let mut private = open.private.lock().await;
             let Some(held) = &*private else { return };
             let watch = self.watch(&open.address, None, Activity::Renew, None);
@@ -156,18 +156,18 @@ impl<'a> Engine<'a> {
         }
     }
 
-    /// Closes what is open of a resource.
+    /// Closes the open instances of an ephemeral resource.
     pub async fn release(&self, resource: &ConfigResource) -> Result<Diags, Diags> {
         let diags = self.close_each(self.ephemerals.take(Some(resource))).await;
         if diags.has_errors() { Err(diags) } else { Ok(diags) }
     }
 
-    /// Closes all that is still open.
+    /// Closes all remaining ephemeral resources.
     pub async fn release_all(&self) -> Diags {
         self.close_each(self.ephemerals.take(None)).await
     }
 
-    /// One after the other: one may have been opened by what another gave.
+    /// Closes instances sequentially, because one may have been opened with the result of another.
     async fn close_each(&self, all: Vec<Arc<Open<'a>>>) -> Diags {
         let mut diags = Diags::new();
         for open in all {
@@ -186,7 +186,7 @@ impl<'a> Engine<'a> {
         diags
     }
 
-    /// Opens an ephemeral resource in all instances of its module. `note` is told what conditions come to.
+    /// Opens an ephemeral resource in all instances of its module. `on_check` receives the results of its conditions.
     pub async fn open(
         &self,
         resource: &ConfigResource,
@@ -275,12 +275,11 @@ impl Open<'_> {
     }
 }
 
-/// Is it a resource that is opened?
 pub(crate) fn is_ephemeral(resource: &ConfigResource) -> bool {
     resource.resource.mode == Mode::Ephemeral
 }
 
-/// Returns at a time of the clock, also where a pause does not last as long as it should.
+/// Waits until a Unix time in milliseconds, even if a pause ends early.
 async fn wait_until(outside: &dyn Outside, at: u64) {
     loop {
         let left = at.saturating_sub(outside.unix_ms());
@@ -291,8 +290,8 @@ async fn wait_until(outside: &dyn Outside, at: u64) {
     }
 }
 
-/// Adds what closes each node that is opened, as `release` names it: after all that needs the node, and after what closes
-/// those that were opened with what it gave. What is `idle` only stands for others that are done.
+/// Adds the node that `release` returns for each ephemeral resource. It runs after all dependents of the resource, and
+/// after the release of the ephemeral ones. `is_barrier` identifies nodes that do no work and need not be awaited.
 pub(crate) fn add_releases<N: Clone + Eq + Hash + Ord>(
     graph: &mut Graph<N>,
     release: impl Fn(&N) -> Option<N>,
@@ -305,7 +304,7 @@ pub(crate) fn add_releases<N: Clone + Eq + Hash + Ord>(
     let mut edges = Vec::new();
     for (node, closing) in &opened {
         let needing = graph.needing([node]);
-        // When those are done that nothing else needs in turn, all are.
+        // Waiting for the last dependents implies waiting for all of them.
         let last = needing
             .iter()
             .filter(|needing| !idle(needing) && graph.dependents(needing).all(&idle));

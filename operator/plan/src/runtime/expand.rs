@@ -1,4 +1,4 @@
-//! count, for_each and enabled to instances.
+//! Expands a block into instances according to `count`, `for_each` or `enabled`.
 //!
 //! If the instances depend on an unknown value, the block is either rejected or deferred.
 
@@ -135,8 +135,7 @@ pub(crate) fn expand(
     expand_any(block, count, for_each, None, module, defers)
 }
 
-/// The instances of a resource: by count or for_each, or one that may be switched off (OpenTofu). That they are not known is an
-/// error unless the walk `defers`.
+/// Expands a resource in one module instance. Unknown instance keys are an error unless `may_defer` is set.
 pub fn expand_resource(
     config: &ResourceConfig,
     module: &ModuleValues<'_>,
@@ -158,7 +157,7 @@ pub fn expand_resource(
     )
 }
 
-/// The instances of a called module, likewise.
+/// Like [`expand_resource`], for a module call.
 pub(crate) fn expand_call(
     call: &ModuleCall,
     module: &ModuleValues<'_>,
@@ -190,7 +189,8 @@ fn name_of<'a, K: Display, B>(blocks: &'a BTreeMap<K, B>, block: &'a B) -> impl 
     )
 }
 
-/// Evaluates the instances and charges them to the run's budget.
+/// Expands a block and charges its instances to the run's budget. In a placeholder module, the result is always
+/// [`Expansion::Unknown`].
 fn expand_any(
     block: BlockRef<'_>,
     count: Option<&Expr>,

@@ -21,7 +21,8 @@ pub trait Hooks: Sync {
         false
     }
 
-    /// Whether `prevent_destroy` has no effect, because the configuration is an earlier one and it has been removed since.
+    /// Whether to ignore `prevent_destroy`, because the run uses an older configuration and the current one no longer
+    /// sets it.
     fn ignores_prevent_destroy(&self) -> bool {
         false
     }
@@ -38,7 +39,7 @@ pub struct NoHooks;
 
 impl Hooks for NoHooks {}
 
-/// Converts a dotted attribute path to the `ignore_changes` paths that it stands for in `object`.
+/// Converts a dotted attribute path to the matching `ignore_changes` paths in `object`.
 pub(crate) fn expand_path(object: &Value, dotted: &str) -> Vec<Path> {
     let mut paths = Vec::new();
     expand(

@@ -1,8 +1,6 @@
-//! `import` blocks: which instances take in objects that are there already, and which objects.
+//! Evaluates `import` blocks. They are in the root module, and are expanded when their target resource is visited.
 //!
-//! They stand in the root module and are expanded with the resource they are for. Source: Terraform
-//! `internal/terraform/eval_import.go`, `expandResourceImports` and `importState` in `node_resource_plan.go` and
-//! `node_resource_plan_instance.go`.
+//! Behavior reference: Terraform `internal/terraform/eval_import.go`, `node_resource_plan.go`.
 
 use std::collections::BTreeMap;
 
@@ -34,23 +32,24 @@ use crate::{
     },
 };
 
-/// What each instance of a resource takes in.
+/// The pending imports into one resource.
 #[derive(Default)]
 pub(crate) struct Targets {
     pub(crate) known: BTreeMap<ResourceInstance, Importing>,
-    /// Is there an import of which it is not known yet which instances it is for?
+    /// Whether an import has an unknown `for_each` value.
     open: bool,
 }
 
 impl Targets {
-    /// What an instance takes in that has no object. Where that is open it must not be made anew, so it is an unknown import.
+    /// The import for an instance without an object. If some targets are unknown, the instance may be one of them and
+    /// must not be created, so its import ID is unknown.
     pub(crate) fn of(&self, address: &ResourceInstance) -> Option<Importing> {
         let unknown = || self.open.then(|| Importing::Id(Value::unknown(Type::String)));
         self.known.get(address).cloned().or_else(unknown)
     }
 }
 
-/// The imports into a resource that are not done yet, as `is_managed` tells.
+/// Evaluates the imports into a resource, omitting instances for which `is_managed` is true.
 pub(crate) fn targets(
     engine: &Engine<'_>,
     resource: &ConfigResource,
@@ -119,13 +118,13 @@ fn unknown_for_each(for_each: &Expr, scope: &dyn Scope) -> Diag {
     error.naming(named(for_each, scope, Blame::Unknown))
 }
 
-/// The resource that an import is into.
+/// The target resource of an import.
 fn target(import: &Import) -> ConfigResource {
     let (module, resource) = &import.resource;
     resource.within_config(module.clone())
 }
 
-/// Resources that are imported into and not declared, and of which state holds nothing: what they are to be can be made up.
+/// The import targets that are in neither the configuration nor the state. Their configuration can be generated.
 pub(crate) fn made_up<'a>(
     tree: &'a Tree,
     state: &'a State,
@@ -141,7 +140,7 @@ pub(crate) fn made_up<'a>(
     })
 }
 
-/// The faults of imports into resources that nothing declares and that were not visited.
+/// Reports imports into undeclared resources that the walk did not visit.
 pub(crate) fn lost(tree: &Tree, visited: &Graph<Node>) -> Diags {
     let imports = tree.root().imports.iter();
     let lost = imports.filter(|import| {
@@ -151,7 +150,6 @@ pub(crate) fn lost(tree: &Tree, visited: &Graph<Node>) -> Diags {
     lost.map(undeclared).collect()
 }
 
-/// The fault of an import into a resource that nothing declares: there is nothing to make of the object that is found.
 pub(crate) fn undeclared(import: &Import) -> Diag {
     let detail = format!(
         "The import target {} is not declared. Add a resource block, or generate one with `ashlar plan \
@@ -161,9 +159,9 @@ pub(crate) fn undeclared(import: &Import) -> Diag {
     Diag::error("Configuration for import target does not exist", detail).at(import.to.span)
 }
 
-/// The fault of an import into an instance that is not configured.
+/// Reports an import into an instance that the configuration does not have.
 pub(crate) fn missing<'a>(targets: impl IntoIterator<Item = &'a ResourceInstance>) -> Diags {
-    // Terraform tells of the first.
+    // Terraform reports only the first.
     let first = targets.into_iter().next();
     let fault = first.map(|address| {
         let detail = format!(
@@ -251,7 +249,7 @@ fn hidden(value: Value) -> Value {
 }
 
 impl Importing {
-    /// What people know the object by, unless that is sensitive.
+    /// The ID or identity for progress messages, unless it is sensitive.
     pub fn known_by(&self) -> Option<KnownBy> {
         let (key, value) = match self {
             Self::Id(id) => ("id", id),
@@ -270,7 +268,7 @@ impl Importing {
 }
 
 impl Instance<'_, '_> {
-    /// Finds the object that this instance takes in, as it is now.
+    /// Imports and refreshes the remote object.
     pub(crate) async fn import(
         &self,
         provider: &dyn Provider,
@@ -284,7 +282,7 @@ impl Instance<'_, '_> {
         Ok((live.ok_or_else(|| self.not_there())?, diags))
     }
 
-    /// The object that this instance takes in, as the provider's import has it; nothing if that is deferred.
+    /// Calls `ImportResourceState`. Returns `None` if the import is deferred.
     pub(crate) async fn take_in(
         &self,
         provider: &dyn Provider,
@@ -319,7 +317,7 @@ impl Instance<'_, '_> {
             answer
         };
         let mut diags = place_all(answer.diags, &self.config.body, &self.address);
-        // What a provider says of an import belongs to no argument.
+        // Import diagnostics do not refer to an argument of the resource block.
         diags = diags
             .into_iter()
             .map(|mut diag| {
@@ -387,7 +385,7 @@ impl Instance<'_, '_> {
         Ok(Some(imported))
     }
 
-    /// An object that was just taken in, as it is now; `None` if there is none.
+    /// Refreshes a newly imported object. Returns `None` if it does not exist.
     pub(crate) async fn read_imported(
         &self,
         provider: &dyn Provider,
@@ -398,7 +396,6 @@ impl Instance<'_, '_> {
         Ok((live.present(), diags))
     }
 
-    /// The fault of an import of what is not there.
     pub(crate) fn not_there(&self) -> Diags {
         let detail = format!(
             "The provider did not find the object to import into {}. Check the id or identity, and the \

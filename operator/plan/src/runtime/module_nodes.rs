@@ -1,7 +1,8 @@
-//! The parts of modules that need no provider: calls, variables, validations, local values, in all instances of their module.
+//! Evaluates the nodes that need no provider: module calls, variables, validations and local values. Each function
+//! covers all instances of the module.
 //!
-//! Used while planning, again while applying, and to look at values without either. Source: Terraform
-//! `node_module_expand.go`, `node_module_variable.go`, `node_variable_validation.go`, `node_local.go`.
+//! Behavior reference: Terraform `node_module_expand.go`, `node_module_variable.go`, `node_variable_validation.go`,
+//! `node_local.go`.
 
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -24,7 +25,7 @@ use crate::{
     },
 };
 
-/// Does something in each of some module instances, and gathers what is told; with an error in one, all have failed.
+/// Runs `work` in every module instance and collects the diagnostics. Fails if any is an error.
 pub(crate) fn in_each<'v, 'a: 'v>(
     instances: impl IntoIterator<Item = &'v Arc<ModuleValues<'a>>>,
     mut work: impl FnMut(&Arc<ModuleValues<'a>>) -> Diags,
@@ -36,7 +37,7 @@ pub(crate) fn in_each<'v, 'a: 'v>(
     if diags.has_errors() { Err(diags) } else { Ok(diags) }
 }
 
-/// Finds out which instances a called module has. Where the walk `defers`, a placeholder stands for those that are not known.
+/// Creates the instances of a child module. With `may_defer`, one placeholder represents unknown instances.
 pub fn call<'a>(tree: &Tree, values: &Values<'a>, module: &ModuleAddr, defers: bool) -> Result<Diags, Diags> {
     let Some((parent, call)) = tree.call(module) else {
         return Ok(Diags::new());
@@ -61,13 +62,13 @@ pub fn call<'a>(tree: &Tree, values: &Values<'a>, module: &ModuleAddr, defers: b
     Ok(told)
 }
 
-/// The instance of the calling module that a module instance is called from.
+/// The parent of a module instance.
 fn caller<'a>(values: &Values<'a>, module: &ModuleValues<'a>) -> Option<Arc<ModuleValues<'a>>> {
     let (_, parent) = module.address.0.split_last()?;
     values.instance(&ModuleInstance(parent.into()))
 }
 
-/// Evaluates what calls give to a variable of the called module.
+/// Evaluates a variable of a child module from the argument in its call.
 pub fn variable<'a>(
     tree: &Tree,
     values: &Values<'a>,
@@ -120,8 +121,8 @@ pub fn variable<'a>(
     })
 }
 
-/// Decides the validations of a variable, and tells of each instance what came of it. One that cannot be decided while
-/// planning passes for now: apply decides it. `places` are those of the root module's values.
+/// Checks a variable's validation rules, and passes each instance's result to `on_check`. Unknown conditions are
+/// checked again during apply. `value_spans` locates the values of root variables.
 pub fn validation<'a>(
     tree: &Tree,
     values: &Values<'a>,
@@ -152,11 +153,11 @@ pub fn validation<'a>(
     })
 }
 
-/// What a validation's diagnostics come to.
+/// Derives the result of a validation rule from its diagnostics.
 fn judged(rule: &CheckRule, told: &Diags, scope: &dyn Scope) -> Check {
     let mut check = Check::of(CheckStatus::Pass);
     let mut errors = told.iter().filter(|diag| diag.severity == Severity::Error);
-    // A message that may not be shown is a fault beside it.
+    // An error message that cannot be displayed causes an additional error.
     let invalid = errors
         .clone()
         .find(|diag| diag.summary == CheckRule::INVALID_VALUE);
@@ -172,14 +173,14 @@ fn judged(rule: &CheckRule, told: &Diags, scope: &dyn Scope) -> Check {
     check
 }
 
-/// The address of something of a module that is no resource, as checks are told by: `[MODULE.]WORD.NAME`.
+/// Formats the address of a checked output, variable or `check` block: `[MODULE.]KEYWORD.NAME`.
 pub fn checked_address(module: &impl fmt::Display, word: &str, name: &str) -> String {
     let module = module.to_string();
     let dot = if module.is_empty() { "" } else { "." };
     format!("{module}{dot}{word}.{name}")
 }
 
-/// Declarations with conditions of which no object was checked, because there is none.
+/// Adds a result for each declaration that has conditions but no checked instances.
 pub(crate) fn add_vacant(
     tree: &Tree,
     status: impl Fn(&Node) -> CheckStatus,
@@ -259,7 +260,7 @@ pub fn local(values: &Values<'_>, module: &ModuleAddr, name: &Arc<str>) -> Resul
     })
 }
 
-/// What the calling module sees of a value that one of its calls puts out.
+/// Marks the value of a child module's output as sensitive or ephemeral, as declared.
 pub(crate) fn seen_outside(output: &ashlar_config::Output, value: Value) -> Value {
     let mut marks = ashlar_value::Marks::NONE;
     if output.sensitive {

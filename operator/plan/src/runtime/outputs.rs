@@ -1,6 +1,6 @@
-//! Outputs: evaluated and judged; those of the root module compared with what state holds.
+//! Evaluates outputs, and compares root outputs with the state.
 //!
-//! Source: Terraform `internal/terraform/node_output.go`.
+//! Behavior reference: Terraform `internal/terraform/node_output.go`.
 
 use std::sync::Arc;
 
@@ -59,18 +59,18 @@ pub(crate) fn visit(walk: &PlanWalk<'_, '_>, module: &ModuleAddr, name: &Arc<str
     })
 }
 
-/// An output's value. That of the root module is fit to be kept; that of another is as its caller sees it.
+/// An evaluated output.
 pub struct Evaluated {
-    /// Unmarked in the root module.
+    /// The value. It is unmarked for a root output, so that it can be stored.
     pub value: Value,
-    /// Was it declared sensitive?
+    /// Whether the output is declared as sensitive.
     pub sensitive: bool,
     /// Warnings.
     pub diags: Diags,
 }
 
-/// Decides an output's preconditions, if it has any, and evaluates it where none of them forbids that. Used while planning
-/// and again while applying, when it may be `known` already. A precondition that does not hold is `failed`.
+/// Checks an output's preconditions and, unless they cause an error, evaluates it. Apply may supply the `known` value
+/// from the plan. `severity` applies to failed preconditions.
 pub fn judge(
     module: &ModuleValues<'_>,
     name: &Arc<str>,
@@ -172,7 +172,7 @@ fn evaluate_output(
     })
 }
 
-/// Terraform keeps planned outputs in a form that knows one zero.
+/// Terraform's plan format does not distinguish negative zero from zero.
 fn without_negative_zero(value: Value) -> Value {
     let is_one = |value: &Value| value.as_number().is_some_and(Number::is_negative_zero);
     let mut found = false;
@@ -191,7 +191,7 @@ fn without_negative_zero(value: Value) -> Value {
 fn compare(before: Option<&OutputState>, after: Value, sensitive: bool) -> OutputChange {
     let was_sensitive = before.is_some_and(|before| before.sensitive);
     let action = match before {
-        // A null output is not kept in state, whatever is sensitive about it.
+        // The state does not store a null output, even a sensitive one.
         _ if after.is_null() && before.is_none_or(|before| before.value.is_null()) => Action::NoOp,
         None => Action::Create,
         Some(before) => {
@@ -213,7 +213,7 @@ fn compare(before: Option<&OutputState>, after: Value, sensitive: bool) -> Outpu
     }
 }
 
-/// The change of an output that is no longer configured, or goes with everything else.
+/// The change that deletes a root output.
 pub fn removal(before: &OutputState) -> OutputChange {
     OutputChange {
         action: Action::Delete,

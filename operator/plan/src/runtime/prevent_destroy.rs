@@ -1,7 +1,7 @@
-//! `prevent_destroy`: objects whose destruction is an error.
+//! Enforces `prevent_destroy`.
 //!
-//! OpenTofu's may be computed, for all instances of a resource alike: it is evaluated for objects, too, that have no place in
-//! the configuration any more.
+//! OpenTofu allows an expression. It has one value for all instances of a resource, because it also applies to
+//! instances that are no longer configured.
 
 use ashlar_addr::ResourceInstance;
 use ashlar_config::ResourceConfig;
@@ -49,7 +49,8 @@ pub(crate) enum Fate {
 }
 
 impl Engine<'_> {
-    /// The faults of what is planned for an object, as far as `prevent_destroy` has to do with it.
+    /// Reports a forbidden destruction. If `is_destroyed` is false, it only reports invalid `prevent_destroy`
+    /// expressions.
     pub(crate) fn prevented(&self, address: &ResourceInstance, config: &ResourceConfig, fate: Fate) -> Diags {
         let prevents = match (&config.lifecycle.prevent_destroy_when, fate) {
             (None, Fate::Kept) => return Diags::new(),
@@ -73,7 +74,6 @@ impl Engine<'_> {
         Diag::error(summary, detail).at(config.header).into()
     }
 
-    /// The computed value.
     fn prevention(&self, address: &ResourceInstance, expr: &Expr, fate: Fate) -> Result<bool, Diags> {
         let (found, _) = references(expr);
         let of_instances = found

@@ -1,6 +1,6 @@
-//! What who watches is told of something that takes a while: that it begins, and how it ended.
+//! Reports the start and the outcome of slow operations.
 //!
-//! Of an object's values only what it is known by is told, and never what is sensitive.
+//! The only object data in an event is its display ID, which is never sensitive.
 
 use ashlar_addr::{DeposedKey, ResourceInstance};
 use ashlar_port::{Activity, Event, KnownBy, Outside, Progress, Task};
@@ -8,7 +8,7 @@ use ashlar_value::{Mark, Type, Value, convert, schema::Block};
 
 use crate::runtime::engine::Engine;
 
-/// Begun when it is made. Where it is dropped without [`Watch::completed`], it failed.
+/// Tracks a running operation. Dropping it without calling [`Watch::completed`] reports a failure.
 pub struct Watch<'e> {
     progress: &'e dyn Progress,
     outside: &'e dyn Outside,
@@ -17,7 +17,7 @@ pub struct Watch<'e> {
 }
 
 impl<'a> Engine<'a> {
-    /// Tells that something begins, of an object that is known by this so far.
+    /// Reports the start of an operation on an object.
     pub fn watch(
         &self,
         address: &ResourceInstance,
@@ -44,7 +44,7 @@ impl<'a> Engine<'a> {
 }
 
 impl Watch<'_> {
-    /// Tells that it ended well, and what the object is known by now.
+    /// Reports success, with the object's current display ID.
     pub fn completed(mut self, known_by: Option<KnownBy>) {
         let elapsed_ms = self.elapsed_ms();
         if let Some(task) = self.task.take() {
@@ -70,8 +70,9 @@ impl Drop for Watch<'_> {
     }
 }
 
-/// The id of an object, else its name, if that is a known string and nothing sensitive. Source: Terraform
-/// `internal/command/format/object_id.go`.
+/// The object's `id` attribute or, without one, its `name`, if that is a known string and not sensitive.
+///
+/// Behavior reference: Terraform `internal/command/format/object_id.go`.
 pub fn known_by(schema: &Block, object: &Value) -> Option<KnownBy> {
     let entries = object.as_entries()?;
     let is_text = |key: &&&str| {
@@ -97,7 +98,9 @@ pub fn known_by(schema: &Block, object: &Value) -> Option<KnownBy> {
     })
 }
 
-/// An identity in one line, as `key=value` separated by commas. Source: Terraform `internal/tfdiags/object.go`.
+/// Formats an identity as comma-separated `key=value` pairs.
+///
+/// Behavior reference: Terraform `internal/tfdiags/object.go`.
 pub fn identity_text(identity: &Value) -> String {
     let Some(entries) = identity.as_entries() else {
         return "<null>".to_owned();

@@ -1,4 +1,4 @@
-//! A provider's remarks to diagnostics with a place in source.
+//! Adds source ranges and addresses to provider diagnostics.
 
 use std::fmt;
 
@@ -7,7 +7,7 @@ use ashlar_port::ProviderDiag;
 use ashlar_syntax::Body;
 use ashlar_value::Path;
 
-/// Gives each remark the place of the argument it is about, or the place of the block.
+/// Points each diagnostic at its argument in `body`, or at the block itself.
 pub fn place_all(remarks: Vec<ProviderDiag>, body: &Body, address: &dyn fmt::Display) -> Diags {
     remarks
         .into_iter()
@@ -23,7 +23,8 @@ pub fn unplaced(remarks: Vec<ProviderDiag>) -> Diags {
         .collect()
 }
 
-/// As [`place_all`] where there is a configuration, else as [`unplaced`]. A failed call always names `address`.
+/// Like [`place_all`]. Without a body, diagnostics have no range or address, except that a failed call always names
+/// `address`.
 pub fn place_in(remarks: Vec<ProviderDiag>, body: Option<&Body>, address: &dyn fmt::Display) -> Diags {
     remarks
         .into_iter()

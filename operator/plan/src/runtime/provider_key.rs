@@ -1,7 +1,7 @@
-//! Which of a repeated provider configuration an instance of a resource is managed with. (OpenTofu)
+//! Selects the provider instance for a resource instance, if the provider block uses `for_each`. OpenTofu only.
 //!
-//! Decided where an instance is planned, and kept with the change and in the state; apply never decides it anew. Source:
-//! OpenTofu `internal/tofu/node_resource_abstract_instance.go` (`resolveProvider`), `eval_provider.go`.
+//! The selection is stored in the change and in the state, and apply does not repeat it. Behavior reference: OpenTofu
+//! `internal/tofu/node_resource_abstract_instance.go`, `eval_provider.go`.
 
 use ashlar_addr::{DeposedKey, InstanceKey, ModuleInstance, ProviderConfig, ResourceInstance};
 use ashlar_config::{ResourceConfig, Tree};
@@ -65,8 +65,8 @@ impl Engine<'_> {
         Ok(provider)
     }
 
-    /// The provider configuration of an object that is not wanted any more, of a resource that is configured: what no key can
-    /// be evaluated for any more is managed with the one that state names.
+    /// The provider configuration for an orphaned or deposed object of a declared resource. Falls back to `stored` if
+    /// the key can no longer be evaluated.
     pub(crate) fn provider_of_other(
         &self,
         config: &ResourceConfig,
@@ -91,7 +91,8 @@ impl Engine<'_> {
         Ok(provider)
     }
 
-    /// The provider configuration of an object that is destroyed with all others: none is wanted any more, so state tells.
+    /// The provider configuration for an object that is destroyed without evaluating a key. Any key comes from
+    /// `stored`.
     pub(crate) fn provider_by_state(
         &self,
         config: Option<&ResourceConfig>,
@@ -111,7 +112,8 @@ impl Engine<'_> {
         Ok(provider)
     }
 
-    /// The key that the call of a module around says, `depth` modules deep; `None` where that has no such instance.
+    /// Evaluates the key in the `providers` argument of the enclosing module call at `depth`. Returns `None` if that
+    /// module instance does not exist.
     fn passed(
         &self,
         depth: usize,
@@ -127,7 +129,6 @@ impl Engine<'_> {
     }
 }
 
-/// Evaluates a key.
 fn read(expr: &Expr, scope: &dyn Scope, address: &ResourceInstance) -> Result<InstanceKey, Diags> {
     let key = Argument::evaluate(expr, scope, Some(&Type::String))?;
     let Some((_, detail)) = key.violation(KEY_RULES) else {
@@ -141,8 +142,7 @@ fn read(expr: &Expr, scope: &dyn Scope, address: &ResourceInstance) -> Result<In
         .into())
 }
 
-/// The fault of an object that nothing can manage: its provider configuration is not there, though others of the same block
-/// are, or the block is not repeated any more, or only now.
+/// Fails if the provider instance does not exist, because its key was removed or `for_each` was added or removed.
 fn is_there(
     tree: &Tree,
     provider: &ProviderConfig,

@@ -1,8 +1,7 @@
-//! A resource's value where nothing is planned for it, or for some of its instances: made up of the objects that state holds,
-//! whatever is configured.
+//! Builds a resource's value from the state, for instances that are not planned.
 //!
-//! Used in a refresh-only run, in one that is limited, for what providers need in a destroy run without refresh, and by a console. Source: Terraform
-//! `evaluationStateData.GetResource` in `internal/terraform/evaluate.go`.
+//! Refresh-only, targeted and destroy runs use this, as does the console. Behavior reference: Terraform
+//! `internal/terraform/evaluate.go`.
 
 use std::{collections::BTreeMap, sync::Arc};
 
@@ -18,7 +17,7 @@ use crate::{
     runtime::engine::resource_schema,
 };
 
-/// What references to `resource` see.
+/// The value of `resource` according to the state.
 pub fn stored_value(
     schemas: &Schemas,
     mode: Mode,
@@ -29,14 +28,14 @@ pub fn stored_value(
     let schema = resource_schema(schemas, &config.provider_config.provider, &resource.resource)?;
     let instances = stored(state, resource, schema, |_| true)?;
     if instances.is_empty() && mode == Mode::Destroy {
-        // It cannot be told how many there were.
+        // The number of instances that it used to have is unknown.
         return Ok(Value::dynamic());
     }
     Ok(gather(config, instances, &schema.block.ty()))
 }
 
-/// What references to `resource` see where a run leaves some of its instances out: beside those that it has `known` values of,
-/// those that state holds and of which nothing `is_gone`.
+/// The value of `resource` in a targeted run: the `known` instances, and the other stored ones unless `is_gone` is
+/// true.
 pub fn value_beside(
     schemas: &Schemas,
     state: &State,
@@ -53,7 +52,7 @@ pub fn value_beside(
     Ok(gather(config, instances, &schema.block.ty()))
 }
 
-/// The values of the instances that state holds and that are wanted.
+/// Decodes the stored instances that `include` accepts.
 fn stored(
     state: &State,
     resource: &AbsResource,
@@ -78,16 +77,15 @@ fn stored(
         .collect()
 }
 
-/// The largest index that is taken for one.
 const MOST_INSTANCES: i64 = 1_000_000;
 
-/// A tuple, an object or the one instance, as the resource is configured. Nothing is told of a single object that is not
-/// there, not even its type: a fault that only its absence makes would be none of the configuration's.
+/// Builds a tuple for `count`, an object for `for_each`, or else the single instance. A missing single instance has an
+/// unknown type, so that its absence causes no error in a valid configuration.
 fn gather(config: &ResourceConfig, mut instances: BTreeMap<InstanceKey, Value>, ty: &Type) -> Value {
     if config.count.is_some() {
         let last = instances.keys().filter_map(index).max();
         if last.is_some_and(|last| last > MOST_INSTANCES) {
-            // No count made this; whoever wrote such a key must not have a list of that length made.
+            // A crafted key in the state must not cause a huge allocation.
             return Value::dynamic();
         }
         let at = |index| instances.remove(&InstanceKey::Int(index));
@@ -106,7 +104,7 @@ fn gather(config: &ResourceConfig, mut instances: BTreeMap<InstanceKey, Value>, 
         return Value::object(named.collect::<Vec<(Arc<str>, Value)>>());
     }
     let single = instances.remove(&InstanceKey::None);
-    // What is switched off is null; what is not there for another reason is not known.
+    // A disabled resource is null. Any other missing resource is unknown.
     let absent = || match config.lifecycle.enabled {
         Some(_) => Value::null(ty.clone()),
         None => Value::dynamic(),
@@ -121,7 +119,7 @@ fn index(key: &InstanceKey) -> Option<i64> {
     }
 }
 
-/// The value with nulls where it is not known.
+/// Replaces the unknown parts of a value with null.
 pub fn known_part(value: Value) -> Value {
     if value.is_wholly_known() {
         return value;

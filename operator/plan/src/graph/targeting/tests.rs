@@ -75,7 +75,7 @@ fn selection(targets: &[&str], excludes: &[&str]) -> Selection {
     }
 }
 
-/// What is left: instances in a short form (of `a` and of the module there are two each), outputs by name, validations.
+/// Lists the selected instances, outputs and validations in short form. `a` and the module have two instances each.
 fn left(targets: &[&str], excludes: &[&str]) -> String {
     let (tree, state, schemas) = (tree(), State::default(), Schemas::new());
     let selection = selection(targets, excludes);
@@ -139,7 +139,7 @@ fn a_target_keeps_what_it_needs() {
     check("terraform_data.c", "c, output c");
     check("terraform_data.none", "");
     check("module.m[0]", "m[0].x, m[0].y, output m");
-    // What is only needed stays whole.
+    // A dependency keeps all its instances.
     check("module.m[0].terraform_data.y", "m[0].x, m[0].y, m[1].x, output m");
 }
 
@@ -170,7 +170,7 @@ fn what_is_excluded_takes_its_users_along_as_with_opentofu() {
     );
 }
 
-/// A state with objects and what each depends on.
+/// Creates a state from addresses and their dependencies.
 fn state(objects: &[(&str, &[&str])]) -> State {
     let mut state = State::default();
     for (address, dependencies) in objects {

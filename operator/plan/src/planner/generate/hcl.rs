@@ -1,16 +1,14 @@
-//! An object as the text of a resource block: what an import without configuration is given to go on with.
+//! Formats an imported object as the body of a resource block, without read-only attributes or sensitive values.
 //!
-//! The form is that of Terraform `internal/genconfig`, laid out as its formatter does. What the schema alone can set is left
-//! out, and what is sensitive is not written.
+//! Behavior reference: Terraform `internal/genconfig`.
 
 use ashlar_value::{
     Data, Type, Value, json, ops,
     schema::{Attribute, AttributeType, Block, Nesting},
 };
 
-/// The arguments and nested blocks of `value`, one line each or more, for a body that stands two deep. With `is_state` the
-/// value is an object as the provider keeps it, and what cannot be configured is left out; else it is a configuration.
-/// `provider` names the provider configuration, where it must be named.
+/// Formats the arguments and nested blocks of `value`, indented by two spaces. With `is_state`, the value is a state
+/// object rather than a configuration, so read-only attributes are omitted. `provider` adds a `provider` argument.
 pub(crate) fn body(block: &Block, value: &Value, is_state: bool, provider: Option<&str>) -> String {
     let mut writer = Writer {
         lines: Vec::new(),
@@ -23,7 +21,7 @@ pub(crate) fn body(block: &Block, value: &Value, is_state: bool, provider: Optio
     layout(&writer.lines)
 }
 
-/// One line, in the cells that are aligned with those of the lines around.
+/// A line, split into the columns that are aligned with adjacent lines.
 struct Line {
     lead: String,
     assign: Option<String>,
@@ -44,7 +42,7 @@ impl Writer {
         });
     }
 
-    /// `NAME = TEXT`; what goes on over more lines is not aligned with others.
+    /// Writes `NAME = TEXT`. A multiline value is not aligned with its neighbors.
     fn assign(&mut self, name: &str, text: &str, comment: Option<&'static str>) {
         let mut lines = text.split('\n');
         let first = lines.next().unwrap_or_default();
@@ -63,7 +61,7 @@ impl Writer {
         }
     }
 
-    /// A line of a value that goes over several.
+    /// Writes a subsequent line of a multiline value.
     fn inner(&mut self, line: &str) {
         match member_of(line) {
             Some((name, rest)) if brackets(rest) == 0 => {
@@ -183,7 +181,7 @@ fn member(value: &Value, name: &str) -> Value {
     ops::get_attr(value, name).unwrap_or_else(|_| Value::null(Type::Dynamic))
 }
 
-/// A value as an expression. Text that is a document in JSON is written as what it encodes.
+/// Formats a value as an expression. A string with a JSON object or array becomes a `jsonencode` call.
 fn expression(value: &Value) -> String {
     let decoded = value
         .as_str()
@@ -220,7 +218,7 @@ fn literal(value: &Value) -> String {
     }
 }
 
-/// A key: a name as it is, anything else in quotes.
+/// Quotes a key unless it is an identifier.
 fn key_text(key: &str) -> String {
     if ashlar_syntax::is_identifier(key) {
         key.to_owned()
@@ -255,7 +253,7 @@ fn quoted(text: &str) -> String {
     out
 }
 
-/// A line `KEY = TEXT` in its two parts.
+/// Splits a line of the form `KEY = TEXT`.
 fn member_of(line: &str) -> Option<(&str, &str)> {
     let (mut is_quoted, mut is_escaped) = (false, false);
     for (at, c) in line.char_indices() {
@@ -270,7 +268,7 @@ fn member_of(line: &str) -> Option<(&str, &str)> {
     None
 }
 
-/// How many more brackets are opened than closed, quoted text apart.
+/// The number of opening brackets minus closing brackets, outside quotes.
 fn brackets(text: &str) -> i32 {
     let (mut net, mut is_quoted, mut is_escaped) = (0, false, false);
     for c in text.chars() {
@@ -286,7 +284,7 @@ fn brackets(text: &str) -> i32 {
     net
 }
 
-/// Puts lines under each other: indented by brackets, equals signs and comments of neighbours aligned.
+/// Joins the lines, indenting by bracket depth and aligning adjacent equals signs and comments.
 fn layout(lines: &[Line]) -> String {
     let assigned = widths(lines, |line| {
         line.assign.as_ref().map(|_| line.lead.chars().count())
@@ -336,7 +334,7 @@ fn layout(lines: &[Line]) -> String {
     out
 }
 
-/// The greatest width among neighbours that have one, for each line.
+/// For each line with a width, the maximum width in its run of such lines.
 fn widths(lines: &[Line], width: impl FnMut(&Line) -> Option<usize>) -> Vec<Option<usize>> {
     let own: Vec<Option<usize>> = lines.iter().map(width).collect();
     let mut all = own.clone();

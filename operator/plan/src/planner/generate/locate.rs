@@ -9,7 +9,7 @@ use ashlar_diag::{Diag, Diags, FileId, Sources, Span};
 use super::{Generated, generated_file};
 use crate::Plan;
 
-/// Stands for the generated file until it is registered.
+/// A placeholder for the generated file until it is registered.
 const PENDING: FileId = FileId(u32::MAX);
 
 /// Replaces positions in the `planned` block with line numbers of the `written` one, which may have an additional

@@ -1,7 +1,6 @@
-//! Imports into resources that nothing declares: the object is found first, and its configuration is made up from it.
+//! Generates configuration for objects that are imported into undeclared resources.
 //!
-//! Source: Terraform `importState`, `generateHCLResourceDef` and `generateResourceConfig` in
-//! `internal/terraform/node_resource_plan_instance.go`.
+//! Behavior reference: Terraform `internal/terraform/node_resource_plan_instance.go`.
 
 mod hcl;
 pub(crate) mod locate;
@@ -27,10 +26,10 @@ use crate::{
     },
 };
 
-/// What is made up for one instance: the text of its block.
+/// The text of the generated block for each instance.
 pub(crate) type Generated = BTreeMap<ResourceInstance, Arc<str>>;
 
-/// The text of the file that takes up what was made up; nothing if nothing was.
+/// The contents of the generated file, or `None` if the plan generated no configuration.
 pub fn generated_file(plan: &Plan) -> Option<String> {
     if plan.generated.is_empty() {
         return None;
@@ -49,7 +48,6 @@ pub fn generated_file(plan: &Plan) -> Option<String> {
     Some(text)
 }
 
-/// What is remarked where something was made up.
 pub(crate) fn remark() -> Diag {
     let detail = "Ashlar generated configuration from the attributes of the imported objects. Review it \
         before you apply or commit it.";
@@ -146,7 +144,8 @@ impl<'a> PlanWalk<'_, 'a> {
     }
 }
 
-/// The configuration of an object as it is, or its state, from which it can be made up; and whether it is that.
+/// Returns the configuration that the provider generates or, if it lacks that capability, the object's state. The flag
+/// is true for the state.
 async fn configured(
     engine: &Engine<'_>,
     provider: &dyn Provider,
@@ -179,7 +178,7 @@ async fn configured(
     })
 }
 
-/// How a provider configuration must be named in the block, if the type does not imply it.
+/// The block's `provider` argument, unless the resource type implies it.
 fn named(address: &ResourceInstance, provider: &ProviderConfig) -> Option<String> {
     let local = &provider.provider.name;
     match &provider.alias {
@@ -189,7 +188,6 @@ fn named(address: &ResourceInstance, provider: &ProviderConfig) -> Option<String
     }
 }
 
-/// The whole block.
 fn block(address: &ResourceInstance, body: &str) -> String {
     let resource = &address.resource.resource;
     format!(
@@ -198,7 +196,7 @@ fn block(address: &ResourceInstance, body: &str) -> String {
     )
 }
 
-/// Reads a block back, as one of a file.
+/// Parses a generated body as a resource block.
 fn read(address: &ResourceInstance, provider: &ProviderConfig, body: &str) -> Result<ResourceConfig, Diags> {
     let resource = &address.resource.resource;
     let text = format!(
@@ -217,7 +215,7 @@ fn read(address: &ResourceInstance, provider: &ProviderConfig, body: &str) -> Re
     }
 }
 
-/// Diagnostics without their places: the text that they point into was never anybody's.
+/// Removes source ranges, which refer to temporary text that the user cannot see.
 fn nowhere(diags: Diags) -> Diags {
     diags.map(|mut diag| {
         diag.subject = None;

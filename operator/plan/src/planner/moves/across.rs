@@ -1,6 +1,6 @@
-//! Moves across types and providers: the provider of the new type makes the stored object one of its own.
+//! Converts objects that move to another resource type or provider.
 //!
-//! Source: Terraform `internal/refactoring/cross_provider_move.go`.
+//! Behavior reference: Terraform `internal/refactoring/cross_provider_move.go`.
 
 use std::{collections::BTreeMap, sync::Arc};
 
@@ -23,7 +23,7 @@ use crate::{
     },
 };
 
-/// The providers that were asked.
+/// Converts objects, starting each target provider on first use.
 pub(super) struct Across<'p> {
     schemas: &'p Schemas,
     providers: &'p dyn Providers,

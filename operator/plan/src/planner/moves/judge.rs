@@ -1,6 +1,6 @@
-//! Are the moves sound? Decided after planning, when it is known which instances there are.
+//! Validates moves after the walk, when the instances of every block are known.
 //!
-//! Must reject the same moves as Terraform's `internal/refactoring/move_validate.go`.
+//! Behavior reference: Terraform `internal/refactoring/move_validate.go`.
 
 use std::collections::{BTreeMap, HashMap};
 
@@ -10,7 +10,7 @@ use ashlar_diag::{Diag, Diags};
 use super::{Moves, Statement, graph, place::Moveable};
 use crate::runtime::values::{Expansion, Values};
 
-/// Which instances the plan found.
+/// The module and resource instances that the configuration declares.
 pub(crate) struct Declared<'d, 'a> {
     pub(crate) values: &'d Values<'a>,
     pub(crate) resources: &'d HashMap<AbsResource, Expansion>,
@@ -34,8 +34,7 @@ impl Declared<'_, '_> {
 }
 
 impl Moves {
-    /// The faults of moves that contradict the configuration or each other. They come before all other faults, which they may
-    /// be the cause of.
+    /// Reports moves that conflict with the configuration or with each other.
     pub(crate) fn judge(&self, declared: &Declared<'_, '_>) -> Diags {
         let mut moves = Vec::new();
         for Statement { from, to, span, .. } in &self.statements {

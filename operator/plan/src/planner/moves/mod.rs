@@ -1,7 +1,7 @@
-//! Moves: what `moved` blocks say, and what follows from adding or removing `count`, done to the state before planning.
+//! Applies `moved` blocks, and the moves implied by adding or removing `count`, to the state before the walk.
 //!
-//! Whether they are sound is known only after planning, from which instances there are (`judge`); then nothing of the plan
-//! is shown. Source: Terraform `internal/refactoring`.
+//! They are validated after the walk, and an invalid move discards the plan. Behavior reference: Terraform
+//! `internal/refactoring`.
 //!
 //! A diagnostic to which Terraform gives no range has its block as the context, which JSON output omits.
 
@@ -30,22 +30,22 @@ use self::{
 };
 use crate::model::Schemas;
 
-/// One move.
+/// An explicit or implied move.
 #[derive(Clone, Debug)]
 pub(crate) struct Statement {
     from: Place,
     to: Place,
-    /// The provider configuration of the resource at its end, if one is configured there.
+    /// The provider configuration of the destination, if that resource is declared.
     provider: Option<ProviderConfig>,
-    /// The block, or what the move follows from.
+    /// The `moved` block, or the declaration that implies the move.
     span: Span,
 }
 
-/// All moves, and what came of them.
+/// The move statements and their results.
 #[derive(Debug, Default)]
 pub(crate) struct Moves {
     statements: Vec<Statement>,
-    /// For each new address the one it had before.
+    /// Maps each new address to the previous one.
     pub(crate) from: BTreeMap<ResourceInstance, ResourceInstance>,
     /// See [`Self::span_of`].
     spans: BTreeMap<AbsResource, Span>,
@@ -70,7 +70,7 @@ pub(crate) async fn apply(
     if moves.statements.is_empty() {
         return Ok(moves);
     }
-    // Where they lead in a circle nothing is moved; that is told when they are judged.
+    // If the statements form a cycle, nothing moves and validation reports it.
     let Some(order) = graph(&moves.statements).order() else {
         return Ok(moves);
     };
@@ -90,7 +90,7 @@ impl Moves {
     fn record(&mut self, from: ResourceInstance, to: ResourceInstance, span: Span) {
         self.spans
             .extend([&from, &to].map(|end| (end.resource.clone(), span)));
-        // A chain of moves is told as one.
+        // A chain of moves is reported as a single move.
         let first = self.from.remove(&from).unwrap_or(from);
         self.from.insert(to, first);
     }
@@ -150,7 +150,7 @@ impl Moves {
         self.spans.get(resource).copied()
     }
 
-    /// A warning about what could not move.
+    /// The warning about moves whose destinations were occupied.
     pub(crate) fn blocked(&self) -> Option<Diag> {
         let lines: Vec<String> = self
             .blocked
@@ -206,7 +206,7 @@ fn resource_pairs(state: &State, source: &Moveable, target: &Moveable) -> Vec<(A
     }
 }
 
-/// Puts what an object has become in its place, under its new provider.
+/// Stores a converted object under its new provider.
 fn take_over(statement: &Statement, to: &ResourceInstance, object: Arc<Object>, state: &mut State) {
     if let Some(provider) = &statement.provider {
         state.set(to, None, provider, Some(object));
@@ -220,7 +220,7 @@ fn keys(state: &State, resource: &AbsResource) -> Vec<InstanceKey> {
         .unwrap_or_default()
 }
 
-/// What `moved` blocks say, in all modules.
+/// The `moved` blocks of all modules.
 fn explicit(tree: &Tree) -> Vec<Statement> {
     let mut statements = Vec::new();
     for (path, member) in &tree.members {
@@ -242,8 +242,8 @@ fn explicit(tree: &Tree) -> Vec<Statement> {
     statements
 }
 
-/// An instance without a key becomes the first of a count, and the other way round, unless a block says something about that
-/// resource. Never for for_each.
+/// Adding or removing `count` moves an object between no key and index 0, unless a `moved` block names the resource.
+/// `for_each` implies no moves.
 fn implied(tree: &Tree, state: &State, explicit: &[Statement]) -> Vec<Statement> {
     let mut statements = Vec::new();
     for (address, resource) in &state.resources {
@@ -270,7 +270,7 @@ fn implied(tree: &Tree, state: &State, explicit: &[Statement]) -> Vec<Statement>
     statements
 }
 
-/// The order: a chain from its beginning to its end, what is inside of something moved before or after that.
+/// The execution order of chained and nested statements, by index.
 fn graph(statements: &[Statement]) -> Graph<usize> {
     let mut graph = Graph::new();
     for (one, waiting) in statements.iter().enumerate() {

@@ -11,10 +11,10 @@ use ashlar_addr::{
 };
 use ashlar_config::Endpoint;
 
-/// One end of a move.
+/// The source or destination of a move.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct Place {
-    /// The module that declares the move; it holds in each of its instances.
+    /// The module that declares the move. The move applies in each of its instances.
     pub(crate) declared: ModuleAddr,
     /// The full address, with [`Segment::AnyKey`] for each key of the declaring module.
     pattern: Vec<Segment>,
@@ -28,7 +28,7 @@ enum Segment {
     AnyKey,
 }
 
-/// Something that can move, by its full address.
+/// The absolute address of something that can be moved.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum Moveable {
     Call(ModuleInstance, Arc<str>),
@@ -38,7 +38,7 @@ pub(crate) enum Moveable {
 }
 
 impl Moveable {
-    /// What kind of thing it is, for people.
+    /// The kind of address, for messages.
     pub(crate) fn noun(&self) -> &'static str {
         match self {
             Moveable::Call(..) => "module call",

@@ -1,31 +1,31 @@
-//! What a change comes to: making an object, destroying one, or both.
+//! Splits each change into its operations. A replacement has two.
 
 use ashlar_addr::Mode as ResourceMode;
 
 use super::{Facts, Op};
 use crate::model::{Action, Change, Mode};
 
-/// One half of a change, or all of it.
+/// An operation that belongs to a change.
 pub(super) struct Act<'a> {
     pub(super) op: Op,
     pub(super) part: Part,
     pub(super) change: &'a Change,
-    /// Where the change stands in the plan.
+    /// The index of the change in the plan.
     pub(super) at: usize,
 }
 
-/// What an act does to an object, seen from those that depend on it.
+/// Determines how an operation is ordered relative to the object's dependents.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Part {
-    /// Creates, updates or reads it, or decides its conditions.
+    /// Creates, updates or reads the object, or checks its conditions.
     Make,
-    /// Destroys it before anything takes its place.
+    /// Destroys the object before any replacement is created.
     DestroyFirst,
-    /// Destroys it after what takes its place was made, and after its dependents have turned to that.
+    /// Destroys the object after its replacement is created and its dependents are updated.
     DestroyLast,
 }
 
-/// All acts, in the order of changes.
+/// The operations of all changes, in order.
 pub(super) fn acts<'a>(facts: &Facts<'a>) -> Vec<Act<'a>> {
     let mut acts = Vec::new();
     for (at, change) in facts.changes.iter().enumerate() {
@@ -34,11 +34,11 @@ pub(super) fn acts<'a>(facts: &Facts<'a>) -> Vec<Act<'a>> {
         match change.action {
             Action::NoOp if is_unfinished => {}
             Action::CreateThenDelete if is_unfinished => add(Op::Write(at), Part::Make),
-            // Its conditions look at what others come to.
+            // The conditions may refer to objects that do change.
             Action::NoOp if facts.mode == Mode::Normal && change.is_visited(facts.sight.tree) => {
                 add(Op::Assert(at), Part::Make);
             }
-            // The state alone has to do with these.
+            // These affect only the state.
             Action::NoOp | Action::Forget => {}
             Action::Read => add(Op::Read(at), Part::Make),
             Action::Create | Action::Update | Action::ForgetThenCreate => add(Op::Write(at), Part::Make),
@@ -50,7 +50,7 @@ pub(super) fn acts<'a>(facts: &Facts<'a>) -> Vec<Act<'a>> {
                 add(Op::Write(at), Part::Make);
                 add(Op::Delete(at), Part::DestroyLast);
             }
-            // It only leaves the state, but no sooner than what was made of it is gone.
+            // A data source stays in the state until its dependents are destroyed.
             Action::Delete if change.address.resource.resource.mode == ResourceMode::Data => {
                 add(Op::Drop(at), Part::DestroyFirst);
             }
@@ -60,7 +60,7 @@ pub(super) fn acts<'a>(facts: &Facts<'a>) -> Vec<Act<'a>> {
     acts
 }
 
-/// A deposed object has been replaced, so it goes last whatever was recorded with it.
+/// A deposed object has already been replaced, so it is always destroyed last.
 fn destroyed(change: &Change) -> Part {
     if change.deposed.is_some() || change.create_before_destroy {
         Part::DestroyLast

@@ -1,12 +1,12 @@
-//! The order between destroying and making objects.
+//! Orders destroy steps relative to other steps, using the dependencies recorded in the state.
 //!
-//! Source: Terraform `transform_destroy_edge.go`, `transform_destroy_cbd.go`. With A depending on B: destroy(A) comes before
-//! destroy(B) and before what makes or changes B; what makes or changes A comes after destroy(B). Where an object is
-//! destroyed last, what would come after its destruction comes before it. The dependencies are those recorded in state: the
-//! order is about objects that are there already.
+//! If A depends on B, then A is destroyed before B is destroyed or written, and A is written after B is destroyed. With
+//! `create_before_destroy`, the edges between a write and a destroy are reversed.
 //!
-//! What waits across providers is left out where it would close a circle, as Terraform has it: seen before anything that is
-//! destroyed last is put behind what it would come before. A circle that this closes is no edge to do without, and refused.
+//! An edge between different providers is omitted if it would form a cycle before any edge is reversed. A cycle that
+//! appears only after reversal is an error.
+//!
+//! Behavior reference: Terraform `transform_destroy_edge.go`, `transform_destroy_cbd.go`.
 
 use std::{
     collections::{BTreeMap, HashMap},
@@ -30,7 +30,7 @@ const FIRST: &[Part] = &[Part::DestroyFirst];
 const LAST: &[Part] = &[Part::DestroyLast];
 const DESTROY: &[Part] = &[Part::DestroyFirst, Part::DestroyLast];
 
-/// Adds the order to a table that holds the steps already. `dependencies` are those of each change's object.
+/// Adds the edges to a graph that already contains the steps. `dependencies` is indexed by change.
 pub(super) fn link(
     draft: &mut Graph<Op>,
     joins: &mut Joins,
@@ -54,7 +54,7 @@ pub(super) fn link(
     };
     linker.link_successors(acts);
     let mut own: BTreeMap<ConfigResource, Vec<&Act<'_>>> = BTreeMap::new();
-    // Nothing is done with what is only judged.
+    // Checking conditions does not touch the object.
     for act in acts.iter().filter(|act| !matches!(act.op, Op::Assert(_))) {
         own.entry(act.change.address.resource.config())
             .or_default()
@@ -86,13 +86,13 @@ pub(super) fn link(
             }
         }
     }
-    // Last, when all that must be is there to close a circle with.
+    // Optional edges come last, so that cycle detection sees all required edges.
     for (Pair { waiting, awaited, .. }, way) in cross_provider {
         linker.link_acyclic(&waiting, &awaited, way);
     }
 }
 
-/// For each resource of `own`, in order, the acts of other resources whose objects depend on it.
+/// For each resource of `own`, in order, the operations of the other resources that depend on it.
 fn dependents<'a>(
     own: &BTreeMap<ConfigResource, Vec<&'a Act<'a>>>,
     dependencies: &[Arc<[ConfigResource]>],
@@ -120,25 +120,23 @@ fn dependents<'a>(
     dependents
 }
 
-/// Which way an edge points.
+/// The direction of an edge.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Way {
-    /// As it would whenever objects are destroyed.
     Straight,
-    /// The other way, since an object is destroyed last.
+    /// Reversed by `create_before_destroy`.
     Turned,
 }
 
 struct Linker<'a> {
     draft: &'a mut Graph<Op>,
     joins: &'a mut Joins,
-    /// The same with no edge turned, if any is and it matters.
+    /// A copy of the graph without reversals. It is needed only if there are reversed edges and several providers.
     unturned: Option<Graph<Op>>,
 }
 
 impl Linker<'_> {
-    /// What takes an object's place comes after its destruction, or before it: the new object of a replacement, or the
-    /// current object beside a deposed one.
+    /// Orders each destroy step relative to the write of the same instance, for replacements and deposed objects.
     fn link_successors(&mut self, acts: &[Act<'_>]) {
         let made: HashMap<&ResourceInstance, &Op> = acts
             .iter()
@@ -157,10 +155,9 @@ impl Linker<'_> {
         }
     }
 
-    /// Links what can be linked without closing a circle of edges that are not turned.
+    /// Adds the edges that form no cycle in the unreversed graph.
     fn link_acyclic(&mut self, waiting: &[Op], awaited: &[Op], way: Way) {
         let graph = self.unturned.as_ref().unwrap_or(self.draft);
-        // Where the edges are to be turned, the circle is looked for the other way.
         let (ends, starts) = match way {
             Way::Straight => (waiting, awaited),
             Way::Turned => (awaited, waiting),

@@ -1,8 +1,9 @@
 //! The order between changes and the actions they trigger.
 //!
-//! Source: Terraform `transform_action_trigger_config.go`. All that comes before a resource comes before any of its instances
-//! changes, entry after entry; all that comes after it comes after every one of them. Who depends on the resource waits for
-//! what comes before it, and not for what comes after.
+//! A resource's `before` actions run in entry order before any of its instances changes, and its `after` actions run
+//! once all have changed. Dependents of the resource do not wait for the `after` actions.
+//!
+//! Behavior reference: Terraform `transform_action_trigger_config.go`.
 
 use std::collections::{BTreeMap, HashMap};
 
@@ -15,10 +16,10 @@ use crate::{
     model::{Action, Change},
 };
 
-/// The invocations of one resource at one side of its changes, by block and entry.
+/// Either the `before` or the `after` invocations of one resource, by block and entry index.
 type Entries = BTreeMap<(usize, usize), Vec<Op>>;
 
-/// Adds the invocations to a table that holds the operations and the configuration's steps already.
+/// Adds the invocations to a graph that already contains the other steps.
 pub(super) fn link(draft: &mut Graph<Op>, joins: &mut Joins, facts: &Facts<'_>, acts: &[Act<'_>]) {
     let mut before: BTreeMap<ConfigResource, Entries> = BTreeMap::new();
     let mut after: BTreeMap<ConfigResource, Entries> = BTreeMap::new();
@@ -60,7 +61,7 @@ pub(super) fn link(draft: &mut Graph<Op>, joins: &mut Joins, facts: &Facts<'_>, 
     }
 }
 
-/// The condition is decided once more when the action is about to be invoked.
+/// Makes an invocation wait for the references of its condition, which apply evaluates again.
 fn link_condition(
     draft: &mut Graph<Op>,
     facts: &Facts<'_>,
@@ -80,7 +81,7 @@ fn link_condition(
     }
 }
 
-/// Entry after entry, behind what comes first; gives those of the last.
+/// Orders the entries sequentially after the steps in `last`, and returns the steps of the final entry.
 fn chain(draft: &mut Graph<Op>, joins: &mut Joins, mut last: Vec<Op>, entries: Entries) -> Vec<Op> {
     for ops in entries.into_values() {
         joins.connect(draft, &ops, &last);
@@ -89,7 +90,7 @@ fn chain(draft: &mut Graph<Op>, joins: &mut Joins, mut last: Vec<Op>, entries: E
     last
 }
 
-/// All that is done with objects, by resource.
+/// Groups the operations on objects by resource.
 fn operations(changes: &[Change], acts: &[Act<'_>]) -> HashMap<ConfigResource, Vec<Op>> {
     let mut all: HashMap<ConfigResource, Vec<Op>> = HashMap::new();
     let acting = acts.iter().map(|act| (act.change, act.op.clone()));

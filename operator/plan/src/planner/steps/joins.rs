@@ -1,4 +1,4 @@
-//! Joins: steps that do nothing but keep the number of edges linear.
+//! Join steps, which are barriers that keep the number of edges linear in the number of instances.
 
 use ashlar_graph::Graph;
 
@@ -8,13 +8,12 @@ use super::Op;
 /// digests of plans.
 pub(super) const MANY_EDGES: usize = 100_000;
 
-/// Numbers the joins of a table.
+/// Assigns a number to each join.
 #[derive(Default)]
 pub(super) struct Joins(u32);
 
 impl Joins {
-    /// All of `waiting` wait for all of `awaited`; through a join where that takes fewer edges, so that their number stays
-    /// linear in instances.
+    /// Makes every step in `waiting` wait for every step in `awaited`, through a join if that needs fewer edges.
     pub(super) fn connect(&mut self, draft: &mut Graph<Op>, waiting: &[Op], awaited: &[Op]) {
         if waiting.is_empty() || awaited.is_empty() {
             return;
@@ -32,7 +31,7 @@ impl Joins {
         self.join(draft, &waiting, &awaited);
     }
 
-    /// Adds a join between steps that are in the table.
+    /// Adds a join between existing steps, given by index.
     pub(super) fn join(&mut self, draft: &mut Graph<Op>, waiting: &[usize], awaited: &[usize]) {
         let join = draft.insert(Op::Join(self.0));
         self.0 += 1;

@@ -1,9 +1,7 @@
-//! Steps: the table that apply interprets, with the order among them.
+//! Builds the ordered steps that apply executes.
 //!
-//! Built from the changes, the configuration's references and the dependencies stored in state. What a change comes to is told
-//! in `act`, the order between destroying and making in `destroy`. A table whose steps wait for each other in a circle is
-//! refused here, since it could never be applied.
-//! A step printed is one line; those lines are what tests compare.
+//! The order follows from the references in the configuration and the dependencies in the state. A cycle is an error,
+//! because the plan could never be applied.
 
 mod act;
 mod destroy;
@@ -34,22 +32,19 @@ use crate::{
     runtime::ephemeral::{add_releases, is_ephemeral},
 };
 
-/// What the steps are about.
+/// The inputs that steps are built from.
 pub(crate) struct Facts<'a> {
-    /// The configuration, and what the graph was made from.
     pub(crate) sight: &'a Sight<'a>,
     /// The changes, sorted.
     pub(crate) changes: &'a [Change],
     /// The invocations of actions, sorted.
     pub(crate) invocations: &'a [Invocation],
-    /// What the run is for.
     pub(crate) mode: Mode,
-    /// Instances whose conditions, or whose old object, are left to a later plan.
+    /// The instances whose conditions, or the destruction of whose old object, are deferred.
     pub(crate) unfinished: &'a HashSet<ResourceInstance>,
 }
 
-/// Makes the table. `graph` is the plan's graph of configuration; `stored` gives the dependencies recorded in state of each
-/// changed object, by its index among the changes.
+/// Builds the steps. `stored` contains the recorded dependencies of each change, by index.
 pub(crate) fn build(
     graph: &Graph<Node>,
     facts: &Facts<'_>,
@@ -111,12 +106,12 @@ fn add_operations(
     }
     for node in graph.nodes() {
         match node {
-            // They are there if something needs them.
+            // A provider gets a step only if another step uses it.
             Node::Provider(_) => {}
-            // While destroying, the root module's outputs only go, which needs no evaluation; and nothing has to be valid.
+            // A destroy deletes root outputs without evaluating them, and skips validations, checks and actions.
             Node::Output(module, _) if mode == Mode::Destroy && module.is_root() => {}
             Node::Validation(..) | Node::Check(..) | Node::Action(_) if mode == Mode::Destroy => {}
-            // Those that are opened are closed after what that comes to among the steps.
+            // `add_releases` adds these once all other edges exist.
             Node::Release(_) => {}
             node => {
                 let Some(op) = op_of(node) else { continue };
@@ -133,7 +128,7 @@ fn add_operations(
     }
 }
 
-/// What a check reads, it reads when all that is made is made.
+/// Makes the data sources of `check` blocks wait until all managed resources are created or updated.
 fn link_checks(draft: &mut Graph<Op>, acts: &[Act<'_>]) {
     let reads = |act: &&Act<'_>| act.change.reason == Some(Reason::ReadBecauseCheckNested);
     let nested: Vec<&Op> = acts.iter().filter(reads).map(|act| &act.op).collect();
@@ -143,7 +138,7 @@ fn link_checks(draft: &mut Graph<Op>, acts: &[Act<'_>]) {
     let made = |act: &&Act<'_>| {
         act.part == Part::Make && act.change.address.resource.resource.mode == ResourceMode::Managed
     };
-    // Others are numbered from nought; this one is the last.
+    // Other joins are numbered from zero, so this number is unused.
     let join = Op::Join(u32::MAX);
     for act in acts.iter().filter(made) {
         draft.depend(join.clone(), act.op.clone());
@@ -153,7 +148,7 @@ fn link_checks(draft: &mut Graph<Op>, acts: &[Act<'_>]) {
     }
 }
 
-/// The step at whose end a node of the configuration is done.
+/// The step that completes a node of the configuration.
 fn op_of(node: &Node) -> Option<Op> {
     Some(match node.clone() {
         Node::Provider(provider) => Op::Configure(provider),
@@ -167,16 +162,16 @@ fn op_of(node: &Node) -> Option<Op> {
         Node::Close(module) => Op::Close(module),
         Node::Check(module, name) => Op::Check(module, name),
         Node::Action(action) => Op::Action(action),
-        // What they come to is told by the invocations.
+        // Their steps come from the changes, the invocations and `add_releases`.
         Node::Orphan(_) | Node::Trigger(..) | Node::Request(_) | Node::Release(_) => return None,
     })
 }
 
-/// What is done with the instances of each resource, by their keys, in all instances of its module.
+/// The steps of each resource by instance key, across all module instances.
 type Visited<'a> = HashMap<ConfigResource, BTreeMap<&'a InstanceKey, Vec<&'a Op>>>;
 
-/// The steps of instances for which what names them by key need wait alone: the others may fail then. Data sources of called
-/// modules are waited for as a whole, as one instance of the module may have read what another reads now.
+/// The steps that a reference with a key can wait for, even if other instances fail. Data sources in child modules are
+/// awaited as a whole, because some module instances may have read them during planning.
 fn visited<'a>(facts: &Facts<'_>, acts: &'a [Act<'_>]) -> Visited<'a> {
     let mut visited = Visited::new();
     if facts.mode != Mode::Normal {
@@ -193,10 +188,10 @@ fn visited<'a>(facts: &Facts<'_>, acts: &'a [Act<'_>]) -> Visited<'a> {
     visited
 }
 
-/// What a node of the configuration stands for among the steps: `(what waits, what is waited for)`.
+/// Copies the edges of the configuration graph to the steps. A reference with a key waits only for that instance's step
+/// or, if it has none, for the whole resource.
 ///
-/// Source for what waits for single instances: Terraform `transform_reference.go` (`referenceMapKey`), by which a reference to
-/// an instance means that instance's step if it has any, else all of its resource.
+/// Behavior reference: Terraform `transform_reference.go`.
 fn link_configuration(
     draft: &mut Graph<Op>,
     joins: &mut Joins,
@@ -214,7 +209,7 @@ fn link_configuration(
             Some(Op::Settle(_)) => changes_before(draft, step),
             _ => Vec::new(),
         };
-        // To settle a resource, or to evaluate an action, takes no provider of its own.
+        // Combining a resource's value and evaluating an action need no provider.
         let needs_provider = !matches!(draft.get(step), Some(Op::Settle(_) | Op::Action(_)));
         for dependency in graph.dependency_indexes(index) {
             let instances = match graph.get(dependency) {
@@ -267,7 +262,7 @@ fn link_changes(draft: &mut Graph<Op>, joins: Option<&mut Joins>, changes: &[usi
     }
 }
 
-/// Gives the steps their numbers in an order that has dependencies first.
+/// Numbers the steps in dependency order.
 fn number(draft: &Graph<Op>, order: &[usize]) -> Vec<Step> {
     let mut ids = vec![StepId(0); order.len()];
     for (index, id) in order.iter().zip(0..) {

@@ -1,4 +1,4 @@
-//! Pairs the acts of a resource with those of its dependents, by module instance and provider configuration.
+//! Pairs the operations of a resource with those of its dependents, by module instance and provider configuration.
 //!
 //! Instances of one module do not depend on each other, although the state does not distinguish them. Instances of different
 //! modules all depend on each other. Plan digests depend on the order of the pairs.
@@ -20,7 +20,7 @@ pub(super) struct Pair {
     pub(super) has_one_provider: bool,
 }
 
-/// Acts, of which only those with one of the parts count.
+/// One side of a pairing: operations, and the phases to select from them.
 pub(super) type Side<'s, 'a> = (&'s [&'a Act<'a>], &'s [Part]);
 
 type GroupKey<'a> = (&'a ModuleInstance, &'a ProviderConfig);

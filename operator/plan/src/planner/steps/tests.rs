@@ -31,7 +31,7 @@ fn resource(text: &str) -> ConfigResource {
 }
 
 impl Case {
-    /// A resource of the configuration, made with a provider, that refers to others.
+    /// Declares a resource with its provider and references.
     fn resource(mut self, name: &str, provider: &str, refers: &[&str]) -> Self {
         let node = Node::Resource(resource(name));
         self.graph
@@ -91,7 +91,7 @@ impl Case {
         self
     }
 
-    /// An action of the configuration, that refers to resources, with what triggers it.
+    /// Declares an action with its references, and adds a triggered invocation of it.
     fn invocation(
         mut self,
         action: &str,
@@ -155,7 +155,7 @@ impl Case {
     }
 }
 
-/// Steps by what they do.
+/// The graph of steps, keyed by description.
 struct Table(Graph<String>);
 
 impl Table {
@@ -166,7 +166,7 @@ impl Table {
         self.0.needing([&other]).contains(&step)
     }
 
-    /// These steps run one after the other.
+    /// Asserts that each step waits for the previous one.
     #[track_caller]
     fn check(&self, order: &[&str]) {
         for pair in order.windows(2) {
@@ -286,7 +286,7 @@ fn what_names_an_instance_by_its_key_waits_for_no_other() {
         .unwrap();
     table.check(&["update x.a[1]", "evaluate local.one"]);
     assert!(!table.waits("evaluate local.one", "create x.a[0]"));
-    // Nothing is done with what stays as it is, unless it has conditions.
+    // An unchanged instance has no step unless it has conditions.
     for waits in ["evaluate local.all", "evaluate local.kept"] {
         table.check(&["create x.a[0]", "settle x.a", waits]);
     }
@@ -301,7 +301,7 @@ fn each_change_decides_whether_it_is_created_first() {
         .resource("x.a", CLOUD, &[])
         .resource("x.b", CLOUD, &["x.a"])
         .change(Action::DeleteThenCreate, "x.a[0]", CLOUD, &[])
-        // Left from a time when the resource was created before it was destroyed.
+        // The state still records `create_before_destroy` for this instance.
         .change_recorded(Action::Delete, "x.a[1]", CLOUD, &[], true)
         .change(Action::Update, "x.b", CLOUD, &["x.a"]);
     let order = ["delete x.a[0]", "create x.a[0]", "update x.b", "delete x.a[1]"];
@@ -370,7 +370,7 @@ fn a_circle_is_named_and_refused() {
 
 #[test]
 fn a_circle_of_what_is_destroyed_last_is_refused_across_providers_too() {
-    // What the old object of `y.c` was made of goes after it, the new one comes after that, and is to come first.
+    // The cycle: delete the old `y.c`, delete `x.b`, update `x.a`, create the new `y.c`.
     let case = Case::default()
         .resource("x.a", CLOUD, &[])
         .resource("y.c", CLUSTER, &["x.a"])
@@ -481,7 +481,7 @@ fn an_action_before_a_resource_cannot_look_at_it() {
 #[test]
 fn what_is_opened_is_closed_after_all_that_needs_it() {
     const KEYS: &str = "provider[\"forge.test/studio/keys\"]";
-    // A token configures a provider, and opens another thing whose token one object takes.
+    // Key `a` configures a provider and opens key `b`, which a resource uses.
     let case = || {
         Case::default()
             .resource("ephemeral.key.a", KEYS, &[])

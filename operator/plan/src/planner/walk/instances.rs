@@ -1,4 +1,4 @@
-//! One instance that the configuration wants, in the planning walk: it is planned, and what that gave is kept.
+//! Visits one configured instance of a managed resource or data source.
 
 use std::sync::Arc;
 
@@ -23,7 +23,7 @@ use crate::{
 };
 
 impl<'a> PlanWalk<'_, 'a> {
-    /// One instance with all that planning it needs.
+    /// Prepares an instance for planning, by resolving its schema and provider.
     pub(super) fn instance<'i>(
         &'i self,
         module: &Arc<ModuleValues<'a>>,

@@ -1,6 +1,7 @@
-//! List blocks of a query: asks providers which objects there are. Changes nothing, and nothing of it is kept in a plan.
+//! Runs the `list` blocks of a query, which ask providers for existing objects. The results are not stored in a plan.
 //!
-//! Source: Terraform `internal/terraform/node_resource_plan_instance_query.go`, `eval_query.go`, `transform_query.go`.
+//! Behavior reference: Terraform `internal/terraform/node_resource_plan_instance_query.go`, `eval_query.go`,
+//! `transform_query.go`.
 
 use std::{collections::BTreeMap, sync::Arc};
 
@@ -28,28 +29,26 @@ use crate::{
     },
 };
 
-/// So many objects are asked for where nothing is said.
 const USUAL_LIMIT: u64 = 100;
 
-/// What one instance of a list block found.
+/// The result of one instance of a `list` block.
 #[derive(Clone)]
 pub struct Listing {
     /// The instance.
     pub address: ResourceInstance,
-    /// What its `config` block says, marked; `None` if there is no such block.
+    /// The marked value of its `config` block, if it has one.
     pub config: Option<Value>,
     /// The version of the identities' schema.
     pub identity_version: i64,
-    /// In the provider's order; `None` if it could not be listed.
+    /// The objects in the provider's order, or `None` if listing failed.
     pub objects: Option<Vec<Listed>>,
 }
 
-/// Is it one that is listed?
 pub(crate) fn is_list(resource: &ConfigResource) -> bool {
     resource.resource.mode == Mode::List
 }
 
-/// All list blocks, and what they need.
+/// The `list` blocks and their dependencies.
 pub(crate) fn needed(graph: &Graph<Node>) -> Graph<Node> {
     let lists = graph
         .nodes()
@@ -59,7 +58,6 @@ pub(crate) fn needed(graph: &Graph<Node>) -> Graph<Node> {
 }
 
 impl<'a> PlanWalk<'_, 'a> {
-    /// Lists what a block asks for.
     pub(super) async fn list(&self, resource: &ConfigResource) -> Result<Diags, Diags> {
         let Some(config) = self.engine.tree.resource(resource) else {
             return Ok(Diags::new());
@@ -181,7 +179,7 @@ impl<'a> PlanWalk<'_, 'a> {
     }
 }
 
-/// What references see of an object.
+/// The value of a listed object in expressions.
 fn seen(one: &Listed, schema: Option<&Schema>) -> Value {
     let object = match (&one.object, schema) {
         (Some(object), Some(schema)) => mark_sensitive(&schema.block, object.clone()),
@@ -195,7 +193,7 @@ fn seen(one: &Listed, schema: Option<&Schema>) -> Value {
     ])
 }
 
-/// What a provider remarks on the whole is blamed on the list block, as in Terraform.
+/// Locates provider diagnostics. As in Terraform, those without an attribute path point at the `list` block.
 fn placed(
     remarks: Vec<ProviderDiag>,
     config: &ResourceConfig,

@@ -317,7 +317,7 @@ impl<'a> PlanWalk<'_, 'a> {
         Ok(diags)
     }
 
-    /// A remark on a replacement that is asked for of a whole resource, which is none of its instances.
+    /// Warns about a request to replace a repeated resource that names no instance.
     fn unmatched_replace(&self, address: &AbsResource, keys: &[InstanceKey]) -> Option<Diag> {
         let whole = address.instance(InstanceKey::None);
         if !self.options.replace.contains(&whole) || keys == [InstanceKey::None] {
@@ -379,7 +379,7 @@ pub(crate) fn in_state(state: &State) -> HashMap<ConfigResource, Vec<AbsResource
     found
 }
 
-/// What all of several visits have to tell; if one failed, all together have.
+/// Concatenates the diagnostics of several results. Fails if any of them failed.
 pub(crate) fn gather(results: impl IntoIterator<Item = Result<Diags, Diags>>) -> Result<Diags, Diags> {
     let mut failed = false;
     let mut diags = Diags::new();

@@ -1,7 +1,7 @@
-//! Resources and modules of which it is not known yet which instances they have. Objects that state holds of them are read and
-//! nothing more: each may turn out to be wanted.
+//! Visits resources and modules whose instance keys are unknown. Their current objects are refreshed but not removed,
+//! because any of them may still be configured.
 //!
-//! Source: Terraform `node_resource_partial_plan.go`, `node_resource_plan_partialexp.go`.
+//! Behavior reference: Terraform `node_resource_partial_plan.go`, `node_resource_plan_partialexp.go`.
 
 use std::sync::Arc;
 
@@ -25,7 +25,7 @@ use crate::{
 };
 
 impl<'a> PlanWalk<'_, 'a> {
-    /// Finds out which instances a called module has.
+    /// Expands a module call.
     pub(super) fn visit_call(&self, module: &Module) -> Result<Diags, Diags> {
         let engine = self.engine;
         let told = module_nodes::call(engine.tree, &engine.values, module, engine.defers)?;
@@ -39,10 +39,11 @@ impl<'a> PlanWalk<'_, 'a> {
         }
         let mut deferrals = lock(&engine.deferrals);
         if self.options.mode == Mode::RefreshOnly {
-            // An apply that makes nothing would not know, either.
+            // A refresh-only apply changes nothing, so the keys would still be unknown.
             deferrals.defer_node(&Node::Call(module.clone()));
         } else if self.has_objects(module) {
-            // Another round follows in any case, and knows the outputs: who uses them is not replaced for their being unknown now.
+            // Another plan is needed anyway. Deferring the outputs avoids replacing their dependents because of unknown
+            // values.
             let outputs = engine
                 .tree
                 .members
@@ -56,7 +57,7 @@ impl<'a> PlanWalk<'_, 'a> {
         Ok(told)
     }
 
-    /// Does a module, or one that it calls, declare anything that a plan tells of?
+    /// Whether the module or one of its descendants declares a resource that is not ephemeral.
     fn has_objects(&self, module: &Module) -> bool {
         let members = self.engine.tree.members.iter();
         let within = members.filter(|(path, _)| path.0.starts_with(&module.0));
@@ -89,7 +90,7 @@ impl<'a> PlanWalk<'_, 'a> {
         Ok(told)
     }
 
-    /// Objects that are there would be replaced if it were known that they stay.
+    /// Warns if stored objects may miss a triggered replacement because their keys are unknown.
     fn warn_of_trigger(&self, instance: &Instance<'_, '_>) {
         let resource = &instance.address.resource;
         let has_objects =
@@ -115,7 +116,7 @@ impl<'a> PlanWalk<'_, 'a> {
             .resource_schema(&provider.provider, &resource.resource)?
             .block
             .ty();
-        // There may be no instance at all, so what is wrong with one is told by the plan that has it.
+        // There may be no instances, so errors are left to the plan that knows them.
         let after = match self.instance(module, address.clone(), config, &Expansion::Unknown) {
             Ok(instance) => {
                 self.warn_of_trigger(&instance);
@@ -136,7 +137,7 @@ impl<'a> PlanWalk<'_, 'a> {
     }
 }
 
-/// What all instances would have in common.
+/// Plans the attributes that all instances would have in common.
 async fn preview(instance: &Instance<'_, '_>) -> Result<Value, Diags> {
     if instance.address.resource.resource.mode == ResourceMode::Data {
         return Ok(instance.read_data(true).await?.value);

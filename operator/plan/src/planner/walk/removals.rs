@@ -1,4 +1,4 @@
-//! Objects that the configuration does not want: which they are, and the plan to remove them.
+//! Plans the removal of orphaned and deposed objects.
 
 use ashlar_addr::{AbsResource, DeposedKey, InstanceKey, ProviderConfig, ResourceInstance};
 use ashlar_config::ResourceConfig;
@@ -14,16 +14,16 @@ use crate::runtime::instance::stored::to_object;
 use crate::runtime::prevent_destroy::Fate;
 use crate::runtime::values::Expansion;
 
-/// What the configuration wants of a resource that state holds.
+/// The instances that the configuration declares for a stored resource.
 #[derive(Clone, Copy)]
 pub(crate) enum Wanted<'c> {
-    /// It is not there.
+    /// The resource block does not exist.
     Nothing,
-    /// It is there, but its module has no such instance.
+    /// The resource block exists, but the module instance does not.
     Module(&'c ResourceConfig),
-    /// It is not known yet which instances, of itself or of its module: its objects are only read.
+    /// The keys of the resource or its module are unknown, so the objects are only refreshed.
     Undecided(&'c ResourceConfig),
-    /// These instances.
+    /// The resource has these instances.
     Instances(&'c ResourceConfig, &'c Expansion),
 }
 
@@ -43,7 +43,7 @@ impl<'c> Wanted<'c> {
         matches!(self, Wanted::Undecided(_))
     }
 
-    /// Why an instance goes.
+    /// The reason for removing the instance with this key.
     pub(super) fn reason(self, key: &InstanceKey) -> Reason {
         let expansion = match self {
             Wanted::Nothing => return Reason::DeleteBecauseNoResourceConfig,
@@ -60,8 +60,8 @@ impl<'c> Wanted<'c> {
 }
 
 impl PlanWalk<'_, '_> {
-    /// Plans the removal of all objects of a resource that its configuration does not want, deposed ones included. Those of
-    /// a resource that is configured are managed with the provider that is configured, not with the one in state.
+    /// Plans the removal of a resource's orphaned and deposed objects. If the resource is still declared, its
+    /// configured provider takes precedence over the one in the state.
     pub(super) async fn remove_others(
         &self,
         address: &AbsResource,
@@ -82,7 +82,7 @@ impl PlanWalk<'_, '_> {
             }
             let is_taken = match wanted {
                 Wanted::Nothing => self.options.selection.takes_alone(&one),
-                // As with Terraform: where the module's instance is gone, all in it goes.
+                // As in Terraform, targeting does not filter the objects of a removed module instance.
                 Wanted::Module(_) => true,
                 Wanted::Undecided(_) | Wanted::Instances(..) => self.options.selection.takes(&one),
             };

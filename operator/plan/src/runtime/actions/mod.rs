@@ -1,7 +1,6 @@
-//! Actions: what they are configured with, which changes trigger them, and which a person asked for.
+//! Evaluates action configurations and trigger conditions, during planning and again during apply.
 //!
-//! Nothing is invoked here; apply does that. What an action is configured with and its trigger's condition are evaluated while
-//! planning and again while applying. Source: Terraform `node_action.go`, `node_action_instance.go`.
+//! Behavior reference: Terraform `node_action.go`, `node_action_instance.go`.
 
 mod condition;
 mod request;
@@ -31,7 +30,7 @@ use crate::{
     },
 };
 
-/// Finds out which instances an action has in each instance of its module, and what they are configured with.
+/// Expands an action in each instance of its module, and evaluates the configuration of each action instance.
 pub fn evaluate(engine: &Engine<'_>, action: &ConfigAction) -> Result<Diags, Diags> {
     let Some(config) = engine.tree.action(action) else {
         return Ok(Diags::new());
@@ -51,7 +50,7 @@ pub fn evaluate(engine: &Engine<'_>, action: &ConfigAction) -> Result<Diags, Dia
             engine.defers,
         ) {
             Ok(Expansion::Unknown) => {
-                // In a placeholder nothing triggers it.
+                // Nothing can trigger an action in a placeholder module.
                 if !module.address.is_placeholder() {
                     lock(&engine.deferrals).defer_node(&Node::Action(action.clone()));
                 }
@@ -88,7 +87,7 @@ pub fn evaluate(engine: &Engine<'_>, action: &ConfigAction) -> Result<Diags, Dia
     })
 }
 
-/// What the `config` block of one instance holds; null without such a block.
+/// Evaluates the `config` block of one instance. The value is null if there is no such block.
 fn configured(
     module: &ModuleValues<'_>,
     config: &ActionConfig,
@@ -127,7 +126,7 @@ pub fn schema<'a>(
     })
 }
 
-/// What a plan may keep of a configuration: without what is ephemeral.
+/// Replaces ephemeral values with null, because a plan must never store them.
 pub fn without_ephemeral(value: &Value) -> Value {
     if !value.marks_deep().contains(Mark::Ephemeral) {
         return value.clone();
@@ -140,12 +139,12 @@ pub fn without_ephemeral(value: &Value) -> Value {
             part
         })
     });
-    // A value that cannot be taken apart is kept out as a whole.
+    // If the ephemeral parts cannot be removed, discard the whole value.
     kept.unwrap_or_else(|_| Value::null(value.ty()).with_marks(Marks::SENSITIVE))
 }
 
-/// Whatever a provider remarks on an action as one diagnostic, as Terraform tells it: `failed` sums up errors, `warned`
-/// warnings alone.
+/// Merges a provider's diagnostics about an action into one, as Terraform does. Its summary is `error_summary` if any
+/// of them is an error.
 pub fn told(remarks: &[ProviderDiag], failed: &'static str, warned: &'static str) -> Option<Diag> {
     let lines: Vec<String> = remarks
         .iter()

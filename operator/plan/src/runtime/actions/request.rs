@@ -1,6 +1,6 @@
-//! Actions that a person asked for: they alone are invoked, with what the state tells of the objects they refer to.
+//! Plans the actions that the user asked to invoke. Such a plan changes no resources.
 //!
-//! Source: Terraform `node_action_invoke.go`, `transform_action_invoke_plan.go`.
+//! Behavior reference: Terraform `node_action_invoke.go`, `transform_action_invoke_plan.go`.
 
 use ashlar_addr::{ActionInstance, InstanceKey};
 use ashlar_config::{ActionConfig, Tree};
@@ -16,7 +16,7 @@ use crate::{
     runtime::{engine::lock, provider_diags::place_all},
 };
 
-/// The faults of what is asked for and not declared.
+/// Reports requested actions that are not declared.
 pub(crate) fn undeclared(tree: &Tree, asked: &[ActionInstance]) -> Diags {
     let missing = asked
         .iter()
@@ -29,7 +29,7 @@ pub(crate) fn undeclared(tree: &Tree, asked: &[ActionInstance]) -> Diags {
     missing.map(fault).collect()
 }
 
-/// What requests need, and the outputs of the root module that look at nothing else.
+/// The requests with their dependencies, and the root outputs that depend on no other resources.
 pub(crate) fn needs_of_requests(graph: &Graph<Node>) -> Graph<Node> {
     let is_request = |node: &&Node| matches!(node, Node::Request(_));
     let mut kept = behind(graph, graph.nodes().filter(is_request));
@@ -122,7 +122,7 @@ async fn one(walk: &PlanWalk<'_, '_>, action: ActionInstance, config: &ActionCon
         diags.extend(fail("Provider deferred an action", detail));
         return diags;
     }
-    // With errors, too, it is shown what was tried; such a plan cannot be applied.
+    // A failed invocation is still displayed. The errors prevent the plan from being applied.
     lock(&walk.found).invocations.push(Invocation {
         action,
         trigger: None,

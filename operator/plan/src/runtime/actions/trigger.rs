@@ -1,6 +1,6 @@
-//! Which changes of a resource trigger an entry of its `action_trigger` blocks.
+//! Plans the invocations that a resource's changes trigger through its `action_trigger` blocks.
 //!
-//! Source: Terraform `node_action_trigger_plan.go`, `node_action_trigger_instance_plan.go`.
+//! Behavior reference: Terraform `node_action_trigger_plan.go`, `node_action_trigger_instance_plan.go`.
 
 use std::sync::Arc;
 
@@ -26,14 +26,14 @@ use crate::{
     },
 };
 
-/// Plans what an entry triggers, for all instances of the resource.
+/// Plans one entry of an `action_trigger` block for all instances of the resource.
 pub(crate) async fn trigger(
     walk: &PlanWalk<'_, '_>,
     resource: &ConfigResource,
     block: usize,
     at: usize,
 ) -> Result<Diags, Diags> {
-    // Only where something is to be made or changed anything is triggered.
+    // Only a normal plan creates or updates objects.
     if walk.options.mode != Mode::Normal {
         return Ok(Diags::new());
     }
@@ -51,7 +51,7 @@ pub(crate) async fn trigger(
         let expansion = lock(&walk.found).expanded.get(&address).cloned();
         let Some(expansion) = expansion else { continue };
         for key in expansion.keys() {
-            // The plan that makes the change triggers its actions.
+            // A later plan contains the deferred change and triggers its actions.
             if walk.engine.is_deferred(&address.instance(key.clone())) {
                 continue;
             }
@@ -74,7 +74,7 @@ pub(crate) async fn trigger(
     gather(join_all(entries.iter().map(|entry| entry.plan(walk))).await)
 }
 
-/// The action that an entry names.
+/// Resolves an entry of the `actions` list to an action instance.
 fn named(expr: &Expr, module: &ModuleValues<'_>, repetition: &Repetition) -> Result<ActionInstance, Diags> {
     let traversal = static_traversal(expr, repetition, unexpected)?;
     let reference = Reference::parse(&traversal)?;
@@ -101,7 +101,7 @@ fn unexpected(expr: &Expr) -> Diags {
         .into()
 }
 
-/// An entry for one instance of the resource.
+/// An entry of the `actions` list, for one instance of the resource.
 struct Entry<'t, 'a> {
     module: Arc<ModuleValues<'a>>,
     resource: ResourceInstance,
@@ -186,7 +186,7 @@ impl Entry<'_, '_> {
         Ok(diags)
     }
 
-    /// Does the action, or the condition, need what is deferred?
+    /// Whether the action or the condition depends on a deferred change.
     fn needs_deferred(&self, walk: &PlanWalk<'_, '_>) -> bool {
         let deferrals = lock(&walk.engine.deferrals);
         if deferrals.is_empty() {
@@ -198,7 +198,7 @@ impl Entry<'_, '_> {
         read.any(|node| deferrals.touches(&node)) || deferrals.covers(&Node::Action(action.clone()))
     }
 
-    /// A change must not be made without its actions: no later plan would trigger them.
+    /// Rejects a change that would trigger a deferred action, because no later plan would invoke it.
     fn refuse_deferred(&self, change: Action) -> Result<Diags, Diags> {
         if !self
             .trigger
@@ -228,7 +228,7 @@ impl Entry<'_, '_> {
     }
 }
 
-/// Does such a change trigger at that event? A replacement is a creation.
+/// Whether a change causes the event. A replacement counts as a creation.
 fn is_triggered(event: TriggerEvent, change: Action) -> bool {
     match event {
         TriggerEvent::BeforeCreate | TriggerEvent::AfterCreate => {

@@ -1,8 +1,6 @@
-//! One instance's change: configuration and prior object in, the provider's plan judged, an action out.
+//! Asks the provider to plan one instance, validates the response and chooses the action.
 //!
-//! Used while planning and again while applying, when values have become known. The provider calls and the
-//! resulting action must match those of Terraform's `plan` in
-//! `node_resource_abstract_instance.go`.
+//! Apply repeats this with the final values. Behavior reference: Terraform `node_resource_abstract_instance.go`.
 
 use std::sync::Arc;
 
@@ -29,19 +27,20 @@ pub struct PlannedInstance {
     pub change: Change,
     /// The configuration the provider was given, unmarked.
     pub config: Value,
-    /// Of a replacement, the new object as `replace_triggered_by` compares it: with the marks of its configuration alone. Terraform
-    /// drops those of the schema there, so a trigger on a sensitive attribute fires although its value stays.
+    /// For a replacement, the new object as `replace_triggered_by` compares it, with only the configuration's marks.
+    /// Terraform omits the schema's marks there, so a trigger on a sensitive attribute fires even if its value is
+    /// unchanged.
     pub watched: Option<Value>,
     /// Warnings.
     pub diags: Diags,
 }
 
-/// What the caller has settled already.
+/// Decisions of the caller that override the computed action.
 #[derive(Clone, Copy, Default)]
 pub struct Settled {
-    /// Replace it even without need, and why.
+    /// Forces a replacement for this reason.
     pub force_replace: Option<Reason>,
-    /// At apply: the action that was planned, to which a creation after its destroying half belongs.
+    /// During apply, the planned action. A replacement remains one after its old object has been destroyed.
     pub planned: Option<Action>,
 }
 
@@ -62,7 +61,8 @@ struct Draft {
 }
 
 impl Instance<'_, '_> {
-    /// Plans this instance from its prior object, of one that is gone from what its provider remembers. Its preconditions have been checked.
+    /// Plans the change from `prior`, which has a null value if the refresh found the object deleted. The caller must
+    /// have checked the preconditions.
     pub async fn plan_change(
         &self,
         provider: &dyn Provider,
@@ -272,7 +272,7 @@ impl Instance<'_, '_> {
         Some(paths)
     }
 
-    /// Adds the remarks; refuses what is no plan at all.
+    /// Collects the response's diagnostics and records any deferral.
     fn judge(
         &self,
         provider: &dyn Provider,
@@ -285,7 +285,7 @@ impl Instance<'_, '_> {
             .engine
             .note_deferred(provider, &self.address, planned.deferred)?
         {
-            // Who puts it off owes no plan.
+            // A provider that defers the change need not return an object.
             let given = planned.state.filter(|state| !state.is_null());
             planned.state = given.or_else(|| Some(Value::unknown(self.schema.block.ty())));
         }
@@ -356,7 +356,6 @@ impl Instance<'_, '_> {
     }
 }
 
-/// The marks that a plan keeps.
 fn lasting(marks: &[(Path, Marks)]) -> Vec<(Path, Marks)> {
     marks
         .iter()
@@ -364,7 +363,7 @@ fn lasting(marks: &[(Path, Marks)]) -> Vec<(Path, Marks)> {
         .collect()
 }
 
-/// Do the values differ in what of them is sensitive?
+/// Whether different parts of the two values are marked.
 fn marks_differ(before: &Value, after: &Value) -> bool {
     let paths = |value: &Value| {
         let (_, mut marks) = value.clone().unmark_deep_with_paths();
@@ -375,7 +374,7 @@ fn marks_differ(before: &Value, after: &Value) -> bool {
         || (!before.marks_deep().is_empty() && paths(before) != paths(after))
 }
 
-/// A change that does nothing, for an object that is left as it is.
+/// Creates a change that leaves the object unchanged.
 pub fn no_op(instance: &Instance<'_, '_>, object: &Live) -> Change {
     Change {
         address: instance.address.clone(),

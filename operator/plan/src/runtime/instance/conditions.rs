@@ -1,8 +1,8 @@
 //! Preconditions and postconditions of resources and outputs.
 //!
-//! Source: Terraform `internal/terraform/eval_conditions.go`. An unknown condition passes for now: apply decides it. Where
-//! nothing is to be made (a destroy run, a refresh-only run) one that does not hold is a warning; one that is no condition
-//! at all is an error everywhere.
+//! An unknown condition is checked again during apply. In destroy and refresh-only mode, a failed condition is only a
+//! warning. An invalid condition is always an error. Behavior reference: Terraform
+//! `internal/terraform/eval_conditions.go`.
 
 use ashlar_addr::InstanceKey;
 use ashlar_diag::{Diag, Diags, Severity};
@@ -16,7 +16,7 @@ use crate::{
     runtime::argument::{Argument, Defect, Rule},
 };
 
-/// Checks what must hold before the instance is looked at. The diagnostics hold an error if it must not be.
+/// Checks the preconditions. If the diagnostics contain an error, the instance must not be planned or applied.
 pub fn check_preconditions(instance: &Instance<'_, '_>) -> (Check, Diags) {
     let scope = instance.module.instance_scope(instance.repetition.clone(), None);
     check(
@@ -27,7 +27,7 @@ pub fn check_preconditions(instance: &Instance<'_, '_>) -> (Check, Diags) {
     )
 }
 
-/// Checks what must hold once the instance's value is known (or planned): `value` is what `self` means.
+/// Checks the postconditions, with `value` as `self`.
 pub fn check_postconditions(instance: &Instance<'_, '_>, value: &Value) -> (Check, Diags) {
     let scope = instance
         .module
@@ -35,8 +35,8 @@ pub fn check_postconditions(instance: &Instance<'_, '_>, value: &Value) -> (Chec
     check_after(instance, &scope)
 }
 
-/// Does `self` mean nothing where there is no object? An instance without key, and an index before the `last` that there is, are
-/// only not known.
+/// For an instance without an object, whether `self` is invalid rather than unknown. It is unknown if the instance has
+/// no key, or if its index does not exceed the `last` existing one.
 pub fn is_absent(key: &InstanceKey, last: Option<&InstanceKey>) -> bool {
     match key {
         InstanceKey::None | InstanceKey::Wildcard => false,
@@ -45,7 +45,7 @@ pub fn is_absent(key: &InstanceKey, last: Option<&InstanceKey>) -> bool {
     }
 }
 
-/// As [`check_postconditions`], where the instance should be there and is not.
+/// Like [`check_postconditions`], for an instance whose object is missing.
 pub fn check_postconditions_of_absent(instance: &Instance<'_, '_>) -> (Check, Diags) {
     let scope = instance.module.scope_of_absent(instance.repetition.clone());
     check_after(instance, &scope)
@@ -61,7 +61,7 @@ fn check_after(instance: &Instance<'_, '_>, scope: &dyn Scope) -> (Check, Diags)
 }
 
 impl Check {
-    /// The result of both together.
+    /// Combines two results.
     #[must_use]
     pub fn and(mut self, other: Check) -> Check {
         self.status = self.status.worse(other.status);
@@ -70,7 +70,7 @@ impl Check {
     }
 }
 
-/// Checks conditions in order; the worst status counts. `failed` is what one that does not hold comes to.
+/// Checks conditions in order and returns the worst status. A failed one is reported with `summary` and `severity`.
 pub fn check(
     conditions: &[CheckRule],
     scope: &dyn Scope,

@@ -1,6 +1,6 @@
-//! Reads one data source, or puts the reading off to apply.
+//! Reads a data source, or postpones the read until apply.
 //!
-//! Source: Terraform `planDataSource`, `applyDataSource` in `node_resource_abstract_instance.go`.
+//! Behavior reference: Terraform `node_resource_abstract_instance.go`.
 
 use std::sync::Arc;
 
@@ -22,24 +22,24 @@ use crate::{
     },
 };
 
-/// What a data source gave.
+/// The result of planning a data source instance.
 pub struct DataOutcome {
-    /// What was read; `None` if that is put off.
+    /// The object, or `None` if it was not read.
     pub read: Option<Live>,
-    /// The reading to be done at apply; `None` if there is none, or no apply (refresh only).
+    /// The read that apply must perform. It is always `None` in refresh-only mode.
     pub change: Option<Change>,
-    /// What references to this instance see.
+    /// The value for references to this instance.
     pub value: Value,
     /// The result of its conditions, if it has any.
     pub check: Option<Check>,
-    /// What the check around it comes to, if it could not be read.
+    /// The result of the enclosing `check` block, if the read failed.
     pub failed: Option<Check>,
-    /// Warnings, and errors that forbid to go on.
+    /// Warnings and errors. After an error, dependents must not be planned.
     pub diags: Diags,
 }
 
 impl DataOutcome {
-    /// Something is wrong. What was found of its conditions is told all the same.
+    /// A failure that still reports the results of the conditions.
     fn unread(check: Option<Check>, diags: Diags) -> Self {
         Self {
             read: None,
@@ -53,8 +53,7 @@ impl DataOutcome {
 }
 
 impl Instance<'_, '_> {
-    /// Reads the data source now, unless its configuration is not known or `pending` says something it depends on will
-    /// change.
+    /// Reads the data source, unless its configuration is unknown or a dependency has `pending` changes.
     pub async fn read_data(&self, pending: bool) -> Result<DataOutcome, Diags> {
         let provider = self.engine.provider(&self.provider)?;
         let (preconditions, mut diags) = check_preconditions(self);
@@ -126,7 +125,7 @@ impl Instance<'_, '_> {
             }
         };
         let value = mark_sensitive(&self.schema.block, value.mark_paths(&marks));
-        // It is read once more when all else is done.
+        // The data source of a check is read again at the end of the apply.
         let change = (nested && self.engine.mode != Mode::RefreshOnly)
             .then(|| self.put_off(value.clone(), Reason::ReadBecauseCheckNested));
         let check = self.finish_check(preconditions, &value, &mut diags);
@@ -167,7 +166,7 @@ impl Instance<'_, '_> {
         Some(preconditions.and(found))
     }
 
-    /// What the provider reads; nothing if it defers that.
+    /// Validates and reads the data source. Returns `None` if the provider defers the read.
     async fn ask_data(
         &self,
         provider: &dyn Provider,
@@ -175,7 +174,7 @@ impl Instance<'_, '_> {
         marks: &[(Path, Marks)],
         diags: &mut Diags,
     ) -> Result<Option<Value>, Diags> {
-        // Only now, as in Terraform: what is read while applying is not validated while planning.
+        // As in Terraform, a postponed read is not validated until apply.
         let kind = &*self.address.resource.resource.kind;
         let remarks = {
             let _permit = self.engine.permit().await;

@@ -1,4 +1,5 @@
-//! Plans one managed instance: read, refresh, plan, judge, record.
+//! Plans one managed instance: upgrades or imports its object, refreshes it, plans the change and checks its
+//! conditions.
 
 use ashlar_diag::Diags;
 use ashlar_state::{Object, sorted_dependencies};
@@ -17,23 +18,23 @@ use crate::{
     runtime::prevent_destroy::Fate,
 };
 
-/// What planning one managed instance gave.
+/// The result of planning a managed instance.
 pub struct Outcome {
-    /// The stored object brought up to date, before refresh.
+    /// The upgraded or imported object, before the refresh.
     pub previous: Option<Live>,
-    /// The object after refresh, with what the configuration says of order and dependencies.
+    /// The refreshed object, with the dependencies and lifecycle flags of the configuration.
     pub refreshed: Option<Live>,
-    /// The change; `None` when changes are not wanted (refresh only) or a precondition does not hold.
+    /// The change. It is `None` in refresh-only mode, or if an error prevented planning.
     pub change: Option<Change>,
-    /// What references to this instance see.
+    /// The value for references to this instance.
     pub value: Value,
-    /// What triggers see, if that is not the planned object.
+    /// The value that `replace_triggered_by` compares, if it is not the planned object.
     pub watched: Option<Value>,
     /// The result of its conditions, if it has any.
     pub check: Option<Check>,
-    /// Is there an error among the diagnostics? The change is told all the same.
+    /// Whether `diags` contains an error. The other fields are still reported.
     pub failed: bool,
-    /// Warnings.
+    /// Warnings and errors.
     pub diags: Diags,
 }
 
@@ -288,8 +289,8 @@ impl Instance<'_, '_> {
         })
     }
 
-    /// What references see of a deferred change. A provider that defers may only hand back what was proposed, in which all that it
-    /// would compute is null: that is not known, rather.
+    /// The value for references to a deferred change. A provider may simply return the proposed object, so computed
+    /// attributes that are null become unknown.
     fn seen_of_preview(&self, after: &Value) -> Value {
         let (plain, marks) = after.clone().unmark_deep_with_paths();
         if !plain.is_known() {
@@ -298,7 +299,7 @@ impl Instance<'_, '_> {
         planned_data_resource(&self.schema.block, &plain).mark_paths(&marks)
     }
 
-    /// What is known of postconditions that nobody came to ask.
+    /// The result of postconditions that were not evaluated.
     pub(super) fn undecided(&self) -> Check {
         let is_open = !self.config.lifecycle.postconditions.is_empty();
         Check::of(if is_open {

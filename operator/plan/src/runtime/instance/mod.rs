@@ -1,7 +1,6 @@
-//! What planning does with one instance: read what is stored, refresh it, plan it, judge the answer.
+//! The provider calls for one resource instance, and the validation of their responses.
 //!
-//! `change` is shared with apply, which plans each instance once more. Source: Terraform
-//! `internal/terraform/node_resource_abstract_instance.go` and its kin.
+//! Behavior reference: Terraform `internal/terraform/node_resource_abstract_instance.go`.
 
 pub mod change;
 pub mod conditions;
@@ -25,11 +24,11 @@ use crate::runtime::{
 
 /// One instance of a resource in the configuration.
 pub struct Instance<'w, 'a> {
-    /// The walk it belongs to.
+    /// The context of the walk.
     pub engine: &'w Engine<'a>,
     /// Its address.
     pub address: ResourceInstance,
-    /// What expressions of its module refer to.
+    /// The values of its module instance.
     pub module: Arc<ModuleValues<'a>>,
     /// Its resource's configuration.
     pub config: &'w ResourceConfig,
@@ -37,35 +36,35 @@ pub struct Instance<'w, 'a> {
     pub provider: ProviderConfig,
     /// Its schema.
     pub schema: &'w Schema,
-    /// What `each` and `count` mean.
+    /// The values of `each` and `count`.
     pub repetition: Repetition,
-    /// What it depends on by its configuration, transitively; sorted.
+    /// Its sorted transitive dependencies in the configuration.
     pub dependencies: Arc<[ConfigResource]>,
-    /// Does its replacement come before its destruction, by its own wish or a dependent's?
+    /// Whether the resource or one of its dependents sets `create_before_destroy`.
     pub create_before_destroy: bool,
 }
 
-/// An object as the engine holds it. `Debug` is not derived through values' marks: [`Value`] hides what is sensitive.
+/// A state object with decoded attributes. Its `Debug` output hides sensitive values.
 #[derive(Clone, Debug)]
 pub struct Live {
     /// The attributes, marked.
     pub value: Value,
-    /// What the provider stored with it.
+    /// The provider's private data.
     pub private: Arc<[u8]>,
     /// Ready or tainted.
     pub status: ashlar_state::Status,
-    /// What it depended on.
+    /// The recorded dependencies.
     pub dependencies: Arc<[ConfigResource]>,
-    /// As recorded.
+    /// The recorded `create_before_destroy` flag.
     pub create_before_destroy: bool,
-    /// As recorded: is it only forgotten where it would be destroyed? (OpenTofu)
+    /// Whether the object is forgotten instead of destroyed. OpenTofu only.
     pub skip_destroy: bool,
     /// Its identity.
     pub identity: Option<Value>,
 }
 
 impl Live {
-    /// Nothing where it is gone.
+    /// Returns `None` if the value is null, which means that the object no longer exists.
     pub fn present(self) -> Option<Self> {
         (!self.value.is_null()).then_some(self)
     }

@@ -1,7 +1,7 @@
-//! Opens one instance of an ephemeral resource, or only tells what is known of it where its configuration is not known yet.
+//! Opens one instance of an ephemeral resource. A failed condition is an error in every mode, because every mode uses
+//! the result.
 //!
-//! Source: Terraform `ephemeralResourceOpen` in `internal/terraform/node_resource_ephemeral.go`. Its conditions decide in every
-//! kind of run: what opens is needed in each.
+//! Behavior reference: Terraform `internal/terraform/node_resource_ephemeral.go`.
 
 use ashlar_diag::{Diag, Diags, Severity};
 use ashlar_eval::decode_block;
@@ -18,7 +18,7 @@ use crate::{
 };
 
 impl<'a> Instance<'_, 'a> {
-    /// What conditions come to, and the value that references see.
+    /// Opens the instance, and returns the result of its conditions and its value.
     pub(crate) async fn open(&self, body: &'a Body) -> (Check, Result<(Value, Diags), Diags>) {
         let scope = self.module.instance_scope(self.repetition.clone(), None);
         let (before, mut diags) = conditions::check(
@@ -63,7 +63,8 @@ impl<'a> Instance<'_, 'a> {
         (check, if failed { Err(diags) } else { Ok((value, diags)) })
     }
 
-    /// The value, and whether it was opened: as long as its configuration is not known it is not.
+    /// Returns the value and whether the instance was opened. It is not opened if its configuration is unknown or the
+    /// provider defers it.
     async fn ask_to_open(&self, body: &'a Body, diags: &mut Diags) -> Result<(Value, bool), Diags> {
         let provider = self.engine.provider(&self.provider)?;
         let scope = self.module.instance_scope(self.repetition.clone(), None);
@@ -106,11 +107,11 @@ impl<'a> Instance<'_, 'a> {
             .engine
             .note_deferred(&*provider, &self.address, answer.value.deferred)?
         {
-            // Apply opens all instances or none, and all that needs any of them waits.
+            // Apply opens either all instances or none, so the whole resource is deferred.
             lock(&self.engine.deferrals).defer_node(&Node::Resource(self.address.resource.config()));
             return Ok(unopened());
         }
-        // Whatever is wrong with what it gave, it is open.
+        // Register the instance before validating the result, so that it is always closed.
         let ephemerals = &self.engine.ephemerals;
         ephemerals.note(&self.address, provider, body, &answer.value);
         let null = Value::null(self.schema.block.ty());

@@ -1,4 +1,4 @@
-//! Asks the provider for an object's present state, and judges the answer.
+//! Reads an object's current attributes from its provider, and validates the response.
 
 use std::fmt;
 
@@ -18,8 +18,8 @@ use crate::{
     },
 };
 
-/// The object as it is now. Of one that is gone the value is null, and what else the provider told of it goes into the plan of
-/// what takes its place. Warnings come back beside it.
+/// Returns the refreshed object and any warnings. A deleted object has a null value, but retains the private data and
+/// identity for planning its replacement.
 pub async fn refresh(
     engine: &Engine<'_>,
     provider: &dyn Provider,
@@ -62,7 +62,7 @@ pub async fn refresh(
         Diag::error("Provider produced invalid object", detail).into()
     };
     if engine.note_deferred(provider, address, answer.value.deferred)? {
-        // Whatever it answered with, it has not looked.
+        // A deferred response says nothing about the object.
         return Ok((object.clone(), diags));
     }
     let Some(state) = answer.value.state else {
@@ -102,7 +102,7 @@ pub async fn refresh(
     Ok((fresh, diags))
 }
 
-/// The fault of an identity that is not known where it must be.
+/// The error for a provider that returns an identity with unknown values.
 pub fn unknown_identity(address: &ResourceInstance) -> Diag {
     let detail = format!(
         "The provider returned an identity with unknown values for {address}. Report this bug to the \
@@ -111,7 +111,7 @@ pub fn unknown_identity(address: &ResourceInstance) -> Diag {
     Diag::error("Provider produced invalid identity", detail)
 }
 
-/// The fault of a provider that puts something off though it may not.
+/// The error for a provider that defers a change when deferral is not allowed.
 pub fn deferred_fault(address: &dyn fmt::Display) -> Diags {
     let detail = format!(
         "The provider deferred {address}, but deferral is not enabled for this run. Report this bug to \

@@ -1,4 +1,4 @@
-//! Plans the destruction of an object: one that no configuration wants, a deposed one, or any in a destroy run.
+//! Plans the removal of an orphaned or deposed object, or of any object in destroy mode.
 
 use std::sync::Arc;
 
@@ -15,9 +15,9 @@ use crate::{
     runtime::{engine::Engine, provider_diags::place_in},
 };
 
-/// An object to be destroyed.
+/// An object to destroy or forget.
 pub struct Removal<'w, 'a> {
-    /// The walk it belongs to.
+    /// The context of the walk.
     pub engine: &'w Engine<'a>,
     /// Its address.
     pub address: ResourceInstance,
@@ -27,26 +27,26 @@ pub struct Removal<'w, 'a> {
     pub provider: ProviderConfig,
     /// Its schema.
     pub schema: &'w Schema,
-    /// Why it goes.
+    /// The reason for the removal.
     pub reason: Option<Reason>,
-    /// Is it only forgotten? Then nothing is asked of it but what is stored.
+    /// Whether the object is forgotten instead of destroyed.
     pub forgets: bool,
 }
 
-/// What planning a removal gave.
+/// The result of planning a removal.
 pub struct Removed {
-    /// The stored object brought up to date, before refresh.
+    /// The upgraded object, before the refresh.
     pub previous: Live,
-    /// The object after refresh; `None` if it is gone already.
+    /// The refreshed object, or `None` if it no longer exists.
     pub refreshed: Option<Live>,
-    /// The change, unless it is gone already or changes are not wanted.
+    /// The change, unless the object no longer exists or was only refreshed.
     pub change: Option<Change>,
     /// Warnings.
     pub diags: Diags,
 }
 
-/// Why an object is only forgotten where it would be destroyed, if it is: its configuration says so, or said so when it was
-/// made. (OpenTofu)
+/// The reason to forget an object instead of destroying it, if the configuration or the state has `destroy = false`.
+/// OpenTofu only.
 pub(crate) fn kept(engine: &Engine<'_>, config: Option<&ResourceConfig>, object: &Object) -> Option<Reason> {
     if engine.tree.root().dialect != Dialect::OpenTofu {
         return None;
@@ -60,13 +60,13 @@ pub(crate) fn kept(engine: &Engine<'_>, config: Option<&ResourceConfig>, object:
 }
 
 impl Removal<'_, '_> {
-    /// Reads, refreshes and plans the destruction. With `plan` false nothing is planned (refresh only).
+    /// Upgrades and refreshes the object, and plans its removal if `plan` is set.
     pub async fn plan(&self, stored: &Object, options: &Options, plan: bool) -> Result<Removed, Diags> {
         let provider = self.engine.provider(&self.provider)?;
         let (previous, mut diags) =
             read_stored(self.engine, &*provider, &self.address, self.schema, stored, None).await?;
         let mut refreshed = Some(previous.clone());
-        // Terraform asks nothing of what it forgets, which it does only where it plans.
+        // Terraform does not refresh an object that it plans to forget.
         let asks = !(self.forgets && plan) || self.engine.tree.root().dialect == Dialect::OpenTofu;
         if options.refresh && asks {
             let (live, remarks) = refresh(
@@ -94,7 +94,7 @@ impl Removal<'_, '_> {
         })
     }
 
-    /// The change that destroys `object`. The provider is asked only if it wants to be.
+    /// Plans to destroy `object`. The provider is called only if it has the `plan_destroy` capability.
     pub async fn plan_delete(
         &self,
         provider: &dyn Provider,
@@ -152,7 +152,7 @@ impl Removal<'_, '_> {
         })
     }
 
-    /// The change that forgets `object`. Its identity is not told, as in Terraform (`planForget`).
+    /// Plans to forget `object`. As in Terraform, the change omits the identity.
     pub(crate) fn forget(&self, object: &Live) -> Change {
         Change {
             before_identity: None,

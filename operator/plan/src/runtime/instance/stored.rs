@@ -1,7 +1,7 @@
-//! A stored object to a live one: brought up to the present schema, decoded, marked.
+//! Converts between stored and decoded objects.
 //!
-//! The provider is asked on every read, also at equal schema versions (Terraform `upgrade_resource_state.go`): it may
-//! repair what an older release of itself wrote.
+//! The provider upgrades every object, even at the current schema version, so that it can repair data from its older
+//! releases. Behavior reference: Terraform `upgrade_resource_state.go`.
 
 use std::{borrow::Cow, cmp::Ordering, collections::BTreeMap, sync::Arc};
 
@@ -45,7 +45,7 @@ fn documents<'s>(object: &'s Object, schema: &'s Schema) -> Vec<(Document<'s>, i
     documents
 }
 
-/// The object as of now; its warnings come back beside it.
+/// Upgrades a stored object to the current schema and decodes it. Also returns any warnings.
 pub async fn read_stored(
     engine: &Engine<'_>,
     provider: &dyn Provider,
@@ -142,7 +142,7 @@ fn invalid_identity(address: &ResourceInstance) -> Diag {
     Diag::error("Invalid resource identity upgrade", detail)
 }
 
-/// A live object as it is stored.
+/// Encodes an object for the state.
 pub fn to_object(live: &Live, schema: &Schema) -> Result<Arc<Object>, Diags> {
     let parts = ObjectParts {
         identity: live.identity.as_ref(),

@@ -1,22 +1,22 @@
-//! Which instances something has, what `each` and `count` mean in one, and the value that all of them make.
+//! The instances of a repeated block, and their `each` and `count` values.
 
 use std::{collections::BTreeMap, sync::Arc};
 
 use ashlar_addr::InstanceKey;
 use ashlar_value::{Type, Value};
 
-/// Which instances a resource has.
+/// The instances of a resource, module call or action.
 #[derive(Clone, Debug)]
 pub enum Expansion {
-    /// One without a key.
+    /// One instance without a key.
     Single,
-    /// One without a key, or none.
+    /// The value of `enabled`: one instance without a key, or none.
     Switched(bool),
-    /// So many, by index.
+    /// The value of `count`.
     Count(i64),
-    /// By key, with `each.value`.
+    /// The keys and values of `for_each`.
     ForEach(BTreeMap<Arc<str>, Value>),
-    /// Not known yet: one placeholder stands for all. Only while planning, and where deferral is allowed.
+    /// Unknown instances, represented by one placeholder. This occurs only when planning with deferral.
     Unknown,
 }
 
@@ -32,7 +32,7 @@ impl Expansion {
         }
     }
 
-    /// Does an instance with this key exist?
+    /// Whether an instance with this key exists.
     pub fn contains(&self, key: &InstanceKey) -> bool {
         match (self, key) {
             (Expansion::Single | Expansion::Switched(true), InstanceKey::None) => true,
@@ -42,7 +42,7 @@ impl Expansion {
         }
     }
 
-    /// What `each` and `count` mean for the instance with this key.
+    /// The `each` and `count` values of the instance with this key.
     pub fn repetition(&self, key: &InstanceKey) -> Repetition {
         match (self, key) {
             (Expansion::Count(_), InstanceKey::Int(index)) => Repetition {
@@ -61,7 +61,7 @@ impl Expansion {
     }
 }
 
-/// What `each` and `count` mean for one instance.
+/// The `each` and `count` values of one instance.
 #[derive(Clone, Debug, Default)]
 pub struct Repetition {
     /// `count.index`
@@ -71,7 +71,7 @@ pub struct Repetition {
 }
 
 impl Repetition {
-    /// What is known of it by an instance's key alone: that has no `each.value`.
+    /// Derives the values from an instance key, leaving `each.value` unknown.
     pub fn of_key(key: &InstanceKey) -> Self {
         match key {
             InstanceKey::None => Self::default(),
@@ -91,8 +91,8 @@ impl Repetition {
     }
 }
 
-/// A resource's value from those of its instances: by count a tuple, by for_each an object, else the one instance.
-/// Instances missing among a count are wholly unknown; what is switched off is null.
+/// Combines instance values into a tuple for `count`, an object for `for_each`, or else the single instance. Missing
+/// instances are unknown, and a disabled block is null.
 pub fn combine(expansion: &Expansion, mut instances: BTreeMap<InstanceKey, Value>) -> Value {
     match expansion {
         Expansion::Switched(false) => Value::null(Type::Dynamic),

@@ -1,4 +1,4 @@
-//! What is final of resources while applying, instance by instance.
+//! The values of the instances that an apply has completed.
 
 use std::{
     collections::{BTreeMap, BTreeSet, HashMap},
@@ -11,22 +11,22 @@ use ashlar_value::Value;
 use super::expansion::{Expansion, combine};
 use crate::runtime::engine::lock;
 
-/// Values of instances as they become final while applying, for what refers to them by their keys and so waits for no other
-/// instance of their resource.
+/// The final values of instances during apply. A reference with a key reads them without waiting for the rest of the
+/// resource.
 #[derive(Default)]
 pub struct FinalValues(Mutex<HashMap<AbsResource, FinalInstances>>);
 
 #[derive(Default)]
 struct FinalInstances {
     values: BTreeMap<InstanceKey, Value>,
-    /// What references see. Made when it is asked for.
+    /// The cached value of the whole resource, built on demand.
     seen: Option<Value>,
     /// The instances that were set after `seen` was built.
     newer: BTreeSet<InstanceKey>,
 }
 
 impl FinalValues {
-    /// Keeps the value of an instance.
+    /// Records the final value of an instance.
     pub fn set(&self, address: &ResourceInstance, value: Value) {
         let mut all = lock(&self.0);
         let instances = all.entry(address.resource.clone()).or_default();
@@ -36,20 +36,21 @@ impl FinalValues {
         }
     }
 
-    /// The values of a resource's instances, as far as they are final.
+    /// The final values of a resource's instances so far.
     pub fn of(&self, resource: &AbsResource) -> BTreeMap<InstanceKey, Value> {
         let all = lock(&self.0);
         all.get(resource)
             .map_or_else(BTreeMap::new, |instances| instances.values.clone())
     }
 
-    /// Forgets a resource.
+    /// Discards the values of a resource.
     pub fn remove(&self, resource: &AbsResource) {
         lock(&self.0).remove(resource);
     }
 
-    /// What references by key see of a resource: what is not final is not known, and what comes after all that is, not there.
-    /// Instances other than `key` can be out of date, so that the value is not rebuilt after every change.
+    /// The resource's value for a reference to the instance `key`. Unfinished instances are unknown if a higher index
+    /// is final, and absent otherwise. Other instances can be out of date, which avoids rebuilding the value after
+    /// every change.
     pub(super) fn seen(&self, resource: &AbsResource, key: &InstanceKey) -> Option<Value> {
         let mut all = lock(&self.0);
         let instances = all.get_mut(resource)?;

@@ -1,7 +1,7 @@
-//! The values that expressions refer to, filled in as the walk goes on.
+//! The values that expressions refer to.
 //!
-//! Each module instance has its own, made when its call is expanded. Each value is made up once and then only cloned
-//! (cheaply). An expression is evaluated only after everything it refers to has been filled in; the graph sees to that.
+//! Each module instance has its own table, created when its call is expanded. A value is set once and is cheap to
+//! clone. The graph ensures that it is set before any expression that refers to it is evaluated.
 
 mod expansion;
 mod final_values;
@@ -39,20 +39,20 @@ pub struct Values<'a> {
 /// The instances of one module.
 pub type Instances<'a> = Arc<[Arc<ModuleValues<'a>>]>;
 
-/// What all modules share.
+/// The context that all module instances share.
 struct Common<'a> {
     tree: &'a Tree,
     schemas: &'a Schemas,
     workspace: &'a str,
     console: bool,
     caps: &'a dyn Caps,
-    /// While applying.
+    /// Present only during apply.
     final_ones: Option<&'a FinalValues>,
     cache: ExprCache,
 }
 
 impl<'a> Values<'a> {
-    /// Nothing filled in yet but the root module's variables. `final_ones` is given while applying.
+    /// Creates tables in which only the root variables are set. Only an apply passes `final_ones`.
     pub fn new(
         tree: &'a Tree,
         variables: &BTreeMap<Arc<str>, Value>,
@@ -64,7 +64,7 @@ impl<'a> Values<'a> {
         Self::with(tree, variables, schemas, workspace, final_ones, false, caps)
     }
 
-    /// The values of a console, which has functions of its own.
+    /// Like [`Self::new`], but enables the console-only functions.
     pub(crate) fn for_console(
         tree: &'a Tree,
         variables: &BTreeMap<Arc<str>, Value>,
@@ -113,7 +113,7 @@ impl<'a> Values<'a> {
         }
     }
 
-    /// The root module's variables whose values are not known: nobody could give them any.
+    /// The sorted names of the root variables whose values are unknown.
     pub(crate) fn lacking(&self) -> Vec<&str> {
         let cells = self.root.variables.iter();
         let unknown = cells.filter(|(_, cell)| cell.get().is_some_and(|value| !value.is_wholly_known()));
@@ -136,7 +136,7 @@ impl<'a> Values<'a> {
         expanded.get(module).cloned().unwrap_or_else(|| Arc::new([]))
     }
 
-    /// The instances of a module without placeholders: conditions are asked only of what is known to be there.
+    /// The instances of a module, excluding placeholders, whose conditions are not checked.
     pub(crate) fn known_instances(&self, module: &ModuleAddr) -> Vec<Arc<ModuleValues<'a>>> {
         let all = self.instances(module);
         all.iter()
@@ -145,7 +145,7 @@ impl<'a> Values<'a> {
             .collect()
     }
 
-    /// Is it open whether there is such a module instance, since a call on the way to it has instances that are not known?
+    /// Whether it is unknown if the module instance exists, because a call on its path has unknown instances.
     pub(crate) fn is_undecided(&self, address: &ModuleInstance) -> bool {
         let mut here = &self.root;
         for (name, key) in &*address.0 {
@@ -171,7 +171,7 @@ impl<'a> Values<'a> {
         Some(here)
     }
 
-    /// Makes the instances of a called module: for each instance of the calling one those that the call expands to.
+    /// Creates the instances of a child module, given the expansion of its call in each parent instance.
     pub fn expand(&self, module: &ModuleAddr, expansions: Vec<(Arc<ModuleValues<'a>>, Expansion)>) {
         let Some((name, member)) = module.0.last().zip(self.common.tree.members.get(module)) else {
             return;
@@ -204,7 +204,8 @@ impl<'a> Values<'a> {
         expanded.insert(module.clone(), all.into());
     }
 
-    /// A module instance in which nothing is filled in, for what refers to its own object alone: the instance may be gone.
+    /// Creates a module instance without values, for expressions that refer to nothing else in it. The instance need
+    /// not exist in the configuration.
     pub fn bare(&self, member: &'a Member, address: ModuleInstance) -> ModuleValues<'a> {
         ModuleValues::new(
             member,
@@ -215,12 +216,12 @@ impl<'a> Values<'a> {
         )
     }
 
-    /// Is there such an instance of the resource's module?
+    /// Whether the resource's module instance exists.
     pub fn has_module_of(&self, resource: &AbsResource) -> bool {
         self.instance(&resource.module).is_some()
     }
 
-    /// Where a resource is, in each instance of its module.
+    /// Each instance of the resource's module, with the resource's address in it.
     pub fn places(&self, resource: &ConfigResource) -> Vec<(Arc<ModuleValues<'a>>, AbsResource)> {
         let instances = self.instances(&resource.module);
         let at = |module: &Arc<ModuleValues<'a>>| {

@@ -1,4 +1,4 @@
-//! The values of one module instance, each filled in once.
+//! The values of one module instance.
 
 use std::{
     collections::{BTreeMap, HashMap},
@@ -19,11 +19,11 @@ use super::{
 };
 use crate::runtime::engine::lock;
 
-/// The values of one module instance.
+/// The values of one module instance. Each can be set once, and later attempts are ignored.
 pub struct ModuleValues<'a> {
-    /// Which instance.
+    /// The address of the module instance.
     pub address: ModuleInstance,
-    /// The call's instance that it is; nothing for the root module.
+    /// The `each` and `count` values in its call. They are empty for the root module.
     pub repetition: Repetition,
     pub(super) member: &'a Member,
     pub(super) common: Arc<Common<'a>>,
@@ -32,7 +32,7 @@ pub struct ModuleValues<'a> {
     resources: HashMap<Resource, OnceLock<Value>>,
     actions: HashMap<ActionKey, OnceLock<BTreeMap<InstanceKey, Value>>>,
     outputs: BTreeMap<Arc<str>, OnceLock<Value>>,
-    /// [`Called::filled`] of the call that this is an instance of.
+    /// Shared with [`Called::filled`] of the module's call.
     filled: Arc<AtomicUsize>,
     pub(super) calls: HashMap<Arc<str>, OnceLock<Called<'a>>>,
 }
@@ -46,7 +46,7 @@ pub(super) struct Called<'a> {
     pub(super) instances: BTreeMap<InstanceKey, Arc<ModuleValues<'a>>>,
     /// The number of outputs that are set, in all instances together.
     pub(super) filled: Arc<AtomicUsize>,
-    /// What references see, with the number of outputs that were there when it was made up.
+    /// The cached value of the call, and the number of outputs that were set when it was built.
     pub(super) seen: Mutex<Option<(usize, Value)>>,
 }
 
@@ -79,45 +79,45 @@ impl<'a> ModuleValues<'a> {
         }
     }
 
-    /// What the module's files declare.
+    /// The module's configuration.
     pub fn module(&self) -> &'a ashlar_config::Module {
         &self.member.module
     }
 
-    /// Fills in a variable; the first filling counts.
+    /// Sets the value of a variable.
     pub fn set_variable(&self, name: &str, value: Value) {
         if let Some(cell) = self.variables.get(name) {
             let _ = cell.set(value);
         }
     }
 
-    /// Fills in a local value; the first filling counts.
+    /// Sets a local value.
     pub fn set_local(&self, name: &str, value: Value) {
         if let Some(cell) = self.locals.get(name) {
             let _ = cell.set(value);
         }
     }
 
-    /// Fills in a whole resource; the first filling counts.
+    /// Sets the value of a whole resource.
     pub fn set_resource(&self, resource: &Resource, value: Value) {
         if let Some(cell) = self.resources.get(resource) {
             let _ = cell.set(value);
         }
     }
 
-    /// Fills in the configurations of an action's instances; the first filling counts.
+    /// Sets the configurations of an action's instances.
     pub(crate) fn set_action(&self, kind: &Arc<str>, name: &Arc<str>, configs: BTreeMap<InstanceKey, Value>) {
         if let Some(cell) = self.actions.get(&(kind.clone(), name.clone())) {
             let _ = cell.set(configs);
         }
     }
 
-    /// The configurations of an action's instances, if they are filled in. No expression refers to them.
+    /// The configurations of an action's instances, once they are set. Expressions cannot refer to them.
     pub fn action(&self, kind: &Arc<str>, name: &Arc<str>) -> Option<&BTreeMap<InstanceKey, Value>> {
         self.actions.get(&(kind.clone(), name.clone()))?.get()
     }
 
-    /// Fills in what the calling module sees of an output; the first filling counts.
+    /// Sets the value of an output for the parent module.
     pub fn set_output(&self, name: &str, value: Value) {
         if let Some(cell) = self.outputs.get(name)
             && cell.set(value).is_ok()
@@ -126,13 +126,13 @@ impl<'a> ModuleValues<'a> {
         }
     }
 
-    /// A resource's value, if it is filled in.
+    /// The value of a resource, once it is set.
     pub fn resource(&self, resource: &Resource) -> Option<&Value> {
         self.resources.get(resource)?.get()
     }
 
-    /// What is final of a resource that is not filled in yet. Where nothing is, as in an instance of the module that has none of the
-    /// instances that were waited for, what is not final is not there.
+    /// During apply, the value of a resource that is not complete yet. A repeated resource is empty if this module
+    /// instance has none of the awaited instances.
     pub(super) fn final_part(&self, resource: &Resource, key: &InstanceKey) -> Option<Value> {
         let address = resource.within(self.address.clone());
         self.common.final_ones?.seen(&address, key).or_else(|| {
@@ -149,22 +149,22 @@ impl<'a> ModuleValues<'a> {
         self.instance_scope(Repetition::default(), None)
     }
 
-    /// The scope of one instance's expressions; `this` is what `self` means.
+    /// The scope of one instance's expressions, with `this` as the value of `self`.
     pub fn instance_scope(&self, repetition: Repetition, this: Option<Value>) -> InstanceScope<'_, 'a> {
         InstanceScope::new(self, repetition, this)
     }
 
-    /// The scope of the conditions of an instance that could not be made, so that `self` means nothing.
+    /// The scope for the conditions of a missing instance, in which `self` is an error.
     pub(crate) fn scope_of_absent(&self, repetition: Repetition) -> InstanceScope<'_, 'a> {
         self.instance_scope(repetition, None).of_absent()
     }
 
-    /// Has a call of the module been expanded?
+    /// Whether a module call in this module has been expanded.
     pub fn has_expanded(&self, call: &str) -> bool {
         self.calls.get(call).is_some_and(|cell| cell.get().is_some())
     }
 
-    /// What references to a call see: its outputs, by instance.
+    /// The value of a module call: the outputs of each instance.
     pub(super) fn called(&self, name: &str) -> Option<Value> {
         let called = self.calls.get(name)?.get()?;
         let count = called.filled.load(Ordering::Acquire);
@@ -176,7 +176,7 @@ impl<'a> ModuleValues<'a> {
         }
         let instance_type = self.instance_type(name);
         let of = |module: &Arc<ModuleValues<'a>>| {
-            // One that is not filled in yet is none that is asked for.
+            // An output that is not set yet cannot be the one that the expression refers to.
             Value::shared_object(module.outputs.iter().map(|(name, cell)| {
                 let unknown = || {
                     let declared = module.module().outputs.get(name);

@@ -1,4 +1,4 @@
-//! What references in an expression mean: the values of a module instance, with what is particular to one instance in it.
+//! Resolves references to values.
 
 use std::sync::Arc;
 
@@ -10,7 +10,7 @@ use ashlar_value::{Dialect, Marks, Value, schema::ProviderSchema};
 
 use super::{expansion::Repetition, module::ModuleValues};
 
-/// The values of a module with what is particular to one instance of something in it.
+/// The values of a module instance, together with `each`, `count` and `self` for one instance of a block.
 pub struct InstanceScope<'v, 'a> {
     values: &'v ModuleValues<'a>,
     repetition: Repetition,
@@ -39,7 +39,7 @@ impl<'v, 'a> InstanceScope<'v, 'a> {
         }
     }
 
-    /// The same where the instance could not be made, so that `self` means nothing.
+    /// Makes a reference to `self` an error.
     pub(super) fn of_absent(self) -> Self {
         Self { absent: true, ..self }
     }

@@ -50,7 +50,7 @@ fn nested(nesting: Nesting, attributes: &[(&str, Attribute)]) -> Attribute {
 #[track_caller]
 fn check(block: &Block, json: &str, is_state: bool, want: &Expect) {
     let value = ashlar_value::json::decode(json.as_bytes(), &block.ty()).unwrap();
-    // A body stands inside of braces; here it stands at the margin.
+    // The expected text omits the body's indentation.
     let text = body(block, &value, is_state, None);
     let lines = text
         .lines()
