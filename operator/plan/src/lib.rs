@@ -3,13 +3,23 @@
 //! [`plan`] is the entry point. It works in four stages:
 //!
 //! 1. Apply `moved` blocks to a copy of the state.
-//! 2. Build the dependency graph ([`node`]) and restrict it to the [`Selection`] of targets.
-//! 3. Walk the graph concurrently, expanding `count` and `for_each`. [`instance`] refreshes and plans each resource
-//!    instance, and [`objchange`] checks the provider's responses.
+//! 2. Build the dependency [`graph`] and restrict it to the [`Selection`] of targets.
+//! 3. Walk the graph concurrently, expanding `count` and `for_each`. Each visit refreshes and plans its resource
+//!    instances ([`instance`]) and returns the results, which the walk merges.
 //! 4. Order the resulting [`Change`]s into the [`Step`]s that `ashlar-apply` executes.
 //!
-//! [`Engine`] and [`Values`] hold the providers and evaluated values of a run; apply uses them too.
-//! [`digest`] identifies a plan for approval, [`wire`] serializes it, and [`text`] and [`show`] render it.
+//! # Modules
+//!
+//! Each module imports only those below it.
+//!
+//! - `planner`: the four stages.
+//! - `runtime`: the [`Engine`], evaluated [`Values`] and provider calls, which apply uses too.
+//! - [`graph`]: nodes, references and targeting.
+//! - `format`: the stored form of a plan ([`wire`]) and its [`digest`].
+//! - `analysis`: questions about a finished plan, such as which drift it reverts.
+//! - `render`: plans and states as [`text`] and as JSON ([`show`]).
+//! - [`objchange`]: the rules for proposed and planned objects.
+//! - `model`: the [`Plan`] and its parts.
 //!
 //! # Invariants
 //!
@@ -21,7 +31,7 @@
 mod analysis;
 mod compat;
 mod format;
-mod graph;
+pub mod graph;
 mod model;
 pub mod objchange;
 mod planner;
@@ -32,27 +42,23 @@ pub use analysis::drift::{Drifted, is_within, values_at};
 #[doc(hidden)]
 pub use compat::*;
 pub use format::{digest, wire};
-pub use graph::{node, order::Order};
+pub use graph::order::DependencyOrder;
 pub use model::{
     Action, CallSite, Change, Check, CheckStatus, DeferredChange, DeferredReason, FunctionResults, Importing,
     Invocation, LocalFiles, Mode, Op, Options, OutputChange, PackagePin, Plan, ProviderPin, Reason, Schemas,
-    Selection, Step, StepId, StepLine, Summary, Trigger, unmarked,
+    Selection, Step, StepId, StepLine, Summary, Trigger, check_address, parse_check_address, unmarked,
 };
 pub use planner::{
-    evaluate_state::look,
+    diagnostics::in_source_order,
+    evaluate_state::evaluate_state,
     generate::{generated_file, locate::locate_generated},
-    pipeline::{Inputs, Planned, fetch_schemas, fetch_schemas_of, in_source_order, plan, plan_with_hooks},
-    walk::Listing,
+    inputs::{Inputs, PlanResult, fetch_schemas, fetch_schemas_of},
+    pipeline::{plan, plan_with_hooks},
+    walk::lists::Listing,
 };
 pub use render::{show, text};
 pub use runtime::{
-    actions, check_blocks,
-    engine::{Engine, lock},
-    expand::expand_resource,
-    hooks::{Hooks, NoHooks},
-    instance, module_nodes, outputs,
-    progress::{Watch, identity_text, known_by},
-    provider_diags,
-    stored_value::{known_part, stored_value, value_beside},
-    values::{Expansion, FinalValues, InstanceScope, Instances, ModuleValues, Repetition, Values, combine},
+    Engine, Expansion, FinalValues, Hooks, InstanceScope, Instances, ModuleValues, NoHooks, ProgressReporter,
+    Repetition, Values, actions, check_blocks, combine, display_id, expand_resource, identity_text, instance,
+    merge_with_state, module_nodes, outputs, provider_diags, stored_value, unknown_as_null,
 };

@@ -128,9 +128,9 @@ impl Change {
 /// object. Null, empty and zero attributes are left out, because providers use them interchangeably.
 pub fn values_at(object: &Value, path: &str) -> Vec<(String, Value)> {
     let names = Vec::from_iter(path.split('.').filter(|name| !name.is_empty()));
-    let mut found = Vec::new();
-    collect_leaves(&unmarked(object), &names, String::new(), &mut found);
-    found
+    let mut leaves = Vec::new();
+    collect_leaves(&unmarked(object), &names, String::new(), &mut leaves);
+    leaves
 }
 
 /// Whether a dotted attribute path is `parent` or is nested in it.
@@ -144,7 +144,7 @@ fn is_unknown_at(value: &Value, path: &str) -> bool {
 }
 
 /// Collects the primitive values below `path` with their keys. Null, empty and zero attributes all contribute nothing.
-fn collect_leaves(value: &Value, path: &[&str], key: String, found: &mut Vec<(String, Value)>) {
+fn collect_leaves(value: &Value, path: &[&str], key: String, leaves: &mut Vec<(String, Value)>) {
     match value.data() {
         Data::Object(members) => {
             let selected = members
@@ -155,19 +155,19 @@ fn collect_leaves(value: &Value, path: &[&str], key: String, found: &mut Vec<(St
                     member,
                     path.get(1..).unwrap_or_default(),
                     format!("{key}.{name}"),
-                    found,
+                    leaves,
                 );
             }
         }
         _ => match (value.as_entries(), value.as_items()) {
             (Some(entries), _) => entries
                 .iter()
-                .for_each(|(name, entry)| collect_leaves(entry, path, format!("{key}[{name:?}]"), found)),
+                .for_each(|(name, entry)| collect_leaves(entry, path, format!("{key}[{name:?}]"), leaves)),
             (_, Some(items)) => items
                 .iter()
                 .zip(0..)
-                .for_each(|(item, index)| collect_leaves(item, path, format!("{key}[{index}]"), found)),
-            _ => found.push((key, value.clone())),
+                .for_each(|(item, index)| collect_leaves(item, path, format!("{key}[{index}]"), leaves)),
+            _ => leaves.push((key, value.clone())),
         },
     }
 }
@@ -187,16 +187,16 @@ mod tests {
     use super::*;
     use crate::render::text::sample::{change, plan, schemas};
 
-    /// The drifted attributes, if the state had `stored`, the provider returns `found`, and the plan wants `wanted`.
-    fn drift(mode: Mode, stored: &str, found: &str, wanted: &str) -> Option<String> {
-        let action = if found == wanted {
+    /// The drifted attributes, if the state had `stored`, the provider returns `remote`, and the plan wants `desired`.
+    fn drift(mode: Mode, stored: &str, remote: &str, desired: &str) -> Option<String> {
+        let action = if remote == desired {
             Action::NoOp
         } else {
             Action::Update
         };
-        let mut plan = plan(vec![change("kiln_pot.a", action, found, wanted)]);
+        let mut plan = plan(vec![change("kiln_pot.a", action, remote, desired)]);
         plan.options.mode = mode;
-        plan.drift = vec![change("kiln_pot.a", Action::Update, stored, found)];
+        plan.drift = vec![change("kiln_pot.a", Action::Update, stored, remote)];
         let drifted = plan.relevant_drift(&schemas()).pop()?;
         Some(Vec::from_iter(drifted.attributes).join(" "))
     }
@@ -207,7 +207,7 @@ mod tests {
             r#"{"labels": {}, "parts": [], "note": "", "fired": false, "size": 0, "origin": {"quarry": ""}}"#;
         assert_eq!(drift(Mode::RefreshOnly, "{}", normalized, normalized), None);
         assert_eq!(drift(Mode::Normal, normalized, "{}", r#"{"size": 2}"#), None);
-        for (stored, found, attribute) in [
+        for (stored, remote, attribute) in [
             (r#"{"fired": true}"#, r#"{"fired": false}"#, "fired"),
             ("{}", r#"{"labels": {"team": ""}}"#, "labels"),
             (
@@ -217,7 +217,7 @@ mod tests {
             ),
         ] {
             assert_eq!(
-                drift(Mode::RefreshOnly, stored, found, found).as_deref(),
+                drift(Mode::RefreshOnly, stored, remote, remote).as_deref(),
                 Some(attribute)
             );
         }
@@ -225,14 +225,14 @@ mod tests {
 
     #[test]
     fn drift_does_not_explain_another_change_to_the_same_resource() {
-        let (stored, found) = (
+        let (stored, remote) = (
             r#"{"id": "1", "size": 1, "name": "a"}"#,
             r#"{"id": "1", "size": 2, "name": "a"}"#,
         );
         for (name, expected) in [("a", true), ("b", false)] {
-            let wanted = format!(r#"{{"id": "?", "size": 1, "name": "{name}"}}"#);
-            let mut plan = plan(vec![change("kiln_pot.a", Action::Update, found, &wanted)]);
-            plan.drift = vec![change("kiln_pot.a", Action::Update, stored, found)];
+            let desired = format!(r#"{{"id": "?", "size": 1, "name": "{name}"}}"#);
+            let mut plan = plan(vec![change("kiln_pot.a", Action::Update, remote, &desired)]);
+            plan.drift = vec![change("kiln_pot.a", Action::Update, stored, remote)];
             assert_eq!(
                 plan.is_explained_by(&plan.relevant_drift(&schemas()), &schemas()),
                 expected
@@ -242,16 +242,16 @@ mod tests {
 
     #[test]
     fn only_reverted_attributes_are_drift() {
-        let (stored, found) = (
+        let (stored, remote) = (
             r#"{"size": 1, "note": "a", "name": "a"}"#,
             r#"{"size": 2, "note": "b", "name": "a"}"#,
         );
-        assert_eq!(drift(Mode::Normal, stored, found, found), None);
+        assert_eq!(drift(Mode::Normal, stored, remote, remote), None);
         assert_eq!(
             drift(
                 Mode::Normal,
                 stored,
-                found,
+                remote,
                 r#"{"size": 1, "note": "b", "name": "new"}"#
             )
             .as_deref(),

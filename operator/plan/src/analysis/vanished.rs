@@ -28,8 +28,8 @@ impl Plan {
             .collect();
         managed(&self.previous_state)
             .filter(|(address, deposed)| {
-                let now = moved.get(address).copied().unwrap_or(address);
-                self.prior_state.object(now, *deposed).is_none()
+                let new_address = moved.get(address).copied().unwrap_or(address);
+                self.prior_state.object(new_address, *deposed).is_none()
             })
             .collect()
     }
@@ -97,21 +97,21 @@ mod tests {
         plan.prior_state = plan.previous_state.clone();
         let unchanged = digest(&plan, seed);
         plan.prior_state = state(after);
-        let told = plan
+        let vanished = plan
             .vanished()
             .into_iter()
             .map(|(address, deposed)| match deposed {
                 None => address.to_string(),
                 Some(key) => format!("{address}/{key}"),
             });
-        assert_eq!(told.collect::<Vec<_>>(), expected, "{before:?} {after:?}");
+        assert_eq!(vanished.collect::<Vec<_>>(), expected, "{before:?} {after:?}");
         // The digest covers the vanished objects.
         assert_eq!(digest(&plan, seed) != unchanged, !expected.is_empty());
         assert_eq!(plan.wants_approval(), !expected.is_empty() || !moved.is_empty());
     }
 
     #[test]
-    fn what_is_imported_does_not_make_up_for_what_is_gone() {
+    fn an_import_does_not_hide_a_vanished_object() {
         let mut import = change("kiln_pot.b", Action::NoOp, "{}", "{}");
         import.importing = Some(crate::Importing::Id(ashlar_value::Value::string("b")));
         let mut plan = plan(vec![import]);
@@ -121,7 +121,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_not_found_is_told_and_asked_about() {
+    fn vanished_objects_are_reported_and_need_approval() {
         check(
             &["kiln_pot.a", "kiln_pot.b"],
             &["kiln_pot.a"],

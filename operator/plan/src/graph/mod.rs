@@ -1,6 +1,22 @@
 //! The dependency graph of a configuration.
+//!
+//! A [`Node`] represents a block in all instances of its module, because the instances are known only during the walk.
+//! [`build`] creates the graph by running [`PASSES`].
+//!
+//! Behavior reference: Terraform `graph_builder_plan.go`, `transform_module_expansion.go`, `transform_reference.go`.
 
-pub mod node;
+mod errors;
+mod node;
 pub(crate) mod order;
-pub(crate) mod references;
-pub(crate) mod targeting;
+mod passes;
+mod references;
+mod releases;
+pub(crate) mod subgraphs;
+mod targeting;
+
+pub use errors::{cycle_errors, orphan_provider_errors};
+pub use node::{GraphInputs, Node};
+pub(crate) use passes::import_resource;
+pub use passes::{PASSES, Pass, build, build_untargeted};
+pub(crate) use references::{ReferencedKeys, condition_nodes, subject_nodes};
+pub(crate) use releases::{add_releases, is_ephemeral};

@@ -9,40 +9,37 @@ use ashlar_addr::{ConfigResource, InstanceKey};
 use ashlar_graph::Graph;
 use foldhash::fast::RandomState;
 
-use crate::graph::{
-    node::{Node, Sight},
-    references::NamedKeys,
-};
+use super::{GraphInputs, Node, ReferencedKeys};
 
 /// The transitive dependencies and the replacement order of each resource.
-pub struct Order {
+pub struct DependencyOrder {
     dependencies: Dependencies,
-    created_first: HashMap<ConfigResource, Instances>,
+    created_first: HashMap<ConfigResource, InstanceSet>,
 }
 
 /// The transitive dependencies of each resource that has any.
 type Dependencies = HashMap<ConfigResource, Arc<[ConfigResource]>, RandomState>;
 
 /// A subset of a resource's instances.
-enum Instances {
+enum InstanceSet {
     All,
-    These(BTreeSet<InstanceKey>),
+    Keys(BTreeSet<InstanceKey>),
 }
 
-impl Order {
+impl DependencyOrder {
     /// Analyzes the acyclic graph `walked`. A targeted run also passes the `untargeted` graph: omitted resources are
     /// still recorded as dependencies, but do not force `create_before_destroy`.
     ///
     /// `visited` returns whether an instance has an apply step, even one that only checks conditions.
     pub fn of(
-        whole: Option<&Graph<Node>>,
+        untargeted: Option<&Graph<Node>>,
         walked: &Graph<Node>,
-        sight: &Sight<'_>,
+        inputs: &GraphInputs<'_>,
         visited: &dyn Fn(&ConfigResource, &InstanceKey) -> bool,
     ) -> Self {
         Self {
-            dependencies: dependencies(whole.unwrap_or(walked)),
-            created_first: created_first(walked, sight, visited),
+            dependencies: dependencies(untargeted.unwrap_or(walked)),
+            created_first: created_first(walked, inputs, visited),
         }
     }
 
@@ -60,8 +57,8 @@ impl Order {
     /// Like [`Self::is_created_first`], for one instance. A reference with a key passes the flag only to that instance.
     pub fn is_instance_created_first(&self, resource: &ConfigResource, key: &InstanceKey) -> bool {
         match self.created_first.get(resource) {
-            Some(Instances::All) => true,
-            Some(Instances::These(keys)) => keys.contains(key),
+            Some(InstanceSet::All) => true,
+            Some(InstanceSet::Keys(keys)) => keys.contains(key),
             None => false,
         }
     }
@@ -69,13 +66,13 @@ impl Order {
 
 /// Interned sets of resources. A resource is represented by its index in printed-address order, which the state uses
 /// too.
-struct Sets {
+struct ResourceSets {
     /// The first set is empty.
     members: Vec<Vec<u32>>,
     unions: HashMap<(Vec<usize>, Vec<u32>), usize, RandomState>,
 }
 
-impl Sets {
+impl ResourceSets {
     /// Returns the set that contains the members of `sets`, and `ranks`.
     fn union(&mut self, mut sets: Vec<usize>, mut ranks: Vec<u32>) -> usize {
         sets.retain(|set| *set != 0);
@@ -116,7 +113,7 @@ fn dependencies(graph: &Graph<Node>) -> Dependencies {
     for ((index, _), rank) in resources.iter().zip(0..) {
         ranks[*index] = Some(rank);
     }
-    let mut sets = Sets {
+    let mut sets = ResourceSets {
         members: vec![Vec::new()],
         unions: HashMap::default(),
     };
@@ -145,28 +142,28 @@ fn dependencies(graph: &Graph<Node>) -> Dependencies {
 
 fn created_first(
     graph: &Graph<Node>,
-    sight: &Sight<'_>,
+    inputs: &GraphInputs<'_>,
     visited: &dyn Fn(&ConfigResource, &InstanceKey) -> bool,
-) -> HashMap<ConfigResource, Instances> {
-    let mut configs = (sight.tree.members.values()).flat_map(|member| member.module.resources.values());
+) -> HashMap<ConfigResource, InstanceSet> {
+    let mut configs = (inputs.tree.members.values()).flat_map(|member| member.module.resources.values());
     if configs.all(|config| config.lifecycle.create_before_destroy != Some(true)) {
         return HashMap::new();
     }
     let order = graph.sorted_indexes().unwrap_or_default();
     let mut forced: BTreeSet<&Node> = BTreeSet::new();
-    let named = NamedKeys::new(sight, graph);
-    let mut found = HashMap::new();
+    let named = ReferencedKeys::new(inputs, graph);
+    let mut result = HashMap::new();
     for node in order.into_iter().rev().filter_map(|index| graph.get(index)) {
         let config = match node {
-            Node::Resource(resource) => sight.tree.resource(resource),
+            Node::Resource(resource) => inputs.tree.resource(resource),
             _ => None,
         };
-        let own = config.is_some_and(|config| config.lifecycle.create_before_destroy == Some(true));
-        let mut by = graph
+        let is_explicit = config.is_some_and(|config| config.lifecycle.create_before_destroy == Some(true));
+        let mut dependents = graph
             .dependents(node)
             .filter(|dependent| forced.contains(dependent))
             .peekable();
-        if !own && by.peek().is_none() {
+        if !is_explicit && dependents.peek().is_none() {
             continue;
         }
         let (Node::Resource(resource), Some(config)) = (node, config) else {
@@ -176,22 +173,22 @@ fn created_first(
         let mut keys = BTreeSet::new();
         let repeats = config.count.is_some() || config.for_each.is_some();
         // A reference depends on all instances if it has no key, or if the instance that it names has no step.
-        let whole = own
+        let applies_to_all = is_explicit
             || !repeats
-            || by.any(|dependent| match named.of(dependent, resource) {
-                Some(these) if these.iter().all(|key| visited(resource, key)) => {
-                    keys.extend(these.iter().cloned());
+            || dependents.any(|dependent| match named.of(dependent, resource) {
+                Some(referenced) if referenced.iter().all(|key| visited(resource, key)) => {
+                    keys.extend(referenced.iter().cloned());
                     false
                 }
                 _ => true,
             });
-        let instances = if whole {
-            Instances::All
+        let instances = if applies_to_all {
+            InstanceSet::All
         } else {
-            Instances::These(keys)
+            InstanceSet::Keys(keys)
         };
-        found.insert(resource.clone(), instances);
+        result.insert(resource.clone(), instances);
         forced.insert(node);
     }
-    found
+    result
 }

@@ -8,41 +8,39 @@ use std::collections::HashSet;
 use ashlar_addr::{AbsResource, ConfigResource, ResourceInstance, Target};
 use ashlar_graph::Graph;
 
-use crate::{
-    graph::node::{Node, Sight},
-    model::Selection,
-};
+use super::{GraphInputs, Node};
+use crate::model::Selection;
 
 /// Removes the nodes that are not selected.
-pub(crate) fn select(graph: &mut Graph<Node>, sight: &Sight<'_>) {
-    if sight.selection.is_whole() {
+pub(crate) fn select(graph: &mut Graph<Node>, inputs: &GraphInputs<'_>) {
+    if inputs.selection.is_whole() {
         return;
     }
-    let mut kept = graph.needed_by(chosen(graph, sight));
+    let mut retained = graph.needed_by(selected_resources(graph, inputs));
     // A resource includes its action triggers, which may depend on further resources.
     loop {
-        let comes = |node: &&Node| match node {
+        let is_missing_trigger = |node: &&Node| match node {
             Node::Trigger(resource, ..) => {
-                !kept.contains(*node) && kept.contains(&Node::Resource(resource.clone()))
+                !retained.contains(*node) && retained.contains(&Node::Resource(resource.clone()))
             }
             _ => false,
         };
-        let triggers: Vec<&Node> = graph.nodes().filter(comes).collect();
+        let triggers: Vec<&Node> = graph.nodes().filter(is_missing_trigger).collect();
         if triggers.is_empty() {
             break;
         }
-        kept.extend(graph.needed_by(triggers));
+        retained.extend(graph.needed_by(triggers));
     }
     // An output is up to date if it is downstream of a selected resource and of no omitted one.
     let resources = graph.nodes().filter(|node| is_targetable(node));
-    let (selected, omitted): (Vec<&Node>, Vec<&Node>) = resources.partition(|node| kept.contains(*node));
+    let (selected, omitted): (Vec<&Node>, Vec<&Node>) = resources.partition(|node| retained.contains(*node));
     let stale = graph.needing(omitted);
     let outputs = graph
         .needing(selected)
         .into_iter()
         .filter(|node| matches!(node, Node::Output(module, _) if module.is_root()) && !stale.contains(*node));
     let with_outputs = graph.needed_by(outputs);
-    let part = graph.part(|node| kept.contains(node) || with_outputs.contains(node));
+    let part = graph.part(|node| retained.contains(node) || with_outputs.contains(node));
     *graph = part;
 }
 
@@ -51,16 +49,15 @@ fn is_targetable(node: &Node) -> bool {
 }
 
 /// The selected resources, before their dependencies are added.
-fn chosen<'g>(graph: &'g Graph<Node>, sight: &Sight<'_>) -> Vec<&'g Node> {
-    let Selection { targets, excludes } = sight.selection;
+fn selected_resources<'g>(graph: &'g Graph<Node>, inputs: &GraphInputs<'_>) -> Vec<&'g Node> {
+    let Selection { targets, excludes } = inputs.selection;
     let nodes = || graph.nodes().filter(|node| is_targetable(node));
     if !targets.is_empty() {
         return nodes()
             .filter(|node| match node {
                 Node::Resource(resource) => targets.iter().any(|target| target.concerns(resource)),
-                Node::Orphan(resource) => {
-                    stored(sight, resource).any(|one| sight.selection.takes_alone(&one))
-                }
+                Node::Orphan(resource) => stored_instances(inputs, resource)
+                    .any(|instance| inputs.selection.includes_directly(&instance)),
                 _ => false,
             })
             .collect();
@@ -68,11 +65,12 @@ fn chosen<'g>(graph: &'g Graph<Node>, sight: &Sight<'_>) -> Vec<&'g Node> {
     let mut excluded: HashSet<&Node> = HashSet::new();
     for node in nodes() {
         let (some, all) = match node {
-            Node::Resource(resource) => of_resource(excludes, resource),
+            Node::Resource(resource) => match_resource(excludes, resource),
             Node::Orphan(resource) => {
-                let mut left = stored(sight, resource).map(|one| !sight.selection.takes_alone(&one));
-                let none = left.clone().all(|left| left);
-                (left.any(|left| left), none)
+                let mut is_excluded = stored_instances(inputs, resource)
+                    .map(|instance| !inputs.selection.includes_directly(&instance));
+                let all_excluded = is_excluded.clone().all(|is_excluded| is_excluded);
+                (is_excluded.any(|is_excluded| is_excluded), all_excluded)
             }
             _ => (false, false),
         };
@@ -80,11 +78,11 @@ fn chosen<'g>(graph: &'g Graph<Node>, sight: &Sight<'_>) -> Vec<&'g Node> {
             excluded.insert(node);
         }
         if some {
-            let users = graph.needing([node]);
+            let dependents = graph.needing([node]);
             excluded.extend(
-                users
+                dependents
                     .into_iter()
-                    .filter(|user| *user != node && is_targetable(user)),
+                    .filter(|dependent| *dependent != node && is_targetable(dependent)),
             );
         }
     }
@@ -92,16 +90,16 @@ fn chosen<'g>(graph: &'g Graph<Node>, sight: &Sight<'_>) -> Vec<&'g Node> {
 }
 
 /// Returns whether the targets match any instance of the resource, and whether they match all.
-fn of_resource(named: &[Target], resource: &ConfigResource) -> (bool, bool) {
+fn match_resource(named: &[Target], resource: &ConfigResource) -> (bool, bool) {
     let some = named.iter().any(|target| target.concerns(resource));
     (some, named.iter().any(|target| target.contains_all(resource)))
 }
 
-fn stored<'s>(
-    sight: &Sight<'s>,
+fn stored_instances<'s>(
+    inputs: &GraphInputs<'s>,
     resource: &AbsResource,
 ) -> impl Iterator<Item = ResourceInstance> + Clone + use<'s> {
-    let found = sight.state.resources.get_key_value(resource);
+    let found = inputs.state.resources.get_key_value(resource);
     found.into_iter().flat_map(|(resource, state)| {
         let keys = state.instances.keys();
         keys.map(move |key| resource.instance(key.clone()))

@@ -1,5 +1,7 @@
 //! The action that is planned for an object, and the reason for it.
 
+use std::hash::Hash;
+
 /// The action that is planned for one object.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Action {

@@ -7,7 +7,7 @@ use ashlar_config::{ResourceConfig, Tree, TriggerEvent};
 use ashlar_port::Invoked;
 use ashlar_value::{Path, Value};
 
-use super::action::{Action, Reason};
+use super::{Action, Reason};
 
 /// Identifies the remote object to import.
 #[derive(Clone, Debug, PartialEq)]
@@ -21,8 +21,8 @@ pub enum Importing {
 impl Importing {
     /// Whether the ID or identity is known. It can be unknown only if the import is deferred.
     pub(crate) fn is_known(&self) -> bool {
-        let (Self::Id(of) | Self::Identity(of)) = self;
-        of.is_wholly_known()
+        let (Self::Id(value) | Self::Identity(value)) = self;
+        value.is_wholly_known()
     }
 }
 
@@ -65,7 +65,7 @@ pub struct Change {
 
 impl Change {
     /// Creates a change to the current object, with all other fields empty.
-    pub(crate) fn bare(
+    pub(crate) fn new(
         address: ResourceInstance,
         provider: ProviderConfig,
         action: Action,

@@ -1,5 +1,9 @@
 //! Results of conditions.
 
+use std::fmt;
+
+use ashlar_addr::ModuleInstance;
+
 /// The result of checks on one object.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum CheckStatus {
@@ -57,15 +61,30 @@ impl Check {
             vacant: false,
         }
     }
+
+    /// Combines two results.
+    #[must_use]
+    pub fn and(mut self, other: Check) -> Check {
+        self.status = self.status.worse(other.status);
+        self.problems.extend(other.problems);
+        self
+    }
 }
 
 /// Splits a [`check_address`] into its module, keyword and name. Returns `None` for any other address.
-pub fn parse_check_address(text: &str) -> Option<(ashlar_addr::ModuleInstance, &str, &str)> {
+pub fn parse_check_address(text: &str) -> Option<(ModuleInstance, &str, &str)> {
     let (rest, name) = text.rsplit_once('.')?;
-    let (module, word) = match rest.rsplit_once('.') {
-        Some((module, word)) => (module.parse().ok()?, word),
-        None => (ashlar_addr::ModuleInstance::root(), rest),
+    let (module, keyword) = match rest.rsplit_once('.') {
+        Some((module, keyword)) => (module.parse().ok()?, keyword),
+        None => (ModuleInstance::root(), rest),
     };
-    (matches!(word, "output" | "check" | "var") && ashlar_syntax::is_identifier(name))
-        .then_some((module, word, name))
+    (matches!(keyword, "output" | "check" | "var") && ashlar_syntax::is_identifier(name))
+        .then_some((module, keyword, name))
+}
+
+/// Formats the address of a checked output, variable or `check` block: `[MODULE.]KEYWORD.NAME`.
+pub fn check_address(module: &impl fmt::Display, keyword: &str, name: &str) -> String {
+    let module = module.to_string();
+    let dot = if module.is_empty() { "" } else { "." };
+    format!("{module}{dot}{keyword}.{name}")
 }

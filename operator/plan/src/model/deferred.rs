@@ -6,7 +6,7 @@ use std::fmt;
 
 use ashlar_port::Deferred;
 
-use super::{action::Action, change::Change};
+use super::{Action, Change};
 
 /// A preview of a change that this plan does not apply. A later plan may choose a different change.
 #[derive(Clone, Debug, PartialEq)]
@@ -20,14 +20,14 @@ pub struct DeferredChange {
 /// Formats one line that contains no attribute values.
 impl fmt::Display for DeferredChange {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let what = if self.change.action == Action::Delete {
+        let prefix = if self.change.action == Action::Delete {
             "the destruction of "
         } else {
             ""
         };
         write!(
             f,
-            "{what}{} is deferred: {}",
+            "{prefix}{} is deferred: {}",
             self.change.subject(),
             self.reason.explanation()
         )
@@ -36,7 +36,7 @@ impl fmt::Display for DeferredChange {
 
 /// The reason why a change is deferred.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[expect(missing_docs, reason = "`explanation` tells of each")]
+#[expect(missing_docs, reason = "`explanation` describes each variant")]
 pub enum DeferredReason {
     Unknown,
     InstanceCountUnknown,

@@ -28,7 +28,7 @@ pub(crate) fn value_out(value: &Value) -> Result<ValueWire, Diags> {
     let (plain, marks) = value.clone().unmark_deep_with_paths();
     let mut ty_json = Vec::new();
     json::write_type(&ty, &mut ty_json);
-    let data = msgpack::encode(&plain, &ty).map_err(|fault| damaged(&fault.message))?;
+    let data = msgpack::encode(&plain, &ty).map_err(|error| damaged(&error.message))?;
     let marks = marks
         .into_iter()
         .map(|(path, marks)| {
@@ -48,9 +48,9 @@ pub(crate) fn value_out(value: &Value) -> Result<ValueWire, Diags> {
 }
 
 pub(crate) fn value_in(wire: &ValueWire) -> Result<Value, Diags> {
-    let ty = serde_json::from_slice(&wire.ty).map_err(|fault| damaged(&fault.to_string()))?;
-    let ty = json::type_from_json(&ty).map_err(|fault| damaged(&fault.message))?;
-    let value = msgpack::decode(&wire.data, &ty).map_err(|fault| damaged(&fault.message))?;
+    let ty = serde_json::from_slice(&wire.ty).map_err(|error| damaged(&error.to_string()))?;
+    let ty = json::type_from_json(&ty).map_err(|error| damaged(&error.message))?;
+    let value = msgpack::decode(&wire.data, &ty).map_err(|error| damaged(&error.message))?;
     let mut marks = Vec::with_capacity(wire.marks.len());
     for (path, sensitive, ephemeral) in &wire.marks {
         let sensitive = if *sensitive { Marks::SENSITIVE } else { Marks::NONE };
@@ -67,7 +67,7 @@ pub(crate) fn path_out(path: &Path) -> Result<PathWire, Diags> {
             PathStep::Index(key) => {
                 match (key.as_str(), key.as_number().and_then(|number| number.to_i64())) {
                     (Some(text), _) => StepWire::Key(text.to_string()),
-                    (None, Some(at)) => StepWire::At(at),
+                    (None, Some(index)) => StepWire::At(index),
                     (None, None) => StepWire::Member(Box::new(value_out(key)?)),
                 }
             }
@@ -81,7 +81,7 @@ pub(crate) fn path_in(wire: &PathWire) -> Result<Path, Diags> {
         Ok(match step {
             StepWire::Attr(name) => PathStep::Attr(name.as_str().into()),
             StepWire::Key(key) => PathStep::Index(Value::string(key)),
-            StepWire::At(at) => PathStep::from(*at),
+            StepWire::At(index) => PathStep::from(*index),
             StepWire::Member(value) => PathStep::Index(value_in(value)?),
         })
     };
@@ -96,9 +96,9 @@ pub(crate) fn fingerprint_bytes(value: &Value) -> Vec<u8> {
         .unwrap_or_default()
 }
 
-pub(crate) fn damaged(why: &str) -> Diags {
+pub(crate) fn damaged(cause: &str) -> Diags {
     let detail = format!(
-        "The stored plan is damaged or was created by an incompatible version of Ashlar: {why}. Create a new plan."
+        "The stored plan is damaged or was created by an incompatible version of Ashlar: {cause}. Create a new plan."
     );
     Diag::error("Stored plan cannot be read", detail).into()
 }

@@ -9,11 +9,11 @@ use ashlar_addr::Provider;
 use ashlar_value::Value;
 use sha2::{Digest, Sha256};
 
-use crate::model::encoding::fingerprint_bytes;
+use super::encoding::fingerprint_bytes;
 
-const HASH: usize = 32;
+const HASH_LEN: usize = 32;
 
-type Hash = [u8; HASH];
+type Hash = [u8; HASH_LEN];
 
 /// Maps the hash of each call to the hash of its result.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -46,22 +46,14 @@ pub struct CallSite {
 impl FunctionResults {
     /// Records the result of a provider function. Returns `false` if the same call had a different result before.
     /// Unknown results are not recorded.
-    pub fn agrees(&mut self, provider: &Provider, name: &str, args: &[Value], result: &Value) -> bool {
+    pub fn record_call(&mut self, provider: &Provider, name: &str, args: &[Value], result: &Value) -> bool {
         if !result.is_known() {
             return true;
         }
-        let mut call = Sha256::new();
-        for part in [provider.to_string().as_bytes(), name.as_bytes()] {
-            call.update((part.len() as u64).to_be_bytes());
-            call.update(part);
-        }
-        for arg in args {
-            let bytes = fingerprint_bytes(arg);
-            call.update((bytes.len() as u64).to_be_bytes());
-            call.update(bytes);
-        }
+        let function = [provider.to_string().into_bytes(), name.into()];
+        let call = hash_parts(function.into_iter().chain(args.iter().map(fingerprint_bytes)));
         let result = Sha256::digest(fingerprint_bytes(result)).into();
-        *self.hashes.entry(call.finalize().into()).or_insert(result) == result
+        *self.hashes.entry(call).or_insert(result) == result
     }
 
     /// Records the result of a filesystem function. `call` identifies the call, and `None` means that it failed.
@@ -96,10 +88,10 @@ impl FunctionResults {
 
     /// The inverse of [`Self::to_bytes`]. Returns `None` if the length is invalid.
     pub fn from_bytes(bytes: &[u8]) -> Option<Self> {
-        let (hashes, rest) = bytes.as_chunks::<HASH>();
+        let (hashes, rest) = bytes.as_chunks::<HASH_LEN>();
         let (pairs, odd) = hashes.as_chunks::<2>();
-        let whole = rest.is_empty() && odd.is_empty();
-        whole.then(|| Self {
+        let is_valid = rest.is_empty() && odd.is_empty();
+        is_valid.then(|| Self {
             hashes: pairs.iter().map(|[call, result]| (*call, *result)).collect(),
             local_files: None,
         })
@@ -108,9 +100,14 @@ impl FunctionResults {
 
 /// The empty first part takes the place of the provider's address.
 fn hash_file_call(call: &[&str]) -> Hash {
+    hash_parts([""].iter().chain(call))
+}
+
+/// Prefixes each part with its length, so that the boundaries between parts are unambiguous.
+fn hash_parts(parts: impl Iterator<Item: AsRef<[u8]>>) -> Hash {
     let mut hash = Sha256::new();
-    for part in [""].iter().chain(call) {
-        hash.update((part.len() as u64).to_be_bytes());
+    for part in parts {
+        hash.update((part.as_ref().len() as u64).to_be_bytes());
         hash.update(part);
     }
     hash.finalize().into()
@@ -137,19 +134,19 @@ mod tests {
     }
 
     #[test]
-    fn another_result_of_the_same_call_is_noticed_also_once_stored() {
+    fn a_changed_result_is_detected_after_serialization() {
         let provider: Provider = "x.test/b/c".parse().unwrap();
         let (x, y) = ([Value::string("x")], [Value::string("y")]);
         let mut results = FunctionResults::default();
-        assert!(results.agrees(&provider, "f", &x, &Value::bool(true)));
-        assert!(results.agrees(&provider, "f", &x, &Value::bool(true)));
-        assert!(results.agrees(&provider, "f", &y, &Value::bool(false)));
-        assert!(results.agrees(&provider, "g", &x, &Value::dynamic()));
-        assert!(results.agrees(&provider, "g", &x, &Value::bool(false)));
+        assert!(results.record_call(&provider, "f", &x, &Value::bool(true)));
+        assert!(results.record_call(&provider, "f", &x, &Value::bool(true)));
+        assert!(results.record_call(&provider, "f", &y, &Value::bool(false)));
+        assert!(results.record_call(&provider, "g", &x, &Value::dynamic()));
+        assert!(results.record_call(&provider, "g", &x, &Value::bool(false)));
         let mut stored = FunctionResults::from_bytes(&results.to_bytes()).unwrap();
         assert_eq!(stored, results);
-        assert!(!stored.agrees(&provider, "f", &x, &Value::bool(false)));
-        assert!(!stored.agrees(&provider, "g", &x, &Value::bool(true)));
+        assert!(!stored.record_call(&provider, "f", &x, &Value::bool(false)));
+        assert!(!stored.record_call(&provider, "g", &x, &Value::bool(true)));
         assert_eq!(FunctionResults::from_bytes(&[0; 33]), None);
         assert_eq!(FunctionResults::from_bytes(&[0; 32]), None);
     }

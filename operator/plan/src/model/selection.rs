@@ -29,8 +29,8 @@ impl Selection {
     }
 
     /// Whether to plan this instance of a resource in the targeted graph. All instances of a dependency are planned.
-    pub(crate) fn takes(&self, instance: &ResourceInstance) -> bool {
-        self.takes_alone(instance) || self.is_dependency(&instance.resource.config())
+    pub(crate) fn includes(&self, instance: &ResourceInstance) -> bool {
+        self.includes_directly(instance) || self.is_dependency(&instance.resource.config())
     }
 
     /// Returns whether a resource is in the graph only because a target needs it.
@@ -39,7 +39,7 @@ impl Selection {
     }
 
     /// Whether the addresses themselves select this instance, without regard to dependencies.
-    pub(crate) fn takes_alone(&self, instance: &ResourceInstance) -> bool {
+    pub(crate) fn includes_directly(&self, instance: &ResourceInstance) -> bool {
         let contains = |target: &Target| target.contains(instance);
         if self.targets.is_empty() {
             !self.excludes.iter().any(contains)
@@ -49,14 +49,14 @@ impl Selection {
     }
 
     /// The warning for creating a targeted plan.
-    pub(crate) fn remark(&self) -> Option<Diag> {
+    pub(crate) fn plan_warning(&self) -> Option<Diag> {
         let detail = "This plan targets or excludes specific addresses, so it may omit changes that the \
             configuration requires. Create a full plan afterwards.";
         (!self.is_whole()).then(|| Diag::warning("Resource targeting is in effect", detail))
     }
 
     /// The warning for applying a targeted plan.
-    pub fn remark_applied(&self) -> Option<Diag> {
+    pub fn apply_warning(&self) -> Option<Diag> {
         let detail = "The plan targeted or excluded specific addresses, so changes may remain and outputs \
             may be out of date. Create a full plan to check.";
         (!self.is_whole()).then(|| Diag::warning("Applied changes may be incomplete", detail))
@@ -64,32 +64,32 @@ impl Selection {
 
     /// Reports moves whose source or destination is not selected. `moved` maps new addresses to old ones, and `span_of`
     /// finds the block that moves a resource.
-    pub(crate) fn move_faults(
+    pub(crate) fn move_errors(
         &self,
         moved: &BTreeMap<ResourceInstance, ResourceInstance>,
         span_of: impl Fn(&AbsResource) -> Option<Span>,
     ) -> Diags {
         let ends = moved.iter().flat_map(|(to, from)| [from, to]);
-        let left: BTreeSet<&AbsResource> = ends
-            .filter(|instance| !self.takes_alone(instance))
+        let omitted: BTreeSet<&AbsResource> = ends
+            .filter(|instance| !self.includes_directly(instance))
             .map(|instance| &instance.resource)
             .collect();
-        if left.is_empty() {
+        if omitted.is_empty() {
             return Diags::new();
         }
-        let lines: Vec<String> = left.iter().map(|resource| format!("\n  {resource}")).collect();
-        let mend = if self.targets.is_empty() {
+        let lines: Vec<String> = omitted.iter().map(|resource| format!("\n  {resource}")).collect();
+        let advice = if self.targets.is_empty() {
             "stop excluding these addresses"
         } else {
             "also target these addresses"
         };
         let detail = format!(
             "The plan must include the old and the new address of every moved resource. Create a full \
-             plan, or {mend}:{}",
+             plan, or {advice}:{}",
             lines.concat()
         );
         Diags::from(Diag {
-            context: left.into_iter().find_map(span_of),
+            context: omitted.into_iter().find_map(span_of),
             ..Diag::error("Moved resource instances excluded by targeting", detail)
         })
     }

@@ -1,6 +1,6 @@
 //! The steps that apply executes, and their printed form.
 
-use std::{fmt, sync::Arc};
+use std::{fmt, hash::Hash, sync::Arc};
 
 use ashlar_addr::{ConfigAction, ConfigResource, Module, ProviderConfig};
 
@@ -85,8 +85,8 @@ impl fmt::Display for StepLine<'_> {
             describe(&self.step.op, self.changes, self.invocations)
         )?;
         if let Some(reason) = match &self.step.op {
-            Op::Write(at) | Op::Read(at) | Op::Delete(at) | Op::Forget(at) => {
-                self.changes.get(*at).and_then(|change| change.reason)
+            Op::Write(index) | Op::Read(index) | Op::Delete(index) | Op::Forget(index) => {
+                self.changes.get(*index).and_then(|change| change.reason)
             }
             _ => None,
         } {
@@ -104,8 +104,8 @@ impl fmt::Display for StepLine<'_> {
 
 /// Describes an operation for [`StepLine`] and for cycle errors.
 pub(crate) fn describe(op: &Op, changes: &[Change], invocations: &[Invocation]) -> String {
-    let object = |verb: &str, at: &usize| {
-        let change = changes.get(*at);
+    let object = |verb: &str, index: &usize| {
+        let change = changes.get(*index);
         let address = change.map_or_else(String::new, |change| change.address.to_string());
         match change.and_then(|change| change.deposed) {
             Some(key) => format!("{verb} {address} deposed {key}"),
@@ -118,26 +118,26 @@ pub(crate) fn describe(op: &Op, changes: &[Change], invocations: &[Invocation]) 
         Op::Variable(module, name) => format!("evaluate {}var.{name}", prefix(module)),
         Op::Validate(module, name) => format!("validate {}var.{name}", prefix(module)),
         Op::Local(module, name) => format!("evaluate {}local.{name}", prefix(module)),
-        Op::Write(at) => {
-            let verb = match changes.get(*at).map(|change| change.action) {
+        Op::Write(index) => {
+            let verb = match changes.get(*index).map(|change| change.action) {
                 Some(Action::Update) => "update",
                 Some(Action::CreateThenDelete) => "depose and create",
                 _ => "create",
             };
-            object(verb, at)
+            object(verb, index)
         }
-        Op::Read(at) => object("read", at),
-        Op::Delete(at) => object("delete", at),
-        Op::Drop(at) => object("drop", at),
-        Op::Forget(at) => object("forget", at),
-        Op::Assert(at) => object("assert", at),
+        Op::Read(index) => object("read", index),
+        Op::Delete(index) => object("delete", index),
+        Op::Drop(index) => object("drop", index),
+        Op::Forget(index) => object("forget", index),
+        Op::Assert(index) => object("assert", index),
         Op::Settle(resource) => format!("settle {resource}"),
         Op::Join(join) => format!("join {join}"),
         Op::Output(module, name) => format!("output {}{name}", prefix(module)),
         Op::Close(module) => format!("close {module}"),
         Op::Check(module, name) => format!("check {}{name}", prefix(module)),
         Op::Action(action) => format!("evaluate {action}"),
-        Op::Invoke(at) => match invocations.get(*at) {
+        Op::Invoke(index) => match invocations.get(*index) {
             None => "invoke".to_owned(),
             Some(Invocation { action, trigger, .. }) => match trigger {
                 None => format!("invoke {action}"),

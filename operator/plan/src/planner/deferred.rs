@@ -7,69 +7,90 @@ use std::collections::{HashMap, HashSet};
 
 use ashlar_addr::{ConfigResource, Mode as ResourceMode, ResourceInstance};
 use ashlar_diag::Diag;
-use ashlar_graph::Graph;
+use ashlar_state::State;
 use ashlar_value::Value;
 
+use super::{
+    walk::{replace_triggers, results::WalkResults},
+    walk_runner::WalkRunner,
+};
 use crate::{
-    graph::{node::Node, order::Order},
-    model::{Action, Change, DeferredChange, DeferredReason, Mode, Options, Reason, Schemas},
-    planner::{replace_triggers, walk::Found},
-    runtime::engine::resource_schema,
+    model::{Action, Change, DeferredChange, DeferredReason, Mode, Reason, Schemas, resource_schema},
+    runtime::Deferrals,
 };
 
-/// Moves deferred changes from `found.changes` to `found.deferred`, and gives the part of the graph that is applied.
-pub(crate) fn set_apart(
-    found: &mut Found,
-    graph: &Graph<Node>,
-    order: &Order,
-    schemas: &Schemas,
-    options: &Options,
-) -> Graph<Node> {
-    for change in std::mem::take(&mut found.changes) {
-        match found.deferrals.reason(&change.address) {
+/// The work that a plan leaves to a later one.
+#[derive(Default)]
+pub(crate) struct DeferredWork {
+    pub(crate) changes: Vec<DeferredChange>,
+    /// The instances whose change is partly deferred: either the destruction of the old object, or all but the move.
+    pub(crate) unfinished: HashSet<ResourceInstance>,
+}
+
+/// Removes the deferred changes from `results` and returns them.
+pub(crate) fn split_deferred(
+    results: &mut WalkResults,
+    deferrals: &Deferrals,
+    runner: &WalkRunner<'_>,
+) -> DeferredWork {
+    let options = &runner.inputs.options;
+    let mut deferred = DeferredWork::default();
+    if deferrals.is_empty() {
+        return deferred;
+    }
+    for change in std::mem::take(&mut results.changes) {
+        match deferrals.reason(&change.address) {
             Some(reason) => {
                 if change.reason == Some(Reason::ReplaceByTriggers) && change.action.is_replace() {
-                    found.diags.push(replace_triggers::deferred(&change.address));
+                    results
+                        .diags
+                        .push(replace_triggers::deferral_warning(&change.address));
                 }
-                found.deferred.push(DeferredChange { reason, change });
+                deferred.changes.push(DeferredChange { reason, change });
             }
-            None => found.changes.push(change),
+            None => results.changes.push(change),
         }
     }
-    let asked = options
+    let requested = options
         .replace
         .iter()
-        .filter(|address| found.deferrals.reason(address).is_some());
-    found.diags.extend(asked.map(|address| {
+        .filter(|address| deferrals.reason(address).is_some());
+    results.diags.extend(requested.map(|address| {
         let detail = format!(
             "{address} is deferred, so this plan does not replace it. Request the replacement again in the next plan."
         );
         Diag::warning("Requested replacement is deferred", detail)
     }));
     if options.mode == Mode::RefreshOnly {
-        add_unread(found, schemas);
+        add_deferred_reads(
+            &results.refreshed,
+            deferrals,
+            runner.inputs.schemas,
+            &mut deferred,
+        );
     } else {
-        hold_back_destruction(found, order);
-        add_moves(found);
+        let used = resources_in_use(results, deferrals, runner);
+        defer_destruction(results, &used, &mut deferred);
+        add_moves(results, &mut deferred);
     }
-    found
-        .deferred
-        .sort_by_cached_key(|one| (one.change.address.clone(), one.change.deposed));
-    graph.part(|node| !found.deferrals.covers(node))
+    deferred
+        .changes
+        .sort_by_cached_key(|entry| (entry.change.address.clone(), entry.change.deposed));
+    deferred
 }
 
 /// A refresh-only plan has no changes, so it reports each object that it could not read as a deferred read.
-fn add_unread(found: &mut Found, schemas: &Schemas) {
-    for (address, deposed, object) in found.refreshed.objects() {
+fn add_deferred_reads(state: &State, deferrals: &Deferrals, schemas: &Schemas, deferred: &mut DeferredWork) {
+    for (address, deposed, object) in state.objects() {
         let resource = &address.resource.resource;
         // A managed object is refreshed despite deferred dependencies, unless its provider is deferred.
-        let is_unread = |reason: &DeferredReason| {
+        let is_unreadable = |reason: &DeferredReason| {
             *reason != DeferredReason::DeferredPrereq
                 || resource.mode == ResourceMode::Data
-                || found.deferrals.is_unread(&address)
+                || deferrals.is_unreadable(&address)
         };
-        let reason = found.deferrals.reason(&address).filter(is_unread);
-        let Some((reason, stored)) = reason.zip(found.refreshed.resources.get(&address.resource)) else {
+        let reason = deferrals.reason(&address).filter(is_unreadable);
+        let Some((reason, stored)) = reason.zip(state.resources.get(&address.resource)) else {
             continue;
         };
         let value = resource_schema(schemas, &stored.provider.provider, resource)
@@ -78,19 +99,18 @@ fn add_unread(found: &mut Found, schemas: &Schemas) {
         let provider = stored.provider_of(&address.key);
         let change = Change {
             deposed,
-            ..Change::bare(address, provider, Action::Read, value.clone(), value)
+            ..Change::new(address, provider, Action::Read, value.clone(), value)
         };
-        found.deferred.push(DeferredChange { reason, change });
+        deferred.changes.push(DeferredChange { reason, change });
     }
 }
 
 /// Defers the destruction of objects that deferred objects may use. With `create_before_destroy`, the old object stays
 /// deposed.
-fn hold_back_destruction(found: &mut Found, order: &Order) {
-    let used = in_use(found, order);
-    for change in std::mem::take(&mut found.changes) {
-        if !may_wait(&change) || !used.contains(&change.address.resource.config()) {
-            found.changes.push(change);
+fn defer_destruction(results: &mut WalkResults, used: &HashSet<ConfigResource>, deferred: &mut DeferredWork) {
+    for change in std::mem::take(&mut results.changes) {
+        if !is_deferrable_destroy(&change) || !used.contains(&change.address.resource.config()) {
+            results.changes.push(change);
             continue;
         }
         let change = if change.action == Action::Delete {
@@ -99,7 +119,7 @@ fn hold_back_destruction(found: &mut Found, order: &Order) {
             let null = Value::null(change.before.ty());
             let old = Change {
                 deposed: change.depose_as,
-                ..Change::bare(
+                ..Change::new(
                     change.address.clone(),
                     change.provider.clone(),
                     Action::Delete,
@@ -107,17 +127,17 @@ fn hold_back_destruction(found: &mut Found, order: &Order) {
                     null,
                 )
             };
-            found.unfinished.insert(change.address.clone());
-            found.changes.push(change);
+            deferred.unfinished.insert(change.address.clone());
+            results.changes.push(change);
             old
         };
         let reason = DeferredReason::DeferredPrereq;
-        found.deferred.push(DeferredChange { reason, change });
+        deferred.changes.push(DeferredChange { reason, change });
     }
 }
 
 /// Whether the change destroys an object that does not have to make way for its replacement.
-fn may_wait(change: &Change) -> bool {
+fn is_deferrable_destroy(change: &Change) -> bool {
     matches!(change.action, Action::Delete | Action::CreateThenDelete)
 }
 
@@ -125,58 +145,66 @@ fn may_wait(change: &Change) -> bool {
 ///
 /// Resources that a data source waits for are excluded. Otherwise the data source would be unknown in every plan, and
 /// its dependents would be deferred or replaced forever.
-fn in_use(found: &Found, order: &Order) -> HashSet<ConfigResource> {
-    let mut leads_to: HashMap<ConfigResource, HashSet<ConfigResource>> = HashMap::new();
-    for change in found.changes.iter().filter(|change| may_wait(change)) {
-        let object = found.refreshed.object(&change.address, change.deposed);
+fn resources_in_use(
+    results: &WalkResults,
+    deferrals: &Deferrals,
+    runner: &WalkRunner<'_>,
+) -> HashSet<ConfigResource> {
+    let mut dependencies_of: HashMap<ConfigResource, HashSet<ConfigResource>> = HashMap::new();
+    for change in results
+        .changes
+        .iter()
+        .filter(|change| is_deferrable_destroy(change))
+    {
+        let object = results.refreshed.object(&change.address, change.deposed);
         let recorded = object
             .into_iter()
             .flat_map(|object| object.dependencies.iter().cloned());
-        leads_to
+        dependencies_of
             .entry(change.address.resource.config())
             .or_default()
             .extend(recorded);
     }
     // Recorded dependencies use the addresses from before a move.
-    for (to, from) in &found.moved {
-        leads_to
+    for (to, from) in &runner.moves.from {
+        dependencies_of
             .entry(from.resource.config())
             .or_default()
             .insert(to.resource.config());
     }
-    let mut open = Vec::new();
-    for (address, _, object) in found.refreshed.objects() {
-        if found.deferrals.reason(&address).is_some() {
-            open.extend_from_slice(&object.dependencies);
-            open.extend_from_slice(&order.dependencies(&address.resource.config()));
+    let mut stack = Vec::new();
+    for (address, _, object) in results.refreshed.objects() {
+        if deferrals.reason(&address).is_some() {
+            stack.extend_from_slice(&object.dependencies);
+            stack.extend_from_slice(&runner.order.dependencies(&address.resource.config()));
         }
     }
     let mut used = HashSet::new();
-    while let Some(resource) = open.pop() {
-        if !found.awaited.contains(&resource) && used.insert(resource.clone()) {
-            open.extend(leads_to.remove(&resource).into_iter().flatten());
+    while let Some(resource) = stack.pop() {
+        if !results.awaited.contains(&resource) && used.insert(resource.clone()) {
+            stack.extend(dependencies_of.remove(&resource).into_iter().flatten());
         }
     }
     used
 }
 
 /// Adds a change for each deferred object that moves, because the move itself is not deferred.
-fn add_moves(found: &mut Found) {
-    let current = found.changes.iter().filter(|change| change.deposed.is_none());
-    let told: HashSet<&ResourceInstance> = current.map(|change| &change.address).collect();
-    let moves: Vec<Change> = found
+fn add_moves(results: &mut WalkResults, deferred: &mut DeferredWork) {
+    let current = results.changes.iter().filter(|change| change.deposed.is_none());
+    let planned: HashSet<&ResourceInstance> = current.map(|change| &change.address).collect();
+    let moves: Vec<Change> = results
         .drift
         .iter()
         .filter(|drift| drift.previous_address.is_some() && drift.action != Action::Delete)
-        .filter(|drift| !told.contains(&drift.address))
+        .filter(|drift| !planned.contains(&drift.address))
         .map(|drift| Change {
             action: Action::NoOp,
             before: drift.after.clone(),
             ..drift.clone()
         })
         .collect();
-    found
+    deferred
         .unfinished
         .extend(moves.iter().map(|change| change.address.clone()));
-    found.changes.extend(moves);
+    results.changes.extend(moves);
 }

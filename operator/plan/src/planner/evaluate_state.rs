@@ -12,18 +12,17 @@ use ashlar_state::State;
 use ashlar_value::{Marks, Value};
 
 use crate::{
-    graph::node::{Node, Sight, build, cycle_faults},
+    graph::{GraphInputs, Node, build, cycle_errors, is_ephemeral},
     model::{Mode, Schemas, Selection},
     runtime::{
-        ephemeral::is_ephemeral,
-        module_nodes::{self, in_each, seen_outside},
-        stored_value::stored_value,
-        values::Values,
+        Values,
+        module_nodes::{self, for_each_instance, mark_output},
+        stored_value,
     },
 };
 
 /// Evaluates all local values, resources and child module outputs. One that fails is reported and becomes unknown.
-pub fn look<'a>(
+pub fn evaluate_state<'a>(
     tree: &'a Tree,
     variables: &BTreeMap<Arc<str>, Value>,
     state: &State,
@@ -31,8 +30,8 @@ pub fn look<'a>(
     workspace: &'a str,
     caps: &'a dyn Caps,
 ) -> (Values<'a>, Diags) {
-    let values = Values::for_console(tree, variables, schemas, workspace, caps);
-    let sight = Sight {
+    let values = Values::with_console(tree, variables, schemas, workspace, None, true, caps);
+    let inputs = GraphInputs {
         tree,
         state,
         schemas,
@@ -41,16 +40,16 @@ pub fn look<'a>(
         selection: &Selection::whole(),
         applying: false,
     };
-    let graph = build(&sight, None);
-    let mut diags = cycle_faults(&graph);
+    let graph = build(&inputs, None);
+    let mut diags = cycle_errors(&graph);
     if diags.has_errors() {
         return (values, diags);
     }
     let mut walk = graph.walk();
     while let Some(turn) = walk.turn() {
         let (Turn::Run(node) | Turn::Skip(node)) = turn;
-        let (Ok(told) | Err(told)) = visit(tree, &values, state, schemas, &node);
-        diags.extend(told);
+        let (Ok(new_diags) | Err(new_diags)) = visit(tree, &values, state, schemas, &node);
+        diags.extend(new_diags);
         walk.done(&node, true);
     }
     (values, diags)
@@ -64,35 +63,37 @@ fn visit(
     node: &Node,
 ) -> Result<Diags, Diags> {
     match node {
-        Node::Call(module) => module_nodes::call(tree, values, module, false),
-        Node::Variable(module, name) => {
-            module_nodes::variable(tree, values, module, name).inspect_err(|_| {
+        Node::Call(module) => module_nodes::expand_module(tree, values, module, false),
+        Node::Variable(module, name) => module_nodes::evaluate_variable(tree, values, module, name)
+            .inspect_err(|_| {
                 for instance in &*values.instances(module) {
                     instance.set_variable(name, Value::dynamic());
                 }
-            })
-        }
-        Node::Local(module, name) => module_nodes::local(values, module, name).inspect_err(|_| {
+            }),
+        Node::Local(module, name) => module_nodes::evaluate_local(values, module, name).inspect_err(|_| {
             for instance in &*values.instances(module) {
                 instance.set_local(name, Value::dynamic());
             }
         }),
-        Node::Output(module, name) if !module.is_root() => in_each(&*values.instances(module), |instance| {
-            let Some(output) = instance.module().outputs.get(name) else {
-                return Diags::new();
-            };
-            let (value, told) = ashlar_eval::evaluate_as(&output.value, &output.ty, &instance.scope());
-            let value = if told.has_errors() {
-                Value::dynamic()
-            } else {
-                value
-            };
-            instance.set_output(name, seen_outside(output, value));
-            told
-        }),
+        Node::Output(module, name) if !module.is_root() => {
+            for_each_instance(&*values.instances(module), |instance| {
+                let Some(output) = instance.module().outputs.get(name) else {
+                    return Diags::new();
+                };
+                let (value, new_diags) =
+                    ashlar_eval::evaluate_as(&output.value, &output.ty, &instance.scope());
+                let value = if new_diags.has_errors() {
+                    Value::dynamic()
+                } else {
+                    value
+                };
+                instance.set_output(name, mark_output(output, value));
+                new_diags
+            })
+        }
         // Ephemeral resources are not stored, and are not opened here.
         Node::Resource(resource) if is_ephemeral(resource) => {
-            for (module, address) in values.places(resource) {
+            for (module, address) in values.resource_addresses(resource) {
                 let value = Value::dynamic().with_marks(Marks::EPHEMERAL);
                 module.set_resource(&address.resource, value);
             }
@@ -103,7 +104,7 @@ fn visit(
                 return Ok(Diags::new());
             };
             let mut diags = Diags::new();
-            for (module, address) in values.places(resource) {
+            for (module, address) in values.resource_addresses(resource) {
                 let stored = stored_value(schemas, Mode::Normal, state, &address, config);
                 let value = diags.take(stored).unwrap_or_else(Value::dynamic);
                 module.set_resource(&resource.resource, value);

@@ -1,16 +1,20 @@
 //! Creates a plan.
+//!
+//! `pipeline` applies `moves` to the state and builds the graph. `walk_runner` runs a `walk` over it, followed by
+//! `destroy` in destroy mode. `assemble` then separates the `deferred` changes, builds the `steps` and returns the plan.
 
-pub(crate) mod concurrent;
-pub(crate) mod deferred;
+mod assemble;
+mod checks;
+mod deferred;
 pub(crate) mod destroy;
+pub(crate) mod diagnostics;
 pub(crate) mod evaluate_state;
 pub(crate) mod generate;
-pub(crate) mod moves;
-pub(crate) mod pending;
+mod imports;
+pub(crate) mod inputs;
+mod moves;
 pub(crate) mod pipeline;
-pub(crate) mod removed;
-pub(crate) mod replace_triggers;
-pub(crate) mod static_traversal;
-pub(crate) mod steps;
+mod removed;
+mod steps;
 pub(crate) mod walk;
-pub(crate) mod walk_runner;
+mod walk_runner;

@@ -10,14 +10,14 @@ use ashlar_diag::{Diag, Diags};
 
 /// The `destroy` setting for each address in a `removed` block.
 #[derive(Debug, Default)]
-pub(crate) struct Removed {
+pub(crate) struct RemovedBlocks {
     resources: BTreeMap<ConfigResource, bool>,
     modules: BTreeMap<ModuleAddr, bool>,
 }
 
-impl Removed {
+impl RemovedBlocks {
     pub(crate) fn of(tree: &Tree) -> Self {
-        let mut found = Self::default();
+        let mut blocks = Self::default();
         // Parent modules come first, so their blocks take precedence.
         for (path, member) in &tree.members {
             for removed in &member.module.removed {
@@ -25,19 +25,19 @@ impl Removed {
                 match &removed.resource {
                     Some(resource) => {
                         let resource = resource.within_config(module);
-                        found.resources.entry(resource).or_insert(removed.destroy);
+                        blocks.resources.entry(resource).or_insert(removed.destroy);
                     }
                     None => {
-                        found.modules.entry(module).or_insert(removed.destroy);
+                        blocks.modules.entry(module).or_insert(removed.destroy);
                     }
                 }
             }
         }
-        found
+        blocks
     }
 
     /// Reports removed resources and modules that are still declared.
-    pub(crate) fn faults(&self, tree: &Tree) -> Diags {
+    pub(crate) fn validate(&self, tree: &Tree) -> Diags {
         let resources = self.resources.keys().filter_map(|resource| {
             let config = tree.resource(resource)?;
             let detail = format!(
@@ -60,12 +60,13 @@ impl Removed {
     /// Whether to destroy the objects of an orphaned resource, or `None` if no block applies to it.
     pub(crate) fn destroys(&self, resource: &AbsResource) -> Option<bool> {
         let config = resource.config();
-        let around = self
+        let enclosing = self
             .modules
             .iter()
             .filter(|(module, _)| config.module.0.starts_with(&module.0));
-        let said = around.map(|(_, destroy)| *destroy);
-        said.chain(self.resources.get(&config).copied())
+        let settings = enclosing.map(|(_, destroy)| *destroy);
+        settings
+            .chain(self.resources.get(&config).copied())
             .reduce(|one, other| one && other)
     }
 }

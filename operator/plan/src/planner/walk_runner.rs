@@ -1,58 +1,127 @@
-//! The walks that a plan needs: one for an ordinary run, and for a destroy run that refreshes one before what is removed.
+//! Runs the walks of a plan, each with its own engine. Only destroy mode can need two.
 //!
-//! Source: Terraform `internal/terraform/context_plan.go` (`plan`, `destroyPlan`).
+//! Behavior reference: Terraform `internal/terraform/context_plan.go`.
 
-use std::collections::{BTreeMap, HashSet};
+use std::collections::HashMap;
 
-use ashlar_addr::ConfigResource;
+use ashlar_addr::AbsResource;
 use ashlar_diag::Diags;
 use ashlar_graph::Graph;
 use ashlar_state::{OutputState, State};
 
+use super::{
+    destroy::{objects_to_destroy, plan_removals},
+    imports,
+    inputs::Inputs,
+    moves::{Moves, validate::DeclaredInstances},
+    removed::RemovedBlocks,
+    walk::{PlanScope, PlanWalk, results::WalkResults},
+};
 use crate::{
-    graph::{node::Node, order::Order},
-    model::{Check, CheckStatus, Mode},
-    planner::{
-        destroy,
-        moves::{self, judge::Declared},
-        pipeline::Inputs,
-        removed::Removed,
-        walk::{Found, PlanWalk, in_state},
-    },
-    runtime::{
-        check_blocks,
-        engine::{Engine, lock},
-        ephemeral::is_ephemeral,
-        hooks::Hooks,
-        imports, outputs,
-        values::Values,
-    },
+    graph::{Node, is_ephemeral, order::DependencyOrder, subgraphs::destroy_subgraph},
+    model::Mode,
+    runtime::{Deferrals, Engine, Hooks, Values, into_result, outputs},
 };
 
-/// What a walk is made of, and what follows from it.
-pub(crate) struct Way<'w, 'a> {
-    pub(crate) inputs: &'w Inputs<'a>,
-    pub(crate) order: &'w Order,
-    pub(crate) moves: &'w moves::Moves,
-    /// All that there is, whatever the run is limited to.
-    pub(crate) whole: &'w Graph<Node>,
-    /// What was said of the configuration before.
-    pub(crate) checked: &'w Diags,
+/// The inputs that all walks of a plan share.
+pub(crate) struct WalkRunner<'w> {
+    pub(crate) inputs: &'w Inputs<'w>,
+    pub(crate) order: &'w DependencyOrder,
+    pub(crate) moves: &'w Moves,
+    pub(crate) removed: &'w RemovedBlocks,
+    /// The stored state, after the moves.
+    pub(crate) state: &'w State,
+    pub(crate) graph: &'w Graph<Node>,
+    pub(crate) untargeted: &'w Graph<Node>,
     pub(crate) hooks: &'w dyn Hooks,
 }
 
-/// What a destroy run refreshes before it plans.
-pub(crate) struct Refresh<'g> {
-    /// What is selected.
-    pub(crate) graph: &'g Graph<Node>,
-    /// The same with what providers need of the configuration to remove objects.
-    pub(crate) with_needs: &'g Graph<Node>,
-    /// The resources of that beyond what is selected: they are only looked up.
-    pub(crate) looked_up: HashSet<ConfigResource>,
-}
+impl<'w> WalkRunner<'w> {
+    /// Plans in normal or refresh-only mode. An `Err` means that not even a partial plan can be shown.
+    pub(crate) async fn plan(&self) -> Result<(WalkResults, Deferrals), Diags> {
+        let Inputs { tree, options, .. } = self.inputs;
+        let engine = self.engine(options.invoke.is_empty());
+        let walk = self.walk_and_validate(&engine, self.graph, PlanScope::All);
+        let mut results = self.run_and_close(&engine, walk).await?;
+        if options.mode == Mode::Normal {
+            results
+                .diags
+                .extend(imports::unvisited_errors(tree, self.untargeted));
+        }
+        if options.invoke.is_empty() && options.selection.is_whole() {
+            for (name, before) in &self.state.outputs {
+                if !tree.root().outputs.contains_key(name) {
+                    results.outputs.insert(name.clone(), outputs::removal(before));
+                }
+            }
+        }
+        Ok((results, engine.deferrals.into_inner()))
+    }
 
-impl<'w, 'a> Way<'w, 'a> {
-    /// An engine for one walk, which defers if it `may_defer` and the person allows it.
+    /// Refreshes the state if that is enabled, and plans the removal of the selected objects.
+    pub(crate) async fn destroy(&self) -> Result<WalkResults, Diags> {
+        let (options, selection) = (&self.inputs.options, &self.inputs.options.selection);
+        let removed = objects_to_destroy(self.state, selection, |resource| {
+            self.order.dependencies(resource)
+        });
+        let needed = self.destroy_graph(removed.into_iter().map(|(address, _)| address.resource));
+        let refreshes = options.refresh && !self.state.is_empty();
+        // The removals need newly configured providers if those use ephemeral resources, which the refresh closes, or if
+        // they may have deferred during the refresh: a removal is never deferred.
+        let opens = |node: &Node| matches!(node, Node::Resource(resource) if is_ephemeral(resource));
+        let reconfigures = refreshes && (needed.nodes().any(opens) || options.allow_deferral);
+        let mut merged;
+        let (graph, scope) = if !refreshes {
+            (&needed, PlanScope::Nothing)
+        } else if reconfigures || selection.is_whole() {
+            (self.graph, PlanScope::All)
+        } else {
+            // The dependents of a target are destroyed too, and their providers may need nodes that are not targeted.
+            merged = self.graph.clone();
+            merged.merge(&needed);
+            (&merged, PlanScope::Only(self.graph))
+        };
+        // After a refresh, the moves count as part of the prior state.
+        let moved = (!refreshes).then_some(&self.moves.from);
+
+        let engine = self.engine(refreshes);
+        let first_walk = async {
+            let mut results = self.walk_and_validate(&engine, graph, scope).await?;
+            // The changes and warnings of this walk are not those of a destroy, so they are never shown.
+            let diags = std::mem::take(&mut results.diags);
+            if diags.has_errors() {
+                return Err(self.with_validation(diags));
+            }
+            if !reconfigures {
+                results = plan_removals(&engine, results, selection, moved).await;
+            }
+            Ok(results)
+        };
+        let mut results = self.run_and_close(&engine, first_walk).await?;
+        results.module_outputs.retain(|module, names| {
+            let path = module.config();
+            names.retain(|name| needed.contains(&Node::Output(path.clone(), name.clone())));
+            !names.is_empty()
+        });
+        if !reconfigures {
+            return Ok(results);
+        }
+
+        let engine = self.engine(false);
+        let second_walk = async {
+            let walk = self.walk(&engine, &needed, &results.refreshed, PlanScope::Nothing);
+            into_result(walk.await.diags)?;
+            Ok(plan_removals(&engine, results, selection, moved).await)
+        };
+        self.run_and_close(&engine, second_walk).await
+    }
+
+    /// The nodes that must be evaluated to destroy the given resources.
+    pub(crate) fn destroy_graph(&self, removed: impl Iterator<Item = AbsResource>) -> Graph<Node> {
+        destroy_subgraph(self.untargeted, self.inputs.tree, self.state, &removed.collect())
+    }
+
+    /// Creates the engine for one walk. It defers changes only if both `may_defer` and the options allow that.
     fn engine(&self, may_defer: bool) -> Engine<'w> {
         let inputs = self.inputs;
         let values = Values::new(
@@ -73,200 +142,89 @@ impl<'w, 'a> Way<'w, 'a> {
             &inputs.options,
         )
         .with_hooks(self.hooks);
-        engine.defers = may_defer && inputs.options.allow_deferral;
+        engine.may_defer = may_defer && inputs.options.allow_deferral;
         engine
     }
 
-    fn walk<'e>(
-        &'e self,
-        engine: &'e Engine<'w>,
-        graph: &'e Graph<Node>,
-        looked_up: HashSet<ConfigResource>,
-        removed: Removed,
-        state: &'e State,
-        state_alone: bool,
-    ) -> PlanWalk<'e, 'w> {
-        PlanWalk {
-            engine,
-            graph,
-            state_alone,
-            looked_up,
-            order: self.order,
-            options: &self.inputs.options,
-            places: &self.inputs.places,
-            refused: &self.inputs.refused,
-            state,
-            in_state: in_state(state),
-            moves: self.moves,
-            removed,
-            generates: self.inputs.generate.is_some(),
-            found: std::sync::Mutex::new(Found {
-                refreshed: state.clone(),
-                moved: self.moves.from.clone(),
-                ..Found::default()
-            }),
-        }
-    }
-
-    /// Walks the graph, and judges what was said to have moved by what it found. What is wrong with that is told alone.
-    async fn judged(&self, walk: &PlanWalk<'_, '_>) -> Result<Found, Diags> {
-        walk.run().await;
-        let mut found = std::mem::take(&mut *lock(&walk.found));
-        let judged = if self.inputs.options.invoke.is_empty() {
-            self.moves.judge(&Declared {
-                values: &walk.engine.values,
-                resources: &found.expanded,
-            })
-        } else {
-            // Of most resources it was not asked which instances they have.
-            Diags::new()
-        };
-        if judged.has_errors() {
-            return Err(judged);
-        }
-        if !found.diags.has_errors() {
-            found.diags.extend(self.moves.blocked());
-        }
-        keep_known_outputs(&mut found);
-        if found.diags.has_errors() && self.inputs.options.mode != Mode::Destroy {
-            undecided(walk.graph, &walk.engine.values, &mut found.checks);
-        }
-        Ok(found)
-    }
-
-    /// An ordinary run, and one that only takes over what changed outside.
-    pub(crate) async fn go(
-        &self,
-        graph: &Graph<Node>,
-        removed: Removed,
-        state: &State,
-    ) -> Result<Found, Diags> {
-        let engine = self.engine(self.inputs.options.invoke.is_empty());
-        let walk = self.walk(&engine, graph, HashSet::new(), removed, state, false);
-        let mut found = self.to_the_end(&engine, self.judged(&walk)).await?;
-        found.deferrals = std::mem::take(&mut lock(&engine.deferrals));
-        if self.inputs.options.mode == Mode::Normal {
-            found.diags.extend(imports::lost(self.inputs.tree, self.whole));
-        }
-        let options = &self.inputs.options;
-        let all = options.invoke.is_empty() && options.selection.is_whole();
-        let gone = state.outputs.iter().filter(|_| all);
-        for (name, before) in gone {
-            if !self.inputs.tree.root().outputs.contains_key(name) {
-                found.outputs.insert(name.clone(), outputs::removal(before));
-            }
-        }
-        Ok(found)
-    }
-
-    /// A run that refreshes the state, if that is wanted, and plans the removal of all that is in it.
-    pub(crate) async fn destroy(
-        &self,
-        refresh: Refresh<'_>,
-        needed: &Graph<Node>,
-        removed: Removed,
-        state: &State,
-    ) -> Result<Found, Diags> {
-        let selection = &self.inputs.options.selection;
-        let refreshes = self.inputs.options.refresh && !state.is_empty();
-        let opens = |node: &Node| matches!(node, Node::Resource(resource) if is_ephemeral(resource));
-        // What the refresh opened is closed after it, so providers that need some of it are configured with it anew; and not
-        // before, where the refresh itself has no use for them.
-        let anew = needed.nodes().any(opens)
-            // So are those that may have put everything off: the refresh may defer, but no removal is left to a later plan.
-            || self.inputs.options.allow_deferral;
-        let (again, first) = match (refreshes, anew) {
-            (true, true) => (true, refresh.graph),
-            (true, false) => (false, refresh.with_needs),
-            (false, _) => (false, needed),
-        };
-        let engine = self.engine(refreshes);
-        let walk = self.walk(&engine, first, refresh.looked_up, removed, state, !refreshes);
-        let work = async {
-            let mut found = self.judged(&walk).await?;
-            if found.diags.has_errors() {
-                // What was planned on the way to a refreshed state is not what was asked for.
-                found.diags.extend(self.checked.iter().cloned());
-                return Err(found.diags);
-            }
-            // The walk only refreshed. What it would warn of is about objects that go.
-            found.diags = Diags::new();
-            if refreshes {
-                // It has moved what moves: the removals are planned from there.
-                found.moved.clear();
-            }
-            if !again {
-                destroy::plan_removals(&engine, &mut found, selection).await;
-            }
-            Ok(found)
-        };
-        let mut found = self.to_the_end(&engine, work).await?;
-        // Of outputs of called modules only those are planned that a provider needs.
-        found.module_outputs.retain(|module, names| {
-            let path = module.config();
-            names.retain(|name| needed.contains(&Node::Output(path.clone(), name.clone())));
-            !names.is_empty()
-        });
-        if !again {
-            return Ok(found);
-        }
-        let refreshed = found.refreshed.clone();
-        let engine = self.engine(false);
-        let walk = self.walk(
-            &engine,
-            needed,
-            HashSet::new(),
-            Removed::of(self.inputs.tree),
-            &refreshed,
-            true,
-        );
-        let work = async {
-            walk.run().await;
-            let told = std::mem::take(&mut lock(&walk.found).diags);
-            if told.has_errors() {
-                return Err(told);
-            }
-            destroy::plan_removals(&engine, &mut found, selection).await;
-            Ok(found)
-        };
-        self.to_the_end(&engine, work).await
-    }
-
-    /// Does work with an engine, closes what is still open after it, and ends the providers.
-    async fn to_the_end(
+    async fn walk(
         &self,
         engine: &Engine<'_>,
-        work: impl Future<Output = Result<Found, Diags>>,
-    ) -> Result<Found, Diags> {
-        let (found, told) = engine
-            .with_renewals(async {
-                let found = work.await;
-                (found, engine.release_all().await)
-            })
-            .await;
-        engine.close().await;
-        match found {
-            Ok(mut found) => {
-                found.diags.extend(told);
-                if engine.has_refused() {
-                    found.diags.extend(self.checked.iter().cloned());
-                    return Err(found.diags);
-                }
-                Ok(found)
-            }
-            Err(mut diags) => {
-                diags.extend(told);
-                Err(diags)
-            }
+        graph: &Graph<Node>,
+        state: &State,
+        scope: PlanScope<'_>,
+    ) -> WalkResults {
+        let mut stored_addresses: HashMap<_, Vec<_>> = HashMap::new();
+        for address in state.resources.keys().filter(|address| !address.module.is_root()) {
+            stored_addresses
+                .entry(address.config())
+                .or_default()
+                .push(address.clone());
         }
+        let walk = PlanWalk {
+            engine,
+            inputs: self.inputs,
+            options: &self.inputs.options,
+            graph,
+            order: self.order,
+            moves: self.moves,
+            removed: self.removed,
+            state,
+            stored_addresses,
+            scope,
+        };
+        walk.run().await
+    }
+
+    /// Walks the graph and then validates the moves. Their errors replace all others, which they may have caused.
+    async fn walk_and_validate(
+        &self,
+        engine: &Engine<'_>,
+        graph: &Graph<Node>,
+        scope: PlanScope<'_>,
+    ) -> Result<WalkResults, Diags> {
+        let mut results = self.walk(engine, graph, self.state, scope).await;
+        // A run that invokes actions expands too few resources to validate moves.
+        if self.inputs.options.invoke.is_empty() {
+            into_result(self.moves.validate(&DeclaredInstances {
+                values: &engine.values,
+                resources: &results.expansions,
+            }))?;
+        }
+        if !results.diags.has_errors() {
+            results.diags.extend(self.moves.blocked());
+        }
+        store_known_outputs(&mut results);
+        Ok(results)
+    }
+
+    /// Runs `work`, then closes the engine's ephemeral resources and providers, even after a failure.
+    async fn run_and_close(
+        &self,
+        engine: &Engine<'_>,
+        work: impl Future<Output = Result<WalkResults, Diags>>,
+    ) -> Result<WalkResults, Diags> {
+        let work = async { (work.await, engine.release_all().await) };
+        let (mut result, release_diags) = engine.with_renewals(work).await;
+        engine.close().await;
+        let (Ok(WalkResults { diags, .. }) | Err(diags)) = &mut result;
+        diags.extend(release_diags);
+        match result {
+            Ok(results) if engine.has_rejection() => Err(self.with_validation(results.diags)),
+            result => result,
+        }
+    }
+
+    fn with_validation(&self, mut diags: Diags) -> Diags {
+        diags.extend(self.inputs.checked.iter().cloned());
+        diags
     }
 }
 
-/// A run that breaks off keeps the outputs that were known before it.
-fn keep_known_outputs(found: &mut Found) {
-    let Found {
+/// Writes the known outputs to the refreshed state, so that they are saved even if the apply is interrupted.
+fn store_known_outputs(results: &mut WalkResults) {
+    let WalkResults {
         outputs, refreshed, ..
-    } = found;
+    } = results;
     for (name, change) in outputs {
         if change.after.is_null() {
             refreshed.outputs.remove(name);
@@ -276,20 +234,6 @@ fn keep_known_outputs(found: &mut Found) {
                 sensitive: change.sensitive.1,
             };
             refreshed.outputs.insert(name.clone(), value);
-        }
-    }
-}
-
-/// Check blocks that were not reached are there all the same, undecided.
-fn undecided(graph: &Graph<Node>, values: &Values<'_>, checks: &mut BTreeMap<String, Check>) {
-    for node in graph.nodes() {
-        let Node::Check(path, name) = node else {
-            continue;
-        };
-        for instance in values.known_instances(path).iter() {
-            checks
-                .entry(check_blocks::address(instance, name))
-                .or_insert_with(|| Check::of(CheckStatus::Unknown));
         }
     }
 }

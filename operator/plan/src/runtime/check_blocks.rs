@@ -6,46 +6,44 @@ use std::sync::Arc;
 
 use ashlar_diag::{Diag, Diags, Severity};
 
-use crate::{
-    model::{Check, CheckStatus},
-    runtime::{instance::conditions, module_nodes::checked_address, values::ModuleValues},
-};
+use super::{ModuleValues, instance::conditions};
+use crate::model::{Check, CheckStatus, check_address};
 
 /// Evaluates the assertions of a check in one module instance. `data` is the result of reading its nested data source.
 /// An unknown assertion causes a warning and is evaluated again during apply.
-pub fn decide(module: &ModuleValues<'_>, name: &Arc<str>, data: Option<&Check>) -> (Check, Diags) {
+pub fn evaluate(module: &ModuleValues<'_>, name: &Arc<str>, data: Option<&Check>) -> (Check, Diags) {
     if let Some(failed) = data.filter(|check| check.status != CheckStatus::Pass) {
         return (failed.clone(), Diags::new());
     }
     let Some(check) = module.module().checks.get(name) else {
         return (Check::of(CheckStatus::Pass), Diags::new());
     };
-    let mut whole = Check::of(CheckStatus::Pass);
+    let mut total = Check::of(CheckStatus::Pass);
     let mut diags = Diags::new();
     for assert in &check.asserts {
         let summary = "Check block assertion failed";
         let rule = std::slice::from_ref(assert);
-        let (found, told) = conditions::check(rule, &module.scope(), summary, Severity::Warning);
-        diags.extend(told);
-        if found.status == CheckStatus::Unknown {
+        let (result, new_diags) = conditions::check(rule, &module.scope(), summary, Severity::Warning);
+        diags.extend(new_diags);
+        if result.status == CheckStatus::Unknown {
             let detail = "The condition depends on unknown values and will be checked during apply.";
             let diag = Diag::warning("Check block assertion known after apply", detail);
             diags.push(diag.at(assert.condition.span));
         }
-        whole = whole.and(found);
+        total = total.and(result);
     }
-    (whole, diags)
+    (total, diags)
 }
 
 /// The address under which the check's result is recorded.
 pub fn address(module: &ModuleValues<'_>, name: &str) -> String {
-    checked_address(&module.address, "check", name)
+    check_address(&module.address, "check", name)
 }
 
 /// Converts the errors of a nested data source to warnings and a failed check, so that the run continues.
-pub fn tolerated(faults: Diags) -> (Check, Diags) {
+pub fn downgrade_errors(errors: Diags) -> (Check, Diags) {
     let mut check = Check::of(CheckStatus::Fail);
-    let told = faults
+    let new_diags = errors
         .into_iter()
         .map(|mut diag| {
             if diag.severity == Severity::Error {
@@ -55,5 +53,5 @@ pub fn tolerated(faults: Diags) -> (Check, Diags) {
             diag
         })
         .collect();
-    (check, told)
+    (check, new_diags)
 }

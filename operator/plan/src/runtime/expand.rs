@@ -10,11 +10,7 @@ use ashlar_eval::{Blame, named};
 use ashlar_syntax::Expr;
 use ashlar_value::{Type, Value};
 
-use crate::runtime::{
-    argument::{Argument, Defect, Rule},
-    limits::BlockRef,
-    values::{Expansion, ModuleValues},
-};
+use super::{Argument, BlockRef, Defect, Expansion, ModuleValues, Rule};
 
 /// A meta-argument that determines the instances of a block.
 struct Repeater {
@@ -123,23 +119,11 @@ const FOR_EACH: Repeater = Repeater {
     instances: |argument| Expansion::ForEach(by_key(&argument.value)),
 };
 
-/// The instances of a block with these arguments in a module instance. Where the walk `defers` they may be
-/// [`Expansion::Unknown`], and in a placeholder they are.
-pub(crate) fn expand(
-    block: BlockRef<'_>,
-    count: Option<&Expr>,
-    for_each: Option<&Expr>,
-    module: &ModuleValues<'_>,
-    defers: bool,
-) -> Result<Expansion, Diags> {
-    expand_any(block, count, for_each, None, module, defers)
-}
-
 /// Expands a resource in one module instance. Unknown instance keys are an error unless `may_defer` is set.
 pub fn expand_resource(
     config: &ResourceConfig,
     module: &ModuleValues<'_>,
-    defers: bool,
+    may_defer: bool,
 ) -> Result<Expansion, Diags> {
     let enabled = config.lifecycle.enabled.as_ref().map(|enabled| &enabled.expr);
     let name = name_of(&module.module().resources, config);
@@ -147,21 +131,15 @@ pub fn expand_resource(
         name: &name,
         span: config.header,
     };
-    expand_any(
-        block,
-        config.count.as_ref(),
-        config.for_each.as_ref(),
-        enabled,
-        module,
-        defers,
-    )
+    let arguments = [config.count.as_ref(), config.for_each.as_ref(), enabled];
+    expand_block(block, arguments, module, may_defer)
 }
 
 /// Like [`expand_resource`], for a module call.
 pub(crate) fn expand_call(
     call: &ModuleCall,
     module: &ModuleValues<'_>,
-    defers: bool,
+    may_defer: bool,
 ) -> Result<Expansion, Diags> {
     let enabled = call.enabled.as_ref().map(|enabled| &enabled.expr);
     let name = name_of(&module.module().calls, call);
@@ -169,14 +147,8 @@ pub(crate) fn expand_call(
         name: &format_args!("module.{name}"),
         span: call.header,
     };
-    expand_any(
-        block,
-        call.count.as_ref(),
-        call.for_each.as_ref(),
-        enabled,
-        module,
-        defers,
-    )
+    let arguments = [call.count.as_ref(), call.for_each.as_ref(), enabled];
+    expand_block(block, arguments, module, may_defer)
 }
 
 /// The name that a block is declared with. The search runs only when an error is formatted.
@@ -191,26 +163,22 @@ fn name_of<'a, K: Display, B>(blocks: &'a BTreeMap<K, B>, block: &'a B) -> impl 
 
 /// Expands a block and charges its instances to the run's budget. In a placeholder module, the result is always
 /// [`Expansion::Unknown`].
-fn expand_any(
+pub(crate) fn expand_block(
     block: BlockRef<'_>,
-    count: Option<&Expr>,
-    for_each: Option<&Expr>,
-    enabled: Option<&Expr>,
+    [count, for_each, enabled]: [Option<&Expr>; 3],
     module: &ModuleValues<'_>,
-    defers: bool,
+    may_defer: bool,
 ) -> Result<Expansion, Diags> {
-    let expansion = evaluate_expansion(count, for_each, enabled, module, defers)?;
+    let expansion = evaluate_expansion([count, for_each, enabled], module, may_defer)?;
     let span = count.or(for_each).map_or(block.span, |expr| expr.span);
     module.charge_instances(BlockRef { span, ..block }, &expansion)?;
     Ok(expansion)
 }
 
 fn evaluate_expansion(
-    count: Option<&Expr>,
-    for_each: Option<&Expr>,
-    enabled: Option<&Expr>,
+    [count, for_each, enabled]: [Option<&Expr>; 3],
     module: &ModuleValues<'_>,
-    defers: bool,
+    may_defer: bool,
 ) -> Result<Expansion, Diags> {
     if module.address.is_placeholder() {
         return Ok(Expansion::Unknown);
@@ -225,7 +193,7 @@ fn evaluate_expansion(
         return Ok((repeater.instances)(&argument));
     };
     let blame = match defect {
-        Defect::Unknown | Defect::UnknownKeys if defers => return Ok(Expansion::Unknown),
+        Defect::Unknown | Defect::UnknownKeys if may_defer => return Ok(Expansion::Unknown),
         Defect::Unknown | Defect::UnknownKeys => {
             detail.push_str(
                 " To defer this block to a later plan, use --allow-deferral (spec.plan.allowDeferral in a \

@@ -11,10 +11,7 @@ use ashlar_value::{
     schema::{AttributeType, Block},
 };
 
-use crate::runtime::{
-    instance::Instance,
-    values::{Expansion, ModuleValues},
-};
+use super::{Expansion, ModuleValues};
 
 /// The approximate memory that a module instance needs for each of its declarations.
 const DECLARATION_BYTES: usize = 160;
@@ -94,18 +91,6 @@ impl ModuleValues<'_> {
     }
 }
 
-impl Instance<'_, '_> {
-    /// Charges for the arguments or the result of this instance.
-    pub(crate) fn charge_planned(&self, value: &Value) -> Result<(), Diags> {
-        let block = BlockRef {
-            name: &self.address.resource.resource,
-            span: self.config.header,
-        };
-        self.module
-            .charge_planned(block, arguments_size(value, &self.schema.block))
-    }
-}
-
 fn instance_count(expansion: &Expansion) -> u64 {
     match expansion {
         Expansion::Switched(false) => 0,
@@ -116,7 +101,7 @@ fn instance_count(expansion: &Expansion) -> u64 {
 }
 
 /// Unset arguments do not count. Their number depends on the schema, and the instance limit covers them.
-fn arguments_size(object: &Value, schema: &Block) -> u64 {
+pub(super) fn arguments_size(object: &Value, schema: &Block) -> u64 {
     let has_dynamic_type = |name: &str| {
         let ty = schema.attributes.get(name).map(|attribute| &attribute.ty);
         matches!(ty, Some(AttributeType::Plain(ty)) if ty.has_dynamic())

@@ -1,21 +1,31 @@
-//! Evaluation and provider calls that planning and applying share.
+//! The evaluation and provider calls that planning and applying share.
+//!
+//! An [`Engine`] holds the providers and [`Values`] of one walk. The other modules each handle one kind of node.
 
 pub mod actions;
-pub(crate) mod argument;
+mod argument;
 pub mod check_blocks;
-pub(crate) mod deferral;
-pub(crate) mod engine;
-pub(crate) mod ephemeral;
-pub(crate) mod expand;
-pub(crate) mod hooks;
-pub(crate) mod imports;
+mod diagnostics;
+mod engine;
+mod expand;
+mod hooks;
 pub mod instance;
-pub(crate) mod limits;
+mod limits;
 pub mod module_nodes;
 pub mod outputs;
-pub(crate) mod prevent_destroy;
-pub(crate) mod progress;
 pub mod provider_diags;
-pub(crate) mod provider_key;
-pub(crate) mod stored_value;
-pub(crate) mod values;
+mod values;
+
+pub(crate) use argument::{Argument, Defect, Rule};
+pub(crate) use diagnostics::{extend_or_fail, fail_on_errors, into_result, merge_results};
+pub(crate) use engine::deferral::Deferrals;
+pub use engine::{
+    Engine,
+    progress::{ProgressReporter, display_id, identity_text},
+};
+pub use expand::expand_resource;
+pub use hooks::{Hooks, NoHooks};
+pub(crate) use instance::{DecodedObject, Instance};
+pub(crate) use limits::BlockRef;
+pub(crate) use provider_diags::{locate_all, locate_optional};
+pub use values::*;

@@ -4,62 +4,46 @@
 //! Behavior reference: Terraform `node_module_expand.go`, `node_module_variable.go`, `node_variable_validation.go`,
 //! `node_local.go`.
 
-use std::{
-    collections::{BTreeMap, BTreeSet},
-    fmt,
-    sync::Arc,
-};
+use std::{collections::BTreeMap, sync::Arc};
 
-use ashlar_addr::{Module as ModuleAddr, ModuleInstance, ResourceInstance};
+use ashlar_addr::{Module as ModuleAddr, ModuleInstance};
 use ashlar_config::Tree;
 use ashlar_diag::{Diags, Severity, Span};
 use ashlar_eval::{CheckRule, Given, Scope, evaluate};
-use ashlar_value::Value;
+use ashlar_value::{Marks, Value};
 
-use crate::{
-    graph::node::Node,
-    model::{Check, CheckStatus, parse_check_address},
-    runtime::{
-        expand::expand_call,
-        values::{ModuleValues, Values},
-    },
-};
+use super::{ModuleValues, Values, expand::expand_call, into_result, merge_results};
+use crate::model::{Check, CheckStatus, check_address};
 
 /// Runs `work` in every module instance and collects the diagnostics. Fails if any is an error.
-pub(crate) fn in_each<'v, 'a: 'v>(
+pub(crate) fn for_each_instance<'v, 'a: 'v>(
     instances: impl IntoIterator<Item = &'v Arc<ModuleValues<'a>>>,
-    mut work: impl FnMut(&Arc<ModuleValues<'a>>) -> Diags,
+    work: impl FnMut(&Arc<ModuleValues<'a>>) -> Diags,
 ) -> Result<Diags, Diags> {
-    let mut diags = Diags::new();
-    for instance in instances {
-        diags.extend(work(instance));
-    }
-    if diags.has_errors() { Err(diags) } else { Ok(diags) }
+    into_result(instances.into_iter().flat_map(work).collect())
 }
 
 /// Creates the instances of a child module. With `may_defer`, one placeholder represents unknown instances.
-pub fn call<'a>(tree: &Tree, values: &Values<'a>, module: &ModuleAddr, defers: bool) -> Result<Diags, Diags> {
+pub fn expand_module<'a>(
+    tree: &Tree,
+    values: &Values<'a>,
+    module: &ModuleAddr,
+    may_defer: bool,
+) -> Result<Diags, Diags> {
     let Some((parent, call)) = tree.call(module) else {
         return Ok(Diags::new());
     };
     let mut expansions = Vec::new();
-    let told = in_each(&*values.instances(&parent), |caller| {
-        let charged = expand_call(call, caller, defers).and_then(|expansion| {
-            if let Some(called) = tree.members.get(module) {
-                caller.charge_modules(&called.module, &expansion, call.header)?;
-            }
-            Ok(expansion)
-        });
-        match charged {
-            Ok(expansion) => {
-                expansions.push((caller.clone(), expansion));
-                Diags::new()
-            }
-            Err(diags) => diags,
+    let warnings = merge_results(values.instances(&parent).iter().map(|caller| {
+        let expansion = expand_call(call, caller, may_defer)?;
+        if let Some(called) = tree.members.get(module) {
+            caller.charge_modules(&called.module, &expansion, call.header)?;
         }
-    })?;
+        expansions.push((caller.clone(), expansion));
+        Ok(Diags::new())
+    }))?;
     values.expand(module, expansions);
-    Ok(told)
+    Ok(warnings)
 }
 
 /// The parent of a module instance.
@@ -69,7 +53,7 @@ fn caller<'a>(values: &Values<'a>, module: &ModuleValues<'a>) -> Option<Arc<Modu
 }
 
 /// Evaluates a variable of a child module from the argument in its call.
-pub fn variable<'a>(
+pub fn evaluate_variable<'a>(
     tree: &Tree,
     values: &Values<'a>,
     module: &ModuleAddr,
@@ -79,26 +63,26 @@ pub fn variable<'a>(
     let expr = arguments.get(name).copied();
     // The last argument and its converted value, which instances with the same argument share.
     let mut last: Option<(Value, Value)> = None;
-    in_each(&*values.instances(module), |instance| {
+    for_each_instance(&*values.instances(module), |instance| {
         let mut diags = Diags::new();
         let (Some(variable), Some(caller)) =
             (instance.module().variables.get(name), caller(values, instance))
         else {
             return diags;
         };
-        let given = expr.map(|expr| {
+        let supplied = expr.map(|expr| {
             let scope = caller.instance_scope(instance.repetition.clone(), None);
-            let (value, faults) = evaluate(expr, &scope);
-            diags.extend(faults);
+            let (value, errors) = evaluate(expr, &scope);
+            diags.extend(errors);
             Given {
                 value,
                 place: Some(expr.span),
             }
         });
         if !diags.has_errors() {
-            let argument = given
+            let argument = supplied
                 .as_ref()
-                .map_or_else(Value::dynamic, |given| given.value.clone());
+                .map_or_else(Value::dynamic, |supplied| supplied.value.clone());
             if let Some((_, value)) = last.as_ref().filter(|(last, _)| last.is_identical(&argument)) {
                 instance.set_variable(name, value.clone());
                 return diags;
@@ -108,8 +92,8 @@ pub fn variable<'a>(
                 .caps()
                 .budget()
                 .map(ashlar_funcs::Budget::start_timer);
-            let (value, faults) = variable.value(given.as_ref());
-            diags.extend(faults);
+            let (value, errors) = variable.value(supplied.as_ref());
+            diags.extend(errors);
             // Type conversion copies the argument.
             let span = expr.map_or(variable.declared, |expr| expr.span);
             diags.take(caller.charge_memory(value.own_size(), span));
@@ -123,48 +107,48 @@ pub fn variable<'a>(
 
 /// Checks a variable's validation rules, and passes each instance's result to `on_check`. Unknown conditions are
 /// checked again during apply. `value_spans` locates the values of root variables.
-pub fn validation<'a>(
+pub fn validate_variable<'a>(
     tree: &Tree,
     values: &Values<'a>,
     module: &ModuleAddr,
     name: &Arc<str>,
-    places: &BTreeMap<Arc<str>, Span>,
-    mut note: impl FnMut(String, Check),
+    value_spans: &BTreeMap<Arc<str>, Span>,
+    mut on_check: impl FnMut(String, Check),
 ) -> Result<Diags, Diags> {
-    let given = if module.is_root() {
-        places.get(name).copied()
+    let supplied = if module.is_root() {
+        value_spans.get(name).copied()
     } else {
         tree.arguments(module).get(name).map(|expr| expr.span)
     };
-    in_each(&values.known_instances(module), |instance| {
+    for_each_instance(&values.known_instances(module), |instance| {
         let mut diags = Diags::new();
         let Some(variable) = instance.module().variables.get(name) else {
             return diags;
         };
-        let place = given.unwrap_or(variable.declared);
+        let span = supplied.unwrap_or(variable.declared);
         let mut check = Check::of(CheckStatus::Pass);
         for rule in &variable.validations {
-            let told = rule.validate_variable(&instance.scope(), place);
-            check = check.and(judged(rule, &told, &instance.scope()));
-            diags.extend(told);
+            let new_diags = rule.validate_variable(&instance.scope(), span);
+            check = check.and(validation_result(rule, &new_diags, &instance.scope()));
+            diags.extend(new_diags);
         }
-        note(checked_address(&instance.address, "var", name), check);
+        on_check(check_address(&instance.address, "var", name), check);
         diags
     })
 }
 
 /// Derives the result of a validation rule from its diagnostics.
-fn judged(rule: &CheckRule, told: &Diags, scope: &dyn Scope) -> Check {
+fn validation_result(rule: &CheckRule, new_diags: &Diags, scope: &dyn Scope) -> Check {
     let mut check = Check::of(CheckStatus::Pass);
-    let mut errors = told.iter().filter(|diag| diag.severity == Severity::Error);
+    let mut errors = new_diags.iter().filter(|diag| diag.severity == Severity::Error);
     // An error message that cannot be displayed causes an additional error.
     let invalid = errors
         .clone()
         .find(|diag| diag.summary == CheckRule::INVALID_VALUE);
     match (invalid, errors.next()) {
-        (Some(fault), _) => {
+        (Some(error), _) => {
             check.status = CheckStatus::Fail;
-            check.problems.push(fault.detail.to_string());
+            check.problems.push(error.detail.to_string());
         }
         (None, _) if !evaluate(&rule.condition, scope).0.is_known() => check.status = CheckStatus::Unknown,
         (None, Some(_)) => check.status = CheckStatus::Error,
@@ -173,82 +157,9 @@ fn judged(rule: &CheckRule, told: &Diags, scope: &dyn Scope) -> Check {
     check
 }
 
-/// Formats the address of a checked output, variable or `check` block: `[MODULE.]KEYWORD.NAME`.
-pub fn checked_address(module: &impl fmt::Display, word: &str, name: &str) -> String {
-    let module = module.to_string();
-    let dot = if module.is_empty() { "" } else { "." };
-    format!("{module}{dot}{word}.{name}")
-}
-
-/// Adds a result for each declaration that has conditions but no checked instances.
-pub(crate) fn add_vacant(
-    tree: &Tree,
-    status: impl Fn(&Node) -> CheckStatus,
-    checks: &mut BTreeMap<String, Check>,
-) {
-    let mut found: BTreeSet<String> = BTreeSet::new();
-    for address in checks.keys() {
-        found.insert(
-            match (parse_check_address(address), address.parse::<ResourceInstance>()) {
-                (Some((module, word, name)), _) => checked_address(&module.config(), word, name),
-                (None, Ok(instance)) => instance.resource.config().to_string(),
-                (None, Err(_)) => address.clone(),
-            },
-        );
-    }
-    for (path, member) in &tree.members {
-        let module = &member.module;
-        let with_rules = |rules: &[CheckRule]| !rules.is_empty();
-        let resources = module
-            .resources
-            .iter()
-            .filter(|(_, config)| config.has_conditions())
-            .map(|(resource, _)| resource.within_config(path.clone()))
-            .map(|resource| (resource.to_string(), Node::Resource(resource)));
-        let outputs = module
-            .outputs
-            .iter()
-            .filter(|(_, output)| with_rules(&output.preconditions))
-            .map(|(name, _)| {
-                (
-                    checked_address(path, "output", name),
-                    Node::Output(path.clone(), name.clone()),
-                )
-            });
-        let variables = module
-            .variables
-            .iter()
-            .filter(|(_, variable)| with_rules(&variable.validations))
-            .map(|(name, _)| {
-                (
-                    checked_address(path, "var", name),
-                    Node::Validation(path.clone(), name.clone()),
-                )
-            });
-        let blocks = module.checks.keys().map(|name| {
-            (
-                checked_address(path, "check", name),
-                Node::Check(path.clone(), name.clone()),
-            )
-        });
-        for (address, node) in resources.chain(outputs).chain(variables).chain(blocks) {
-            if !found.contains(&address) {
-                let vacant = true;
-                checks.insert(
-                    address,
-                    Check {
-                        vacant,
-                        ..Check::of(status(&node))
-                    },
-                );
-            }
-        }
-    }
-}
-
 /// Evaluates a local value.
-pub fn local(values: &Values<'_>, module: &ModuleAddr, name: &Arc<str>) -> Result<Diags, Diags> {
-    in_each(&*values.instances(module), |instance| {
+pub fn evaluate_local(values: &Values<'_>, module: &ModuleAddr, name: &Arc<str>) -> Result<Diags, Diags> {
+    for_each_instance(&*values.instances(module), |instance| {
         let Some(local) = instance.module().locals.get(name) else {
             return Diags::new();
         };
@@ -261,13 +172,13 @@ pub fn local(values: &Values<'_>, module: &ModuleAddr, name: &Arc<str>) -> Resul
 }
 
 /// Marks the value of a child module's output as sensitive or ephemeral, as declared.
-pub(crate) fn seen_outside(output: &ashlar_config::Output, value: Value) -> Value {
-    let mut marks = ashlar_value::Marks::NONE;
+pub(crate) fn mark_output(output: &ashlar_config::Output, value: Value) -> Value {
+    let mut marks = Marks::NONE;
     if output.sensitive {
-        marks = marks.union(ashlar_value::Marks::SENSITIVE);
+        marks = marks.union(Marks::SENSITIVE);
     }
     if output.ephemeral {
-        marks = marks.union(ashlar_value::Marks::EPHEMERAL);
+        marks = marks.union(Marks::EPHEMERAL);
     }
     value.with_marks(marks)
 }

@@ -8,36 +8,25 @@ use ashlar_syntax::Body;
 use ashlar_value::Path;
 
 /// Points each diagnostic at its argument in `body`, or at the block itself.
-pub fn place_all(remarks: Vec<ProviderDiag>, body: &Body, address: &dyn fmt::Display) -> Diags {
-    remarks
-        .into_iter()
-        .map(|remark| place(remark, Some(body), Some(address)))
-        .collect()
+pub fn locate_all(diags: Vec<ProviderDiag>, body: &Body, address: &dyn fmt::Display) -> Diags {
+    locate_optional(diags, Some(body), address)
 }
 
-/// As [`place_all`], for calls that are about no configuration: neither place nor address, as in Terraform.
-pub fn unplaced(remarks: Vec<ProviderDiag>) -> Diags {
-    remarks
-        .into_iter()
-        .map(|remark| place(remark, None, None))
-        .collect()
-}
-
-/// Like [`place_all`]. Without a body, diagnostics have no range or address, except that a failed call always names
+/// Like [`locate_all`]. Without a body, diagnostics have no range or address, except that a failed call always names
 /// `address`.
-pub fn place_in(remarks: Vec<ProviderDiag>, body: Option<&Body>, address: &dyn fmt::Display) -> Diags {
-    remarks
+pub fn locate_optional(diags: Vec<ProviderDiag>, body: Option<&Body>, address: &dyn fmt::Display) -> Diags {
+    diags
         .into_iter()
-        .map(|remark| place(remark, body, Some(address)))
+        .map(|reported| locate(reported, body, Some(address)))
         .collect()
 }
 
-fn place(remark: ProviderDiag, body: Option<&Body>, address: Option<&dyn fmt::Display>) -> Diag {
-    let mut diag = match remark.severity {
-        Severity::Error => Diag::error(remark.summary, remark.detail),
-        Severity::Warning => Diag::warning(remark.summary, remark.detail),
+fn locate(reported: ProviderDiag, body: Option<&Body>, address: Option<&dyn fmt::Display>) -> Diag {
+    let mut diag = match reported.severity {
+        Severity::Error => Diag::error(reported.summary, reported.detail),
+        Severity::Warning => Diag::warning(reported.summary, reported.detail),
     };
-    if remark.fault.is_some() {
+    if reported.fault.is_some() {
         // The address goes in the detail because Terraform's JSON diagnostic for a failed call has no address field.
         // It comes first because the detail can end with a long crash log.
         if let Some(address) = address {
@@ -46,16 +35,16 @@ fn place(remark: ProviderDiag, body: Option<&Body>, address: Option<&dyn fmt::Di
         return diag;
     }
     if let Some(body) = body {
-        let path = remark.path.as_ref().cloned().unwrap_or_default();
-        let found = if path.is_root() {
+        let path = reported.path.as_ref().cloned().unwrap_or_default();
+        let span = if path.is_root() {
             None
         } else {
             ashlar_eval::locate(body, &path)
         };
-        diag.subject = found.or_else(|| body.missing_item());
+        diag.subject = span.or_else(|| body.missing_item());
     }
     if diag.subject.is_none() {
-        diag.attribute = remark
+        diag.attribute = reported
             .path
             .as_ref()
             .filter(|path| !path.is_root())
@@ -65,6 +54,15 @@ fn place(remark: ProviderDiag, body: Option<&Body>, address: Option<&dyn fmt::Di
         Some(address) => diag.about(address),
         None => diag,
     }
+}
+
+#[doc(hidden)]
+pub use self::{locate_all as place_all, locate_optional as place_in};
+
+/// Converts diagnostics without adding ranges or addresses. Only the released API needs it.
+#[doc(hidden)]
+pub fn unplaced(diags: Vec<ProviderDiag>) -> Diags {
+    diags.into_iter().map(|diag| locate(diag, None, None)).collect()
 }
 
 #[cfg(test)]
@@ -91,8 +89,8 @@ mod tests {
         let (body, _) = ashlar_syntax::parse_file(&sources, file);
         for fault in [CallFault::NotHeard, CallFault::NotAsked] {
             for diags in [
-                place_all(response(Some(fault)), &body, &"t.n[1]"),
-                place_in(response(Some(fault)), None, &"t.n[1]"),
+                locate_all(response(Some(fault)), &body, &"t.n[1]"),
+                locate_optional(response(Some(fault)), None, &"t.n[1]"),
             ] {
                 assert_eq!(
                     diags.iter().next().unwrap().detail,
@@ -104,7 +102,7 @@ mod tests {
 
     #[test]
     fn errors_reported_by_the_provider_are_unchanged() {
-        let diags = place_in(response(None), None, &"t.n");
+        let diags = locate_optional(response(None), None, &"t.n");
         let diag = diags.iter().next().unwrap();
         assert_eq!((diag.detail.as_str(), &diag.address), ("Cause.", &None));
     }

@@ -33,7 +33,7 @@ impl Plan {
         // An interrupted deletion may have succeeded.
         let may_be_missing = |object: &(ResourceInstance, Option<DeposedKey>)| {
             let change = by_object.get(&(&object.0, object.1));
-            missing.contains(object) || change.is_some_and(|change| deletes(change.action))
+            missing.contains(object) || change.is_some_and(|change| change.action.destroys())
         };
         self.has_same_inputs(approved)
             && !self.functions.contradicts(&approved.functions)
@@ -83,13 +83,6 @@ impl Plan {
         change.action == Action::Create
             && attributes(self).is_some_and(|now| Some(now) != attributes(approved))
     }
-}
-
-fn deletes(action: Action) -> bool {
-    matches!(
-        action,
-        Action::Delete | Action::DeleteThenCreate | Action::CreateThenDelete
-    )
 }
 
 fn covers(reviewed: &Change, change: &Change, schemas: &Schemas) -> bool {

@@ -9,7 +9,7 @@ use crate::{
 const OLD: &str = r#"{"id": "1", "name": "old"}"#;
 const NEW: &str = r#"{"id": "?", "name": "new"}"#;
 
-fn one(action: Action, before: &str, after: &str) -> Change {
+fn change_of_a(action: Action, before: &str, after: &str) -> Change {
     change("kiln_pot.a", action, before, after)
 }
 
@@ -20,16 +20,19 @@ fn is_remainder(approved: &Change, remaining: Vec<Change>) -> bool {
 
 #[test]
 fn a_change_must_be_the_reviewed_one() {
-    let update = one(Update, OLD, NEW);
+    let update = change_of_a(Update, OLD, NEW);
     for (remaining, expected) in [
         (update.clone(), true),
-        (one(Update, OLD, r#"{"id": "2", "name": "new"}"#), true),
-        (one(Update, OLD, r#"{"id": "?", "name": "other"}"#), false),
-        (one(Update, OLD, r#"{"id": "?", "name": "?"}"#), false),
-        (one(Update, r#"{"id": "1", "name": "drifted"}"#, NEW), false),
-        (one(DeleteThenCreate, OLD, NEW), false),
-        (one(Create, "", NEW), false),
-        (one(Delete, OLD, ""), false),
+        (change_of_a(Update, OLD, r#"{"id": "2", "name": "new"}"#), true),
+        (change_of_a(Update, OLD, r#"{"id": "?", "name": "other"}"#), false),
+        (change_of_a(Update, OLD, r#"{"id": "?", "name": "?"}"#), false),
+        (
+            change_of_a(Update, r#"{"id": "1", "name": "drifted"}"#, NEW),
+            false,
+        ),
+        (change_of_a(DeleteThenCreate, OLD, NEW), false),
+        (change_of_a(Create, "", NEW), false),
+        (change_of_a(Delete, OLD, ""), false),
         (change("kiln_pot.c", Create, "", NEW), false),
     ] {
         assert_eq!(
@@ -44,26 +47,26 @@ fn a_change_must_be_the_reviewed_one() {
 fn either_half_of_a_replacement_is_covered() {
     let deposed = |key, before| Change {
         deposed: Some(DeposedKey(key)),
-        ..one(Delete, before, "")
+        ..change_of_a(Delete, before, "")
     };
     let replace = Change {
         depose_as: Some(DeposedKey(7)),
-        ..one(CreateThenDelete, OLD, NEW)
+        ..change_of_a(CreateThenDelete, OLD, NEW)
     };
     assert!(is_remainder(
         &replace,
-        vec![one(Create, "", NEW), deposed(7, OLD)]
+        vec![change_of_a(Create, "", NEW), deposed(7, OLD)]
     ));
     assert!(!is_remainder(&replace, vec![deposed(8, OLD)]));
     assert!(!is_remainder(&replace, vec![deposed(7, r#"{"id": "2"}"#)]));
-    assert!(!is_remainder(&replace, vec![one(Delete, OLD, "")]));
-    let again = one(CreateThenDelete, r#"{"id": "2", "name": "new"}"#, NEW);
+    assert!(!is_remainder(&replace, vec![change_of_a(Delete, OLD, "")]));
+    let again = change_of_a(CreateThenDelete, r#"{"id": "2", "name": "new"}"#, NEW);
     assert!(!is_remainder(&replace, vec![again]));
 }
 
 #[test]
 fn the_inputs_must_be_the_same() {
-    let approved = plan(vec![one(Create, "", NEW)]);
+    let approved = plan(vec![change_of_a(Create, "", NEW)]);
     let edits: [fn(&mut Plan); 3] = [
         |plan| plan.config.push(("more.tf".into(), "".into())),
         |plan| {

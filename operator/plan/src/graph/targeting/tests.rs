@@ -7,7 +7,7 @@ use ashlar_state::State;
 use ashlar_value::Dialect;
 
 use super::*;
-use crate::{graph::node::build, model::Schemas, planner::destroy};
+use crate::{graph::build, model::Schemas, planner::destroy};
 use ashlar_diag::Diags;
 use std::collections::BTreeMap;
 
@@ -39,7 +39,7 @@ variable "v" {
 }
 "#;
 
-const CALLED: &str = r#"
+const CHILD: &str = r#"
 resource "terraform_data" "x" {}
 resource "terraform_data" "y" {
   count = terraform_data.x.id == "" ? 1 : 1
@@ -47,12 +47,12 @@ resource "terraform_data" "y" {
 output "id" { value = terraform_data.y[0].id }
 "#;
 
-struct Called;
+struct ChildResolver;
 
-impl Library for Called {
+impl Library for ChildResolver {
     fn find(&mut self, _: &ModuleRequest<'_>) -> Result<FoundModule, Diags> {
         Ok(FoundModule {
-            files: vec![("m/main.tf".into(), CALLED.into())],
+            files: vec![("m/main.tf".into(), CHILD.into())],
             folder: "m".into(),
         })
     }
@@ -61,9 +61,15 @@ impl Library for Called {
 fn tree() -> Tree {
     let files = vec![("main.tf".into(), Arc::from(ROOT))];
     let mut sources = Sources::new();
-    let nothing = BTreeMap::new();
-    let (tree, faults) = ashlar_config::load(files, Dialect::Terraform, &nothing, &mut Called, &mut sources);
-    assert!(faults.is_empty(), "{faults}");
+    let constants = BTreeMap::new();
+    let (tree, errors) = ashlar_config::load(
+        files,
+        Dialect::Terraform,
+        &constants,
+        &mut ChildResolver,
+        &mut sources,
+    );
+    assert!(errors.is_empty(), "{errors}");
     tree
 }
 
@@ -76,10 +82,10 @@ fn selection(targets: &[&str], excludes: &[&str]) -> Selection {
 }
 
 /// Lists the selected instances, outputs and validations in short form. `a` and the module have two instances each.
-fn left(targets: &[&str], excludes: &[&str]) -> String {
+fn remaining(targets: &[&str], excludes: &[&str]) -> String {
     let (tree, state, schemas) = (tree(), State::default(), Schemas::new());
     let selection = selection(targets, excludes);
-    let sight = Sight {
+    let inputs = GraphInputs {
         tree: &tree,
         state: &state,
         schemas: &schemas,
@@ -88,8 +94,8 @@ fn left(targets: &[&str], excludes: &[&str]) -> String {
         refused: &BTreeMap::new(),
         applying: false,
     };
-    let mut found = Vec::new();
-    for node in build(&sight, None).nodes() {
+    let mut names = Vec::new();
+    for node in build(&inputs, None).nodes() {
         match node {
             Node::Resource(resource) => {
                 let modules = if resource.module.is_root() {
@@ -108,32 +114,36 @@ fn left(targets: &[&str], excludes: &[&str]) -> String {
                     .iter()
                     .flat_map(|module| keys.iter().map(move |key| (module.clone(), key.clone())));
                 let instances = all.map(|(module, key)| resource.resource.within(module).instance(key));
-                let taken = instances.filter(|instance| selection.takes(instance));
-                found.extend(taken.map(|instance| {
+                let included = instances.filter(|instance| selection.includes(instance));
+                names.extend(included.map(|instance| {
                     let text = instance.to_string();
-                    let one = matches!(&*resource.resource.name, "b" | "d" | "y");
-                    let text = if one { text.trim_end_matches("[0]") } else { &text };
+                    let is_single = matches!(&*resource.resource.name, "b" | "d" | "y");
+                    let text = if is_single {
+                        text.trim_end_matches("[0]")
+                    } else {
+                        &text
+                    };
                     text.replace("terraform_data.", "").replace("module.", "")
                 }));
             }
-            Node::Output(module, name) if module.is_root() => found.push(format!("output {name}")),
-            Node::Validation(_, name) => found.push(format!("validation {name}")),
+            Node::Output(module, name) if module.is_root() => names.push(format!("output {name}")),
+            Node::Validation(_, name) => names.push(format!("validation {name}")),
             _ => {}
         }
     }
-    found.sort();
-    found.join(", ")
+    names.sort();
+    names.join(", ")
 }
 
 #[test]
-fn without_limits_everything_is_left() {
+fn an_empty_selection_includes_everything() {
     let all = "a[0], a[1], b, c, d, m[0].x, m[0].y, m[1].x, m[1].y, output a, output c, output m, output none, validation v";
-    assert_eq!(left(&[], &[]), all);
+    assert_eq!(remaining(&[], &[]), all);
 }
 
 #[test]
-fn a_target_keeps_what_it_needs() {
-    let check = |target: &str, want: &str| assert_eq!(left(&[target], &[]), want, "{target}");
+fn a_target_includes_its_dependencies() {
+    let check = |target: &str, want: &str| assert_eq!(remaining(&[target], &[]), want, "{target}");
     check("terraform_data.b", "a[0], a[1], b, output a");
     check("terraform_data.a[1]", "a[1], output a");
     check("terraform_data.c", "c, output c");
@@ -144,8 +154,8 @@ fn a_target_keeps_what_it_needs() {
 }
 
 #[test]
-fn what_is_excluded_takes_its_users_along_as_with_opentofu() {
-    let check = |excludes: &[&str], want: &str| assert_eq!(left(&[], excludes), want, "{excludes:?}");
+fn an_exclusion_omits_its_dependents() {
+    let check = |excludes: &[&str], want: &str| assert_eq!(remaining(&[], excludes), want, "{excludes:?}");
     check(
         &["terraform_data.a"],
         "c, d, m[0].x, m[0].y, m[1].x, m[1].y, output c, output m",
@@ -193,7 +203,7 @@ fn state(objects: &[(&str, &[&str])]) -> State {
 }
 
 #[test]
-fn what_is_destroyed_takes_its_users_along_and_what_is_excluded_keeps_what_it_needs() {
+fn destroy_includes_dependents_and_exclusions_protect_dependencies() {
     let state = state(&[
         ("t.a", &[]),
         ("t.b", &["t.a"]),
@@ -206,7 +216,7 @@ fn what_is_destroyed_takes_its_users_along_and_what_is_excluded_keeps_what_it_ne
     ]);
     let check = |targets: &[&str], excludes: &[&str], want: &str| {
         let selection = selection(targets, excludes);
-        let removed = destroy::selected(&state, &selection, |_| Arc::default());
+        let removed = destroy::objects_to_destroy(&state, &selection, |_| Arc::default());
         let mut removed: Vec<String> = removed
             .into_iter()
             .map(|(address, _)| address.to_string())
@@ -232,11 +242,11 @@ fn a_move_must_be_selected_with_both_ends() {
     let moved: BTreeMap<ResourceInstance, ResourceInstance> = [("t.b[0]", "t.a"), ("t.b[1]", "t.c")]
         .map(|(to, from)| (to.parse().unwrap(), from.parse().unwrap()))
         .into();
-    let check = |targets: &[&str], excludes: &[&str], left: &[&str]| {
-        let faults = selection(targets, excludes).move_faults(&moved, |_| None);
-        let text: String = faults.iter().map(|diag| diag.detail.clone()).collect();
+    let check = |targets: &[&str], excludes: &[&str], remaining: &[&str]| {
+        let errors = selection(targets, excludes).move_errors(&moved, |_| None);
+        let text: String = errors.iter().map(|diag| diag.detail.clone()).collect();
         let named: Vec<&str> = text.lines().skip(1).map(str::trim).collect();
-        assert_eq!(named, left, "{targets:?} {excludes:?}");
+        assert_eq!(named, remaining, "{targets:?} {excludes:?}");
     };
     check(&[], &[], &[]);
     check(&["t.a", "t.b", "t.c"], &[], &[]);

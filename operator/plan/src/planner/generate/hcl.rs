@@ -46,7 +46,7 @@ impl Writer {
     fn assign(&mut self, name: &str, text: &str, comment: Option<&'static str>) {
         let mut lines = text.split('\n');
         let first = lines.next().unwrap_or_default();
-        let (lead, assign) = if brackets(first) == 0 {
+        let (lead, assign) = if bracket_balance(first) == 0 {
             (name.to_owned(), Some(format!("= {first}")))
         } else {
             (format!("{name} = {first}"), None)
@@ -57,14 +57,14 @@ impl Writer {
             comment,
         });
         for line in lines {
-            self.inner(line);
+            self.continuation_line(line);
         }
     }
 
     /// Writes a subsequent line of a multiline value.
-    fn inner(&mut self, line: &str) {
-        match member_of(line) {
-            Some((name, rest)) if brackets(rest) == 0 => {
+    fn continuation_line(&mut self, line: &str) {
+        match split_assignment(line) {
+            Some((name, rest)) if bracket_balance(rest) == 0 => {
                 self.lines.push(Line {
                     lead: name.to_owned(),
                     assign: Some(format!("= {rest}")),
@@ -195,7 +195,7 @@ fn expression(value: &Value) -> String {
 
 fn literal(value: &Value) -> String {
     match value.data() {
-        Data::Bool(is) => is.to_string(),
+        Data::Bool(flag) => flag.to_string(),
         Data::Number(number) => number.to_string(),
         Data::String(text) => quoted(text),
         Data::List(..) | Data::Set(..) | Data::Tuple(_) => {
@@ -254,14 +254,14 @@ fn quoted(text: &str) -> String {
 }
 
 /// Splits a line of the form `KEY = TEXT`.
-fn member_of(line: &str) -> Option<(&str, &str)> {
+fn split_assignment(line: &str) -> Option<(&str, &str)> {
     let (mut is_quoted, mut is_escaped) = (false, false);
-    for (at, c) in line.char_indices() {
+    for (index, c) in line.char_indices() {
         match c {
             _ if is_escaped => is_escaped = false,
             '\\' if is_quoted => is_escaped = true,
             '"' => is_quoted = !is_quoted,
-            ' ' if !is_quoted => return Some((&line[..at], line[at..].strip_prefix(" = ")?)),
+            ' ' if !is_quoted => return Some((&line[..index], line[index..].strip_prefix(" = ")?)),
             _ => {}
         }
     }
@@ -269,7 +269,7 @@ fn member_of(line: &str) -> Option<(&str, &str)> {
 }
 
 /// The number of opening brackets minus closing brackets, outside quotes.
-fn brackets(text: &str) -> i32 {
+fn bracket_balance(text: &str) -> i32 {
     let (mut net, mut is_quoted, mut is_escaped) = (0, false, false);
     for c in text.chars() {
         match c {
@@ -289,25 +289,25 @@ fn layout(lines: &[Line]) -> String {
     let assigned = widths(lines, |line| {
         line.assign.as_ref().map(|_| line.lead.chars().count())
     });
-    let whole = |at: usize, line: &Line| {
+    let code_width = |index: usize, line: &Line| {
         let assign = line.assign.as_ref().map_or(0, |text| text.chars().count());
-        let lead = match assigned.get(at) {
+        let lead = match assigned.get(index) {
             Some(Some(width)) => width + 1,
             _ => line.lead.chars().count(),
         };
         lead + assign
     };
-    let mut at = 0;
+    let mut index = 0;
     let commented = widths(lines, |line| {
-        let width = line.comment.map(|_| whole(at, line));
-        at += 1;
+        let width = line.comment.map(|_| code_width(index, line));
+        index += 1;
         width
     });
     let mut out = String::new();
     let mut open: Vec<i32> = Vec::new();
-    for (at, line) in lines.iter().enumerate() {
+    for (index, line) in lines.iter().enumerate() {
         let assign = line.assign.as_deref().unwrap_or_default();
-        let net = brackets(&line.lead) + brackets(assign);
+        let net = bracket_balance(&line.lead) + bracket_balance(assign);
         let mut closed = (-net).max(0);
         while let Some(last) = open.last_mut().filter(|_| closed > 0) {
             let taken = closed.min(*last);
@@ -318,10 +318,10 @@ fn layout(lines: &[Line]) -> String {
             }
         }
         let mut text = line.lead.clone();
-        if let (Some(Some(width)), false) = (assigned.get(at), assign.is_empty()) {
+        if let (Some(Some(width)), false) = (assigned.get(index), assign.is_empty()) {
             text = format!("{text:<0$}{assign}", width + 1);
         }
-        if let (Some(Some(width)), Some(comment)) = (commented.get(at), line.comment) {
+        if let (Some(Some(width)), Some(comment)) = (commented.get(index), line.comment) {
             text = format!("{text:<0$}{comment}", width + 1);
         }
         out.push_str(&"  ".repeat(open.len() + 1));
@@ -339,11 +339,11 @@ fn widths(lines: &[Line], width: impl FnMut(&Line) -> Option<usize>) -> Vec<Opti
     let own: Vec<Option<usize>> = lines.iter().map(width).collect();
     let mut all = own.clone();
     for group in all.chunk_by_mut(|a, b| a.is_some() == b.is_some()) {
-        let most = group.iter().flatten().max().copied();
+        let widest = group.iter().flatten().max().copied();
         group
             .iter_mut()
             .flatten()
-            .for_each(|width| *width = most.unwrap_or(*width));
+            .for_each(|width| *width = widest.unwrap_or(*width));
     }
     all
 }

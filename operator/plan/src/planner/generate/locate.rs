@@ -6,15 +6,15 @@
 use ashlar_addr::ResourceInstance;
 use ashlar_diag::{Diag, Diags, FileId, Sources, Span};
 
-use super::{Generated, generated_file};
-use crate::Plan;
+use super::{GeneratedBlocks, generated_file};
+use crate::model::Plan;
 
 /// A placeholder for the generated file until it is registered.
 const PENDING: FileId = FileId(u32::MAX);
 
 /// Replaces positions in the `planned` block with line numbers of the `written` one, which may have an additional
 /// `provider` argument at its start.
-pub(super) fn in_block(diags: Diags, address: &ResourceInstance, planned: &str, written: &str) -> Diags {
+pub(crate) fn in_block(diags: Diags, address: &ResourceInstance, planned: &str, written: &str) -> Diags {
     let added = written.lines().count().saturating_sub(planned.lines().count());
     let address = Some(address.to_string());
     diags.map(|mut diag| {
@@ -30,7 +30,7 @@ pub(super) fn in_block(diags: Diags, address: &ResourceInstance, planned: &str, 
 }
 
 /// Replaces the line numbers from [`in_block`] with positions in `text`, the whole generated file.
-pub(crate) fn in_file(diags: Diags, generated: &Generated, text: &str) -> Diags {
+pub(crate) fn in_file(diags: Diags, generated: &GeneratedBlocks, text: &str) -> Diags {
     let find = |diag: &Diag, line: usize| {
         let mut blocks = generated.iter();
         let (_, block) = blocks.find(|(address, _)| diag.address == Some(address.to_string()))?;

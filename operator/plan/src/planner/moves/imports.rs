@@ -7,7 +7,7 @@ use ashlar_diag::{Diag, Diags};
 use ashlar_state::{ResourceState, State};
 
 use super::{Moves, apply};
-use crate::planner::pipeline::Inputs;
+use crate::planner::inputs::Inputs;
 
 impl Moves {
     /// Fails if one of these moves would not happen once the targets of the plan are in the state.

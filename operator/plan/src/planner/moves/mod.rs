@@ -5,16 +5,15 @@
 //!
 //! A diagnostic to which Terraform gives no range has its block as the context, which JSON output omits.
 
-mod across;
+mod convert;
 mod imports;
-pub(crate) mod judge;
-mod place;
+mod pattern;
+pub(crate) mod validate;
 
 use std::{
     borrow::Cow,
     cmp::Ordering,
     collections::{BTreeMap, BTreeSet},
-    sync::Arc,
 };
 
 use ashlar_addr::{AbsResource, InstanceKey, Mode, ProviderConfig, Resource, ResourceInstance};
@@ -22,19 +21,19 @@ use ashlar_config::Tree;
 use ashlar_diag::{Diag, Diags, Span};
 use ashlar_graph::Graph;
 use ashlar_port::Providers;
-use ashlar_state::{Object, State};
+use ashlar_state::State;
 
 use self::{
-    across::{Across, Conversion},
-    place::{Moveable, Place},
+    convert::{Conversion, Converter},
+    pattern::{MoveAddress, MovePattern},
 };
 use crate::model::Schemas;
 
 /// An explicit or implied move.
 #[derive(Clone, Debug)]
 pub(crate) struct Statement {
-    from: Place,
-    to: Place,
+    from: MovePattern,
+    to: MovePattern,
     /// The provider configuration of the destination, if that resource is declared.
     provider: Option<ProviderConfig>,
     /// The `moved` block, or the declaration that implies the move.
@@ -74,15 +73,15 @@ pub(crate) async fn apply(
     let Some(order) = graph(&moves.statements).order() else {
         return Ok(moves);
     };
-    let mut across = Across::new(schemas, providers);
+    let mut converter = Converter::new(schemas, providers);
     let mut diags = Diags::new();
-    for at in order {
-        let Some(statement) = moves.statements.get(at).cloned() else {
+    for index in order {
+        let Some(statement) = moves.statements.get(index).cloned() else {
             continue;
         };
-        diags.extend(moves.execute(&statement, state.to_mut(), &mut across).await);
+        diags.extend(moves.execute(&statement, state.to_mut(), &mut converter).await);
     }
-    across.close().await;
+    converter.close().await;
     if diags.has_errors() { Err(diags) } else { Ok(moves) }
 }
 
@@ -96,7 +95,12 @@ impl Moves {
     }
 
     /// Moves every address that the statement matches, unless its destination is occupied.
-    async fn execute(&mut self, statement: &Statement, state: &mut State, across: &mut Across<'_>) -> Diags {
+    async fn execute(
+        &mut self,
+        statement: &Statement,
+        state: &mut State,
+        converter: &mut Converter<'_>,
+    ) -> Diags {
         let mut diags = Diags::new();
         let mut occupied = occupied(statement, state);
         for source in occupied.clone() {
@@ -111,7 +115,7 @@ impl Moves {
             occupied.remove(&source);
             let resources = resource_pairs(state, &source, &target);
             let single = match (source, target) {
-                (Moveable::Instance(from), Moveable::Instance(to)) => Some((from, to)),
+                (MoveAddress::Instance(from), MoveAddress::Instance(to)) => Some((from, to)),
                 _ => None,
             };
             let mut instances = Vec::from_iter(single.clone());
@@ -127,7 +131,7 @@ impl Moves {
             for (from, to) in instances {
                 if let Some(conversion) = Conversion::required(statement, &from, &to, state) {
                     let locate = |errors: Diags| errors.map(|error| error.within(statement.span));
-                    let object = diags.take(across.convert(conversion).await.map_err(locate));
+                    let object = diags.take(converter.convert(conversion).await.map_err(locate));
                     converted.extend(object.map(|object| (to.clone(), object)));
                 }
                 self.record(from, to, statement.span);
@@ -139,7 +143,9 @@ impl Moves {
                 state.move_resource(&from, to);
             }
             for (to, object) in converted {
-                take_over(statement, &to, object, state);
+                if let Some(provider) = &statement.provider {
+                    state.set(&to, None, provider, Some(object));
+                }
             }
         }
         diags
@@ -170,28 +176,32 @@ impl Moves {
 }
 
 /// Returns the addresses in the state that could be a source or destination of the statement.
-fn occupied(Statement { from, to, .. }: &Statement, state: &State) -> BTreeSet<Moveable> {
+fn occupied(Statement { from, to, .. }: &Statement, state: &State) -> BTreeSet<MoveAddress> {
     let resources = state
         .resources
         .keys()
         .filter(|address| from.selects(address) || to.selects(address));
     if from.is_module() {
-        state.modules().into_iter().map(Moveable::Module).collect()
+        state.modules().into_iter().map(MoveAddress::Module).collect()
     } else if from.is_instance() {
         resources
             .flat_map(|address| keys(state, address).into_iter().map(|key| address.instance(key)))
-            .map(Moveable::Instance)
+            .map(MoveAddress::Instance)
             .collect()
     } else {
-        resources.cloned().map(Moveable::Resource).collect()
+        resources.cloned().map(MoveAddress::Resource).collect()
     }
 }
 
 /// Returns the old and new address of each whole resource that moves from `source` to `target`.
-fn resource_pairs(state: &State, source: &Moveable, target: &Moveable) -> Vec<(AbsResource, AbsResource)> {
+fn resource_pairs(
+    state: &State,
+    source: &MoveAddress,
+    target: &MoveAddress,
+) -> Vec<(AbsResource, AbsResource)> {
     match (source, target) {
-        (Moveable::Resource(from), Moveable::Resource(to)) => vec![(from.clone(), to.clone())],
-        (Moveable::Module(from), Moveable::Module(to)) => {
+        (MoveAddress::Resource(from), MoveAddress::Resource(to)) => vec![(from.clone(), to.clone())],
+        (MoveAddress::Module(from), MoveAddress::Module(to)) => {
             // The resources of a module are adjacent in the state.
             let first = Resource::new(Mode::Data, "", "").within(from.clone());
             let inside = state
@@ -206,17 +216,10 @@ fn resource_pairs(state: &State, source: &Moveable, target: &Moveable) -> Vec<(A
     }
 }
 
-/// Stores a converted object under its new provider.
-fn take_over(statement: &Statement, to: &ResourceInstance, object: Arc<Object>, state: &mut State) {
-    if let Some(provider) = &statement.provider {
-        state.set(to, None, provider, Some(object));
-    }
-}
-
 fn keys(state: &State, resource: &AbsResource) -> Vec<InstanceKey> {
-    let found = state.resources.get(resource);
-    found
-        .map(|found| found.instances.keys().cloned().collect())
+    let stored = state.resources.get(resource);
+    stored
+        .map(|stored| stored.instances.keys().cloned().collect())
         .unwrap_or_default()
 }
 
@@ -225,7 +228,7 @@ fn explicit(tree: &Tree) -> Vec<Statement> {
     let mut statements = Vec::new();
     for (path, member) in &tree.members {
         for moved in &member.module.moved {
-            let (from, to) = Place::pair(path, &moved.from, &moved.to);
+            let (from, to) = MovePattern::pair(path, &moved.from, &moved.to);
             let target = moved.to.resource.as_ref().and_then(|(resource, _)| {
                 let steps = moved.to.module.iter().map(|(name, _)| name.clone());
                 let module = ashlar_addr::Module(path.0.iter().cloned().chain(steps).collect());
@@ -261,8 +264,8 @@ fn implied(tree: &Tree, state: &State, explicit: &[Statement]) -> Vec<Statement>
             continue;
         }
         statements.push(Statement {
-            from: Place::of(&address.instance(from)),
-            to: Place::of(&address.instance(to)),
+            from: MovePattern::of(&address.instance(from)),
+            to: MovePattern::of(&address.instance(to)),
             provider: Some(config.provider_config.clone()),
             span: config.count.as_ref().map_or(config.header, |count| count.span),
         });
@@ -293,7 +296,7 @@ fn comes_after(one: &Statement, other: &Statement) -> bool {
             && one.from.same_call(&one.to)
             && one.to.declared.0.len() < other.to.declared.0.len()
     };
-    let inside = |inner: &Place, outer: &Place| inner.containment(outer) == Some(Ordering::Less);
+    let inside = |inner: &MovePattern, outer: &MovePattern| inner.containment(outer) == Some(Ordering::Less);
     match one.from.containment(&other.to) {
         Some(Ordering::Equal) => true,
         Some(_) => one.from.same_call(&other.to) || !rekeys_parent(),

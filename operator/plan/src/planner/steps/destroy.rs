@@ -18,92 +18,97 @@ use ashlar_addr::{ConfigResource, ResourceInstance};
 use ashlar_graph::Graph;
 
 use super::{
-    Op,
-    act::{Act, Part},
+    change_ops::{ChangeOp, Phase},
     joins::Joins,
     pairs::{Pair, pairs},
 };
-use crate::model::Mode;
+use crate::model::{Mode, Op};
 
-const MAKE: &[Part] = &[Part::Make];
-const FIRST: &[Part] = &[Part::DestroyFirst];
-const LAST: &[Part] = &[Part::DestroyLast];
-const DESTROY: &[Part] = &[Part::DestroyFirst, Part::DestroyLast];
+const WRITE: &[Phase] = &[Phase::Write];
+const FIRST: &[Phase] = &[Phase::DestroyFirst];
+const LAST: &[Phase] = &[Phase::DestroyLast];
+const DESTROY: &[Phase] = &[Phase::DestroyFirst, Phase::DestroyLast];
 
 /// Adds the edges to a graph that already contains the steps. `dependencies` is indexed by change.
 pub(super) fn link(
-    draft: &mut Graph<Op>,
+    step_graph: &mut Graph<Op>,
     joins: &mut Joins,
-    acts: &[Act<'_>],
+    change_ops: &[ChangeOp<'_>],
     dependencies: &[Arc<[ConfigResource]>],
     mode: Mode,
 ) {
-    if acts.iter().all(|act| act.part == Part::Make) {
+    if change_ops.iter().all(|change_op| change_op.phase == Phase::Write) {
         return;
     }
-    let turns = acts.iter().any(|act| act.part == Part::DestroyLast);
-    let differ = acts.windows(2).any(|pair| match pair {
+    let has_reversals = change_ops
+        .iter()
+        .any(|change_op| change_op.phase == Phase::DestroyLast);
+    let has_several_providers = change_ops.windows(2).any(|pair| match pair {
         [one, other] => one.change.provider != other.change.provider,
         _ => false,
     });
-    let unturned = (turns && differ && mode != Mode::Destroy).then(|| draft.clone());
+    let unreversed =
+        (has_reversals && has_several_providers && mode != Mode::Destroy).then(|| step_graph.clone());
     let mut linker = Linker {
-        draft,
+        step_graph,
         joins,
-        unturned,
+        unreversed,
     };
-    linker.link_successors(acts);
-    let mut own: BTreeMap<ConfigResource, Vec<&Act<'_>>> = BTreeMap::new();
+    linker.link_successors(change_ops);
+    let mut own: BTreeMap<ConfigResource, Vec<&ChangeOp<'_>>> = BTreeMap::new();
     // Checking conditions does not touch the object.
-    for act in acts.iter().filter(|act| !matches!(act.op, Op::Assert(_))) {
-        own.entry(act.change.address.resource.config())
+    for change_op in change_ops
+        .iter()
+        .filter(|change_op| !matches!(change_op.op, Op::Assert(_)))
+    {
+        own.entry(change_op.change.address.resource.config())
             .or_default()
-            .push(act);
+            .push(change_op);
     }
     let mut cross_provider = Vec::new();
     for (own, dependents) in own.values().zip(&dependents(&own, dependencies)) {
-        for (waiting, awaited, way) in [
-            ((&**dependents, MAKE), (&**own, FIRST), Way::Straight),
-            ((own, LAST), (dependents, MAKE), Way::Turned),
+        for (waiting, awaited, direction) in [
+            ((&**dependents, WRITE), (&**own, FIRST), Direction::Normal),
+            ((own, LAST), (dependents, WRITE), Direction::Reversed),
         ] {
             for pair in pairs(waiting, awaited) {
-                linker.connect(&pair.waiting, &pair.awaited, way);
+                linker.connect(&pair.waiting, &pair.awaited, direction);
             }
         }
-        for (waiting, awaited, way) in [
-            ((&**own, DESTROY), (&**dependents, DESTROY), Way::Straight),
-            ((own, MAKE), (dependents, FIRST), Way::Straight),
-            ((dependents, LAST), (own, MAKE), Way::Turned),
+        for (waiting, awaited, direction) in [
+            ((&**own, DESTROY), (&**dependents, DESTROY), Direction::Normal),
+            ((own, WRITE), (dependents, FIRST), Direction::Normal),
+            ((dependents, LAST), (own, WRITE), Direction::Reversed),
         ] {
             for pair in pairs(waiting, awaited) {
                 // A provider may be configured with what is created here, so waiting across providers may form a cycle.
                 // A destroy run creates nothing.
                 if pair.has_one_provider || mode == Mode::Destroy {
-                    linker.connect(&pair.waiting, &pair.awaited, way);
+                    linker.connect(&pair.waiting, &pair.awaited, direction);
                 } else {
-                    cross_provider.push((pair, way));
+                    cross_provider.push((pair, direction));
                 }
             }
         }
     }
     // Optional edges come last, so that cycle detection sees all required edges.
-    for (Pair { waiting, awaited, .. }, way) in cross_provider {
-        linker.link_acyclic(&waiting, &awaited, way);
+    for (Pair { waiting, awaited, .. }, direction) in cross_provider {
+        linker.link_acyclic(&waiting, &awaited, direction);
     }
 }
 
 /// For each resource of `own`, in order, the operations of the other resources that depend on it.
 fn dependents<'a>(
-    own: &BTreeMap<ConfigResource, Vec<&'a Act<'a>>>,
+    own: &BTreeMap<ConfigResource, Vec<&'a ChangeOp<'a>>>,
     dependencies: &[Arc<[ConfigResource]>],
-) -> Vec<Vec<&'a Act<'a>>> {
+) -> Vec<Vec<&'a ChangeOp<'a>>> {
     let positions: HashMap<&ConfigResource, usize> = own.keys().zip(0..).collect();
     // Many objects share one list, which is looked up once.
     let mut resolved: HashMap<*const [ConfigResource], Vec<usize>> = HashMap::new();
     let mut dependents = vec![Vec::new(); own.len()];
-    for (position, acts) in own.values().enumerate() {
-        for act in acts {
-            let Some(list) = dependencies.get(act.at) else {
+    for (position, change_ops) in own.values().enumerate() {
+        for change_op in change_ops {
+            let Some(list) = dependencies.get(change_op.index) else {
                 continue;
             };
             let known = list
@@ -113,7 +118,7 @@ fn dependents<'a>(
                 .entry(Arc::as_ptr(list))
                 .or_insert_with(|| known.collect());
             for dependency in list.iter().filter(|dependency| **dependency != position) {
-                dependents[*dependency].push(*act);
+                dependents[*dependency].push(*change_op);
             }
         }
     }
@@ -122,68 +127,72 @@ fn dependents<'a>(
 
 /// The direction of an edge.
 #[derive(Clone, Copy, PartialEq, Eq)]
-enum Way {
-    Straight,
+enum Direction {
+    Normal,
     /// Reversed by `create_before_destroy`.
-    Turned,
+    Reversed,
 }
 
 struct Linker<'a> {
-    draft: &'a mut Graph<Op>,
+    step_graph: &'a mut Graph<Op>,
     joins: &'a mut Joins,
     /// A copy of the graph without reversals. It is needed only if there are reversed edges and several providers.
-    unturned: Option<Graph<Op>>,
+    unreversed: Option<Graph<Op>>,
 }
 
 impl Linker<'_> {
     /// Orders each destroy step relative to the write of the same instance, for replacements and deposed objects.
-    fn link_successors(&mut self, acts: &[Act<'_>]) {
-        let made: HashMap<&ResourceInstance, &Op> = acts
+    fn link_successors(&mut self, change_ops: &[ChangeOp<'_>]) {
+        let writes: HashMap<&ResourceInstance, &Op> = change_ops
             .iter()
-            .filter(|act| act.part == Part::Make)
-            .map(|act| (&act.change.address, &act.op))
+            .filter(|change_op| change_op.phase == Phase::Write)
+            .map(|change_op| (&change_op.change.address, &change_op.op))
             .collect();
-        for act in acts {
-            let Some(made) = made.get(&act.change.address) else {
+        for change_op in change_ops {
+            let Some(writes) = writes.get(&change_op.change.address) else {
                 continue;
             };
-            match act.part {
-                Part::Make => {}
-                Part::DestroyFirst => self.connect(from_ref(*made), from_ref(&act.op), Way::Straight),
-                Part::DestroyLast => self.connect(from_ref(&act.op), from_ref(*made), Way::Turned),
+            match change_op.phase {
+                Phase::Write => {}
+                Phase::DestroyFirst => {
+                    self.connect(from_ref(*writes), from_ref(&change_op.op), Direction::Normal)
+                }
+                Phase::DestroyLast => {
+                    self.connect(from_ref(&change_op.op), from_ref(*writes), Direction::Reversed)
+                }
             }
         }
     }
 
     /// Adds the edges that form no cycle in the unreversed graph.
-    fn link_acyclic(&mut self, waiting: &[Op], awaited: &[Op], way: Way) {
-        let graph = self.unturned.as_ref().unwrap_or(self.draft);
-        let (ends, starts) = match way {
-            Way::Straight => (waiting, awaited),
-            Way::Turned => (awaited, waiting),
+    fn link_acyclic(&mut self, waiting: &[Op], awaited: &[Op], direction: Direction) {
+        let graph = self.unreversed.as_ref().unwrap_or(self.step_graph);
+        let (ends, starts) = match direction {
+            Direction::Normal => (waiting, awaited),
+            Direction::Reversed => (awaited, waiting),
         };
         let needing = graph.needing(ends);
         if !starts.iter().any(|op| needing.contains(op)) {
-            return self.connect(waiting, awaited, way);
+            return self.connect(waiting, awaited, direction);
         }
         for op in ends {
-            let graph = self.unturned.as_ref().unwrap_or(self.draft);
+            let graph = self.unreversed.as_ref().unwrap_or(self.step_graph);
             let needing = graph.needing([op]);
-            let free = starts.iter().filter(|op| !needing.contains(op));
-            let free: Vec<Op> = free.cloned().collect();
-            match way {
-                Way::Straight => self.connect(from_ref(op), &free, way),
-                Way::Turned => self.connect(&free, from_ref(op), way),
+            let acyclic = starts.iter().filter(|op| !needing.contains(op));
+            let acyclic: Vec<Op> = acyclic.cloned().collect();
+            match direction {
+                Direction::Normal => self.connect(from_ref(op), &acyclic, direction),
+                Direction::Reversed => self.connect(&acyclic, from_ref(op), direction),
             }
         }
     }
 
-    fn connect(&mut self, waiting: &[Op], awaited: &[Op], way: Way) {
-        self.joins.connect(self.draft, waiting, awaited);
-        if let Some(unturned) = &mut self.unturned {
-            match way {
-                Way::Straight => self.joins.connect(unturned, waiting, awaited),
-                Way::Turned => self.joins.connect(unturned, awaited, waiting),
+    fn connect(&mut self, waiting: &[Op], awaited: &[Op], direction: Direction) {
+        self.joins.connect(self.step_graph, waiting, awaited);
+        if let Some(unreversed) = &mut self.unreversed {
+            match direction {
+                Direction::Normal => self.joins.connect(unreversed, waiting, awaited),
+                Direction::Reversed => self.joins.connect(unreversed, awaited, waiting),
             }
         }
     }

@@ -2,7 +2,7 @@
 
 use ashlar_graph::Graph;
 
-use super::Op;
+use crate::model::Op;
 
 /// The number of edges between instances of repeated modules above which they share a join. Lowering it changes the
 /// digests of plans.
@@ -14,28 +14,28 @@ pub(super) struct Joins(u32);
 
 impl Joins {
     /// Makes every step in `waiting` wait for every step in `awaited`, through a join if that needs fewer edges.
-    pub(super) fn connect(&mut self, draft: &mut Graph<Op>, waiting: &[Op], awaited: &[Op]) {
+    pub(super) fn connect(&mut self, step_graph: &mut Graph<Op>, waiting: &[Op], awaited: &[Op]) {
         if waiting.is_empty() || awaited.is_empty() {
             return;
         }
         if waiting.len() * awaited.len() <= waiting.len() + awaited.len() {
             for op in waiting {
                 for other in awaited {
-                    draft.depend(op.clone(), other.clone());
+                    step_graph.depend(op.clone(), other.clone());
                 }
             }
             return;
         }
-        let mut indexes = |ops: &[Op]| Vec::from_iter(ops.iter().map(|op| draft.insert(op.clone())));
+        let mut indexes = |ops: &[Op]| Vec::from_iter(ops.iter().map(|op| step_graph.insert(op.clone())));
         let (waiting, awaited) = (indexes(waiting), indexes(awaited));
-        self.join(draft, &waiting, &awaited);
+        self.join(step_graph, &waiting, &awaited);
     }
 
     /// Adds a join between existing steps, given by index.
-    pub(super) fn join(&mut self, draft: &mut Graph<Op>, waiting: &[usize], awaited: &[usize]) {
-        let join = draft.insert(Op::Join(self.0));
+    pub(super) fn join(&mut self, step_graph: &mut Graph<Op>, waiting: &[usize], awaited: &[usize]) {
+        let join = step_graph.insert(Op::Join(self.0));
         self.0 += 1;
-        waiting.iter().for_each(|step| draft.link(*step, join));
-        awaited.iter().for_each(|step| draft.link(join, *step));
+        waiting.iter().for_each(|step| step_graph.link(*step, join));
+        awaited.iter().for_each(|step| step_graph.link(join, *step));
     }
 }

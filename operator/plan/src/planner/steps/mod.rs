@@ -3,7 +3,7 @@
 //! The order follows from the references in the configuration and the dependencies in the state. A cycle is an error,
 //! because the plan could never be applied.
 
-mod act;
+mod change_ops;
 mod destroy;
 mod invoke;
 mod joins;
@@ -20,21 +20,18 @@ use ashlar_addr::{ConfigResource, InstanceKey, Mode as ResourceMode, ResourceIns
 use ashlar_diag::Diags;
 use ashlar_graph::Graph;
 
-use act::{Act, Part, acts};
-use joins::{Joins, MANY_EDGES};
-
+use self::{
+    change_ops::{ChangeOp, Phase, change_ops},
+    joins::{Joins, MANY_EDGES},
+};
 use crate::{
-    graph::{
-        node::{Node, Sight},
-        references::NamedKeys,
-    },
+    graph::{GraphInputs, Node, ReferencedKeys, add_releases, is_ephemeral},
     model::{Action, Change, Invocation, Mode, Op, Reason, Step, StepId, describe},
-    runtime::ephemeral::{add_releases, is_ephemeral},
 };
 
 /// The inputs that steps are built from.
-pub(crate) struct Facts<'a> {
-    pub(crate) sight: &'a Sight<'a>,
+pub(crate) struct StepInputs<'a> {
+    pub(crate) graph_inputs: &'a GraphInputs<'a>,
     /// The changes, sorted.
     pub(crate) changes: &'a [Change],
     /// The invocations of actions, sorted.
@@ -47,61 +44,73 @@ pub(crate) struct Facts<'a> {
 /// Builds the steps. `stored` contains the recorded dependencies of each change, by index.
 pub(crate) fn build(
     graph: &Graph<Node>,
-    facts: &Facts<'_>,
+    step_inputs: &StepInputs<'_>,
     stored: &[Arc<[ConfigResource]>],
 ) -> Result<Vec<Step>, Diags> {
-    let mut draft = Graph::new();
+    let mut step_graph = Graph::new();
     let mut joins = Joins::default();
-    let acts = acts(facts);
-    add_operations(&mut draft, graph, facts.changes, &acts, facts.mode);
-    invoke::link(&mut draft, &mut joins, facts, &acts);
-    link_configuration(&mut draft, &mut joins, graph, facts, &acts);
-    destroy::link(&mut draft, &mut joins, &acts, stored, facts.mode);
-    link_checks(&mut draft, &acts);
+    let change_ops = change_ops(step_inputs);
+    add_operations(
+        &mut step_graph,
+        graph,
+        step_inputs.changes,
+        &change_ops,
+        step_inputs.mode,
+    );
+    invoke::link(&mut step_graph, &mut joins, step_inputs, &change_ops);
+    link_configuration(&mut step_graph, &mut joins, graph, step_inputs, &change_ops);
+    destroy::link(&mut step_graph, &mut joins, &change_ops, stored, step_inputs.mode);
+    link_checks(&mut step_graph, &change_ops);
     let release = |op: &Op| match op {
         Op::Open(resource) => Some(Op::Release(resource.clone())),
         _ => None,
     };
-    add_releases(&mut draft, release, |op| matches!(op, Op::Close(_)));
-    let order = draft
+    add_releases(&mut step_graph, release, |op| matches!(op, Op::Close(_)));
+    let order = step_graph
         .sorted_indexes()
-        .ok_or_else(|| cycle_faults(&draft, facts))?;
-    Ok(number(&draft, &order))
+        .ok_or_else(|| cycle_errors(&step_graph, step_inputs))?;
+    Ok(number_steps(&step_graph, &order))
 }
 
-fn cycle_faults(draft: &Graph<Op>, facts: &Facts<'_>) -> Diags {
-    let fault = |group: Vec<Op>| {
-        let real = group.iter().filter(|op| !matches!(op, Op::Join(_)));
-        let names: Vec<String> = real
-            .map(|op| describe(op, facts.changes, facts.invocations))
+fn cycle_errors(step_graph: &Graph<Op>, step_inputs: &StepInputs<'_>) -> Diags {
+    let error = |group: Vec<Op>| {
+        let without_joins = group.iter().filter(|op| !matches!(op, Op::Join(_)));
+        let names: Vec<String> = without_joins
+            .map(|op| describe(op, step_inputs.changes, step_inputs.invocations))
             .collect();
         let detail = "These apply steps depend on each other. Split the change in two, for example by \
             applying the removals first.";
         ashlar_config::cycle_error(&names, detail)
     };
-    draft.cycles().into_iter().map(fault).collect()
+    step_graph.cycles().into_iter().map(error).collect()
 }
 
 fn add_operations(
-    draft: &mut Graph<Op>,
+    step_graph: &mut Graph<Op>,
     graph: &Graph<Node>,
     changes: &[Change],
-    acts: &[Act<'_>],
+    change_ops: &[ChangeOp<'_>],
     mode: Mode,
 ) {
-    for act in acts {
-        if matches!(act.op, Op::Drop(_)) {
-            draft.add(act.op.clone());
+    for change_op in change_ops {
+        if matches!(change_op.op, Op::Drop(_)) {
+            step_graph.add(change_op.op.clone());
         } else {
-            draft.depend(act.op.clone(), Op::Configure(act.change.provider.whole()));
+            step_graph.depend(
+                change_op.op.clone(),
+                Op::Configure(change_op.change.provider.whole()),
+            );
         }
-        if act.part == Part::Make {
-            draft.depend(Op::Settle(act.change.address.resource.config()), act.op.clone());
+        if change_op.phase == Phase::Write {
+            step_graph.depend(
+                Op::Settle(change_op.change.address.resource.config()),
+                change_op.op.clone(),
+            );
         }
     }
-    for (at, change) in changes.iter().enumerate() {
+    for (index, change) in changes.iter().enumerate() {
         if change.action == Action::Forget {
-            draft.add(Op::Forget(at));
+            step_graph.add(Op::Forget(index));
         }
     }
     for node in graph.nodes() {
@@ -119,32 +128,37 @@ fn add_operations(
                     let needed = graph.dependencies(node);
                     let providers = needed.filter(|needed| matches!(needed, Node::Provider(_)));
                     for configure in providers.filter_map(op_of) {
-                        draft.depend(op.clone(), configure);
+                        step_graph.depend(op.clone(), configure);
                     }
                 }
-                draft.add(op);
+                step_graph.add(op);
             }
         }
     }
 }
 
 /// Makes the data sources of `check` blocks wait until all managed resources are created or updated.
-fn link_checks(draft: &mut Graph<Op>, acts: &[Act<'_>]) {
-    let reads = |act: &&Act<'_>| act.change.reason == Some(Reason::ReadBecauseCheckNested);
-    let nested: Vec<&Op> = acts.iter().filter(reads).map(|act| &act.op).collect();
+fn link_checks(step_graph: &mut Graph<Op>, change_ops: &[ChangeOp<'_>]) {
+    let reads = |change_op: &&ChangeOp<'_>| change_op.change.reason == Some(Reason::ReadBecauseCheckNested);
+    let nested: Vec<&Op> = change_ops
+        .iter()
+        .filter(reads)
+        .map(|change_op| &change_op.op)
+        .collect();
     if nested.is_empty() {
         return;
     }
-    let made = |act: &&Act<'_>| {
-        act.part == Part::Make && act.change.address.resource.resource.mode == ResourceMode::Managed
+    let is_managed_write = |change_op: &&ChangeOp<'_>| {
+        change_op.phase == Phase::Write
+            && change_op.change.address.resource.resource.mode == ResourceMode::Managed
     };
     // Other joins are numbered from zero, so this number is unused.
     let join = Op::Join(u32::MAX);
-    for act in acts.iter().filter(made) {
-        draft.depend(join.clone(), act.op.clone());
+    for change_op in change_ops.iter().filter(is_managed_write) {
+        step_graph.depend(join.clone(), change_op.op.clone());
     }
     for read in nested {
-        draft.depend(read.clone(), join.clone());
+        step_graph.depend(read.clone(), join.clone());
     }
 }
 
@@ -168,24 +182,27 @@ fn op_of(node: &Node) -> Option<Op> {
 }
 
 /// The steps of each resource by instance key, across all module instances.
-type Visited<'a> = HashMap<ConfigResource, BTreeMap<&'a InstanceKey, Vec<&'a Op>>>;
+type InstanceSteps<'a> = HashMap<ConfigResource, BTreeMap<&'a InstanceKey, Vec<&'a Op>>>;
 
 /// The steps that a reference with a key can wait for, even if other instances fail. Data sources in child modules are
 /// awaited as a whole, because some module instances may have read them during planning.
-fn visited<'a>(facts: &Facts<'_>, acts: &'a [Act<'_>]) -> Visited<'a> {
-    let mut visited = Visited::new();
-    if facts.mode != Mode::Normal {
-        return visited;
+fn instance_steps<'a>(step_inputs: &StepInputs<'_>, change_ops: &'a [ChangeOp<'_>]) -> InstanceSteps<'a> {
+    let mut instance_steps = InstanceSteps::new();
+    if step_inputs.mode != Mode::Normal {
+        return instance_steps;
     }
-    for act in acts.iter().filter(|act| act.part == Part::Make) {
-        let ResourceInstance { resource, key } = &act.change.address;
+    for change_op in change_ops
+        .iter()
+        .filter(|change_op| change_op.phase == Phase::Write)
+    {
+        let ResourceInstance { resource, key } = &change_op.change.address;
         let is_data = resource.resource.mode == ResourceMode::Data;
         if *key != InstanceKey::None && (!is_data || resource.module.is_root()) {
-            let keys = visited.entry(resource.config()).or_default();
-            keys.entry(key).or_default().push(&act.op);
+            let keys = instance_steps.entry(resource.config()).or_default();
+            keys.entry(key).or_default().push(&change_op.op);
         }
     }
-    visited
+    instance_steps
 }
 
 /// Copies the edges of the configuration graph to the steps. A reference with a key waits only for that instance's step
@@ -193,33 +210,33 @@ fn visited<'a>(facts: &Facts<'_>, acts: &'a [Act<'_>]) -> Visited<'a> {
 ///
 /// Behavior reference: Terraform `transform_reference.go`.
 fn link_configuration(
-    draft: &mut Graph<Op>,
+    step_graph: &mut Graph<Op>,
     joins: &mut Joins,
     graph: &Graph<Node>,
-    facts: &Facts<'_>,
-    acts: &[Act<'_>],
+    step_inputs: &StepInputs<'_>,
+    change_ops: &[ChangeOp<'_>],
 ) {
-    let visited = visited(facts, acts);
-    let named = NamedKeys::new(facts.sight, graph);
-    let step_of = |node: &Node| draft.index_of(&op_of(node)?);
+    let instance_steps = instance_steps(step_inputs, change_ops);
+    let named = ReferencedKeys::new(step_inputs.graph_inputs, graph);
+    let step_of = |node: &Node| step_graph.index_of(&op_of(node)?);
     let steps: Vec<Option<usize>> = graph.nodes().map(step_of).collect();
     for (index, node) in graph.nodes().enumerate() {
         let Some(step) = steps[index] else { continue };
-        let changes = match draft.get(step) {
-            Some(Op::Settle(_)) => changes_before(draft, step),
+        let changes = match step_graph.get(step) {
+            Some(Op::Settle(_)) => changes_before(step_graph, step),
             _ => Vec::new(),
         };
         // Combining a resource's value and evaluating an action need no provider.
-        let needs_provider = !matches!(draft.get(step), Some(Op::Settle(_) | Op::Action(_)));
+        let needs_provider = !matches!(step_graph.get(step), Some(Op::Settle(_) | Op::Action(_)));
         for dependency in graph.dependency_indexes(index) {
             let instances = match graph.get(dependency) {
-                Some(Node::Resource(resource)) => visited.get(resource).and_then(|visited| {
+                Some(Node::Resource(resource)) => instance_steps.get(resource).and_then(|instance_steps| {
                     let keys = named.of(node, resource)?.iter();
-                    let ops: Option<Vec<_>> = keys.map(|key| visited.get(key)).collect();
+                    let ops: Option<Vec<_>> = keys.map(|key| instance_steps.get(key)).collect();
                     Some(
                         ops?.into_iter()
                             .flatten()
-                            .filter_map(|op| draft.index_of(op))
+                            .filter_map(|op| step_graph.index_of(op))
                             .collect(),
                     )
                 }),
@@ -227,53 +244,67 @@ fn link_configuration(
             };
             let targets: Vec<usize> = instances.unwrap_or_else(|| Vec::from_iter(steps[dependency]));
             let is_in_module = node.module().is_some_and(|module| !module.is_root());
-            link_changes(draft, is_in_module.then_some(&mut *joins), &changes, &targets);
+            link_changes(
+                step_graph,
+                is_in_module.then_some(&mut *joins),
+                &changes,
+                &targets,
+            );
             if needs_provider || !matches!(graph.get(dependency), Some(Node::Provider(_))) {
-                targets.iter().for_each(|target| draft.link(step, *target));
+                targets.iter().for_each(|target| step_graph.link(step, *target));
             }
         }
     }
 }
 
 /// The steps of a resource's instances, given its `Settle` step.
-fn changes_before(draft: &Graph<Op>, settle: usize) -> Vec<usize> {
-    let is_change =
-        |step: &usize| matches!(draft.get(*step), Some(Op::Write(_) | Op::Read(_) | Op::Assert(_)));
-    draft.dependency_indexes(settle).filter(is_change).collect()
+fn changes_before(step_graph: &Graph<Op>, settle: usize) -> Vec<usize> {
+    let is_change = |step: &usize| {
+        matches!(
+            step_graph.get(*step),
+            Some(Op::Write(_) | Op::Read(_) | Op::Assert(_))
+        )
+    };
+    step_graph.dependency_indexes(settle).filter(is_change).collect()
 }
 
 /// Makes the steps of a resource's instances wait for all `targets`, through a join if they are many and `joins` is given.
-fn link_changes(draft: &mut Graph<Op>, joins: Option<&mut Joins>, changes: &[usize], targets: &[usize]) {
+fn link_changes(step_graph: &mut Graph<Op>, joins: Option<&mut Joins>, changes: &[usize], targets: &[usize]) {
     let mut direct = changes;
     if let Some(joins) = joins
         && changes.len().min(targets.len()) > 1
         && changes.len() * targets.len() > MANY_EDGES
     {
-        joins.join(draft, changes, targets);
+        joins.join(step_graph, changes, targets);
         // The digest covers the objects that a write or read waits for, but not through a join.
-        let is_write_or_read = |step: &&usize| !matches!(draft.get(**step), Some(Op::Assert(_)));
+        let is_write_or_read = |step: &&usize| !matches!(step_graph.get(**step), Some(Op::Assert(_)));
         direct = changes
             .iter()
             .find(is_write_or_read)
             .map_or(&[], std::slice::from_ref);
     }
     for change in direct {
-        targets.iter().for_each(|target| draft.link(*change, *target));
+        targets
+            .iter()
+            .for_each(|target| step_graph.link(*change, *target));
     }
 }
 
 /// Numbers the steps in dependency order.
-fn number(draft: &Graph<Op>, order: &[usize]) -> Vec<Step> {
+fn number_steps(step_graph: &Graph<Op>, order: &[usize]) -> Vec<Step> {
     let mut ids = vec![StepId(0); order.len()];
     for (index, id) in order.iter().zip(0..) {
         ids[*index] = StepId(id);
     }
     let mut steps = Vec::with_capacity(order.len());
     steps.extend(order.iter().filter_map(|index| {
-        let mut after: Vec<StepId> = draft.dependency_indexes(*index).map(|index| ids[index]).collect();
+        let mut after: Vec<StepId> = step_graph
+            .dependency_indexes(*index)
+            .map(|index| ids[index])
+            .collect();
         after.sort_unstable();
         after.dedup();
-        let op = draft.get(*index)?.clone();
+        let op = step_graph.get(*index)?.clone();
         Some(Step { op, after })
     }));
     steps

@@ -8,10 +8,10 @@ use std::collections::BTreeMap;
 use ashlar_addr::{Module, ModuleInstance, ProviderConfig};
 
 use super::{
-    Op,
-    act::{Act, Part},
+    change_ops::{ChangeOp, Phase},
     joins::MANY_EDGES,
 };
+use crate::model::Op;
 
 /// Steps that wait for other steps.
 pub(super) struct Pair {
@@ -21,7 +21,7 @@ pub(super) struct Pair {
 }
 
 /// One side of a pairing: operations, and the phases to select from them.
-pub(super) type Side<'s, 'a> = (&'s [&'a Act<'a>], &'s [Part]);
+pub(super) type Side<'s, 'a> = (&'s [&'a ChangeOp<'a>], &'s [Phase]);
 
 type GroupKey<'a> = (&'a ModuleInstance, &'a ProviderConfig);
 
@@ -29,16 +29,24 @@ type GroupKey<'a> = (&'a ModuleInstance, &'a ProviderConfig);
 type Group<'a> = (GroupKey<'a>, Vec<Op>);
 
 /// Returns the groups of each module and provider configuration, sorted by module instance.
-fn groups<'a>((acts, parts): Side<'_, 'a>) -> BTreeMap<(Module, &'a ProviderConfig), Vec<Group<'a>>> {
-    let key = |act: &'a Act<'_>| (&act.change.address.resource.module, &act.change.provider);
+fn groups<'a>((change_ops, phases): Side<'_, 'a>) -> BTreeMap<(Module, &'a ProviderConfig), Vec<Group<'a>>> {
+    let key = |change_op: &'a ChangeOp<'_>| {
+        (
+            &change_op.change.address.resource.module,
+            &change_op.change.provider,
+        )
+    };
     let mut groups: BTreeMap<GroupKey<'a>, Vec<Op>> = BTreeMap::new();
-    for run in acts.chunk_by(|one, next| key(one) == key(next)) {
-        let mut chosen = run.iter().filter(|act| parts.contains(&act.part)).peekable();
+    for run in change_ops.chunk_by(|one, next| key(one) == key(next)) {
+        let mut chosen = run
+            .iter()
+            .filter(|change_op| phases.contains(&change_op.phase))
+            .peekable();
         if let Some(first) = chosen.peek() {
             groups
                 .entry(key(first))
                 .or_default()
-                .extend(chosen.map(|act| act.op.clone()));
+                .extend(chosen.map(|change_op| change_op.op.clone()));
         }
     }
     let mut by_module: BTreeMap<_, Vec<_>> = BTreeMap::new();
@@ -66,26 +74,30 @@ fn merged<'a>(waiting: &[Group<'a>], awaited: &[Group<'a>]) -> Option<[Group<'a>
 }
 
 pub(super) fn pairs<'a>(waiting: Side<'_, 'a>, awaited: Side<'_, 'a>) -> Vec<Pair> {
-    let is_empty = |(acts, parts): Side<'_, '_>| !acts.iter().any(|act| parts.contains(&act.part));
+    let is_empty = |(change_ops, phases): Side<'_, '_>| {
+        !change_ops
+            .iter()
+            .any(|change_op| phases.contains(&change_op.phase))
+    };
     if is_empty(waiting) || is_empty(awaited) {
         return Vec::new();
     }
-    let mut found = BTreeMap::new();
-    let mut add = |(here, waiting): &Group<'a>, (there, awaited): &Group<'a>| {
+    let mut by_groups = BTreeMap::new();
+    let mut add = |(waiting_key, waiting): &Group<'a>, (awaited_key, awaited): &Group<'a>| {
         let pair = Pair {
             waiting: waiting.clone(),
             awaited: awaited.clone(),
-            has_one_provider: here.1 == there.1,
+            has_one_provider: waiting_key.1 == awaited_key.1,
         };
-        found.insert((*here, *there), pair);
+        by_groups.insert((*waiting_key, *awaited_key), pair);
     };
     let all_awaited = groups(awaited);
     for ((module, _), waiting) in &groups(waiting) {
         for ((other_module, _), awaited) in &all_awaited {
             if module == other_module {
                 for group @ ((instance, _), _) in waiting {
-                    if let Ok(at) = awaited.binary_search_by_key(instance, |((other, _), _)| other) {
-                        add(group, &awaited[at]);
+                    if let Ok(index) = awaited.binary_search_by_key(instance, |((other, _), _)| other) {
+                        add(group, &awaited[index]);
                     }
                 }
             } else if let Some([waiting, awaited]) = merged(waiting, awaited) {
@@ -97,5 +109,5 @@ pub(super) fn pairs<'a>(waiting: Side<'_, 'a>, awaited: Side<'_, 'a>) -> Vec<Pai
             }
         }
     }
-    found.into_values().collect()
+    by_groups.into_values().collect()
 }

@@ -123,10 +123,10 @@ impl Case {
         self
     }
 
-    fn build(self) -> Result<Table, Diags> {
+    fn build(self) -> Result<StepOrder, Diags> {
         let (changes, stored): (Vec<_>, Vec<_>) = self.changes.into_iter().unzip();
         let (tree, state, schemas) = (tree(&self.config), State::default(), Schemas::default());
-        let sight = Sight {
+        let inputs = GraphInputs {
             tree: &tree,
             state: &state,
             schemas: &schemas,
@@ -135,14 +135,14 @@ impl Case {
             selection: &Selection::default(),
             applying: false,
         };
-        let facts = Facts {
+        let step_inputs = StepInputs {
             unfinished: &Default::default(),
-            sight: &sight,
+            graph_inputs: &inputs,
             changes: &changes,
             invocations: &self.invocations,
             mode: self.mode.unwrap_or(Mode::Normal),
         };
-        let steps = build(&self.graph, &facts, &stored)?;
+        let steps = build(&self.graph, &step_inputs, &stored)?;
         let mut graph = Graph::new();
         for (step, id) in steps.iter().zip(0..) {
             let name = |id: StepId| describe(&steps[id.0 as usize].op, &changes, &self.invocations);
@@ -151,14 +151,14 @@ impl Case {
                 graph.depend(name(StepId(id)), name(*after));
             }
         }
-        Ok(Table(graph))
+        Ok(StepOrder(graph))
     }
 }
 
 /// The graph of steps, keyed by description.
-struct Table(Graph<String>);
+struct StepOrder(Graph<String>);
 
-impl Table {
+impl StepOrder {
     fn waits(&self, step: &str, other: &str) -> bool {
         let (step, other) = (step.to_owned(), other.to_owned());
         assert!(self.0.contains(&step), "no step {step:?}");
@@ -181,20 +181,20 @@ impl Table {
 }
 
 #[test]
-fn a_removal_comes_before_the_change_of_what_it_depends_on() {
+fn a_delete_precedes_the_update_of_its_dependency() {
     let case = Case::default()
         .resource("x.b", CLOUD, &[])
         .resource("x.a", CLOUD, &["x.b"])
         .change(Action::Delete, "x.old", CLOUD, &["x.b"])
         .change(Action::Update, "x.b", CLOUD, &[])
         .change(Action::DeleteThenCreate, "x.a", CLOUD, &["x.b"]);
-    let table = case.build().unwrap();
-    table.check(&["delete x.old", "update x.b", "create x.a"]);
-    table.check(&["delete x.a", "update x.b"]);
+    let steps = case.build().unwrap();
+    steps.check(&["delete x.old", "update x.b", "create x.a"]);
+    steps.check(&["delete x.a", "update x.b"]);
 }
 
 #[test]
-fn a_provider_made_from_what_changes_destroys_after_the_change() {
+fn a_delete_waits_for_the_dependencies_of_its_provider() {
     let case = Case::default()
         .resource("cloud.c", CLOUD, &[])
         .provider(CLUSTER, "cloud.c")
@@ -205,7 +205,7 @@ fn a_provider_made_from_what_changes_destroys_after_the_change() {
 }
 
 #[test]
-fn only_what_closes_a_circle_is_left_out() {
+fn only_cyclic_cross_provider_edges_are_omitted() {
     let case = Case::default()
         .resource("cloud.c", CLOUD, &[])
         .provider(CLUSTER, "cloud.c")
@@ -222,7 +222,7 @@ fn only_what_closes_a_circle_is_left_out() {
 }
 
 #[test]
-fn while_destroying_all_order_across_providers_is_kept() {
+fn destroy_mode_keeps_all_cross_provider_edges() {
     let mut case = Case::default()
         .resource("cloud.c", CLOUD, &[])
         .provider(CLUSTER, "cloud.c")
@@ -235,19 +235,19 @@ fn while_destroying_all_order_across_providers_is_kept() {
 }
 
 #[test]
-fn a_data_source_goes_after_what_was_made_of_it() {
+fn a_data_source_is_dropped_after_its_dependents() {
     let mut case = Case::default()
         .change(Action::Delete, "data.x.d", CLUSTER, &[])
         .change(Action::Delete, "x.a", CLOUD, &[])
         .change(Action::Delete, "x.b", CLOUD, &["x.a", "data.x.d"]);
     case.mode = Some(Mode::Destroy);
-    let table = case.build().unwrap();
-    table.check(&["delete x.b", "drop data.x.d"]);
-    assert!(!table.waits("drop data.x.d", "delete x.a"));
+    let steps = case.build().unwrap();
+    steps.check(&["delete x.b", "drop data.x.d"]);
+    assert!(!steps.waits("drop data.x.d", "delete x.a"));
 }
 
 #[test]
-fn what_names_an_instance_by_its_key_waits_for_no_other() {
+fn a_reference_with_a_key_waits_only_for_that_instance() {
     let local = |case: Case, name: &str| {
         let mut case = case.resource("x.a", CLOUD, &[]);
         let node = Node::Local(Module::root(), name.into());
@@ -276,7 +276,7 @@ fn what_names_an_instance_by_its_key_waits_for_no_other() {
     .into();
     let node = Node::Local(Module::root(), "judged".into());
     case.graph.depend(node, Node::Resource(resource("x.b")));
-    let table = case
+    let steps = case
         .resource("x.b", CLOUD, &["x.a"])
         .change(Action::Create, "x.a[0]", CLOUD, &[])
         .change(Action::Update, "x.a[1]", CLOUD, &[])
@@ -284,15 +284,15 @@ fn what_names_an_instance_by_its_key_waits_for_no_other() {
         .change(Action::NoOp, "x.b[0]", CLOUD, &[])
         .build()
         .unwrap();
-    table.check(&["update x.a[1]", "evaluate local.one"]);
-    assert!(!table.waits("evaluate local.one", "create x.a[0]"));
+    steps.check(&["update x.a[1]", "evaluate local.one"]);
+    assert!(!steps.waits("evaluate local.one", "create x.a[0]"));
     // An unchanged instance has no step unless it has conditions.
     for waits in ["evaluate local.all", "evaluate local.kept"] {
-        table.check(&["create x.a[0]", "settle x.a", waits]);
+        steps.check(&["create x.a[0]", "settle x.a", waits]);
     }
-    table.check(&["create x.a[0]", "assert x.b[0]", "evaluate local.judged"]);
-    assert!(!table.waits("assert x.b[0]", "update x.a[1]"));
-    assert!(!table.waits("evaluate local.judged", "settle x.b"));
+    steps.check(&["create x.a[0]", "assert x.b[0]", "evaluate local.judged"]);
+    assert!(!steps.waits("assert x.b[0]", "update x.a[1]"));
+    assert!(!steps.waits("evaluate local.judged", "settle x.b"));
 }
 
 #[test]
@@ -309,7 +309,7 @@ fn each_change_decides_whether_it_is_created_first() {
 }
 
 #[test]
-fn a_deposed_object_goes_after_what_is_current_beside_it() {
+fn a_deposed_object_is_deleted_after_the_current_one_is_written() {
     for action in [
         Action::Create,
         Action::Update,
@@ -320,18 +320,18 @@ fn a_deposed_object_goes_after_what_is_current_beside_it() {
             .resource("x.a", CLOUD, &[])
             .change(action, "x.a", CLOUD, &[])
             .change(Action::Delete, "x.a deposed 0123abcd", CLOUD, &[]);
-        let table = case.build().unwrap();
+        let steps = case.build().unwrap();
         let write = match action {
             Action::Update => "update x.a",
             Action::CreateThenDelete => "depose and create x.a",
             _ => "create x.a",
         };
-        table.check(&[write, "delete x.a deposed 0123abcd"]);
+        steps.check(&[write, "delete x.a deposed 0123abcd"]);
     }
 }
 
 #[test]
-fn a_deposed_object_goes_after_its_dependents_changed() {
+fn a_deposed_object_is_deleted_after_its_dependents_are_updated() {
     let case = Case::default()
         .resource("x.a", CLOUD, &[])
         .resource("x.b", CLOUD, &["x.a"])
@@ -343,7 +343,7 @@ fn a_deposed_object_goes_after_its_dependents_changed() {
 }
 
 #[test]
-fn a_data_source_is_read_after_the_removal_of_what_it_looks_at() {
+fn a_data_source_is_read_after_its_dependency_is_deleted() {
     let case = Case::default()
         .resource("x.a", CLOUD, &[])
         .resource("data.x.d", CLOUD, &["x.a"])
@@ -353,7 +353,7 @@ fn a_data_source_is_read_after_the_removal_of_what_it_looks_at() {
 }
 
 #[test]
-fn a_circle_is_named_and_refused() {
+fn a_cycle_error_lists_the_steps() {
     let case = Case::default()
         .resource("x.a", CLOUD, &[])
         .resource("x.b", CLOUD, &["x.a"])
@@ -361,15 +361,15 @@ fn a_circle_is_named_and_refused() {
         .change(Action::DeleteThenCreate, "x.a", CLOUD, &[])
         .change(Action::Delete, "x.b deposed 0123abcd", CLOUD, &["x.a"])
         .change(Action::Update, "x.c", CLOUD, &["x.a", "x.b"]);
-    let faults: Vec<_> = case.build().err().unwrap().into_iter().collect();
-    assert_eq!(faults.len(), 1);
+    let errors: Vec<_> = case.build().err().unwrap().into_iter().collect();
+    assert_eq!(errors.len(), 1);
     let named =
         "Cycle: create x.a, update x.c, delete x.a, delete x.b deposed 0123abcd, settle x.a, settle x.b";
-    assert_eq!(faults[0].summary, named);
+    assert_eq!(errors[0].summary, named);
 }
 
 #[test]
-fn a_circle_of_what_is_destroyed_last_is_refused_across_providers_too() {
+fn a_create_before_destroy_cycle_is_rejected_across_providers() {
     // The cycle: delete the old `y.c`, delete `x.b`, update `x.a`, create the new `y.c`.
     let case = Case::default()
         .resource("x.a", CLOUD, &[])
@@ -377,15 +377,15 @@ fn a_circle_of_what_is_destroyed_last_is_refused_across_providers_too() {
         .change(Action::Update, "x.a", CLOUD, &[])
         .change(Action::Delete, "x.b", CLOUD, &["x.a"])
         .change(Action::CreateThenDelete, "y.c", CLUSTER, &["x.a", "x.b"]);
-    let faults: Vec<_> = case.build().err().unwrap().into_iter().collect();
-    assert_eq!(faults.len(), 1);
+    let errors: Vec<_> = case.build().err().unwrap().into_iter().collect();
+    assert_eq!(errors.len(), 1);
     for step in ["delete x.b", "depose and create y.c", "delete y.c"] {
-        assert!(faults[0].summary.contains(step), "{}", faults[0].summary);
+        assert!(errors[0].summary.contains(step), "{}", errors[0].summary);
     }
 }
 
 #[test]
-fn instances_of_a_module_are_apart() {
+fn module_instances_are_independent() {
     let depends = ["module.m.x.a"];
     let case = Case::default()
         .change(Action::Delete, "module.m[0].x.a", CLOUD, &[])
@@ -393,11 +393,11 @@ fn instances_of_a_module_are_apart() {
         .change(Action::Delete, "module.m[1].x.a", CLOUD, &[])
         .change(Action::Delete, "module.m[1].x.b", CLOUD, &depends)
         .change(Action::Delete, "x.c", CLOUD, &depends);
-    let table = case.build().unwrap();
-    table.check(&["delete module.m[0].x.b", "delete module.m[0].x.a"]);
-    table.check(&["delete module.m[1].x.b", "delete module.m[1].x.a"]);
-    table.check(&["delete x.c", "delete module.m[0].x.a"]);
-    assert!(!table.waits("delete module.m[0].x.a", "delete module.m[1].x.b"));
+    let steps = case.build().unwrap();
+    steps.check(&["delete module.m[0].x.b", "delete module.m[0].x.a"]);
+    steps.check(&["delete module.m[1].x.b", "delete module.m[1].x.a"]);
+    steps.check(&["delete x.c", "delete module.m[0].x.a"]);
+    assert!(!steps.waits("delete module.m[0].x.a", "delete module.m[1].x.b"));
 }
 
 #[test]
@@ -411,17 +411,17 @@ fn edges_stay_linear_in_instances() {
                 .change(Action::DeleteThenCreate, &format!("x.a[{at}]"), CLOUD, &[])
                 .change(Action::DeleteThenCreate, &format!("x.b[{at}]"), CLUSTER, &["x.a"]);
         }
-        let table = case.build().unwrap().0;
-        table
+        let steps = case.build().unwrap().0;
+        steps
             .nodes()
-            .map(|node| table.dependencies(node).count())
+            .map(|node| steps.dependencies(node).count())
             .sum::<usize>()
     };
     assert!(edges(200) < 11 * edges(20));
 }
 
 #[test]
-fn actions_stand_around_the_changes_of_all_instances_in_their_order() {
+fn actions_run_in_order_before_and_after_all_instances() {
     use TriggerEvent::{AfterCreate, BeforeCreate};
     let case = Case::default()
         .resource("x.r", CLOUD, &[])
@@ -436,8 +436,8 @@ fn actions_stand_around_the_changes_of_all_instances_in_their_order() {
         .invocation("action.t.b", BeforeCreate, "x.r[0]", (1, 0), &[])
         .invocation("action.t.a", AfterCreate, "x.r[0]", (0, 0), &["x.other"])
         .invocation("action.t.b", AfterCreate, "x.r[0]", (1, 0), &[]);
-    let table = case.build().unwrap();
-    table.check(&[
+    let steps = case.build().unwrap();
+    steps.check(&[
         "create x.other",
         "evaluate action.t.a",
         "invoke action.t.a before_create x.r[0]",
@@ -447,17 +447,17 @@ fn actions_stand_around_the_changes_of_all_instances_in_their_order() {
         "invoke action.t.a after_create x.r[0]",
         "invoke action.t.b after_create x.r[0]",
     ]);
-    table.check(&[
+    steps.check(&[
         "invoke action.t.b before_create x.r[0]",
         "delete x.r[2]",
         "invoke action.t.a after_create x.r[0]",
     ]);
-    table.check(&["invoke action.t.b before_create x.r[0]", "create x.user"]);
-    assert!(!table.waits("create x.user", "invoke action.t.a after_create x.r[0]"));
+    steps.check(&["invoke action.t.b before_create x.r[0]", "create x.user"]);
+    assert!(!steps.waits("create x.user", "invoke action.t.a after_create x.r[0]"));
 }
 
 #[test]
-fn an_action_before_a_resource_cannot_look_at_it() {
+fn a_before_action_cannot_refer_to_its_resource() {
     let own = Case::default()
         .resource("x.r", CLOUD, &[])
         .change(Action::Create, "x.r", CLOUD, &[])
@@ -479,7 +479,7 @@ fn an_action_before_a_resource_cannot_look_at_it() {
 }
 
 #[test]
-fn what_is_opened_is_closed_after_all_that_needs_it() {
+fn an_ephemeral_resource_is_closed_after_its_dependents() {
     const KEYS: &str = "provider[\"forge.test/studio/keys\"]";
     // Key `a` configures a provider and opens key `b`, which a resource uses.
     let case = || {
@@ -493,14 +493,14 @@ fn what_is_opened_is_closed_after_all_that_needs_it() {
             .change(Action::Create, "x.b", CLUSTER, &["ephemeral.key.b"])
             .change(Action::Delete, "x.old", CLOUD, &[])
     };
-    let table = case().build().unwrap();
+    let steps = case().build().unwrap();
     let keys = format!("configure {KEYS}");
     let cloud = format!("configure {CLOUD}");
     let opened = [&*keys, "open ephemeral.key.a"];
     for last in ["create x.a", "settle x.a", "delete x.old"] {
-        table.check(&[&opened[..], &[&*cloud, last, "close ephemeral.key.a"]].concat());
+        steps.check(&[&opened[..], &[&*cloud, last, "close ephemeral.key.a"]].concat());
     }
-    table.check(&[
+    steps.check(&[
         &*keys,
         "open ephemeral.key.a",
         "open ephemeral.key.b",
@@ -509,5 +509,5 @@ fn what_is_opened_is_closed_after_all_that_needs_it() {
         "close ephemeral.key.b",
         "close ephemeral.key.a",
     ]);
-    assert!(!table.waits("close ephemeral.key.b", "create x.a"));
+    assert!(!steps.waits("close ephemeral.key.b", "create x.a"));
 }

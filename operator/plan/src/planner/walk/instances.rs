@@ -2,23 +2,20 @@
 
 use std::sync::Arc;
 
-use ashlar_addr::{AbsResource, ConfigResource, InstanceKey, ResourceInstance};
+use ashlar_addr::{ProviderConfig, ResourceInstance};
 use ashlar_config::{ResourceConfig, self_references};
 use ashlar_diag::Diags;
 use ashlar_state::Object;
 use ashlar_value::Value;
 
-use super::PlanWalk;
+use super::{PlanWalk, replace_triggers, resources::ResourceContext, results::Record, upstream::Upstream};
 use crate::{
-    graph::node::Node,
-    model::{Check, CheckStatus, Mode},
-    planner::replace_triggers,
+    graph::Node,
+    model::{Action, Change, Check, CheckStatus, Mode},
     runtime::{
-        check_blocks,
-        engine::lock,
-        imports,
-        instance::{Instance, Live, conditions, managed::Outcome, stored::to_object},
-        values::{Expansion, ModuleValues},
+        DecodedObject, Expansion, Instance, ModuleValues, check_blocks,
+        instance::{conditions, managed::Outcome, stored::to_object},
+        into_result,
     },
 };
 
@@ -36,10 +33,7 @@ impl<'a> PlanWalk<'_, 'a> {
             .engine
             .resource_schema(&config.provider_config.provider, &resource.resource)
             .map_err(|diags| diags.map(|diag| diag.or_at(config.header)))?;
-        let own = self_references(&resource.resource, config, schema);
-        if own.has_errors() {
-            return Err(own);
-        }
+        into_result(self_references(&resource.resource, config, schema))?;
         let repetition = expansion.repetition(&address.key);
         let provider = self.engine.provider_of(config, module, &address, &repetition)?;
         Ok(Instance {
@@ -55,63 +49,67 @@ impl<'a> PlanWalk<'_, 'a> {
         })
     }
 
+    /// Plans one instance, and returns its value and any warnings.
     pub(super) async fn visit_instance(
         &self,
         module: &Arc<ModuleValues<'a>>,
-        resource: &AbsResource,
-        config: &ResourceConfig,
+        address: ResourceInstance,
+        context: &ResourceContext<'_>,
         expansion: &Expansion,
-        imports: &imports::Targets,
-        key: &InstanceKey,
+        records: &mut Vec<Record>,
     ) -> Result<(Value, Diags), Diags> {
-        let address = resource.instance(key.clone());
-        let instance = self.instance(module, address.clone(), config, expansion)?;
+        let instance = self.instance(module, address, context.config, expansion)?;
+        let address @ ResourceInstance { resource, key } = &instance.address;
         if resource.resource.mode == ashlar_addr::Mode::Data {
-            return Box::pin(self.visit_data(&resource.config(), &instance)).await;
+            return Box::pin(self.visit_data(&instance, context.upstream, records)).await;
         }
-        let triggered = replace_triggers::is_triggered(self, &instance);
+        let triggered = replace_triggers::is_triggered(context.upstream, &instance);
         let absent = self.options.mode == Mode::RefreshOnly && {
-            let found = lock(&self.found);
-            let kept = found.refreshed.resources.get(resource);
-            let last = kept.and_then(|kept| kept.instances.last_key_value());
-            conditions::is_absent(key, last.map(|(last, _)| last))
+            let stored = self.state.resources.get(resource);
+            conditions::is_absent(key, stored.and_then(|stored| stored.instances.keys().next_back()))
         };
-        let stored = self.state.current(&address).map(|object| &**object);
+        let stored = self.state.current(address).map(|object| &**object);
         if stored.is_none() && self.engine.hooks.only_reads() {
             // No change is planned for the missing object, but data sources that depend on it must still wait.
-            let mut found = lock(&self.found);
-            let modules = found.pending.entry(resource.config()).or_default();
-            modules.insert(resource.module.clone());
+            records.push(Record::Pending(resource.clone()));
         }
-        let importing = imports
-            .of(&address)
-            .filter(|_| self.state.instance(&address).is_none());
+        let importing = context.imports.of(address);
+        let importing = importing.filter(|_| self.state.instance(address).is_none());
         let outcome = instance
             .plan_managed(stored, importing.as_ref(), None, self.options, triggered, absent)
             .await?;
-        self.keep(&instance, outcome)
+        self.record_outcome(&instance, outcome, records)
     }
 
-    /// Keeps what planning one managed instance gave.
-    pub(crate) fn keep(
+    /// Converts the outcome of a managed instance to records, and returns its value and any warnings.
+    pub(super) fn record_outcome(
         &self,
         instance: &Instance<'_, '_>,
         outcome: Outcome,
+        records: &mut Vec<Record>,
     ) -> Result<(Value, Diags), Diags> {
-        let address = &instance.address;
-        self.record_state(instance, outcome.previous.as_ref(), outcome.refreshed.as_ref())?;
-        let mut found = lock(&self.found);
-        if let Some(check) = outcome.check {
-            found.checks.insert(address.to_string(), check);
+        let (address, provider) = (&instance.address, &instance.provider);
+        if let Some(previous) = &outcome.previous {
+            let refreshed = outcome.refreshed.as_ref();
+            let object = refreshed
+                .map(|decoded| to_object(decoded, instance.schema))
+                .transpose()?;
+            // The stored and the refreshed state share an unchanged object, which saves memory.
+            if !self.is_stored(instance, object.as_deref()) {
+                records.push(Record::state(address, None, provider, object));
+            }
+            records.extend(self.drift(address, provider, previous, refreshed));
         }
-        found
-            .watched
-            .extend(outcome.watched.map(|value| (address.clone(), value)));
+        if let Some(check) = outcome.check {
+            records.push(Record::Check(address.to_string(), check));
+        }
+        if let Some(value) = outcome.watched {
+            records.push(Record::TriggerValue(Box::new((address.clone(), value))));
+        }
         if let Some(mut change) = outcome.change {
             change.previous_address = self.moves.from.get(address).cloned();
-            found.changes.push(change);
+            records.push(Record::Change(Box::new(change)));
         }
-        drop(found);
         if outcome.failed {
             Err(outcome.diags)
         } else {
@@ -121,69 +119,61 @@ impl<'a> PlanWalk<'_, 'a> {
 
     async fn visit_data(
         &self,
-        resource: &ConfigResource,
         instance: &Instance<'_, '_>,
+        upstream: &Upstream,
+        records: &mut Vec<Record>,
     ) -> Result<(Value, Diags), Diags> {
-        let pending = self.pending_changes(resource, &instance.address.resource.module, instance.config);
+        let address = &instance.address;
+        let pending = upstream.pending_for(&address.resource);
         let outcome = instance.read_data(!pending.is_empty()).await?;
         let object = outcome
             .read
-            .as_ref()
-            .map(|live| to_object(live, instance.schema))
+            .map(|decoded| to_object(&decoded, instance.schema))
             .transpose()?;
-        let mut found = lock(&self.found);
-        let is_unread = outcome.diags.has_errors() && object.is_none() && outcome.change.is_none();
-        if !is_unread && !self.engine.is_deferred(&instance.address) {
-            // Nothing is made from what a check reads.
+        let read_failed = outcome.diags.has_errors() && object.is_none() && outcome.change.is_none();
+        if !read_failed && !self.engine.is_deferred(address) {
+            // No resource can depend on the data source of a check.
             if instance.config.check.is_none() {
-                found.awaited.extend(pending);
+                records.push(Record::Awaited(pending));
             }
-            found
-                .refreshed
-                .set(&instance.address, None, &instance.provider, object);
+            records.push(Record::state(address, None, &instance.provider, object));
         }
         if let Some(check) = outcome.check {
-            found.checks.insert(instance.address.to_string(), check);
+            records.push(Record::Check(address.to_string(), check));
         }
         if let Some(name) = &instance.config.check {
-            let of_check = check_blocks::address(&instance.module, name);
-            let node = Node::Check(resource.module.clone(), name.clone());
-            // One that is left out is told of all the same where its data source is not.
+            let node = Node::Check(address.resource.module.config(), name.clone());
+            // If targeting selects the data source but omits its check, the check is reported as unknown.
             let unknown = (!self.graph.contains(&node)).then(|| Check::of(CheckStatus::Unknown));
             if let Some(check) = outcome.failed.or(unknown) {
-                found.checks.insert(of_check, check);
+                let address = check_blocks::address(&instance.module, name);
+                records.push(Record::Check(address, check));
             }
         }
-        if let Some(change) = outcome.change {
-            found.changes.push(change);
-        }
-        drop(found);
-        if outcome.diags.has_errors() {
-            Err(outcome.diags)
-        } else {
-            Ok((outcome.value, outcome.diags))
-        }
+        records.extend(outcome.change.map(Box::new).map(Record::Change));
+        Ok((outcome.value, into_result(outcome.diags)?))
     }
 
-    fn record_state(
+    /// The drift record of an object that moved, or that the refresh changed. Drift does not cover identities.
+    pub(super) fn drift(
         &self,
-        instance: &Instance<'_, '_>,
-        previous: Option<&Live>,
-        refreshed: Option<&Live>,
-    ) -> Result<(), Diags> {
-        let Some(previous) = previous else { return Ok(()) };
-        let after = refreshed
-            .map(|live| to_object(live, instance.schema))
-            .transpose()?;
-        let mut found = lock(&self.found);
-        // Both states keep sharing an object that the refresh did not change.
-        if !self.is_stored(instance, after.as_deref()) {
-            found
-                .refreshed
-                .set(&instance.address, None, &instance.provider, after);
-        }
-        found.note_drift(&instance.address, &instance.provider, previous, refreshed);
-        Ok(())
+        address: &ResourceInstance,
+        provider: &ProviderConfig,
+        previous: &DecodedObject,
+        refreshed: Option<&DecodedObject>,
+    ) -> Option<Record> {
+        let (before, previous_address) = (&previous.value, self.moves.from.get(address));
+        let (action, after) = match refreshed {
+            None => (Action::Delete, Value::null(before.ty())),
+            Some(decoded) if decoded.value != *before => (Action::Update, decoded.value.clone()),
+            Some(decoded) if previous_address.is_some() => (Action::NoOp, decoded.value.clone()),
+            Some(_) => return None,
+        };
+        Some(Record::Drift(Box::new(Change {
+            previous_address: previous_address.cloned(),
+            create_before_destroy: previous.create_before_destroy,
+            ..Change::new(address.clone(), provider.clone(), action, before.clone(), after)
+        })))
     }
 
     /// Whether the state already has this object for the instance, with the instance's provider configuration.

@@ -3,33 +3,31 @@
 //! Behavior reference: Terraform `internal/terraform/node_resource_plan_instance_query.go`, `eval_query.go`,
 //! `transform_query.go`.
 
-use std::{collections::BTreeMap, sync::Arc};
+use std::sync::Arc;
 
-use ashlar_addr::{AbsResource, ConfigResource, Mode, ResourceInstance};
+use ashlar_addr::{AbsResource, ConfigResource, ResourceInstance};
 use ashlar_config::{ListArguments, ResourceConfig};
 use ashlar_diag::{Diag, Diags};
 use ashlar_eval::{Scope, decode_block};
-use ashlar_graph::Graph;
 use ashlar_port::{ListRequest, Listed, ProviderDiag};
 use ashlar_syntax::Expr;
 use ashlar_value::{Type, Value, schema::Schema};
 use futures::future::join_all;
 
-use super::{PlanWalk, gather};
+use super::{
+    PlanWalk,
+    results::{Record, Visit, merge_instances, merge_visits},
+};
 use crate::{
-    graph::node::Node,
     model::unmarked,
     objchange::mark_sensitive,
     runtime::{
-        argument::{Argument, Defect, Rule},
-        engine::lock,
-        expand::expand_resource,
-        provider_diags::place_all,
-        values::{ModuleValues, Repetition, combine},
+        Argument, Defect, ModuleValues, Repetition, Rule, combine, expand_resource, extend_or_fail,
+        fail_on_errors, locate_all,
     },
 };
 
-const USUAL_LIMIT: u64 = 100;
+const DEFAULT_LIMIT: u64 = 100;
 
 /// The result of one instance of a `list` block.
 #[derive(Clone)]
@@ -44,29 +42,22 @@ pub struct Listing {
     pub objects: Option<Vec<Listed>>,
 }
 
-pub(crate) fn is_list(resource: &ConfigResource) -> bool {
-    resource.resource.mode == Mode::List
-}
-
-/// The `list` blocks and their dependencies.
-pub(crate) fn needed(graph: &Graph<Node>) -> Graph<Node> {
-    let lists = graph
-        .nodes()
-        .filter(|node| matches!(node, Node::Resource(resource) if is_list(resource)));
-    let kept = graph.needed_by(lists);
-    graph.part(|node| kept.contains(node))
-}
-
 impl<'a> PlanWalk<'_, 'a> {
-    pub(super) async fn list(&self, resource: &ConfigResource) -> Result<Diags, Diags> {
+    pub(super) async fn list(
+        &self,
+        resource: &ConfigResource,
+        records: &mut Vec<Record>,
+    ) -> Result<Diags, Diags> {
         let Some(config) = self.engine.tree.resource(resource) else {
             return Ok(Diags::new());
         };
-        let places = self.engine.values.places(resource);
-        let visits = places
-            .iter()
-            .map(|(module, address)| self.list_in_module(module, address, config));
-        gather(join_all(visits).await)
+        let addresses = self.engine.values.resource_addresses(resource);
+        let visits = addresses.iter().map(|(module, address)| async {
+            let mut records = Vec::new();
+            let visit = self.list_in_module(module, address, config, &mut records);
+            Visit::new(visit.await, records)
+        });
+        merge_visits(join_all(visits).await, records)
     }
 
     async fn list_in_module(
@@ -74,28 +65,20 @@ impl<'a> PlanWalk<'_, 'a> {
         module: &Arc<ModuleValues<'a>>,
         address: &AbsResource,
         config: &ResourceConfig,
+        records: &mut Vec<Record>,
     ) -> Result<Diags, Diags> {
         let expansion = expand_resource(config, module, false)?;
         let keys = expansion.keys();
-        let visits = keys.iter().map(|key| {
-            self.list_instance(
-                module,
-                address.instance(key.clone()),
-                config,
-                expansion.repetition(key),
-            )
+        let visits = keys.iter().map(|key| async {
+            let (address, mut records) = (address.instance(key.clone()), Vec::new());
+            let visit = self.list_instance(module, address, config, expansion.repetition(key), &mut records);
+            Visit::new(visit.await, records)
         });
-        let found = join_all(visits).await;
-        let mut values = BTreeMap::new();
-        let told = keys.into_iter().zip(found).map(|(key, result)| {
-            result.map(|(value, told)| {
-                values.insert(key, value);
-                told
-            })
-        });
-        let told = gather(told.collect::<Vec<_>>())?;
+        let visits = join_all(visits).await;
+        let (values, result) = merge_instances(keys, visits, records);
+        let new_diags = result?;
         module.set_resource(&address.resource, combine(&expansion, values));
-        Ok(told)
+        Ok(new_diags)
     }
 
     async fn list_instance(
@@ -104,6 +87,7 @@ impl<'a> PlanWalk<'_, 'a> {
         address: ResourceInstance,
         config: &ResourceConfig,
         repetition: Repetition,
+        records: &mut Vec<Record>,
     ) -> Result<(Value, Diags), Diags> {
         let engine = self.engine;
         let provider_config = engine.provider_of(config, module, &address, &repetition)?;
@@ -113,12 +97,10 @@ impl<'a> PlanWalk<'_, 'a> {
             .resource_schema(&provider_config.provider, resource)
             .map_err(|diags| diags.map(|diag| diag.or_at(config.header)))?;
         let scope = module.instance_scope(repetition, None);
-        let (given, mut diags) = decode_block(&config.body, &schema.block, &scope);
-        if diags.has_errors() {
-            return Err(diags);
-        }
-        let given = mark_sensitive(&schema.block, given);
-        let plain = unmarked(&given);
+        let (marked, mut diags) = decode_block(&config.body, &schema.block, &scope);
+        fail_on_errors(&mut diags)?;
+        let marked = mark_sensitive(&schema.block, marked);
+        let plain = unmarked(&marked);
         if !plain.is_wholly_known() {
             let detail = format!(
                 "Cannot list {address} because its config block is unknown until apply. Use a value that \
@@ -129,12 +111,12 @@ impl<'a> PlanWalk<'_, 'a> {
         }
         let arguments = config.list.as_ref();
         let optional = |expr: Option<&Expr>, name, ty| {
-            expr.map(|expr| argument(expr, name, &ty, &module.scope()))
+            expr.map(|expr| evaluate_argument(expr, name, &ty, &module.scope()))
                 .transpose()
         };
         let limit = arguments.and_then(|list| list.limit.as_ref());
         let limit = optional(limit, "limit", Type::Number)?.and_then(|limit| limit.integer());
-        let limit = limit.map_or(USUAL_LIMIT, i64::unsigned_abs);
+        let limit = limit.map_or(DEFAULT_LIMIT, i64::unsigned_abs);
         let include = arguments.and_then(|list| list.include_resource.as_ref());
         let with_objects = optional(include, "include_resource", Type::Bool)?.is_some_and(|it| it.is_true());
         let kind = &*resource.kind;
@@ -145,20 +127,19 @@ impl<'a> PlanWalk<'_, 'a> {
             address: address.clone(),
             config: arguments
                 .is_some_and(|list| list.has_config)
-                .then(|| given.clone()),
+                .then(|| marked.clone()),
             identity_version: identity.map_or(0, |identity| identity.version),
             objects: None,
         };
-        lock(&self.found)
-            .listings
-            .insert(address.clone(), listing.clone());
-        let placed = |remarks| placed(remarks, config, arguments, &address);
-        let answer = {
+        // This record reports a failed listing, unless the one below replaces it.
+        records.push(Record::Listing(Box::new(listing.clone())));
+        let locate_diags = |new_diags| locate_diags(new_diags, config, arguments, &address);
+        let response = {
             let _permit = engine.permit().await;
-            diags.extend(placed(provider.validate_list(kind, &plain).await));
-            if diags.has_errors() {
-                return Err(diags);
-            }
+            extend_or_fail(
+                &mut diags,
+                locate_diags(provider.validate_list(kind, &plain).await),
+            )?;
             let request = ListRequest {
                 kind,
                 config: &plain,
@@ -167,45 +148,47 @@ impl<'a> PlanWalk<'_, 'a> {
             };
             provider.list(request).await
         };
-        diags.extend(placed(answer.diags));
-        if diags.has_errors() {
-            return Err(diags);
-        }
-        let data = answer.value.iter().map(|one| seen(one, objects)).collect();
-        let value = Value::object([("config", given), ("data", Value::tuple(data))]);
-        listing.objects = Some(answer.value);
-        lock(&self.found).listings.insert(address, listing);
+        extend_or_fail(&mut diags, locate_diags(response.diags))?;
+        let data = response
+            .value
+            .iter()
+            .map(|listed| listed_value(listed, objects))
+            .collect();
+        let value = Value::object([("config", marked), ("data", Value::tuple(data))]);
+        listing.objects = Some(response.value);
+        records.push(Record::Listing(Box::new(listing)));
         Ok((value, diags))
     }
 }
 
 /// The value of a listed object in expressions.
-fn seen(one: &Listed, schema: Option<&Schema>) -> Value {
-    let object = match (&one.object, schema) {
+fn listed_value(listed: &Listed, schema: Option<&Schema>) -> Value {
+    let object = match (&listed.object, schema) {
         (Some(object), Some(schema)) => mark_sensitive(&schema.block, object.clone()),
         (None, Some(schema)) => Value::null(schema.block.ty()),
         (_, None) => Value::null(Type::Dynamic),
     };
     Value::object([
-        ("display_name", Value::string(&one.display_name)),
-        ("identity", one.identity.clone()),
+        ("display_name", Value::string(&listed.display_name)),
+        ("identity", listed.identity.clone()),
         ("state", object),
     ])
 }
 
 /// Locates provider diagnostics. As in Terraform, those without an attribute path point at the `list` block.
-fn placed(
-    remarks: Vec<ProviderDiag>,
+fn locate_diags(
+    new_diags: Vec<ProviderDiag>,
     config: &ResourceConfig,
     arguments: Option<&ListArguments>,
     address: &ResourceInstance,
 ) -> Diags {
     let mut diags = Diags::new();
-    for remark in remarks {
-        let whole = remark.fault.is_none() && remark.path.as_ref().is_none_or(|path| path.is_root());
-        let told = place_all(vec![remark], &config.body, address);
-        diags.extend(told.map(|mut diag| {
-            if let Some(list) = arguments.filter(|_| whole || diag.subject.is_none()) {
+    for reported in new_diags {
+        let is_about_block =
+            reported.fault.is_none() && reported.path.as_ref().is_none_or(|path| path.is_root());
+        let new_diags = locate_all(vec![reported], &config.body, address);
+        diags.extend(new_diags.map(|mut diag| {
+            if let Some(list) = arguments.filter(|_| is_about_block || diag.subject.is_none()) {
                 diag.subject = Some(list.open);
             }
             diag
@@ -237,7 +220,7 @@ const RULES: &[Rule] = &[
 ];
 
 /// Evaluates a meta-argument of a list block and checks it against [`RULES`].
-fn argument(expr: &Expr, name: &str, ty: &Type, scope: &dyn Scope) -> Result<Argument, Diags> {
+fn evaluate_argument(expr: &Expr, name: &str, ty: &Type, scope: &dyn Scope) -> Result<Argument, Diags> {
     let argument = Argument::evaluate(expr, scope, Some(ty))?;
     let (summary, detail) = match argument.violation(RULES) {
         None => return Ok(argument),

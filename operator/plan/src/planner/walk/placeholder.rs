@@ -6,38 +6,33 @@
 use std::sync::Arc;
 
 use ashlar_addr::{AbsResource, InstanceKey, Mode as ResourceMode, Module};
-use ashlar_config::ResourceConfig;
 use ashlar_diag::Diags;
 use ashlar_value::Value;
 
-use super::{PlanWalk, Wanted};
+use super::{
+    PlanWalk, removals::Configured, replace_triggers, resources::ResourceContext, results::Record,
+    upstream::Upstream,
+};
 use crate::{
-    graph::node::Node,
+    graph::Node,
     model::{Action, Change, DeferredReason, Mode, Reason},
-    planner::replace_triggers,
-    runtime::{
-        engine::lock,
-        instance::{Instance, change::Settled},
-        module_nodes,
-        stored_value::stored_value,
-        values::{Expansion, ModuleValues},
-    },
+    runtime::{Expansion, Instance, ModuleValues, instance::change::ChangeOverrides, module_nodes},
 };
 
 impl<'a> PlanWalk<'_, 'a> {
     /// Expands a module call.
     pub(super) fn visit_call(&self, module: &Module) -> Result<Diags, Diags> {
         let engine = self.engine;
-        let told = module_nodes::call(engine.tree, &engine.values, module, engine.defers)?;
+        let warnings = module_nodes::expand_module(engine.tree, &engine.values, module, engine.may_defer)?;
         if !engine
             .values
             .instances(module)
             .iter()
-            .any(|one| one.address.is_placeholder())
+            .any(|instance| instance.address.is_placeholder())
         {
-            return Ok(told);
+            return Ok(warnings);
         }
-        let mut deferrals = lock(&engine.deferrals);
+        let mut deferrals = engine.deferrals.lock();
         if self.options.mode == Mode::RefreshOnly {
             // A refresh-only apply changes nothing, so the keys would still be unknown.
             deferrals.defer_node(&Node::Call(module.clone()));
@@ -54,7 +49,7 @@ impl<'a> PlanWalk<'_, 'a> {
                 deferrals.defer_node(&Node::Output(module.clone(), name.clone()));
             }
         }
-        Ok(told)
+        Ok(warnings)
     }
 
     /// Whether the module or one of its descendants declares a resource that is not ephemeral.
@@ -70,56 +65,52 @@ impl<'a> PlanWalk<'_, 'a> {
         &self,
         module: &Arc<ModuleValues<'a>>,
         resource: &AbsResource,
-        config: &ResourceConfig,
+        context: &ResourceContext<'_>,
+        records: &mut Vec<Record>,
     ) -> Result<Diags, Diags> {
-        let engine = self.engine;
-        let told = self.remove_others(resource, Wanted::Undecided(config)).await?;
+        let removed = self.visit_removals(resource, Configured::Unknown(context.config));
+        let warnings = removed.await.merge_into(records)?;
         let mut value = Value::dynamic();
         if self.options.mode != Mode::RefreshOnly {
-            self.plan_placeholder(module, resource, config).await?;
+            self.plan_placeholder(module, resource, context, records).await?;
         } else if !module.address.is_placeholder() {
-            value = stored_value(
-                engine.schemas,
-                engine.mode,
-                &lock(&self.found).refreshed,
-                resource,
-                config,
-            )?;
+            value = self.refreshed_value(resource, context.config, records)?;
         }
         module.set_resource(&resource.resource, value);
-        Ok(told)
+        Ok(warnings)
     }
 
     /// Warns if stored objects may miss a triggered replacement because their keys are unknown.
-    fn warn_of_trigger(&self, instance: &Instance<'_, '_>) {
+    fn trigger_warning(&self, instance: &Instance<'_, '_>, upstream: &Upstream) -> Option<Record> {
         let resource = &instance.address.resource;
-        let has_objects =
-            self.state.resources.contains_key(resource) || self.in_state.contains_key(&resource.config());
-        if has_objects && replace_triggers::may_be_triggered(self, instance) {
-            lock(&self.found)
-                .diags
-                .push(replace_triggers::deferred(&instance.address));
-        }
+        let has_objects = self.state.resources.contains_key(resource)
+            || self.stored_addresses.contains_key(&resource.config());
+        (has_objects && replace_triggers::may_be_triggered(upstream, instance))
+            .then(|| Record::Warning(Box::new(replace_triggers::deferral_warning(&instance.address))))
     }
 
     async fn plan_placeholder(
         &self,
         module: &Arc<ModuleValues<'a>>,
         resource: &AbsResource,
-        config: &ResourceConfig,
+        context: &ResourceContext<'_>,
+        records: &mut Vec<Record>,
     ) -> Result<(), Diags> {
         let address = resource.instance(InstanceKey::Wildcard);
-        lock(&self.engine.deferrals).defer(&address, DeferredReason::InstanceCountUnknown);
-        let provider = &config.provider_config;
+        self.engine
+            .deferrals
+            .lock()
+            .defer(&address, DeferredReason::InstanceCountUnknown);
+        let provider = &context.config.provider_config;
         let ty = self
             .engine
             .resource_schema(&provider.provider, &resource.resource)?
             .block
             .ty();
         // There may be no instances, so errors are left to the plan that knows them.
-        let after = match self.instance(module, address.clone(), config, &Expansion::Unknown) {
+        let after = match self.instance(module, address.clone(), context.config, &Expansion::Unknown) {
             Ok(instance) => {
-                self.warn_of_trigger(&instance);
+                records.extend(self.trigger_warning(&instance, context.upstream));
                 preview(&instance).await.ok()
             }
             Err(_) => None,
@@ -129,10 +120,10 @@ impl<'a> PlanWalk<'_, 'a> {
             ResourceMode::Data => (Action::Read, Some(Reason::ReadBecauseConfigUnknown)),
             _ => (Action::Create, None),
         };
-        lock(&self.found).changes.push(Change {
+        records.push(Record::Change(Box::new(Change {
             reason,
-            ..Change::bare(address, provider.clone(), action, Value::null(ty), after)
-        });
+            ..Change::new(address, provider.clone(), action, Value::null(ty), after)
+        })));
         Ok(())
     }
 }
@@ -143,6 +134,8 @@ async fn preview(instance: &Instance<'_, '_>) -> Result<Value, Diags> {
         return Ok(instance.read_data(true).await?.value);
     }
     let provider = instance.engine.provider(&instance.provider)?;
-    let planned = instance.plan_change(&*provider, None, Settled::default()).await?;
+    let planned = instance
+        .plan_change(&*provider, None, ChangeOverrides::default())
+        .await?;
     Ok(planned.change.after)
 }

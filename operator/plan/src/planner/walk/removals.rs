@@ -1,142 +1,169 @@
 //! Plans the removal of orphaned and deposed objects.
 
+use std::sync::Arc;
+
 use ashlar_addr::{AbsResource, DeposedKey, InstanceKey, ProviderConfig, ResourceInstance};
 use ashlar_config::ResourceConfig;
 use ashlar_diag::Diags;
-use ashlar_state::Object;
+use ashlar_state::{Object, ResourceState};
 
-use super::{PlanWalk, gather};
-use crate::model::{DeferredReason, Mode, Reason};
-use crate::planner::concurrent::join_limited;
-use crate::runtime::engine::lock;
-use crate::runtime::instance::removal::{Removal, kept};
-use crate::runtime::instance::stored::to_object;
-use crate::runtime::prevent_destroy::Fate;
-use crate::runtime::values::Expansion;
+use super::{
+    PlanWalk,
+    concurrent::join_limited,
+    results::{Record, Visit, merge_visits},
+};
+use crate::{
+    model::{DeferredReason, Mode, Reason},
+    runtime::{
+        Expansion,
+        instance::{
+            removal::{Removal, forget_reason},
+            stored::to_object,
+        },
+        into_result,
+    },
+};
 
 /// The instances that the configuration declares for a stored resource.
 #[derive(Clone, Copy)]
-pub(crate) enum Wanted<'c> {
+pub(crate) enum Configured<'c> {
     /// The resource block does not exist.
-    Nothing,
+    NoResource,
     /// The resource block exists, but the module instance does not.
-    Module(&'c ResourceConfig),
+    NoModule(&'c ResourceConfig),
     /// The keys of the resource or its module are unknown, so the objects are only refreshed.
-    Undecided(&'c ResourceConfig),
+    Unknown(&'c ResourceConfig),
     /// The resource has these instances.
     Instances(&'c ResourceConfig, &'c Expansion),
 }
 
-impl<'c> Wanted<'c> {
+impl<'c> Configured<'c> {
     pub(super) fn config(self) -> Option<&'c ResourceConfig> {
         match self {
-            Wanted::Nothing => None,
-            Wanted::Module(config) | Wanted::Undecided(config) | Wanted::Instances(config, _) => Some(config),
+            Configured::NoResource => None,
+            Configured::NoModule(config) | Configured::Unknown(config) | Configured::Instances(config, _) => {
+                Some(config)
+            }
         }
     }
 
     pub(super) fn contains(self, key: &InstanceKey) -> bool {
-        matches!(self, Wanted::Instances(_, expansion) if expansion.contains(key))
+        matches!(self, Configured::Instances(_, expansion) if expansion.contains(key))
     }
 
-    fn is_undecided(self) -> bool {
-        matches!(self, Wanted::Undecided(_))
-    }
-
-    /// The reason for removing the instance with this key.
-    pub(super) fn reason(self, key: &InstanceKey) -> Reason {
-        let expansion = match self {
-            Wanted::Nothing => return Reason::DeleteBecauseNoResourceConfig,
-            Wanted::Module(_) | Wanted::Undecided(_) => return Reason::DeleteBecauseNoModule,
-            Wanted::Instances(_, expansion) => expansion,
-        };
-        match (expansion, key) {
-            (Expansion::Count(_), InstanceKey::Int(_)) => Reason::DeleteBecauseCountIndex,
-            (Expansion::ForEach(_), InstanceKey::String(_)) => Reason::DeleteBecauseEachKey,
-            (Expansion::Switched(_), InstanceKey::None) => Reason::DeleteBecauseEnabledFalse,
-            _ => Reason::DeleteBecauseWrongRepetition,
-        }
+    fn has_unknown_keys(self) -> bool {
+        matches!(self, Configured::Unknown(_))
     }
 }
 
 impl PlanWalk<'_, '_> {
     /// Plans the removal of a resource's orphaned and deposed objects. If the resource is still declared, its
     /// configured provider takes precedence over the one in the state.
-    pub(super) async fn remove_others(
-        &self,
-        address: &AbsResource,
-        wanted: Wanted<'_>,
-    ) -> Result<Diags, Diags> {
+    pub(super) async fn visit_removals(&self, address: &AbsResource, configured: Configured<'_>) -> Visit {
+        let mut records = Vec::new();
         let stored = self.state.resources.get(address);
         let Some(state) = stored.filter(|_| !self.engine.hooks.only_reads()) else {
-            return Ok(Diags::new());
+            return Visit::new(Ok(Diags::new()), records);
         };
-        let whole = wanted
+        let provider = configured
             .config()
             .map_or(&state.provider, |config| &config.provider_config);
-        let mut removals = Vec::new();
-        for (key, instance) in &state.instances {
-            let one = address.instance(key.clone());
-            if wanted.is_undecided() && self.options.mode != Mode::RefreshOnly {
-                lock(&self.engine.deferrals).defer(&one, DeferredReason::InstanceCountUnknown);
+        let removals = self.objects_to_remove(address, state, configured);
+        if address.resource.mode == ashlar_addr::Mode::Data || removals.is_empty() {
+            for (key, deposed, _) in removals {
+                let address = address.instance(key.clone());
+                records.push(Record::state(&address, deposed, provider, None));
             }
-            let is_taken = match wanted {
-                Wanted::Nothing => self.options.selection.takes_alone(&one),
-                // As in Terraform, targeting does not filter the objects of a removed module instance.
-                Wanted::Module(_) => true,
-                Wanted::Undecided(_) | Wanted::Instances(..) => self.options.selection.takes(&one),
-            };
-            let orphan = is_taken && !wanted.contains(key);
-            if let (Some(object), true) = (&instance.current, orphan) {
-                removals.push((key, None, object, Some(self.reason(wanted, &one))));
-            }
-            if !self.options.selection.takes_alone(&one) {
-                continue;
-            }
-            removals.extend(
-                instance
-                    .deposed
-                    .iter()
-                    .map(|(deposed, object)| (key, Some(*deposed), object, None)),
-            );
+            return Visit::new(Ok(Diags::new()), records);
         }
-        if address.resource.mode == ashlar_addr::Mode::Data {
-            let mut found = lock(&self.found);
-            for (key, deposed, ..) in removals {
-                found
-                    .refreshed
-                    .set(&address.instance(key.clone()), deposed, whole, None);
-            }
-            return Ok(Diags::new());
-        }
-        if removals.is_empty() {
-            return Ok(Diags::new());
-        }
-        let schema = self.engine.resource_schema(&whole.provider, &address.resource)?;
-        let said = match wanted.config() {
+        let schema = match self.engine.resource_schema(&provider.provider, &address.resource) {
+            Ok(schema) => schema,
+            Err(errors) => return Visit::new(Err(errors), records),
+        };
+        let destroy_setting = match configured.config() {
             None => self.removed.destroys(address),
             Some(_) => None,
         };
-        let works = removals
-            .into_iter()
-            .map(|(key, deposed, object, reason)| async move {
-                let one = address.instance(key.clone());
-                let provider = self.provider_of_removed(&one, deposed, &state.provider_of(key), wanted)?;
-                let kept = kept(self.engine, wanted.config(), object);
-                let forgets = said.map_or(kept.is_some(), |destroys| !destroys);
-                let reason = kept.filter(|_| forgets).or(reason);
-                let removal = Removal {
-                    engine: self.engine,
-                    address: one,
-                    deposed,
-                    provider,
-                    schema,
-                    reason,
-                    forgets,
+        let visits = removals.into_iter().map(|(key, deposed, object)| async move {
+            let (address, mut records) = (address.instance(key.clone()), Vec::new());
+            let provider =
+                match self.provider_of_removed(&address, deposed, &state.provider_of(key), configured) {
+                    Ok(provider) => provider,
+                    Err(errors) => return Visit::new(Err(errors), records),
                 };
-                self.remove(removal, object, wanted).await
-            });
-        gather(join_limited(self.engine.max_started(), works).await)
+            let forget_reason = forget_reason(self.engine, configured.config(), object);
+            let forgets = destroy_setting.map_or(forget_reason.is_some(), |destroys| !destroys);
+            let delete_reason = deposed
+                .is_none()
+                .then(|| self.delete_reason(configured, &address));
+            let removal = Removal {
+                engine: self.engine,
+                address,
+                deposed,
+                provider,
+                schema,
+                reason: forget_reason.filter(|_| forgets).or(delete_reason),
+                forgets,
+            };
+            Visit::new(
+                self.remove(removal, object, configured, &mut records).await,
+                records,
+            )
+        });
+        let visits = join_limited(self.engine.max_started(), visits).await;
+        Visit::new(merge_visits(visits, &mut records), records)
+    }
+
+    /// Lists the selected objects that are orphaned or deposed, and defers the instances if their keys are unknown.
+    fn objects_to_remove<'s>(
+        &self,
+        address: &AbsResource,
+        state: &'s ResourceState,
+        configured: Configured<'_>,
+    ) -> Vec<(&'s InstanceKey, Option<DeposedKey>, &'s Arc<Object>)> {
+        let mut removals = Vec::new();
+        for (key, instance) in &state.instances {
+            let instance_address = address.instance(key.clone());
+            if configured.has_unknown_keys() && self.options.mode != Mode::RefreshOnly {
+                self.engine
+                    .deferrals
+                    .lock()
+                    .defer(&instance_address, DeferredReason::InstanceCountUnknown);
+            }
+            let is_selected = match configured {
+                Configured::NoResource => self.options.selection.includes_directly(&instance_address),
+                // As in Terraform, targeting does not filter the objects of a removed module instance.
+                Configured::NoModule(_) => true,
+                Configured::Unknown(_) | Configured::Instances(..) => {
+                    self.options.selection.includes(&instance_address)
+                }
+            };
+            let orphan = is_selected && !configured.contains(key);
+            if let (Some(object), true) = (&instance.current, orphan) {
+                removals.push((key, None, object));
+            }
+            if self.options.selection.includes_directly(&instance_address) {
+                let deposed = instance.deposed.iter();
+                removals.extend(deposed.map(|(deposed, object)| (key, Some(*deposed), object)));
+            }
+        }
+        removals
+    }
+
+    fn delete_reason(&self, configured: Configured<'_>, address: &ResourceInstance) -> Reason {
+        match configured {
+            Configured::NoResource if self.moves.from.contains_key(address) => {
+                Reason::DeleteBecauseNoMoveTarget
+            }
+            Configured::NoResource => Reason::DeleteBecauseNoResourceConfig,
+            Configured::NoModule(_) | Configured::Unknown(_) => Reason::DeleteBecauseNoModule,
+            Configured::Instances(_, expansion) => match (expansion, &address.key) {
+                (Expansion::Count(_), InstanceKey::Int(_)) => Reason::DeleteBecauseCountIndex,
+                (Expansion::ForEach(_), InstanceKey::String(_)) => Reason::DeleteBecauseEachKey,
+                (Expansion::Switched(_), InstanceKey::None) => Reason::DeleteBecauseEnabledFalse,
+                _ => Reason::DeleteBecauseWrongRepetition,
+            },
+        }
     }
 
     /// The provider configuration of an object that is removed.
@@ -145,61 +172,49 @@ impl PlanWalk<'_, '_> {
         address: &ResourceInstance,
         deposed: Option<DeposedKey>,
         stored: &ProviderConfig,
-        wanted: Wanted<'_>,
+        configured: Configured<'_>,
     ) -> Result<ProviderConfig, Diags> {
         let engine = self.engine;
-        let Some(config) = wanted.config() else {
-            return engine.provider_by_state(None, address, deposed, stored);
+        let Some(config) = configured.config() else {
+            return engine.provider_from_state(None, address, deposed, stored);
         };
-        let Wanted::Instances(_, expansion) = wanted else {
-            return engine.provider_of_other(config, address, deposed, stored, None);
+        let Configured::Instances(_, expansion) = configured else {
+            return engine.provider_of_orphan(config, address, deposed, stored, None);
         };
         let module = engine.values.instance(&address.resource.module);
         let repetition = expansion.repetition(&address.key);
-        let beside = module.as_deref().filter(|_| expansion.contains(&address.key));
-        let wanted = beside.map(|module| (module, &repetition));
-        engine.provider_of_other(config, address, deposed, stored, wanted)
+        let declared_in = module.as_deref().filter(|_| expansion.contains(&address.key));
+        let configured = declared_in.map(|module| (module, &repetition));
+        engine.provider_of_orphan(config, address, deposed, stored, configured)
     }
 
     async fn remove(
         &self,
         removal: Removal<'_, '_>,
         object: &Object,
-        wanted: Wanted<'_>,
+        configured: Configured<'_>,
+        records: &mut Vec<Record>,
     ) -> Result<Diags, Diags> {
-        let plans = self.options.mode != Mode::RefreshOnly && !wanted.is_undecided();
-        let done = removal.plan(object, self.options, plans).await?;
-        let refreshed = done
+        let plans = self.options.mode != Mode::RefreshOnly && !configured.has_unknown_keys();
+        let outcome = removal.plan(object, self.options, plans).await?;
+        let refreshed = outcome
             .refreshed
             .as_ref()
-            .map(|live| to_object(live, removal.schema))
+            .map(|decoded| to_object(decoded, removal.schema))
             .transpose()?;
-        let Removal {
-            address,
-            deposed,
-            provider,
-            ..
-        } = removal;
-        let mut found = lock(&self.found);
-        found.refreshed.set(&address, deposed, &provider, refreshed);
+        let (address, deposed, provider) = (removal.address, removal.deposed, removal.provider);
+        records.push(Record::state(&address, deposed, &provider, refreshed));
         if deposed.is_none() {
-            found.note_drift(&address, &provider, &done.previous, done.refreshed.as_ref());
+            records.extend(self.drift(&address, &provider, &outcome.previous, outcome.refreshed.as_ref()));
         }
-        if let Some(mut change) = done.change {
-            let fate = if change.action.destroys() && !self.engine.is_deferred(&address) {
-                Fate::Destroyed
-            } else {
-                Fate::Kept
-            };
+        if let Some(mut change) = outcome.change {
+            let is_destroyed = change.action.destroys() && !self.engine.is_deferred(&address);
             change.previous_address = self.moves.from.get(&address).cloned();
-            found.changes.push(change);
-            if let (Some(config), None) = (wanted.config(), deposed) {
-                let faults = self.engine.prevented(&address, config, fate);
-                if faults.has_errors() {
-                    return Err(faults);
-                }
+            records.push(Record::Change(Box::new(change)));
+            if let (Some(config), None) = (configured.config(), deposed) {
+                into_result(self.engine.check_prevent_destroy(&address, config, is_destroyed))?;
             }
         }
-        Ok(done.diags)
+        Ok(outcome.diags)
     }
 }

@@ -6,10 +6,7 @@ use ashlar_eval::{Subject, references};
 use ashlar_syntax::Expr;
 use ashlar_value::Type;
 
-use crate::runtime::{
-    argument::{Argument, Defect, Rule},
-    values::{ModuleValues, Repetition},
-};
+use crate::runtime::{Argument, Defect, ModuleValues, Repetition, Rule};
 
 const RULES: &[Rule] = &[
     (Defect::Inconvertible, "The condition must be true or false: {}."),
@@ -22,7 +19,7 @@ const RULES: &[Rule] = &[
 ];
 
 /// Evaluates the condition for one instance of the triggering resource.
-pub fn holds(
+pub fn condition_holds(
     condition: &Expr,
     events: &[TriggerEvent],
     module: &ModuleValues<'_>,
@@ -32,7 +29,10 @@ pub fn holds(
     if diags.has_errors() {
         return Err(diags);
     }
-    let error = match used.iter().find_map(|used| unavailable(&used.subject, events)) {
+    let error = match used
+        .iter()
+        .find_map(|used| unavailable_error(&used.subject, events))
+    {
         Some(error) => error,
         None => {
             let scope = module.instance_scope(repetition, None);
@@ -48,7 +48,7 @@ pub fn holds(
 }
 
 /// The error for a symbol that has no value at one of the events.
-fn unavailable(subject: &Subject, events: &[TriggerEvent]) -> Option<Diag> {
+fn unavailable_error(subject: &Subject, events: &[TriggerEvent]) -> Option<Diag> {
     let only_after = |symbols: &str| {
         let detail = format!("The condition of an action_trigger with a before event cannot use {symbols}.");
         events.iter().any(|event| event.is_before()).then_some(detail)

@@ -6,19 +6,18 @@ use std::sync::Arc;
 
 use ashlar_config::IgnoreChanges;
 use ashlar_diag::{Diag, Diags};
-use ashlar_eval::decode_block;
-use ashlar_port::{Answer, PlanRequest, Planned, Provider};
+use ashlar_port::{PlanRequest, Planned, Provider};
 use ashlar_state::Status;
 use ashlar_value::{Mark, Marks, Path, Value, ops};
 
-use super::{Instance, Live, refresh::unknown_identity};
+use super::{DecodedObject, Instance, refresh::unknown_identity};
 use crate::{
     model::{Action, Change, Reason, unmarked},
     objchange::{
         Ignore, Problem, assert_plan_valid, ignore_in_config, ignore_in_planned, mark_sensitive,
         non_null_write_only, proposed_new, required_replaces, write_only_paths,
     },
-    runtime::{hooks::expand_path, provider_diags::place_all},
+    runtime::{fail_on_errors, hooks::expand_path},
 };
 
 /// A planned instance.
@@ -37,7 +36,7 @@ pub struct PlannedInstance {
 
 /// Decisions of the caller that override the computed action.
 #[derive(Clone, Copy, Default)]
-pub struct Settled {
+pub struct ChangeOverrides {
     /// Forces a replacement for this reason.
     pub force_replace: Option<Reason>,
     /// During apply, the planned action. A replacement remains one after its old object has been destroyed.
@@ -66,8 +65,8 @@ impl Instance<'_, '_> {
     pub async fn plan_change(
         &self,
         provider: &dyn Provider,
-        prior: Option<&Live>,
-        settled: Settled,
+        prior: Option<&DecodedObject>,
+        overrides: ChangeOverrides,
     ) -> Result<PlannedInstance, Diags> {
         let (original, mut diags) = self.validated_config(provider).await?;
         let null = Value::null(self.engine.object_type(self.schema));
@@ -86,7 +85,7 @@ impl Instance<'_, '_> {
         let reason = match (before.is_null(), updatable) {
             (true, _) => None,
             (false, None) => Some(Reason::ReplaceBecauseTainted),
-            (false, Some(_)) => settled
+            (false, Some(_)) => overrides
                 .force_replace
                 .or((!replace_paths.is_empty()).then_some(Reason::ReplaceBecauseCannotUpdate)),
         };
@@ -113,7 +112,7 @@ impl Instance<'_, '_> {
         let planned = draft.response;
         let action = match reason {
             Some(_) => self.replacement(),
-            None if before.is_null() => settled
+            None if before.is_null() => overrides
                 .planned
                 .filter(|action| action.is_replace())
                 .unwrap_or(Action::Create),
@@ -129,15 +128,7 @@ impl Instance<'_, '_> {
             None => Action::Update,
         };
         let change = Change {
-            address: self.address.clone(),
-            deposed: None,
-            previous_address: None,
-            importing: None,
-            provider: self.provider.clone(),
-            action,
             reason,
-            before,
-            after,
             replace_paths,
             private: if planned.private.is_empty() {
                 Arc::default()
@@ -146,9 +137,9 @@ impl Instance<'_, '_> {
             },
             before_identity: prior.and_then(|prior| prior.identity.clone()),
             after_identity: planned.identity,
-            depose_as: None,
             dependencies: self.dependencies.clone(),
             create_before_destroy: self.create_before_destroy,
+            ..self.new_change(action, before, after)
         };
         Ok(PlannedInstance {
             change,
@@ -158,40 +149,19 @@ impl Instance<'_, '_> {
         })
     }
 
-    fn kind(&self) -> &str {
-        &self.address.resource.resource.kind
-    }
-
-    fn add(&self, diags: &mut Diags, remarks: Vec<ashlar_port::ProviderDiag>) -> Result<(), Diags> {
-        diags.extend(place_all(remarks, &self.config.body, &self.address));
-        if diags.has_errors() {
-            Err(std::mem::take(diags))
-        } else {
-            Ok(())
-        }
-    }
-
     /// Evaluates the configuration and has the provider validate it. Returns the value and any warnings.
     async fn validated_config(&self, provider: &dyn Provider) -> Result<(Value, Diags), Diags> {
-        let scope = self.module.instance_scope(self.repetition.clone(), None);
-        let (config, mut diags) = decode_block(&self.config.body, &self.schema.block, &scope);
-        self.engine.report_arguments(&self.schema.block, &config);
-        if diags.has_errors() {
-            return Err(diags);
-        }
-        self.charge_planned(&config)?;
-        self.refuse_ephemeral(&config, &mut diags)?;
+        let mut diags = Diags::new();
+        let config = self.evaluate_arguments(&mut diags)?;
+        self.reject_ephemeral(&config, &mut diags)?;
         let _permit = self.engine.permit().await;
         let response = provider.validate_resource(self.kind(), &unmarked(&config)).await;
-        self.add(&mut diags, response).inspect_err(|_| {
+        self.add_diags(&mut diags, response).inspect_err(|_| {
             // Invalid generated configuration still needs a plan, which carries it to the user.
-            if self
-                .engine
-                .tree
-                .resource(&self.address.resource.config())
-                .is_some()
-            {
-                self.engine.refuse(&self.config.body, &self.schema.block);
+            let declared = self.engine.tree.resource(&self.address.resource.config());
+            if declared.is_some() {
+                self.engine
+                    .record_rejection(&self.config.body, &self.schema.block);
             }
         })?;
         Ok((config, diags))
@@ -211,7 +181,7 @@ impl Instance<'_, '_> {
             .into_owned()
             .unmark_deep_with_paths();
         let prior = unmarked(base.value);
-        let meta = self.engine.meta(&self.address.resource)?;
+        let meta = self.engine.provider_meta(&self.address.resource)?;
         let _permit = self.engine.permit().await;
         let proposed = proposed_new(&self.schema.block, &prior, &config);
         let request = PlanRequest {
@@ -221,13 +191,29 @@ impl Instance<'_, '_> {
             config: &config,
             private: base.private,
             identity: base.identity,
-            deferral_allowed: self.engine.defers,
+            deferral_allowed: self.engine.may_defer,
             meta: meta.as_ref(),
         };
-        let response = self.judge(provider, provider.plan(request).await, diags)?;
+        let response = provider.plan(request).await;
+        self.add_diags(diags, response.diags)?;
+        let mut response = response.value;
+        let mut state = response.state.take();
+        let is_deferred = self
+            .engine
+            .record_deferral(provider, &self.address, response.deferred)?;
+        // A provider that defers the change need not return an object.
+        if is_deferred && state.as_ref().is_none_or(Value::is_null) {
+            state = Some(Value::unknown(self.schema.block.ty()));
+        }
+        let state = state.ok_or_else(|| self.invalid("the response contains no object"))?;
+        let leaked = non_null_write_only(&self.schema.block, &state);
+        if !leaked.is_empty() {
+            let error = |path| self.invalid(&format!("the write-only attribute {path} is not null"));
+            return Err(leaked.iter().flat_map(error).collect());
+        }
         Ok(Draft {
-            state: self.state_of(&response)?,
-            marks: lasting(&marks),
+            state,
+            marks: without_ephemeral_marks(&marks),
             prior,
             config,
             response,
@@ -272,38 +258,6 @@ impl Instance<'_, '_> {
         Some(paths)
     }
 
-    /// Collects the response's diagnostics and records any deferral.
-    fn judge(
-        &self,
-        provider: &dyn Provider,
-        answer: Answer<Planned>,
-        diags: &mut Diags,
-    ) -> Result<Planned, Diags> {
-        self.add(diags, answer.diags)?;
-        let mut planned = answer.value;
-        if self
-            .engine
-            .note_deferred(provider, &self.address, planned.deferred)?
-        {
-            // A provider that defers the change need not return an object.
-            let given = planned.state.filter(|state| !state.is_null());
-            planned.state = given.or_else(|| Some(Value::unknown(self.schema.block.ty())));
-        }
-        Ok(planned)
-    }
-
-    fn state_of(&self, planned: &Planned) -> Result<Value, Diags> {
-        let Some(state) = planned.state.clone() else {
-            return Err(self.invalid("the response contains no object"));
-        };
-        let leaked = non_null_write_only(&self.schema.block, &state);
-        if leaked.is_empty() {
-            return Ok(state);
-        }
-        let fault = |path| self.invalid(&format!("the write-only attribute {path} is not null"));
-        Err(leaked.iter().flat_map(fault).collect())
-    }
-
     fn replacement(&self) -> Action {
         if self.config.lifecycle.keeps_objects() {
             Action::ForgetThenCreate
@@ -314,7 +268,7 @@ impl Instance<'_, '_> {
         }
     }
 
-    fn refuse_ephemeral(&self, config: &Value, diags: &mut Diags) -> Result<(), Diags> {
+    fn reject_ephemeral(&self, config: &Value, diags: &mut Diags) -> Result<(), Diags> {
         if !config.marks_deep().contains(Mark::Ephemeral) {
             return Ok(());
         }
@@ -332,11 +286,7 @@ impl Instance<'_, '_> {
                 diags.push(diag);
             }
         }
-        if diags.has_errors() {
-            Err(std::mem::take(diags))
-        } else {
-            Ok(())
-        }
+        fail_on_errors(diags)
     }
 
     fn invalid_plan(&self, problems: &[Problem]) -> Diags {
@@ -346,9 +296,9 @@ impl Instance<'_, '_> {
             .collect()
     }
 
-    fn invalid(&self, what: &str) -> Diags {
+    fn invalid(&self, problem: &str) -> Diags {
         let detail = format!(
-            "Provider {} returned an invalid plan for {}: {what}. Report this bug to the provider's developers.",
+            "Provider {} returned an invalid plan for {}: {problem}. Report this bug to the provider's developers.",
             self.provider.provider.for_display(),
             self.address
         );
@@ -356,7 +306,7 @@ impl Instance<'_, '_> {
     }
 }
 
-fn lasting(marks: &[(Path, Marks)]) -> Vec<(Path, Marks)> {
+fn without_ephemeral_marks(marks: &[(Path, Marks)]) -> Vec<(Path, Marks)> {
     marks
         .iter()
         .map(|(path, marks)| (path.clone(), marks.without(Mark::Ephemeral)))
@@ -375,23 +325,16 @@ fn marks_differ(before: &Value, after: &Value) -> bool {
 }
 
 /// Creates a change that leaves the object unchanged.
-pub fn no_op(instance: &Instance<'_, '_>, object: &Live) -> Change {
+pub fn no_op(instance: &Instance<'_, '_>, object: &DecodedObject) -> Change {
     Change {
-        address: instance.address.clone(),
-        deposed: None,
-        previous_address: None,
-        importing: None,
-        provider: instance.provider.clone(),
-        action: Action::NoOp,
-        reason: None,
-        before: object.value.clone(),
-        after: object.value.clone(),
-        replace_paths: Vec::new(),
         private: Arc::clone(&object.private),
         before_identity: object.identity.clone(),
         after_identity: object.identity.clone(),
-        depose_as: None,
         dependencies: instance.dependencies.clone(),
         create_before_destroy: instance.create_before_destroy,
+        ..instance.new_change(Action::NoOp, object.value.clone(), object.value.clone())
     }
 }
+
+#[doc(hidden)]
+pub use self::ChangeOverrides as Settled;

@@ -13,26 +13,17 @@ use ashlar_value::{Type, Value, convert};
 use super::Instance;
 use crate::{
     model::{Check, CheckStatus},
-    runtime::argument::{Argument, Defect, Rule},
+    runtime::{Argument, Defect, Rule},
 };
 
 /// Checks the preconditions. If the diagnostics contain an error, the instance must not be planned or applied.
 pub fn check_preconditions(instance: &Instance<'_, '_>) -> (Check, Diags) {
-    let scope = instance.module.instance_scope(instance.repetition.clone(), None);
-    check(
-        &instance.config.lifecycle.preconditions,
-        &scope,
-        "Resource precondition failed",
-        instance.engine.failed_condition(),
-    )
+    instance.preconditions(instance.engine.condition_severity())
 }
 
 /// Checks the postconditions, with `value` as `self`.
 pub fn check_postconditions(instance: &Instance<'_, '_>, value: &Value) -> (Check, Diags) {
-    let scope = instance
-        .module
-        .instance_scope(instance.repetition.clone(), Some(value.clone()));
-    check_after(instance, &scope)
+    instance.postconditions(&instance.scope(Some(value)), instance.engine.condition_severity())
 }
 
 /// For an instance without an object, whether `self` is invalid rather than unknown. It is unknown if the instance has
@@ -47,26 +38,29 @@ pub fn is_absent(key: &InstanceKey, last: Option<&InstanceKey>) -> bool {
 
 /// Like [`check_postconditions`], for an instance whose object is missing.
 pub fn check_postconditions_of_absent(instance: &Instance<'_, '_>) -> (Check, Diags) {
-    let scope = instance.module.scope_of_absent(instance.repetition.clone());
-    check_after(instance, &scope)
+    let scope = instance.module.scope_without_self(instance.repetition.clone());
+    instance.postconditions(&scope, instance.engine.condition_severity())
 }
 
-fn check_after(instance: &Instance<'_, '_>, scope: &dyn Scope) -> (Check, Diags) {
-    check(
-        &instance.config.lifecycle.postconditions,
-        scope,
-        "Resource postcondition failed",
-        instance.engine.failed_condition(),
-    )
-}
+impl Instance<'_, '_> {
+    pub(super) fn preconditions(&self, severity: Severity) -> (Check, Diags) {
+        let rules = &self.config.lifecycle.preconditions;
+        check(rules, &self.scope(None), "Resource precondition failed", severity)
+    }
 
-impl Check {
-    /// Combines two results.
-    #[must_use]
-    pub fn and(mut self, other: Check) -> Check {
-        self.status = self.status.worse(other.status);
-        self.problems.extend(other.problems);
-        self
+    pub(super) fn postconditions(&self, scope: &dyn Scope, severity: Severity) -> (Check, Diags) {
+        let rules = &self.config.lifecycle.postconditions;
+        check(rules, scope, "Resource postcondition failed", severity)
+    }
+
+    /// The result of postconditions that were not evaluated.
+    pub(super) fn skipped_postconditions(&self) -> Check {
+        let has_rules = !self.config.lifecycle.postconditions.is_empty();
+        Check::of(if has_rules {
+            CheckStatus::Unknown
+        } else {
+            CheckStatus::Pass
+        })
     }
 }
 
@@ -75,17 +69,17 @@ pub fn check(
     conditions: &[CheckRule],
     scope: &dyn Scope,
     summary: &'static str,
-    failed: Severity,
+    severity: Severity,
 ) -> (Check, Diags) {
     let mut total = Check::of(CheckStatus::Pass);
     let mut diags = Diags::new();
     for rule in conditions {
-        let (outcome, own) = assess(rule, scope);
-        diags.extend(own);
+        let (outcome, rule_diags) = evaluate_rule(rule, scope);
+        diags.extend(rule_diags);
         if outcome.status == CheckStatus::Fail {
             let detail = outcome.problems.first().map_or(NO_MESSAGE, String::as_str);
             let diag = Diag {
-                severity: failed,
+                severity,
                 ..Diag::error(summary, detail)
             };
             let values = named(&rule.condition, scope, Blame::Content);
@@ -115,9 +109,9 @@ const MESSAGE_RULES: &[Rule] = &[
 ];
 
 /// Returns the outcome of one rule, and the diagnostics about its two expressions.
-fn assess(rule: &CheckRule, scope: &dyn Scope) -> (Check, Diags) {
+fn evaluate_rule(rule: &CheckRule, scope: &dyn Scope) -> (Check, Diags) {
     let (result, mut diags) = evaluate(&rule.condition, scope);
-    let message = diags.take(displayable(&rule.error_message, scope));
+    let message = diags.take(evaluate_message(&rule.error_message, scope));
     let holds = convert(&result, &Type::Bool)
         .ok()
         .and_then(|value| value.as_bool());
@@ -126,29 +120,24 @@ fn assess(rule: &CheckRule, scope: &dyn Scope) -> (Check, Diags) {
         Some(true) => CheckStatus::Pass,
         Some(false) => CheckStatus::Fail,
         None if result.is_known() => {
-            let found = if result.is_null() {
+            let actual = if result.is_null() {
                 "null".into()
             } else {
                 result.ty().friendly_name()
             };
-            let detail = format!("The condition is {found}; it must be true or false.");
+            let detail = format!("The condition is {actual}; it must be true or false.");
             diags.push(Diag::error("Invalid condition result", detail).at(rule.condition.span));
             CheckStatus::Error
         }
         None => CheckStatus::Unknown,
     };
-    let problems = Vec::from_iter(message.filter(|text| status == CheckStatus::Fail && !text.is_empty()));
-    (
-        Check {
-            problems,
-            ..Check::of(status)
-        },
-        diags,
-    )
+    let mut result = Check::of(status);
+    result.problems = Vec::from_iter(message.filter(|text| status == CheckStatus::Fail && !text.is_empty()));
+    (result, diags)
 }
 
 /// Returns the text of an `error_message`, or the diagnostics (possibly none) that explain why there is no text.
-fn displayable(expr: &Expr, scope: &dyn Scope) -> Result<String, Diags> {
+fn evaluate_message(expr: &Expr, scope: &dyn Scope) -> Result<String, Diags> {
     let message = Argument::evaluate(expr, scope, Some(&Type::String))?;
     let diag = match message.violation(MESSAGE_RULES) {
         None => return Ok(message.value.as_str().map_or("", |text| text.trim()).to_owned()),

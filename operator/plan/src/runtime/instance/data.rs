@@ -5,27 +5,25 @@
 use std::sync::Arc;
 
 use ashlar_diag::{Diag, Diags};
-use ashlar_eval::decode_block;
 use ashlar_port::{Activity, Provider, ReadDataRequest};
 use ashlar_state::Status;
 use ashlar_value::{Mark, Marks, Path, Value};
 
 use super::{
-    Instance, Live,
+    DecodedObject, Instance,
     conditions::{check_postconditions, check_preconditions},
+    response::{ObjectDefect, accept_object},
 };
 use crate::{
     model::{Action, Change, Check, Mode, Reason},
     objchange::{mark_sensitive, planned_data_resource},
-    runtime::{
-        check_blocks::tolerated, progress::known_by, provider_diags::place_all, stored_value::known_part,
-    },
+    runtime::{check_blocks::downgrade_errors, display_id, unknown_as_null},
 };
 
 /// The result of planning a data source instance.
 pub struct DataOutcome {
     /// The object, or `None` if it was not read.
-    pub read: Option<Live>,
+    pub read: Option<DecodedObject>,
     /// The read that apply must perform. It is always `None` in refresh-only mode.
     pub change: Option<Change>,
     /// The value for references to this instance.
@@ -39,7 +37,7 @@ pub struct DataOutcome {
 }
 
 impl DataOutcome {
-    /// A failure that still reports the results of the conditions.
+    /// An outcome without an object or a change.
     fn unread(check: Option<Check>, diags: Diags) -> Self {
         Self {
             read: None,
@@ -60,30 +58,24 @@ impl Instance<'_, '_> {
         if diags.has_errors() {
             return Ok(DataOutcome::unread(Some(preconditions), diags));
         }
-        let scope = self.module.instance_scope(self.repetition.clone(), None);
-        let (config, remarks) = decode_block(&self.config.body, &self.schema.block, &scope);
-        self.engine.report_arguments(&self.schema.block, &config);
-        diags.extend(remarks);
-        if diags.has_errors() {
-            return Err(diags);
-        }
-        self.charge_planned(&config)?;
+
+        let config = self.evaluate_arguments(&mut diags)?;
         if config.marks_deep().contains(Mark::Ephemeral) {
             let detail = "Data source arguments are stored in the state, so they cannot be ephemeral. Use \
                 a non-ephemeral value.";
             diags.push(Diag::error("Invalid use of ephemeral value", detail).at(self.config.header));
             return Err(diags);
         }
-        let (plain, marks) = config.clone().unmark_deep_with_paths();
+        let (plain, marks) = config.unmark_deep_with_paths();
         let known = plain.is_wholly_known();
-        let asked = if !known || pending || self.engine.is_deferred(&self.address) {
+        let read_result = if !known || pending || self.engine.is_deferred(&self.address) {
             None
         } else {
-            self.ask_data(&*provider, &plain, &marks, &mut diags)
+            self.request_read(&*provider, &plain, &marks, &mut diags)
                 .await
                 .transpose()
         };
-        let Some(asked) = asked else {
+        let Some(read_result) = read_result else {
             let reason = if known {
                 Reason::ReadBecauseDependencyPending
             } else {
@@ -94,44 +86,42 @@ impl Instance<'_, '_> {
             if self.engine.mode != Mode::RefreshOnly {
                 value = planned_data_resource(&self.schema.block, &plain).mark_paths(&marks);
                 value = mark_sensitive(&self.schema.block, value);
-                change = Some(self.put_off(value.clone(), reason));
+                change = Some(self.postponed_read(value.clone(), reason));
             }
             let check = self.finish_check(preconditions, &value, &mut diags);
             return Ok(DataOutcome {
-                read: None,
                 change,
                 value,
-                check,
-                failed: None,
-                diags,
+                ..DataOutcome::unread(check, diags)
             });
         };
         let nested = self.config.check.is_some();
         let mut failed = None;
-        let value = match asked {
+        let value = match read_result {
             Ok(value) => {
                 self.charge_planned(&value)?;
                 value
             }
-            Err(faults) if nested => {
-                let (check, told) = tolerated(faults);
+            Err(errors) if nested => {
+                let (check, new_diags) = downgrade_errors(errors);
                 failed = Some(check);
-                diags.extend(told);
+                diags.extend(new_diags);
                 planned_data_resource(&self.schema.block, &plain)
             }
-            Err(faults) => {
-                let check = (self.config.has_conditions()).then(|| preconditions.and(self.undecided()));
-                return Ok(DataOutcome::unread(check, faults));
+            Err(errors) => {
+                let check =
+                    (self.config.has_conditions()).then(|| preconditions.and(self.skipped_postconditions()));
+                return Ok(DataOutcome::unread(check, errors));
             }
         };
         let value = mark_sensitive(&self.schema.block, value.mark_paths(&marks));
         // The data source of a check is read again at the end of the apply.
         let change = (nested && self.engine.mode != Mode::RefreshOnly)
-            .then(|| self.put_off(value.clone(), Reason::ReadBecauseCheckNested));
+            .then(|| self.postponed_read(value.clone(), Reason::ReadBecauseCheckNested));
         let check = self.finish_check(preconditions, &value, &mut diags);
-        let read = Live {
+        let read = DecodedObject {
             value: if failed.is_some() {
-                let known = known_part(value.clone().unmark_deep().0).mark_paths(&marks);
+                let known = unknown_as_null(value.clone().unmark_deep().0).mark_paths(&marks);
                 mark_sensitive(&self.schema.block, known)
             } else {
                 value.clone()
@@ -159,15 +149,15 @@ impl Instance<'_, '_> {
             return None;
         }
         if self.engine.is_deferred(&self.address) {
-            return Some(preconditions.and(self.undecided()));
+            return Some(preconditions.and(self.skipped_postconditions()));
         }
-        let (found, remarks) = check_postconditions(self, value);
-        diags.extend(remarks);
-        Some(preconditions.and(found))
+        let (postconditions, new_diags) = check_postconditions(self, value);
+        diags.extend(new_diags);
+        Some(preconditions.and(postconditions))
     }
 
     /// Validates and reads the data source. Returns `None` if the provider defers the read.
-    async fn ask_data(
+    async fn request_read(
         &self,
         provider: &dyn Provider,
         config: &Value,
@@ -175,72 +165,61 @@ impl Instance<'_, '_> {
         diags: &mut Diags,
     ) -> Result<Option<Value>, Diags> {
         // As in Terraform, a postponed read is not validated until apply.
-        let kind = &*self.address.resource.resource.kind;
-        let remarks = {
-            let _permit = self.engine.permit().await;
-            provider.validate_data(kind, config).await
-        };
-        diags.extend(place_all(remarks, &self.config.body, &self.address));
-        if diags.has_errors() {
-            self.engine.refuse(&self.config.body, &self.schema.block);
-            return Err(std::mem::take(diags));
-        }
-        let meta = self.engine.meta(&self.address.resource)?;
+        let kind = self.kind();
+        let new_diags = self
+            .engine
+            .with_permit(provider.validate_data(kind, config))
+            .await;
+        self.add_diags(diags, new_diags).inspect_err(|_| {
+            self.engine
+                .record_rejection(&self.config.body, &self.schema.block)
+        })?;
+        let meta = self.engine.provider_meta(&self.address.resource)?;
         let request = ReadDataRequest {
             kind,
             config,
-            deferral_allowed: self.engine.defers,
+            deferral_allowed: self.engine.may_defer,
             meta: meta.as_ref(),
         };
-        let answer = {
+        let response = {
             let _permit = self.engine.permit().await;
-            let watch = self.engine.watch(&self.address, None, Activity::Read, None);
-            let answer = provider.read_data(request).await;
-            if !answer.has_errors() {
-                let value = answer.value.0.clone();
+            let reporter = self
+                .engine
+                .start_progress(&self.address, None, Activity::Read, None);
+            let response = provider.read_data(request).await;
+            if !response.has_errors() {
+                let value = response.value.0.clone();
                 let value = value.map(|value| value.mark_paths(marks));
-                watch.completed(value.and_then(|value| known_by(&self.schema.block, &value)));
+                reporter.completed(value.and_then(|value| display_id(&self.schema.block, &value)));
             }
-            answer
+            response
         };
-        diags.extend(place_all(answer.diags, &self.config.body, &self.address));
-        if diags.has_errors() {
-            return Err(std::mem::take(diags));
-        }
-        let (value, deferred) = answer.value;
-        if self.engine.note_deferred(provider, &self.address, deferred)? {
+        self.add_diags(diags, response.diags)?;
+        let (value, deferred) = response.value;
+        if self.engine.record_deferral(provider, &self.address, deferred)? {
             return Ok(None);
         }
-        let invalid = |what: String| -> Diags {
+        let invalid = |problem: &str| {
             let detail = format!(
-                "The provider returned {what} when reading {}. Report this bug to the provider's developers.",
+                "The provider returned {problem} when reading {}. Report this bug to the provider's developers.",
                 self.address
             );
-            Diag::error("Provider produced invalid object", detail).into()
+            Diag::error("Provider produced invalid object", detail)
         };
-        let Some(value) = value else {
-            return Err(invalid("no object".to_owned()));
-        };
-        if value.is_null() {
-            return Err(invalid("null".to_owned()));
-        }
-        if !value.is_wholly_known() {
-            return Err(invalid("unknown values".to_owned()));
-        }
-        Ok(Some(value))
+        accept_object(
+            value,
+            &self.schema.block,
+            &[ObjectDefect::Null, ObjectDefect::Unknown],
+            invalid,
+        )
+        .map(Some)
     }
 
-    fn put_off(&self, after: Value, reason: Reason) -> Change {
+    fn postponed_read(&self, after: Value, reason: Reason) -> Change {
         let before = Value::null(self.schema.block.ty());
         Change {
             reason: Some(reason),
-            ..Change::bare(
-                self.address.clone(),
-                self.provider.clone(),
-                Action::Read,
-                before,
-                after,
-            )
+            ..self.new_change(Action::Read, before, after)
         }
     }
 }

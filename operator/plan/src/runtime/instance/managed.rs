@@ -2,28 +2,28 @@
 //! conditions.
 
 use ashlar_diag::Diags;
+use ashlar_port::Provider;
 use ashlar_state::{Object, sorted_dependencies};
 use ashlar_value::Value;
 
 use super::{
-    Instance, Live,
-    change::{Settled, no_op},
+    DecodedObject, Instance,
+    change::{ChangeOverrides, no_op},
     conditions::{check_postconditions, check_postconditions_of_absent, check_preconditions},
     refresh::refresh,
     stored::read_stored,
 };
 use crate::{
-    model::{Action, Change, Check, CheckStatus, Importing, Mode, Options, Reason},
+    model::{Action, Change, Check, Importing, Mode, Options, Reason},
     objchange::planned_data_resource,
-    runtime::prevent_destroy::Fate,
 };
 
 /// The result of planning a managed instance.
 pub struct Outcome {
     /// The upgraded or imported object, before the refresh.
-    pub previous: Option<Live>,
+    pub previous: Option<DecodedObject>,
     /// The refreshed object, with the dependencies and lifecycle flags of the configuration.
-    pub refreshed: Option<Live>,
+    pub refreshed: Option<DecodedObject>,
     /// The change. It is `None` in refresh-only mode, or if an error prevented planning.
     pub change: Option<Change>,
     /// The value for references to this instance.
@@ -39,273 +39,251 @@ pub struct Outcome {
 }
 
 impl Outcome {
-    /// Something is wrong, so that there is no change. What changed outside is told all the same.
-    fn unplanned(
-        previous: Option<Live>,
-        refreshed: Option<Live>,
-        check: Option<Check>,
-        diags: Diags,
-    ) -> Self {
-        Self {
-            previous,
-            refreshed,
-            change: None,
-            watched: None,
-            value: Value::dynamic(),
-            check,
-            failed: true,
-            diags,
-        }
+    fn fail(mut self, errors: Diags) -> Self {
+        self.diags.extend(errors);
+        self.failed = true;
+        self
     }
 }
 
 impl Instance<'_, '_> {
-    /// Plans this instance of a managed resource. What it takes in may be `found` already. What is wrong with its triggers is
-    /// told once the object is read. Without an object it may be `absent`, not only unknown.
+    /// Plans this instance of a managed resource.
+    ///
+    /// `imported` is the result of `importing`, if the caller has already fetched it. Errors in `triggered` are reported
+    /// after the refresh, so that drift is still detected. For `absent`, see [`super::conditions::is_absent`].
     pub async fn plan_managed(
         &self,
         stored: Option<&Object>,
         importing: Option<&Importing>,
-        found: Option<Live>,
+        imported: Option<DecodedObject>,
         options: &Options,
         triggered: Result<bool, Diags>,
         absent: bool,
     ) -> Result<Outcome, Diags> {
         let provider = self.engine.provider(&self.provider)?;
-        let provider = &*provider;
-        let mut diags = Diags::new();
-        let mut previous = None;
-        if let Some(object) = stored {
-            let (live, remarks) = read_stored(
-                self.engine,
-                provider,
-                &self.address,
-                self.schema,
-                object,
-                Some(&self.config.body),
-            )
-            .await?;
-            diags.extend(remarks);
-            previous = Some(live);
-        }
-        let mut imported_as = None;
-        if let Some(of) = importing {
-            previous = found;
-            if previous.is_none()
-                && let Some(imported) = Box::pin(self.take_in(provider, of, &mut diags)).await?
-            {
-                match Box::pin(self.read_imported(provider, &imported)).await {
-                    Ok((live, remarks)) => {
-                        diags.extend(remarks);
-                        previous = Some(live.ok_or_else(|| self.not_there())?);
-                    }
-                    // What was taken in is lost again, and that is told.
-                    Err(faults) => {
-                        diags.extend(faults);
-                        return Ok(Outcome::unplanned(Some(imported), None, None, diags));
-                    }
-                }
-            }
-            imported_as = previous.as_ref().and_then(|live| live.identity.clone());
-        }
-        let mut refreshed = previous.clone();
-        let mut gone = None;
-        let fresh = importing.is_some();
-        let only_reads = self.engine.hooks.only_reads();
-        if let (Some(live), true, false) = (&previous, options.refresh && !only_reads, fresh) {
-            let (live, remarks) = refresh(
-                self.engine,
-                provider,
-                &self.address,
-                self.schema,
-                live,
-                Some(&self.config.body),
-            )
-            .await?;
-            diags.extend(remarks);
-            // What the provider remembers of what is gone it is given back.
-            gone = live.value.is_null().then(|| live.clone());
-            refreshed = live.present();
-        }
-        let mut has_same_dependencies = false;
-        if let Some(live) = &mut refreshed {
-            has_same_dependencies = live.dependencies == self.dependencies;
-            // As in Terraform, of what is imported and stays as it is nothing more is recorded than what was read.
-            if !fresh {
-                live.create_before_destroy = self.create_before_destroy;
-            }
-            live.skip_destroy = self.config.lifecycle.keeps_objects();
-            if options.refresh && !fresh && !has_same_dependencies && !self.dependencies.is_empty() {
-                let both = live.dependencies.iter().chain(&*self.dependencies);
-                live.dependencies = sorted_dependencies(both.cloned().collect());
-            }
-        }
-        if only_reads {
-            let change = refreshed.as_ref().filter(|_| fresh).map(|live| Change {
-                importing: importing.cloned(),
-                ..no_op(self, live)
-            });
-            let value = refreshed
-                .as_ref()
-                .map_or_else(Value::dynamic, |live| live.value.clone());
-            return Ok(Outcome {
-                change,
-                value,
-                failed: diags.has_errors(),
-                ..Outcome::unplanned(previous, refreshed, None, diags)
-            });
-        }
-        if options.mode == Mode::RefreshOnly {
-            // What is not there is unknown, not null: what refers to it must not fail for that.
-            let value = refreshed
-                .as_ref()
-                .map_or_else(Value::dynamic, |live| live.value.clone());
-            let mut check = None;
-            if self.config.has_conditions() {
-                let (before, remarks) = check_preconditions(self);
-                let (after, more) = match &refreshed {
-                    None if absent => check_postconditions_of_absent(self),
-                    _ => check_postconditions(self, &value),
-                };
-                diags.extend(remarks);
-                diags.extend(more);
-                check = Some(before.and(after));
-            }
-            return Ok(Outcome {
-                previous,
-                refreshed,
-                change: None,
-                watched: None,
-                value,
-                check,
-                failed: diags.has_errors(),
-                diags,
-            });
-        }
-        let Some(triggered) = diags.take(triggered) else {
-            return Ok(Outcome::unplanned(previous, refreshed, None, diags));
+        let (provider, body) = (&*provider, Some(&self.config.body));
+        let mut outcome = Outcome {
+            previous: None,
+            refreshed: None,
+            change: None,
+            value: Value::dynamic(),
+            watched: None,
+            check: None,
+            failed: false,
+            diags: Diags::new(),
         };
-        let (preconditions, remarks) = check_preconditions(self);
-        diags.extend(remarks);
-        if diags.has_errors() {
-            return Ok(Outcome::unplanned(
-                previous,
-                refreshed,
-                Some(preconditions),
-                diags,
-            ));
+        if let Some(object) = stored {
+            let (decoded, warnings) =
+                read_stored(self.engine, provider, &self.address, self.schema, object, body).await?;
+            outcome.diags.extend(warnings);
+            outcome.previous = Some(decoded);
         }
+        if let Some(importing) = importing {
+            outcome.previous = imported;
+            if outcome.previous.is_none() {
+                Box::pin(self.import_into(&mut outcome, provider, importing)).await?;
+            }
+            if outcome.failed {
+                return Ok(outcome);
+            }
+        }
+
+        let only_reads = self.engine.hooks.only_reads();
+        let mut deleted = None;
+        outcome.refreshed = match &outcome.previous {
+            Some(decoded) if options.refresh && !only_reads && importing.is_none() => {
+                let (decoded, warnings) =
+                    refresh(self.engine, provider, &self.address, self.schema, decoded, body).await?;
+                outcome.diags.extend(warnings);
+                // The private data and identity of a deleted object are passed to the plan of its replacement.
+                deleted = decoded.value.is_null().then(|| decoded.clone());
+                decoded.present()
+            }
+            previous => previous.clone(),
+        };
+        let dependencies_changed = (outcome.refreshed.as_mut())
+            .is_some_and(|decoded| self.update_metadata(decoded, importing.is_some(), options.refresh));
+        if only_reads || options.mode == Mode::RefreshOnly {
+            return Ok(self.finish_read(outcome, importing, absent));
+        }
+
+        let triggered = match triggered {
+            Ok(triggered) => triggered,
+            Err(errors) => return Ok(outcome.fail(errors)),
+        };
+        let (preconditions, diags) = check_preconditions(self);
+        outcome.check = self.config.has_conditions().then_some(preconditions);
+        if diags.has_errors() {
+            return Ok(outcome.fail(diags));
+        }
+        outcome.diags.extend(diags);
         let force_replace = if options.replace.contains(&self.address) {
             Some(Reason::ReplaceByRequest)
         } else {
             triggered.then_some(Reason::ReplaceByTriggers)
         };
-        let settled = Settled {
+        let overrides = ChangeOverrides {
             force_replace,
             planned: None,
         };
-        let planned = match self
-            .plan_change(provider, refreshed.as_ref().or(gone.as_ref()), settled)
-            .await
-        {
+        let prior = outcome.refreshed.as_ref().or(deleted.as_ref());
+        let mut planned = match self.plan_change(provider, prior, overrides).await {
             Ok(planned) => planned,
-            Err(faults) => {
-                diags.extend(faults);
-                // What was found of its conditions is told, too.
-                let check = (self.config.has_conditions()).then(|| preconditions.and(self.undecided()));
-                return Ok(Outcome::unplanned(previous, refreshed, check, diags));
+            Err(errors) => {
+                self.skip_postconditions(&mut outcome);
+                return Ok(outcome.fail(errors));
             }
         };
-        diags.extend(planned.diags);
-        let mut change = planned.change;
+        outcome.diags.extend(planned.diags);
+        outcome.watched = planned.watched;
         if triggered {
-            // It is the reason told whatever else asks for the replacement, and even if there is nothing to replace.
-            change.reason = Some(Reason::ReplaceByTriggers);
+            // A trigger takes precedence over other reasons, even if there is no object to replace.
+            planned.change.reason = Some(Reason::ReplaceByTriggers);
         }
-        if self.engine.is_deferred(&self.address) {
-            // Nothing is asked of a preview, and what it would take in stays outside of the state.
-            change.importing = importing.cloned();
-            return Ok(Outcome {
-                previous: previous.filter(|_| !fresh),
-                refreshed,
-                value: self.seen_of_preview(&change.after),
-                change: Some(change),
-                watched: planned.watched,
-                check: (self.config.has_conditions()).then(|| preconditions.and(self.undecided())),
-                failed: false,
-                diags,
-            });
-        }
-        let fate = if change.action.destroys() {
-            Fate::Destroyed
+        planned.change.importing = importing.cloned();
+        Ok(if self.engine.is_deferred(&self.address) {
+            self.finish_deferred(outcome, planned.change)
         } else {
-            Fate::Kept
+            self.finish_change(outcome, planned.change, dependencies_changed)
+        })
+    }
+
+    /// Imports and reads the object into `outcome.previous`, unless the import is deferred.
+    async fn import_into(
+        &self,
+        outcome: &mut Outcome,
+        provider: &dyn Provider,
+        importing: &Importing,
+    ) -> Result<(), Diags> {
+        let Some(imported) = self
+            .request_import(provider, importing, &mut outcome.diags)
+            .await?
+        else {
+            return Ok(());
         };
-        let prevented = self.engine.prevented(&self.address, self.config, fate);
-        let is_prevented = prevented.has_errors();
-        diags.extend(prevented);
+        match self.read_imported(provider, &imported).await {
+            Ok((decoded, warnings)) => {
+                outcome.diags.extend(warnings);
+                outcome.previous = Some(decoded.ok_or_else(|| self.not_found_error())?);
+            }
+            // The partial plan reports an imported object that cannot be read as deleted.
+            Err(errors) => {
+                outcome.diags.extend(errors);
+                outcome.previous = Some(imported);
+                outcome.failed = true;
+            }
+        }
+        Ok(())
+    }
+
+    /// Adds the configured lifecycle flags and dependencies to an object. Returns whether its dependencies differed.
+    fn update_metadata(&self, decoded: &mut DecodedObject, is_import: bool, is_refresh: bool) -> bool {
+        let dependencies_changed = decoded.dependencies != self.dependencies;
+        decoded.skip_destroy = self.config.lifecycle.keeps_objects();
+        // As in Terraform, an import alone records neither the replacement order nor dependencies.
+        if !is_import {
+            decoded.create_before_destroy = self.create_before_destroy;
+            if is_refresh && dependencies_changed && !self.dependencies.is_empty() {
+                let both = decoded.dependencies.iter().chain(&*self.dependencies);
+                decoded.dependencies = sorted_dependencies(both.cloned().collect());
+            }
+        }
+        dependencies_changed
+    }
+
+    /// Completes the outcome of a run that only refreshes or imports.
+    fn finish_read(&self, mut outcome: Outcome, importing: Option<&Importing>, absent: bool) -> Outcome {
+        let refreshed = outcome.refreshed.as_ref();
+        // A missing object is unknown rather than null, so that references to it do not fail.
+        outcome.value = refreshed.map_or_else(Value::dynamic, |decoded| decoded.value.clone());
+        if self.engine.hooks.only_reads() {
+            outcome.change = refreshed.zip(importing).map(|(decoded, importing)| Change {
+                importing: Some(importing.clone()),
+                ..no_op(self, decoded)
+            });
+        } else if self.config.has_conditions() {
+            let (preconditions, diags) = check_preconditions(self);
+            outcome.diags.extend(diags);
+            let (postconditions, diags) = match refreshed {
+                None if absent => check_postconditions_of_absent(self),
+                _ => check_postconditions(self, &outcome.value),
+            };
+            outcome.diags.extend(diags);
+            outcome.check = Some(preconditions.and(postconditions));
+        }
+        outcome.failed = outcome.diags.has_errors();
+        outcome
+    }
+
+    /// Completes the outcome of a deferred change. A deferred import must not add its object to the state.
+    fn finish_deferred(&self, mut outcome: Outcome, change: Change) -> Outcome {
+        self.skip_postconditions(&mut outcome);
+        outcome.previous.take_if(|_| change.importing.is_some());
+        outcome.value = self.preview_value(&change.after);
+        outcome.change = Some(change);
+        outcome
+    }
+
+    /// Completes the outcome of a change that the plan applies, enforcing `prevent_destroy` and the postconditions.
+    fn finish_change(&self, mut outcome: Outcome, mut change: Change, dependencies_changed: bool) -> Outcome {
+        let errors = self
+            .engine
+            .check_prevent_destroy(&self.address, self.config, change.action.destroys());
+        outcome.diags.extend(errors);
         if change.action == Action::CreateThenDelete {
             change.depose_as = Some(self.engine.outside.deposed_key());
         }
         if change.action == Action::NoOp
-            && let Some(live) = &mut refreshed
+            && let Some(decoded) = &mut outcome.refreshed
         {
-            // Apply will not touch it, so what the configuration says of its dependencies is recorded now.
-            if !has_same_dependencies && live.dependencies != self.dependencies {
-                live.dependencies = self.dependencies.clone();
-                live.create_before_destroy = self.create_before_destroy;
+            // Apply does not write an unchanged object, so its dependencies are updated here.
+            if dependencies_changed && decoded.dependencies != self.dependencies {
+                decoded.dependencies = self.dependencies.clone();
+                decoded.create_before_destroy = self.create_before_destroy;
             }
-            live.value = change.after.clone();
+            decoded.value = change.after;
             change = Change {
-                previous_address: change.previous_address.clone(),
-                after_identity: change.after_identity.clone(),
-                ..no_op(self, live)
+                importing: change.importing,
+                after_identity: change.after_identity,
+                ..no_op(self, decoded)
             };
         }
-        // The provider tells the whole identity of what was named by a part of it.
-        change.importing = importing.map(|importing| match (importing, &imported_as) {
-            (Importing::Identity(_), Some(identity)) => Importing::Identity(identity.clone()),
-            (importing, _) => importing.clone(),
-        });
-        let value = change.after.clone();
-        let mut check = None;
-        if is_prevented && self.config.has_conditions() {
-            // There will be no such object, so nothing is asked of it.
-            check = Some(preconditions.and(self.undecided()));
-        } else if self.config.has_conditions() {
-            let (found, remarks) = check_postconditions(self, &value);
-            diags.extend(remarks);
-            check = Some(preconditions.and(found));
+        // An import block may give a partial identity, which the provider completes.
+        if let Some(Importing::Identity(identity)) = &mut change.importing
+            && let Some(complete) = outcome
+                .previous
+                .as_ref()
+                .and_then(|decoded| decoded.identity.clone())
+        {
+            *identity = complete;
         }
-        Ok(Outcome {
-            previous,
-            refreshed,
-            change: Some(change),
-            watched: planned.watched,
-            value,
-            check,
-            failed: diags.has_errors(),
-            diags,
-        })
+        outcome.value = change.after.clone();
+        outcome.change = Some(change);
+        if outcome.diags.has_errors() {
+            self.skip_postconditions(&mut outcome);
+        } else if let Some(preconditions) = outcome.check.take() {
+            let (postconditions, diags) = check_postconditions(self, &outcome.value);
+            outcome.diags.extend(diags);
+            outcome.check = Some(preconditions.and(postconditions));
+        }
+        outcome.failed = outcome.diags.has_errors();
+        outcome
+    }
+
+    fn skip_postconditions(&self, outcome: &mut Outcome) {
+        outcome.check = outcome
+            .check
+            .take()
+            .map(|check| check.and(self.skipped_postconditions()));
     }
 
     /// The value for references to a deferred change. A provider may simply return the proposed object, so computed
     /// attributes that are null become unknown.
-    fn seen_of_preview(&self, after: &Value) -> Value {
+    fn preview_value(&self, after: &Value) -> Value {
         let (plain, marks) = after.clone().unmark_deep_with_paths();
         if !plain.is_known() {
             return after.clone();
         }
         planned_data_resource(&self.schema.block, &plain).mark_paths(&marks)
-    }
-
-    /// The result of postconditions that were not evaluated.
-    pub(super) fn undecided(&self) -> Check {
-        let is_open = !self.config.lifecycle.postconditions.is_empty();
-        Check::of(if is_open {
-            CheckStatus::Unknown
-        } else {
-            CheckStatus::Pass
-        })
     }
 }

@@ -5,6 +5,7 @@
 pub mod change;
 pub mod conditions;
 pub mod data;
+mod import;
 pub mod managed;
 mod open;
 pub mod refresh;
@@ -12,15 +13,17 @@ pub mod removal;
 pub(crate) mod response;
 pub mod stored;
 
-use ashlar_addr::{ConfigResource, ProviderConfig, ResourceInstance};
-use ashlar_config::ResourceConfig;
-use ashlar_value::{Value, schema::Schema};
 use std::sync::Arc;
 
-use crate::runtime::{
-    engine::Engine,
-    values::{ModuleValues, Repetition},
-};
+use ashlar_addr::{ConfigResource, ProviderConfig, ResourceInstance};
+use ashlar_config::ResourceConfig;
+use ashlar_diag::Diags;
+use ashlar_eval::{Scope, decode_block};
+use ashlar_port::ProviderDiag;
+use ashlar_value::{Value, schema::Schema};
+
+use super::{BlockRef, Engine, ModuleValues, Repetition, extend_or_fail, limits::arguments_size, locate_all};
+use crate::model::{Action, Change};
 
 /// One instance of a resource in the configuration.
 pub struct Instance<'w, 'a> {
@@ -44,9 +47,48 @@ pub struct Instance<'w, 'a> {
     pub create_before_destroy: bool,
 }
 
+impl Instance<'_, '_> {
+    /// Charges for the arguments or the result of this instance.
+    fn charge_planned(&self, value: &Value) -> Result<(), Diags> {
+        let block = BlockRef {
+            name: &self.address.resource.resource,
+            span: self.config.header,
+        };
+        self.module
+            .charge_planned(block, arguments_size(value, &self.schema.block))
+    }
+
+    fn kind(&self) -> &str {
+        &self.address.resource.resource.kind
+    }
+
+    /// The scope of the instance's expressions, with `this` as the value of `self`.
+    fn scope(&self, this: Option<&Value>) -> impl Scope {
+        self.module.instance_scope(self.repetition.clone(), this.cloned())
+    }
+
+    /// Evaluates the arguments and charges them to the run's budget.
+    fn evaluate_arguments(&self, diags: &mut Diags) -> Result<Value, Diags> {
+        let (config, new_diags) = decode_block(&self.config.body, &self.schema.block, &self.scope(None));
+        self.engine.report_arguments(&self.schema.block, &config);
+        extend_or_fail(diags, new_diags)?;
+        self.charge_planned(&config)?;
+        Ok(config)
+    }
+
+    /// Locates a provider's diagnostics in the resource block and adds them. Fails if there is an error.
+    fn add_diags(&self, diags: &mut Diags, reported: Vec<ProviderDiag>) -> Result<(), Diags> {
+        extend_or_fail(diags, locate_all(reported, &self.config.body, &self.address))
+    }
+
+    fn new_change(&self, action: Action, before: Value, after: Value) -> Change {
+        Change::new(self.address.clone(), self.provider.clone(), action, before, after)
+    }
+}
+
 /// A state object with decoded attributes. Its `Debug` output hides sensitive values.
 #[derive(Clone, Debug)]
-pub struct Live {
+pub struct DecodedObject {
     /// The attributes, marked.
     pub value: Value,
     /// The provider's private data.
@@ -63,9 +105,12 @@ pub struct Live {
     pub identity: Option<Value>,
 }
 
-impl Live {
+impl DecodedObject {
     /// Returns `None` if the value is null, which means that the object no longer exists.
     pub fn present(self) -> Option<Self> {
         (!self.value.is_null()).then_some(self)
     }
 }
+
+#[doc(hidden)]
+pub use self::DecodedObject as Live;

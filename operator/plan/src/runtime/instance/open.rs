@@ -4,77 +4,45 @@
 //! Behavior reference: Terraform `internal/terraform/node_resource_ephemeral.go`.
 
 use ashlar_diag::{Diag, Diags, Severity};
-use ashlar_eval::decode_block;
 use ashlar_port::Activity;
 use ashlar_syntax::Body;
 use ashlar_value::{Marks, Value};
 
-use super::{Instance, conditions};
+use super::Instance;
 use crate::{
-    graph::node::Node,
-    model::{Check, CheckStatus},
+    graph::Node,
+    model::Check,
     objchange::{Problem, assert_plan_valid, planned_data_resource},
-    runtime::{engine::lock, provider_diags::place_all},
+    runtime::{extend_or_fail, into_result},
 };
 
 impl<'a> Instance<'_, 'a> {
     /// Opens the instance, and returns the result of its conditions and its value.
     pub(crate) async fn open(&self, body: &'a Body) -> (Check, Result<(Value, Diags), Diags>) {
-        let scope = self.module.instance_scope(self.repetition.clone(), None);
-        let (before, mut diags) = conditions::check(
-            &self.config.lifecycle.preconditions,
-            &scope,
-            "Resource precondition failed",
-            Severity::Error,
-        );
+        let (before, mut diags) = self.preconditions(Severity::Error);
         if diags.has_errors() {
             return (before, Err(diags));
         }
-        let unknown = || {
-            let decided = self.config.lifecycle.postconditions.is_empty();
-            let after = if decided {
-                CheckStatus::Pass
-            } else {
-                CheckStatus::Unknown
-            };
-            before.clone().and(Check::of(after))
-        };
-        let opened = self.ask_to_open(body, &mut diags).await;
+        let unknown = || before.clone().and(self.skipped_postconditions());
+        let opened = self.request_open(body, &mut diags).await;
         let (value, known) = match opened {
             Ok(opened) => opened,
-            Err(faults) => return (unknown(), Err(faults)),
+            Err(errors) => return (unknown(), Err(errors)),
         };
         let value = value.with_marks(Marks::EPHEMERAL);
         if !known {
             return (unknown(), Ok((value, diags)));
         }
-        let scope = self
-            .module
-            .instance_scope(self.repetition.clone(), Some(value.clone()));
-        let (after, remarks) = conditions::check(
-            &self.config.lifecycle.postconditions,
-            &scope,
-            "Resource postcondition failed",
-            Severity::Error,
-        );
-        diags.extend(remarks);
-        let check = before.and(after);
-        let failed = diags.has_errors();
-        (check, if failed { Err(diags) } else { Ok((value, diags)) })
+        let (after, new_diags) = self.postconditions(&self.scope(Some(&value)), Severity::Error);
+        diags.extend(new_diags);
+        (before.and(after), into_result(diags).map(|diags| (value, diags)))
     }
 
     /// Returns the value and whether the instance was opened. It is not opened if its configuration is unknown or the
     /// provider defers it.
-    async fn ask_to_open(&self, body: &'a Body, diags: &mut Diags) -> Result<(Value, bool), Diags> {
+    async fn request_open(&self, body: &'a Body, diags: &mut Diags) -> Result<(Value, bool), Diags> {
         let provider = self.engine.provider(&self.provider)?;
-        let scope = self.module.instance_scope(self.repetition.clone(), None);
-        let (config, remarks) = decode_block(body, &self.schema.block, &scope);
-        self.engine.report_arguments(&self.schema.block, &config);
-        diags.extend(remarks);
-        if diags.has_errors() {
-            return Err(std::mem::take(diags));
-        }
-        self.charge_planned(&config)?;
+        let config = self.evaluate_arguments(diags)?;
         let (plain, marks) = config.unmark_deep_with_paths();
         let unopened = || {
             let value = planned_data_resource(&self.schema.block, &plain);
@@ -83,48 +51,46 @@ impl<'a> Instance<'_, 'a> {
         if !plain.is_wholly_known() {
             return Ok(unopened());
         }
-        let kind = &*self.address.resource.resource.kind;
-        let answer = {
+        let kind = self.kind();
+        let response = {
             let _permit = self.engine.permit().await;
-            let remarks = provider.validate_ephemeral(kind, &plain).await;
-            diags.extend(place_all(remarks, body, &self.address));
-            if diags.has_errors() {
-                return Err(std::mem::take(diags));
+            let new_diags = provider.validate_ephemeral(kind, &plain).await;
+            self.add_diags(diags, new_diags)?;
+            let reporter = self
+                .engine
+                .start_progress(&self.address, None, Activity::Open, None);
+            let response = provider.open_ephemeral(kind, &plain, self.engine.may_defer).await;
+            if !response.has_errors() {
+                reporter.completed(None);
             }
-            let watch = self.engine.watch(&self.address, None, Activity::Open, None);
-            let answer = provider.open_ephemeral(kind, &plain, self.engine.defers).await;
-            if !answer.has_errors() {
-                watch.completed(None);
-            }
-            answer
+            response
         };
-        let failed = answer.has_errors();
-        diags.extend(place_all(answer.diags, body, &self.address));
-        if failed {
-            return Err(std::mem::take(diags));
-        }
+        self.add_diags(diags, response.diags)?;
         if self
             .engine
-            .note_deferred(&*provider, &self.address, answer.value.deferred)?
+            .record_deferral(&*provider, &self.address, response.value.deferred)?
         {
             // Apply opens either all instances or none, so the whole resource is deferred.
-            lock(&self.engine.deferrals).defer_node(&Node::Resource(self.address.resource.config()));
+            self.engine
+                .deferrals
+                .lock()
+                .defer_node(&Node::Resource(self.address.resource.config()));
             return Ok(unopened());
         }
         // Register the instance before validating the result, so that it is always closed.
         let ephemerals = &self.engine.ephemerals;
-        ephemerals.note(&self.address, provider, body, &answer.value);
+        ephemerals.register(&self.address, provider, body, &response.value);
         let null = Value::null(self.schema.block.ty());
-        let result = answer.value.result.unwrap_or_else(|| null.clone());
+        let result = response.value.result.unwrap_or_else(|| null.clone());
         let problems = assert_plan_valid(&self.schema.block, &null, &plain, &result);
-        diags.extend(problems.iter().map(|problem| self.inconsistent(problem)));
-        if diags.has_errors() {
-            return Err(std::mem::take(diags));
-        }
+        extend_or_fail(
+            diags,
+            problems.iter().map(|problem| self.inconsistency_error(problem)),
+        )?;
         Ok((result.mark_paths(&marks), true))
     }
 
-    fn inconsistent(&self, Problem { path, message }: &Problem) -> Diag {
+    fn inconsistency_error(&self, Problem { path, message }: &Problem) -> Diag {
         let detail = format!(
             "Provider {} opened {} and returned an object that does not match the configuration: {path}: \
              {message}. Report this bug to the provider's developers.",

@@ -8,14 +8,13 @@ use ashlar_port::{Activity, Provider, ReadRequest};
 use ashlar_syntax::Body;
 use ashlar_value::{Value, schema::Schema};
 
-use super::Live;
+use super::{
+    DecodedObject,
+    response::{ObjectDefect, accept_object},
+};
 use crate::{
-    objchange::{mark_sensitive, non_null_write_only, normalize_null_blocks},
-    runtime::{
-        engine::{Engine, lock},
-        progress::known_by,
-        provider_diags::place_in,
-    },
+    objchange::{mark_sensitive, normalize_null_blocks},
+    runtime::{Engine, display_id, into_result, locate_optional},
 };
 
 /// Returns the refreshed object and any warnings. A deleted object has a null value, but retains the private data and
@@ -25,81 +24,70 @@ pub async fn refresh(
     provider: &dyn Provider,
     address: &ResourceInstance,
     schema: &Schema,
-    object: &Live,
+    object: &DecodedObject,
     body: Option<&Body>,
-) -> Result<(Live, Diags), Diags> {
-    if lock(&engine.deferrals).is_unread(address) {
+) -> Result<(DecodedObject, Diags), Diags> {
+    if engine.deferrals.lock().is_unreadable(address) {
         return Ok((object.clone(), Diags::new()));
     }
     let (current, marks) = object.value.clone().unmark_deep_with_paths();
-    let meta = engine.meta(&address.resource)?;
+    let meta = engine.provider_meta(&address.resource)?;
     let request = ReadRequest {
         kind: &address.resource.resource.kind,
         current: &current,
         private: &object.private,
         identity: object.identity.as_ref(),
-        deferral_allowed: engine.defers,
+        deferral_allowed: engine.may_defer,
         meta: meta.as_ref(),
     };
-    let answer = {
+    let response = {
         let _permit = engine.permit().await;
-        let by = known_by(&schema.block, &object.value);
-        let watch = engine.watch(address, None, Activity::Refresh, by.clone());
-        let answer = provider.read(request).await;
-        if !answer.has_errors() {
-            watch.completed(by);
+        let id = display_id(&schema.block, &object.value);
+        let reporter = engine.start_progress(address, None, Activity::Refresh, id.clone());
+        let response = provider.read(request).await;
+        if !response.has_errors() {
+            reporter.completed(id);
         }
-        answer
+        response
     };
-    let diags = place_in(answer.diags, body, address);
-    if diags.has_errors() {
-        return Err(diags);
-    }
-    let invalid = |what: &str| -> Diags {
+    let diags = into_result(locate_optional(response.diags, body, address))?;
+    let invalid = |problem: &str| {
         let detail = format!(
-            "The provider returned {what} when refreshing {address}. Report this bug to the provider's developers."
+            "The provider returned {problem} when refreshing {address}. Report this bug to the provider's developers."
         );
-        Diag::error("Provider produced invalid object", detail).into()
+        Diag::error("Provider produced invalid object", detail)
     };
-    if engine.note_deferred(provider, address, answer.value.deferred)? {
+    if engine.record_deferral(provider, address, response.value.deferred)? {
         // A deferred response says nothing about the object.
         return Ok((object.clone(), diags));
     }
-    let Some(state) = answer.value.state else {
-        return Err(invalid("no object"));
-    };
-    let identity = answer.value.identity.filter(|identity| !identity.is_null());
+    let state = response.value.state.ok_or_else(|| invalid("no object"))?;
+    let identity = response.value.identity.filter(|identity| !identity.is_null());
     let is_known = identity.as_ref().is_none_or(Value::is_wholly_known);
-    let private = answer.value.private.into();
+    let private = response.value.private.into();
     if state.is_null() {
-        let gone = Live {
+        let deleted = DecodedObject {
             value: state,
             private,
             identity: identity.filter(|_| is_known),
             ..object.clone()
         };
-        return Ok((gone, diags));
+        return Ok((deleted, diags));
     }
-    if !state.is_wholly_known() {
-        return Err(invalid("unknown values"));
-    }
-    let leaked = non_null_write_only(&schema.block, &state);
-    if !leaked.is_empty() {
-        let fault = |path| invalid(&format!("a non-null value for the write-only attribute {path}"));
-        return Err(leaked.iter().flat_map(fault).collect());
-    }
+    let defects = [ObjectDefect::Unknown, ObjectDefect::WriteOnly("a non-null value")];
+    let state = accept_object(Some(state), &schema.block, &defects, invalid)?;
     if !is_known {
         return Err(unknown_identity(address).into());
     }
     let state = normalize_null_blocks(&schema.block, &state);
     let value = mark_sensitive(&schema.block, state.mark_paths(&marks));
-    let fresh = Live {
+    let refreshed = DecodedObject {
         value,
         private,
         identity,
         ..object.clone()
     };
-    Ok((fresh, diags))
+    Ok((refreshed, diags))
 }
 
 /// The error for a provider that returns an identity with unknown values.
@@ -112,7 +100,7 @@ pub fn unknown_identity(address: &ResourceInstance) -> Diag {
 }
 
 /// The error for a provider that defers a change when deferral is not allowed.
-pub fn deferred_fault(address: &dyn fmt::Display) -> Diags {
+pub fn unexpected_deferral(address: &dyn fmt::Display) -> Diags {
     let detail = format!(
         "The provider deferred {address}, but deferral is not enabled for this run. Report this bug to \
          the provider's developers."
@@ -123,3 +111,6 @@ pub fn deferred_fault(address: &dyn fmt::Display) -> Diags {
     )
     .into()
 }
+
+#[doc(hidden)]
+pub use self::unexpected_deferral as deferred_fault;

@@ -9,10 +9,10 @@ use ashlar_port::{PlanRequest, Provider};
 use ashlar_state::Object;
 use ashlar_value::{Dialect, Value, schema::Schema};
 
-use super::{Live, refresh::refresh, stored::read_stored};
+use super::{DecodedObject, refresh::refresh, stored::read_stored};
 use crate::{
     model::{Action, Change, Options, Reason, unmarked},
-    runtime::{engine::Engine, provider_diags::place_in},
+    runtime::{Engine, extend_or_fail, locate_optional},
 };
 
 /// An object to destroy or forget.
@@ -34,11 +34,11 @@ pub struct Removal<'w, 'a> {
 }
 
 /// The result of planning a removal.
-pub struct Removed {
+pub struct RemovalOutcome {
     /// The upgraded object, before the refresh.
-    pub previous: Live,
+    pub previous: DecodedObject,
     /// The refreshed object, or `None` if it no longer exists.
-    pub refreshed: Option<Live>,
+    pub refreshed: Option<DecodedObject>,
     /// The change, unless the object no longer exists or was only refreshed.
     pub change: Option<Change>,
     /// Warnings.
@@ -47,7 +47,11 @@ pub struct Removed {
 
 /// The reason to forget an object instead of destroying it, if the configuration or the state has `destroy = false`.
 /// OpenTofu only.
-pub(crate) fn kept(engine: &Engine<'_>, config: Option<&ResourceConfig>, object: &Object) -> Option<Reason> {
+pub(crate) fn forget_reason(
+    engine: &Engine<'_>,
+    config: Option<&ResourceConfig>,
+    object: &Object,
+) -> Option<Reason> {
     if engine.tree.root().dialect != Dialect::OpenTofu {
         return None;
     }
@@ -61,32 +65,30 @@ pub(crate) fn kept(engine: &Engine<'_>, config: Option<&ResourceConfig>, object:
 
 impl Removal<'_, '_> {
     /// Upgrades and refreshes the object, and plans its removal if `plan` is set.
-    pub async fn plan(&self, stored: &Object, options: &Options, plan: bool) -> Result<Removed, Diags> {
-        let provider = self.engine.provider(&self.provider)?;
+    pub async fn plan(
+        &self,
+        stored: &Object,
+        options: &Options,
+        plan: bool,
+    ) -> Result<RemovalOutcome, Diags> {
+        let provider = &*self.engine.provider(&self.provider)?;
         let (previous, mut diags) =
-            read_stored(self.engine, &*provider, &self.address, self.schema, stored, None).await?;
+            read_stored(self.engine, provider, &self.address, self.schema, stored, None).await?;
         let mut refreshed = Some(previous.clone());
         // Terraform does not refresh an object that it plans to forget.
-        let asks = !(self.forgets && plan) || self.engine.tree.root().dialect == Dialect::OpenTofu;
-        if options.refresh && asks {
-            let (live, remarks) = refresh(
-                self.engine,
-                &*provider,
-                &self.address,
-                self.schema,
-                &previous,
-                None,
-            )
-            .await?;
-            diags.extend(remarks);
-            refreshed = live.present();
+        let needs_refresh = !(self.forgets && plan) || self.engine.tree.root().dialect == Dialect::OpenTofu;
+        if options.refresh && needs_refresh {
+            let (decoded, new_diags) =
+                refresh(self.engine, provider, &self.address, self.schema, &previous, None).await?;
+            diags.extend(new_diags);
+            refreshed = decoded.present();
         }
         let change = match &refreshed {
-            Some(live) if plan && self.forgets => Some(self.forget(live)),
-            Some(live) if plan => Some(self.plan_delete(&*provider, live, &mut diags).await?),
+            Some(decoded) if plan && self.forgets => Some(self.forget(decoded)),
+            Some(decoded) if plan => Some(self.plan_delete(provider, decoded, &mut diags).await?),
             _ => None,
         };
-        Ok(Removed {
+        Ok(RemovalOutcome {
             previous,
             refreshed,
             change,
@@ -98,16 +100,16 @@ impl Removal<'_, '_> {
     pub async fn plan_delete(
         &self,
         provider: &dyn Provider,
-        object: &Live,
+        object: &DecodedObject,
         diags: &mut Diags,
     ) -> Result<Change, Diags> {
         let null = Value::null(self.engine.object_type(self.schema));
         let mut private = object.private.clone();
         let mut after_identity = None;
-        let offers = self.engine.schemas.get(&self.provider.provider);
-        if offers.is_some_and(|offers| offers.plan_destroy) {
+        let capabilities = self.engine.schemas.get(&self.provider.provider);
+        if capabilities.is_some_and(|capabilities| capabilities.plan_destroy) {
             let prior = unmarked(&object.value);
-            let meta = self.engine.meta(&self.address.resource)?;
+            let meta = self.engine.provider_meta(&self.address.resource)?;
             let request = PlanRequest {
                 kind: &self.address.resource.resource.kind,
                 prior: &prior,
@@ -115,26 +117,20 @@ impl Removal<'_, '_> {
                 config: &null,
                 private: &object.private,
                 identity: object.identity.as_ref(),
-                deferral_allowed: self.engine.defers,
+                deferral_allowed: self.engine.may_defer,
                 meta: meta.as_ref(),
             };
-            let answer = {
-                let _permit = self.engine.permit().await;
-                provider.plan(request).await
-            };
+            let response = self.engine.with_permit(provider.plan(request)).await;
             let config = self.engine.tree.resource(&self.address.resource.config());
             let body = config.map(|config| &config.body);
-            diags.extend(place_in(answer.diags, body, &self.address));
-            if diags.has_errors() {
-                return Err(std::mem::take(diags));
-            }
+            extend_or_fail(diags, locate_optional(response.diags, body, &self.address))?;
             if self
                 .engine
-                .note_deferred(provider, &self.address, answer.value.deferred)?
+                .record_deferral(provider, &self.address, response.value.deferred)?
             {
-                return Ok(self.going(Action::Delete, object));
+                return Ok(self.removal_change(Action::Delete, object));
             }
-            if !answer.value.state.as_ref().is_some_and(Value::is_null) {
+            if !response.value.state.as_ref().is_some_and(Value::is_null) {
                 let detail = format!(
                     "The provider did not return null when planning to destroy {}. Report this bug to the \
                      provider's developers.",
@@ -142,42 +138,38 @@ impl Removal<'_, '_> {
                 );
                 return Err(Diag::error("Provider produced invalid plan", detail).into());
             }
-            private = answer.value.private.into();
-            after_identity = answer.value.identity;
+            private = response.value.private.into();
+            after_identity = response.value.identity;
         }
         Ok(Change {
             private: Arc::clone(&private),
             after_identity,
-            ..self.going(Action::Delete, object)
+            ..self.removal_change(Action::Delete, object)
         })
     }
 
     /// Plans to forget `object`. As in Terraform, the change omits the identity.
-    pub(crate) fn forget(&self, object: &Live) -> Change {
+    pub(crate) fn forget(&self, object: &DecodedObject) -> Change {
         Change {
             before_identity: None,
-            ..self.going(Action::Forget, object)
+            ..self.removal_change(Action::Forget, object)
         }
     }
 
-    fn going(&self, action: Action, object: &Live) -> Change {
+    fn removal_change(&self, action: Action, object: &DecodedObject) -> Change {
+        let (address, provider) = (self.address.clone(), self.provider.clone());
+        let null = Value::null(self.engine.object_type(self.schema));
         Change {
-            address: self.address.clone(),
             deposed: self.deposed,
-            previous_address: None,
-            importing: None,
-            provider: self.provider.clone(),
-            action,
             reason: self.reason,
-            before: object.value.clone(),
-            after: Value::null(self.engine.object_type(self.schema)),
-            replace_paths: Vec::new(),
             private: Arc::clone(&object.private),
             before_identity: object.identity.clone(),
-            after_identity: None,
-            depose_as: None,
             dependencies: object.dependencies.clone(),
             create_before_destroy: object.create_before_destroy,
+            ..Change::new(address, provider, action, object.value.clone(), null)
         }
     }
 }
+
+#[doc(hidden)]
+pub use self::RemovalOutcome as Removed;

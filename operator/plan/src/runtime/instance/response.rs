@@ -1,6 +1,6 @@
 //! Rules for the object and identity that a provider returns when it upgrades or moves a stored object.
 //!
-//! Each call lists the flaws that it rejects. The first matching flaw is reported.
+//! Each call lists the defects that it rejects. The first matching defect is reported.
 
 use ashlar_diag::{Diag, Diags};
 use ashlar_value::{Value, schema::Block};
@@ -8,39 +8,39 @@ use ashlar_value::{Value, schema::Block};
 use crate::objchange::non_null_write_only;
 
 /// A property that can make a returned object unusable.
-pub(crate) enum Flaw {
+pub(crate) enum ObjectDefect {
     Null,
     Unknown,
     /// A write-only attribute is set. The text describes its value in the message.
     WriteOnly(&'static str),
 }
 
-impl Flaw {
-    /// Describes each occurrence of the flaw in `value`.
+impl ObjectDefect {
+    /// Describes each occurrence of the defect in `value`.
     fn occurrences(&self, value: &Value, schema: &Block) -> Vec<String> {
         match self {
             Self::Null if value.is_null() => vec!["null".to_owned()],
             Self::Unknown if !value.is_wholly_known() => vec!["unknown values".to_owned()],
             Self::Null | Self::Unknown => Vec::new(),
-            Self::WriteOnly(what) => non_null_write_only(schema, value)
+            Self::WriteOnly(problem) => non_null_write_only(schema, value)
                 .iter()
-                .map(|path| format!("{what} for the write-only attribute {path}"))
+                .map(|path| format!("{problem} for the write-only attribute {path}"))
                 .collect(),
         }
     }
 }
 
-/// Returns the object if it is present and has none of `flaws`. `report` turns a description into a diagnostic.
+/// Returns the object if it is present and has none of `defects`. `report` turns a description into a diagnostic.
 pub(crate) fn accept_object(
     value: Option<Value>,
     schema: &Block,
-    flaws: &[Flaw],
+    defects: &[ObjectDefect],
     report: impl Fn(&str) -> Diag,
 ) -> Result<Value, Diags> {
     let value = value.ok_or_else(|| report("no object"))?;
-    let mut found = flaws.iter().map(|flaw| flaw.occurrences(&value, schema));
-    match found.find(|occurrences| !occurrences.is_empty()) {
-        Some(occurrences) => Err(occurrences.iter().map(|what| report(what)).collect()),
+    let mut violations = defects.iter().map(|defect| defect.occurrences(&value, schema));
+    match violations.find(|occurrences| !occurrences.is_empty()) {
+        Some(occurrences) => Err(occurrences.iter().map(|problem| report(problem)).collect()),
         None => Ok(value),
     }
 }

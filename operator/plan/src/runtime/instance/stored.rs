@@ -17,15 +17,19 @@ use ashlar_value::{
 use serde_json::{Value as Json, value::RawValue};
 
 use super::{
-    Live,
-    response::{Flaw, accept_identity, accept_object},
+    DecodedObject,
+    response::{ObjectDefect, accept_identity, accept_object},
 };
 use crate::{
     objchange::mark_sensitive,
-    runtime::{engine::Engine, provider_diags::place_in},
+    runtime::{Engine, into_result, locate_optional},
 };
 
-const FLAWS: &[Flaw] = &[Flaw::Null, Flaw::Unknown, Flaw::WriteOnly("a non-null value")];
+const REJECTED_DEFECTS: &[ObjectDefect] = &[
+    ObjectDefect::Null,
+    ObjectDefect::Unknown,
+    ObjectDefect::WriteOnly("a non-null value"),
+];
 
 /// A JSON document of a stored object. Each has its own schema version.
 #[derive(Clone, Copy)]
@@ -53,8 +57,8 @@ pub async fn read_stored(
     schema: &Schema,
     object: &Object,
     body: Option<&Body>,
-) -> Result<(Live, Diags), Diags> {
-    let mut live = Live {
+) -> Result<(DecodedObject, Diags), Diags> {
+    let mut decoded = DecodedObject {
         value: Value::null(Type::Dynamic),
         private: object.private.clone(),
         status: object.status,
@@ -76,7 +80,7 @@ pub async fn read_stored(
             (Ordering::Equal, Document::Attributes) => declared_only(json, &engine.object_type(schema)),
             // Providers reject a request to upgrade an identity that is already current.
             (Ordering::Equal, Document::Identity(schema)) => {
-                live.identity = decode_identity(object, schema)?;
+                decoded.identity = decode_identity(object, schema)?;
                 continue;
             }
             (Ordering::Greater, _) => return Err(too_new(address, name, version, current)),
@@ -87,26 +91,23 @@ pub async fn read_stored(
             json: &json,
             is_flat,
         };
-        let answer = {
+        let response = {
             let _permit = engine.permit().await;
             match document {
                 Document::Attributes => provider.upgrade_state(request).await,
                 Document::Identity(_) => provider.upgrade_identity(request).await,
             }
         };
-        let diags = place_in(answer.diags, body, address);
-        if diags.has_errors() {
-            return Err(diags);
-        }
+        let diags = into_result(locate_optional(response.diags, body, address))?;
         warnings.extend(diags);
         match document {
             Document::Attributes => {
-                live.value = accept_object(answer.value, &schema.block, FLAWS, |what| {
-                    invalid_object(address, what)
+                decoded.value = accept_object(response.value, &schema.block, REJECTED_DEFECTS, |problem| {
+                    invalid_object(address, problem)
                 })?;
             }
             Document::Identity(_) => {
-                live.identity = accept_identity(answer.value, || invalid_identity(address))?
+                decoded.identity = accept_identity(response.value, || invalid_identity(address))?
             }
         }
     }
@@ -114,21 +115,21 @@ pub async fn read_stored(
         .sensitive
         .iter()
         .map(|path| (path.clone(), Marks::SENSITIVE));
-    live.value = mark_sensitive(&schema.block, live.value.mark_paths(&Vec::from_iter(marks)));
-    Ok((live, warnings))
+    decoded.value = mark_sensitive(&schema.block, decoded.value.mark_paths(&Vec::from_iter(marks)));
+    Ok((decoded, warnings))
 }
 
-fn too_new(address: &ResourceInstance, what: &str, stored: i64, present: i64) -> Diags {
+fn too_new(address: &ResourceInstance, problem: &str, stored: i64, present: i64) -> Diags {
     let detail = format!(
-        "{address} was stored with {what} version {stored}, but the installed provider only supports \
+        "{address} was stored with {problem} version {stored}, but the installed provider only supports \
          versions up to {present}. Upgrade the provider."
     );
     Diag::error("Resource instance managed by newer provider version", detail).into()
 }
 
-fn invalid_object(address: &ResourceInstance, what: &str) -> Diag {
+fn invalid_object(address: &ResourceInstance, problem: &str) -> Diag {
     let detail = format!(
-        "The provider returned {what} when upgrading {address} to its current schema. Report this bug to the \
+        "The provider returned {problem} when upgrading {address} to its current schema. Report this bug to the \
          provider's developers."
     );
     Diag::error("Invalid resource state upgrade", detail)
@@ -143,18 +144,18 @@ fn invalid_identity(address: &ResourceInstance) -> Diag {
 }
 
 /// Encodes an object for the state.
-pub fn to_object(live: &Live, schema: &Schema) -> Result<Arc<Object>, Diags> {
+pub fn to_object(decoded: &DecodedObject, schema: &Schema) -> Result<Arc<Object>, Diags> {
     let parts = ObjectParts {
-        identity: live.identity.as_ref(),
-        private: live.private.clone(),
-        status: live.status,
+        identity: decoded.identity.as_ref(),
+        private: decoded.private.clone(),
+        status: decoded.status,
         dependencies: Vec::new(),
-        create_before_destroy: live.create_before_destroy,
-        skip_destroy: live.skip_destroy,
+        create_before_destroy: decoded.create_before_destroy,
+        skip_destroy: decoded.skip_destroy,
     };
     Ok(Arc::new(Object {
-        dependencies: sorted_dependencies(live.dependencies.clone()),
-        ..encode_object(&live.value, schema, parts)?
+        dependencies: sorted_dependencies(decoded.dependencies.clone()),
+        ..encode_object(&decoded.value, schema, parts)?
     }))
 }
 

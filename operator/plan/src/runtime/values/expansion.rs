@@ -45,17 +45,13 @@ impl Expansion {
     /// The `each` and `count` values of the instance with this key.
     pub fn repetition(&self, key: &InstanceKey) -> Repetition {
         match (self, key) {
-            (Expansion::Count(_), InstanceKey::Int(index)) => Repetition {
-                count_index: Some(Value::number(*index)),
-                each: None,
-            },
             (Expansion::ForEach(each), InstanceKey::String(key)) => Repetition {
                 count_index: None,
                 each: each
                     .get(key)
                     .map(|value| (Value::shared_string(key), value.clone())),
             },
-            (Expansion::Unknown, key) => Repetition::of_key(key),
+            (Expansion::Count(_), InstanceKey::Int(_)) | (Expansion::Unknown, _) => Repetition::of_key(key),
             _ => Repetition::default(),
         }
     }
@@ -94,27 +90,15 @@ impl Repetition {
 /// Combines instance values into a tuple for `count`, an object for `for_each`, or else the single instance. Missing
 /// instances are unknown, and a disabled block is null.
 pub fn combine(expansion: &Expansion, mut instances: BTreeMap<InstanceKey, Value>) -> Value {
+    let mut take = |key| instances.remove(&key).unwrap_or_else(Value::dynamic);
     match expansion {
         Expansion::Switched(false) => Value::null(Type::Dynamic),
         Expansion::Unknown => Value::dynamic(),
-        Expansion::Single | Expansion::Switched(true) => instances
-            .remove(&InstanceKey::None)
-            .unwrap_or_else(Value::dynamic),
-        Expansion::Count(count) => {
-            let at = |index| {
-                instances
-                    .remove(&InstanceKey::Int(index))
-                    .unwrap_or_else(Value::dynamic)
-            };
-            Value::tuple((0..*count).map(at).collect())
-        }
+        Expansion::Single | Expansion::Switched(true) => take(InstanceKey::None),
+        Expansion::Count(count) => Value::tuple((0..*count).map(InstanceKey::Int).map(take).collect()),
         Expansion::ForEach(each) => {
-            let mut of = |key: &Arc<str>| {
-                instances
-                    .remove(&InstanceKey::String(key.clone()))
-                    .unwrap_or_else(Value::dynamic)
-            };
-            Value::shared_object(each.keys().map(|key| (key, of(key))))
+            let keys = each.keys();
+            Value::shared_object(keys.map(|key| (key, take(InstanceKey::String(key.clone())))))
         }
     }
 }

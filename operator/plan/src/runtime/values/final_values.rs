@@ -1,15 +1,12 @@
 //! The values of the instances that an apply has completed.
 
-use std::{
-    collections::{BTreeMap, BTreeSet, HashMap},
-    sync::Mutex,
-};
+use std::collections::{BTreeMap, BTreeSet, HashMap};
 
 use ashlar_addr::{AbsResource, InstanceKey, ResourceInstance};
 use ashlar_value::Value;
+use parking_lot::Mutex;
 
-use super::expansion::{Expansion, combine};
-use crate::runtime::engine::lock;
+use super::{Expansion, combine};
 
 /// The final values of instances during apply. A reference with a key reads them without waiting for the rest of the
 /// resource.
@@ -20,46 +17,46 @@ pub struct FinalValues(Mutex<HashMap<AbsResource, FinalInstances>>);
 struct FinalInstances {
     values: BTreeMap<InstanceKey, Value>,
     /// The cached value of the whole resource, built on demand.
-    seen: Option<Value>,
-    /// The instances that were set after `seen` was built.
+    combined: Option<Value>,
+    /// The instances that were set after `combined` was built.
     newer: BTreeSet<InstanceKey>,
 }
 
 impl FinalValues {
     /// Records the final value of an instance.
     pub fn set(&self, address: &ResourceInstance, value: Value) {
-        let mut all = lock(&self.0);
+        let mut all = self.0.lock();
         let instances = all.entry(address.resource.clone()).or_default();
         instances.values.insert(address.key.clone(), value);
-        if instances.seen.is_some() {
+        if instances.combined.is_some() {
             instances.newer.insert(address.key.clone());
         }
     }
 
     /// The final values of a resource's instances so far.
     pub fn of(&self, resource: &AbsResource) -> BTreeMap<InstanceKey, Value> {
-        let all = lock(&self.0);
+        let all = self.0.lock();
         all.get(resource)
             .map_or_else(BTreeMap::new, |instances| instances.values.clone())
     }
 
     /// Discards the values of a resource.
     pub fn remove(&self, resource: &AbsResource) {
-        lock(&self.0).remove(resource);
+        self.0.lock().remove(resource);
     }
 
     /// The resource's value for a reference to the instance `key`. Unfinished instances are unknown if a higher index
     /// is final, and absent otherwise. Other instances can be out of date, which avoids rebuilding the value after
     /// every change.
-    pub(super) fn seen(&self, resource: &AbsResource, key: &InstanceKey) -> Option<Value> {
-        let mut all = lock(&self.0);
+    pub(super) fn combined(&self, resource: &AbsResource, key: &InstanceKey) -> Option<Value> {
+        let mut all = self.0.lock();
         let instances = all.get_mut(resource)?;
         let has_current_key = instances.values.contains_key(key) && !instances.newer.contains(key);
-        if instances.seen.is_none() || !(has_current_key || instances.newer.is_empty()) {
+        if instances.combined.is_none() || !(has_current_key || instances.newer.is_empty()) {
             instances.newer.clear();
             let (last, _) = instances.values.last_key_value()?;
             let values = &instances.values;
-            instances.seen = Some(match last {
+            instances.combined = Some(match last {
                 InstanceKey::None | InstanceKey::Wildcard => values.get(last)?.clone(),
                 InstanceKey::Int(last) => combine(&Expansion::Count(last.saturating_add(1)), values.clone()),
                 InstanceKey::String(_) => {
@@ -70,7 +67,7 @@ impl FinalValues {
                 }
             });
         }
-        instances.seen.clone()
+        instances.combined.clone()
     }
 }
 
@@ -85,16 +82,16 @@ mod tests {
         let resource = Resource::new(Mode::Managed, "x", "a").within(ModuleInstance::root());
         let values = FinalValues::default();
         let set = |index, text| values.set(&resource.instance(InstanceKey::Int(index)), Value::string(text));
-        let seen = |key| values.seen(&resource, &key).unwrap();
+        let combined = |key| values.combined(&resource, &key).unwrap();
         let tuple = |texts: &[&str]| Value::tuple(texts.iter().map(Value::string).collect());
         set(0, "a");
-        let first = seen(InstanceKey::Int(0));
+        let first = combined(InstanceKey::Int(0));
         set(1, "b");
-        assert!(seen(InstanceKey::Int(0)).is_identical(&first));
-        assert_eq!(seen(InstanceKey::Int(1)), tuple(&["a", "b"]));
+        assert!(combined(InstanceKey::Int(0)).is_identical(&first));
+        assert_eq!(combined(InstanceKey::Int(1)), tuple(&["a", "b"]));
         set(0, "c");
-        assert_eq!(seen(InstanceKey::Int(0)), tuple(&["c", "b"]));
+        assert_eq!(combined(InstanceKey::Int(0)), tuple(&["c", "b"]));
         set(2, "d");
-        assert_eq!(seen(InstanceKey::None), tuple(&["c", "b", "d"]));
+        assert_eq!(combined(InstanceKey::None), tuple(&["c", "b", "d"]));
     }
 }

@@ -7,10 +7,11 @@ mod expansion;
 mod final_values;
 mod module;
 mod scope;
+mod stored;
 
 use std::{
     collections::{BTreeMap, HashMap},
-    sync::{Arc, Mutex, PoisonError, RwLock, atomic::AtomicUsize},
+    sync::{Arc, atomic::AtomicUsize},
 };
 
 use ashlar_addr::{AbsResource, ConfigResource, Module as ModuleAddr, ModuleInstance};
@@ -18,19 +19,22 @@ use ashlar_config::{Member, Tree};
 use ashlar_eval::ExprCache;
 use ashlar_funcs::Caps;
 use ashlar_value::Value;
+use parking_lot::{Mutex, RwLock};
 
-use self::module::Called;
+use self::module::ExpandedCall;
+use crate::model::Schemas;
+
 pub use self::{
     expansion::{Expansion, Repetition, combine},
     final_values::FinalValues,
     module::ModuleValues,
     scope::InstanceScope,
+    stored::{merge_with_state, stored_value, unknown_as_null},
 };
-use crate::model::Schemas;
 
 /// The values of all module instances.
 pub struct Values<'a> {
-    common: Arc<Common<'a>>,
+    shared: Arc<SharedContext<'a>>,
     root: Arc<ModuleValues<'a>>,
     /// The instances of each called module, once its call is expanded.
     expanded: RwLock<HashMap<ModuleAddr, Instances<'a>>>,
@@ -40,81 +44,71 @@ pub struct Values<'a> {
 pub type Instances<'a> = Arc<[Arc<ModuleValues<'a>>]>;
 
 /// The context that all module instances share.
-struct Common<'a> {
+struct SharedContext<'a> {
     tree: &'a Tree,
     schemas: &'a Schemas,
     workspace: &'a str,
     console: bool,
     caps: &'a dyn Caps,
     /// Present only during apply.
-    final_ones: Option<&'a FinalValues>,
+    final_values: Option<&'a FinalValues>,
     cache: ExprCache,
 }
 
 impl<'a> Values<'a> {
-    /// Creates tables in which only the root variables are set. Only an apply passes `final_ones`.
+    /// Creates tables in which only the root variables are set. Only an apply passes `final_values`.
     pub fn new(
         tree: &'a Tree,
         variables: &BTreeMap<Arc<str>, Value>,
         schemas: &'a Schemas,
         workspace: &'a str,
-        final_ones: Option<&'a FinalValues>,
+        final_values: Option<&'a FinalValues>,
         caps: &'a dyn Caps,
     ) -> Self {
-        Self::with(tree, variables, schemas, workspace, final_ones, false, caps)
+        Self::with_console(tree, variables, schemas, workspace, final_values, false, caps)
     }
 
-    /// Like [`Self::new`], but enables the console-only functions.
-    pub(crate) fn for_console(
+    /// Like [`Self::new`]. `console` enables the console-only functions.
+    pub(crate) fn with_console(
         tree: &'a Tree,
         variables: &BTreeMap<Arc<str>, Value>,
         schemas: &'a Schemas,
         workspace: &'a str,
-        caps: &'a dyn Caps,
-    ) -> Self {
-        Self::with(tree, variables, schemas, workspace, None, true, caps)
-    }
-
-    fn with(
-        tree: &'a Tree,
-        variables: &BTreeMap<Arc<str>, Value>,
-        schemas: &'a Schemas,
-        workspace: &'a str,
-        final_ones: Option<&'a FinalValues>,
+        final_values: Option<&'a FinalValues>,
         console: bool,
         caps: &'a dyn Caps,
     ) -> Self {
         if let Some(budget) = caps.budget() {
             budget.start_walk();
         }
-        let common = Arc::new(Common {
+        let shared = Arc::new(SharedContext {
             tree,
             schemas,
             workspace,
             console,
             caps,
-            final_ones,
+            final_values,
             cache: ExprCache::default(),
         });
         let root = ModuleValues::new(
             tree.root_member(),
             ModuleInstance::root(),
             Repetition::default(),
-            common.clone(),
+            shared.clone(),
             Arc::default(),
         );
         for (name, value) in variables {
             root.set_variable(name, value.clone());
         }
         Self {
-            common,
+            shared,
             root: Arc::new(root),
             expanded: RwLock::default(),
         }
     }
 
     /// The sorted names of the root variables whose values are unknown.
-    pub(crate) fn lacking(&self) -> Vec<&str> {
+    pub(crate) fn unknown_variables(&self) -> Vec<&str> {
         let cells = self.root.variables.iter();
         let unknown = cells.filter(|(_, cell)| cell.get().is_some_and(|value| !value.is_wholly_known()));
         let mut names: Vec<&str> = unknown.map(|(name, _)| &**name).collect();
@@ -132,7 +126,7 @@ impl<'a> Values<'a> {
         if module.is_root() {
             return [self.root.clone()].into();
         }
-        let expanded = self.expanded.read().unwrap_or_else(PoisonError::into_inner);
+        let expanded = self.expanded.read();
         expanded.get(module).cloned().unwrap_or_else(|| Arc::new([]))
     }
 
@@ -140,20 +134,20 @@ impl<'a> Values<'a> {
     pub(crate) fn known_instances(&self, module: &ModuleAddr) -> Vec<Arc<ModuleValues<'a>>> {
         let all = self.instances(module);
         all.iter()
-            .filter(|one| !one.address.is_placeholder())
+            .filter(|instance| !instance.address.is_placeholder())
             .cloned()
             .collect()
     }
 
     /// Whether it is unknown if the module instance exists, because a call on its path has unknown instances.
-    pub(crate) fn is_undecided(&self, address: &ModuleInstance) -> bool {
-        let mut here = &self.root;
+    pub(crate) fn has_unknown_keys(&self, address: &ModuleInstance) -> bool {
+        let mut module = &self.root;
         for (name, key) in &*address.0 {
-            let Some(called) = here.calls.get(name).and_then(|cell| cell.get()) else {
+            let Some(called) = module.calls.get(name).and_then(|cell| cell.get()) else {
                 return false;
             };
             match called.instances.get(key) {
-                Some(next) => here = next,
+                Some(next) => module = next,
                 None => return matches!(called.expansion, Expansion::Unknown),
             }
         }
@@ -162,56 +156,61 @@ impl<'a> Values<'a> {
 
     /// One module instance; `None` if its call has no such instance, or is not expanded yet.
     pub fn instance(&self, address: &ModuleInstance) -> Option<Arc<ModuleValues<'a>>> {
-        let mut here = self.root.clone();
+        let mut module = self.root.clone();
         for (name, key) in &*address.0 {
-            let called = here.calls.get(name)?.get()?;
+            let called = module.calls.get(name)?.get()?;
             let next = called.instances.get(key)?.clone();
-            here = next;
+            module = next;
         }
-        Some(here)
+        Some(module)
     }
 
     /// Creates the instances of a child module, given the expansion of its call in each parent instance.
     pub fn expand(&self, module: &ModuleAddr, expansions: Vec<(Arc<ModuleValues<'a>>, Expansion)>) {
-        let Some((name, member)) = module.0.last().zip(self.common.tree.members.get(module)) else {
+        let Some((name, member)) = module.0.last().zip(self.shared.tree.members.get(module)) else {
             return;
         };
         let mut all = Vec::new();
         for (caller, expansion) in expansions {
-            let filled = Arc::<AtomicUsize>::default();
+            let outputs_set = Arc::<AtomicUsize>::default();
             let instances: BTreeMap<_, _> = expansion
                 .keys()
                 .into_iter()
                 .map(|key| {
                     let address = caller.address.child(name.clone(), key.clone());
                     let repetition = expansion.repetition(&key);
-                    let values =
-                        ModuleValues::new(member, address, repetition, self.common.clone(), filled.clone());
+                    let values = ModuleValues::new(
+                        member,
+                        address,
+                        repetition,
+                        self.shared.clone(),
+                        outputs_set.clone(),
+                    );
                     (key, Arc::new(values))
                 })
                 .collect();
             all.extend(instances.values().cloned());
             if let Some(cell) = caller.calls.get(name) {
-                let _ = cell.set(Called {
+                let _ = cell.set(ExpandedCall {
                     expansion,
                     instances,
-                    filled,
-                    seen: Mutex::default(),
+                    outputs_set,
+                    combined: Mutex::default(),
                 });
             }
         }
-        let mut expanded = self.expanded.write().unwrap_or_else(PoisonError::into_inner);
+        let mut expanded = self.expanded.write();
         expanded.insert(module.clone(), all.into());
     }
 
     /// Creates a module instance without values, for expressions that refer to nothing else in it. The instance need
     /// not exist in the configuration.
-    pub fn bare(&self, member: &'a Member, address: ModuleInstance) -> ModuleValues<'a> {
+    pub fn empty_module(&self, member: &'a Member, address: ModuleInstance) -> ModuleValues<'a> {
         ModuleValues::new(
             member,
             address,
             Repetition::default(),
-            self.common.clone(),
+            self.shared.clone(),
             Arc::default(),
         )
     }
@@ -222,12 +221,12 @@ impl<'a> Values<'a> {
     }
 
     /// Each instance of the resource's module, with the resource's address in it.
-    pub fn places(&self, resource: &ConfigResource) -> Vec<(Arc<ModuleValues<'a>>, AbsResource)> {
+    pub fn resource_addresses(&self, resource: &ConfigResource) -> Vec<(Arc<ModuleValues<'a>>, AbsResource)> {
         let instances = self.instances(&resource.module);
-        let at = |module: &Arc<ModuleValues<'a>>| {
+        let with_address = |module: &Arc<ModuleValues<'a>>| {
             let address = resource.resource.within(module.address.clone());
             (module.clone(), address)
         };
-        instances.iter().map(at).collect()
+        instances.iter().map(with_address).collect()
     }
 }

@@ -3,7 +3,7 @@
 use std::{
     collections::{BTreeMap, HashMap},
     sync::{
-        Arc, Mutex, OnceLock,
+        Arc, OnceLock,
         atomic::{AtomicUsize, Ordering},
     },
 };
@@ -11,13 +11,9 @@ use std::{
 use ashlar_addr::{InstanceKey, ModuleInstance, Resource};
 use ashlar_config::Member;
 use ashlar_value::{Data, Dialect, Type, Value};
+use parking_lot::Mutex;
 
-use super::{
-    Common,
-    expansion::{Expansion, Repetition, combine},
-    scope::InstanceScope,
-};
-use crate::runtime::engine::lock;
+use super::{Expansion, InstanceScope, Repetition, SharedContext, combine};
 
 /// The values of one module instance. Each can be set once, and later attempts are ignored.
 pub struct ModuleValues<'a> {
@@ -26,28 +22,28 @@ pub struct ModuleValues<'a> {
     /// The `each` and `count` values in its call. They are empty for the root module.
     pub repetition: Repetition,
     pub(super) member: &'a Member,
-    pub(super) common: Arc<Common<'a>>,
+    pub(super) shared: Arc<SharedContext<'a>>,
     pub(super) variables: HashMap<Arc<str>, OnceLock<Value>>,
     pub(super) locals: HashMap<Arc<str>, OnceLock<Value>>,
     resources: HashMap<Resource, OnceLock<Value>>,
     actions: HashMap<ActionKey, OnceLock<BTreeMap<InstanceKey, Value>>>,
     outputs: BTreeMap<Arc<str>, OnceLock<Value>>,
-    /// Shared with [`Called::filled`] of the module's call.
-    filled: Arc<AtomicUsize>,
-    pub(super) calls: HashMap<Arc<str>, OnceLock<Called<'a>>>,
+    /// Shared with [`ExpandedCall::outputs_set`] of the module's call.
+    outputs_set: Arc<AtomicUsize>,
+    pub(super) calls: HashMap<Arc<str>, OnceLock<ExpandedCall<'a>>>,
 }
 
 /// Type and name of an action.
 type ActionKey = (Arc<str>, Arc<str>);
 
 /// A call that has been expanded.
-pub(super) struct Called<'a> {
+pub(super) struct ExpandedCall<'a> {
     pub(super) expansion: Expansion,
     pub(super) instances: BTreeMap<InstanceKey, Arc<ModuleValues<'a>>>,
     /// The number of outputs that are set, in all instances together.
-    pub(super) filled: Arc<AtomicUsize>,
+    pub(super) outputs_set: Arc<AtomicUsize>,
     /// The cached value of the call, and the number of outputs that were set when it was built.
-    pub(super) seen: Mutex<Option<(usize, Value)>>,
+    pub(super) combined: Mutex<Option<(usize, Value)>>,
 }
 
 impl<'a> ModuleValues<'a> {
@@ -55,8 +51,8 @@ impl<'a> ModuleValues<'a> {
         member: &'a Member,
         address: ModuleInstance,
         repetition: Repetition,
-        common: Arc<Common<'a>>,
-        filled: Arc<AtomicUsize>,
+        shared: Arc<SharedContext<'a>>,
+        outputs_set: Arc<AtomicUsize>,
     ) -> Self {
         fn cells<'k, K: Clone + 'k, V, C: FromIterator<(K, OnceLock<V>)>>(
             keys: impl Iterator<Item = &'k K>,
@@ -68,13 +64,13 @@ impl<'a> ModuleValues<'a> {
             address,
             repetition,
             member,
-            common,
+            shared,
             variables: cells(module.variables.keys()),
             locals: cells(module.locals.keys()),
             resources: cells(module.resources.keys()),
             actions: cells(module.actions.keys()),
             outputs: cells(module.outputs.keys()),
-            filled,
+            outputs_set,
             calls: cells(module.calls.keys()),
         }
     }
@@ -122,7 +118,7 @@ impl<'a> ModuleValues<'a> {
         if let Some(cell) = self.outputs.get(name)
             && cell.set(value).is_ok()
         {
-            self.filled.fetch_add(1, Ordering::Release);
+            self.outputs_set.fetch_add(1, Ordering::Release);
         }
     }
 
@@ -133,9 +129,9 @@ impl<'a> ModuleValues<'a> {
 
     /// During apply, the value of a resource that is not complete yet. A repeated resource is empty if this module
     /// instance has none of the awaited instances.
-    pub(super) fn final_part(&self, resource: &Resource, key: &InstanceKey) -> Option<Value> {
+    pub(super) fn partial_value(&self, resource: &Resource, key: &InstanceKey) -> Option<Value> {
         let address = resource.within(self.address.clone());
-        self.common.final_ones?.seen(&address, key).or_else(|| {
+        self.shared.final_values?.combined(&address, key).or_else(|| {
             let config = self.module().resources.get(resource)?;
             if config.for_each.is_some() {
                 return Some(Value::object(Vec::<(Arc<str>, Value)>::new()));
@@ -155,8 +151,8 @@ impl<'a> ModuleValues<'a> {
     }
 
     /// The scope for the conditions of a missing instance, in which `self` is an error.
-    pub(crate) fn scope_of_absent(&self, repetition: Repetition) -> InstanceScope<'_, 'a> {
-        self.instance_scope(repetition, None).of_absent()
+    pub(crate) fn scope_without_self(&self, repetition: Repetition) -> InstanceScope<'_, 'a> {
+        self.instance_scope(repetition, None).without_self()
     }
 
     /// Whether a module call in this module has been expanded.
@@ -165,17 +161,17 @@ impl<'a> ModuleValues<'a> {
     }
 
     /// The value of a module call: the outputs of each instance.
-    pub(super) fn called(&self, name: &str) -> Option<Value> {
+    pub(super) fn call_value(&self, name: &str) -> Option<Value> {
         let called = self.calls.get(name)?.get()?;
-        let count = called.filled.load(Ordering::Acquire);
-        let mut seen = lock(&called.seen);
-        if let Some((before, value)) = &*seen
+        let count = called.outputs_set.load(Ordering::Acquire);
+        let mut combined = called.combined.lock();
+        if let Some((before, value)) = &*combined
             && *before == count
         {
             return Some(value.clone());
         }
         let instance_type = self.instance_type(name);
-        let of = |module: &Arc<ModuleValues<'a>>| {
+        let value_of = |module: &Arc<ModuleValues<'a>>| {
             // An output that is not set yet cannot be the one that the expression refers to.
             Value::shared_object(module.outputs.iter().map(|(name, cell)| {
                 let unknown = || {
@@ -188,20 +184,20 @@ impl<'a> ModuleValues<'a> {
         let instances = called
             .instances
             .iter()
-            .map(|(key, module)| (key.clone(), of(module)))
+            .map(|(key, module)| (key.clone(), value_of(module)))
             .collect();
         let mut value = combine(&called.expansion, instances);
         if let (Expansion::Count(_) | Expansion::ForEach(_), Some(ty)) = (&called.expansion, instance_type) {
             value = as_collection(value, ty);
         }
-        *seen = Some((count, value.clone()));
+        *combined = Some((count, value.clone()));
         Some(value)
     }
 
     /// The type of each instance of a call, if every output of the called module declares a type without `any`.
     fn instance_type(&self, call: &str) -> Option<Type> {
         let module = &self
-            .common
+            .shared
             .tree
             .members
             .get(&self.address.config().child(call))?

@@ -8,7 +8,7 @@ use ashlar_eval::{ExprCache, Reference, Scope, Subject, undeclared};
 use ashlar_funcs::Caps;
 use ashlar_value::{Dialect, Marks, Value, schema::ProviderSchema};
 
-use super::{expansion::Repetition, module::ModuleValues};
+use super::{ModuleValues, Repetition};
 
 /// The values of a module instance, together with `each`, `count` and `self` for one instance of a block.
 pub struct InstanceScope<'v, 'a> {
@@ -40,7 +40,7 @@ impl<'v, 'a> InstanceScope<'v, 'a> {
     }
 
     /// Makes a reference to `self` an error.
-    pub(super) fn of_absent(self) -> Self {
+    pub(super) fn without_self(self) -> Self {
         Self { absent: true, ..self }
     }
 }
@@ -52,28 +52,28 @@ impl Scope for InstanceScope<'_, '_> {
 
     fn lookup(&self, reference: &Reference<'_>) -> Result<Value, Diags> {
         let values = self.values;
-        let found = match &reference.subject {
+        let value = match &reference.subject {
             Subject::Var(name) => values.variables.get(name).and_then(|cell| cell.get().cloned()),
             Subject::Local(name) => values.locals.get(name).and_then(|cell| cell.get().cloned()),
             Subject::Resource(resource) => values
                 .resource(resource)
                 .cloned()
-                .or_else(|| values.final_part(resource, &reference.key)),
+                .or_else(|| values.partial_value(resource, &reference.key)),
             Subject::List { kind, name } => {
                 let list = Resource::new(Mode::List, kind.clone(), name.clone());
                 values.resource(&list).cloned()
             }
-            Subject::Module { call, .. } => values.called(call),
+            Subject::Module { call, .. } => values.call_value(call),
             Subject::Path(name) => match &**name {
                 "module" => Some(Value::string(&values.member.folder)),
                 "root" => Some(Value::string(".")),
-                "cwd" => values.common.caps.original_cwd().ok().map(Value::string),
+                "cwd" => values.shared.caps.original_cwd().ok().map(Value::string),
                 _ => None,
             },
             Subject::Terraform(name) => match &**name {
-                "workspace" => Some(Value::string(values.common.workspace)),
+                "workspace" => Some(Value::string(values.shared.workspace)),
                 "applying" => {
-                    let applying = values.common.final_ones.is_some();
+                    let applying = values.shared.final_values.is_some();
                     Some(Value::bool(applying).with_marks(Marks::EPHEMERAL))
                 }
                 _ => None,
@@ -91,11 +91,11 @@ impl Scope for InstanceScope<'_, '_> {
             Subject::SelfRef => self.this.clone(),
             _ => None,
         };
-        found.ok_or_else(|| unresolved(values, reference))
+        value.ok_or_else(|| unresolved_error(values, reference))
     }
 
     fn caps(&self) -> &dyn Caps {
-        self.values.common.caps
+        self.values.shared.caps
     }
 
     fn tracks_files(&self) -> bool {
@@ -107,7 +107,7 @@ impl Scope for InstanceScope<'_, '_> {
         let is_repeated = self.repetition.count_index.is_some()
             || self.repetition.each.is_some()
             || path.any(|(_, key)| *key != InstanceKey::None);
-        is_repeated.then_some(&self.values.common.cache)
+        is_repeated.then_some(&self.values.shared.cache)
     }
 
     fn dialect(&self) -> Dialect {
@@ -116,15 +116,15 @@ impl Scope for InstanceScope<'_, '_> {
 
     fn provider(&self, local: &str) -> Option<(Provider, Arc<ProviderSchema>)> {
         let values = self.values;
-        values.module().function_provider(local, values.common.schemas)
+        values.module().function_provider(local, values.shared.schemas)
     }
 
     fn is_console(&self) -> bool {
-        self.values.common.console
+        self.values.shared.console
     }
 }
 
-fn unresolved(values: &ModuleValues<'_>, reference: &Reference<'_>) -> Diags {
+fn unresolved_error(values: &ModuleValues<'_>, reference: &Reference<'_>) -> Diags {
     let (summary, detail) = match &reference.subject {
         Subject::Var(name) if !values.variables.contains_key(name) => {
             let known = values.variables.keys().map(|known| &**known);

@@ -59,7 +59,7 @@ fn check(block: &Block, json: &str, is_state: bool, want: &Expect) {
 }
 
 #[test]
-fn arguments_stand_in_columns_and_long_ones_apart() {
+fn only_single_line_arguments_are_aligned() {
     let text = || attribute(Type::String);
     let block = schema(
         &[
@@ -100,8 +100,8 @@ fn arguments_stand_in_columns_and_long_ones_apart() {
 }
 
 #[test]
-fn what_cannot_be_configured_is_left_out_of_a_state_and_not_of_a_configuration() {
-    let made = |optional| Attribute {
+fn read_only_attributes_are_omitted_only_from_state_objects() {
+    let computed = |optional| Attribute {
         computed: true,
         optional,
         ..attribute(Type::String)
@@ -112,10 +112,10 @@ fn what_cannot_be_configured_is_left_out_of_a_state_and_not_of_a_configuration()
     };
     let block = schema(
         &[
-            ("arn", made(false)),
+            ("arn", computed(false)),
             ("empty", attribute(Type::String)),
-            ("id", made(true)),
-            ("kept", made(true)),
+            ("id", computed(true)),
+            ("kept", computed(true)),
             ("old", old),
         ],
         &[],
@@ -144,19 +144,19 @@ fn what_cannot_be_configured_is_left_out_of_a_state_and_not_of_a_configuration()
 }
 
 #[test]
-fn nested_blocks_and_attributes_are_written_by_how_they_are_held() {
-    let one = || [("a", attribute(Type::String)), ("bcd", attribute(Type::Bool))];
+fn nested_objects_follow_their_nesting_mode() {
+    let attributes = || [("a", attribute(Type::String)), ("bcd", attribute(Type::Bool))];
     let block = schema(
         &[
-            ("items", nested(Nesting::List, &one())),
-            ("named", nested(Nesting::Map, &one())),
-            ("none", nested(Nesting::Single, &one())),
-            ("single", nested(Nesting::Single, &one())),
+            ("items", nested(Nesting::List, &attributes())),
+            ("named", nested(Nesting::Map, &attributes())),
+            ("none", nested(Nesting::Single, &attributes())),
+            ("single", nested(Nesting::Single, &attributes())),
         ],
         &[
-            ("inner", Nesting::List, schema(&one(), &[])),
-            ("keyed", Nesting::Map, schema(&one(), &[])),
-            ("only", Nesting::Single, schema(&one(), &[])),
+            ("inner", Nesting::List, schema(&attributes(), &[])),
+            ("keyed", Nesting::Map, schema(&attributes(), &[])),
+            ("only", Nesting::Single, schema(&attributes(), &[])),
         ],
     );
     check(

@@ -10,11 +10,8 @@ use ashlar_eval::Scope;
 use ashlar_syntax::Expr;
 use ashlar_value::Type;
 
-use crate::runtime::{
-    argument::{Argument, Defect, Rule},
-    engine::Engine,
-    values::{ModuleValues, Repetition},
-};
+use super::Engine;
+use crate::runtime::{Argument, Defect, ModuleValues, Repetition, Rule};
 
 /// `{address}` is replaced with the address of the resource instance.
 const KEY_RULES: &[Rule] = &[
@@ -53,47 +50,47 @@ impl Engine<'_> {
         repetition: &Repetition,
     ) -> Result<ProviderConfig, Diags> {
         let key = if let Some(expr) = &config.provider_key {
-            read(expr, &module.instance_scope(repetition.clone(), None), address)?
+            evaluate_key(expr, &module.instance_scope(repetition.clone(), None), address)?
         } else if let Some((called, expr)) = &config.passed_key {
-            self.passed(called.0.len(), expr, address)
-                .ok_or_else(|| fallback_fault(config, None, address))??
+            self.key_from_call(called.0.len(), expr, address)
+                .ok_or_else(|| fallback_error(config, None, address))??
         } else {
             InstanceKey::None
         };
         let provider = config.provider_config.with_key(key);
-        is_there(self.tree, &provider, address, None)?;
+        check_exists(self.tree, &provider, address, None)?;
         Ok(provider)
     }
 
     /// The provider configuration for an orphaned or deposed object of a declared resource. Falls back to `stored` if
     /// the key can no longer be evaluated.
-    pub(crate) fn provider_of_other(
+    pub(crate) fn provider_of_orphan(
         &self,
         config: &ResourceConfig,
         address: &ResourceInstance,
         deposed: Option<DeposedKey>,
         stored: &ProviderConfig,
-        wanted: Option<(&ModuleValues<'_>, &Repetition)>,
+        scope: Option<(&ModuleValues<'_>, &Repetition)>,
     ) -> Result<ProviderConfig, Diags> {
-        let own = match (&config.provider_key, &config.passed_key) {
-            (Some(expr), _) => wanted.map(|(module, repetition)| {
-                read(expr, &module.instance_scope(repetition.clone(), None), address)
+        let evaluated_key = match (&config.provider_key, &config.passed_key) {
+            (Some(expr), _) => scope.map(|(module, repetition)| {
+                evaluate_key(expr, &module.instance_scope(repetition.clone(), None), address)
             }),
-            (None, Some((called, expr))) => self.passed(called.0.len(), expr, address),
+            (None, Some((called, expr))) => self.key_from_call(called.0.len(), expr, address),
             (None, None) => Some(Ok(InstanceKey::None)),
         };
-        let provider = match own {
+        let provider = match evaluated_key {
             Some(key) => config.provider_config.with_key(key?),
             None if stored.whole() == config.provider_config => stored.clone(),
-            None => return Err(fallback_fault(config, Some(stored), address)),
+            None => return Err(fallback_error(config, Some(stored), address)),
         };
-        is_there(self.tree, &provider, address, deposed)?;
+        check_exists(self.tree, &provider, address, deposed)?;
         Ok(provider)
     }
 
     /// The provider configuration for an object that is destroyed without evaluating a key. Any key comes from
     /// `stored`.
-    pub(crate) fn provider_by_state(
+    pub(crate) fn provider_from_state(
         &self,
         config: Option<&ResourceConfig>,
         address: &ResourceInstance,
@@ -106,15 +103,15 @@ impl Engine<'_> {
                 config.provider_config.clone()
             }
             Some(config) if stored.whole() == config.provider_config => stored.clone(),
-            Some(config) => return Err(fallback_fault(config, Some(stored), address)),
+            Some(config) => return Err(fallback_error(config, Some(stored), address)),
         };
-        is_there(self.tree, &provider, address, deposed)?;
+        check_exists(self.tree, &provider, address, deposed)?;
         Ok(provider)
     }
 
     /// Evaluates the key in the `providers` argument of the enclosing module call at `depth`. Returns `None` if that
     /// module instance does not exist.
-    fn passed(
+    fn key_from_call(
         &self,
         depth: usize,
         expr: &Expr,
@@ -125,11 +122,11 @@ impl Engine<'_> {
         let called = self.values.instance(&ModuleInstance(steps.into()))?;
         let caller = self.values.instance(&ModuleInstance(outer.into()))?;
         let scope = caller.instance_scope(called.repetition.clone(), None);
-        Some(read(expr, &scope, address))
+        Some(evaluate_key(expr, &scope, address))
     }
 }
 
-fn read(expr: &Expr, scope: &dyn Scope, address: &ResourceInstance) -> Result<InstanceKey, Diags> {
+fn evaluate_key(expr: &Expr, scope: &dyn Scope, address: &ResourceInstance) -> Result<InstanceKey, Diags> {
     let key = Argument::evaluate(expr, scope, Some(&Type::String))?;
     let Some((_, detail)) = key.violation(KEY_RULES) else {
         return Ok(InstanceKey::String(
@@ -143,7 +140,7 @@ fn read(expr: &Expr, scope: &dyn Scope, address: &ResourceInstance) -> Result<In
 }
 
 /// Fails if the provider instance does not exist, because its key was removed or `for_each` was added or removed.
-fn is_there(
+fn check_exists(
     tree: &Tree,
     provider: &ProviderConfig,
     address: &ResourceInstance,
@@ -151,26 +148,26 @@ fn is_there(
 ) -> Result<(), Diags> {
     let block = tree.provider_block(provider);
     let instances = block.and_then(|block| block.instances.as_ref());
-    let which = deposed
+    let deposed_suffix = deposed
         .map(|key| format!(" (deposed object {key})"))
         .unwrap_or_default();
     let detail = match (&provider.key, instances) {
         (InstanceKey::None, None) => return Ok(()),
         (InstanceKey::String(key), Some(instances)) if instances.contains_key(key) => return Ok(()),
         (InstanceKey::None, Some(_)) => format!(
-            "{address}{which} is managed by {provider}, but that provider block now uses for_each. Select \
+            "{address}{deposed_suffix} is managed by {provider}, but that provider block now uses for_each. Select \
              a provider instance in the resource block, or remove for_each until the object is removed \
              from the state."
         ),
         _ => format!(
-            "{address}{which} is managed by {provider}, which is not in the configuration. Add its key to \
+            "{address}{deposed_suffix} is managed by {provider}, which is not in the configuration. Add its key to \
              the provider's for_each value, and keep the key until the object is destroyed."
         ),
     };
     Err(Diag::error("Provider instance not present", detail).into())
 }
 
-fn fallback_fault(
+fn fallback_error(
     config: &ResourceConfig,
     stored: Option<&ProviderConfig>,
     address: &ResourceInstance,

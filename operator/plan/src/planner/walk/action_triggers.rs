@@ -11,33 +11,36 @@ use ashlar_eval::{Reference, Subject};
 use ashlar_syntax::Expr;
 use futures::future::join_all;
 
-use super::{holds, told, without_ephemeral};
+use super::{
+    results::{Record, Visit, merge_visits},
+    static_traversal::static_traversal,
+    upstream::Upstream,
+};
 use crate::{
-    graph::{node::Node, references::condition_nodes},
+    graph::{Node, condition_nodes},
     model::{Action, Invocation, Mode, Trigger, unmarked},
-    planner::{
-        static_traversal::static_traversal,
-        walk::{PlanWalk, gather},
-    },
     runtime::{
-        engine::lock,
-        instance::refresh::deferred_fault,
-        values::{ModuleValues, Repetition},
+        Engine, ModuleValues, Repetition,
+        actions::{condition_holds, merge_diagnostics, without_ephemeral},
+        fail_on_errors,
+        instance::refresh::unexpected_deferral,
+        into_result,
     },
 };
 
 /// Plans one entry of an `action_trigger` block for all instances of the resource.
-pub(crate) async fn trigger(
-    walk: &PlanWalk<'_, '_>,
+pub(super) async fn plan_trigger(
+    engine: &Engine<'_>,
     resource: &ConfigResource,
-    block: usize,
-    at: usize,
+    (block, at): (usize, usize),
+    upstream: &Upstream,
+    records: &mut Vec<Record>,
 ) -> Result<Diags, Diags> {
     // Only a normal plan creates or updates objects.
-    if walk.options.mode != Mode::Normal {
+    if engine.mode != Mode::Normal {
         return Ok(Diags::new());
     }
-    let config = walk.engine.tree.resource(resource);
+    let config = engine.tree.resource(resource);
     let triggers = config.map(|config| &config.lifecycle.action_triggers);
     let Some(trigger) = triggers.and_then(|triggers| triggers.get(block)) else {
         return Ok(Diags::new());
@@ -47,15 +50,16 @@ pub(crate) async fn trigger(
     };
     let mut entries = Vec::new();
     let mut diags = Diags::new();
-    for (module, address) in walk.engine.values.places(resource) {
-        let expansion = lock(&walk.found).expanded.get(&address).cloned();
-        let Some(expansion) = expansion else { continue };
+    for (module, address) in engine.values.resource_addresses(resource) {
+        let Some(expansion) = upstream.expansion(&address) else {
+            continue;
+        };
         for key in expansion.keys() {
             // A later plan contains the deferred change and triggers its actions.
-            if walk.engine.is_deferred(&address.instance(key.clone())) {
+            if engine.is_deferred(&address.instance(key.clone())) {
                 continue;
             }
-            let entry = named(expr, &module, &Repetition::of_key(&key)).map(|action| Entry {
+            let entry = resolve_action(expr, &module, &Repetition::of_key(&key)).map(|action| TriggerEntry {
                 module: module.clone(),
                 resource: address.instance(key.clone()),
                 repetition: expansion.repetition(&key),
@@ -68,15 +72,21 @@ pub(crate) async fn trigger(
             entries.extend(diags.take(entry));
         }
     }
-    if diags.has_errors() {
-        return Err(diags);
-    }
-    gather(join_all(entries.iter().map(|entry| entry.plan(walk))).await)
+    fail_on_errors(&mut diags)?;
+    let visits = entries.iter().map(|entry| async {
+        let mut records = Vec::new();
+        Visit::new(entry.plan(engine, upstream, &mut records).await, records)
+    });
+    merge_visits(join_all(visits).await, records)
 }
 
 /// Resolves an entry of the `actions` list to an action instance.
-fn named(expr: &Expr, module: &ModuleValues<'_>, repetition: &Repetition) -> Result<ActionInstance, Diags> {
-    let traversal = static_traversal(expr, repetition, unexpected)?;
+fn resolve_action(
+    expr: &Expr,
+    module: &ModuleValues<'_>,
+    repetition: &Repetition,
+) -> Result<ActionInstance, Diags> {
+    let traversal = static_traversal(expr, repetition, syntax_error)?;
     let reference = Reference::parse(&traversal)?;
     match reference {
         Some(Reference {
@@ -89,11 +99,11 @@ fn named(expr: &Expr, module: &ModuleValues<'_>, repetition: &Repetition) -> Res
             name,
             key,
         }),
-        _ => Err(unexpected(expr)),
+        _ => Err(syntax_error(expr)),
     }
 }
 
-fn unexpected(expr: &Expr) -> Diags {
+fn syntax_error(expr: &Expr) -> Diags {
     let detail =
         "Expected a reference to an action. An instance key must be a constant, count.index or each.key.";
     Diag::error("Invalid action expression", detail)
@@ -102,7 +112,7 @@ fn unexpected(expr: &Expr) -> Diags {
 }
 
 /// An entry of the `actions` list, for one instance of the resource.
-struct Entry<'t, 'a> {
+struct TriggerEntry<'t, 'a> {
     module: Arc<ModuleValues<'a>>,
     resource: ResourceInstance,
     repetition: Repetition,
@@ -113,13 +123,22 @@ struct Entry<'t, 'a> {
     at: usize,
 }
 
-impl Entry<'_, '_> {
-    async fn plan(&self, walk: &PlanWalk<'_, '_>) -> Result<Diags, Diags> {
-        let Some(change) = self.change(walk) else {
+impl TriggerEntry<'_, '_> {
+    async fn plan(
+        &self,
+        engine: &Engine<'_>,
+        upstream: &Upstream,
+        records: &mut Vec<Record>,
+    ) -> Result<Diags, Diags> {
+        let changes = upstream.changes(&self.resource.resource);
+        let Some(&(change, ..)) = changes.and_then(|changes| changes.current.get(&self.resource.key)) else {
             return Ok(Diags::new());
         };
-        if self.needs_deferred(walk) {
-            return self.refuse_deferred(change);
+        let mut events = self.trigger.events.to_vec();
+        events.retain(|event| is_triggered(*event, change));
+        if self.depends_on_deferred(engine) {
+            let error = (!events.is_empty()).then(|| self.deferral_error());
+            return into_result(error.into_iter().collect());
         }
         let instances = self.module.action(&self.action.kind, &self.action.name);
         let Some(config) = instances.and_then(|instances| instances.get(&self.action.key)) else {
@@ -131,18 +150,12 @@ impl Entry<'_, '_> {
                 .at(self.expr.span)
                 .into());
         };
-        let events: Vec<TriggerEvent> = self
-            .trigger
-            .events
-            .iter()
-            .copied()
-            .filter(|event| is_triggered(*event, change))
-            .collect();
+
         if events.is_empty() {
             return Ok(Diags::new());
         }
         if let Some(condition) = &self.trigger.condition
-            && !holds(
+            && !condition_holds(
                 condition,
                 &self.trigger.events,
                 &self.module,
@@ -151,26 +164,23 @@ impl Entry<'_, '_> {
         {
             return Ok(Diags::new());
         }
-        let Some(declared) = walk.engine.tree.action(&self.action.config()) else {
+        let Some(declared) = engine.tree.action(&self.action.config()) else {
             return Ok(Diags::new());
         };
-        let provider = walk.engine.provider(&declared.provider_config)?;
-        let answer = {
-            let _permit = walk.engine.permit().await;
-            provider.plan_action(&self.action.kind, &unmarked(config)).await
-        };
-        let remark = told(
-            &answer.diags,
+        let provider = engine.provider(&declared.provider_config)?;
+        let response = engine
+            .with_permit(provider.plan_action(&self.action.kind, &unmarked(config)))
+            .await;
+        let diag = merge_diagnostics(
+            &response.diags,
             "Failed to plan action",
             "Warnings when planning action",
         );
-        let mut diags: Diags = remark.map(|diag| diag.at(self.expr.span)).into_iter().collect();
-        if answer.value.is_some() {
-            diags.extend(deferred_fault(&self.action));
+        let mut diags: Diags = diag.map(|diag| diag.at(self.expr.span)).into_iter().collect();
+        if response.value.is_some() {
+            diags.extend(unexpected_deferral(&self.action));
         }
-        if diags.has_errors() {
-            return Err(diags);
-        }
+        fail_on_errors(&mut diags)?;
         let planned = events.into_iter().map(|event| Invocation {
             action: self.action.clone(),
             trigger: Some(Trigger {
@@ -182,49 +192,30 @@ impl Entry<'_, '_> {
             provider: declared.provider_config.clone(),
             config: without_ephemeral(config),
         });
-        lock(&walk.found).invocations.extend(planned);
+        records.extend(planned.map(Box::new).map(Record::Invocation));
         Ok(diags)
     }
 
     /// Whether the action or the condition depends on a deferred change.
-    fn needs_deferred(&self, walk: &PlanWalk<'_, '_>) -> bool {
-        let deferrals = lock(&walk.engine.deferrals);
+    fn depends_on_deferred(&self, engine: &Engine<'_>) -> bool {
+        let deferrals = engine.deferrals.lock();
         if deferrals.is_empty() {
             return false;
         }
         let action = self.action.config();
         let conditions = self.trigger.condition.iter();
-        let mut read = conditions.flat_map(|condition| condition_nodes(&action.module, condition));
-        read.any(|node| deferrals.touches(&node)) || deferrals.covers(&Node::Action(action.clone()))
+        let mut referenced = conditions.flat_map(|condition| condition_nodes(&action.module, condition));
+        referenced.any(|node| deferrals.affects(&node)) || deferrals.covers(&Node::Action(action.clone()))
     }
 
-    /// Rejects a change that would trigger a deferred action, because no later plan would invoke it.
-    fn refuse_deferred(&self, change: Action) -> Result<Diags, Diags> {
-        if !self
-            .trigger
-            .events
-            .iter()
-            .any(|event| is_triggered(*event, change))
-        {
-            return Ok(Diags::new());
-        }
+    /// A change must not trigger a deferred action, because no later plan would invoke it.
+    fn deferral_error(&self) -> Diag {
         let detail = format!(
             "{} must be deferred, but the resource that triggers it, {}, is not deferred. Apply the \
              dependencies of the action and its condition first, with --target or spec.plan.targets.",
             self.action, self.resource
         );
-        Err(Diag::error("Invalid action deferral", detail)
-            .at(self.expr.span)
-            .into())
-    }
-
-    /// What happens to the current object of the instance.
-    fn change(&self, walk: &PlanWalk<'_, '_>) -> Option<Action> {
-        let mut found = lock(&walk.found);
-        let found = found.indexed();
-        let planned = found.by_resource.get(&self.resource.resource)?;
-        let at = *planned.current.get(&self.resource.key)?;
-        found.changes.get(at).map(|change| change.action)
+        Diag::error("Invalid action deferral", detail).at(self.expr.span)
     }
 }
 

@@ -7,7 +7,7 @@ use ashlar_diag::{Diag, Diags};
 use ashlar_syntax::{Expr, ExprKind, Step, Traversal};
 use ashlar_value::Value;
 
-use crate::runtime::values::Repetition;
+use crate::runtime::Repetition;
 
 /// A symbol that can appear in brackets.
 struct Placeholder {
@@ -37,9 +37,9 @@ impl Placeholder {
     fn parse(expr: &Expr) -> Result<&'static Self, Diag> {
         if let ExprKind::Traversal(Traversal { root, steps }) = &expr.kind
             && let [Step::Attr { name, .. }] = steps.as_slice()
-            && let Some(found) = PLACEHOLDERS.iter().find(|it| it.symbol == (&*root.name, &**name))
+            && let Some(placeholder) = PLACEHOLDERS.iter().find(|it| it.symbol == (&*root.name, &**name))
         {
-            return Ok(found);
+            return Ok(placeholder);
         }
         let detail = "Only constants, count.index and each.key can be used in brackets here.";
         Err(Diag::error("Invalid index expression", detail))
@@ -58,9 +58,9 @@ impl Placeholder {
 pub(crate) fn static_traversal(
     expr: &Expr,
     repetition: &Repetition,
-    unexpected: fn(&Expr) -> Diags,
+    syntax_error: fn(&Expr) -> Diags,
 ) -> Result<Traversal, Diags> {
-    resolve_traversal(expr, unexpected, |key| {
+    resolve_traversal(expr, syntax_error, |key| {
         let value = Placeholder::parse(key).and_then(|placeholder| placeholder.fill(repetition));
         value.map_err(|error| error.at(key.span).into())
     })

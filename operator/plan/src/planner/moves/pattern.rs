@@ -13,7 +13,7 @@ use ashlar_config::Endpoint;
 
 /// The source or destination of a move.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) struct Place {
+pub(crate) struct MovePattern {
     /// The module that declares the move. The move applies in each of its instances.
     pub(crate) declared: ModuleAddr,
     /// The full address, with [`Segment::AnyKey`] for each key of the declaring module.
@@ -30,35 +30,35 @@ enum Segment {
 
 /// The absolute address of something that can be moved.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub(crate) enum Moveable {
+pub(crate) enum MoveAddress {
     Call(ModuleInstance, Arc<str>),
     Module(ModuleInstance),
     Resource(AbsResource),
     Instance(ResourceInstance),
 }
 
-impl Moveable {
+impl MoveAddress {
     /// The kind of address, for messages.
     pub(crate) fn noun(&self) -> &'static str {
         match self {
-            Moveable::Call(..) => "module call",
-            Moveable::Module(_) => "module instance",
-            Moveable::Resource(_) => "resource",
-            Moveable::Instance(_) => "resource instance",
+            MoveAddress::Call(..) => "module call",
+            MoveAddress::Module(_) => "module instance",
+            MoveAddress::Resource(_) => "resource",
+            MoveAddress::Instance(_) => "resource instance",
         }
     }
 }
 
-impl fmt::Display for Moveable {
+impl fmt::Display for MoveAddress {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            Moveable::Call(module, name) => {
+            MoveAddress::Call(module, name) => {
                 let dot = if module.is_root() { "" } else { "." };
                 write!(f, "{module}{dot}module.{name}")
             }
-            Moveable::Module(module) => write!(f, "{module}"),
-            Moveable::Resource(resource) => write!(f, "{resource}"),
-            Moveable::Instance(instance) => write!(f, "{instance}"),
+            MoveAddress::Module(module) => write!(f, "{module}"),
+            MoveAddress::Resource(resource) => write!(f, "{resource}"),
+            MoveAddress::Instance(instance) => write!(f, "{instance}"),
         }
     }
 }
@@ -71,14 +71,14 @@ fn flatten(calls: &[(Arc<str>, InstanceKey)], tail: impl IntoIterator<Item = Seg
         .collect()
 }
 
-fn segments(address: &Moveable) -> Vec<Segment> {
+fn segments(address: &MoveAddress) -> Vec<Segment> {
     match address {
-        Moveable::Module(module) => flatten(&module.0, []),
-        Moveable::Call(module, name) => flatten(&module.0, [Segment::Call(name.clone())]),
-        Moveable::Resource(address) => {
+        MoveAddress::Module(module) => flatten(&module.0, []),
+        MoveAddress::Call(module, name) => flatten(&module.0, [Segment::Call(name.clone())]),
+        MoveAddress::Resource(address) => {
             flatten(&address.module.0, [Segment::Resource(address.resource.clone())])
         }
-        Moveable::Instance(ResourceInstance { resource, key }) => flatten(
+        MoveAddress::Instance(ResourceInstance { resource, key }) => flatten(
             &resource.module.0,
             [
                 Segment::Resource(resource.resource.clone()),
@@ -89,24 +89,26 @@ fn segments(address: &Moveable) -> Vec<Segment> {
 }
 
 /// The inverse of [`segments`]. Names and keys always alternate.
-fn assemble<'s>(segments: impl Iterator<Item = &'s Segment>) -> Moveable {
+fn assemble<'s>(segments: impl Iterator<Item = &'s Segment>) -> MoveAddress {
     segments.fold(
-        Moveable::Module(ModuleInstance::root()),
+        MoveAddress::Module(ModuleInstance::root()),
         |address, segment| match (address, segment) {
-            (Moveable::Module(module), Segment::Call(name)) => Moveable::Call(module, name.clone()),
-            (Moveable::Module(module), Segment::Resource(name)) => Moveable::Resource(name.within(module)),
-            (Moveable::Call(module, name), Segment::Key(key)) => {
-                Moveable::Module(module.child(name, key.clone()))
+            (MoveAddress::Module(module), Segment::Call(name)) => MoveAddress::Call(module, name.clone()),
+            (MoveAddress::Module(module), Segment::Resource(name)) => {
+                MoveAddress::Resource(name.within(module))
             }
-            (Moveable::Resource(resource), Segment::Key(key)) => {
-                Moveable::Instance(resource.instance(key.clone()))
+            (MoveAddress::Call(module, name), Segment::Key(key)) => {
+                MoveAddress::Module(module.child(name, key.clone()))
+            }
+            (MoveAddress::Resource(resource), Segment::Key(key)) => {
+                MoveAddress::Instance(resource.instance(key.clone()))
             }
             (address, _) => address,
         },
     )
 }
 
-impl Place {
+impl MovePattern {
     /// Returns both endpoints of a `moved` block. If neither ends with a key, the move covers all instances.
     pub(crate) fn pair(declared: &ModuleAddr, from: &Endpoint, to: &Endpoint) -> (Self, Self) {
         let patterns = [from, to].map(|end| {
@@ -138,7 +140,7 @@ impl Place {
     pub(crate) fn of(instance: &ResourceInstance) -> Self {
         Self {
             declared: ModuleAddr::root(),
-            pattern: segments(&Moveable::Instance(instance.clone())),
+            pattern: segments(&MoveAddress::Instance(instance.clone())),
         }
     }
 
@@ -175,7 +177,7 @@ impl Place {
     }
 
     /// Resolves the endpoint in one instance of the declaring module.
-    pub(crate) fn within(&self, outer: &ModuleInstance) -> Moveable {
+    pub(crate) fn within(&self, outer: &ModuleInstance) -> MoveAddress {
         assemble(
             flatten(&outer.0, [])
                 .iter()
@@ -186,7 +188,7 @@ impl Place {
     /// Returns whether the endpoint is the resource or one of its instances.
     pub(crate) fn selects(&self, resource: &AbsResource) -> bool {
         self.resource() == Some(&resource.resource)
-            && self.overlaps(&segments(&Moveable::Resource(resource.clone())))
+            && self.overlaps(&segments(&MoveAddress::Resource(resource.clone())))
     }
 
     /// Orders two endpoints by containment: `Less` means that `self` is inside `other`, `None` that they are disjoint.
@@ -201,7 +203,7 @@ impl Place {
     }
 
     /// Returns the address after a move from `self` to `to`, or `None` if the move does not affect it.
-    pub(crate) fn rewrite(&self, to: &Self, address: &Moveable) -> Option<Moveable> {
+    pub(crate) fn rewrite(&self, to: &Self, address: &MoveAddress) -> Option<MoveAddress> {
         let address = segments(address);
         let suffix = address
             .get(self.pattern.len()..)

@@ -8,44 +8,40 @@ use ashlar_eval::{Reference, Subject, references, undeclared};
 use ashlar_syntax::{Expr, Literal, Step};
 use ashlar_value::{Number, Type, Value, ops};
 
+use super::{static_traversal::static_traversal, upstream::Upstream};
 use crate::{
     model::{Action, Mode},
-    planner::{static_traversal::static_traversal, walk::PlanWalk},
-    runtime::{engine::lock, instance::Instance, values::Expansion},
+    runtime::{Expansion, Instance, into_result},
 };
 
 const INVALID: &str = "Invalid replace_triggered_by expression";
 
 /// Whether any trigger of the instance fires. Updates and replacements fire a trigger, but creations do not.
-pub(crate) fn is_triggered(walk: &PlanWalk<'_, '_>, instance: &Instance<'_, '_>) -> Result<bool, Diags> {
-    if walk.options.mode == Mode::RefreshOnly {
+pub(super) fn is_triggered(upstream: &Upstream, instance: &Instance<'_, '_>) -> Result<bool, Diags> {
+    if instance.engine.mode == Mode::RefreshOnly {
         return Ok(false);
     }
     let mut diags = Diags::new();
     let mut triggers = instance.config.lifecycle.replace_triggered_by.iter();
-    let fired = triggers.any(|expr| diags.take(fires(walk, instance, expr)) == Some(true));
+    let fired = triggers.any(|expr| diags.take(fires(upstream, instance, expr)) == Some(true));
     if diags.has_errors() { Err(diags) } else { Ok(fired) }
 }
 
 /// For a placeholder, whose key is unknown: whether any instance of a referenced resource is updated or replaced.
-pub(crate) fn may_be_triggered(walk: &PlanWalk<'_, '_>, instance: &Instance<'_, '_>) -> bool {
-    let mut found = lock(&walk.found);
-    let found = found.indexed();
+pub(super) fn may_be_triggered(upstream: &Upstream, instance: &Instance<'_, '_>) -> bool {
     let triggers = instance.config.lifecycle.replace_triggered_by.iter();
     triggers.flat_map(|expr| references(expr).0).any(|reference| {
         let Subject::Resource(named) = &reference.subject else {
             return false;
         };
-        let planned = found
-            .by_resource
-            .get(&named.within(instance.module.address.clone()));
+        let planned = upstream.changes(&named.within(instance.module.address.clone()));
         planned.is_some_and(|planned| planned.is_altered)
     })
 }
 
 /// Warns that a replacement may be missed, because a trigger fires only in the plan that contains the triggering
 /// change.
-pub(crate) fn deferred(address: &ResourceInstance) -> Diag {
+pub(crate) fn deferral_warning(address: &ResourceInstance) -> Diag {
     let detail = format!(
         "{address} is deferred, but an object in its replace_triggered_by list changes in this plan. \
          Later plans will not detect that change. Request the replacement with --replace or \
@@ -66,59 +62,52 @@ enum Observation {
 
 /// Returns `None` if the plan has no entry for the subject.
 fn observe(
-    walk: &PlanWalk<'_, '_>,
+    upstream: &Upstream,
     resource: &AbsResource,
     key: &InstanceKey,
     steps: &[Step],
 ) -> Option<Observation> {
-    let mut found = lock(&walk.found);
-    let found = found.indexed();
-    if let Some(Expansion::Unknown) = found.expanded.get(resource) {
+    if let Some(Expansion::Unknown) = upstream.expansion(resource) {
         // The watching instance is deferred too, and a later plan checks again.
         return Some(Observation::Unaltered);
     }
-    let planned = found.by_resource.get(resource)?;
-    let index = match (key, steps) {
+    let planned = upstream.changes(resource)?;
+    let change = match (key, steps) {
         (InstanceKey::None, []) if planned.is_altered => return Some(Observation::Altered),
         (InstanceKey::None, []) => return Some(Observation::Unaltered),
         (InstanceKey::None, _) => planned.current.values().next(),
         _ => planned.current.get(key),
     };
-    let change = found.changes.get(*index?)?;
-    let after = found.watched.get(&change.address).unwrap_or(&change.after);
-    let altered = change.action == Action::Update || change.action.is_replace();
+    let (action, before, after) = change?;
+    let altered = *action == Action::Update || action.is_replace();
     Some(match (altered, steps) {
         (false, _) => Observation::Unaltered,
         (true, []) => Observation::Altered,
         (true, _) => Observation::Part {
-            differs: follow(&change.before, steps) != follow(after, steps),
+            differs: value_at(before, steps) != value_at(after, steps),
         },
     })
 }
 
-fn fires(walk: &PlanWalk<'_, '_>, instance: &Instance<'_, '_>, expr: &Expr) -> Result<bool, Diags> {
-    let traversal = static_traversal(expr, &instance.repetition, unexpected)?;
-    let reference = Reference::parse(&traversal)?.ok_or_else(|| unexpected(expr))?;
+fn fires(upstream: &Upstream, instance: &Instance<'_, '_>, expr: &Expr) -> Result<bool, Diags> {
+    let traversal = static_traversal(expr, &instance.repetition, syntax_error)?;
+    let reference = Reference::parse(&traversal)?.ok_or_else(|| syntax_error(expr))?;
     let Subject::Resource(named) = &reference.subject else {
-        return Err(unexpected(expr));
+        return Err(syntax_error(expr));
     };
     let resource = named.within(instance.module.address.clone());
-    let observation = observe(walk, &resource, &reference.key, reference.remaining);
+    let observation = observe(upstream, &resource, &reference.key, reference.remaining);
     match (instance.module.module().resources.get(named), observation) {
         (Some(_), Some(Observation::Unaltered)) => Ok(false),
         (Some(_), Some(Observation::Altered)) => Ok(true),
         (Some(config), Some(Observation::Part { differs })) => {
-            let schema = walk
+            let schema = instance
                 .engine
                 .resource_schema(&config.provider_config.provider, named)?;
             let diags = undeclared::steps(reference.remaining, &schema.block);
-            if diags.has_errors() {
-                Err(diags)
-            } else {
-                Ok(differs)
-            }
+            into_result(diags).map(|_| differs)
         }
-        (Some(_), None) => Err(no_change(&reference)),
+        (Some(_), None) => Err(no_change_error(&reference)),
         (None, _) => {
             let detail =
                 format!("replace_triggered_by refers to {named}, which is not declared in this module.");
@@ -131,7 +120,7 @@ fn fires(walk: &PlanWalk<'_, '_>, instance: &Instance<'_, '_>, expr: &Expr) -> R
 
 /// The value at a path, or `None` if there is none. An attribute step never selects a map element, and a value of
 /// unknown type cannot be traversed.
-fn follow(value: &Value, steps: &[Step]) -> Option<Value> {
+fn value_at(value: &Value, steps: &[Step]) -> Option<Value> {
     steps
         .iter()
         .try_fold(value.clone(), |value, step| match (step, value.ty()) {
@@ -147,13 +136,13 @@ fn follow(value: &Value, steps: &[Step]) -> Option<Value> {
         })
 }
 
-fn unexpected(expr: &Expr) -> Diags {
+fn syntax_error(expr: &Expr) -> Diags {
     let detail = "Expected a reference to a resource, an instance or an attribute. An instance key must \
         be a constant, count.index or each.key.";
     Diag::error(INVALID, detail).at(expr.span).into()
 }
 
-fn no_change(reference: &Reference<'_>) -> Diags {
+fn no_change_error(reference: &Reference<'_>) -> Diags {
     let subject = match &reference.subject {
         Subject::Resource(resource) => resource.to_string(),
         _ => String::new(),

@@ -7,25 +7,25 @@ use std::collections::{BTreeMap, HashMap};
 use ashlar_addr::AbsResource;
 use ashlar_diag::{Diag, Diags};
 
-use super::{Moves, Statement, graph, place::Moveable};
-use crate::runtime::values::{Expansion, Values};
+use super::{Moves, Statement, graph, pattern::MoveAddress};
+use crate::runtime::{Expansion, Values};
 
 /// The module and resource instances that the configuration declares.
-pub(crate) struct Declared<'d, 'a> {
+pub(crate) struct DeclaredInstances<'d, 'a> {
     pub(crate) values: &'d Values<'a>,
     pub(crate) resources: &'d HashMap<AbsResource, Expansion>,
 }
 
-impl Declared<'_, '_> {
-    fn has(&self, what: &Moveable) -> bool {
-        match what {
-            Moveable::Module(module) => self.values.instance(module).is_some(),
-            Moveable::Call(module, name) => self
+impl DeclaredInstances<'_, '_> {
+    fn has(&self, subject: &MoveAddress) -> bool {
+        match subject {
+            MoveAddress::Module(module) => self.values.instance(module).is_some(),
+            MoveAddress::Call(module, name) => self
                 .values
                 .instance(module)
                 .is_some_and(|caller| caller.has_expanded(name)),
-            Moveable::Resource(resource) => self.resources.contains_key(resource),
-            Moveable::Instance(instance) => self
+            MoveAddress::Resource(resource) => self.resources.contains_key(resource),
+            MoveAddress::Instance(instance) => self
                 .resources
                 .get(&instance.resource)
                 .is_some_and(|expansion| expansion.contains(&instance.key)),
@@ -35,7 +35,7 @@ impl Declared<'_, '_> {
 
 impl Moves {
     /// Reports moves that conflict with the configuration or with each other.
-    pub(crate) fn judge(&self, declared: &Declared<'_, '_>) -> Diags {
+    pub(crate) fn validate(&self, declared: &DeclaredInstances<'_, '_>) -> Diags {
         let mut moves = Vec::new();
         for Statement { from, to, span, .. } in &self.statements {
             let modules = declared.values.instances(&from.declared);
@@ -53,25 +53,29 @@ impl Moves {
         let errors: Diags = moves
             .iter()
             .flat_map(|(ends, span)| {
-                let rivals = [0, 1]
+                let conflicting = [0, 1]
                     .into_iter()
                     .filter_map(|side| owners.get(&(side, &ends[side])).copied())
                     .filter(|owner| *owner != ends);
-                errors_of(ends, rivals, declared)
+                errors_of(ends, conflicting, declared)
                     .into_iter()
                     .map(|error| error.at(*span))
             })
             .collect();
-        if errors.is_empty() { self.circles() } else { errors }
+        if errors.is_empty() {
+            self.cycle_errors()
+        } else {
+            errors
+        }
     }
 
-    fn circles(&self) -> Diags {
-        let fault = |group: Vec<usize>| {
-            let named = group.iter().filter_map(|at| self.statements.get(*at));
-            let outside = ashlar_addr::ModuleInstance::root();
+    fn cycle_errors(&self) -> Diags {
+        let error = |group: Vec<usize>| {
+            let named = group.iter().filter_map(|index| self.statements.get(*index));
+            let root = ashlar_addr::ModuleInstance::root();
             let lines: Vec<String> = named
                 .map(|statement| {
-                    let (from, to) = (statement.from.within(&outside), statement.to.within(&outside));
+                    let (from, to) = (statement.from.within(&root), statement.to.within(&root));
                     format!("\n  - {from} to {to}")
                 })
                 .collect();
@@ -79,20 +83,20 @@ impl Moves {
                 "These moved blocks form a cycle:{}\n\nRemove one of them so that the chain has a final address.",
                 lines.concat()
             );
-            let first = group.iter().min().and_then(|at| self.statements.get(*at));
+            let first = group.iter().min().and_then(|index| self.statements.get(*index));
             Diag {
                 context: first.map(|statement| statement.span),
                 ..Diag::error("Cyclic dependency in move statements", detail)
             }
         };
-        graph(&self.statements).cycles().into_iter().map(fault).collect()
+        graph(&self.statements).cycles().into_iter().map(error).collect()
     }
 }
 
 fn errors_of<'m>(
-    [from, to]: &[Moveable; 2],
-    rivals: impl Iterator<Item = &'m [Moveable; 2]>,
-    declared: &Declared<'_, '_>,
+    [from, to]: &[MoveAddress; 2],
+    conflicting: impl Iterator<Item = &'m [MoveAddress; 2]>,
+    declared: &DeclaredInstances<'_, '_>,
 ) -> Vec<Diag> {
     if from == to {
         let detail = format!("The source and destination are both {from}. Remove the moved block.");
@@ -106,7 +110,7 @@ fn errors_of<'m>(
         );
         Diag::error("Moved object still exists", detail)
     });
-    let conflicts = rivals.map(|[other_from, other_to]| {
+    let conflicts = conflicting.map(|[other_from, other_to]| {
         let detail = format!(
             "The move from {from} to {to} conflicts with the move from {other_from} to \
     {other_to}. Remove one of the moved blocks."

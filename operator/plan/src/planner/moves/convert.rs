@@ -12,25 +12,24 @@ use ashlar_value::schema::Schema;
 
 use super::Statement;
 use crate::{
-    model::Schemas,
+    model::{Schemas, resource_schema},
     runtime::{
-        engine::resource_schema,
         instance::{
             refresh::unknown_identity,
-            response::{Flaw, accept_identity, accept_object},
+            response::{ObjectDefect, accept_identity, accept_object},
         },
-        provider_diags::place_in,
+        locate_optional,
     },
 };
 
 /// Converts objects, starting each target provider on first use.
-pub(super) struct Across<'p> {
+pub(super) struct Converter<'p> {
     schemas: &'p Schemas,
     providers: &'p dyn Providers,
     started: BTreeMap<ProviderAddr, Arc<dyn Provider>>,
 }
 
-impl<'p> Across<'p> {
+impl<'p> Converter<'p> {
     pub(super) fn new(schemas: &'p Schemas, providers: &'p dyn Providers) -> Self {
         Self {
             schemas,
@@ -77,15 +76,15 @@ impl<'p> Across<'p> {
                 .map(|identity| (identity.version, &*identity.json)),
             kind: &to.resource.resource.kind,
         };
-        let answer = self.provider(conversion.target).await?.move_state(request).await;
-        if answer.has_errors() {
-            return Err(place_in(answer.diags, None, from));
+        let response = self.provider(conversion.target).await?.move_state(request).await;
+        if response.has_errors() {
+            return Err(locate_optional(response.diags, None, from));
         }
-        conversion.encode(answer.value, schema).map(Arc::new)
+        conversion.encode(response.value, schema).map(Arc::new)
     }
 }
 
-const FLAWS: &[Flaw] = &[Flaw::WriteOnly("a value"), Flaw::Unknown];
+const REJECTED_DEFECTS: &[ObjectDefect] = &[ObjectDefect::WriteOnly("a value"), ObjectDefect::Unknown];
 
 /// A move that changes the resource type or the provider of a current object.
 #[derive(Clone, Copy)]
@@ -140,9 +139,9 @@ impl<'s> Conversion<'s> {
     /// Combines the provider's response with the metadata of the old object.
     fn encode(self, response: MovedObject, schema: &Schema) -> Result<Object, Diags> {
         let Self { from, to, object, .. } = self;
-        let value = accept_object(response.state, &schema.block, FLAWS, |what| {
+        let value = accept_object(response.state, &schema.block, REJECTED_DEFECTS, |subject| {
             let detail = format!(
-                "Provider {} returned {what} when moving {from} to {to}. Report this bug to the provider's \
+                "Provider {} returned {subject} when moving {from} to {to}. Report this bug to the provider's \
                  developers.",
                 self.target.for_display()
             );

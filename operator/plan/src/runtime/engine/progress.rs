@@ -4,12 +4,13 @@
 
 use ashlar_addr::{DeposedKey, ResourceInstance};
 use ashlar_port::{Activity, Event, KnownBy, Outside, Progress, Task};
-use ashlar_value::{Mark, Type, Value, convert, schema::Block};
+use ashlar_value::{Mark, Marks, Type, Value, convert, schema::Block};
 
-use crate::runtime::engine::Engine;
+use super::Engine;
+use crate::model::Importing;
 
-/// Tracks a running operation. Dropping it without calling [`Watch::completed`] reports a failure.
-pub struct Watch<'e> {
+/// Tracks a running operation. Dropping it without calling [`ProgressReporter::completed`] reports a failure.
+pub struct ProgressReporter<'e> {
     progress: &'e dyn Progress,
     outside: &'e dyn Outside,
     task: Option<Task>,
@@ -18,13 +19,13 @@ pub struct Watch<'e> {
 
 impl<'a> Engine<'a> {
     /// Reports the start of an operation on an object.
-    pub fn watch(
+    pub fn start_progress(
         &self,
         address: &ResourceInstance,
         deposed: Option<DeposedKey>,
         activity: Activity,
         known_by: Option<KnownBy>,
-    ) -> Watch<'a> {
+    ) -> ProgressReporter<'a> {
         let task = Task {
             address: address.clone(),
             deposed,
@@ -34,7 +35,7 @@ impl<'a> Engine<'a> {
             task: task.clone(),
             known_by,
         });
-        Watch {
+        ProgressReporter {
             progress: self.progress,
             outside: self.outside,
             task: Some(task),
@@ -43,7 +44,7 @@ impl<'a> Engine<'a> {
     }
 }
 
-impl Watch<'_> {
+impl ProgressReporter<'_> {
     /// Reports success, with the object's current display ID.
     pub fn completed(mut self, known_by: Option<KnownBy>) {
         let elapsed_ms = self.elapsed_ms();
@@ -61,7 +62,7 @@ impl Watch<'_> {
     }
 }
 
-impl Drop for Watch<'_> {
+impl Drop for ProgressReporter<'_> {
     fn drop(&mut self) {
         let elapsed_ms = self.elapsed_ms();
         if let Some(task) = self.task.take() {
@@ -73,17 +74,20 @@ impl Drop for Watch<'_> {
 /// The object's `id` attribute or, without one, its `name`, if that is a known string and not sensitive.
 ///
 /// Behavior reference: Terraform `internal/command/format/object_id.go`.
-pub fn known_by(schema: &Block, object: &Value) -> Option<KnownBy> {
+pub fn display_id(schema: &Block, object: &Value) -> Option<KnownBy> {
     let entries = object.as_entries()?;
     let is_text = |key: &&&str| {
         schema
             .attributes
             .get(**key)
-            .is_some_and(|one| one.ty() == Type::String)
+            .is_some_and(|attribute| attribute.ty() == Type::String)
     };
     let key = *["id", "name"].iter().find(is_text)?;
     let value = entries.get(key)?;
-    let hidden = schema.attributes.get(key).is_some_and(|one| one.sensitive)
+    let hidden = schema
+        .attributes
+        .get(key)
+        .is_some_and(|attribute| attribute.sensitive)
         || [object, value]
             .iter()
             .any(|value| value.marks().contains(Mark::Sensitive) || value.marks().contains(Mark::Ephemeral));
@@ -127,6 +131,25 @@ fn part_text(value: &Value) -> String {
     text.map_or_else(|| "<unknown>".to_owned(), |text| text.to_string())
 }
 
+impl Importing {
+    /// The ID or identity for progress messages, unless it is sensitive.
+    pub fn display_id(&self) -> Option<KnownBy> {
+        let (key, value) = match self {
+            Self::Id(id) => ("id", id),
+            Self::Identity(identity) => ("identity", identity),
+        };
+        let (plain, marks) = value.clone().unmark_deep();
+        if marks != Marks::NONE {
+            return None;
+        }
+        let value = match self {
+            Self::Id(_) => plain.as_str()?.clone(),
+            Self::Identity(_) => identity_text(&plain).into(),
+        };
+        Some(KnownBy { key, value })
+    }
+}
+
 #[cfg(test)]
 mod tests {
     use ashlar_value::{
@@ -137,7 +160,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn an_identity_is_told_in_one_line() {
+    fn an_identity_is_formatted_on_one_line() {
         let check = |value: Value, want: &str| assert_eq!(identity_text(&value), want);
         let list = Value::list(Type::Bool, vec![Value::bool(true), Value::bool(false)]);
         let parts = [
@@ -152,7 +175,7 @@ mod tests {
     }
 
     #[test]
-    fn an_object_is_known_by_what_is_no_secret() {
+    fn a_display_id_is_never_sensitive() {
         let attribute = |sensitive: bool, ty: Type| Attribute {
             ty: AttributeType::Plain(ty),
             required: false,
@@ -168,8 +191,8 @@ mod tests {
         };
         let check = |schema: &Block, key: &str, value: Value, want: Option<&str>| {
             let object = Value::object([(key, value)]);
-            let found = known_by(schema, &object).map(|by| by.to_string());
-            assert_eq!(found.as_deref(), want);
+            let actual = display_id(schema, &object).map(|id| id.to_string());
+            assert_eq!(actual.as_deref(), want);
         };
         let text = Value::string("x");
         check(

@@ -10,15 +10,13 @@ use ashlar_eval::{Subject, references};
 use ashlar_syntax::Expr;
 use ashlar_value::{Dialect, Type};
 
-use crate::runtime::{
-    argument::{Argument, Defect, Rule},
-    engine::Engine,
-};
+use super::Engine;
+use crate::runtime::{Argument, Defect, Rule};
 
 const INVALID: &str = "Invalid value for prevent_destroy";
 
 /// Rules that apply whatever is planned.
-const ALWAYS: &[Rule] = &[
+const GENERAL_RULES: &[Rule] = &[
     (Defect::Inconvertible, "must be true or false: {}"),
     (
         Defect::Sensitive,
@@ -31,7 +29,7 @@ const ALWAYS: &[Rule] = &[
 ];
 
 /// Additional rules for an object that would be destroyed.
-const ON_DESTROY: &[Rule] = &[
+const DESTROY_RULES: &[Rule] = &[
     (
         Defect::Unknown,
         "is unknown until apply. Use a value that is known during planning",
@@ -39,23 +37,19 @@ const ON_DESTROY: &[Rule] = &[
     (Defect::Null, "is null. Set it to false to allow destruction"),
 ];
 
-/// What is planned for an object.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Fate {
-    /// It goes, or is replaced.
-    Destroyed,
-    /// It stays. Then only what could never be a value of `prevent_destroy` is a fault.
-    Kept,
-}
-
 impl Engine<'_> {
     /// Reports a forbidden destruction. If `is_destroyed` is false, it only reports invalid `prevent_destroy`
     /// expressions.
-    pub(crate) fn prevented(&self, address: &ResourceInstance, config: &ResourceConfig, fate: Fate) -> Diags {
-        let prevents = match (&config.lifecycle.prevent_destroy_when, fate) {
-            (None, Fate::Kept) => return Diags::new(),
-            (None, Fate::Destroyed) => config.lifecycle.prevent_destroy == Some(true),
-            (Some(expr), fate) => match self.prevention(address, expr, fate) {
+    pub(crate) fn check_prevent_destroy(
+        &self,
+        address: &ResourceInstance,
+        config: &ResourceConfig,
+        is_destroyed: bool,
+    ) -> Diags {
+        let prevents = match (&config.lifecycle.prevent_destroy_when, is_destroyed) {
+            (None, false) => return Diags::new(),
+            (None, true) => config.lifecycle.prevent_destroy == Some(true),
+            (Some(expr), is_destroyed) => match self.evaluate_prevent_destroy(address, expr, is_destroyed) {
                 Ok(prevents) => prevents,
                 Err(diags) => return diags,
             },
@@ -74,20 +68,25 @@ impl Engine<'_> {
         Diag::error(summary, detail).at(config.header).into()
     }
 
-    fn prevention(&self, address: &ResourceInstance, expr: &Expr, fate: Fate) -> Result<bool, Diags> {
-        let (found, _) = references(expr);
-        let of_instances = found
+    fn evaluate_prevent_destroy(
+        &self,
+        address: &ResourceInstance,
+        expr: &Expr,
+        is_destroyed: bool,
+    ) -> Result<bool, Diags> {
+        let (used, _) = references(expr);
+        let per_instance = used
             .iter()
-            .filter(|found| matches!(found.subject, Subject::Each(_) | Subject::Count(_)));
-        let faults: Diags = of_instances
-            .map(|found| {
+            .filter(|used| matches!(used.subject, Subject::Each(_) | Subject::Count(_)));
+        let errors: Diags = per_instance
+            .map(|used| {
                 let detail = "prevent_destroy cannot refer to each or count, because it also applies to \
                     instances that are no longer in the configuration.";
-                Diag::error("Invalid reference in prevent_destroy", detail).at(found.span)
+                Diag::error("Invalid reference in prevent_destroy", detail).at(used.span)
             })
             .collect();
-        if faults.has_errors() {
-            return Err(faults);
+        if errors.has_errors() {
+            return Err(errors);
         }
         let invalid = |what: &str| -> Diags {
             let detail = format!("The prevent_destroy value of {address} {what}.");
@@ -100,11 +99,11 @@ impl Engine<'_> {
             ));
         };
         let argument = Argument::evaluate(expr, &module.scope(), Some(&Type::Bool))?;
-        let destroyed = fate == Fate::Destroyed;
-        let undecided = || argument.violation(ON_DESTROY).filter(|_| destroyed);
-        match argument.violation(ALWAYS).or_else(undecided) {
+
+        let destroy_violation = || argument.violation(DESTROY_RULES).filter(|_| is_destroyed);
+        match argument.violation(GENERAL_RULES).or_else(destroy_violation) {
             Some((_, problem)) => Err(invalid(&problem)),
-            None => Ok(destroyed && argument.is_true()),
+            None => Ok(is_destroyed && argument.is_true()),
         }
     }
 }

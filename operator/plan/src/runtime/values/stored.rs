@@ -12,9 +12,8 @@ use ashlar_state::State;
 use ashlar_value::{Type, Value, ops, schema::Schema};
 
 use crate::{
-    model::{Mode, Schemas},
+    model::{Mode, Schemas, resource_schema},
     objchange::mark_sensitive,
-    runtime::engine::resource_schema,
 };
 
 /// The value of `resource` according to the state.
@@ -26,17 +25,17 @@ pub fn stored_value(
     config: &ResourceConfig,
 ) -> Result<Value, Diags> {
     let schema = resource_schema(schemas, &config.provider_config.provider, &resource.resource)?;
-    let instances = stored(state, resource, schema, |_| true)?;
+    let instances = decode_instances(state, resource, schema, |_| true)?;
     if instances.is_empty() && mode == Mode::Destroy {
         // The number of instances that it used to have is unknown.
         return Ok(Value::dynamic());
     }
-    Ok(gather(config, instances, &schema.block.ty()))
+    Ok(assemble(config, instances, &schema.block.ty()))
 }
 
 /// The value of `resource` in a targeted run: the `known` instances, and the other stored ones unless `is_gone` is
 /// true.
-pub fn value_beside(
+pub fn merge_with_state(
     schemas: &Schemas,
     state: &State,
     resource: &AbsResource,
@@ -45,24 +44,24 @@ pub fn value_beside(
     is_gone: impl Fn(&InstanceKey) -> bool,
 ) -> Result<Value, Diags> {
     let schema = resource_schema(schemas, &config.provider_config.provider, &resource.resource)?;
-    let mut instances = stored(state, resource, schema, |key| {
+    let mut instances = decode_instances(state, resource, schema, |key| {
         !known.contains_key(key) && !is_gone(key)
     })?;
     instances.extend(known);
-    Ok(gather(config, instances, &schema.block.ty()))
+    Ok(assemble(config, instances, &schema.block.ty()))
 }
 
 /// Decodes the stored instances that `include` accepts.
-fn stored(
+fn decode_instances(
     state: &State,
     resource: &AbsResource,
     schema: &Schema,
-    is_wanted: impl Fn(&InstanceKey) -> bool,
+    include: impl Fn(&InstanceKey) -> bool,
 ) -> Result<BTreeMap<InstanceKey, Value>, Diags> {
-    let found = state.resources.get(resource);
-    let instances = found.into_iter().flat_map(|found| &found.instances);
+    let stored = state.resources.get(resource);
+    let instances = stored.into_iter().flat_map(|stored| &stored.instances);
     instances
-        .filter(|(key, _)| is_wanted(key))
+        .filter(|(key, _)| include(key))
         .map(|(key, instance)| {
             let value = match &instance.current {
                 Some(object) => mark_sensitive(
@@ -77,19 +76,19 @@ fn stored(
         .collect()
 }
 
-const MOST_INSTANCES: i64 = 1_000_000;
+const MAX_INDEX: i64 = 1_000_000;
 
 /// Builds a tuple for `count`, an object for `for_each`, or else the single instance. A missing single instance has an
 /// unknown type, so that its absence causes no error in a valid configuration.
-fn gather(config: &ResourceConfig, mut instances: BTreeMap<InstanceKey, Value>, ty: &Type) -> Value {
+fn assemble(config: &ResourceConfig, mut instances: BTreeMap<InstanceKey, Value>, ty: &Type) -> Value {
     if config.count.is_some() {
         let last = instances.keys().filter_map(index).max();
-        if last.is_some_and(|last| last > MOST_INSTANCES) {
+        if last.is_some_and(|last| last > MAX_INDEX) {
             // A crafted key in the state must not cause a huge allocation.
             return Value::dynamic();
         }
-        let at = |index| instances.remove(&InstanceKey::Int(index));
-        let values = (0..=last.unwrap_or(-1)).map(at);
+        let value_at = |index| instances.remove(&InstanceKey::Int(index));
+        let values = (0..=last.unwrap_or(-1)).map(value_at);
         return Value::tuple(
             values
                 .map(|value| value.unwrap_or_else(|| Value::unknown(ty.clone())))
@@ -120,7 +119,7 @@ fn index(key: &InstanceKey) -> Option<i64> {
 }
 
 /// Replaces the unknown parts of a value with null.
-pub fn known_part(value: Value) -> Value {
+pub fn unknown_as_null(value: Value) -> Value {
     if value.is_wholly_known() {
         return value;
     }

@@ -12,14 +12,8 @@ use ashlar_diag::Diags;
 use ashlar_graph::Graph;
 use ashlar_port::{Deferred, Provider};
 
-use crate::{
-    graph::node::Node,
-    model::DeferredReason,
-    runtime::{
-        engine::{Engine, lock},
-        instance::refresh::deferred_fault,
-    },
-};
+use super::Engine;
+use crate::{graph::Node, model::DeferredReason, runtime::instance::refresh::unexpected_deferral};
 
 /// The deferrals of one walk.
 #[derive(Default)]
@@ -27,32 +21,32 @@ pub(crate) struct Deferrals {
     /// The directly deferred instances. A deferral also covers the instance's deposed objects.
     instances: HashMap<ResourceInstance, DeferredReason>,
     /// The nodes that contain `instances`. Their other instances are planned normally.
-    partly: HashSet<Node>,
+    partial_nodes: HashSet<Node>,
     /// The nodes that apply skips entirely.
-    wholly: HashSet<Node>,
+    whole_nodes: HashSet<Node>,
     /// The deferred nodes whose provider configuration is also deferred.
-    unread: HashSet<Node>,
+    unreadable_nodes: HashSet<Node>,
 }
 
 impl Deferrals {
     pub(crate) fn is_empty(&self) -> bool {
-        self.instances.is_empty() && self.wholly.is_empty()
+        self.instances.is_empty() && self.whole_nodes.is_empty()
     }
 
     /// Defers an instance. The first reason is retained.
     pub(crate) fn defer(&mut self, address: &ResourceInstance, reason: DeferredReason) {
         self.instances.entry(address.clone()).or_insert(reason);
-        self.partly.extend(nodes_of(address));
+        self.partial_nodes.extend(nodes_of(address));
     }
 
     /// Defers all instances of a node.
     pub(crate) fn defer_node(&mut self, node: &Node) {
-        self.wholly.insert(node.clone());
+        self.whole_nodes.insert(node.clone());
     }
 
     /// Defers `node` if any instance of a dependency is deferred, even one that it does not refer to.
-    pub(crate) fn pass_on(&mut self, graph: &Graph<Node>, node: &Node) {
-        if !self.is_empty() && graph.dependencies(node).any(|needed| self.touches(needed)) {
+    pub(crate) fn propagate(&mut self, graph: &Graph<Node>, node: &Node) {
+        if !self.is_empty() && graph.dependencies(node).any(|needed| self.affects(needed)) {
             self.defer_node(node);
             let is_provider = |needed: &&Node| matches!(needed, Node::Provider(_));
             if graph
@@ -60,25 +54,28 @@ impl Deferrals {
                 .filter(is_provider)
                 .any(|provider| self.covers(provider))
             {
-                self.unread.insert(node.clone());
+                self.unreadable_nodes.insert(node.clone());
             }
         }
     }
 
     /// Whether the whole node is deferred.
     pub(crate) fn covers(&self, node: &Node) -> bool {
-        self.wholly.contains(node)
+        self.whole_nodes.contains(node)
     }
 
     /// Whether the node or any of its instances is deferred.
-    pub(crate) fn touches(&self, node: &Node) -> bool {
-        self.covers(node) || self.partly.contains(node)
+    pub(crate) fn affects(&self, node: &Node) -> bool {
+        self.covers(node) || self.partial_nodes.contains(node)
     }
 
     /// Whether the instance's provider is configured from preview values. It must not read the instance, because it
     /// might query the wrong endpoint and report the object as deleted.
-    pub(crate) fn is_unread(&self, address: &ResourceInstance) -> bool {
-        !self.unread.is_empty() && nodes_of(address).iter().any(|node| self.unread.contains(node))
+    pub(crate) fn is_unreadable(&self, address: &ResourceInstance) -> bool {
+        !self.unreadable_nodes.is_empty()
+            && nodes_of(address)
+                .iter()
+                .any(|node| self.unreadable_nodes.contains(node))
     }
 
     /// Why an instance is deferred, if it is.
@@ -102,24 +99,24 @@ fn nodes_of(address: &ResourceInstance) -> [Node; 2] {
 
 impl Engine<'_> {
     /// Records the deferral in a provider response, and returns whether there is one. Fails if deferral is not allowed.
-    pub(crate) fn note_deferred(
+    pub(crate) fn record_deferral(
         &self,
         provider: &dyn Provider,
         address: &ResourceInstance,
-        answer: Option<Deferred>,
+        response: Option<Deferred>,
     ) -> Result<bool, Diags> {
-        let Some(reason) = answer else { return Ok(false) };
+        let Some(reason) = response else { return Ok(false) };
         // The process may have cached the cause and would defer in later runs too, so it must not be reused.
         provider.keep_apart();
-        if !self.defers {
-            return Err(deferred_fault(address));
+        if !self.may_defer {
+            return Err(unexpected_deferral(address));
         }
-        lock(&self.deferrals).defer(address, reason.into());
+        self.deferrals.lock().defer(address, reason.into());
         Ok(true)
     }
 
     /// Whether the instance has been deferred so far.
     pub(crate) fn is_deferred(&self, address: &ResourceInstance) -> bool {
-        lock(&self.deferrals).reason(address).is_some()
+        self.deferrals.lock().reason(address).is_some()
     }
 }

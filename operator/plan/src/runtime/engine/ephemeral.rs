@@ -6,15 +6,10 @@
 //!
 //! Behavior reference: Terraform `internal/resources/ephemeral`, `transform_ephemeral_resource_close.go`.
 
-use std::{
-    convert::Infallible,
-    hash::Hash,
-    sync::{Arc, Mutex},
-};
+use std::{convert::Infallible, sync::Arc};
 
-use ashlar_addr::{ConfigResource, Mode, ResourceInstance};
+use ashlar_addr::{ConfigResource, ResourceInstance};
 use ashlar_diag::{Diags, Severity};
-use ashlar_graph::Graph;
 use ashlar_port::{Activity, Opened, Outside, Provider, ProviderDiag};
 use ashlar_syntax::Body;
 use ashlar_value::{Marks, Value};
@@ -25,32 +20,31 @@ use futures::{
     select_biased,
     stream::FuturesUnordered,
 };
+use parking_lot::Mutex;
 
+use super::Engine;
 use crate::{
-    graph::node::Node,
+    graph::Node,
     model::Check,
     runtime::{
-        engine::{Engine, lock},
-        expand::expand_resource,
-        instance::Instance,
-        provider_diags::place_all,
-        values::{Expansion, ModuleValues, combine},
+        Expansion, Instance, ModuleValues, combine, expand_resource, fail_on_errors, into_result, locate_all,
+        merge_results,
     },
 };
 
 /// Prevents a busy loop if a provider always requests immediate renewal.
-const PAUSE: u64 = 100;
+const MIN_RENEWAL_INTERVAL_MS: u64 = 100;
 
 /// The open ephemeral resources of a walk.
 pub(crate) struct Ephemerals<'a> {
     /// In the order they were opened.
-    open: Mutex<Vec<Arc<Open<'a>>>>,
+    open: Mutex<Vec<Arc<OpenInstance<'a>>>>,
     /// Sends each instance and its first renewal time to the renewal loop.
-    renewing: UnboundedSender<(Arc<Open<'a>>, u64)>,
-    renewed: async_lock::Mutex<UnboundedReceiver<(Arc<Open<'a>>, u64)>>,
+    renewal_sender: UnboundedSender<(Arc<OpenInstance<'a>>, u64)>,
+    renewal_receiver: async_lock::Mutex<UnboundedReceiver<(Arc<OpenInstance<'a>>, u64)>>,
 }
 
-struct Open<'a> {
+struct OpenInstance<'a> {
     address: ResourceInstance,
     provider: Arc<dyn Provider>,
     body: &'a Body,
@@ -63,51 +57,51 @@ struct Open<'a> {
 
 impl Default for Ephemerals<'_> {
     fn default() -> Self {
-        let (renewing, renewed) = unbounded();
+        let (renewal_sender, renewal_receiver) = unbounded();
         Self {
             open: Mutex::default(),
-            renewing,
-            renewed: async_lock::Mutex::new(renewed),
+            renewal_sender,
+            renewal_receiver: async_lock::Mutex::new(renewal_receiver),
         }
     }
 }
 
 impl<'a> Ephemerals<'a> {
     /// Registers an opened instance for renewal and closing.
-    pub(crate) fn note(
+    pub(crate) fn register(
         &self,
         address: &ResourceInstance,
         provider: Arc<dyn Provider>,
         body: &'a Body,
         opened: &Opened,
     ) {
-        let open = Arc::new(Open {
+        let open = Arc::new(OpenInstance {
             address: address.clone(),
             provider,
             body,
             opened: opened.private.clone(),
             private: async_lock::Mutex::new(Some(opened.private.clone())),
         });
-        if let Some(at) = opened.renew_at {
+        if let Some(renew_at) = opened.renew_at {
             // Sending cannot fail, because `self` owns the receiver.
-            let _ = self.renewing.unbounded_send((open.clone(), at));
+            let _ = self.renewal_sender.unbounded_send((open.clone(), renew_at));
         }
-        lock(&self.open).push(open);
+        self.open.lock().push(open);
     }
 
     /// Removes the instances of one resource or, with `None`, all instances in reverse order of opening.
-    fn take(&self, resource: Option<&ConfigResource>) -> Vec<Arc<Open<'a>>> {
-        let mut open = lock(&self.open);
+    fn take(&self, resource: Option<&ConfigResource>) -> Vec<Arc<OpenInstance<'a>>> {
+        let mut open = self.open.lock();
         let Some(resource) = resource else {
             let mut all = std::mem::take(&mut *open);
             all.reverse();
             return all;
         };
-        let (of, others) = std::mem::take(&mut *open)
+        let (matching, others) = std::mem::take(&mut *open)
             .into_iter()
-            .partition(|one| one.address.resource.config() == *resource);
+            .partition(|instance| instance.address.resource.config() == *resource);
         *open = others;
-        of
+        matching
     }
 }
 
@@ -117,49 +111,49 @@ impl<'a> Engine<'a> {
         let work = std::pin::pin!(work);
         let renewals = std::pin::pin!(self.renew());
         match select(work, renewals).await {
-            Either::Left((done, _)) => done,
+            Either::Left((output, _)) => output,
             Either::Right((never, _)) => match never {},
         }
     }
 
     async fn renew(&self) -> Infallible {
-        let mut renewed = self.ephemerals.renewed.lock().await;
-        let mut going = FuturesUnordered::new();
+        let mut renewal_receiver = self.ephemerals.renewal_receiver.lock().await;
+        let mut renewals = FuturesUnordered::new();
         loop {
             select_biased! {
-                (open, at) = renewed.select_next_some() => going.push(self.keep_renewed(open, at)),
-                () = going.select_next_some() => {}
+                (open, renew_at) = renewal_receiver.select_next_some() => renewals.push(self.keep_renewed(open, renew_at)),
+                () = renewals.select_next_some() => {}
             }
         }
     }
 
     /// Renews an instance until it is closed or a renewal fails. As in Terraform, a failure is only a progress event,
     /// because the run may no longer need the instance.
-    async fn keep_renewed(&self, open: Arc<Open<'a>>, mut at: u64) {
+    async fn keep_renewed(&self, open: Arc<OpenInstance<'a>>, mut renew_at: u64) {
         loop {
-            wait_until(self.outside, at).await;
+            wait_until(self.outside, renew_at).await;
             // A renewal takes no permit, so that it never waits for the calls that rely on it.
             let mut private = open.private.lock().await;
-            let Some(held) = &*private else { return };
-            let watch = self.watch(&open.address, None, Activity::Renew, None);
-            let answer = open.provider.renew_ephemeral(open.kind(), held).await;
-            if answer.has_errors() {
+            let Some(data) = &*private else { return };
+            let reporter = self.start_progress(&open.address, None, Activity::Renew, None);
+            let response = open.provider.renew_ephemeral(open.kind(), data).await;
+            if response.has_errors() {
                 return;
             }
-            watch.completed(None);
-            *private = Some(answer.value.private);
+            reporter.completed(None);
+            *private = Some(response.value.private);
             drop(private);
-            let Some(next) = answer.value.renew_at else {
+            let Some(next) = response.value.renew_at else {
                 return;
             };
-            at = next.max(self.outside.unix_ms().saturating_add(PAUSE));
+            renew_at = next.max(self.outside.unix_ms().saturating_add(MIN_RENEWAL_INTERVAL_MS));
         }
     }
 
     /// Closes the open instances of an ephemeral resource.
     pub async fn release(&self, resource: &ConfigResource) -> Result<Diags, Diags> {
         let diags = self.close_each(self.ephemerals.take(Some(resource))).await;
-        if diags.has_errors() { Err(diags) } else { Ok(diags) }
+        into_result(diags)
     }
 
     /// Closes all remaining ephemeral resources.
@@ -168,20 +162,20 @@ impl<'a> Engine<'a> {
     }
 
     /// Closes instances sequentially, because one may have been opened with the result of another.
-    async fn close_each(&self, all: Vec<Arc<Open<'a>>>) -> Diags {
+    async fn close_each(&self, all: Vec<Arc<OpenInstance<'a>>>) -> Diags {
         let mut diags = Diags::new();
         for open in all {
             let _permit = self.permit().await;
             if open.private.lock().await.take().is_none() {
                 continue;
             }
-            let watch = self.watch(&open.address, None, Activity::Close, None);
-            let told = open.provider.close_ephemeral(open.kind(), &open.opened).await;
+            let reporter = self.start_progress(&open.address, None, Activity::Close, None);
+            let new_diags = open.provider.close_ephemeral(open.kind(), &open.opened).await;
             let is_error = |diag: &ProviderDiag| diag.severity == Severity::Error;
-            if !told.iter().any(is_error) {
-                watch.completed(None);
+            if !new_diags.iter().any(is_error) {
+                reporter.completed(None);
             }
-            diags.extend(place_all(told, open.body, &open.address));
+            diags.extend(locate_all(new_diags, open.body, &open.address));
         }
         diags
     }
@@ -190,25 +184,24 @@ impl<'a> Engine<'a> {
     pub async fn open(
         &self,
         resource: &ConfigResource,
-        note: &(impl Fn(&ResourceInstance, Check) + Sync),
+        on_check: &(impl Fn(&ResourceInstance, Check) + Sync),
     ) -> Result<Diags, Diags> {
         let modules = self.values.instances(&resource.module);
-        let opened = join_all(modules.iter().map(|module| self.open_in(module, resource, note))).await;
-        let mut diags = Diags::new();
-        let mut failed = false;
-        for result in opened {
-            failed |= result.is_err();
-            let (Ok(told) | Err(told)) = result;
-            diags.extend(told);
-        }
-        if failed { Err(diags) } else { Ok(diags) }
+        merge_results(
+            join_all(
+                modules
+                    .iter()
+                    .map(|module| self.open_in_module(module, resource, on_check)),
+            )
+            .await,
+        )
     }
 
-    async fn open_in(
+    async fn open_in_module(
         &self,
         module: &Arc<ModuleValues<'a>>,
         resource: &ConfigResource,
-        note: &(impl Fn(&ResourceInstance, Check) + Sync),
+        on_check: &(impl Fn(&ResourceInstance, Check) + Sync),
     ) -> Result<Diags, Diags> {
         let Some(config) = self.tree.resource(resource) else {
             return Ok(Diags::new());
@@ -217,10 +210,10 @@ impl<'a> Engine<'a> {
             .resource_schema(&config.provider_config.provider, &resource.resource)
             .map_err(|diags| diags.map(|diag| diag.or_at(config.header)))?;
         let address = resource.resource.within(module.address.clone());
-        let expansion = expand_resource(config, module, self.defers)?;
+        let expansion = expand_resource(config, module, self.may_defer)?;
         let node = Node::Resource(resource.clone());
-        if matches!(expansion, Expansion::Unknown) || lock(&self.deferrals).covers(&node) {
-            lock(&self.deferrals).defer_node(&node);
+        if matches!(expansion, Expansion::Unknown) || self.deferrals.lock().covers(&node) {
+            self.deferrals.lock().defer_node(&node);
             module.set_resource(&resource.resource, Value::dynamic().with_marks(Marks::EPHEMERAL));
             return Ok(Diags::new());
         }
@@ -241,7 +234,7 @@ impl<'a> Engine<'a> {
             };
             let (check, result) = instance.open(&config.body).await;
             if config.has_conditions() {
-                note(&instance.address, check);
+                on_check(&instance.address, check);
             }
             result
         }))
@@ -250,16 +243,14 @@ impl<'a> Engine<'a> {
         let mut values = std::collections::BTreeMap::new();
         for (key, result) in keys.into_iter().zip(opened) {
             match result {
-                Ok((value, told)) => {
+                Ok((value, new_diags)) => {
                     values.insert(key, value);
-                    diags.extend(told);
+                    diags.extend(new_diags);
                 }
-                Err(told) => diags.extend(told),
+                Err(new_diags) => diags.extend(new_diags),
             }
         }
-        if diags.has_errors() {
-            return Err(diags);
-        }
+        fail_on_errors(&mut diags)?;
         let value = match expansion {
             Expansion::Switched(false) => Value::null(schema.block.ty()),
             expansion => combine(&expansion, values),
@@ -269,57 +260,19 @@ impl<'a> Engine<'a> {
     }
 }
 
-impl Open<'_> {
+impl OpenInstance<'_> {
     fn kind(&self) -> &str {
         &self.address.resource.resource.kind
     }
 }
 
-pub(crate) fn is_ephemeral(resource: &ConfigResource) -> bool {
-    resource.resource.mode == Mode::Ephemeral
-}
-
 /// Waits until a Unix time in milliseconds, even if a pause ends early.
-async fn wait_until(outside: &dyn Outside, at: u64) {
+async fn wait_until(outside: &dyn Outside, renew_at: u64) {
     loop {
-        let left = at.saturating_sub(outside.unix_ms());
-        if left == 0 {
+        let remaining = renew_at.saturating_sub(outside.unix_ms());
+        if remaining == 0 {
             return;
         }
-        outside.pause(left).await;
-    }
-}
-
-/// Adds the node that `release` returns for each ephemeral resource. It runs after all dependents of the resource, and
-/// after the release of the ephemeral ones. `is_barrier` identifies nodes that do no work and need not be awaited.
-pub(crate) fn add_releases<N: Clone + Eq + Hash + Ord>(
-    graph: &mut Graph<N>,
-    release: impl Fn(&N) -> Option<N>,
-    idle: impl Fn(&N) -> bool,
-) {
-    let opened: Vec<(N, N)> = graph
-        .nodes()
-        .filter_map(|node| Some((node.clone(), release(node)?)))
-        .collect();
-    let mut edges = Vec::new();
-    for (node, closing) in &opened {
-        let needing = graph.needing([node]);
-        // Waiting for the last dependents implies waiting for all of them.
-        let last = needing
-            .iter()
-            .filter(|needing| !idle(needing) && graph.dependents(needing).all(&idle));
-        let mut before: Vec<&N> = last.copied().collect();
-        before.extend(
-            opened
-                .iter()
-                .filter(|(other, _)| other != node && needing.contains(other))
-                .map(|(_, closing)| closing),
-        );
-        before.push(node);
-        before.sort();
-        edges.extend(before.into_iter().map(|before| (closing.clone(), before.clone())));
-    }
-    for (closing, before) in edges {
-        graph.depend(closing, before);
+        outside.pause(remaining).await;
     }
 }

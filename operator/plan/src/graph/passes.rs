@@ -1,0 +1,249 @@
+//! Builds the graph in a sequence of passes.
+
+use std::sync::Arc;
+
+use ashlar_addr::{ConfigAction, ConfigResource, Mode, Module as ModuleAddr, ModuleInstance, ProviderConfig};
+use ashlar_config::{ActionConfig, Import, Member, Tree};
+use ashlar_graph::Graph;
+use ashlar_state::State;
+
+use super::{
+    GraphInputs, Node, add_releases, is_ephemeral,
+    references::{NodeReferences, node_references},
+    targeting::select,
+};
+
+/// One stage of building the graph.
+pub type Pass = fn(&mut Graph<Node>, &GraphInputs<'_>);
+
+/// The passes with their names, in execution order.
+pub const PASSES: &[(&str, Pass)] = &[
+    ("variables", add_variables),
+    ("locals", add_locals),
+    ("resources", add_resources),
+    ("orphans", add_orphans),
+    ("outputs", add_outputs),
+    ("checks", add_checks),
+    ("actions", add_actions),
+    ("triggers", add_triggers),
+    ("providers", link_providers),
+    ("modules", link_modules),
+    ("references", link_references),
+    ("selection", select),
+    ("releases", add_release_nodes),
+];
+
+/// The last pass before targeting removes nodes.
+const LAST_UNTARGETED_PASS: &str = "references";
+
+/// Builds the graph without targeting, which must not affect the dependencies recorded in the state.
+pub fn build_untargeted(inputs: &GraphInputs<'_>) -> Graph<Node> {
+    build(inputs, Some(LAST_UNTARGETED_PASS))
+}
+
+/// Runs the passes up to and including the one called `until` (all of them if `None`).
+pub fn build(inputs: &GraphInputs<'_>, until: Option<&str>) -> Graph<Node> {
+    let mut graph = Graph::new();
+    for (name, pass) in PASSES {
+        pass(&mut graph, inputs);
+        if until == Some(*name) {
+            break;
+        }
+    }
+    graph
+}
+
+/// Adds a node for each name that `names` returns for each module.
+fn add<'a, N>(
+    graph: &mut Graph<Node>,
+    inputs: &GraphInputs<'a>,
+    names: impl Fn(&'a Member) -> N,
+    node: fn(ModuleAddr, Arc<str>) -> Node,
+) where
+    N: Iterator<Item = &'a Arc<str>> + 'a,
+{
+    for (path, member) in &inputs.tree.members {
+        for name in names(member) {
+            graph.add(node(path.clone(), name.clone()));
+        }
+    }
+}
+
+/// Root variables already have values, so they need a node only to report an invalid one.
+fn add_variables(graph: &mut Graph<Node>, inputs: &GraphInputs<'_>) {
+    for (path, member) in &inputs.tree.members {
+        let variables = &member.module.variables;
+        for (name, variable) in variables {
+            let node = Node::Variable(path.clone(), name.clone());
+            let validation = Node::Validation(path.clone(), name.clone());
+            if !path.is_root() || inputs.refused.contains_key(name) {
+                graph.add(node.clone());
+            }
+            if !variable.validations.is_empty() {
+                graph.add(validation.clone());
+            }
+        }
+    }
+}
+
+fn add_locals(graph: &mut Graph<Node>, inputs: &GraphInputs<'_>) {
+    add(graph, inputs, |member| member.module.locals.keys(), Node::Local);
+}
+
+fn add_resources(graph: &mut Graph<Node>, inputs: &GraphInputs<'_>) {
+    for (path, member) in &inputs.tree.members {
+        for resource in member.module.resources.keys() {
+            graph.add(Node::Resource(resource.within_config(path.clone())));
+        }
+    }
+    for (resource, _) in undeclared_imports(inputs.tree, inputs.state) {
+        graph.add(Node::Resource(resource));
+    }
+}
+
+fn add_orphans(graph: &mut Graph<Node>, inputs: &GraphInputs<'_>) {
+    for resource in inputs.state.resources.keys() {
+        if !graph.contains(&Node::Resource(resource.config())) {
+            graph.add(Node::Orphan(resource.clone()));
+        }
+    }
+}
+
+fn add_outputs(graph: &mut Graph<Node>, inputs: &GraphInputs<'_>) {
+    add(graph, inputs, |member| member.module.outputs.keys(), Node::Output);
+}
+
+fn add_checks(graph: &mut Graph<Node>, inputs: &GraphInputs<'_>) {
+    add(graph, inputs, |member| member.module.checks.keys(), Node::Check);
+}
+
+fn actions(tree: &Tree) -> impl Iterator<Item = (Node, &ActionConfig)> {
+    tree.members.iter().flat_map(|(path, member)| {
+        member.module.actions.iter().map(|((kind, name), config)| {
+            let (module, kind, name) = (path.clone(), kind.clone(), name.clone());
+            (Node::Action(ConfigAction { module, kind, name }), config)
+        })
+    })
+}
+
+fn add_actions(graph: &mut Graph<Node>, inputs: &GraphInputs<'_>) {
+    for (action, _) in actions(inputs.tree) {
+        graph.add(action);
+    }
+}
+
+/// Adds the requested actions or, without any, chains each resource's trigger entries after the resource.
+fn add_triggers(graph: &mut Graph<Node>, inputs: &GraphInputs<'_>) {
+    for action in inputs.invoke {
+        graph.depend(Node::Request(action.clone()), Node::Action(action.config()));
+    }
+    if !inputs.invoke.is_empty() {
+        return;
+    }
+    for (path, member) in &inputs.tree.members {
+        for (resource, config) in &member.module.resources {
+            let resource = resource.within_config(path.clone());
+            let mut last = Node::Resource(resource.clone());
+            for (block, trigger) in config.lifecycle.action_triggers.iter().enumerate() {
+                for index in 0..trigger.actions.len() {
+                    let node = Node::Trigger(resource.clone(), block, index);
+                    graph.depend(node.clone(), last);
+                    last = node;
+                }
+            }
+        }
+    }
+}
+
+fn link_providers(graph: &mut Graph<Node>, inputs: &GraphInputs<'_>) {
+    for (path, member) in &inputs.tree.members {
+        for (resource, config) in &member.module.resources {
+            let node = Node::Resource(resource.within_config(path.clone()));
+            graph.depend(node, Node::Provider(config.provider_config.clone()));
+        }
+    }
+    for (action, config) in actions(inputs.tree) {
+        graph.depend(action, Node::Provider(config.provider_config.clone()));
+    }
+    for (resource, provider) in undeclared_imports(inputs.tree, inputs.state) {
+        graph.depend(Node::Resource(resource), Node::Provider(provider));
+    }
+    for (resource, state) in &inputs.state.resources {
+        let orphan = Node::Orphan(resource.clone());
+        // A data source only leaves the state, which needs no provider.
+        if graph.contains(&orphan) && resource.resource.mode == Mode::Managed {
+            graph.depend(orphan, Node::Provider(state.provider.clone()));
+        }
+    }
+}
+
+/// Orders the contents of each child module, including nested calls, between its `Call` and `Close` nodes.
+fn link_modules(graph: &mut Graph<Node>, inputs: &GraphInputs<'_>) {
+    let in_modules = graph
+        .nodes()
+        .filter(|node| node.module().is_some_and(|module| !module.is_root()));
+    let nodes: Vec<Node> = in_modules.cloned().collect();
+    for path in inputs.tree.members.keys().filter(|path| !path.is_root()) {
+        let (call, close) = (Node::Call(path.clone()), Node::Close(path.clone()));
+        graph.depend(close.clone(), call.clone());
+        if let Some(parent) = path.parent().filter(|parent| !parent.is_root()) {
+            graph.depend(call, Node::Call(parent.clone()));
+            graph.depend(Node::Close(parent), close);
+        }
+    }
+    for node in nodes {
+        let Some(module) = node
+            .module()
+            .filter(|module| inputs.tree.call(module).is_some())
+            .cloned()
+        else {
+            continue;
+        };
+        graph.depend(node.clone(), Node::Call(module.clone()));
+        graph.depend(Node::Close(module), node);
+    }
+}
+
+fn link_references(graph: &mut Graph<Node>, inputs: &GraphInputs<'_>) {
+    let mut edges = Vec::new();
+    for (node, NodeReferences { nodes, .. }) in node_references(inputs, graph).enumerate() {
+        edges.extend(
+            nodes
+                .iter()
+                .filter_map(|dependency| Some((node, graph.index_of(dependency)?))),
+        );
+    }
+    for (node, dependency) in edges {
+        graph.link(node, dependency);
+    }
+}
+
+fn add_release_nodes(graph: &mut Graph<Node>, _: &GraphInputs<'_>) {
+    let release = |node: &Node| match node {
+        Node::Resource(resource) if is_ephemeral(resource) => Some(Node::Release(resource.clone())),
+        _ => None,
+    };
+    add_releases(graph, release, |node| matches!(node, Node::Close(_)));
+}
+
+/// The target resource of an import.
+pub(crate) fn import_resource(import: &Import) -> ConfigResource {
+    let (module, resource) = &import.resource;
+    resource.within_config(module.clone())
+}
+
+/// The import targets that are in neither the configuration nor the state. Their configuration can be generated.
+pub(crate) fn undeclared_imports<'a>(
+    tree: &'a Tree,
+    state: &'a State,
+) -> impl Iterator<Item = (ConfigResource, ProviderConfig)> {
+    let imports = tree.root().imports.iter().map(import_resource);
+    let undeclared = imports.filter(|resource| {
+        let managed = resource.resource.within(ModuleInstance::root());
+        tree.resource(resource).is_none() && !state.resources.contains_key(&managed)
+    });
+    undeclared.filter_map(|resource| {
+        let provider = tree.provider_of_made_up(&resource)?;
+        Some((resource, provider))
+    })
+}

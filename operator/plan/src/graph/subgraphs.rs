@@ -1,0 +1,113 @@
+//! The parts of the graph that destroy, refresh-only, invoke and query runs use.
+
+use std::collections::{BTreeSet, HashSet};
+
+use ashlar_addr::{AbsResource, ConfigResource, Mode as ResourceMode};
+use ashlar_config::Tree;
+use ashlar_graph::Graph;
+use ashlar_state::State;
+
+use super::{Node, condition_nodes, is_ephemeral};
+
+/// The nodes needed to configure the providers of the removed resources and to evaluate their `prevent_destroy`.
+pub(crate) fn destroy_subgraph(
+    graph: &Graph<Node>,
+    tree: &Tree,
+    state: &State,
+    removed: &HashSet<AbsResource>,
+) -> Graph<Node> {
+    let mut needed = Vec::new();
+    let removed = state
+        .resources
+        .iter()
+        .filter(|(resource, _)| removed.contains(resource));
+    for (resource, stored) in removed {
+        let config = tree.resource(&resource.config());
+        let provider = config.map(|config| &config.provider_config);
+        needed.push(Node::Provider(provider.unwrap_or(&stored.provider).clone()));
+        if let Some(expr) = config.and_then(|config| config.lifecycle.prevent_destroy_when.as_ref()) {
+            let module = resource.module.config();
+            let referenced = condition_nodes(&module, expr)
+                .into_iter()
+                .chain([Node::Call(module)]);
+            needed.extend(referenced.filter(|node| graph.contains(node)));
+        }
+    }
+    stored_value_subgraph(graph, needed)
+}
+
+/// The given nodes and their dependencies, when resources take their values from the state. Such a resource depends
+/// only on its module's expansion. Ephemeral resources are not stored, so they keep all dependencies.
+fn stored_value_subgraph(graph: &Graph<Node>, mut stack: Vec<Node>) -> Graph<Node> {
+    let mut needed = Graph::new();
+    let mut seen = BTreeSet::new();
+    while let Some(node) = stack.pop() {
+        if !seen.insert(node.clone()) {
+            continue;
+        }
+        needed.add(node.clone());
+        for dependency in graph.dependencies(&node) {
+            let is_stored = matches!(&node, Node::Resource(resource) if !is_ephemeral(resource));
+            if is_stored && !matches!(dependency, Node::Call(_)) {
+                continue;
+            }
+            needed.depend(node.clone(), dependency.clone());
+            stack.push(dependency.clone());
+        }
+    }
+    needed
+}
+
+/// The requests with their dependencies, and the root outputs that depend on no other resources.
+pub(crate) fn invoke_subgraph(graph: &Graph<Node>) -> Graph<Node> {
+    let is_request = |node: &&Node| matches!(node, Node::Request(_));
+    let mut retained = BTreeSet::from_iter(graph.needed_by(graph.nodes().filter(is_request)));
+    let is_resource = |node: &&Node| matches!(node, Node::Resource(_));
+    for output in graph
+        .nodes()
+        .filter(|node| matches!(node, Node::Output(module, _) if module.is_root()))
+    {
+        let needed = graph.needed_by([output]);
+        let mut resources = needed.iter().copied().filter(is_resource).peekable();
+        if resources.peek().is_some() && resources.all(|resource| retained.contains(resource)) {
+            retained.extend(needed);
+        }
+    }
+    let mut subgraph = Graph::new();
+    for node in retained {
+        subgraph.add(node.clone());
+        for dependency in graph.dependencies(node) {
+            subgraph.depend(node.clone(), dependency.clone());
+        }
+    }
+    subgraph
+}
+
+/// The `list` blocks and their dependencies.
+pub(crate) fn query_subgraph(graph: &Graph<Node>) -> Graph<Node> {
+    let lists = graph
+        .nodes()
+        .filter(|node| matches!(node, Node::Resource(resource) if is_list(resource)));
+    let retained = graph.needed_by(lists);
+    graph.part(|node| retained.contains(node))
+}
+
+pub(crate) fn is_list(resource: &ConfigResource) -> bool {
+    resource.resource.mode == ResourceMode::List
+}
+
+/// The nodes that a refresh-only apply evaluates again: checks, output preconditions, requested actions and ephemeral
+/// resources.
+pub(crate) fn refresh_only_subgraph(graph: &Graph<Node>, tree: &Tree) -> Graph<Node> {
+    let is_evaluated = |node: &&Node| match node {
+        Node::Check(..) | Node::Request(_) => true,
+        Node::Output(module, name) => {
+            let member = tree.members.get(module);
+            let output = member.and_then(|member| member.module.outputs.get(name));
+            output.is_some_and(|output| !output.preconditions.is_empty())
+        }
+        Node::Resource(resource) => is_ephemeral(resource),
+        _ => false,
+    };
+    stored_value_subgraph(graph, graph.nodes().filter(is_evaluated).cloned().collect())
+}

@@ -1,0 +1,72 @@
+//! Completes the check results of a plan.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use ashlar_addr::{ModuleInstance, ResourceInstance};
+use ashlar_config::{Member, Tree};
+
+use crate::{
+    graph::Node,
+    model::{Check, CheckStatus, Selection, check_address, parse_check_address},
+};
+
+/// Adds a result for each declaration that has conditions but no checked instances.
+pub(crate) fn add_empty_declarations(
+    tree: &Tree,
+    status: impl Fn(&Node) -> CheckStatus,
+    checks: &mut BTreeMap<String, Check>,
+) {
+    let checked: BTreeSet<String> = checks.keys().map(|address| declaration_of(address)).collect();
+    let mut add = |address: String, node: Node| {
+        if !checked.contains(&address) {
+            let mut check = Check::of(status(&node));
+            check.vacant = true;
+            checks.insert(address, check);
+        }
+    };
+    for (path, Member { module, .. }) in &tree.members {
+        for (resource, config) in &module.resources {
+            if config.has_conditions() {
+                let resource = resource.within_config(path.clone());
+                add(resource.to_string(), Node::Resource(resource));
+            }
+        }
+        for (name, output) in &module.outputs {
+            if !output.preconditions.is_empty() {
+                let node = Node::Output(path.clone(), name.clone());
+                add(check_address(path, "output", name), node);
+            }
+        }
+        for (name, variable) in &module.variables {
+            if !variable.validations.is_empty() {
+                let node = Node::Validation(path.clone(), name.clone());
+                add(check_address(path, "var", name), node);
+            }
+        }
+        for name in module.checks.keys() {
+            let node = Node::Check(path.clone(), name.clone());
+            add(check_address(path, "check", name), node);
+        }
+    }
+}
+
+/// Removes the instance keys from the address of a check result.
+fn declaration_of(address: &str) -> String {
+    match (parse_check_address(address), address.parse::<ResourceInstance>()) {
+        (Some((module, keyword, name)), _) => check_address(&module.config(), keyword, name),
+        (None, Ok(instance)) => instance.resource.config().to_string(),
+        (None, Err(_)) => address.to_owned(),
+    }
+}
+
+/// A destroy evaluates no conditions, so all results are unknown. Only removed root outputs are listed as instances.
+pub(super) fn unknown_checks(tree: &Tree, selection: &Selection) -> BTreeMap<String, Check> {
+    let outputs = tree.root().outputs.iter();
+    let checked = outputs.filter(|(_, output)| selection.is_whole() && !output.preconditions.is_empty());
+    let address = |name: &str| check_address(&ModuleInstance::root(), "output", name);
+    let mut checks = checked
+        .map(|(name, _)| (address(name), Check::of(CheckStatus::Unknown)))
+        .collect();
+    add_empty_declarations(tree, |_| CheckStatus::Unknown, &mut checks);
+    checks
+}

@@ -1,0 +1,63 @@
+//! Sorts and deduplicates the diagnostics of a plan.
+
+use std::collections::HashMap;
+
+use ashlar_diag::{Diag, Diags};
+use ashlar_eval::CheckRule;
+
+/// The summaries that are never deduplicated. Terraform attaches extra data to these diagnostics, such as the check or
+/// the function, and treats each as distinct.
+const NEVER_DEDUPLICATED: [&str; 16] = [
+    "Call to unknown function",
+    "Check block assertion failed",
+    "Check block assertion known after apply",
+    "Deprecated value used",
+    "Error in function call",
+    "Invalid count argument",
+    CheckRule::INVALID_VALUE,
+    "Invalid expanding argument value",
+    "Invalid for_each argument",
+    "Invalid function argument",
+    "Module output value precondition failed",
+    "Not enough function arguments",
+    "Resource postcondition failed",
+    "Resource precondition failed",
+    "Too many function arguments",
+    "Unknown provider function",
+];
+
+/// Sorts diagnostics and removes the duplicates that multiple instances produce. Those from `validation` are retained
+/// once for each call of their module.
+///
+/// Behavior reference: Terraform `internal/backend/local/backend_plan.go`, `backend_local.go`, `internal/tfdiags`.
+pub(super) fn deduplicate(diags: Diags, validation: &Diags) -> Diags {
+    let key = |diag: &Diag| {
+        let text = (diag.summary.clone(), diag.detail.clone());
+        (diag.subject, text, diag.is_error())
+    };
+    let mut remaining: HashMap<_, usize> = HashMap::new();
+    for diag in validation.iter() {
+        *remaining.entry(key(diag)).or_default() += 1;
+    }
+    let mut should_report = |diag: &Diag| {
+        if NEVER_DEDUPLICATED.contains(&&*diag.summary) || diag.subject.is_none() {
+            return true;
+        }
+        let remaining = remaining.entry(key(diag)).or_insert(1);
+        let should_report = *remaining > 0;
+        *remaining = remaining.saturating_sub(1);
+        should_report
+    };
+    in_source_order(diags)
+        .into_iter()
+        .filter(|diag| should_report(diag))
+        .collect()
+}
+
+/// Sorts diagnostics by severity and source position, because concurrent visits finish in any order.
+pub fn in_source_order(diags: Diags) -> Diags {
+    let mut diags: Vec<_> = diags.into_iter().collect();
+    let key = |diag: &Diag| (diag.severity, diag.subject.is_none(), diag.subject);
+    diags.sort_by(|a, b| (key(a), &a.address).cmp(&(key(b), &b.address)));
+    diags.into_iter().collect()
+}

@@ -1,0 +1,234 @@
+//! Evaluates `import` blocks. They are in the root module, and are expanded when their target resource is visited.
+//!
+//! Behavior reference: Terraform `internal/terraform/eval_import.go`, `node_resource_plan.go`.
+
+use std::collections::BTreeMap;
+
+use ashlar_addr::{ConfigResource, ProviderConfig, ResourceInstance};
+use ashlar_config::{Import, Tree, import_elements, import_target};
+use ashlar_diag::{Diag, Diags};
+use ashlar_eval::{Blame, Scope, evaluate_as, named};
+use ashlar_graph::Graph;
+use ashlar_syntax::Expr;
+use ashlar_value::{Marks, Type, Value};
+
+use crate::{
+    graph::{Node, import_resource},
+    model::{Importing, resource_schema},
+    runtime::{Argument, BlockRef, Defect, Engine, Expansion, Repetition, Rule, into_result},
+};
+
+/// The pending imports into one resource.
+#[derive(Default)]
+pub(crate) struct ImportTargets {
+    pub(crate) known: BTreeMap<ResourceInstance, Importing>,
+    /// Whether an import has an unknown `for_each` value.
+    has_unknown_targets: bool,
+}
+
+impl ImportTargets {
+    /// The import for an instance without an object. If some targets are unknown, the instance may be one of them and
+    /// must not be created, so its import ID is unknown.
+    pub(crate) fn of(&self, address: &ResourceInstance) -> Option<Importing> {
+        let unknown = || {
+            self.has_unknown_targets
+                .then(|| Importing::Id(Value::unknown(Type::String)))
+        };
+        self.known.get(address).cloned().or_else(unknown)
+    }
+}
+
+/// Evaluates the imports into a resource, omitting instances for which `is_managed` is true.
+pub(crate) fn targets(
+    engine: &Engine<'_>,
+    resource: &ConfigResource,
+    provider: &ProviderConfig,
+    is_managed: impl Fn(&ResourceInstance) -> bool,
+) -> Result<ImportTargets, Diags> {
+    let mut result = ImportTargets::default();
+    let mut diags = Diags::new();
+    let imports = &engine.tree.root().imports;
+    let is_for_resource =
+        |import: &&Import| import.resource.0 == resource.module && import.resource.1 == resource.resource;
+    for import in imports.iter().filter(is_for_resource) {
+        let root = engine.values.root();
+        let name = std::fmt::from_fn(|f| write!(f, "The import into {resource}"));
+        let block = BlockRef {
+            name: &name,
+            span: import.to.span,
+        };
+        let elements = match &import.for_each {
+            None => vec![None],
+            Some(for_each) => match import_elements(for_each, &root.scope()) {
+                Ok(Some(elements)) => {
+                    let count = Expansion::Count(i64::try_from(elements.len()).unwrap_or(i64::MAX));
+                    let span = for_each.span;
+                    root.charge_instances(BlockRef { span, ..block }, &count)?;
+                    elements.into_iter().map(Some).collect()
+                }
+                Ok(None) if engine.may_defer => {
+                    result.has_unknown_targets = true;
+                    continue;
+                }
+                Ok(None) => {
+                    diags.push(unknown_for_each(for_each, &root.scope()));
+                    continue;
+                }
+                Err(errors) => {
+                    diags.extend(errors);
+                    continue;
+                }
+            },
+        };
+        for each in elements {
+            let repetition = Repetition {
+                count_index: None,
+                each: each.clone(),
+            };
+            let scope = root.instance_scope(repetition, None);
+            let evaluated = import_target(&import.to, each.as_ref(), &scope).and_then(|to| {
+                Ok((
+                    to,
+                    evaluate_importing(engine, import, resource, provider, &scope)?,
+                ))
+            });
+            if let Some((to, object)) = diags.take(evaluated) {
+                let (Importing::Id(value) | Importing::Identity(value)) = &object;
+                root.charge_planned(block, value.expanded_size())?;
+                result.known.insert(to, object);
+            }
+        }
+    }
+    result.known.retain(|address, _| !is_managed(address));
+    into_result(diags).map(|_| result)
+}
+
+fn unknown_for_each(for_each: &Expr, scope: &dyn Scope) -> Diag {
+    let detail = "The for_each value contains values that are unknown until apply, so Ashlar cannot determine \
+        what to import. Use values that are known during planning, or defer the import with \
+        --allow-deferral (spec.plan.allowDeferral in a Workspace).";
+    let error = Diag::error("Invalid for_each argument", detail).at(for_each.span);
+    error.naming(named(for_each, scope, Blame::Unknown))
+}
+
+/// Reports imports into undeclared resources that the walk did not visit.
+pub(crate) fn unvisited_errors(tree: &Tree, visited: &Graph<Node>) -> Diags {
+    let imports = tree.root().imports.iter();
+    let unvisited = imports.filter(|import| {
+        let resource = import_resource(import);
+        tree.resource(&resource).is_none() && !visited.contains(&Node::Resource(resource))
+    });
+    unvisited.map(undeclared_error).collect()
+}
+
+pub(crate) fn undeclared_error(import: &Import) -> Diag {
+    let detail = format!(
+        "The import target {} is not declared. Add a resource block, or generate one with `ashlar plan \
+         --generate-config-out=FILE`.",
+        import_resource(import)
+    );
+    Diag::error("Configuration for import target does not exist", detail).at(import.to.span)
+}
+
+/// Reports an import into an instance that the configuration does not have.
+pub(crate) fn reject_missing<'a>(
+    targets: impl IntoIterator<Item = &'a ResourceInstance>,
+) -> Result<(), Diags> {
+    // Terraform reports only the first.
+    let Some(address) = targets.into_iter().next() else {
+        return Ok(());
+    };
+    let detail = format!(
+        "The import target {address} is not an instance in the configuration. Check the instance key, \
+             or remove the import block."
+    );
+    Err(Diag::error("Configuration for import target does not exist", detail).into())
+}
+
+const ID_RULES: &[Rule] = &[
+    (
+        Defect::Null,
+        "The import id is null. Set it to the ID of an existing object.",
+    ),
+    (
+        Defect::Unknown,
+        "The import id is unknown until apply. Use a value that is known during planning.",
+    ),
+    (Defect::Inconvertible, "The import id must be a string."),
+    (
+        Defect::EmptyString,
+        "The import id is empty. Set it to the ID of an existing object.",
+    ),
+];
+
+const IDENTITY_RULES: &[Rule] = &[
+    (
+        Defect::Null,
+        "The import identity is null. Set it to the identity of an existing object.",
+    ),
+    (
+        Defect::PartlyUnknown,
+        "The import identity is unknown until apply. Use a value that is known during planning.",
+    ),
+];
+
+/// Evaluates the `id` or `identity` argument, which selects the remote object.
+fn evaluate_importing(
+    engine: &Engine<'_>,
+    import: &Import,
+    resource: &ConfigResource,
+    provider: &ProviderConfig,
+    scope: &dyn Scope,
+) -> Result<Importing, Diags> {
+    let accept = |argument: Argument, rules, name: &str, expr: &Expr| match argument.violation(rules) {
+        None => Ok(mark_whole_if_sensitive(argument.value)),
+        Some((Defect::PartlyUnknown, _)) if engine.may_defer => Ok(mark_whole_if_sensitive(argument.value)),
+        Some((Defect::Unknown, _)) if engine.may_defer => Ok(Value::unknown(Type::String)),
+        Some((_, detail)) => {
+            Err(Diag::error(format!("Invalid import {name} argument"), detail).at(expr.span))
+        }
+    };
+    match (&import.id, &import.identity) {
+        (Some(expr), _) => {
+            let id = Argument::evaluate(expr, scope, Some(&Type::String))?;
+            Ok(Importing::Id(accept(id, ID_RULES, "id", expr)?))
+        }
+        (None, Some(expr)) => {
+            let schema = resource_schema(engine.schemas, &provider.provider, &resource.resource)?;
+            let schema = schema.identity.as_ref().ok_or_else(|| {
+                let kind = &resource.resource.kind;
+                let detail = "This resource type does not support import by identity. Use id instead.";
+                Diag::error(format!("unknown identity type \"{kind}\""), detail)
+            })?;
+            let identity = Argument::new(evaluate_as(expr, &schema.import_type(), scope), None)?;
+            Ok(Importing::Identity(accept(
+                identity,
+                IDENTITY_RULES,
+                "identity",
+                expr,
+            )?))
+        }
+        (None, None) => Err(Diags::new()),
+    }
+}
+
+/// Marks the whole value as sensitive if any part is sensitive or ephemeral. The plan stores it for apply but never shows it.
+fn mark_whole_if_sensitive(value: Value) -> Value {
+    match value.unmark_deep() {
+        (plain, marks) if marks.is_empty() => plain,
+        (plain, _) => plain.with_marks(Marks::SENSITIVE),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_the_first_missing_instance_is_reported() {
+        let instance = |text: &str| text.parse::<ResourceInstance>().unwrap();
+        let missing = reject_missing(&[instance("a.b[1]"), instance("a.b[2]")]).unwrap_err();
+        assert_eq!(missing.iter().count(), 1);
+        assert!(reject_missing(&[]).is_ok());
+    }
+}

@@ -1,0 +1,142 @@
+//! Merges the records of completed visits, and prepares the input of later ones. Only the loop of the walk has access to it.
+
+use std::{
+    collections::{HashMap, HashSet},
+    ops::Range,
+    sync::Arc,
+};
+
+use ashlar_addr::{AbsResource, ConfigResource, ResourceInstance};
+use ashlar_value::Value;
+
+use super::{
+    PlanWalk,
+    observed::observed_resources,
+    results::{Record, Visit, WalkResults},
+    upstream::{ResourceSummary, Upstream},
+};
+use crate::{
+    graph::Node,
+    model::{Action, Check, CheckStatus},
+    runtime::check_blocks,
+};
+
+pub(super) struct Collector<'w, 'a> {
+    walk: &'w PlanWalk<'w, 'a>,
+    pub(super) results: WalkResults,
+    /// The range of `results.changes` that each node produced, by node index.
+    change_ranges: Vec<Range<usize>>,
+    trigger_values: HashMap<ResourceInstance, Value>,
+    pending: HashSet<AbsResource>,
+    /// Built on first use, because most resources never need one.
+    summaries: HashMap<ConfigResource, Arc<ResourceSummary>>,
+}
+
+impl<'w, 'a> Collector<'w, 'a> {
+    pub(super) fn new(walk: &'w PlanWalk<'w, 'a>) -> Self {
+        Self {
+            walk,
+            results: WalkResults {
+                refreshed: walk.state.clone(),
+                ..WalkResults::default()
+            },
+            change_ranges: vec![0..0; walk.graph.len()],
+            trigger_values: HashMap::new(),
+            pending: HashSet::new(),
+            summaries: HashMap::new(),
+        }
+    }
+
+    pub(super) fn merge(&mut self, node: &Node, visit: Visit) {
+        let start = self.results.changes.len();
+        self.add(visit.records);
+        let range = start..self.results.changes.len();
+        if !range.is_empty()
+            && let Some(index) = self.walk.graph.index_of(node)
+        {
+            self.change_ranges[index] = range;
+        }
+        if visit.result.is_ok() && self.walk.may_have_conditions(node) {
+            self.results.reached.insert(node.clone());
+        }
+        let (Ok(diags) | Err(diags)) = visit.result;
+        self.results.diags.extend(diags);
+    }
+
+    pub(super) fn add(&mut self, records: impl IntoIterator<Item = Record>) {
+        let results = &mut self.results;
+        for record in records {
+            match record {
+                Record::Change(change) => results.changes.push(*change),
+                Record::Drift(change) => results.drift.push(*change),
+                Record::State(update) => update.apply(&mut results.refreshed),
+                Record::Expansion(resource, expansion) => _ = results.expansions.insert(resource, expansion),
+                Record::TriggerValue(entry) => self.trigger_values.extend([*entry]),
+                Record::Pending(resource) => _ = self.pending.insert(resource),
+                Record::Awaited(resources) => results.awaited.extend(resources),
+                Record::Check(address, check) => _ = results.checks.insert(address, check),
+                Record::ExpectedCheck(address) => {
+                    let unknown = Check::of(CheckStatus::Unknown);
+                    results.checks.entry(address).or_insert(unknown);
+                }
+                Record::Output(name, change) => _ = results.outputs.insert(name, *change),
+                Record::ModuleOutput(module, name) => {
+                    results.module_outputs.entry(module).or_default().insert(name);
+                }
+                Record::Invocation(invocation) => results.invocations.push(*invocation),
+                Record::Generated(address, text) => _ = results.generated.insert(address, text),
+                Record::Listing(listing) => _ = results.listings.insert(listing.address.clone(), *listing),
+                Record::Warning(warning) => results.diags.push(*warning),
+            }
+        }
+    }
+
+    /// Selects the earlier results that the visit of `node` reads.
+    pub(super) fn upstream(&mut self, node: &Node) -> Upstream {
+        let mut upstream = Upstream::default();
+        for resource in observed_resources(self.walk, node) {
+            let cached = self.summaries.get(&resource).cloned();
+            let summary = cached.unwrap_or_else(|| self.summarize(&resource));
+            upstream.resources.insert(resource, summary);
+        }
+        if let Node::Check(module, name) = node {
+            for instance in self.walk.engine.values.known_instances(module) {
+                let address = check_blocks::address(&instance, name);
+                let check = self.results.checks.get(&address).cloned();
+                upstream.checks.extend(check.map(|check| (address, check)));
+            }
+        }
+        upstream
+    }
+
+    /// Builds and caches the summary of a resource. Its visit must have been merged, or the cache would be stale.
+    fn summarize(&mut self, resource: &ConfigResource) -> Arc<ResourceSummary> {
+        let mut summary = ResourceSummary::default();
+        for (_, address) in self.walk.engine.values.resource_addresses(resource) {
+            if self.pending.contains(&address) {
+                summary.pending.insert(address.module.clone());
+            }
+            if let Some(expansion) = self.results.expansions.get(&address) {
+                summary.expansions.insert(address.module, expansion.clone());
+            }
+        }
+        let index = self.walk.graph.index_of(&Node::Resource(resource.clone()));
+        let range = index.map_or(0..0, |index| self.change_ranges[index].clone());
+        for change in &self.results.changes[range] {
+            let module = &change.address.resource.module;
+            if change.action != Action::NoOp {
+                summary.pending.insert(module.clone());
+            }
+            let changes = summary.changes.entry(module.clone()).or_default();
+            changes.is_altered |= change.action == Action::Update || change.action.is_replace();
+            if change.deposed.is_none() {
+                let after = self.trigger_values.get(&change.address).unwrap_or(&change.after);
+                let entry = (change.action, change.before.clone(), after.clone());
+                changes.current.insert(change.address.key.clone(), entry);
+            }
+        }
+        let summary = Arc::new(summary);
+        self.summaries.insert(resource.clone(), summary.clone());
+        summary
+    }
+}

@@ -1,0 +1,189 @@
+//! Visits a managed resource or data source: expands it in each module instance, and combines the values of its instances.
+
+use std::sync::Arc;
+
+use ashlar_addr::{AbsResource, ConfigResource, InstanceKey, ResourceInstance};
+use ashlar_config::ResourceConfig;
+use ashlar_diag::{Diag, Diags};
+use ashlar_state::State;
+use ashlar_value::Value;
+
+use super::{
+    PlanWalk,
+    concurrent::join_limited,
+    removals::Configured,
+    results::{Record, Visit, merge_instances, merge_visits},
+    upstream::Upstream,
+};
+use crate::{
+    model::{Mode, resource_schema},
+    planner::imports::{self, ImportTargets},
+    runtime::{
+        Expansion, ModuleValues, combine, expand_resource, merge_results, merge_with_state, stored_value,
+    },
+};
+
+/// The inputs that all instances of a resource share.
+pub(super) struct ResourceContext<'r> {
+    pub(super) config: &'r ResourceConfig,
+    pub(super) imports: ImportTargets,
+    pub(super) upstream: &'r Upstream,
+}
+
+impl<'a> PlanWalk<'_, 'a> {
+    /// Visits a resource in all instances of its module, and its stored objects in module instances that no longer exist.
+    pub(super) async fn visit_resource(
+        &self,
+        resource: &ConfigResource,
+        upstream: &Upstream,
+        records: &mut Vec<Record>,
+    ) -> Result<Diags, Diags> {
+        let Some(config) = self.engine.tree.resource(resource) else {
+            return Box::pin(self.visit_undeclared(resource, records)).await;
+        };
+        let (engine, values) = (self.engine, &self.engine.values);
+        let addresses = values.resource_addresses(resource);
+        if self.uses_stored_value(resource) {
+            return merge_results(addresses.iter().map(|(module, address)| {
+                let value = stored_value(engine.schemas, engine.mode, self.state, address, config)?;
+                module.set_resource(&address.resource, value);
+                Ok(Diags::new())
+            }));
+        }
+        let skips_imports = engine.hooks.only_reads() && self.options.selection.is_dependency(resource);
+        let imports = if self.options.mode == Mode::Normal && !skips_imports {
+            imports::targets(engine, resource, &config.provider_config, |address| {
+                self.state.instance(address).is_some()
+            })?
+        } else {
+            ImportTargets::default()
+        };
+        let context = ResourceContext {
+            config,
+            imports,
+            upstream,
+        };
+        let visits = addresses.iter().map(|(module, address)| async {
+            let mut records = Vec::new();
+            let visit = self.visit_in_module(module, address, &context, &mut records);
+            Visit::new(visit.await, records)
+        });
+        let stored = self.stored_addresses.get(resource).map_or(&[][..], Vec::as_slice);
+        let orphans = stored.iter().filter(|address| !values.has_module_of(address));
+        let removals = orphans.map(|address| {
+            let configured = if values.has_unknown_keys(&address.module) {
+                Configured::Unknown(config)
+            } else {
+                Configured::NoModule(config)
+            };
+            self.visit_removals(address, configured)
+        });
+        let limit = engine.max_started();
+        let (visited, removed) = futures::join!(join_limited(limit, visits), join_limited(limit, removals));
+        let warnings = merge_visits(visited.into_iter().chain(removed), records)?;
+        let lacks_module = |address: &&ResourceInstance| {
+            !values.has_module_of(&address.resource) && !values.has_unknown_keys(&address.resource.module)
+        };
+        imports::reject_missing(context.imports.known.keys().filter(lacks_module))?;
+        Ok(warnings)
+    }
+
+    /// Visits a resource in one instance of its module.
+    async fn visit_in_module(
+        &self,
+        module: &Arc<ModuleValues<'a>>,
+        address: &AbsResource,
+        context: &ResourceContext<'_>,
+        records: &mut Vec<Record>,
+    ) -> Result<Diags, Diags> {
+        let (config, selection) = (context.config, &self.options.selection);
+        let expansion = expand_resource(config, module, self.engine.may_defer)?;
+        records.push(Record::Expansion(address.clone(), expansion.clone()));
+        if let Expansion::Unknown = expansion {
+            return Box::pin(self.visit_placeholder(module, address, context, records)).await;
+        }
+        let targets = context.imports.known.range(address.instance(InstanceKey::None)..);
+        let targets = targets.map(|(target, _)| target);
+        let targets = targets.take_while(|target| target.resource == *address);
+        imports::reject_missing(targets.filter(|target| !expansion.contains(&target.key)))?;
+        let mut keys = expansion.keys();
+        let unmatched = self.unmatched_replace(address, &keys);
+        let is_selected = |key: &InstanceKey| selection.includes(&address.instance(key.clone()));
+        keys.retain(is_selected);
+        if config.has_conditions() {
+            let addresses = keys.iter().map(|key| address.instance(key.clone()).to_string());
+            records.extend(addresses.map(Record::ExpectedCheck));
+        }
+        let visits = keys.iter().map(|key| async {
+            let (address, mut records) = (address.instance(key.clone()), Vec::new());
+            let visit = self.visit_instance(module, address, context, &expansion, &mut records);
+            Visit::new(visit.await, records)
+        });
+        let (planned, removed) = futures::join!(
+            join_limited(self.engine.max_started(), visits),
+            self.visit_removals(address, Configured::Instances(config, &expansion))
+        );
+        let (values, planned) = merge_instances(keys, planned, records);
+        let mut diags = merge_results([planned, removed.merge_into(records)])?;
+        diags.extend(unmatched);
+        let schemas = self.engine.schemas;
+        let value = if self.options.mode == Mode::RefreshOnly {
+            self.refreshed_value(address, config, records)?
+        } else if !selection.is_whole() {
+            // An instance that is not selected keeps its stored value, even if it is no longer configured.
+            let is_gone = |key: &InstanceKey| !expansion.contains(key) && is_selected(key);
+            merge_with_state(schemas, self.state, address, config, values, is_gone)?
+        } else if let Expansion::Switched(false) = expansion {
+            let schema = resource_schema(schemas, &config.provider_config.provider, &address.resource)?;
+            Value::null(schema.block.ty())
+        } else {
+            combine(&expansion, values)
+        };
+        module.set_resource(&address.resource, value);
+        Ok(diags)
+    }
+
+    /// The value of a resource in a refresh-only run: its stored objects, with the updates in `records`.
+    pub(super) fn refreshed_value(
+        &self,
+        address: &AbsResource,
+        config: &ResourceConfig,
+        records: &[Record],
+    ) -> Result<Value, Diags> {
+        let mut state = State::default();
+        if let Some(stored) = self.state.resources.get(address) {
+            state.resources.insert(address.clone(), stored.clone());
+        }
+        for record in records {
+            if let Record::State(update) = record {
+                update.apply(&mut state);
+            }
+        }
+        stored_value(self.engine.schemas, self.engine.mode, &state, address, config)
+    }
+
+    /// Warns about a request to replace a repeated resource that names no instance.
+    fn unmatched_replace(&self, address: &AbsResource, keys: &[InstanceKey]) -> Option<Diag> {
+        let whole = address.instance(InstanceKey::None);
+        if !self.options.replace.contains(&whole) || keys == [InstanceKey::None] {
+            return None;
+        }
+        let lines: Vec<String> = keys
+            .iter()
+            .map(|key| format!("\n  {}", address.instance(key.clone())))
+            .collect();
+        let detail = if lines.is_empty() {
+            format!("Cannot replace {address} because it has no instances.")
+        } else {
+            format!(
+                "The request to replace {address} has no effect without an instance key. Specify one of \
+                 these instances:{}",
+                lines.concat()
+            )
+        };
+        Some(Diag::warning(
+            "Incompletely-matched force-replace resource instance",
+            detail,
+        ))
+    }
+}

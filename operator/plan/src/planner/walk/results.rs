@@ -1,0 +1,137 @@
+//! The results that visits return, and the results of a whole walk.
+
+use std::{
+    collections::{BTreeMap, BTreeSet, HashMap, HashSet},
+    sync::Arc,
+};
+
+use ashlar_addr::{
+    AbsResource, ConfigResource, DeposedKey, InstanceKey, ModuleInstance, ProviderConfig, ResourceInstance,
+};
+use ashlar_diag::{Diag, Diags};
+use ashlar_state::{Object, State};
+use ashlar_value::Value;
+
+use super::lists::Listing;
+use crate::{
+    graph::Node,
+    model::{Change, Check, Invocation, OutputChange},
+    planner::generate::GeneratedBlocks,
+    runtime::{Expansion, merge_results},
+};
+
+/// The merged results of all visits.
+#[derive(Default)]
+pub(crate) struct WalkResults {
+    /// The state after the refresh.
+    pub(crate) refreshed: State,
+    pub(crate) changes: Vec<Change>,
+    pub(crate) drift: Vec<Change>,
+    /// The resources whose pending changes postpone the read of a data source.
+    pub(crate) awaited: HashSet<ConfigResource>,
+    pub(crate) expansions: HashMap<AbsResource, Expansion>,
+    pub(crate) outputs: BTreeMap<Arc<str>, OutputChange>,
+    /// The non-null outputs of child modules.
+    pub(crate) module_outputs: BTreeMap<ModuleInstance, BTreeSet<Arc<str>>>,
+    pub(crate) checks: BTreeMap<String, Check>,
+    pub(crate) invocations: Vec<Invocation>,
+    pub(crate) generated: GeneratedBlocks,
+    pub(crate) listings: BTreeMap<ResourceInstance, Listing>,
+    /// The successfully visited nodes that can have conditions.
+    pub(crate) reached: HashSet<Node>,
+    pub(crate) diags: Diags,
+}
+
+/// One contribution of a visit to the [`WalkResults`]. Large variants are boxed, because there are records for every instance.
+pub(super) enum Record {
+    Change(Box<Change>),
+    Drift(Box<Change>),
+    State(Box<StateUpdate>),
+    Expansion(AbsResource, Expansion),
+    /// The new object of a replacement, as `replace_triggered_by` compares it.
+    TriggerValue(Box<(ResourceInstance, Value)>),
+    /// A resource that data sources must wait for, although it has no change.
+    Pending(AbsResource),
+    Awaited(BTreeSet<ConfigResource>),
+    Check(String, Check),
+    /// A check whose status is unknown unless another record has its result.
+    ExpectedCheck(String),
+    Output(Arc<str>, Box<OutputChange>),
+    ModuleOutput(ModuleInstance, Arc<str>),
+    Invocation(Box<Invocation>),
+    Generated(ResourceInstance, Arc<str>),
+    Listing(Box<Listing>),
+    Warning(Box<Diag>),
+}
+
+impl Record {
+    /// Sets an object in the refreshed state, or removes it if `object` is `None`.
+    pub(super) fn state(
+        address: &ResourceInstance,
+        deposed: Option<DeposedKey>,
+        provider: &ProviderConfig,
+        object: Option<Arc<Object>>,
+    ) -> Self {
+        Self::State(Box::new(StateUpdate {
+            address: address.clone(),
+            deposed,
+            provider: provider.clone(),
+            object,
+        }))
+    }
+}
+
+pub(super) struct StateUpdate {
+    address: ResourceInstance,
+    deposed: Option<DeposedKey>,
+    provider: ProviderConfig,
+    object: Option<Arc<Object>>,
+}
+
+impl StateUpdate {
+    pub(super) fn apply(&self, state: &mut State) {
+        state.set(&self.address, self.deposed, &self.provider, self.object.clone());
+    }
+}
+
+/// The result of visiting a node or one of its instances. A failed visit has records too, which form a partial plan.
+pub(super) struct Visit<T = Diags> {
+    pub(super) result: Result<T, Diags>,
+    pub(super) records: Box<[Record]>,
+}
+
+impl<T> Visit<T> {
+    pub(super) fn new(result: Result<T, Diags>, records: Vec<Record>) -> Self {
+        let records = records.into();
+        Self { result, records }
+    }
+
+    /// Moves the records to those of the enclosing visit.
+    pub(super) fn merge_into(self, records: &mut Vec<Record>) -> Result<T, Diags> {
+        records.extend(self.records);
+        self.result
+    }
+}
+
+/// Merges concurrent visits in order. Fails if any of them failed.
+pub(super) fn merge_visits(
+    visits: impl IntoIterator<Item = Visit>,
+    records: &mut Vec<Record>,
+) -> Result<Diags, Diags> {
+    merge_results(visits.into_iter().map(|visit| visit.merge_into(records)))
+}
+
+/// Like [`merge_visits`], but also returns the value of each instance.
+pub(super) fn merge_instances(
+    keys: Vec<InstanceKey>,
+    visits: Vec<Visit<(Value, Diags)>>,
+    records: &mut Vec<Record>,
+) -> (BTreeMap<InstanceKey, Value>, Result<Diags, Diags>) {
+    let mut values = BTreeMap::new();
+    let result = merge_results(keys.into_iter().zip(visits).map(|(key, visit)| {
+        let (value, warnings) = visit.merge_into(records)?;
+        values.insert(key, value);
+        Ok(warnings)
+    }));
+    (values, result)
+}

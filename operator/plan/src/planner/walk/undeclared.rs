@@ -1,0 +1,106 @@
+//! Visits a resource that is imported but not declared: imports its object, generates its configuration and plans it.
+
+use std::sync::Arc;
+
+use ashlar_addr::{ConfigResource, ProviderConfig, ResourceInstance};
+use ashlar_diag::Diags;
+
+use super::{PlanWalk, results::Record};
+use crate::{
+    graph::import_resource,
+    model::{Importing, Mode},
+    planner::{
+        generate::{block_text, config_source, hcl, locate, parse_block, provider_argument},
+        imports,
+    },
+    runtime::{Instance, Repetition},
+};
+
+impl PlanWalk<'_, '_> {
+    /// Visits a resource that is imported into but not declared.
+    pub(super) async fn visit_undeclared(
+        &self,
+        resource: &ConfigResource,
+        records: &mut Vec<Record>,
+    ) -> Result<Diags, Diags> {
+        if self.options.mode != Mode::Normal {
+            return Ok(Diags::new());
+        }
+        let tree = self.engine.tree;
+        let mut blocks = tree.root().imports.iter();
+        let import = blocks.find(|import| import_resource(import) == *resource);
+        let Some((import, provider_config)) = import.zip(tree.provider_of_made_up(resource)) else {
+            return Ok(Diags::new());
+        };
+        if self.inputs.generate.is_none() {
+            return Err(imports::undeclared_error(import).into());
+        }
+        let targets = imports::targets(self.engine, resource, &provider_config, |_| false)?;
+        let mut diags = Diags::new();
+        for (address, importing) in targets
+            .known
+            .iter()
+            .filter(|(address, _)| self.options.selection.includes(address))
+        {
+            diags.extend(
+                self.generate_and_plan(address, importing, &provider_config, records)
+                    .await?,
+            );
+        }
+        Ok(diags)
+    }
+
+    async fn generate_and_plan(
+        &self,
+        address: &ResourceInstance,
+        importing: &Importing,
+        provider_config: &ProviderConfig,
+        records: &mut Vec<Record>,
+    ) -> Result<Diags, Diags> {
+        let schema = self
+            .engine
+            .resource_schema(&provider_config.provider, &address.resource.resource)?;
+        let provider = self.engine.provider(provider_config)?;
+        let empty = parse_block(address, provider_config, "")?;
+        let instance = Instance {
+            engine: self.engine,
+            address: address.clone(),
+            module: self.engine.values.root().clone(),
+            config: &empty,
+            provider: provider_config.clone(),
+            schema,
+            repetition: Repetition::default(),
+            dependencies: Arc::default(),
+            create_before_destroy: false,
+        };
+        let (imported, mut diags) = instance.import(&*provider, importing).await?;
+        let (value, is_state) = config_source(&instance, &*provider, &imported).await?;
+        let format_body = |provider: Option<&str>| hcl::body(&schema.block, &value, is_state, provider);
+        let body = format_body(None);
+        let text = block_text(
+            address,
+            &format_body(provider_argument(address, provider_config).as_deref()),
+        );
+        // The block is written even if it is invalid, so that the user can correct it.
+        records.push(Record::Generated(address.clone(), text.as_str().into()));
+        let config = &parse_block(address, provider_config, &body)?;
+        let located = |diags| locate::in_block(diags, address, &block_text(address, &body), &text);
+        let instance = Instance { config, ..instance };
+        let outcome = instance
+            .plan_managed(
+                None,
+                Some(importing),
+                Some(imported),
+                self.options,
+                Ok(false),
+                false,
+            )
+            .await
+            .map_err(located)?;
+        let (_, new_diags) = self
+            .record_outcome(&instance, outcome, records)
+            .map_err(located)?;
+        diags.extend(located(new_diags));
+        Ok(diags)
+    }
+}

@@ -1,0 +1,61 @@
+//! The results of completed nodes that a visit receives as input.
+
+use std::{
+    collections::{BTreeMap, BTreeSet, HashMap, HashSet},
+    sync::Arc,
+};
+
+use ashlar_addr::{AbsResource, ConfigResource, InstanceKey, ModuleInstance};
+use ashlar_value::Value;
+
+use crate::{
+    model::{Action, Check},
+    runtime::Expansion,
+};
+
+/// The results of a node's dependencies. It is empty except for data sources, triggers and `check` blocks.
+#[derive(Default)]
+pub(super) struct Upstream {
+    pub(super) resources: BTreeMap<ConfigResource, Arc<ResourceSummary>>,
+    /// For a `check` block, the results of its nested data source, by the address of the check.
+    pub(super) checks: BTreeMap<String, Check>,
+}
+
+/// The planned changes of a resource, by module instance.
+#[derive(Default)]
+pub(super) struct ResourceSummary {
+    pub(super) expansions: HashMap<ModuleInstance, Expansion>,
+    pub(super) changes: HashMap<ModuleInstance, InstanceChanges>,
+    /// The module instances in which the resource has a change other than a no-op.
+    pub(super) pending: HashSet<ModuleInstance>,
+}
+
+#[derive(Default)]
+pub(super) struct InstanceChanges {
+    /// Whether any object is updated or replaced.
+    pub(super) is_altered: bool,
+    /// The action, the old value and the new value of each current object.
+    pub(super) current: BTreeMap<InstanceKey, (Action, Value, Value)>,
+}
+
+impl Upstream {
+    pub(super) fn expansion(&self, resource: &AbsResource) -> Option<&Expansion> {
+        let summary = self.resources.get(&resource.config())?;
+        summary.expansions.get(&resource.module)
+    }
+
+    pub(super) fn changes(&self, resource: &AbsResource) -> Option<&InstanceChanges> {
+        let summary = self.resources.get(&resource.config())?;
+        summary.changes.get(&resource.module)
+    }
+
+    /// The resources whose changes a data source must wait for. In its own module, only its own module instance counts.
+    pub(super) fn pending_for(&self, data: &AbsResource) -> BTreeSet<ConfigResource> {
+        let module = data.module.config();
+        let pending = self.resources.iter().filter(|(resource, summary)| {
+            !summary.pending.is_empty()
+                && (resource.module != module || summary.pending.contains(&data.module))
+        });
+        pending.map(|(resource, _)| resource.clone()).collect()
+    }
+}

@@ -1,0 +1,181 @@
+//! The context of one plan or apply walk: the configuration, its evaluated values and the running providers.
+
+pub(crate) mod deferral;
+mod ephemeral;
+mod prevent_destroy;
+pub(crate) mod progress;
+mod provider_key;
+mod providers;
+
+use std::{
+    collections::{BTreeMap, HashMap},
+    sync::{
+        Arc,
+        atomic::{AtomicBool, Ordering},
+    },
+};
+
+use ashlar_addr::{Module as ModuleAddr, Provider as ProviderAddr, ProviderConfig};
+use ashlar_config::Tree;
+use ashlar_diag::{Diags, Severity};
+use ashlar_eval::block_references;
+use ashlar_port::{Outside, Progress, Provider, Providers};
+use ashlar_syntax::Body;
+use ashlar_value::{
+    Type, Value,
+    schema::{Block, Schema},
+};
+use async_lock::{Semaphore, SemaphoreGuard};
+use foldhash::fast::RandomState;
+use parking_lot::Mutex;
+
+use self::{deferral::Deferrals, ephemeral::Ephemerals};
+use super::{Hooks, NoHooks, Values};
+use crate::{
+    model::{Mode, Options, Schemas, resource_schema},
+    objchange::mark_sensitive,
+};
+
+/// The context that all nodes of one walk share.
+pub struct Engine<'a> {
+    /// The configuration.
+    pub tree: &'a Tree,
+    /// The values evaluated so far.
+    pub values: Values<'a>,
+    /// The provider schemas.
+    pub schemas: &'a Schemas,
+    /// The clock and the source of randomness.
+    pub outside: &'a dyn Outside,
+    /// Receives progress events.
+    pub progress: &'a dyn Progress,
+    /// The planning mode.
+    pub mode: Mode,
+    pub(crate) ephemerals: Ephemerals<'a>,
+    /// Whether this walk may defer changes.
+    pub(crate) may_defer: bool,
+    pub(crate) deferrals: Mutex<Deferrals>,
+    /// The deferral capability that providers are configured with. It is the same in all walks of a plan and its apply.
+    allow_deferral: bool,
+    pub(crate) hooks: &'a dyn Hooks,
+    providers: &'a dyn Providers,
+    /// Every started provider, including those whose configuration failed.
+    started: Mutex<Vec<Arc<dyn Provider>>>,
+    /// The successfully configured providers. Only these may receive resource calls.
+    configured: Mutex<BTreeMap<ProviderConfig, Arc<dyn Provider>>>,
+    /// Caches the evaluated `provider_meta` blocks.
+    metas: Mutex<HashMap<(ModuleAddr, ProviderAddr), Value>>,
+    /// Caches object types by the memory address of their schema.
+    object_types: Mutex<HashMap<usize, Type, RandomState>>,
+    permits: Semaphore,
+    parallelism: usize,
+    /// See [`Engine::record_rejection`].
+    rejected: AtomicBool,
+}
+
+impl<'a> Engine<'a> {
+    /// Creates an engine without starting any provider.
+    pub fn new(
+        tree: &'a Tree,
+        values: Values<'a>,
+        schemas: &'a Schemas,
+        providers: &'a dyn Providers,
+        outside: &'a dyn Outside,
+        progress: &'a dyn Progress,
+        options: &Options,
+    ) -> Self {
+        Self {
+            tree,
+            values,
+            schemas,
+            outside,
+            progress,
+            mode: options.mode,
+            ephemerals: Ephemerals::default(),
+            may_defer: false,
+            deferrals: Mutex::default(),
+            allow_deferral: options.allow_deferral,
+            hooks: &NoHooks,
+            providers,
+            started: Mutex::default(),
+            configured: Mutex::default(),
+            metas: Mutex::default(),
+            object_types: Mutex::default(),
+            permits: Semaphore::new(options.parallelism.max(1)),
+            parallelism: options.parallelism,
+            rejected: AtomicBool::new(false),
+        }
+    }
+
+    /// Passes the arguments of a block to [`Hooks::arguments_evaluated`].
+    pub fn report_arguments(&self, schema: &Block, arguments: &Value) {
+        self.hooks
+            .arguments_evaluated(&mark_sensitive(schema, arguments.clone()));
+    }
+
+    /// Replaces the default hooks, which have no effect.
+    pub fn with_hooks(self, hooks: &'a dyn Hooks) -> Self {
+        Self { hooks, ..self }
+    }
+
+    /// The severity of a failed precondition or postcondition in this mode.
+    pub fn condition_severity(&self) -> Severity {
+        match self.mode {
+            Mode::Normal => Severity::Error,
+            Mode::Destroy | Mode::RefreshOnly => Severity::Warning,
+        }
+    }
+
+    /// Records that a provider rejected a block. If the block has no references, it is invalid regardless of other
+    /// values, so planning returns no plan instead of a partial one.
+    pub fn record_rejection(&self, body: &Body, block: &Block) {
+        let (references, _) = block_references(body, block);
+        if references.is_empty() {
+            self.rejected.store(true, Ordering::Relaxed);
+        }
+    }
+
+    /// Whether a provider rejected a block without references.
+    pub(crate) fn has_rejection(&self) -> bool {
+        self.rejected.load(Ordering::Relaxed)
+    }
+
+    /// Waits until one more provider call may run.
+    pub async fn permit(&self) -> SemaphoreGuard<'_> {
+        self.permits.acquire().await
+    }
+
+    /// Runs a provider call while holding a permit.
+    pub(crate) async fn with_permit<T>(&self, call: impl Future<Output = T>) -> T {
+        let _permit = self.permit().await;
+        call.await
+    }
+
+    /// How many nodes, instances or steps to run concurrently. This keeps every permit in use without a future for each.
+    pub fn max_started(&self) -> usize {
+        self.parallelism.saturating_mul(4).max(64)
+    }
+
+    /// The schema of a resource type or data source.
+    pub fn resource_schema(
+        &self,
+        provider: &ProviderAddr,
+        resource: &ashlar_addr::Resource,
+    ) -> Result<&'a Schema, Diags> {
+        let schema = resource_schema(self.schemas, provider, resource)?;
+        let mut types = self.object_types.lock();
+        types
+            .entry(std::ptr::from_ref(schema).addr())
+            .or_insert_with(|| schema.block.ty());
+        Ok(schema)
+    }
+
+    /// The type of a resource's objects. It is built only once if `schema` is from [`Engine::resource_schema`].
+    pub fn object_type(&self, schema: &Schema) -> Type {
+        let known = self
+            .object_types
+            .lock()
+            .get(&std::ptr::from_ref(schema).addr())
+            .cloned();
+        known.unwrap_or_else(|| schema.block.ty())
+    }
+}

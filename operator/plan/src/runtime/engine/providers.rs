@@ -1,0 +1,211 @@
+//! Starts, configures and closes the providers of a walk.
+
+use std::sync::Arc;
+
+use ashlar_addr::{AbsResource, InstanceKey, ProviderConfig};
+use ashlar_config::ProviderBlock;
+use ashlar_diag::{Diag, Diags};
+use ashlar_eval::decode_block;
+use ashlar_port::Provider;
+use ashlar_syntax::Body;
+use ashlar_value::{Mark, Value};
+use futures::future::join_all;
+
+use super::Engine;
+use crate::{
+    model::unmarked,
+    runtime::{Repetition, extend_or_fail, fail_on_errors, locate_all, merge_results},
+};
+
+impl Engine<'_> {
+    /// A provider configured before by [`Engine::configure`].
+    pub fn provider(&self, config: &ProviderConfig) -> Result<Arc<dyn Provider>, Diags> {
+        self.configured.lock().get(config).cloned().ok_or_else(|| {
+            let detail = format!("Cannot call {config} because it has not been configured.");
+            Diag::error("Provider configuration not present", detail).into()
+        })
+    }
+
+    /// Starts and configures every instance of a provider configuration. Unknown arguments are allowed only during
+    /// planning.
+    pub async fn configure(&self, config: &ProviderConfig, unknown_allowed: bool) -> Result<Diags, Diags> {
+        let block = self.tree.provider_block(config);
+        let configure = |config: ProviderConfig, repetition| async move {
+            let result = self
+                .start_or_reuse(&config, block, repetition, unknown_allowed)
+                .await;
+            match result {
+                Ok((provider, diags)) => {
+                    self.configured.lock().insert(config, provider);
+                    Ok(diags)
+                }
+                Err(diags) if block.is_some() => Err(diags),
+                Err(mut diags) => {
+                    let detail = format!(
+                        "Provider {} could not be configured; see its own error. It has no provider block, so check \
+                         the credentials and settings in its environment, or add a provider block.",
+                        config.provider.for_display()
+                    );
+                    diags.push(Diag::error("Invalid provider configuration", detail));
+                    Err(diags)
+                }
+            }
+        };
+        let Some(instances) = block.and_then(|block| block.instances.as_ref()) else {
+            return configure(config.clone(), Repetition::default()).await;
+        };
+        let each = instances.iter().map(|(key, value)| {
+            let repetition = Repetition {
+                count_index: None,
+                each: Some((Value::string(key), value.clone())),
+            };
+            configure(config.with_key(InstanceKey::String(key.clone())), repetition)
+        });
+        merge_results(join_all(each).await)
+    }
+
+    /// Evaluates the configuration, then reuses a provider process that already has it or starts a new one.
+    async fn start_or_reuse(
+        &self,
+        config: &ProviderConfig,
+        block: Option<&ProviderBlock>,
+        repetition: Repetition,
+        unknown_allowed: bool,
+    ) -> Result<(Arc<dyn Provider>, Diags), Diags> {
+        let schema = self.providers.schema(&config.provider).await?;
+        let empty = Body::default();
+        let body = block.map_or(&empty, |block| &block.body);
+        let modules = self.values.instances(&config.module);
+        // Validation ensures that a module with provider blocks has exactly one instance.
+        let Some(module) = modules.first() else {
+            let detail = format!("The module that declares {config} has no instances.");
+            return Err(Diag::error("Provider configuration not present", detail).into());
+        };
+        let (value, mut diags) = decode_block(
+            body,
+            &schema.provider.block,
+            &module.instance_scope(repetition, None).with_changing_files(),
+        );
+        fail_on_errors(&mut diags)?;
+        self.hooks.provider_evaluated(config, &value);
+        self.report_arguments(&schema.provider.block, &value);
+        let (value, marks) = value.unmark_deep();
+        // With deferral, the next plan must see the results of this apply, but a process may cache earlier ones. For
+        // example, the Kubernetes provider caches the cluster's resource kinds.
+        let precedes_next_plan = self.allow_deferral && !unknown_allowed;
+        let is_single_use = marks.contains(Mark::Ephemeral) || precedes_next_plan;
+        self.check_known(config, block, &value, unknown_allowed)?;
+
+        let _permit = self.permit().await;
+        if !is_single_use
+            && let Some((provider, new_diags)) = self
+                .providers
+                .configured(&config.provider, &value, self.allow_deferral)
+                .await
+        {
+            self.started.lock().push(provider.clone());
+            provider.stands_for(&config.to_string());
+            diags.extend(locate_all(new_diags, body, config));
+            return Ok((provider, diags));
+        }
+        let provider = self.providers.start_for(&config.provider, &value).await?;
+        self.started.lock().push(provider.clone());
+        provider.stands_for(&config.to_string());
+        if is_single_use {
+            provider.keep_apart();
+        }
+        let reported = provider.validate_provider(&value).await;
+        extend_or_fail(&mut diags, locate_all(reported, body, config))
+            .inspect_err(|_| self.record_rejection(body, &schema.provider.block))?;
+        let reported = provider.configure(&value, self.allow_deferral).await;
+        extend_or_fail(&mut diags, locate_all(reported, body, config))?;
+        Ok((provider, diags))
+    }
+
+    /// Rejects a configuration with unknown values, unless they are allowed and can still become known.
+    fn check_known(
+        &self,
+        config: &ProviderConfig,
+        block: Option<&ProviderBlock>,
+        value: &Value,
+        unknown_allowed: bool,
+    ) -> Result<(), Diags> {
+        // An unknown root variable never becomes known: its value is no longer available.
+        let unknown_variables = self.values.unknown_variables();
+        if !(value.is_wholly_known() || unknown_allowed && unknown_variables.is_empty()) {
+            let detail = match &*unknown_variables {
+                [] => format!(
+                    "Cannot configure {config} because its arguments depend on values that are still unknown."
+                ),
+                names => format!(
+                    "Cannot configure {config} because it depends on variables that are not stored in the \
+                     plan and are no longer available: {}. Provide their values again.",
+                    names.join(", ")
+                ),
+            };
+            let mut diag = Diag::error("Invalid provider configuration", detail);
+            diag.subject = block.map(|block| block.header);
+            return Err(diag.into());
+        }
+        Ok(())
+    }
+
+    /// Evaluates the `provider_meta` block that applies to a resource. Returns `None` if the block or the resource is
+    /// not declared.
+    pub fn provider_meta(&self, resource: &AbsResource) -> Result<Option<Value>, Diags> {
+        let declared = resource.config();
+        let member = self.tree.members.get(&declared.module);
+        let Some(member) = member.filter(|member| !member.module.provider_metas.is_empty()) else {
+            return Ok(None);
+        };
+        let Some(config) = self.tree.resource(&declared) else {
+            return Ok(None);
+        };
+        let provider = &config.provider_config.provider;
+        let Some(meta) = member.module.provider_meta(provider) else {
+            return Ok(None);
+        };
+        let schema = self
+            .schemas
+            .get(provider)
+            .and_then(|schema| schema.provider_meta.as_ref());
+        let Some(schema) = schema else {
+            let summary = format!("Provider {provider} doesn't support provider_meta");
+            let detail =
+                format!("The provider of {resource} does not accept provider_meta. Remove the block.");
+            return Err(Diag::error(summary, detail).at(meta.provider).into());
+        };
+        let cache_key = (declared.module.clone(), provider.clone());
+        if let Some(known) = self.metas.lock().get(&cache_key) {
+            return Ok(Some(known.clone()));
+        }
+        // The block has no references, and the module instance may no longer exist.
+        let module = self.values.bare(member, resource.module.clone());
+        let (value, diags) = decode_block(&meta.body, &schema.block, &module.scope());
+        if diags.has_errors() {
+            return Err(diags);
+        }
+        let value = unmarked(&value);
+        self.metas.lock().insert(cache_key, value.clone());
+        Ok(Some(value))
+    }
+
+    /// Closes all providers at the end of a walk.
+    pub async fn close(&self) {
+        self.configured.lock().clear();
+        let providers = std::mem::take(&mut *self.started.lock());
+        join_all(providers.iter().map(|provider| provider.close())).await;
+    }
+
+    /// Asks all providers to cancel their current operations.
+    pub async fn stop_providers(&self) {
+        let providers = self.started.lock().clone();
+        join_all(providers.iter().map(|provider| provider.stop())).await;
+    }
+
+    /// Closes all providers immediately, which fails their pending calls.
+    pub async fn end_providers(&self) {
+        let providers = self.started.lock().clone();
+        join_all(providers.iter().map(|provider| provider.close())).await;
+    }
+}
