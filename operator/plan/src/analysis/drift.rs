@@ -3,11 +3,13 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use ashlar_addr::{Mode as ResourceMode, ResourceInstance};
-use ashlar_state::State;
 use ashlar_value::{Data, Value};
 
 use crate::{
-    Action, Change, Mode, Plan, Schemas, model::schema_of, render::text::changed_attributes, unmarked,
+    Action, Change, Mode, Plan, Schemas,
+    model::{objects_as_json, schema_of},
+    render::text::changed_attributes,
+    unmarked,
 };
 
 /// A resource instance that was changed outside Ashlar.
@@ -45,11 +47,7 @@ impl Plan {
                 let reverted = change
                     .map(|change| change.changed_paths(schemas))
                     .unwrap_or_default();
-                attributes.retain(|path| {
-                    reverted
-                        .iter()
-                        .any(|other| is_within(path, other) || is_within(other, path))
-                });
+                attributes.retain(|path| overlaps_any(path, &reverted));
             }
             (!attributes.is_empty()).then_some(Drifted { address, attributes })
         });
@@ -69,13 +67,7 @@ impl Plan {
             if change.action == Action::Create || change.action == Action::Delete {
                 return drifted.is_some();
             }
-            let is_reverted = |path: &str| {
-                drifted
-                    .into_iter()
-                    .copied()
-                    .flatten()
-                    .any(|other| is_within(path, other) || is_within(other, path))
-            };
+            let is_reverted = |path: &str| drifted.is_some_and(|drifted| overlaps_any(path, drifted));
             let is_affected = drifted.is_some()
                 || change
                     .dependencies
@@ -93,26 +85,14 @@ impl Plan {
             .changes
             .iter()
             .filter(|change| change.is_effective() && change.action != Action::Read);
-        let mut outputs = self
-            .outputs
-            .values()
-            .filter(|output| output.action != Action::NoOp);
+        let mut outputs = self.changed_outputs();
         self.options.mode == Mode::RefreshOnly
             || (changes.all(is_explained) && outputs.all(|output| !output.after.is_wholly_known()))
     }
 
     /// Whether both plans found the same objects of this mode.
     pub fn found_same_objects(&self, other: &Self, mode: ResourceMode) -> bool {
-        let objects = |state: &State| {
-            let objects = state
-                .objects()
-                .filter(|(address, ..)| address.resource.resource.mode == mode);
-            let attributes = |bytes: &[u8]| serde_json::from_slice::<serde_json::Value>(bytes).ok();
-            Vec::from_iter(
-                objects.map(|(address, deposed, object)| (address, deposed, attributes(&object.attributes))),
-            )
-        };
-        objects(&self.prior_state) == objects(&other.prior_state)
+        objects_as_json(&self.prior_state, mode).eq(objects_as_json(&other.prior_state, mode))
     }
 }
 
@@ -137,6 +117,11 @@ pub fn values_at(object: &Value, path: &str) -> Vec<(String, Value)> {
 pub fn is_within(path: &str, parent: &str) -> bool {
     path.strip_prefix(parent)
         .is_some_and(|rest| rest.is_empty() || rest.starts_with('.'))
+}
+
+fn overlaps_any(path: &str, others: &BTreeSet<String>) -> bool {
+    let mut others = others.iter();
+    others.any(|other| is_within(path, other) || is_within(other, path))
 }
 
 fn is_unknown_at(value: &Value, path: &str) -> bool {

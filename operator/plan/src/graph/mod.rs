@@ -15,8 +15,8 @@ pub(crate) mod subgraphs;
 mod targeting;
 
 pub use errors::{cycle_errors, orphan_provider_errors};
+pub(crate) use node::import_resource;
 pub use node::{GraphInputs, Node};
-pub(crate) use passes::import_resource;
 pub use passes::{PASSES, Pass, build, build_untargeted};
 pub(crate) use references::{ReferencedKeys, condition_nodes, subject_nodes};
 pub(crate) use releases::{add_releases, is_ephemeral};

@@ -5,7 +5,7 @@ use std::{collections::BTreeMap, fmt, hash::Hash, sync::Arc};
 use ashlar_addr::{
     AbsResource, ActionInstance, ConfigAction, ConfigResource, Module as ModuleAddr, ProviderConfig,
 };
-use ashlar_config::Tree;
+use ashlar_config::{Import, Tree};
 use ashlar_diag::Diags;
 use ashlar_state::State;
 
@@ -104,4 +104,9 @@ pub struct GraphInputs<'a> {
     pub selection: &'a Selection,
     /// Whether the graph is for an apply. Imports are complete by then, so their references add no edges.
     pub applying: bool,
+}
+
+pub(crate) fn import_resource(import: &Import) -> ConfigResource {
+    let (module, resource) = &import.resource;
+    resource.within_config(module.clone())
 }

@@ -3,12 +3,12 @@
 use std::sync::Arc;
 
 use ashlar_addr::{ConfigAction, ConfigResource, Mode, Module as ModuleAddr, ModuleInstance, ProviderConfig};
-use ashlar_config::{ActionConfig, Import, Member, Tree};
+use ashlar_config::{ActionConfig, Member, Tree};
 use ashlar_graph::Graph;
 use ashlar_state::State;
 
 use super::{
-    GraphInputs, Node, add_releases, is_ephemeral,
+    GraphInputs, Node, add_releases, import_resource, is_ephemeral,
     references::{NodeReferences, node_references},
     targeting::select,
 };
@@ -179,10 +179,8 @@ fn link_providers(graph: &mut Graph<Node>, inputs: &GraphInputs<'_>) {
 
 /// Orders the contents of each child module, including nested calls, between its `Call` and `Close` nodes.
 fn link_modules(graph: &mut Graph<Node>, inputs: &GraphInputs<'_>) {
-    let in_modules = graph
-        .nodes()
-        .filter(|node| node.module().is_some_and(|module| !module.is_root()));
-    let nodes: Vec<Node> = in_modules.cloned().collect();
+    let is_in_call = |node: &&Node| node.module().and_then(|path| inputs.tree.call(path)).is_some();
+    let nodes: Vec<Node> = graph.nodes().filter(is_in_call).cloned().collect();
     for path in inputs.tree.members.keys().filter(|path| !path.is_root()) {
         let (call, close) = (Node::Call(path.clone()), Node::Close(path.clone()));
         graph.depend(close.clone(), call.clone());
@@ -192,11 +190,7 @@ fn link_modules(graph: &mut Graph<Node>, inputs: &GraphInputs<'_>) {
         }
     }
     for node in nodes {
-        let Some(module) = node
-            .module()
-            .filter(|module| inputs.tree.call(module).is_some())
-            .cloned()
-        else {
+        let Some(module) = node.module().cloned() else {
             continue;
         };
         graph.depend(node.clone(), Node::Call(module.clone()));
@@ -224,12 +218,6 @@ fn add_release_nodes(graph: &mut Graph<Node>, _: &GraphInputs<'_>) {
         _ => None,
     };
     add_releases(graph, release, |node| matches!(node, Node::Close(_)));
-}
-
-/// The target resource of an import.
-pub(crate) fn import_resource(import: &Import) -> ConfigResource {
-    let (module, resource) = &import.resource;
-    resource.within_config(module.clone())
 }
 
 /// The import targets that are in neither the configuration nor the state. Their configuration can be generated.

@@ -14,10 +14,9 @@ use ashlar_eval::{CheckRule, Reference, Subject, block_references, references};
 use ashlar_graph::Graph;
 use ashlar_syntax::Expr;
 
-use super::{GraphInputs, Node};
+use super::{GraphInputs, Node, import_resource};
 use crate::model::find_schema;
 
-/// The references of one node.
 #[derive(Default)]
 pub(crate) struct NodeReferences {
     pub(crate) nodes: BTreeSet<Node>,
@@ -27,7 +26,6 @@ pub(crate) struct NodeReferences {
     whole: Vec<ConfigResource>,
 }
 
-/// Instance keys by resource.
 type Keys = BTreeMap<ConfigResource, BTreeSet<InstanceKey>>;
 
 /// The instance keys in each node's references. They are computed for all nodes on first use.
@@ -104,7 +102,6 @@ pub(crate) fn subject_nodes(module: &ModuleAddr, subject: &Subject) -> Vec<Node>
     }
 }
 
-/// The nodes that a condition refers to.
 pub(crate) fn condition_nodes(module: &ModuleAddr, condition: &Expr) -> BTreeSet<Node> {
     let mut resolved = NodeReferences::default();
     resolved.add_exprs(module, [condition]);
@@ -255,9 +252,7 @@ impl NodeReferences {
     /// Adds the references of the resource's `import` blocks, which are in the root module.
     fn add_imports(&mut self, inputs: &GraphInputs<'_>, resource: &ConfigResource) {
         let imports = inputs.tree.root().imports.iter();
-        let own =
-            imports.filter(|import| import.resource == (resource.module.clone(), resource.resource.clone()));
-        for import in own {
+        for import in imports.filter(|import| import_resource(import) == *resource) {
             let exprs = import.id.iter().chain(&import.identity).chain(&import.for_each);
             self.add_exprs(&ModuleAddr::root(), exprs);
         }

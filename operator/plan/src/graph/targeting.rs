@@ -5,7 +5,7 @@
 
 use std::collections::HashSet;
 
-use ashlar_addr::{AbsResource, ConfigResource, ResourceInstance, Target};
+use ashlar_addr::AbsResource;
 use ashlar_graph::Graph;
 
 use super::{GraphInputs, Node};
@@ -52,32 +52,42 @@ fn is_targetable(node: &Node) -> bool {
 fn selected_resources<'g>(graph: &'g Graph<Node>, inputs: &GraphInputs<'_>) -> Vec<&'g Node> {
     let Selection { targets, excludes } = inputs.selection;
     let nodes = || graph.nodes().filter(|node| is_targetable(node));
+    // For each stored instance of an orphaned resource, whether it is selected.
+    let is_selected = |resource: &'g AbsResource| {
+        let stored = inputs.state.resources.get(resource);
+        let keys = stored.into_iter().flat_map(|stored| stored.instances.keys());
+        keys.map(|key| {
+            inputs
+                .selection
+                .includes_directly(&resource.instance(key.clone()))
+        })
+    };
     if !targets.is_empty() {
         return nodes()
             .filter(|node| match node {
                 Node::Resource(resource) => targets.iter().any(|target| target.concerns(resource)),
-                Node::Orphan(resource) => stored_instances(inputs, resource)
-                    .any(|instance| inputs.selection.includes_directly(&instance)),
+                Node::Orphan(resource) => is_selected(resource).any(|selected| selected),
                 _ => false,
             })
             .collect();
     }
     let mut excluded: HashSet<&Node> = HashSet::new();
     for node in nodes() {
-        let (some, all) = match node {
-            Node::Resource(resource) => match_resource(excludes, resource),
-            Node::Orphan(resource) => {
-                let mut is_excluded = stored_instances(inputs, resource)
-                    .map(|instance| !inputs.selection.includes_directly(&instance));
-                let all_excluded = is_excluded.clone().all(|is_excluded| is_excluded);
-                (is_excluded.any(|is_excluded| is_excluded), all_excluded)
-            }
+        let (any_excluded, all_excluded) = match node {
+            Node::Resource(resource) => (
+                excludes.iter().any(|target| target.concerns(resource)),
+                excludes.iter().any(|target| target.contains_all(resource)),
+            ),
+            Node::Orphan(resource) => (
+                is_selected(resource).any(|selected| !selected),
+                is_selected(resource).all(|selected| !selected),
+            ),
             _ => (false, false),
         };
-        if all {
+        if all_excluded {
             excluded.insert(node);
         }
-        if some {
+        if any_excluded {
             let dependents = graph.needing([node]);
             excluded.extend(
                 dependents
@@ -87,23 +97,6 @@ fn selected_resources<'g>(graph: &'g Graph<Node>, inputs: &GraphInputs<'_>) -> V
         }
     }
     nodes().filter(|node| !excluded.contains(node)).collect()
-}
-
-/// Returns whether the targets match any instance of the resource, and whether they match all.
-fn match_resource(named: &[Target], resource: &ConfigResource) -> (bool, bool) {
-    let some = named.iter().any(|target| target.concerns(resource));
-    (some, named.iter().any(|target| target.contains_all(resource)))
-}
-
-fn stored_instances<'s>(
-    inputs: &GraphInputs<'s>,
-    resource: &AbsResource,
-) -> impl Iterator<Item = ResourceInstance> + Clone + use<'s> {
-    let found = inputs.state.resources.get_key_value(resource);
-    found.into_iter().flat_map(|(resource, state)| {
-        let keys = state.instances.keys();
-        keys.map(move |key| resource.instance(key.clone()))
-    })
 }
 
 #[cfg(test)]

@@ -106,7 +106,6 @@ impl Change {
     }
 
     /// Whether apply creates, updates or reads the instance, or checks its conditions.
-    ///
     /// Behavior reference: Terraform `transform_diff.go`.
     pub fn is_visited(&self, tree: &Tree) -> bool {
         match self.action {

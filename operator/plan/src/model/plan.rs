@@ -5,9 +5,9 @@ use std::{
     sync::Arc,
 };
 
-use ashlar_addr::{Module, ModuleInstance, Provider, ResourceInstance};
+use ashlar_addr::{Mode as ResourceMode, Module, ModuleInstance, Provider, ResourceInstance};
 use ashlar_diag::Diag;
-use ashlar_state::{State, same_content};
+use ashlar_state::{Object, State, same_content};
 use ashlar_value::Value;
 
 use super::{
@@ -153,12 +153,7 @@ impl Plan {
     fn deposed_have_changed(&self) -> bool {
         let deposed = |state: &State| {
             let objects = state.objects();
-            let deposed_objects = objects.filter_map(|(_, key, object)| key.map(|key| (key, object.clone())));
-            let decoded = deposed_objects.map(|(key, object)| {
-                let attributes = serde_json::from_slice::<serde_json::Value>(&object.attributes);
-                (key, attributes.unwrap_or_default())
-            });
-            decoded.collect::<Vec<_>>()
+            Vec::from_iter(objects.filter_map(|(_, key, object)| Some((key?, attributes_json(object)))))
         };
         let (before, after) = (deposed(&self.previous_state), deposed(&self.prior_state));
         before.len() != after.len() || before.iter().any(|object| !after.contains(object))
@@ -166,17 +161,8 @@ impl Plan {
 
     /// Whether a data source was added, removed or changed, which `drift` does not cover.
     fn data_have_changed(&self) -> bool {
-        let decoded = |state: &State| {
-            let objects = state.objects();
-            let data =
-                objects.filter(|(address, ..)| address.resource.resource.mode == ashlar_addr::Mode::Data);
-            let decoded = data.map(|(address, _, object)| {
-                let attributes = serde_json::from_slice::<serde_json::Value>(&object.attributes);
-                (address.clone(), attributes.unwrap_or_default())
-            });
-            decoded.collect::<BTreeMap<_, _>>()
-        };
-        decoded(&self.previous_state) != decoded(&self.prior_state)
+        let data = |state| objects_as_json(state, ResourceMode::Data);
+        !data(&self.previous_state).eq(data(&self.prior_state))
     }
 
     /// Whether an object's `create_before_destroy` flag, private data or identity changed. Dependencies are ignored.
@@ -218,7 +204,7 @@ impl Plan {
         self.changes.iter().any(Change::is_effective) || self.changed_outputs().count() > 0
     }
 
-    fn changed_outputs(&self) -> impl Iterator<Item = &OutputChange> {
+    pub(crate) fn changed_outputs(&self) -> impl Iterator<Item = &OutputChange> {
         self.outputs
             .values()
             .filter(|output| output.action != Action::NoOp)
@@ -241,7 +227,7 @@ impl Plan {
                 Action::Read => summary.reads += 1,
                 Action::Update => summary.updates += 1,
                 // A destroy also drops data sources from the state, which deletes nothing.
-                Action::Delete if change.address.resource.resource.mode != ashlar_addr::Mode::Managed => {}
+                Action::Delete if change.address.resource.resource.mode != ResourceMode::Managed => {}
                 Action::Delete => summary.deletes += 1,
                 Action::Forget => summary.forgets += 1,
                 Action::ForgetThenCreate => {
@@ -272,4 +258,15 @@ pub struct Summary {
     pub drift: usize,
     pub actions: usize,
     pub deferred: usize,
+}
+
+/// The objects of one mode, parsed so that a comparison ignores the formatting of their attributes.
+pub(crate) fn objects_as_json(state: &State, mode: ResourceMode) -> impl Iterator<Item: PartialEq> {
+    let objects = state.objects();
+    let objects = objects.filter(move |(address, ..)| address.resource.resource.mode == mode);
+    objects.map(|(address, deposed, object)| (address, deposed, attributes_json(object)))
+}
+
+fn attributes_json(object: &Object) -> Option<serde_json::Value> {
+    serde_json::from_slice(&object.attributes).ok()
 }

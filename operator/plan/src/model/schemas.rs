@@ -11,7 +11,6 @@ use super::Change;
 /// Schemas by provider.
 pub type Schemas = BTreeMap<Provider, Arc<ProviderSchema>>;
 
-/// The schema of the object that changes.
 pub(crate) fn schema_of<'s>(change: &Change, schemas: &'s Schemas) -> Option<&'s Schema> {
     find_schema(
         &change.provider.provider,

@@ -28,7 +28,6 @@ const NEVER_DEDUPLICATED: [&str; 16] = [
 
 /// Sorts diagnostics and removes the duplicates that multiple instances produce. Those from `validation` are retained
 /// once for each call of their module.
-///
 /// Behavior reference: Terraform `internal/backend/local/backend_plan.go`, `backend_local.go`, `internal/tfdiags`.
 pub(super) fn deduplicate(diags: Diags, validation: &Diags) -> Diags {
     let key = |diag: &Diag| {

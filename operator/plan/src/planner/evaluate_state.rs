@@ -91,22 +91,20 @@ fn visit(
                 new_diags
             })
         }
-        // Ephemeral resources are not stored, and are not opened here.
-        Node::Resource(resource) if is_ephemeral(resource) => {
-            for (module, address) in values.resource_addresses(resource) {
-                let value = Value::dynamic().with_marks(Marks::EPHEMERAL);
-                module.set_resource(&address.resource, value);
-            }
-            Ok(Diags::new())
-        }
+
         Node::Resource(resource) => {
             let Some(config) = tree.resource(resource) else {
                 return Ok(Diags::new());
             };
             let mut diags = Diags::new();
             for (module, address) in values.resource_addresses(resource) {
-                let stored = stored_value(schemas, Mode::Normal, state, &address, config);
-                let value = diags.take(stored).unwrap_or_else(Value::dynamic);
+                let value = if is_ephemeral(resource) {
+                    // Ephemeral resources are not stored, and are not opened here.
+                    Value::dynamic().with_marks(Marks::EPHEMERAL)
+                } else {
+                    let stored = stored_value(schemas, Mode::Normal, state, &address, config);
+                    diags.take(stored).unwrap_or_else(Value::dynamic)
+                };
                 module.set_resource(&resource.resource, value);
             }
             Ok(diags)

@@ -77,12 +77,9 @@ pub struct PlanResult {
 pub async fn fetch_schemas(tree: &Tree, state: &State, providers: &dyn Providers) -> Result<Schemas, Diags> {
     // A provider without resources may still supply functions.
     let mut needed: BTreeSet<ProviderAddr> = tree.requirements().into_keys().collect();
-    needed.extend(
-        state
-            .resources
-            .values()
-            .map(|resource| resource.provider.provider.clone()),
-    );
+    for resource in state.resources.values() {
+        needed.insert(resource.provider.provider.clone());
+    }
     fetch_schemas_of(needed, providers).await
 }
 

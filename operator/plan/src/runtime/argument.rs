@@ -34,7 +34,6 @@ pub(crate) enum Defect {
 /// A defect and its message. `{}` is replaced with the offending type or the conversion error.
 pub(crate) type Rule = (Defect, &'static str);
 
-/// An evaluated argument.
 pub(crate) struct Argument {
     /// Converted to the expected type, unless there is a conversion error.
     pub(crate) value: Value,

@@ -41,13 +41,8 @@ impl Hooks for NoHooks {}
 
 /// Converts a dotted attribute path to the matching `ignore_changes` paths in `object`.
 pub(crate) fn expand_path(object: &Value, dotted: &str) -> Vec<Path> {
-    let mut paths = Vec::new();
-    expand(
-        object,
-        &Vec::from_iter(dotted.split('.')),
-        Path::root(),
-        &mut paths,
-    );
+    let (names, mut paths) = (Vec::from_iter(dotted.split('.')), Vec::new());
+    expand(object, &names, Path::root(), &mut paths);
     paths
 }
 

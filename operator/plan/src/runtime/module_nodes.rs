@@ -173,12 +173,7 @@ pub fn evaluate_local(values: &Values<'_>, module: &ModuleAddr, name: &Arc<str>)
 
 /// Marks the value of a child module's output as sensitive or ephemeral, as declared.
 pub(crate) fn mark_output(output: &ashlar_config::Output, value: Value) -> Value {
-    let mut marks = Marks::NONE;
-    if output.sensitive {
-        marks = marks.union(Marks::SENSITIVE);
-    }
-    if output.ephemeral {
-        marks = marks.union(Marks::EPHEMERAL);
-    }
-    value.with_marks(marks)
+    let mark_if = |is_declared, marks| if is_declared { marks } else { Marks::NONE };
+    let marks = mark_if(output.sensitive, Marks::SENSITIVE);
+    value.with_marks(marks.union(mark_if(output.ephemeral, Marks::EPHEMERAL)))
 }

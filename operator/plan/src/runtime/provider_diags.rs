@@ -34,21 +34,13 @@ fn locate(reported: ProviderDiag, body: Option<&Body>, address: Option<&dyn fmt:
         }
         return diag;
     }
+    let path = reported.path.as_ref().filter(|path| !path.is_root());
     if let Some(body) = body {
-        let path = reported.path.as_ref().cloned().unwrap_or_default();
-        let span = if path.is_root() {
-            None
-        } else {
-            ashlar_eval::locate(body, &path)
-        };
+        let span = path.and_then(|path| ashlar_eval::locate(body, path));
         diag.subject = span.or_else(|| body.missing_item());
     }
     if diag.subject.is_none() {
-        diag.attribute = reported
-            .path
-            .as_ref()
-            .filter(|path| !path.is_root())
-            .map(Path::to_string);
+        diag.attribute = path.map(Path::to_string);
     }
     match body.and(address) {
         Some(address) => diag.about(address),

@@ -1,6 +1,6 @@
 use std::sync::Arc;
 
-use ashlar_addr::{InstanceKey, ModuleInstance};
+use ashlar_addr::{InstanceKey, ModuleInstance, ResourceInstance};
 use ashlar_config::{FoundModule, Library, ModuleRequest, Tree};
 use ashlar_diag::Sources;
 use ashlar_state::State;

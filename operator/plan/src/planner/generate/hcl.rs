@@ -57,21 +57,10 @@ impl Writer {
             comment,
         });
         for line in lines {
-            self.continuation_line(line);
-        }
-    }
-
-    /// Writes a subsequent line of a multiline value.
-    fn continuation_line(&mut self, line: &str) {
-        match split_assignment(line) {
-            Some((name, rest)) if bracket_balance(rest) == 0 => {
-                self.lines.push(Line {
-                    lead: name.to_owned(),
-                    assign: Some(format!("= {rest}")),
-                    comment: None,
-                });
+            match split_assignment(line) {
+                Some((name, rest)) => self.assign(name, rest, None),
+                None => self.line(line),
             }
-            _ => self.line(line),
         }
     }
 
@@ -336,14 +325,10 @@ fn layout(lines: &[Line]) -> String {
 
 /// For each line with a width, the maximum width in its run of such lines.
 fn widths(lines: &[Line], width: impl FnMut(&Line) -> Option<usize>) -> Vec<Option<usize>> {
-    let own: Vec<Option<usize>> = lines.iter().map(width).collect();
-    let mut all = own.clone();
+    let mut all: Vec<Option<usize>> = lines.iter().map(width).collect();
     for group in all.chunk_by_mut(|a, b| a.is_some() == b.is_some()) {
         let widest = group.iter().flatten().max().copied();
-        group
-            .iter_mut()
-            .flatten()
-            .for_each(|width| *width = widest.unwrap_or(*width));
+        group.fill(widest);
     }
     all
 }

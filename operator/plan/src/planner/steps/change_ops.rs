@@ -26,9 +26,9 @@ pub(super) enum Phase {
 }
 
 /// The operations of all changes, in order.
-pub(super) fn change_ops<'a>(step_inputs: &StepInputs<'a>) -> Vec<ChangeOp<'a>> {
+pub(super) fn change_ops<'a>(inputs: &StepInputs<'a>) -> Vec<ChangeOp<'a>> {
     let mut change_ops = Vec::new();
-    for (index, change) in step_inputs.changes.iter().enumerate() {
+    for (index, change) in inputs.changes.iter().enumerate() {
         let mut add = |op, phase| {
             change_ops.push(ChangeOp {
                 op,
@@ -37,14 +37,12 @@ pub(super) fn change_ops<'a>(step_inputs: &StepInputs<'a>) -> Vec<ChangeOp<'a>> 
                 index,
             })
         };
-        let is_unfinished = step_inputs.unfinished.contains(&change.address);
+        let is_unfinished = inputs.unfinished.contains(&change.address);
         match change.action {
             Action::NoOp if is_unfinished => {}
             Action::CreateThenDelete if is_unfinished => add(Op::Write(index), Phase::Write),
             // The conditions may refer to objects that do change.
-            Action::NoOp
-                if step_inputs.mode == Mode::Normal && change.is_visited(step_inputs.graph_inputs.tree) =>
-            {
+            Action::NoOp if inputs.mode == Mode::Normal && change.is_visited(inputs.graph_inputs.tree) => {
                 add(Op::Assert(index), Phase::Write);
             }
             // These affect only the state.

@@ -31,7 +31,7 @@ const DESTROY: &[Phase] = &[Phase::DestroyFirst, Phase::DestroyLast];
 
 /// Adds the edges to a graph that already contains the steps. `dependencies` is indexed by change.
 pub(super) fn link(
-    step_graph: &mut Graph<Op>,
+    graph: &mut Graph<Op>,
     joins: &mut Joins,
     change_ops: &[ChangeOp<'_>],
     dependencies: &[Arc<[ConfigResource]>],
@@ -47,10 +47,9 @@ pub(super) fn link(
         [one, other] => one.change.provider != other.change.provider,
         _ => false,
     });
-    let unreversed =
-        (has_reversals && has_several_providers && mode != Mode::Destroy).then(|| step_graph.clone());
+    let unreversed = (has_reversals && has_several_providers && mode != Mode::Destroy).then(|| graph.clone());
     let mut linker = Linker {
-        step_graph,
+        graph,
         joins,
         unreversed,
     };
@@ -125,7 +124,6 @@ fn dependents<'a>(
     dependents
 }
 
-/// The direction of an edge.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Direction {
     Normal,
@@ -134,7 +132,7 @@ enum Direction {
 }
 
 struct Linker<'a> {
-    step_graph: &'a mut Graph<Op>,
+    graph: &'a mut Graph<Op>,
     joins: &'a mut Joins,
     /// A copy of the graph without reversals. It is needed only if there are reversed edges and several providers.
     unreversed: Option<Graph<Op>>,
@@ -166,7 +164,7 @@ impl Linker<'_> {
 
     /// Adds the edges that form no cycle in the unreversed graph.
     fn link_acyclic(&mut self, waiting: &[Op], awaited: &[Op], direction: Direction) {
-        let graph = self.unreversed.as_ref().unwrap_or(self.step_graph);
+        let graph = self.unreversed.as_ref().unwrap_or(self.graph);
         let (ends, starts) = match direction {
             Direction::Normal => (waiting, awaited),
             Direction::Reversed => (awaited, waiting),
@@ -176,7 +174,7 @@ impl Linker<'_> {
             return self.connect(waiting, awaited, direction);
         }
         for op in ends {
-            let graph = self.unreversed.as_ref().unwrap_or(self.step_graph);
+            let graph = self.unreversed.as_ref().unwrap_or(self.graph);
             let needing = graph.needing([op]);
             let acyclic = starts.iter().filter(|op| !needing.contains(op));
             let acyclic: Vec<Op> = acyclic.cloned().collect();
@@ -188,7 +186,7 @@ impl Linker<'_> {
     }
 
     fn connect(&mut self, waiting: &[Op], awaited: &[Op], direction: Direction) {
-        self.joins.connect(self.step_graph, waiting, awaited);
+        self.joins.connect(self.graph, waiting, awaited);
         if let Some(unreversed) = &mut self.unreversed {
             match direction {
                 Direction::Normal => self.joins.connect(unreversed, waiting, awaited),

@@ -21,24 +21,24 @@ type Entries = BTreeMap<(usize, usize), Vec<Op>>;
 
 /// Adds the invocations to a graph that already contains the other steps.
 pub(super) fn link(
-    step_graph: &mut Graph<Op>,
+    graph: &mut Graph<Op>,
     joins: &mut Joins,
-    step_inputs: &StepInputs<'_>,
+    inputs: &StepInputs<'_>,
     change_ops: &[ChangeOp<'_>],
 ) {
     let mut before: BTreeMap<ConfigResource, Entries> = BTreeMap::new();
     let mut after: BTreeMap<ConfigResource, Entries> = BTreeMap::new();
-    for (index, invocation) in step_inputs.invocations.iter().enumerate() {
+    for (index, invocation) in inputs.invocations.iter().enumerate() {
         let op = Op::Invoke(index);
-        step_graph.depend(op.clone(), Op::Action(invocation.action.config()));
-        step_graph.depend(op.clone(), Op::Configure(invocation.provider.whole()));
+        graph.depend(op.clone(), Op::Action(invocation.action.config()));
+        graph.depend(op.clone(), Op::Configure(invocation.provider.whole()));
         let Some(trigger) = &invocation.trigger else {
             continue;
         };
         let resource = trigger.resource.resource.config();
-        link_condition(step_graph, step_inputs, &resource, trigger.block, &op);
+        link_condition(graph, inputs, &resource, trigger.block, &op);
         if !resource.module.is_root() {
-            step_graph.depend(Op::Close(resource.module.clone()), op.clone());
+            graph.depend(Op::Close(resource.module.clone()), op.clone());
         }
         let side = if invocation.is_before() {
             &mut before
@@ -51,45 +51,45 @@ pub(super) fn link(
     if before.is_empty() && after.is_empty() {
         return;
     }
-    let by_resource = operations(step_inputs.changes, change_ops);
+    let by_resource = operations(inputs.changes, change_ops);
     let ops_of = |resource: &ConfigResource| {
         let mut ops = by_resource.get(resource).cloned().unwrap_or_default();
         ops.push(Op::Settle(resource.clone()));
         ops
     };
     for (resource, entries) in before {
-        let last = chain(step_graph, joins, Vec::new(), entries);
-        joins.connect(step_graph, &ops_of(&resource), &last);
+        let last = chain(graph, joins, Vec::new(), entries);
+        joins.connect(graph, &ops_of(&resource), &last);
     }
     for (resource, entries) in after {
-        chain(step_graph, joins, ops_of(&resource), entries);
+        chain(graph, joins, ops_of(&resource), entries);
     }
 }
 
 /// Makes an invocation wait for the references of its condition, which apply evaluates again.
 fn link_condition(
-    step_graph: &mut Graph<Op>,
-    step_inputs: &StepInputs<'_>,
+    graph: &mut Graph<Op>,
+    inputs: &StepInputs<'_>,
     resource: &ConfigResource,
     block: usize,
     op: &Op,
 ) {
-    let config = step_inputs.graph_inputs.tree.resource(resource);
+    let config = inputs.graph_inputs.tree.resource(resource);
     let trigger = config.and_then(|config| config.lifecycle.action_triggers.get(block));
     let Some(condition) = trigger.and_then(|trigger| trigger.condition.as_ref()) else {
         return;
     };
     for node in condition_nodes(&resource.module, condition) {
-        if let Some(target) = op_of(&node).filter(|target| step_graph.contains(target)) {
-            step_graph.depend(op.clone(), target);
+        if let Some(target) = op_of(&node).filter(|target| graph.contains(target)) {
+            graph.depend(op.clone(), target);
         }
     }
 }
 
 /// Orders the entries sequentially after the steps in `last`, and returns the steps of the final entry.
-fn chain(step_graph: &mut Graph<Op>, joins: &mut Joins, mut last: Vec<Op>, entries: Entries) -> Vec<Op> {
+fn chain(graph: &mut Graph<Op>, joins: &mut Joins, mut last: Vec<Op>, entries: Entries) -> Vec<Op> {
     for ops in entries.into_values() {
-        joins.connect(step_graph, &ops, &last);
+        joins.connect(graph, &ops, &last);
         last = ops;
     }
     last

@@ -8,34 +8,33 @@ use crate::model::Op;
 /// digests of plans.
 pub(super) const MANY_EDGES: usize = 100_000;
 
-/// Assigns a number to each join.
 #[derive(Default)]
 pub(super) struct Joins(u32);
 
 impl Joins {
     /// Makes every step in `waiting` wait for every step in `awaited`, through a join if that needs fewer edges.
-    pub(super) fn connect(&mut self, step_graph: &mut Graph<Op>, waiting: &[Op], awaited: &[Op]) {
+    pub(super) fn connect(&mut self, graph: &mut Graph<Op>, waiting: &[Op], awaited: &[Op]) {
         if waiting.is_empty() || awaited.is_empty() {
             return;
         }
         if waiting.len() * awaited.len() <= waiting.len() + awaited.len() {
             for op in waiting {
                 for other in awaited {
-                    step_graph.depend(op.clone(), other.clone());
+                    graph.depend(op.clone(), other.clone());
                 }
             }
             return;
         }
-        let mut indexes = |ops: &[Op]| Vec::from_iter(ops.iter().map(|op| step_graph.insert(op.clone())));
+        let mut indexes = |ops: &[Op]| Vec::from_iter(ops.iter().map(|op| graph.insert(op.clone())));
         let (waiting, awaited) = (indexes(waiting), indexes(awaited));
-        self.join(step_graph, &waiting, &awaited);
+        self.join(graph, &waiting, &awaited);
     }
 
     /// Adds a join between existing steps, given by index.
-    pub(super) fn join(&mut self, step_graph: &mut Graph<Op>, waiting: &[usize], awaited: &[usize]) {
-        let join = step_graph.insert(Op::Join(self.0));
+    pub(super) fn join(&mut self, graph: &mut Graph<Op>, waiting: &[usize], awaited: &[usize]) {
+        let join = graph.insert(Op::Join(self.0));
         self.0 += 1;
-        waiting.iter().for_each(|step| step_graph.link(*step, join));
-        awaited.iter().for_each(|step| step_graph.link(join, *step));
+        waiting.iter().for_each(|step| graph.link(*step, join));
+        awaited.iter().for_each(|step| graph.link(join, *step));
     }
 }

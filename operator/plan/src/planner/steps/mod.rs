@@ -29,7 +29,6 @@ use crate::{
     model::{Action, Change, Invocation, Mode, Op, Reason, Step, StepId, describe},
 };
 
-/// The inputs that steps are built from.
 pub(crate) struct StepInputs<'a> {
     pub(crate) graph_inputs: &'a GraphInputs<'a>,
     /// The changes, sorted.
@@ -43,66 +42,59 @@ pub(crate) struct StepInputs<'a> {
 
 /// Builds the steps. `stored` contains the recorded dependencies of each change, by index.
 pub(crate) fn build(
-    graph: &Graph<Node>,
-    step_inputs: &StepInputs<'_>,
+    config_graph: &Graph<Node>,
+    inputs: &StepInputs<'_>,
     stored: &[Arc<[ConfigResource]>],
 ) -> Result<Vec<Step>, Diags> {
-    let mut step_graph = Graph::new();
+    let mut graph = Graph::new();
     let mut joins = Joins::default();
-    let change_ops = change_ops(step_inputs);
-    add_operations(
-        &mut step_graph,
-        graph,
-        step_inputs.changes,
-        &change_ops,
-        step_inputs.mode,
-    );
-    invoke::link(&mut step_graph, &mut joins, step_inputs, &change_ops);
-    link_configuration(&mut step_graph, &mut joins, graph, step_inputs, &change_ops);
-    destroy::link(&mut step_graph, &mut joins, &change_ops, stored, step_inputs.mode);
-    link_checks(&mut step_graph, &change_ops);
+    let change_ops = change_ops(inputs);
+    add_operations(&mut graph, config_graph, inputs, &change_ops);
+    invoke::link(&mut graph, &mut joins, inputs, &change_ops);
+    link_configuration(&mut graph, &mut joins, config_graph, inputs, &change_ops);
+    destroy::link(&mut graph, &mut joins, &change_ops, stored, inputs.mode);
+    link_checks(&mut graph, &change_ops);
     let release = |op: &Op| match op {
         Op::Open(resource) => Some(Op::Release(resource.clone())),
         _ => None,
     };
-    add_releases(&mut step_graph, release, |op| matches!(op, Op::Close(_)));
-    let order = step_graph
+    add_releases(&mut graph, release, |op| matches!(op, Op::Close(_)));
+    let order = graph
         .sorted_indexes()
-        .ok_or_else(|| cycle_errors(&step_graph, step_inputs))?;
-    Ok(number_steps(&step_graph, &order))
+        .ok_or_else(|| cycle_errors(&graph, inputs))?;
+    Ok(number_steps(&graph, &order))
 }
 
-fn cycle_errors(step_graph: &Graph<Op>, step_inputs: &StepInputs<'_>) -> Diags {
+fn cycle_errors(graph: &Graph<Op>, inputs: &StepInputs<'_>) -> Diags {
     let error = |group: Vec<Op>| {
         let without_joins = group.iter().filter(|op| !matches!(op, Op::Join(_)));
         let names: Vec<String> = without_joins
-            .map(|op| describe(op, step_inputs.changes, step_inputs.invocations))
+            .map(|op| describe(op, inputs.changes, inputs.invocations))
             .collect();
         let detail = "These apply steps depend on each other. Split the change in two, for example by \
             applying the removals first.";
         ashlar_config::cycle_error(&names, detail)
     };
-    step_graph.cycles().into_iter().map(error).collect()
+    graph.cycles().into_iter().map(error).collect()
 }
 
 fn add_operations(
-    step_graph: &mut Graph<Op>,
-    graph: &Graph<Node>,
-    changes: &[Change],
+    graph: &mut Graph<Op>,
+    config_graph: &Graph<Node>,
+    &StepInputs { changes, mode, .. }: &StepInputs<'_>,
     change_ops: &[ChangeOp<'_>],
-    mode: Mode,
 ) {
     for change_op in change_ops {
         if matches!(change_op.op, Op::Drop(_)) {
-            step_graph.add(change_op.op.clone());
+            graph.add(change_op.op.clone());
         } else {
-            step_graph.depend(
+            graph.depend(
                 change_op.op.clone(),
                 Op::Configure(change_op.change.provider.whole()),
             );
         }
         if change_op.phase == Phase::Write {
-            step_graph.depend(
+            graph.depend(
                 Op::Settle(change_op.change.address.resource.config()),
                 change_op.op.clone(),
             );
@@ -110,10 +102,10 @@ fn add_operations(
     }
     for (index, change) in changes.iter().enumerate() {
         if change.action == Action::Forget {
-            step_graph.add(Op::Forget(index));
+            graph.add(Op::Forget(index));
         }
     }
-    for node in graph.nodes() {
+    for node in config_graph.nodes() {
         match node {
             // A provider gets a step only if another step uses it.
             Node::Provider(_) => {}
@@ -125,20 +117,20 @@ fn add_operations(
             node => {
                 let Some(op) = op_of(node) else { continue };
                 if matches!(op, Op::Open(_)) {
-                    let needed = graph.dependencies(node);
+                    let needed = config_graph.dependencies(node);
                     let providers = needed.filter(|needed| matches!(needed, Node::Provider(_)));
                     for configure in providers.filter_map(op_of) {
-                        step_graph.depend(op.clone(), configure);
+                        graph.depend(op.clone(), configure);
                     }
                 }
-                step_graph.add(op);
+                graph.add(op);
             }
         }
     }
 }
 
 /// Makes the data sources of `check` blocks wait until all managed resources are created or updated.
-fn link_checks(step_graph: &mut Graph<Op>, change_ops: &[ChangeOp<'_>]) {
+fn link_checks(graph: &mut Graph<Op>, change_ops: &[ChangeOp<'_>]) {
     let reads = |change_op: &&ChangeOp<'_>| change_op.change.reason == Some(Reason::ReadBecauseCheckNested);
     let nested: Vec<&Op> = change_ops
         .iter()
@@ -155,10 +147,10 @@ fn link_checks(step_graph: &mut Graph<Op>, change_ops: &[ChangeOp<'_>]) {
     // Other joins are numbered from zero, so this number is unused.
     let join = Op::Join(u32::MAX);
     for change_op in change_ops.iter().filter(is_managed_write) {
-        step_graph.depend(join.clone(), change_op.op.clone());
+        graph.depend(join.clone(), change_op.op.clone());
     }
     for read in nested {
-        step_graph.depend(read.clone(), join.clone());
+        graph.depend(read.clone(), join.clone());
     }
 }
 
@@ -186,9 +178,9 @@ type InstanceSteps<'a> = HashMap<ConfigResource, BTreeMap<&'a InstanceKey, Vec<&
 
 /// The steps that a reference with a key can wait for, even if other instances fail. Data sources in child modules are
 /// awaited as a whole, because some module instances may have read them during planning.
-fn instance_steps<'a>(step_inputs: &StepInputs<'_>, change_ops: &'a [ChangeOp<'_>]) -> InstanceSteps<'a> {
+fn instance_steps<'a>(inputs: &StepInputs<'_>, change_ops: &'a [ChangeOp<'_>]) -> InstanceSteps<'a> {
     let mut instance_steps = InstanceSteps::new();
-    if step_inputs.mode != Mode::Normal {
+    if inputs.mode != Mode::Normal {
         return instance_steps;
     }
     for change_op in change_ops
@@ -207,36 +199,35 @@ fn instance_steps<'a>(step_inputs: &StepInputs<'_>, change_ops: &'a [ChangeOp<'_
 
 /// Copies the edges of the configuration graph to the steps. A reference with a key waits only for that instance's step
 /// or, if it has none, for the whole resource.
-///
 /// Behavior reference: Terraform `transform_reference.go`.
 fn link_configuration(
-    step_graph: &mut Graph<Op>,
+    graph: &mut Graph<Op>,
     joins: &mut Joins,
-    graph: &Graph<Node>,
-    step_inputs: &StepInputs<'_>,
+    config_graph: &Graph<Node>,
+    inputs: &StepInputs<'_>,
     change_ops: &[ChangeOp<'_>],
 ) {
-    let instance_steps = instance_steps(step_inputs, change_ops);
-    let named = ReferencedKeys::new(step_inputs.graph_inputs, graph);
-    let step_of = |node: &Node| step_graph.index_of(&op_of(node)?);
-    let steps: Vec<Option<usize>> = graph.nodes().map(step_of).collect();
-    for (index, node) in graph.nodes().enumerate() {
+    let instance_steps = instance_steps(inputs, change_ops);
+    let named = ReferencedKeys::new(inputs.graph_inputs, config_graph);
+    let step_of = |node: &Node| graph.index_of(&op_of(node)?);
+    let steps: Vec<Option<usize>> = config_graph.nodes().map(step_of).collect();
+    for (index, node) in config_graph.nodes().enumerate() {
         let Some(step) = steps[index] else { continue };
-        let changes = match step_graph.get(step) {
-            Some(Op::Settle(_)) => changes_before(step_graph, step),
+        let changes = match graph.get(step) {
+            Some(Op::Settle(_)) => changes_before(graph, step),
             _ => Vec::new(),
         };
         // Combining a resource's value and evaluating an action need no provider.
-        let needs_provider = !matches!(step_graph.get(step), Some(Op::Settle(_) | Op::Action(_)));
-        for dependency in graph.dependency_indexes(index) {
-            let instances = match graph.get(dependency) {
+        let needs_provider = !matches!(graph.get(step), Some(Op::Settle(_) | Op::Action(_)));
+        for dependency in config_graph.dependency_indexes(index) {
+            let instances = match config_graph.get(dependency) {
                 Some(Node::Resource(resource)) => instance_steps.get(resource).and_then(|instance_steps| {
                     let keys = named.of(node, resource)?.iter();
                     let ops: Option<Vec<_>> = keys.map(|key| instance_steps.get(key)).collect();
                     Some(
                         ops?.into_iter()
                             .flatten()
-                            .filter_map(|op| step_graph.index_of(op))
+                            .filter_map(|op| graph.index_of(op))
                             .collect(),
                     )
                 }),
@@ -244,67 +235,53 @@ fn link_configuration(
             };
             let targets: Vec<usize> = instances.unwrap_or_else(|| Vec::from_iter(steps[dependency]));
             let is_in_module = node.module().is_some_and(|module| !module.is_root());
-            link_changes(
-                step_graph,
-                is_in_module.then_some(&mut *joins),
-                &changes,
-                &targets,
-            );
-            if needs_provider || !matches!(graph.get(dependency), Some(Node::Provider(_))) {
-                targets.iter().for_each(|target| step_graph.link(step, *target));
+            link_changes(graph, is_in_module.then_some(&mut *joins), &changes, &targets);
+            if needs_provider || !matches!(config_graph.get(dependency), Some(Node::Provider(_))) {
+                targets.iter().for_each(|target| graph.link(step, *target));
             }
         }
     }
 }
 
 /// The steps of a resource's instances, given its `Settle` step.
-fn changes_before(step_graph: &Graph<Op>, settle: usize) -> Vec<usize> {
-    let is_change = |step: &usize| {
-        matches!(
-            step_graph.get(*step),
-            Some(Op::Write(_) | Op::Read(_) | Op::Assert(_))
-        )
-    };
-    step_graph.dependency_indexes(settle).filter(is_change).collect()
+fn changes_before(graph: &Graph<Op>, settle: usize) -> Vec<usize> {
+    let is_change =
+        |step: &usize| matches!(graph.get(*step), Some(Op::Write(_) | Op::Read(_) | Op::Assert(_)));
+    graph.dependency_indexes(settle).filter(is_change).collect()
 }
 
 /// Makes the steps of a resource's instances wait for all `targets`, through a join if they are many and `joins` is given.
-fn link_changes(step_graph: &mut Graph<Op>, joins: Option<&mut Joins>, changes: &[usize], targets: &[usize]) {
+fn link_changes(graph: &mut Graph<Op>, joins: Option<&mut Joins>, changes: &[usize], targets: &[usize]) {
     let mut direct = changes;
     if let Some(joins) = joins
         && changes.len().min(targets.len()) > 1
         && changes.len() * targets.len() > MANY_EDGES
     {
-        joins.join(step_graph, changes, targets);
+        joins.join(graph, changes, targets);
         // The digest covers the objects that a write or read waits for, but not through a join.
-        let is_write_or_read = |step: &&usize| !matches!(step_graph.get(**step), Some(Op::Assert(_)));
+        let is_write_or_read = |step: &&usize| !matches!(graph.get(**step), Some(Op::Assert(_)));
         direct = changes
             .iter()
             .find(is_write_or_read)
             .map_or(&[], std::slice::from_ref);
     }
     for change in direct {
-        targets
-            .iter()
-            .for_each(|target| step_graph.link(*change, *target));
+        targets.iter().for_each(|target| graph.link(*change, *target));
     }
 }
 
 /// Numbers the steps in dependency order.
-fn number_steps(step_graph: &Graph<Op>, order: &[usize]) -> Vec<Step> {
+fn number_steps(graph: &Graph<Op>, order: &[usize]) -> Vec<Step> {
     let mut ids = vec![StepId(0); order.len()];
     for (index, id) in order.iter().zip(0..) {
         ids[*index] = StepId(id);
     }
     let mut steps = Vec::with_capacity(order.len());
     steps.extend(order.iter().filter_map(|index| {
-        let mut after: Vec<StepId> = step_graph
-            .dependency_indexes(*index)
-            .map(|index| ids[index])
-            .collect();
+        let mut after: Vec<StepId> = graph.dependency_indexes(*index).map(|index| ids[index]).collect();
         after.sort_unstable();
         after.dedup();
-        let op = step_graph.get(*index)?.clone();
+        let op = graph.get(*index)?.clone();
         Some(Step { op, after })
     }));
     steps

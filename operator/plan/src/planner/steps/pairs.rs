@@ -13,7 +13,6 @@ use super::{
 };
 use crate::model::Op;
 
-/// Steps that wait for other steps.
 pub(super) struct Pair {
     pub(super) waiting: Vec<Op>,
     pub(super) awaited: Vec<Op>,

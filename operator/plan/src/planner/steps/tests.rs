@@ -255,14 +255,14 @@ fn a_reference_with_a_key_waits_only_for_that_instance() {
         case
     };
     let mut case = Case::default();
-    for name in ["one", "all", "kept", "judged"] {
+    for name in ["one", "all", "unchanged", "checked"] {
         case = local(case, name);
     }
     case.config = "locals {
         one = x.a[1].id
         all = x.a
-        kept = x.a[2].id
-        judged = x.b[0].id
+        unchanged = x.a[2].id
+        checked = x.b[0].id
     }
     resource x b {
         count = 1
@@ -274,7 +274,7 @@ fn a_reference_with_a_key_waits_only_for_that_instance() {
         }
     }"
     .into();
-    let node = Node::Local(Module::root(), "judged".into());
+    let node = Node::Local(Module::root(), "checked".into());
     case.graph.depend(node, Node::Resource(resource("x.b")));
     let steps = case
         .resource("x.b", CLOUD, &["x.a"])
@@ -287,12 +287,12 @@ fn a_reference_with_a_key_waits_only_for_that_instance() {
     steps.check(&["update x.a[1]", "evaluate local.one"]);
     assert!(!steps.waits("evaluate local.one", "create x.a[0]"));
     // An unchanged instance has no step unless it has conditions.
-    for waits in ["evaluate local.all", "evaluate local.kept"] {
+    for waits in ["evaluate local.all", "evaluate local.unchanged"] {
         steps.check(&["create x.a[0]", "settle x.a", waits]);
     }
-    steps.check(&["create x.a[0]", "assert x.b[0]", "evaluate local.judged"]);
+    steps.check(&["create x.a[0]", "assert x.b[0]", "evaluate local.checked"]);
     assert!(!steps.waits("assert x.b[0]", "update x.a[1]"));
-    assert!(!steps.waits("evaluate local.judged", "settle x.b"));
+    assert!(!steps.waits("evaluate local.checked", "settle x.b"));
 }
 
 #[test]

@@ -29,10 +29,7 @@ impl<'a> PlanWalk<'_, 'a> {
         expansion: &Expansion,
     ) -> Result<Instance<'i, 'a>, Diags> {
         let (resource, declared) = (&address.resource, address.resource.config());
-        let schema = self
-            .engine
-            .resource_schema(&config.provider_config.provider, &resource.resource)
-            .map_err(|diags| diags.map(|diag| diag.or_at(config.header)))?;
+        let schema = self.engine.block_schema(&resource.resource, config)?;
         into_result(self_references(&resource.resource, config, schema))?;
         let repetition = expansion.repetition(&address.key);
         let provider = self.engine.provider_of(config, module, &address, &repetition)?;

@@ -5,7 +5,7 @@
 
 use std::sync::Arc;
 
-use ashlar_addr::{AbsResource, ConfigResource, ResourceInstance};
+use ashlar_addr::{ConfigResource, ResourceInstance};
 use ashlar_config::{ListArguments, ResourceConfig};
 use ashlar_diag::{Diag, Diags};
 use ashlar_eval::{Scope, decode_block};
@@ -16,7 +16,7 @@ use futures::future::join_all;
 
 use super::{
     PlanWalk,
-    results::{Record, Visit, merge_instances, merge_visits},
+    results::{Record, Visit, merge_instances},
 };
 use crate::{
     model::unmarked,
@@ -51,22 +51,9 @@ impl<'a> PlanWalk<'_, 'a> {
         let Some(config) = self.engine.tree.resource(resource) else {
             return Ok(Diags::new());
         };
-        let addresses = self.engine.values.resource_addresses(resource);
-        let visits = addresses.iter().map(|(module, address)| async {
-            let mut records = Vec::new();
-            let visit = self.list_in_module(module, address, config, &mut records);
-            Visit::new(visit.await, records)
-        });
-        merge_visits(join_all(visits).await, records)
-    }
-
-    async fn list_in_module(
-        &self,
-        module: &Arc<ModuleValues<'a>>,
-        address: &AbsResource,
-        config: &ResourceConfig,
-        records: &mut Vec<Record>,
-    ) -> Result<Diags, Diags> {
+        // Only the root module has query files.
+        let module = self.engine.values.root();
+        let address = resource.resource.within(module.address.clone());
         let expansion = expand_resource(config, module, false)?;
         let keys = expansion.keys();
         let visits = keys.iter().map(|key| async {
@@ -93,9 +80,7 @@ impl<'a> PlanWalk<'_, 'a> {
         let provider_config = engine.provider_of(config, module, &address, &repetition)?;
         let provider = engine.provider(&provider_config)?;
         let resource = &address.resource.resource;
-        let schema = engine
-            .resource_schema(&provider_config.provider, resource)
-            .map_err(|diags| diags.map(|diag| diag.or_at(config.header)))?;
+        let schema = engine.block_schema(resource, config)?;
         let scope = module.instance_scope(repetition, None);
         let (marked, mut diags) = decode_block(&config.body, &schema.block, &scope);
         fail_on_errors(&mut diags)?;

@@ -32,7 +32,6 @@ pub(super) fn observed_resources(walk: &PlanWalk<'_, '_>, node: &Node) -> BTreeS
 /// These are the resources that it names directly, in an expression or in `depends_on`. Any other entry of
 /// `depends_on`, such as a local value, includes all its dependencies. If the data source has conditions, all
 /// transitive dependencies count, because any change could affect the result.
-///
 /// Behavior reference: Terraform `internal/terraform/transform_reference.go`, `node_resource_abstract_instance.go`.
 fn data_dependencies(
     walk: &PlanWalk<'_, '_>,

@@ -20,16 +20,10 @@ use crate::{
 };
 
 impl<'a> PlanWalk<'_, 'a> {
-    /// Expands a module call.
     pub(super) fn visit_call(&self, module: &Module) -> Result<Diags, Diags> {
         let engine = self.engine;
         let warnings = module_nodes::expand_module(engine.tree, &engine.values, module, engine.may_defer)?;
-        if !engine
-            .values
-            .instances(module)
-            .iter()
-            .any(|instance| instance.address.is_placeholder())
-        {
+        if engine.values.known_instances(module).len() == engine.values.instances(module).len() {
             return Ok(warnings);
         }
         let mut deferrals = engine.deferrals.lock();
@@ -102,11 +96,10 @@ impl<'a> PlanWalk<'_, 'a> {
             .lock()
             .defer(&address, DeferredReason::InstanceCountUnknown);
         let provider = &context.config.provider_config;
-        let ty = self
+        let schema = self
             .engine
-            .resource_schema(&provider.provider, &resource.resource)?
-            .block
-            .ty();
+            .resource_schema(&provider.provider, &resource.resource)?;
+        let ty = schema.block.ty();
         // There may be no instances, so errors are left to the plan that knows them.
         let after = match self.instance(module, address.clone(), context.config, &Expansion::Unknown) {
             Ok(instance) => {

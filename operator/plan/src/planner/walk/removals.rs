@@ -166,7 +166,6 @@ impl PlanWalk<'_, '_> {
         }
     }
 
-    /// The provider configuration of an object that is removed.
     fn provider_of_removed(
         &self,
         address: &ResourceInstance,

@@ -14,7 +14,7 @@ use crate::{
     runtime::{Expansion, Instance, into_result},
 };
 
-const INVALID: &str = "Invalid replace_triggered_by expression";
+const INVALID_SUMMARY: &str = "Invalid replace_triggered_by expression";
 
 /// Whether any trigger of the instance fires. Updates and replacements fire a trigger, but creations do not.
 pub(super) fn is_triggered(upstream: &Upstream, instance: &Instance<'_, '_>) -> Result<bool, Diags> {
@@ -139,7 +139,7 @@ fn value_at(value: &Value, steps: &[Step]) -> Option<Value> {
 fn syntax_error(expr: &Expr) -> Diags {
     let detail = "Expected a reference to a resource, an instance or an attribute. An instance key must \
         be a constant, count.index or each.key.";
-    Diag::error(INVALID, detail).at(expr.span).into()
+    Diag::error(INVALID_SUMMARY, detail).at(expr.span).into()
 }
 
 fn no_change_error(reference: &Reference<'_>) -> Diags {

@@ -15,7 +15,6 @@ use ashlar_port::{Deferred, Provider};
 use super::Engine;
 use crate::{graph::Node, model::DeferredReason, runtime::instance::refresh::unexpected_deferral};
 
-/// The deferrals of one walk.
 #[derive(Default)]
 pub(crate) struct Deferrals {
     /// The directly deferred instances. A deferral also covers the instance's deposed objects.
@@ -39,7 +38,6 @@ impl Deferrals {
         self.partial_nodes.extend(nodes_of(address));
     }
 
-    /// Defers all instances of a node.
     pub(crate) fn defer_node(&mut self, node: &Node) {
         self.whole_nodes.insert(node.clone());
     }
@@ -48,12 +46,8 @@ impl Deferrals {
     pub(crate) fn propagate(&mut self, graph: &Graph<Node>, node: &Node) {
         if !self.is_empty() && graph.dependencies(node).any(|needed| self.affects(needed)) {
             self.defer_node(node);
-            let is_provider = |needed: &&Node| matches!(needed, Node::Provider(_));
-            if graph
-                .dependencies(node)
-                .filter(is_provider)
-                .any(|provider| self.covers(provider))
-            {
+            let is_deferred_provider = |needed| matches!(needed, &Node::Provider(_)) && self.covers(needed);
+            if graph.dependencies(node).any(is_deferred_provider) {
                 self.unreadable_nodes.insert(node.clone());
             }
         }
@@ -115,7 +109,6 @@ impl Engine<'_> {
         Ok(true)
     }
 
-    /// Whether the instance has been deferred so far.
     pub(crate) fn is_deferred(&self, address: &ResourceInstance) -> bool {
         self.deferrals.lock().reason(address).is_some()
     }

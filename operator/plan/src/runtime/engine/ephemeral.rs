@@ -93,15 +93,10 @@ impl<'a> Ephemerals<'a> {
     fn take(&self, resource: Option<&ConfigResource>) -> Vec<Arc<OpenInstance<'a>>> {
         let mut open = self.open.lock();
         let Some(resource) = resource else {
-            let mut all = std::mem::take(&mut *open);
-            all.reverse();
-            return all;
+            return open.drain(..).rev().collect();
         };
-        let (matching, others) = std::mem::take(&mut *open)
-            .into_iter()
-            .partition(|instance| instance.address.resource.config() == *resource);
-        *open = others;
-        matching
+        let matching = open.extract_if(.., |instance| instance.address.resource.config() == *resource);
+        matching.collect()
     }
 }
 
@@ -206,9 +201,7 @@ impl<'a> Engine<'a> {
         let Some(config) = self.tree.resource(resource) else {
             return Ok(Diags::new());
         };
-        let schema = self
-            .resource_schema(&config.provider_config.provider, &resource.resource)
-            .map_err(|diags| diags.map(|diag| diag.or_at(config.header)))?;
+        let schema = self.block_schema(&resource.resource, config)?;
         let address = resource.resource.within(module.address.clone());
         let expansion = expand_resource(config, module, self.may_defer)?;
         let node = Node::Resource(resource.clone());
@@ -242,12 +235,9 @@ impl<'a> Engine<'a> {
         let mut diags = Diags::new();
         let mut values = std::collections::BTreeMap::new();
         for (key, result) in keys.into_iter().zip(opened) {
-            match result {
-                Ok((value, new_diags)) => {
-                    values.insert(key, value);
-                    diags.extend(new_diags);
-                }
-                Err(new_diags) => diags.extend(new_diags),
+            if let Some((value, warnings)) = diags.take(result) {
+                values.insert(key, value);
+                diags.extend(warnings);
             }
         }
         fail_on_errors(&mut diags)?;

@@ -15,8 +15,8 @@ use std::{
     },
 };
 
-use ashlar_addr::{Module as ModuleAddr, Provider as ProviderAddr, ProviderConfig};
-use ashlar_config::Tree;
+use ashlar_addr::{Module as ModuleAddr, Provider as ProviderAddr, ProviderConfig, Resource};
+use ashlar_config::{ResourceConfig, Tree};
 use ashlar_diag::{Diags, Severity};
 use ashlar_eval::block_references;
 use ashlar_port::{Outside, Progress, Provider, Providers};
@@ -156,17 +156,19 @@ impl<'a> Engine<'a> {
     }
 
     /// The schema of a resource type or data source.
-    pub fn resource_schema(
-        &self,
-        provider: &ProviderAddr,
-        resource: &ashlar_addr::Resource,
-    ) -> Result<&'a Schema, Diags> {
+    pub fn resource_schema(&self, provider: &ProviderAddr, resource: &Resource) -> Result<&'a Schema, Diags> {
         let schema = resource_schema(self.schemas, provider, resource)?;
         let mut types = self.object_types.lock();
         types
             .entry(std::ptr::from_ref(schema).addr())
             .or_insert_with(|| schema.block.ty());
         Ok(schema)
+    }
+
+    /// Like [`Self::resource_schema`], but an error points at the resource block.
+    pub(crate) fn block_schema(&self, name: &Resource, config: &ResourceConfig) -> Result<&'a Schema, Diags> {
+        self.resource_schema(&config.provider_config.provider, name)
+            .map_err(|diags| diags.map(|diag| diag.or_at(config.header)))
     }
 
     /// The type of a resource's objects. It is built only once if `schema` is from [`Engine::resource_schema`].

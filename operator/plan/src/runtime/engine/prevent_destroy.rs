@@ -13,7 +13,7 @@ use ashlar_value::{Dialect, Type};
 use super::Engine;
 use crate::runtime::{Argument, Defect, Rule};
 
-const INVALID: &str = "Invalid value for prevent_destroy";
+const INVALID_SUMMARY: &str = "Invalid value for prevent_destroy";
 
 /// Rules that apply whatever is planned.
 const GENERAL_RULES: &[Rule] = &[
@@ -90,7 +90,7 @@ impl Engine<'_> {
         }
         let invalid = |what: &str| -> Diags {
             let detail = format!("The prevent_destroy value of {address} {what}.");
-            Diag::error(INVALID, detail).at(expr.span).into()
+            Diag::error(INVALID_SUMMARY, detail).at(expr.span).into()
         };
         let Some(module) = self.values.instance(&address.resource.module) else {
             return Err(invalid(

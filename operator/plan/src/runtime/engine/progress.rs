@@ -72,7 +72,6 @@ impl Drop for ProgressReporter<'_> {
 }
 
 /// The object's `id` attribute or, without one, its `name`, if that is a known string and not sensitive.
-///
 /// Behavior reference: Terraform `internal/command/format/object_id.go`.
 pub fn display_id(schema: &Block, object: &Value) -> Option<KnownBy> {
     let entries = object.as_entries()?;
@@ -103,7 +102,6 @@ pub fn display_id(schema: &Block, object: &Value) -> Option<KnownBy> {
 }
 
 /// Formats an identity as comma-separated `key=value` pairs.
-///
 /// Behavior reference: Terraform `internal/tfdiags/object.go`.
 pub fn identity_text(identity: &Value) -> String {
     let Some(entries) = identity.as_entries() else {

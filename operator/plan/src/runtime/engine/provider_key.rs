@@ -81,8 +81,7 @@ impl Engine<'_> {
         };
         let provider = match evaluated_key {
             Some(key) => config.provider_config.with_key(key?),
-            None if stored.whole() == config.provider_config => stored.clone(),
-            None => return Err(fallback_error(config, Some(stored), address)),
+            None => return self.provider_from_state(Some(config), address, deposed, stored),
         };
         check_exists(self.tree, &provider, address, deposed)?;
         Ok(provider)

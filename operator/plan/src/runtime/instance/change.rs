@@ -44,14 +44,14 @@ pub struct ChangeOverrides {
 }
 
 /// The object that a plan request starts from.
-struct Base<'a> {
+struct PriorObject<'a> {
     value: &'a Value,
     private: &'a [u8],
     identity: Option<&'a Value>,
 }
 
 /// One plan request and its response. The values are unmarked; `marks` holds the marks of the configuration.
-struct Draft {
+struct ProviderPlan {
     prior: Value,
     config: Value,
     marks: Vec<(Path, Marks)>,
@@ -73,12 +73,12 @@ impl Instance<'_, '_> {
         let before = prior.map_or(&null, |prior| &prior.value).clone();
         // A tainted object cannot be updated, so the provider plans as if it did not exist.
         let updatable = prior.filter(|prior| prior.status != Status::Tainted);
-        let base = Base {
+        let base = PriorObject {
             value: updatable.map_or(&null, |prior| &prior.value),
             private: updatable.map_or(&[][..], |prior| &prior.private),
             identity: updatable.and_then(|prior| prior.identity.as_ref()),
         };
-        let mut draft = self.draft(provider, base, &original, &mut diags).await?;
+        let mut draft = self.request_plan(provider, base, &original, &mut diags).await?;
         let replace_paths = self
             .verify(&mut draft)
             .map_err(|problems| self.invalid_plan(&problems))?;
@@ -94,13 +94,15 @@ impl Instance<'_, '_> {
         let mut earlier_marks = Vec::new();
         if needs_successor {
             earlier_marks = std::mem::take(&mut draft.marks);
-            let base = Base {
+            let base = PriorObject {
                 value: &null,
                 private: &draft.response.private,
                 identity: draft.response.identity.as_ref(),
             };
             // The warnings of this call would repeat those of the first.
-            draft = self.draft(provider, base, &original, &mut Diags::new()).await?;
+            draft = self
+                .request_plan(provider, base, &original, &mut Diags::new())
+                .await?;
         }
         let configured = draft
             .state
@@ -168,13 +170,13 @@ impl Instance<'_, '_> {
     }
 
     /// Asks the provider to plan the change from `base` to `config`.
-    async fn draft(
+    async fn request_plan(
         &self,
         provider: &dyn Provider,
-        base: Base<'_>,
+        base: PriorObject<'_>,
         config: &Value,
         diags: &mut Diags,
-    ) -> Result<Draft, Diags> {
+    ) -> Result<ProviderPlan, Diags> {
         let ignored = self.ignored_paths(base.value);
         let ignore = ignored.as_deref().map_or(Ignore::All, Ignore::Paths);
         let (config, marks) = ignore_in_config(&self.schema.block, base.value, config, ignore)
@@ -211,7 +213,7 @@ impl Instance<'_, '_> {
             let error = |path| self.invalid(&format!("the write-only attribute {path} is not null"));
             return Err(leaked.iter().flat_map(error).collect());
         }
-        Ok(Draft {
+        Ok(ProviderPlan {
             state,
             marks: without_ephemeral_marks(&marks),
             prior,
@@ -222,7 +224,7 @@ impl Instance<'_, '_> {
 
     /// Enforces the provider contract and returns the paths that force replacement. Legacy SDK providers cannot
     /// meet the contract, so only their changes to ignored attributes are reverted.
-    fn verify(&self, draft: &mut Draft) -> Result<Vec<Path>, Vec<Problem>> {
+    fn verify(&self, draft: &mut ProviderPlan) -> Result<Vec<Path>, Vec<Problem>> {
         if draft.response.legacy_type_system {
             let ignored = self.ignored_paths(&draft.prior);
             let ignore = ignored.as_deref().map_or(Ignore::All, Ignore::Paths);

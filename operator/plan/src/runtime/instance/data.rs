@@ -2,11 +2,8 @@
 //!
 //! Behavior reference: Terraform `node_resource_abstract_instance.go`.
 
-use std::sync::Arc;
-
 use ashlar_diag::{Diag, Diags};
 use ashlar_port::{Activity, Provider, ReadDataRequest};
-use ashlar_state::Status;
 use ashlar_value::{Mark, Marks, Path, Value};
 
 use super::{
@@ -55,8 +52,9 @@ impl Instance<'_, '_> {
     pub async fn read_data(&self, pending: bool) -> Result<DataOutcome, Diags> {
         let provider = self.engine.provider(&self.provider)?;
         let (preconditions, mut diags) = check_preconditions(self);
+        let check = self.config.has_conditions().then_some(preconditions);
         if diags.has_errors() {
-            return Ok(DataOutcome::unread(Some(preconditions), diags));
+            return Ok(DataOutcome::unread(check, diags));
         }
 
         let config = self.evaluate_arguments(&mut diags)?;
@@ -75,85 +73,57 @@ impl Instance<'_, '_> {
                 .await
                 .transpose()
         };
-        let Some(read_result) = read_result else {
-            let reason = if known {
-                Reason::ReadBecauseDependencyPending
-            } else {
-                Reason::ReadBecauseConfigUnknown
-            };
-            let mut change = None;
-            let mut value = Value::dynamic();
-            if self.engine.mode != Mode::RefreshOnly {
-                value = planned_data_resource(&self.schema.block, &plain).mark_paths(&marks);
-                value = mark_sensitive(&self.schema.block, value);
-                change = Some(self.postponed_read(value.clone(), reason));
-            }
-            let check = self.finish_check(preconditions, &value, &mut diags);
-            return Ok(DataOutcome {
-                change,
-                value,
-                ..DataOutcome::unread(check, diags)
-            });
+        let mark = |value: Value| mark_sensitive(&self.schema.block, value.mark_paths(&marks));
+        let planned = || planned_data_resource(&self.schema.block, &plain);
+        let is_in_check = self.config.check.is_some();
+        let reason = match read_result {
+            None if known => Some(Reason::ReadBecauseDependencyPending),
+            None => Some(Reason::ReadBecauseConfigUnknown),
+            // The data source of a check is read again at the end of the apply.
+            Some(_) => is_in_check.then_some(Reason::ReadBecauseCheckNested),
         };
-        let nested = self.config.check.is_some();
-        let mut failed = None;
-        let value = match read_result {
-            Ok(value) => {
+        let mut outcome = DataOutcome::unread(check, diags);
+        match read_result {
+            None if self.engine.mode == Mode::RefreshOnly => {}
+            None => outcome.value = mark(planned()),
+            Some(Ok(value)) => {
                 self.charge_planned(&value)?;
-                value
+                outcome.value = mark(value);
+                outcome.read = Some(DecodedObject::new(outcome.value.clone()));
             }
-            Err(errors) if nested => {
-                let (check, new_diags) = downgrade_errors(errors);
-                failed = Some(check);
-                diags.extend(new_diags);
-                planned_data_resource(&self.schema.block, &plain)
+            Some(Err(errors)) if is_in_check => {
+                let (check, warnings) = downgrade_errors(errors);
+                outcome.failed = Some(check);
+                outcome.diags.extend(warnings);
+                outcome.value = mark(planned());
+                outcome.read = Some(DecodedObject::new(mark(unknown_as_null(planned()))));
             }
-            Err(errors) => {
-                let check =
-                    (self.config.has_conditions()).then(|| preconditions.and(self.skipped_postconditions()));
+            Some(Err(errors)) => {
+                let check = outcome
+                    .check
+                    .map(|check| check.and(self.skipped_postconditions()));
                 return Ok(DataOutcome::unread(check, errors));
             }
-        };
-        let value = mark_sensitive(&self.schema.block, value.mark_paths(&marks));
-        // The data source of a check is read again at the end of the apply.
-        let change = (nested && self.engine.mode != Mode::RefreshOnly)
-            .then(|| self.postponed_read(value.clone(), Reason::ReadBecauseCheckNested));
-        let check = self.finish_check(preconditions, &value, &mut diags);
-        let read = DecodedObject {
-            value: if failed.is_some() {
-                let known = unknown_as_null(value.clone().unmark_deep().0).mark_paths(&marks);
-                mark_sensitive(&self.schema.block, known)
-            } else {
-                value.clone()
-            },
-            private: Arc::default(),
-            status: Status::Ready,
-            dependencies: Arc::default(),
-            create_before_destroy: false,
-            skip_destroy: false,
-            identity: None,
-        };
-        Ok(DataOutcome {
-            read: Some(read),
-            change,
-            value,
-            check,
-            failed,
-            diags,
-        })
+        }
+        Ok(self.finish_data(outcome, reason))
     }
 
-    /// The result of all conditions, if there are any.
-    fn finish_check(&self, preconditions: Check, value: &Value, diags: &mut Diags) -> Option<Check> {
-        if !self.config.has_conditions() {
-            return None;
+    /// Plans a read during apply if there is a `reason` for one, and checks the postconditions.
+    fn finish_data(&self, mut outcome: DataOutcome, reason: Option<Reason>) -> DataOutcome {
+        if reason.is_some() && self.engine.mode != Mode::RefreshOnly {
+            let before = Value::null(self.schema.block.ty());
+            let change = self.new_change(Action::Read, before, outcome.value.clone());
+            outcome.change = Some(Change { reason, ..change });
         }
-        if self.engine.is_deferred(&self.address) {
-            return Some(preconditions.and(self.skipped_postconditions()));
-        }
-        let (postconditions, new_diags) = check_postconditions(self, value);
-        diags.extend(new_diags);
-        Some(preconditions.and(postconditions))
+        outcome.check = outcome.check.map(|preconditions| {
+            if self.engine.is_deferred(&self.address) {
+                return preconditions.and(self.skipped_postconditions());
+            }
+            let (postconditions, diags) = check_postconditions(self, &outcome.value);
+            outcome.diags.extend(diags);
+            preconditions.and(postconditions)
+        });
+        outcome
     }
 
     /// Validates and reads the data source. Returns `None` if the provider defers the read.
@@ -213,13 +183,5 @@ impl Instance<'_, '_> {
             invalid,
         )
         .map(Some)
-    }
-
-    fn postponed_read(&self, after: Value, reason: Reason) -> Change {
-        let before = Value::null(self.schema.block.ty());
-        Change {
-            reason: Some(reason),
-            ..self.new_change(Action::Read, before, after)
-        }
     }
 }

@@ -2,11 +2,8 @@
 //!
 //! Behavior reference: Terraform `node_resource_plan_instance.go`.
 
-use std::sync::Arc;
-
 use ashlar_diag::{Diag, Diags};
 use ashlar_port::{Activity, ImportRequest, Imported, ImportedObject, Provider};
-use ashlar_state::Status;
 use ashlar_value::Value;
 
 use super::{
@@ -136,13 +133,9 @@ impl Instance<'_, '_> {
             return Err(leaked.iter().flat_map(error).collect());
         }
         Ok(DecodedObject {
-            value: mark_sensitive(&self.schema.block, state),
             private: object.private.clone().into(),
-            status: Status::Ready,
-            dependencies: Arc::default(),
-            create_before_destroy: false,
-            skip_destroy: false,
             identity: object.identity.clone().filter(|identity| !identity.is_null()),
+            ..DecodedObject::new(mark_sensitive(&self.schema.block, state))
         })
     }
 

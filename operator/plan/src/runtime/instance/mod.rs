@@ -20,6 +20,7 @@ use ashlar_config::ResourceConfig;
 use ashlar_diag::Diags;
 use ashlar_eval::{Scope, decode_block};
 use ashlar_port::ProviderDiag;
+use ashlar_state::Status;
 use ashlar_value::{Value, schema::Schema};
 
 use super::{BlockRef, Engine, ModuleValues, Repetition, extend_or_fail, limits::arguments_size, locate_all};
@@ -94,7 +95,7 @@ pub struct DecodedObject {
     /// The provider's private data.
     pub private: Arc<[u8]>,
     /// Ready or tainted.
-    pub status: ashlar_state::Status,
+    pub status: Status,
     /// The recorded dependencies.
     pub dependencies: Arc<[ConfigResource]>,
     /// The recorded `create_before_destroy` flag.
@@ -106,6 +107,18 @@ pub struct DecodedObject {
 }
 
 impl DecodedObject {
+    fn new(value: Value) -> Self {
+        Self {
+            value,
+            private: Arc::default(),
+            status: Status::Ready,
+            dependencies: Arc::default(),
+            create_before_destroy: false,
+            skip_destroy: false,
+            identity: None,
+        }
+    }
+
     /// Returns `None` if the value is null, which means that the object no longer exists.
     pub fn present(self) -> Option<Self> {
         (!self.value.is_null()).then_some(self)

@@ -36,7 +36,6 @@ pub struct ModuleValues<'a> {
 /// Type and name of an action.
 type ActionKey = (Arc<str>, Arc<str>);
 
-/// A call that has been expanded.
 pub(super) struct ExpandedCall<'a> {
     pub(super) expansion: Expansion,
     pub(super) instances: BTreeMap<InstanceKey, Arc<ModuleValues<'a>>>,

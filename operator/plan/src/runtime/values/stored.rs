@@ -87,13 +87,9 @@ fn assemble(config: &ResourceConfig, mut instances: BTreeMap<InstanceKey, Value>
             // A crafted key in the state must not cause a huge allocation.
             return Value::dynamic();
         }
-        let value_at = |index| instances.remove(&InstanceKey::Int(index));
-        let values = (0..=last.unwrap_or(-1)).map(value_at);
-        return Value::tuple(
-            values
-                .map(|value| value.unwrap_or_else(|| Value::unknown(ty.clone())))
-                .collect(),
-        );
+        let values = (0..=last.unwrap_or(-1)).map(|index| instances.remove(&InstanceKey::Int(index)));
+        let values = values.map(|value| value.unwrap_or_else(|| Value::unknown(ty.clone())));
+        return Value::tuple(values.collect());
     }
     if config.for_each.is_some() {
         let named = instances.into_iter().filter_map(|(key, value)| match key {
