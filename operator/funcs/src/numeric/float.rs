@@ -26,7 +26,7 @@ impl WideFloat {
         }
     }
 
-    fn times(self, other: Self) -> Self {
+    fn multiply(self, other: Self) -> Self {
         Self::new(
             self.significand * other.significand,
             self.exponent + other.exponent,
@@ -65,12 +65,12 @@ pub(super) fn pow(base: f64, power: f64) -> f64 {
         (_, r) => exp(r * log(base)),
     };
     let squares = std::iter::successors(Some(WideFloat::new(base, 0)), |square| {
-        Some(square.times(*square))
+        Some(square.multiply(*square))
     });
     let product = (0..u64::BITS - n.leading_zeros())
         .zip(squares)
         .filter(|(bit, _)| (n >> bit) & 1 == 1)
-        .fold(root, |product, (_, square)| product.times(square));
+        .fold(root, |product, (_, square)| product.multiply(square));
     if power < 0.0 {
         product.reciprocal()
     } else {
@@ -135,7 +135,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn last_digits_are_gos() {
+    fn rounding_matches_go() {
         assert_eq!(log(1000.0) / log(10.0), 2.9999999999999996);
         assert_eq!(log(2.0) / log(10.0), 0.30102999566398114);
         assert_eq!(log(0.0), f64::NEG_INFINITY);

@@ -1,0 +1,259 @@
+//! Attribute accesses, indexes and splats after a term.
+//!
+//! Each [`Suffix`] is parsed on its own and then applied to a [`Chain`]. A splat suspends the expression built so
+//! far, and later suffixes apply to its element. `[*]` extends to the end of the chain, and `.*` to the next bracket.
+//! Consecutive constant steps share one node, so references can be found without evaluation.
+
+use std::mem;
+
+use ashlar_diag::Span;
+
+use super::{
+    Newlines, Parser, between, broken,
+    expect::{Abort, Message},
+    literal,
+};
+use crate::{Expr, ExprKind, Literal, Step, Traversal, token::Kind};
+
+const MISSING_NAME: Message = (
+    "Invalid attribute name",
+    "Expected an attribute name after the period.",
+);
+const NESTED_SPLAT: Message = (
+    "Nested splat expression not allowed",
+    "Legacy splat expressions (.*) cannot be nested. Use [*] for the outer one.",
+);
+const UNCLOSED_INDEX: Message = (
+    "Missing close bracket on index",
+    "Expected a closing bracket after the index.",
+);
+const UNCLOSED_SPLAT: Message = (
+    "Missing close bracket on splat index",
+    "Expected a closing bracket after \"[*\".",
+);
+
+enum Suffix {
+    Constant(Step),
+    /// An index that needs evaluation.
+    Computed(Box<Expr>),
+    /// `[*]`, or `.*` with the span of its star.
+    Splat(Option<Span>),
+    /// A period without a valid token after it.
+    Incomplete,
+}
+
+/// A splat that is still collecting suffixes.
+struct OpenSplat {
+    source: Box<Expr>,
+    source_height: u32,
+    marker: Span,
+    legacy_star: Option<Span>,
+}
+
+struct Chain {
+    term: Span,
+    /// The expression that the next suffix applies to.
+    current: Expr,
+    splats: Vec<OpenSplat>,
+}
+
+impl Chain {
+    fn start(&self) -> Span {
+        self.splats.last().map_or(self.term, |splat| splat.marker)
+    }
+
+    /// Returns the star of an open `.*`. Terraform reports most errors in its suffixes there.
+    fn legacy_star(&self) -> Option<Span> {
+        self.splats.last()?.legacy_star
+    }
+
+    fn take(&mut self) -> Box<Expr> {
+        Box::new(mem::replace(&mut self.current, broken(self.term)))
+    }
+
+    fn apply(&mut self, parser: &mut Parser<'_>, suffix: Suffix, span: Span) {
+        let start = self.start();
+        self.current = match (suffix, &mut self.current.kind) {
+            (
+                Suffix::Constant(step),
+                ExprKind::Traversal(Traversal { steps, .. }) | ExprKind::Relative { steps, .. },
+            ) => {
+                // Most references have at most two steps.
+                steps.reserve_exact(2_usize.saturating_sub(steps.len()));
+                steps.push(step);
+                self.current.span = between(self.current.span, span);
+                return;
+            }
+            (Suffix::Constant(step), _) => {
+                let (source, steps) = (self.take(), vec![step]);
+                parser.node(ExprKind::Relative { source, steps }, start, span)
+            }
+            (Suffix::Computed(key), _) => {
+                let kind = ExprKind::Index {
+                    collection: self.take(),
+                    key,
+                    brackets: span,
+                };
+                parser.node(kind, start, span)
+            }
+            (Suffix::Splat(legacy_star), _) => {
+                if legacy_star.is_none() && !parser.enter(1) {
+                    return;
+                }
+                let source = self.take();
+                self.splats.push(OpenSplat {
+                    source,
+                    source_height: parser.take_height(),
+                    marker: span,
+                    legacy_star,
+                });
+                Expr {
+                    kind: ExprKind::Item,
+                    span,
+                }
+            }
+            (Suffix::Incomplete, _) => self.abandon(parser, span),
+        };
+    }
+
+    /// Reports an incomplete suffix. It discards an open `.*`, or otherwise invalidates the current expression.
+    fn abandon(&mut self, parser: &mut Parser<'_>, period: Span) -> Expr {
+        match self.legacy_star() {
+            None => parser.report(parser.next_span(), None, MISSING_NAME),
+            Some(_) if parser.recovering => {}
+            Some(_) if parser.at(Kind::Star) => parser.report(parser.next_span(), None, NESTED_SPLAT),
+            Some(star) => parser.report(star, None, MISSING_NAME),
+        }
+        parser.recovering = true;
+        let Some(splat) = self.splats.pop_if(|splat| splat.legacy_star.is_some()) else {
+            return parser.incomplete_expr(between(self.start(), period));
+        };
+        parser.merge_height(splat.source_height);
+        *splat.source
+    }
+
+    /// Completes the splats that cannot include a token of kind `next`.
+    fn close_splats(&mut self, parser: &mut Parser<'_>, next: Kind) {
+        let ends = |splat: &mut OpenSplat| match next {
+            Kind::Dot => false,
+            Kind::OpenBracket => splat.legacy_star.is_some(),
+            _ => true,
+        };
+        while let Some(splat) = self.splats.pop_if(ends) {
+            parser.merge_height(splat.source_height);
+            parser.leave(u32::from(splat.legacy_star.is_none()));
+            let end = self.current.span;
+            let kind = ExprKind::Splat {
+                source: splat.source,
+                each: self.take(),
+                marker: splat.marker,
+            };
+            self.current = parser.node(kind, self.start(), end);
+        }
+    }
+}
+
+impl Parser<'_> {
+    /// Parses all suffixes of `term`.
+    pub(super) fn postfix(&mut self, term: Expr) -> Expr {
+        let mut chain = Chain {
+            term: term.span,
+            current: term,
+            splats: Vec::new(),
+        };
+        loop {
+            let next = self.peek().kind;
+            chain.close_splats(self, next);
+            let (suffix, span) = match next {
+                Kind::Dot => self.period_suffix(chain.legacy_star()),
+                Kind::OpenBracket => self.bracket_suffix(),
+                _ => return chain.current,
+            };
+            chain.apply(self, suffix, span);
+        }
+    }
+
+    fn period_suffix(&mut self, legacy_star: Option<Span>) -> (Suffix, Span) {
+        let period = self.bump();
+        let token = self.peek();
+        let (text, at) = (self.token_text(token), self.span(token));
+        let span = between(period, at);
+        let invalid_key = || Suffix::Computed(Box::new(broken(legacy_star.map_or(at, |_| span))));
+        let suffix = match (token.kind, text.split_once('.')) {
+            (Kind::Star, _) if legacy_star.is_none() => Suffix::Splat(Some(at)),
+            (Kind::Ident, _) => Suffix::Constant(Step::Attr {
+                name: text.into(),
+                span,
+            }),
+            (Kind::Number, None) => literal::number(self, token)
+                .map_or_else(invalid_key, |key| Suffix::Constant(Step::Index { key, span })),
+            // The lexer reads the indexes in `a.0.1` as one number.
+            (Kind::Number, Some((first, second))) => {
+                let detail = format!(
+                    "Consecutive indexes cannot use the legacy dot syntax. Use brackets: [{first}][{second}]."
+                );
+                self.error(
+                    legacy_star.unwrap_or(at),
+                    None,
+                    "Invalid legacy index syntax",
+                    detail,
+                );
+                invalid_key()
+            }
+            _ => return (Suffix::Incomplete, period),
+        };
+        self.read();
+        (suffix, span)
+    }
+
+    fn bracket_suffix(&mut self) -> (Suffix, Span) {
+        let (open, mark) = (self.bump(), self.mark());
+        if self.eat(Kind::Star).is_some() {
+            return (
+                Suffix::Splat(None),
+                between(open, self.end_suffix(mark, UNCLOSED_SPLAT)),
+            );
+        }
+        self.push_newlines(Newlines::Ignored);
+        let key = self.expr();
+        let span = between(open, self.end_suffix(mark, UNCLOSED_INDEX));
+        self.pop_newlines();
+        match constant(&key).cloned() {
+            Some(key) => (Suffix::Constant(Step::Index { key, span }), span),
+            None => (Suffix::Computed(Box::new(key)), span),
+        }
+    }
+
+    /// Consumes `]`. Terraform reports a missing bracket at the token where parsing resumes.
+    fn end_suffix(&mut self, mark: usize, message: Message<'_>) -> Span {
+        let was_recovering = self.recovering;
+        let result = self.check_since(mark).and_then(|()| {
+            let token = self.read();
+            (was_recovering || token.kind == Kind::CloseBracket)
+                .then(|| self.span(token))
+                .ok_or(Abort)
+        });
+        let close = self.close(Kind::CloseBracket, result);
+        if self.recovering && !was_recovering {
+            self.report(close, None, message);
+        }
+        close
+    }
+}
+
+/// Returns the value of a literal, or of a template that contains only text.
+fn constant(expr: &Expr) -> Option<&Literal> {
+    match &expr.kind {
+        ExprKind::Literal(value) => Some(value),
+        ExprKind::Template(parts) => match parts.as_slice() {
+            [
+                Expr {
+                    kind: ExprKind::Literal(text @ Literal::String(_)),
+                    ..
+                },
+            ] => Some(text),
+            _ => None,
+        },
+        _ => None,
+    }
+}
