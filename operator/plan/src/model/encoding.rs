@@ -13,28 +13,28 @@ pub(crate) struct ValueWire {
     pub(crate) marks: Vec<(PathWire, bool, bool)>,
 }
 
-pub(crate) type PathWire = Vec<StepWire>;
+pub(crate) type PathWire = Vec<PathStepWire>;
 
 #[derive(Serialize, Deserialize)]
-pub(crate) enum StepWire {
+pub(crate) enum PathStepWire {
     Attr(String),
     Key(String),
     At(i64),
     Member(Box<ValueWire>),
 }
 
-pub(crate) fn value_out(value: &Value) -> Result<ValueWire, Diags> {
+pub(crate) fn encode_value(value: &Value) -> Result<ValueWire, Diags> {
     let ty = value.ty();
     let (plain, marks) = value.clone().unmark_deep_with_paths();
     let mut ty_json = Vec::new();
     json::write_type(&ty, &mut ty_json);
-    let data = msgpack::encode(&plain, &ty).map_err(|error| damaged(&error.message))?;
+    let data = msgpack::encode(&plain, &ty).map_err(|error| corrupt_plan_error(&error.message))?;
     let marks = marks
         .into_iter()
         .map(|(path, marks)| {
             use ashlar_value::Mark::{Ephemeral, Sensitive};
             Ok((
-                path_out(&path)?,
+                encode_path(&path)?,
                 marks.contains(Sensitive),
                 marks.contains(Ephemeral),
             ))
@@ -47,28 +47,28 @@ pub(crate) fn value_out(value: &Value) -> Result<ValueWire, Diags> {
     })
 }
 
-pub(crate) fn value_in(wire: &ValueWire) -> Result<Value, Diags> {
-    let ty = serde_json::from_slice(&wire.ty).map_err(|error| damaged(&error.to_string()))?;
-    let ty = json::type_from_json(&ty).map_err(|error| damaged(&error.message))?;
-    let value = msgpack::decode(&wire.data, &ty).map_err(|error| damaged(&error.message))?;
+pub(crate) fn decode_value(wire: &ValueWire) -> Result<Value, Diags> {
+    let ty = serde_json::from_slice(&wire.ty).map_err(|error| corrupt_plan_error(&error.to_string()))?;
+    let ty = json::type_from_json(&ty).map_err(|error| corrupt_plan_error(&error.message))?;
+    let value = msgpack::decode(&wire.data, &ty).map_err(|error| corrupt_plan_error(&error.message))?;
     let mut marks = Vec::with_capacity(wire.marks.len());
     for (path, sensitive, ephemeral) in &wire.marks {
         let sensitive = if *sensitive { Marks::SENSITIVE } else { Marks::NONE };
         let ephemeral = if *ephemeral { Marks::EPHEMERAL } else { Marks::NONE };
-        marks.push((path_in(path)?, sensitive.union(ephemeral)));
+        marks.push((decode_path(path)?, sensitive.union(ephemeral)));
     }
     Ok(value.mark_paths(&marks))
 }
 
-pub(crate) fn path_out(path: &Path) -> Result<PathWire, Diags> {
+pub(crate) fn encode_path(path: &Path) -> Result<PathWire, Diags> {
     let step = |step: &PathStep| {
         Ok(match step {
-            PathStep::Attr(name) => StepWire::Attr(name.to_string()),
+            PathStep::Attr(name) => PathStepWire::Attr(name.to_string()),
             PathStep::Index(key) => {
                 match (key.as_str(), key.as_number().and_then(|number| number.to_i64())) {
-                    (Some(text), _) => StepWire::Key(text.to_string()),
-                    (None, Some(index)) => StepWire::At(index),
-                    (None, None) => StepWire::Member(Box::new(value_out(key)?)),
+                    (Some(text), _) => PathStepWire::Key(text.to_string()),
+                    (None, Some(index)) => PathStepWire::At(index),
+                    (None, None) => PathStepWire::Member(Box::new(encode_value(key)?)),
                 }
             }
         })
@@ -76,13 +76,13 @@ pub(crate) fn path_out(path: &Path) -> Result<PathWire, Diags> {
     path.0.iter().map(step).collect()
 }
 
-pub(crate) fn path_in(wire: &PathWire) -> Result<Path, Diags> {
-    let step = |step: &StepWire| {
+pub(crate) fn decode_path(wire: &PathWire) -> Result<Path, Diags> {
+    let step = |step: &PathStepWire| {
         Ok(match step {
-            StepWire::Attr(name) => PathStep::Attr(name.as_str().into()),
-            StepWire::Key(key) => PathStep::Index(Value::string(key)),
-            StepWire::At(index) => PathStep::from(*index),
-            StepWire::Member(value) => PathStep::Index(value_in(value)?),
+            PathStepWire::Attr(name) => PathStep::Attr(name.as_str().into()),
+            PathStepWire::Key(key) => PathStep::Index(Value::string(key)),
+            PathStepWire::At(index) => PathStep::from(*index),
+            PathStepWire::Member(value) => PathStep::Index(decode_value(value)?),
         })
     };
     wire.iter().map(step).collect()
@@ -90,13 +90,13 @@ pub(crate) fn path_in(wire: &PathWire) -> Result<Path, Diags> {
 
 /// Encodes a value's type, content and marks for hashing.
 pub(crate) fn fingerprint_bytes(value: &Value) -> Vec<u8> {
-    value_out(value)
+    encode_value(value)
         .ok()
         .and_then(|wire| rmp_serde::to_vec(&wire).ok())
         .unwrap_or_default()
 }
 
-pub(crate) fn damaged(cause: &str) -> Diags {
+pub(crate) fn corrupt_plan_error(cause: &str) -> Diags {
     let detail = format!(
         "The stored plan is damaged or was created by an incompatible version of Ashlar: {cause}. Create a new plan."
     );

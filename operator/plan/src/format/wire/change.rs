@@ -11,7 +11,9 @@ use super::{
 };
 use crate::model::{
     Action, Change, DeferredChange, DeferredReason, Importing, Invocation, OutputChange, Reason, Trigger,
-    encoding::{PathWire, ValueWire, damaged, path_in, path_out, value_in, value_out},
+    encoding::{
+        PathWire, ValueWire, corrupt_plan_error, decode_path, decode_value, encode_path, encode_value,
+    },
 };
 
 #[derive(Serialize, Deserialize)]
@@ -114,20 +116,20 @@ pub(super) fn encode_change(change: &Change) -> Result<ChangeWire, Diags> {
         previous_address: previous_address.as_ref().map(ToString::to_string),
         importing: match importing {
             None => None,
-            Some(Importing::Id(id)) => Some(ImportingWire::Id(Box::new(value_out(id)?))),
+            Some(Importing::Id(id)) => Some(ImportingWire::Id(Box::new(encode_value(id)?))),
             Some(Importing::Identity(identity)) => {
-                Some(ImportingWire::Identity(Box::new(value_out(identity)?)))
+                Some(ImportingWire::Identity(Box::new(encode_value(identity)?)))
             }
         },
         provider: provider.to_string(),
         action: encode_variant(&ACTIONS, action),
         reason: reason.map(|reason| encode_variant(&REASONS, &reason)),
-        before: value_out(before)?,
-        after: value_out(after)?,
-        replace_paths: replace_paths.iter().map(path_out).collect::<Result<_, _>>()?,
+        before: encode_value(before)?,
+        after: encode_value(after)?,
+        replace_paths: replace_paths.iter().map(encode_path).collect::<Result<_, _>>()?,
         private: private.to_vec(),
-        before_identity: before_identity.as_ref().map(value_out).transpose()?,
-        after_identity: after_identity.as_ref().map(value_out).transpose()?,
+        before_identity: before_identity.as_ref().map(encode_value).transpose()?,
+        after_identity: after_identity.as_ref().map(encode_value).transpose()?,
         depose_as: depose_as.map(|key| key.0),
         dependencies: DependenciesWire::Parsed(dependencies.clone()),
         create_before_destroy: *create_before_destroy,
@@ -152,7 +154,7 @@ pub(super) fn decode_deferred((reason, wire): &(u8, ChangeWire)) -> Result<Defer
     Ok(DeferredChange {
         reason: decode_variant(&DeferredReason::ALL, *reason)?,
         change: decode_change(
-            address.map_err(|error| damaged(&error.to_string()))?,
+            address.map_err(|error| corrupt_plan_error(&error.to_string()))?,
             wire,
             &mut DependencyCache::default(),
         )?,
@@ -170,8 +172,8 @@ fn decode_change(
         previous_address: wire.previous_address.as_deref().map(parse).transpose()?,
         importing: match &wire.importing {
             None => None,
-            Some(ImportingWire::Id(id)) => Some(Importing::Id(value_in(id)?)),
-            Some(ImportingWire::Identity(identity)) => Some(Importing::Identity(value_in(identity)?)),
+            Some(ImportingWire::Id(id)) => Some(Importing::Id(decode_value(id)?)),
+            Some(ImportingWire::Identity(identity)) => Some(Importing::Identity(decode_value(identity)?)),
         },
         provider: parse(&wire.provider)?,
         action: decode_variant(&ACTIONS, wire.action)?,
@@ -179,12 +181,16 @@ fn decode_change(
             .reason
             .map(|reason| decode_variant(&REASONS, reason))
             .transpose()?,
-        before: value_in(&wire.before)?,
-        after: value_in(&wire.after)?,
-        replace_paths: wire.replace_paths.iter().map(path_in).collect::<Result<_, _>>()?,
+        before: decode_value(&wire.before)?,
+        after: decode_value(&wire.after)?,
+        replace_paths: wire
+            .replace_paths
+            .iter()
+            .map(decode_path)
+            .collect::<Result<_, _>>()?,
         private: wire.private.clone().into(),
-        before_identity: wire.before_identity.as_ref().map(value_in).transpose()?,
-        after_identity: wire.after_identity.as_ref().map(value_in).transpose()?,
+        before_identity: wire.before_identity.as_ref().map(decode_value).transpose()?,
+        after_identity: wire.after_identity.as_ref().map(decode_value).transpose()?,
         depose_as: wire.depose_as.map(ashlar_addr::DeposedKey),
         dependencies: lists.parse(&wire.dependencies)?,
         create_before_destroy: wire.create_before_destroy,
@@ -205,7 +211,7 @@ pub(super) fn encode_invocation(invocation: &Invocation) -> Result<InvocationWir
             (trigger.resource.to_string(), trigger.block, trigger.at, event)
         }),
         provider: provider.to_string(),
-        config: value_out(config)?,
+        config: encode_value(config)?,
     })
 }
 
@@ -222,15 +228,15 @@ pub(super) fn decode_invocation(wire: &InvocationWire) -> Result<Invocation, Dia
         action: parse(&wire.action)?,
         trigger: trigger.transpose()?,
         provider: parse(&wire.provider)?,
-        config: value_in(&wire.config)?,
+        config: decode_value(&wire.config)?,
     })
 }
 
 pub(super) fn encode_output(output: &OutputChange) -> Result<OutputWire, Diags> {
     Ok(OutputWire {
         action: encode_variant(&ACTIONS, &output.action),
-        before: value_out(&output.before)?,
-        after: value_out(&output.after)?,
+        before: encode_value(&output.before)?,
+        after: encode_value(&output.after)?,
         sensitive: output.sensitive,
     })
 }
@@ -238,8 +244,8 @@ pub(super) fn encode_output(output: &OutputChange) -> Result<OutputWire, Diags> 
 pub(super) fn decode_output(wire: &OutputWire) -> Result<OutputChange, Diags> {
     Ok(OutputChange {
         action: decode_variant(&ACTIONS, wire.action)?,
-        before: value_in(&wire.before)?,
-        after: value_in(&wire.after)?,
+        before: decode_value(&wire.before)?,
+        after: decode_value(&wire.after)?,
         sensitive: wire.sensitive,
     })
 }

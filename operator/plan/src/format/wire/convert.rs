@@ -5,7 +5,7 @@ use std::{collections::BTreeMap, str::FromStr, sync::Arc};
 use ashlar_addr::{Module, ParseError};
 use ashlar_diag::Diags;
 
-use crate::model::encoding::damaged;
+use crate::model::encoding::corrupt_plan_error;
 
 /// An enum variant is stored as its index in a table, so tables may only be appended to.
 pub(super) fn encode_variant<T: PartialEq>(table: &[T], item: &T) -> u8 {
@@ -18,11 +18,11 @@ pub(super) fn encode_variant<T: PartialEq>(table: &[T], item: &T) -> u8 {
 
 pub(super) fn decode_variant<T: Copy>(table: &[T], code: u8) -> Result<T, Diags> {
     let variant = table.get(usize::from(code)).copied();
-    variant.ok_or_else(|| damaged("it contains an unknown code"))
+    variant.ok_or_else(|| corrupt_plan_error("it contains an unknown code"))
 }
 
 pub(super) fn parse<T: FromStr<Err = ParseError>>(text: &str) -> Result<T, Diags> {
-    T::from_str(text).map_err(|error| damaged(&error.to_string()))
+    T::from_str(text).map_err(|error| corrupt_plan_error(&error.to_string()))
 }
 
 pub(super) fn parse_all<T: FromStr<Err = ParseError>>(texts: &[String]) -> Result<Vec<T>, Diags> {

@@ -13,7 +13,7 @@ use serde::{Deserialize, Serialize};
 use crate::model::{
     CallSite, Check, CheckStatus, FunctionResults, LocalFiles, Mode, Options, PackagePin, Plan, ProviderPin,
     Selection, Step, StepId,
-    encoding::{ValueWire, damaged, value_in, value_out},
+    encoding::{ValueWire, corrupt_plan_error, decode_value, encode_value},
 };
 
 mod change;
@@ -179,7 +179,7 @@ fn write(plan: &Plan, terraform_version: &str) -> Result<Vec<u8>, Diags> {
             .iter()
             .map(|(path, pin)| (encode_module(path), encode_package(pin.clone())))
             .collect(),
-        variables: encode_map(&plan.variables, value_out)?,
+        variables: encode_map(&plan.variables, encode_value)?,
         previous_state,
         prior_state,
         changes: plan.changes.iter().map(encode_change).collect::<Result<_, _>>()?,
@@ -230,29 +230,29 @@ fn write(plan: &Plan, terraform_version: &str) -> Result<Vec<u8>, Diags> {
             .map(|(address, block)| (address.to_string(), block.to_string()))
             .collect(),
         given_again: to_strings(&plan.given_again),
-        given: encode_map(&plan.given, value_out)?,
+        given: encode_map(&plan.given, encode_value)?,
         module_outputs: plan
             .module_outputs
             .iter()
             .map(|(module, names)| (module.to_string(), to_strings(names)))
             .collect(),
     };
-    rmp_serde::to_vec(&wire).map_err(|error| damaged(&error.to_string()))
+    rmp_serde::to_vec(&wire).map_err(|error| corrupt_plan_error(&error.to_string()))
 }
 
 /// Reads a plan.
 pub fn decode(bytes: &[u8]) -> Result<Plan, Diags> {
     let mut reader = rmp_serde::Deserializer::from_read_ref(bytes);
     reader.set_max_depth(MAX_DEPTH);
-    let wire = PlanWire::deserialize(&mut reader).map_err(|error| damaged(&error.to_string()))?;
+    let wire = PlanWire::deserialize(&mut reader).map_err(|error| corrupt_plan_error(&error.to_string()))?;
     if wire.format != FORMAT_VERSION {
-        return Err(damaged(&format!(
+        return Err(corrupt_plan_error(&format!(
             "its format version is {}, but version {FORMAT_VERSION} is required",
             wire.format
         )));
     }
-    let variables = decode_map(wire.variables, value_in)?;
-    let given = decode_map(wire.given, value_in)?;
+    let variables = decode_map(wire.variables, decode_value)?;
+    let given = decode_map(wire.given, decode_value)?;
     let outputs = decode_map(wire.outputs, decode_output)?;
     let mut checks = BTreeMap::new();
     for (address, status, problems, vacant) in wire.checks {
@@ -279,7 +279,7 @@ pub fn decode(bytes: &[u8]) -> Result<Plan, Diags> {
         })
     });
     let mut functions = FunctionResults::from_bytes(&wire.functions)
-        .ok_or_else(|| damaged("the recorded function results are truncated"))?;
+        .ok_or_else(|| corrupt_plan_error("the recorded function results are truncated"))?;
     functions.local_files = wire.local_files.map(decode_local_files);
     let previous_state = ashlar_state::read(&wire.previous_state)?;
     let prior_state = match wire.prior_state == wire.previous_state {
