@@ -1,4 +1,4 @@
-//! What follows from the graph for each resource: what it depends on, and whether its replacement must come first.
+//! Derives each resource's transitive dependencies and effective `create_before_destroy` from the graph.
 
 use std::{
     collections::{BTreeSet, HashMap},
@@ -9,73 +9,70 @@ use ashlar_addr::{ConfigResource, InstanceKey};
 use ashlar_graph::Graph;
 use foldhash::fast::RandomState;
 
-use crate::graph::{
-    node::{Node, Sight},
-    references::NamedKeys,
-};
+use super::{GraphInputs, Node, ReferencedKeys};
 
-/// Facts about resources that the whole graph decides.
-pub struct Order {
+/// The transitive dependencies and the replacement order of each resource.
+pub struct DependencyOrder {
     dependencies: Dependencies,
-    created_first: HashMap<ConfigResource, Instances>,
+    created_first: HashMap<ConfigResource, InstanceSet>,
 }
 
 /// The transitive dependencies of each resource that has any.
 type Dependencies = HashMap<ConfigResource, Arc<[ConfigResource]>, RandomState>;
 
-/// Which instances of a resource something holds for.
-enum Instances {
+/// A subset of a resource's instances.
+enum InstanceSet {
     All,
-    These(BTreeSet<InstanceKey>),
+    Keys(BTreeSet<InstanceKey>),
 }
 
-impl Order {
-    /// Reads them off the graph of everything and, where a run is limited, the acyclic part of it that is walked: what is
-    /// recorded is the same whatever is left out, but what is left out forces no order. `visited` tells with which instances
-    /// something is done while applying, if only to decide their conditions.
+impl DependencyOrder {
+    /// Analyzes the acyclic graph `walked`. A targeted run also passes the `untargeted` graph: omitted resources are
+    /// still recorded as dependencies, but do not force `create_before_destroy`.
+    ///
+    /// `visited` returns whether an instance has an apply step, even one that only checks conditions.
     pub fn of(
-        whole: Option<&Graph<Node>>,
+        untargeted: Option<&Graph<Node>>,
         walked: &Graph<Node>,
-        sight: &Sight<'_>,
+        inputs: &GraphInputs<'_>,
         visited: &dyn Fn(&ConfigResource, &InstanceKey) -> bool,
     ) -> Self {
         Self {
-            dependencies: dependencies(whole.unwrap_or(walked)),
-            created_first: created_first(walked, sight, visited),
+            dependencies: dependencies(untargeted.unwrap_or(walked)),
+            created_first: created_first(walked, inputs, visited),
         }
     }
 
-    /// All resources that this one depends on, transitively, sorted by their printed form: what state records.
+    /// The transitive dependencies of a resource, sorted by printed address as in the state.
     pub fn dependencies(&self, resource: &ConfigResource) -> Arc<[ConfigResource]> {
         self.dependencies.get(resource).cloned().unwrap_or_default()
     }
 
-    /// Does its replacement come before its destruction? Its own wish, or that of anything that depends on it: a resource
-    /// that waits for its dependents' old objects to go could otherwise never be destroyed in order (Terraform
-    /// `transform_destroy_cbd.go`).
+    /// Whether the resource or one of its dependents sets `create_before_destroy`. Without inheriting the flag, their
+    /// replacements would form a cycle. Behavior reference: Terraform `transform_destroy_cbd.go`.
     pub fn is_created_first(&self, resource: &ConfigResource) -> bool {
         self.created_first.contains_key(resource)
     }
 
-    /// As [`Self::is_created_first`], of one instance while it is made: only those count that are depended on, where
-    /// references name them by key.
+    /// Like [`Self::is_created_first`], for one instance. A reference with a key passes the flag only to that instance.
     pub fn is_instance_created_first(&self, resource: &ConfigResource, key: &InstanceKey) -> bool {
         match self.created_first.get(resource) {
-            Some(Instances::All) => true,
-            Some(Instances::These(keys)) => keys.contains(key),
+            Some(InstanceSet::All) => true,
+            Some(InstanceSet::Keys(keys)) => keys.contains(key),
             None => false,
         }
     }
 }
 
-/// Sets of resources, each stored once. A resource is its rank among the printed addresses, so a set is in state order.
-struct Sets {
+/// Interned sets of resources. A resource is represented by its index in printed-address order, which the state uses
+/// too.
+struct ResourceSets {
     /// The first set is empty.
     members: Vec<Vec<u32>>,
     unions: HashMap<(Vec<usize>, Vec<u32>), usize, RandomState>,
 }
 
-impl Sets {
+impl ResourceSets {
     /// Returns the set that contains the members of `sets`, and `ranks`.
     fn union(&mut self, mut sets: Vec<usize>, mut ranks: Vec<u32>) -> usize {
         sets.retain(|set| *set != 0);
@@ -116,7 +113,7 @@ fn dependencies(graph: &Graph<Node>) -> Dependencies {
     for ((index, _), rank) in resources.iter().zip(0..) {
         ranks[*index] = Some(rank);
     }
-    let mut sets = Sets {
+    let mut sets = ResourceSets {
         members: vec![Vec::new()],
         unions: HashMap::default(),
     };
@@ -145,28 +142,28 @@ fn dependencies(graph: &Graph<Node>) -> Dependencies {
 
 fn created_first(
     graph: &Graph<Node>,
-    sight: &Sight<'_>,
+    inputs: &GraphInputs<'_>,
     visited: &dyn Fn(&ConfigResource, &InstanceKey) -> bool,
-) -> HashMap<ConfigResource, Instances> {
-    let mut configs = (sight.tree.members.values()).flat_map(|member| member.module.resources.values());
+) -> HashMap<ConfigResource, InstanceSet> {
+    let mut configs = (inputs.tree.members.values()).flat_map(|member| member.module.resources.values());
     if configs.all(|config| config.lifecycle.create_before_destroy != Some(true)) {
         return HashMap::new();
     }
     let order = graph.sorted_indexes().unwrap_or_default();
     let mut forced: BTreeSet<&Node> = BTreeSet::new();
-    let named = NamedKeys::new(sight, graph);
-    let mut found = HashMap::new();
+    let named = ReferencedKeys::new(inputs, graph);
+    let mut result = HashMap::new();
     for node in order.into_iter().rev().filter_map(|index| graph.get(index)) {
         let config = match node {
-            Node::Resource(resource) => sight.tree.resource(resource),
+            Node::Resource(resource) => inputs.tree.resource(resource),
             _ => None,
         };
-        let own = config.is_some_and(|config| config.lifecycle.create_before_destroy == Some(true));
-        let mut by = graph
+        let is_explicit = config.is_some_and(|config| config.lifecycle.create_before_destroy == Some(true));
+        let mut dependents = graph
             .dependents(node)
             .filter(|dependent| forced.contains(dependent))
             .peekable();
-        if !own && by.peek().is_none() {
+        if !is_explicit && dependents.peek().is_none() {
             continue;
         }
         let (Node::Resource(resource), Some(config)) = (node, config) else {
@@ -175,23 +172,23 @@ fn created_first(
         };
         let mut keys = BTreeSet::new();
         let repeats = config.count.is_some() || config.for_each.is_some();
-        // What names no key depends on all, and so does what names an instance with which nothing is done.
-        let whole = own
+        // A reference depends on all instances if it has no key, or if the instance that it names has no step.
+        let applies_to_all = is_explicit
             || !repeats
-            || by.any(|dependent| match named.of(dependent, resource) {
-                Some(these) if these.iter().all(|key| visited(resource, key)) => {
-                    keys.extend(these.iter().cloned());
+            || dependents.any(|dependent| match named.of(dependent, resource) {
+                Some(referenced) if referenced.iter().all(|key| visited(resource, key)) => {
+                    keys.extend(referenced.iter().cloned());
                     false
                 }
                 _ => true,
             });
-        let instances = if whole {
-            Instances::All
+        let instances = if applies_to_all {
+            InstanceSet::All
         } else {
-            Instances::These(keys)
+            InstanceSet::Keys(keys)
         };
-        found.insert(resource.clone(), instances);
+        result.insert(resource.clone(), instances);
         forced.insert(node);
     }
-    found
+    result
 }

@@ -1,5 +1,9 @@
 //! Results of conditions.
 
+use std::fmt;
+
+use ashlar_addr::ModuleInstance;
+
 /// The result of checks on one object.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum CheckStatus {
@@ -14,7 +18,7 @@ pub enum CheckStatus {
 }
 
 impl CheckStatus {
-    /// The one that counts for both together.
+    /// Returns the more severe of two statuses.
     #[must_use]
     pub fn worse(self, other: CheckStatus) -> CheckStatus {
         let rank = |status| match status {
@@ -26,7 +30,7 @@ impl CheckStatus {
         if rank(other) > rank(self) { other } else { self }
     }
 
-    /// As in state files and JSON plans.
+    /// The status as written in state files and JSON plans.
     pub fn as_str(self) -> &'static str {
         match self {
             CheckStatus::Pass => "pass",
@@ -42,14 +46,14 @@ impl CheckStatus {
 pub struct Check {
     /// The worst of its conditions' results.
     pub status: CheckStatus,
-    /// What the conditions that did not hold say, in order.
+    /// The error messages of the failed conditions, in order.
     pub problems: Vec<String>,
-    /// Is this no object's, but a declaration's that has no objects?
+    /// Whether the result belongs to a declaration that has no checked instances.
     pub vacant: bool,
 }
 
 impl Check {
-    /// A result of an object, without problems.
+    /// Creates a result without error messages.
     pub fn of(status: CheckStatus) -> Self {
         Self {
             status,
@@ -57,16 +61,30 @@ impl Check {
             vacant: false,
         }
     }
+
+    /// Combines two results.
+    #[must_use]
+    pub fn and(mut self, other: Check) -> Check {
+        self.status = self.status.worse(other.status);
+        self.problems.extend(other.problems);
+        self
+    }
 }
 
-/// What is no resource, by its address: `[MODULE.]output.NAME`, `[MODULE.]check.NAME`, `[MODULE.]var.NAME` as the module, the
-/// word and the name.
-pub fn parse_check_address(text: &str) -> Option<(ashlar_addr::ModuleInstance, &str, &str)> {
+/// Splits a [`check_address`] into its module, keyword and name. Returns `None` for any other address.
+pub fn parse_check_address(text: &str) -> Option<(ModuleInstance, &str, &str)> {
     let (rest, name) = text.rsplit_once('.')?;
-    let (module, word) = match rest.rsplit_once('.') {
-        Some((module, word)) => (module.parse().ok()?, word),
-        None => (ashlar_addr::ModuleInstance::root(), rest),
+    let (module, keyword) = match rest.rsplit_once('.') {
+        Some((module, keyword)) => (module.parse().ok()?, keyword),
+        None => (ModuleInstance::root(), rest),
     };
-    (matches!(word, "output" | "check" | "var") && ashlar_syntax::is_identifier(name))
-        .then_some((module, word, name))
+    (matches!(keyword, "output" | "check" | "var") && ashlar_syntax::is_identifier(name))
+        .then_some((module, keyword, name))
+}
+
+/// Formats the address of a checked output, variable or `check` block: `[MODULE.]KEYWORD.NAME`.
+pub fn check_address(module: &impl fmt::Display, keyword: &str, name: &str) -> String {
+    let module = module.to_string();
+    let dot = if module.is_empty() { "" } else { "." };
+    format!("{module}{dot}{keyword}.{name}")
 }

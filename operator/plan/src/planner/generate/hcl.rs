@@ -1,16 +1,14 @@
-//! An object as the text of a resource block: what an import without configuration is given to go on with.
+//! Formats an imported object as the body of a resource block, without read-only attributes or sensitive values.
 //!
-//! The form is that of Terraform `internal/genconfig`, laid out as its formatter does. What the schema alone can set is left
-//! out, and what is sensitive is not written.
+//! Behavior reference: Terraform `internal/genconfig`.
 
 use ashlar_value::{
     Data, Type, Value, json, ops,
     schema::{Attribute, AttributeType, Block, Nesting},
 };
 
-/// The arguments and nested blocks of `value`, one line each or more, for a body that stands two deep. With `is_state` the
-/// value is an object as the provider keeps it, and what cannot be configured is left out; else it is a configuration.
-/// `provider` names the provider configuration, where it must be named.
+/// Formats the arguments and nested blocks of `value`, indented by two spaces. With `is_state`, the value is a state
+/// object rather than a configuration, so read-only attributes are omitted. `provider` adds a `provider` argument.
 pub(crate) fn body(block: &Block, value: &Value, is_state: bool, provider: Option<&str>) -> String {
     let mut writer = Writer {
         lines: Vec::new(),
@@ -23,7 +21,7 @@ pub(crate) fn body(block: &Block, value: &Value, is_state: bool, provider: Optio
     layout(&writer.lines)
 }
 
-/// One line, in the cells that are aligned with those of the lines around.
+/// A line, split into the columns that are aligned with adjacent lines.
 struct Line {
     lead: String,
     assign: Option<String>,
@@ -44,11 +42,11 @@ impl Writer {
         });
     }
 
-    /// `NAME = TEXT`; what goes on over more lines is not aligned with others.
+    /// Writes `NAME = TEXT`. A multiline value is not aligned with its neighbors.
     fn assign(&mut self, name: &str, text: &str, comment: Option<&'static str>) {
         let mut lines = text.split('\n');
         let first = lines.next().unwrap_or_default();
-        let (lead, assign) = if brackets(first) == 0 {
+        let (lead, assign) = if bracket_balance(first) == 0 {
             (name.to_owned(), Some(format!("= {first}")))
         } else {
             (format!("{name} = {first}"), None)
@@ -59,21 +57,10 @@ impl Writer {
             comment,
         });
         for line in lines {
-            self.inner(line);
-        }
-    }
-
-    /// A line of a value that goes over several.
-    fn inner(&mut self, line: &str) {
-        match member_of(line) {
-            Some((name, rest)) if brackets(rest) == 0 => {
-                self.lines.push(Line {
-                    lead: name.to_owned(),
-                    assign: Some(format!("= {rest}")),
-                    comment: None,
-                });
+            match split_assignment(line) {
+                Some((name, rest)) => self.assign(name, rest, None),
+                None => self.line(line),
             }
-            _ => self.line(line),
         }
     }
 
@@ -183,7 +170,7 @@ fn member(value: &Value, name: &str) -> Value {
     ops::get_attr(value, name).unwrap_or_else(|_| Value::null(Type::Dynamic))
 }
 
-/// A value as an expression. Text that is a document in JSON is written as what it encodes.
+/// Formats a value as an expression. A string with a JSON object or array becomes a `jsonencode` call.
 fn expression(value: &Value) -> String {
     let decoded = value
         .as_str()
@@ -197,7 +184,7 @@ fn expression(value: &Value) -> String {
 
 fn literal(value: &Value) -> String {
     match value.data() {
-        Data::Bool(is) => is.to_string(),
+        Data::Bool(flag) => flag.to_string(),
         Data::Number(number) => number.to_string(),
         Data::String(text) => quoted(text),
         Data::List(..) | Data::Set(..) | Data::Tuple(_) => {
@@ -220,7 +207,7 @@ fn literal(value: &Value) -> String {
     }
 }
 
-/// A key: a name as it is, anything else in quotes.
+/// Quotes a key unless it is an identifier.
 fn key_text(key: &str) -> String {
     if ashlar_syntax::is_identifier(key) {
         key.to_owned()
@@ -255,23 +242,23 @@ fn quoted(text: &str) -> String {
     out
 }
 
-/// A line `KEY = TEXT` in its two parts.
-fn member_of(line: &str) -> Option<(&str, &str)> {
+/// Splits a line of the form `KEY = TEXT`.
+fn split_assignment(line: &str) -> Option<(&str, &str)> {
     let (mut is_quoted, mut is_escaped) = (false, false);
-    for (at, c) in line.char_indices() {
+    for (index, c) in line.char_indices() {
         match c {
             _ if is_escaped => is_escaped = false,
             '\\' if is_quoted => is_escaped = true,
             '"' => is_quoted = !is_quoted,
-            ' ' if !is_quoted => return Some((&line[..at], line[at..].strip_prefix(" = ")?)),
+            ' ' if !is_quoted => return Some((&line[..index], line[index..].strip_prefix(" = ")?)),
             _ => {}
         }
     }
     None
 }
 
-/// How many more brackets are opened than closed, quoted text apart.
-fn brackets(text: &str) -> i32 {
+/// The number of opening brackets minus closing brackets, outside quotes.
+fn bracket_balance(text: &str) -> i32 {
     let (mut net, mut is_quoted, mut is_escaped) = (0, false, false);
     for c in text.chars() {
         match c {
@@ -286,30 +273,30 @@ fn brackets(text: &str) -> i32 {
     net
 }
 
-/// Puts lines under each other: indented by brackets, equals signs and comments of neighbours aligned.
+/// Joins the lines, indenting by bracket depth and aligning adjacent equals signs and comments.
 fn layout(lines: &[Line]) -> String {
     let assigned = widths(lines, |line| {
         line.assign.as_ref().map(|_| line.lead.chars().count())
     });
-    let whole = |at: usize, line: &Line| {
+    let code_width = |index: usize, line: &Line| {
         let assign = line.assign.as_ref().map_or(0, |text| text.chars().count());
-        let lead = match assigned.get(at) {
+        let lead = match assigned.get(index) {
             Some(Some(width)) => width + 1,
             _ => line.lead.chars().count(),
         };
         lead + assign
     };
-    let mut at = 0;
+    let mut index = 0;
     let commented = widths(lines, |line| {
-        let width = line.comment.map(|_| whole(at, line));
-        at += 1;
+        let width = line.comment.map(|_| code_width(index, line));
+        index += 1;
         width
     });
     let mut out = String::new();
     let mut open: Vec<i32> = Vec::new();
-    for (at, line) in lines.iter().enumerate() {
+    for (index, line) in lines.iter().enumerate() {
         let assign = line.assign.as_deref().unwrap_or_default();
-        let net = brackets(&line.lead) + brackets(assign);
+        let net = bracket_balance(&line.lead) + bracket_balance(assign);
         let mut closed = (-net).max(0);
         while let Some(last) = open.last_mut().filter(|_| closed > 0) {
             let taken = closed.min(*last);
@@ -320,10 +307,10 @@ fn layout(lines: &[Line]) -> String {
             }
         }
         let mut text = line.lead.clone();
-        if let (Some(Some(width)), false) = (assigned.get(at), assign.is_empty()) {
+        if let (Some(Some(width)), false) = (assigned.get(index), assign.is_empty()) {
             text = format!("{text:<0$}{assign}", width + 1);
         }
-        if let (Some(Some(width)), Some(comment)) = (commented.get(at), line.comment) {
+        if let (Some(Some(width)), Some(comment)) = (commented.get(index), line.comment) {
             text = format!("{text:<0$}{comment}", width + 1);
         }
         out.push_str(&"  ".repeat(open.len() + 1));
@@ -336,16 +323,12 @@ fn layout(lines: &[Line]) -> String {
     out
 }
 
-/// The greatest width among neighbours that have one, for each line.
+/// For each line with a width, the maximum width in its run of such lines.
 fn widths(lines: &[Line], width: impl FnMut(&Line) -> Option<usize>) -> Vec<Option<usize>> {
-    let own: Vec<Option<usize>> = lines.iter().map(width).collect();
-    let mut all = own.clone();
+    let mut all: Vec<Option<usize>> = lines.iter().map(width).collect();
     for group in all.chunk_by_mut(|a, b| a.is_some() == b.is_some()) {
-        let most = group.iter().flatten().max().copied();
-        group
-            .iter_mut()
-            .flatten()
-            .for_each(|width| *width = most.unwrap_or(*width));
+        let widest = group.iter().flatten().max().copied();
+        group.fill(widest);
     }
     all
 }

@@ -1,20 +1,19 @@
-//! Moves: what `moved` blocks say, and what follows from adding or removing `count`, done to the state before planning.
+//! Applies `moved` blocks, and the moves implied by adding or removing `count`, to the state before the walk.
 //!
-//! Whether they are sound is known only after planning, from which instances there are (`judge`); then nothing of the plan
-//! is shown. Source: Terraform `internal/refactoring`.
+//! They are validated after the walk, and an invalid move discards the plan. Behavior reference: Terraform
+//! `internal/refactoring`.
 //!
 //! A diagnostic to which Terraform gives no range has its block as the context, which JSON output omits.
 
-mod across;
+mod convert;
 mod imports;
-pub(crate) mod judge;
-mod place;
+mod pattern;
+pub(crate) mod validate;
 
 use std::{
     borrow::Cow,
     cmp::Ordering,
     collections::{BTreeMap, BTreeSet},
-    sync::Arc,
 };
 
 use ashlar_addr::{AbsResource, InstanceKey, Mode, ProviderConfig, Resource, ResourceInstance};
@@ -22,30 +21,30 @@ use ashlar_config::Tree;
 use ashlar_diag::{Diag, Diags, Span};
 use ashlar_graph::Graph;
 use ashlar_port::Providers;
-use ashlar_state::{Object, State};
+use ashlar_state::State;
 
 use self::{
-    across::{Across, Conversion},
-    place::{Moveable, Place},
+    convert::{Conversion, Converter},
+    pattern::{MoveAddress, MovePattern},
 };
 use crate::model::Schemas;
 
-/// One move.
+/// An explicit or implied move.
 #[derive(Clone, Debug)]
 pub(crate) struct Statement {
-    from: Place,
-    to: Place,
-    /// The provider configuration of the resource at its end, if one is configured there.
+    from: MovePattern,
+    to: MovePattern,
+    /// The provider configuration of the destination, if that resource is declared.
     provider: Option<ProviderConfig>,
-    /// The block, or what the move follows from.
+    /// The `moved` block, or the declaration that implies the move.
     span: Span,
 }
 
-/// All moves, and what came of them.
+/// The move statements and their results.
 #[derive(Debug, Default)]
 pub(crate) struct Moves {
     statements: Vec<Statement>,
-    /// For each new address the one it had before.
+    /// Maps each new address to the previous one.
     pub(crate) from: BTreeMap<ResourceInstance, ResourceInstance>,
     /// See [`Self::span_of`].
     spans: BTreeMap<AbsResource, Span>,
@@ -70,19 +69,19 @@ pub(crate) async fn apply(
     if moves.statements.is_empty() {
         return Ok(moves);
     }
-    // Where they lead in a circle nothing is moved; that is told when they are judged.
+    // If the statements form a cycle, nothing moves and validation reports it.
     let Some(order) = graph(&moves.statements).order() else {
         return Ok(moves);
     };
-    let mut across = Across::new(schemas, providers);
+    let mut converter = Converter::new(schemas, providers);
     let mut diags = Diags::new();
-    for at in order {
-        let Some(statement) = moves.statements.get(at).cloned() else {
+    for index in order {
+        let Some(statement) = moves.statements.get(index).cloned() else {
             continue;
         };
-        diags.extend(moves.execute(&statement, state.to_mut(), &mut across).await);
+        diags.extend(moves.execute(&statement, state.to_mut(), &mut converter).await);
     }
-    across.close().await;
+    converter.close().await;
     if diags.has_errors() { Err(diags) } else { Ok(moves) }
 }
 
@@ -90,13 +89,18 @@ impl Moves {
     fn record(&mut self, from: ResourceInstance, to: ResourceInstance, span: Span) {
         self.spans
             .extend([&from, &to].map(|end| (end.resource.clone(), span)));
-        // A chain of moves is told as one.
+        // A chain of moves is reported as a single move.
         let first = self.from.remove(&from).unwrap_or(from);
         self.from.insert(to, first);
     }
 
     /// Moves every address that the statement matches, unless its destination is occupied.
-    async fn execute(&mut self, statement: &Statement, state: &mut State, across: &mut Across<'_>) -> Diags {
+    async fn execute(
+        &mut self,
+        statement: &Statement,
+        state: &mut State,
+        converter: &mut Converter<'_>,
+    ) -> Diags {
         let mut diags = Diags::new();
         let mut occupied = occupied(statement, state);
         for source in occupied.clone() {
@@ -111,7 +115,7 @@ impl Moves {
             occupied.remove(&source);
             let resources = resource_pairs(state, &source, &target);
             let single = match (source, target) {
-                (Moveable::Instance(from), Moveable::Instance(to)) => Some((from, to)),
+                (MoveAddress::Instance(from), MoveAddress::Instance(to)) => Some((from, to)),
                 _ => None,
             };
             let mut instances = Vec::from_iter(single.clone());
@@ -127,7 +131,7 @@ impl Moves {
             for (from, to) in instances {
                 if let Some(conversion) = Conversion::required(statement, &from, &to, state) {
                     let locate = |errors: Diags| errors.map(|error| error.within(statement.span));
-                    let object = diags.take(across.convert(conversion).await.map_err(locate));
+                    let object = diags.take(converter.convert(conversion).await.map_err(locate));
                     converted.extend(object.map(|object| (to.clone(), object)));
                 }
                 self.record(from, to, statement.span);
@@ -139,7 +143,9 @@ impl Moves {
                 state.move_resource(&from, to);
             }
             for (to, object) in converted {
-                take_over(statement, &to, object, state);
+                if let Some(provider) = &statement.provider {
+                    state.set(&to, None, provider, Some(object));
+                }
             }
         }
         diags
@@ -150,7 +156,7 @@ impl Moves {
         self.spans.get(resource).copied()
     }
 
-    /// A warning about what could not move.
+    /// The warning about moves whose destinations were occupied.
     pub(crate) fn blocked(&self) -> Option<Diag> {
         let lines: Vec<String> = self
             .blocked
@@ -170,28 +176,32 @@ impl Moves {
 }
 
 /// Returns the addresses in the state that could be a source or destination of the statement.
-fn occupied(Statement { from, to, .. }: &Statement, state: &State) -> BTreeSet<Moveable> {
+fn occupied(Statement { from, to, .. }: &Statement, state: &State) -> BTreeSet<MoveAddress> {
     let resources = state
         .resources
         .keys()
         .filter(|address| from.selects(address) || to.selects(address));
     if from.is_module() {
-        state.modules().into_iter().map(Moveable::Module).collect()
+        state.modules().into_iter().map(MoveAddress::Module).collect()
     } else if from.is_instance() {
         resources
             .flat_map(|address| keys(state, address).into_iter().map(|key| address.instance(key)))
-            .map(Moveable::Instance)
+            .map(MoveAddress::Instance)
             .collect()
     } else {
-        resources.cloned().map(Moveable::Resource).collect()
+        resources.cloned().map(MoveAddress::Resource).collect()
     }
 }
 
 /// Returns the old and new address of each whole resource that moves from `source` to `target`.
-fn resource_pairs(state: &State, source: &Moveable, target: &Moveable) -> Vec<(AbsResource, AbsResource)> {
+fn resource_pairs(
+    state: &State,
+    source: &MoveAddress,
+    target: &MoveAddress,
+) -> Vec<(AbsResource, AbsResource)> {
     match (source, target) {
-        (Moveable::Resource(from), Moveable::Resource(to)) => vec![(from.clone(), to.clone())],
-        (Moveable::Module(from), Moveable::Module(to)) => {
+        (MoveAddress::Resource(from), MoveAddress::Resource(to)) => vec![(from.clone(), to.clone())],
+        (MoveAddress::Module(from), MoveAddress::Module(to)) => {
             // The resources of a module are adjacent in the state.
             let first = Resource::new(Mode::Data, "", "").within(from.clone());
             let inside = state
@@ -206,26 +216,19 @@ fn resource_pairs(state: &State, source: &Moveable, target: &Moveable) -> Vec<(A
     }
 }
 
-/// Puts what an object has become in its place, under its new provider.
-fn take_over(statement: &Statement, to: &ResourceInstance, object: Arc<Object>, state: &mut State) {
-    if let Some(provider) = &statement.provider {
-        state.set(to, None, provider, Some(object));
-    }
-}
-
 fn keys(state: &State, resource: &AbsResource) -> Vec<InstanceKey> {
-    let found = state.resources.get(resource);
-    found
-        .map(|found| found.instances.keys().cloned().collect())
+    let stored = state.resources.get(resource);
+    stored
+        .map(|stored| stored.instances.keys().cloned().collect())
         .unwrap_or_default()
 }
 
-/// What `moved` blocks say, in all modules.
+/// The `moved` blocks of all modules.
 fn explicit(tree: &Tree) -> Vec<Statement> {
     let mut statements = Vec::new();
     for (path, member) in &tree.members {
         for moved in &member.module.moved {
-            let (from, to) = Place::pair(path, &moved.from, &moved.to);
+            let (from, to) = MovePattern::pair(path, &moved.from, &moved.to);
             let target = moved.to.resource.as_ref().and_then(|(resource, _)| {
                 let steps = moved.to.module.iter().map(|(name, _)| name.clone());
                 let module = ashlar_addr::Module(path.0.iter().cloned().chain(steps).collect());
@@ -242,8 +245,8 @@ fn explicit(tree: &Tree) -> Vec<Statement> {
     statements
 }
 
-/// An instance without a key becomes the first of a count, and the other way round, unless a block says something about that
-/// resource. Never for for_each.
+/// Adding or removing `count` moves an object between no key and index 0, unless a `moved` block names the resource.
+/// `for_each` implies no moves.
 fn implied(tree: &Tree, state: &State, explicit: &[Statement]) -> Vec<Statement> {
     let mut statements = Vec::new();
     for (address, resource) in &state.resources {
@@ -261,8 +264,8 @@ fn implied(tree: &Tree, state: &State, explicit: &[Statement]) -> Vec<Statement>
             continue;
         }
         statements.push(Statement {
-            from: Place::of(&address.instance(from)),
-            to: Place::of(&address.instance(to)),
+            from: MovePattern::of(&address.instance(from)),
+            to: MovePattern::of(&address.instance(to)),
             provider: Some(config.provider_config.clone()),
             span: config.count.as_ref().map_or(config.header, |count| count.span),
         });
@@ -270,7 +273,7 @@ fn implied(tree: &Tree, state: &State, explicit: &[Statement]) -> Vec<Statement>
     statements
 }
 
-/// The order: a chain from its beginning to its end, what is inside of something moved before or after that.
+/// The execution order of chained and nested statements, by index.
 fn graph(statements: &[Statement]) -> Graph<usize> {
     let mut graph = Graph::new();
     for (one, waiting) in statements.iter().enumerate() {
@@ -293,7 +296,7 @@ fn comes_after(one: &Statement, other: &Statement) -> bool {
             && one.from.same_call(&one.to)
             && one.to.declared.0.len() < other.to.declared.0.len()
     };
-    let inside = |inner: &Place, outer: &Place| inner.containment(outer) == Some(Ordering::Less);
+    let inside = |inner: &MovePattern, outer: &MovePattern| inner.containment(outer) == Some(Ordering::Less);
     match one.from.containment(&other.to) {
         Some(Ordering::Equal) => true,
         Some(_) => one.from.same_call(&other.to) || !rekeys_parent(),

@@ -1,59 +1,41 @@
-//! Actions: what they are configured with, which changes trigger them, and which a person asked for.
+//! Evaluates action configurations and trigger conditions, during planning and again during apply.
 //!
-//! Nothing is invoked here; apply does that. What an action is configured with and its trigger's condition are evaluated while
-//! planning and again while applying. Source: Terraform `node_action.go`, `node_action_instance.go`.
+//! Behavior reference: Terraform `node_action.go`, `node_action_instance.go`.
 
 mod condition;
-mod request;
-mod trigger;
 
 use std::collections::BTreeMap;
 
 use ashlar_addr::{ActionInstance, ConfigAction};
 use ashlar_config::ActionConfig;
 use ashlar_diag::{Diag, Diags, Severity};
-use ashlar_eval::decode_block;
+use ashlar_eval::{Scope, decode_block};
 use ashlar_port::ProviderDiag;
 use ashlar_value::{Mark, Marks, Value, ops::OpError, schema::Block};
 
-pub use condition::holds;
-pub(crate) use request::{needs_of_requests, request, undeclared};
-pub(crate) use trigger::trigger;
+use super::{BlockRef, Engine, Expansion, expand::expand_block, module_nodes::for_each_instance};
+use crate::graph::Node;
 
-use crate::{
-    graph::node::Node,
-    runtime::{
-        engine::{Engine, lock},
-        expand::expand,
-        limits::BlockRef,
-        module_nodes::in_each,
-        values::{Expansion, ModuleValues, Repetition},
-    },
-};
+pub use condition::condition_holds;
 
-/// Finds out which instances an action has in each instance of its module, and what they are configured with.
+/// Expands an action in each instance of its module, and evaluates the configuration of each action instance.
 pub fn evaluate(engine: &Engine<'_>, action: &ConfigAction) -> Result<Diags, Diags> {
     let Some(config) = engine.tree.action(action) else {
         return Ok(Diags::new());
     };
     let schema = schema(engine, action, config)?;
-    in_each(&*engine.values.instances(&action.module), |module| {
+    for_each_instance(&*engine.values.instances(&action.module), |module| {
         let name = std::fmt::from_fn(|f| write!(f, "action.{}.{}", action.kind, action.name));
         let block = BlockRef {
             name: &name,
             span: config.header,
         };
-        let expansion = match expand(
-            block,
-            config.count.as_ref(),
-            config.for_each.as_ref(),
-            module,
-            engine.defers,
-        ) {
+        let arguments = [config.count.as_ref(), config.for_each.as_ref(), None];
+        let expansion = match expand_block(block, arguments, module, engine.may_defer) {
             Ok(Expansion::Unknown) => {
-                // In a placeholder nothing triggers it.
+                // Nothing can trigger an action in a placeholder module.
                 if !module.address.is_placeholder() {
-                    lock(&engine.deferrals).defer_node(&Node::Action(action.clone()));
+                    engine.deferrals.lock().defer_node(&Node::Action(action.clone()));
                 }
                 return Diags::new();
             }
@@ -69,17 +51,12 @@ pub fn evaluate(engine: &Engine<'_>, action: &ConfigAction) -> Result<Diags, Dia
                 name: action.name.clone(),
                 key,
             };
-            let (value, told) = configured(
-                module,
-                config,
-                schema,
-                expansion.repetition(&address.key),
-                &address,
-            );
+            let scope = module.instance_scope(expansion.repetition(&address.key), None);
+            let (value, config_diags) = evaluate_config(config, schema, &scope, &address.to_string());
             engine.report_arguments(schema, &value);
             diags.take(module.charge_planned(block, value.weight()));
             values.insert(address.key, value);
-            diags.extend(told);
+            diags.extend(config_diags);
         }
         if !diags.has_errors() {
             module.set_action(&action.kind, &action.name, values);
@@ -88,22 +65,19 @@ pub fn evaluate(engine: &Engine<'_>, action: &ConfigAction) -> Result<Diags, Dia
     })
 }
 
-/// What the `config` block of one instance holds; null without such a block.
-fn configured(
-    module: &ModuleValues<'_>,
-    config: &ActionConfig,
-    schema: &Block,
-    repetition: Repetition,
-    address: &ActionInstance,
-) -> (Value, Diags) {
+/// Evaluates the `config` block of one instance. The value is null if there is no such block.
+fn evaluate_config(config: &ActionConfig, schema: &Block, scope: &dyn Scope, name: &str) -> (Value, Diags) {
     if config.open.is_none() {
         return (Value::null(schema.ty()), Diags::new());
     }
-    let scope = module.instance_scope(repetition, None);
-    let (value, mut diags) = decode_block(&config.body, schema, &scope);
+    let (value, mut diags) = decode_block(&config.body, schema, scope);
     if !diags.has_errors() {
-        let faults = ashlar_config::ephemeral_faults(&value, schema, &address.to_string(), &config.body);
-        diags.extend(faults);
+        diags.extend(ashlar_config::ephemeral_faults(
+            &value,
+            schema,
+            name,
+            &config.body,
+        ));
     }
     (value, diags)
 }
@@ -116,8 +90,8 @@ pub fn schema<'a>(
 ) -> Result<&'a Block, Diags> {
     let provider = &config.provider_config.provider;
     let schemas = engine.schemas.get(provider);
-    let found = schemas.and_then(|schemas| schemas.actions.get(&action.kind));
-    found.ok_or_else(|| {
+    let schema = schemas.and_then(|schemas| schemas.actions.get(&action.kind));
+    schema.ok_or_else(|| {
         let detail = format!(
             "Provider {} does not support the action type {:?}. Check the type name and the provider version.",
             provider.for_display(),
@@ -127,12 +101,12 @@ pub fn schema<'a>(
     })
 }
 
-/// What a plan may keep of a configuration: without what is ephemeral.
+/// Replaces ephemeral values with null, because a plan must never store them.
 pub fn without_ephemeral(value: &Value) -> Value {
     if !value.marks_deep().contains(Mark::Ephemeral) {
         return value.clone();
     }
-    let kept = value.transform::<OpError>(&mut |_, part| {
+    let stripped = value.transform::<OpError>(&mut |_, part| {
         let marks = part.marks();
         Ok(if marks.contains(Mark::Ephemeral) {
             Value::null(part.ty()).with_marks(marks.without(Mark::Ephemeral))
@@ -140,24 +114,31 @@ pub fn without_ephemeral(value: &Value) -> Value {
             part
         })
     });
-    // A value that cannot be taken apart is kept out as a whole.
-    kept.unwrap_or_else(|_| Value::null(value.ty()).with_marks(Marks::SENSITIVE))
+    // If the ephemeral parts cannot be removed, discard the whole value.
+    stripped.unwrap_or_else(|_| Value::null(value.ty()).with_marks(Marks::SENSITIVE))
 }
 
-/// Whatever a provider remarks on an action as one diagnostic, as Terraform tells it: `failed` sums up errors, `warned`
-/// warnings alone.
-pub fn told(remarks: &[ProviderDiag], failed: &'static str, warned: &'static str) -> Option<Diag> {
-    let lines: Vec<String> = remarks
+/// Merges a provider's diagnostics about an action into one, as Terraform does. Its summary is `error_summary` if any
+/// of them is an error.
+pub fn merge_diagnostics(
+    diags: &[ProviderDiag],
+    error_summary: &'static str,
+    warning_summary: &'static str,
+) -> Option<Diag> {
+    let lines: Vec<String> = diags
         .iter()
-        .map(|remark| match &*remark.detail {
-            "" => remark.summary.clone(),
-            detail => format!("{}: {detail}", remark.summary),
+        .map(|diag| match &*diag.detail {
+            "" => diag.summary.clone(),
+            detail => format!("{}: {detail}", diag.summary),
         })
         .collect();
-    let has_errors = remarks.iter().any(|remark| remark.severity == Severity::Error);
+    let has_errors = diags.iter().any(|diag| diag.severity == Severity::Error);
     match lines.as_slice() {
         [] => None,
-        lines if has_errors => Some(Diag::error(failed, lines.join("\n"))),
-        lines => Some(Diag::warning(warned, lines.join("\n"))),
+        lines if has_errors => Some(Diag::error(error_summary, lines.join("\n"))),
+        lines => Some(Diag::warning(warning_summary, lines.join("\n"))),
     }
 }
+
+#[doc(hidden)]
+pub use self::{condition_holds as holds, merge_diagnostics as told};

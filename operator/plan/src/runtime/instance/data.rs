@@ -1,45 +1,40 @@
-//! Reads one data source, or puts the reading off to apply.
+//! Reads a data source, or postpones the read until apply.
 //!
-//! Source: Terraform `planDataSource`, `applyDataSource` in `node_resource_abstract_instance.go`.
-
-use std::sync::Arc;
+//! Behavior reference: Terraform `node_resource_abstract_instance.go`.
 
 use ashlar_diag::{Diag, Diags};
-use ashlar_eval::decode_block;
 use ashlar_port::{Activity, Provider, ReadDataRequest};
-use ashlar_state::Status;
 use ashlar_value::{Mark, Marks, Path, Value};
 
 use super::{
-    Instance, Live,
+    DecodedObject, Instance,
     conditions::{check_postconditions, check_preconditions},
+    response::{ObjectDefect, accept_object},
 };
 use crate::{
     model::{Action, Change, Check, Mode, Reason},
     objchange::{mark_sensitive, planned_data_resource},
-    runtime::{
-        check_blocks::tolerated, progress::known_by, provider_diags::place_all, stored_value::known_part,
-    },
+    runtime::{check_blocks::downgrade_errors, display_id, unknown_as_null},
 };
 
-/// What a data source gave.
+/// The result of planning a data source instance.
 pub struct DataOutcome {
-    /// What was read; `None` if that is put off.
-    pub read: Option<Live>,
-    /// The reading to be done at apply; `None` if there is none, or no apply (refresh only).
+    /// The object, or `None` if it was not read.
+    pub read: Option<DecodedObject>,
+    /// The read that apply must perform. It is always `None` in refresh-only mode.
     pub change: Option<Change>,
-    /// What references to this instance see.
+    /// The value for references to this instance.
     pub value: Value,
     /// The result of its conditions, if it has any.
     pub check: Option<Check>,
-    /// What the check around it comes to, if it could not be read.
+    /// The result of the enclosing `check` block, if the read failed.
     pub failed: Option<Check>,
-    /// Warnings, and errors that forbid to go on.
+    /// Warnings and errors. After an error, dependents must not be planned.
     pub diags: Diags,
 }
 
 impl DataOutcome {
-    /// Something is wrong. What was found of its conditions is told all the same.
+    /// An outcome without an object or a change.
     fn unread(check: Option<Check>, diags: Diags) -> Self {
         Self {
             read: None,
@@ -53,195 +48,140 @@ impl DataOutcome {
 }
 
 impl Instance<'_, '_> {
-    /// Reads the data source now, unless its configuration is not known or `pending` says something it depends on will
-    /// change.
+    /// Reads the data source, unless its configuration is unknown or a dependency has `pending` changes.
     pub async fn read_data(&self, pending: bool) -> Result<DataOutcome, Diags> {
         let provider = self.engine.provider(&self.provider)?;
         let (preconditions, mut diags) = check_preconditions(self);
+        let check = self.config.has_conditions().then_some(preconditions);
         if diags.has_errors() {
-            return Ok(DataOutcome::unread(Some(preconditions), diags));
+            return Ok(DataOutcome::unread(check, diags));
         }
-        let scope = self.module.instance_scope(self.repetition.clone(), None);
-        let (config, remarks) = decode_block(&self.config.body, &self.schema.block, &scope);
-        self.engine.report_arguments(&self.schema.block, &config);
-        diags.extend(remarks);
-        if diags.has_errors() {
-            return Err(diags);
-        }
-        self.charge_planned(&config)?;
+
+        let config = self.evaluate_arguments(&mut diags)?;
         if config.marks_deep().contains(Mark::Ephemeral) {
             let detail = "Data source arguments are stored in the state, so they cannot be ephemeral. Use \
                 a non-ephemeral value.";
             diags.push(Diag::error("Invalid use of ephemeral value", detail).at(self.config.header));
             return Err(diags);
         }
-        let (plain, marks) = config.clone().unmark_deep_with_paths();
+        let (plain, marks) = config.unmark_deep_with_paths();
         let known = plain.is_wholly_known();
-        let asked = if !known || pending || self.engine.is_deferred(&self.address) {
+        let read_result = if !known || pending || self.engine.is_deferred(&self.address) {
             None
         } else {
-            self.ask_data(&*provider, &plain, &marks, &mut diags)
+            self.request_read(&*provider, &plain, &marks, &mut diags)
                 .await
                 .transpose()
         };
-        let Some(asked) = asked else {
-            let reason = if known {
-                Reason::ReadBecauseDependencyPending
-            } else {
-                Reason::ReadBecauseConfigUnknown
-            };
-            let mut change = None;
-            let mut value = Value::dynamic();
-            if self.engine.mode != Mode::RefreshOnly {
-                value = planned_data_resource(&self.schema.block, &plain).mark_paths(&marks);
-                value = mark_sensitive(&self.schema.block, value);
-                change = Some(self.put_off(value.clone(), reason));
-            }
-            let check = self.finish_check(preconditions, &value, &mut diags);
-            return Ok(DataOutcome {
-                read: None,
-                change,
-                value,
-                check,
-                failed: None,
-                diags,
-            });
+        let mark = |value: Value| mark_sensitive(&self.schema.block, value.mark_paths(&marks));
+        let planned = || planned_data_resource(&self.schema.block, &plain);
+        let is_in_check = self.config.check.is_some();
+        let reason = match read_result {
+            None if known => Some(Reason::ReadBecauseDependencyPending),
+            None => Some(Reason::ReadBecauseConfigUnknown),
+            // The data source of a check is read again at the end of the apply.
+            Some(_) => is_in_check.then_some(Reason::ReadBecauseCheckNested),
         };
-        let nested = self.config.check.is_some();
-        let mut failed = None;
-        let value = match asked {
-            Ok(value) => {
+        let mut outcome = DataOutcome::unread(check, diags);
+        match read_result {
+            None if self.engine.mode == Mode::RefreshOnly => {}
+            None => outcome.value = mark(planned()),
+            Some(Ok(value)) => {
                 self.charge_planned(&value)?;
-                value
+                outcome.value = mark(value);
+                outcome.read = Some(DecodedObject::new(outcome.value.clone()));
             }
-            Err(faults) if nested => {
-                let (check, told) = tolerated(faults);
-                failed = Some(check);
-                diags.extend(told);
-                planned_data_resource(&self.schema.block, &plain)
+            Some(Err(errors)) if is_in_check => {
+                let (check, warnings) = downgrade_errors(errors);
+                outcome.failed = Some(check);
+                outcome.diags.extend(warnings);
+                outcome.value = mark(planned());
+                outcome.read = Some(DecodedObject::new(mark(unknown_as_null(planned()))));
             }
-            Err(faults) => {
-                let check = (self.config.has_conditions()).then(|| preconditions.and(self.undecided()));
-                return Ok(DataOutcome::unread(check, faults));
+            Some(Err(errors)) => {
+                let check = outcome
+                    .check
+                    .map(|check| check.and(self.skipped_postconditions()));
+                return Ok(DataOutcome::unread(check, errors));
             }
-        };
-        let value = mark_sensitive(&self.schema.block, value.mark_paths(&marks));
-        // It is read once more when all else is done.
-        let change = (nested && self.engine.mode != Mode::RefreshOnly)
-            .then(|| self.put_off(value.clone(), Reason::ReadBecauseCheckNested));
-        let check = self.finish_check(preconditions, &value, &mut diags);
-        let read = Live {
-            value: if failed.is_some() {
-                let known = known_part(value.clone().unmark_deep().0).mark_paths(&marks);
-                mark_sensitive(&self.schema.block, known)
-            } else {
-                value.clone()
-            },
-            private: Arc::default(),
-            status: Status::Ready,
-            dependencies: Arc::default(),
-            create_before_destroy: false,
-            skip_destroy: false,
-            identity: None,
-        };
-        Ok(DataOutcome {
-            read: Some(read),
-            change,
-            value,
-            check,
-            failed,
-            diags,
-        })
+        }
+        Ok(self.finish_data(outcome, reason))
     }
 
-    /// The result of all conditions, if there are any.
-    fn finish_check(&self, preconditions: Check, value: &Value, diags: &mut Diags) -> Option<Check> {
-        if !self.config.has_conditions() {
-            return None;
+    /// Plans a read during apply if there is a `reason` for one, and checks the postconditions.
+    fn finish_data(&self, mut outcome: DataOutcome, reason: Option<Reason>) -> DataOutcome {
+        if reason.is_some() && self.engine.mode != Mode::RefreshOnly {
+            let before = Value::null(self.schema.block.ty());
+            let change = self.new_change(Action::Read, before, outcome.value.clone());
+            outcome.change = Some(Change { reason, ..change });
         }
-        if self.engine.is_deferred(&self.address) {
-            return Some(preconditions.and(self.undecided()));
-        }
-        let (found, remarks) = check_postconditions(self, value);
-        diags.extend(remarks);
-        Some(preconditions.and(found))
+        outcome.check = outcome.check.map(|preconditions| {
+            if self.engine.is_deferred(&self.address) {
+                return preconditions.and(self.skipped_postconditions());
+            }
+            let (postconditions, diags) = check_postconditions(self, &outcome.value);
+            outcome.diags.extend(diags);
+            preconditions.and(postconditions)
+        });
+        outcome
     }
 
-    /// What the provider reads; nothing if it defers that.
-    async fn ask_data(
+    /// Validates and reads the data source. Returns `None` if the provider defers the read.
+    async fn request_read(
         &self,
         provider: &dyn Provider,
         config: &Value,
         marks: &[(Path, Marks)],
         diags: &mut Diags,
     ) -> Result<Option<Value>, Diags> {
-        // Only now, as in Terraform: what is read while applying is not validated while planning.
-        let kind = &*self.address.resource.resource.kind;
-        let remarks = {
-            let _permit = self.engine.permit().await;
-            provider.validate_data(kind, config).await
-        };
-        diags.extend(place_all(remarks, &self.config.body, &self.address));
-        if diags.has_errors() {
-            self.engine.refuse(&self.config.body, &self.schema.block);
-            return Err(std::mem::take(diags));
-        }
-        let meta = self.engine.meta(&self.address.resource)?;
+        // As in Terraform, a postponed read is not validated until apply.
+        let kind = self.kind();
+        let new_diags = self
+            .engine
+            .with_permit(provider.validate_data(kind, config))
+            .await;
+        self.add_diags(diags, new_diags).inspect_err(|_| {
+            self.engine
+                .record_rejection(&self.config.body, &self.schema.block)
+        })?;
+        let meta = self.engine.provider_meta(&self.address.resource)?;
         let request = ReadDataRequest {
             kind,
             config,
-            deferral_allowed: self.engine.defers,
+            deferral_allowed: self.engine.may_defer,
             meta: meta.as_ref(),
         };
-        let answer = {
+        let response = {
             let _permit = self.engine.permit().await;
-            let watch = self.engine.watch(&self.address, None, Activity::Read, None);
-            let answer = provider.read_data(request).await;
-            if !answer.has_errors() {
-                let value = answer.value.0.clone();
+            let reporter = self
+                .engine
+                .start_progress(&self.address, None, Activity::Read, None);
+            let response = provider.read_data(request).await;
+            if !response.has_errors() {
+                let value = response.value.0.clone();
                 let value = value.map(|value| value.mark_paths(marks));
-                watch.completed(value.and_then(|value| known_by(&self.schema.block, &value)));
+                reporter.completed(value.and_then(|value| display_id(&self.schema.block, &value)));
             }
-            answer
+            response
         };
-        diags.extend(place_all(answer.diags, &self.config.body, &self.address));
-        if diags.has_errors() {
-            return Err(std::mem::take(diags));
-        }
-        let (value, deferred) = answer.value;
-        if self.engine.note_deferred(provider, &self.address, deferred)? {
+        self.add_diags(diags, response.diags)?;
+        let (value, deferred) = response.value;
+        if self.engine.record_deferral(provider, &self.address, deferred)? {
             return Ok(None);
         }
-        let invalid = |what: String| -> Diags {
+        let invalid = |problem: &str| {
             let detail = format!(
-                "The provider returned {what} when reading {}. Report this bug to the provider's developers.",
+                "The provider returned {problem} when reading {}. Report this bug to the provider's developers.",
                 self.address
             );
-            Diag::error("Provider produced invalid object", detail).into()
+            Diag::error("Provider produced invalid object", detail)
         };
-        let Some(value) = value else {
-            return Err(invalid("no object".to_owned()));
-        };
-        if value.is_null() {
-            return Err(invalid("null".to_owned()));
-        }
-        if !value.is_wholly_known() {
-            return Err(invalid("unknown values".to_owned()));
-        }
-        Ok(Some(value))
-    }
-
-    fn put_off(&self, after: Value, reason: Reason) -> Change {
-        let before = Value::null(self.schema.block.ty());
-        Change {
-            reason: Some(reason),
-            ..Change::bare(
-                self.address.clone(),
-                self.provider.clone(),
-                Action::Read,
-                before,
-                after,
-            )
-        }
+        accept_object(
+            value,
+            &self.schema.block,
+            &[ObjectDefect::Null, ObjectDefect::Unknown],
+            invalid,
+        )
+        .map(Some)
     }
 }

@@ -1,11 +1,11 @@
-//! What planning does with one instance: read what is stored, refresh it, plan it, judge the answer.
+//! The provider calls for one resource instance, and the validation of their responses.
 //!
-//! `change` is shared with apply, which plans each instance once more. Source: Terraform
-//! `internal/terraform/node_resource_abstract_instance.go` and its kin.
+//! Behavior reference: Terraform `internal/terraform/node_resource_abstract_instance.go`.
 
 pub mod change;
 pub mod conditions;
 pub mod data;
+mod import;
 pub mod managed;
 mod open;
 pub mod refresh;
@@ -13,23 +13,26 @@ pub mod removal;
 pub(crate) mod response;
 pub mod stored;
 
-use ashlar_addr::{ConfigResource, ProviderConfig, ResourceInstance};
-use ashlar_config::ResourceConfig;
-use ashlar_value::{Value, schema::Schema};
 use std::sync::Arc;
 
-use crate::runtime::{
-    engine::Engine,
-    values::{ModuleValues, Repetition},
-};
+use ashlar_addr::{ConfigResource, ProviderConfig, ResourceInstance};
+use ashlar_config::ResourceConfig;
+use ashlar_diag::Diags;
+use ashlar_eval::{Scope, decode_block};
+use ashlar_port::ProviderDiag;
+use ashlar_state::Status;
+use ashlar_value::{Value, schema::Schema};
+
+use super::{BlockRef, Engine, ModuleValues, Repetition, extend_or_fail, limits::arguments_size, locate_all};
+use crate::model::{Action, Change};
 
 /// One instance of a resource in the configuration.
 pub struct Instance<'w, 'a> {
-    /// The walk it belongs to.
+    /// The context of the walk.
     pub engine: &'w Engine<'a>,
     /// Its address.
     pub address: ResourceInstance,
-    /// What expressions of its module refer to.
+    /// The values of its module instance.
     pub module: Arc<ModuleValues<'a>>,
     /// Its resource's configuration.
     pub config: &'w ResourceConfig,
@@ -37,36 +40,90 @@ pub struct Instance<'w, 'a> {
     pub provider: ProviderConfig,
     /// Its schema.
     pub schema: &'w Schema,
-    /// What `each` and `count` mean.
+    /// The values of `each` and `count`.
     pub repetition: Repetition,
-    /// What it depends on by its configuration, transitively; sorted.
+    /// Its sorted transitive dependencies in the configuration.
     pub dependencies: Arc<[ConfigResource]>,
-    /// Does its replacement come before its destruction, by its own wish or a dependent's?
+    /// Whether the resource or one of its dependents sets `create_before_destroy`.
     pub create_before_destroy: bool,
 }
 
-/// An object as the engine holds it. `Debug` is not derived through values' marks: [`Value`] hides what is sensitive.
+impl Instance<'_, '_> {
+    /// Charges for the arguments or the result of this instance.
+    fn charge_planned(&self, value: &Value) -> Result<(), Diags> {
+        let block = BlockRef {
+            name: &self.address.resource.resource,
+            span: self.config.header,
+        };
+        self.module
+            .charge_planned(block, arguments_size(value, &self.schema.block))
+    }
+
+    fn kind(&self) -> &str {
+        &self.address.resource.resource.kind
+    }
+
+    /// The scope of the instance's expressions, with `this` as the value of `self`.
+    fn scope(&self, this: Option<&Value>) -> impl Scope {
+        self.module.instance_scope(self.repetition.clone(), this.cloned())
+    }
+
+    /// Evaluates the arguments and charges them to the run's budget.
+    fn evaluate_arguments(&self, diags: &mut Diags) -> Result<Value, Diags> {
+        let (config, new_diags) = decode_block(&self.config.body, &self.schema.block, &self.scope(None));
+        self.engine.report_arguments(&self.schema.block, &config);
+        extend_or_fail(diags, new_diags)?;
+        self.charge_planned(&config)?;
+        Ok(config)
+    }
+
+    /// Locates a provider's diagnostics in the resource block and adds them. Fails if there is an error.
+    fn add_diags(&self, diags: &mut Diags, reported: Vec<ProviderDiag>) -> Result<(), Diags> {
+        extend_or_fail(diags, locate_all(reported, &self.config.body, &self.address))
+    }
+
+    fn new_change(&self, action: Action, before: Value, after: Value) -> Change {
+        Change::new(self.address.clone(), self.provider.clone(), action, before, after)
+    }
+}
+
+/// A state object with decoded attributes. Its `Debug` output hides sensitive values.
 #[derive(Clone, Debug)]
-pub struct Live {
+pub struct DecodedObject {
     /// The attributes, marked.
     pub value: Value,
-    /// What the provider stored with it.
+    /// The provider's private data.
     pub private: Arc<[u8]>,
     /// Ready or tainted.
-    pub status: ashlar_state::Status,
-    /// What it depended on.
+    pub status: Status,
+    /// The recorded dependencies.
     pub dependencies: Arc<[ConfigResource]>,
-    /// As recorded.
+    /// The recorded `create_before_destroy` flag.
     pub create_before_destroy: bool,
-    /// As recorded: is it only forgotten where it would be destroyed? (OpenTofu)
+    /// Whether the object is forgotten instead of destroyed. OpenTofu only.
     pub skip_destroy: bool,
     /// Its identity.
     pub identity: Option<Value>,
 }
 
-impl Live {
-    /// Nothing where it is gone.
+impl DecodedObject {
+    fn new(value: Value) -> Self {
+        Self {
+            value,
+            private: Arc::default(),
+            status: Status::Ready,
+            dependencies: Arc::default(),
+            create_before_destroy: false,
+            skip_destroy: false,
+            identity: None,
+        }
+    }
+
+    /// Returns `None` if the value is null, which means that the object no longer exists.
     pub fn present(self) -> Option<Self> {
         (!self.value.is_null()).then_some(self)
     }
 }
+
+#[doc(hidden)]
+pub use self::DecodedObject as Live;
