@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use ashlar_addr::ResourceInstance;
-use ashlar_plan::{Check, CheckStatus, show::declaration};
+use ashlar_plan::{Check, CheckStatus, parse_check_address};
 use serde_json::{Value as Json, json};
 
 /// Builds the `check_results` field of the state file from results keyed by address. Returns `None` if there are none.
@@ -11,7 +11,7 @@ use serde_json::{Value as Json, json};
 pub fn check_results(checks: &BTreeMap<String, Check>) -> Option<Json> {
     let mut groups: BTreeMap<(&str, String), Vec<(&String, &Check)>> = BTreeMap::new();
     for (address, check) in checks {
-        let key = match (declaration(address), address.parse::<ResourceInstance>()) {
+        let key = match (parse_check_address(address), address.parse::<ResourceInstance>()) {
             (Some((module, keyword, name)), _) => {
                 let module = module.config();
                 let dot = if module.is_root() { "" } else { "." };

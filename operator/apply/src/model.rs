@@ -4,7 +4,7 @@ use std::{collections::BTreeMap, sync::Arc};
 
 use ashlar_config::Tree;
 use ashlar_diag::Diags;
-use ashlar_funcs::Caps;
+use ashlar_funcs::FunctionContext;
 use ashlar_plan::{Plan, Schemas};
 use ashlar_port::{HostServices, Progress, Providers, Provisioners, RunStore, StopFlag};
 use ashlar_state::State;
@@ -25,7 +25,7 @@ pub struct Inputs<'a> {
     /// Runs provisioners.
     pub provisioners: &'a dyn Provisioners,
     /// Files, time and randomness for functions. `plantimestamp` must return the plan's timestamp.
-    pub caps: &'a dyn Caps,
+    pub caps: &'a dyn FunctionContext,
     /// Time and randomness for the engine.
     pub outside: &'a dyn HostServices,
     /// Receives progress events.

@@ -46,7 +46,7 @@ pub async fn apply_with_hooks(inputs: Inputs<'_>, hooks: &dyn Hooks) -> ApplyRes
     let counts = *context.counts.lock();
     let (state, persistence, errors) = context.state_writer.finish().await;
     diags.extend(errors);
-    diags.extend(plan.options.selection.remark_applied());
+    diags.extend(plan.options.selection.apply_warning());
     ApplyResult {
         state,
         kept: persistence,
@@ -181,10 +181,11 @@ fn report_imports(context: &ApplyContext<'_>) {
         let Some(importing) = &change.importing else {
             continue;
         };
-        let display_id = importing.known_by();
-        let progress = context
-            .engine
-            .watch(&change.address, None, Activity::Import, display_id.clone());
+        let display_id = importing.display_id();
+        let progress =
+            context
+                .engine
+                .start_progress(&change.address, None, Activity::Import, display_id.clone());
         progress.completed(display_id);
         context.counts.lock().imported += 1;
     }

@@ -7,9 +7,9 @@ use ashlar_diag::{Diag, Diags, Sources};
 use ashlar_port::RunStore;
 use ashlar_state::{State, same_content};
 use ashlar_store::{
-    LockInfo, Pulled, Recovered,
+    LockInfo, PulledState, Recovered,
     file::{FileStore, StateFile},
-    kube::{Asked, KubeStore, Lock, Slot, acquire_by_hand, owner_of, request_client},
+    kube::{KubeStore, Lock, LockAttempt, Slot, acquire_for_cli, owner_of, request_client},
 };
 use ashlar_value::Dialect;
 
@@ -119,7 +119,7 @@ impl LockedState {
     /// Saves a state with its own lineage and serial.
     pub(crate) async fn save_as_is(&self, state: &State) -> Result<(), Diags> {
         if let Self::File(store) = self {
-            store.keep_backup().await?;
+            store.use_timestamped_backup().await?;
         }
         self.store()
             .save(ashlar_state::write(state, TERRAFORM_VERSION)?, 0)
@@ -162,11 +162,11 @@ async fn open_in_cluster(
         printer.note("Waiting for the state lock. Taking over an expired lock takes 20 seconds.");
     });
     let info = LockInfo::here(operation).expiring();
-    let attempt = acquire_by_hand(client, slot, info, defer_interrupt(printer)).await;
+    let attempt = acquire_for_cli(client, slot, info, defer_interrupt(printer)).await;
     notice.abort();
     let lock = match attempt? {
-        Asked::Held(lock) => lock,
-        Asked::Busy(holder) => {
+        LockAttempt::Held(lock) => lock,
+        LockAttempt::Busy(holder) => {
             // The state may have no owner. If the owner cannot be read, the held lock is still the error to report.
             let detail = match owner_of(client, slot).await {
                 Ok(Some(owner)) => holder.describe_for(slot.namespace(), &owner.name),
@@ -221,12 +221,12 @@ pub(crate) fn read_file(path: &Path, printer: &Printer) -> anyhow::Result<State>
 pub(crate) const TERRAFORM_VERSION: &str = Dialect::Terraform.version();
 
 pub(crate) fn new_lineage() -> String {
-    use ashlar_port::Outside as _;
-    ashlar_runner::SystemOutside::default().uuid()
+    use ashlar_port::HostServices as _;
+    ashlar_runner::SystemHost::default().uuid()
 }
 
 /// Reads a state without locking it, including the changes in its journal. Fails if there is no state.
-pub(crate) async fn pull(selector: &StateArgs, printer: &Printer) -> anyhow::Result<Pulled> {
+pub(crate) async fn pull(selector: &StateArgs, printer: &Printer) -> anyhow::Result<PulledState> {
     let store = StateLocation::resolve(selector, printer).await?;
     let location = store.to_string();
     let pulled = match store {

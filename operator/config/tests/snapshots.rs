@@ -87,7 +87,7 @@ fn diagnose(input: &str, sources: &mut Sources) -> Diags {
         diags.extend(ashlar_config::check_schemas(
             &tree,
             &|_| Some(provider()),
-            &ashlar_funcs::NoCaps,
+            &ashlar_funcs::EmptyContext,
             &validator,
         ));
     }

@@ -6,7 +6,7 @@ use ashlar_api::Workspace;
 use ashlar_config::Input;
 use ashlar_diag::{Diag, Diags};
 use ashlar_plan::Options;
-use ashlar_runner::read_folder;
+use ashlar_runner::read_config_files;
 use k8s_openapi::api::core::v1::{ConfigMap, Secret};
 
 use crate::{
@@ -117,7 +117,7 @@ impl Preview {
                 format!("{}: {error}.", root.display()),
             )
         };
-        let files = read_folder(root, "", self.options.dialect).map_err(unreadable)?;
+        let files = read_config_files(root, "", self.options.dialect).map_err(unreadable)?;
         let tfvars = read_auto_tfvars(root).map_err(unreadable)?;
         variables::parse(&files, self.options.dialect, &self.inputs.variables, tfvars)
     }

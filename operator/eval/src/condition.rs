@@ -98,7 +98,7 @@ impl CheckRule {
             Ok(true) => {
                 let text = message.text.unwrap_or_else(|| UNAVAILABLE.to_owned());
                 let error = Diag::error("Module output value precondition failed", text);
-                Some(error.at(self.condition.span).naming(describe_references(
+                Some(error.at(self.condition.span).with_values(describe_references(
                     &self.condition,
                     scope,
                     ErrorCause::Content,
@@ -133,7 +133,11 @@ impl CheckRule {
             (Ok(true), Some(text)) => {
                 let values = describe_references(&self.condition, scope, ErrorCause::Content);
                 diags.extend(message.error);
-                diags.push(Diag::error(Self::INVALID_VALUE, text).at(span).naming(values));
+                diags.push(
+                    Diag::error(Self::INVALID_VALUE, text)
+                        .at(span)
+                        .with_values(values),
+                );
             }
             (Ok(true), None) if require_known_message => {
                 let detail = "The error message depends on values that are unknown until apply. Remove \

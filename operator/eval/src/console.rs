@@ -36,7 +36,7 @@ pub fn evaluate_for_console(expr: &Expr, scope: &dyn Scope) -> (String, Diags) {
 #[cfg(test)]
 mod tests {
     use ashlar_diag::Diags;
-    use ashlar_funcs::Caps;
+    use ashlar_funcs::FunctionContext;
     use ashlar_value::Value;
 
     use super::evaluate_for_console;
@@ -50,7 +50,7 @@ mod tests {
             self.0.lookup(reference)
         }
 
-        fn caps(&self) -> &dyn Caps {
+        fn caps(&self) -> &dyn FunctionContext {
             self.0.caps()
         }
 

@@ -2,31 +2,31 @@
 
 use ashlar_diag::Sources;
 use ashlar_eval::{MapScope, evaluate};
-use ashlar_funcs::{Caps, CapsError, FileKind};
+use ashlar_funcs::{FileError, FileKind, FunctionContext};
 use ashlar_syntax::parse_expression;
 use ashlar_value::{Dialect, Value};
 
 /// A function context with no files, a fixed time and fixed random bytes.
 struct FixedContext;
 
-impl Caps for FixedContext {
-    fn read_file(&self, _path: &str) -> Result<Vec<u8>, CapsError> {
-        Err(CapsError::Absent)
+impl FunctionContext for FixedContext {
+    fn read_file(&self, _path: &str) -> Result<Vec<u8>, FileError> {
+        Err(FileError::Absent)
     }
 
-    fn file_kind(&self, _path: &str) -> Result<FileKind, CapsError> {
-        Err(CapsError::Absent)
+    fn file_kind(&self, _path: &str) -> Result<FileKind, FileError> {
+        Err(FileError::Absent)
     }
 
-    fn list_dir(&self, _path: &str) -> Result<Vec<(String, FileKind)>, CapsError> {
-        Err(CapsError::Absent)
+    fn list_dir(&self, _path: &str) -> Result<Vec<(String, FileKind)>, FileError> {
+        Err(FileError::Absent)
     }
 
-    fn cwd(&self) -> Result<String, CapsError> {
+    fn cwd(&self) -> Result<String, FileError> {
         Ok("/work".to_owned())
     }
 
-    fn home(&self) -> Result<String, CapsError> {
+    fn home(&self) -> Result<String, FileError> {
         Ok(["", "home", "someone"].join("/"))
     }
 

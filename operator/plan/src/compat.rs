@@ -4,7 +4,7 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 use ashlar_addr::{AbsResource, ConfigResource, DeposedKey, ModuleInstance, Provider, ResourceInstance};
 use ashlar_diag::{Diag, Diags, Severity};
-use ashlar_port::{Activity, KnownBy};
+use ashlar_port::{Activity, DisplayId};
 use ashlar_state::State;
 use ashlar_value::{Value, schema::Block};
 
@@ -63,7 +63,7 @@ impl crate::Selection {
 
 #[doc(hidden)]
 impl crate::Importing {
-    pub fn known_by(&self) -> Option<KnownBy> {
+    pub fn known_by(&self) -> Option<DisplayId> {
         self.display_id()
     }
 }
@@ -94,7 +94,7 @@ impl<'a> crate::Engine<'a> {
         address: &ResourceInstance,
         deposed: Option<DeposedKey>,
         activity: Activity,
-        id: Option<KnownBy>,
+        id: Option<DisplayId>,
     ) -> Watch<'a> {
         self.start_progress(address, deposed, activity, id)
     }
@@ -108,7 +108,7 @@ impl<'a> crate::Values<'a> {
 
     pub fn bare(
         &self,
-        member: &'a ashlar_config::Member,
+        member: &'a ashlar_config::LoadedModule,
         address: ModuleInstance,
     ) -> crate::ModuleValues<'a> {
         self.empty_module(member, address)

@@ -34,7 +34,12 @@ pub use backends::{AccessKey, AssumeRole, HttpBackend, S3Backend, SecretString, 
 #[doc(hidden)]
 pub use compat::*;
 pub use host::HostServices;
-pub use messages::{ProviderDiag, CallFailure, is_outcome_known, ProviderResponse, Deferred, UpgradeRequest, MoveRequest, MovedObject, ImportRequest, ImportKey, ImportedObject, ReadRequest, RefreshedObject, PlanRequest, PlannedObject, ApplyRequest, AppliedObject, ReadDataRequest, ListRequest, ListedObject, OpenedResource, RenewedResource, ProviderFunctionError};
+pub use messages::{
+    AppliedObject, ApplyRequest, CallFailure, Deferred, ImportKey, ImportRequest, ImportedObject,
+    ListRequest, ListedObject, MoveRequest, MovedObject, OpenedResource, PlanRequest, PlannedObject,
+    ProviderDiag, ProviderFunctionError, ProviderResponse, ReadDataRequest, ReadRequest, RefreshedObject,
+    RenewedResource, UpgradeRequest, is_outcome_known,
+};
 pub use progress::{ActionInvocation, Activity, DisplayId, Event, NoProgress, Progress, Task};
 pub use provider::{OutputSink, Provider, Providers};
 pub use provisioner::{ProvisionRequest, Provisioners};

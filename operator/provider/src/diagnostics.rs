@@ -3,7 +3,7 @@
 use std::error::Error;
 
 use ashlar_diag::{Diag, Diags, Severity};
-use ashlar_port::{CallFault, FunctionFault, ProviderDiag};
+use ashlar_port::{CallFailure, ProviderDiag, ProviderFunctionError};
 
 use crate::proto::wire::truncate;
 
@@ -14,24 +14,24 @@ pub(crate) type CallResult<T> = Result<T, Vec<ProviderDiag>>;
 
 /// Creates an error for a call that may have reached the plugin, so its outcome is unknown.
 pub(crate) fn error(summary: impl Into<String>, detail: impl Into<String>) -> ProviderDiag {
-    call_error(CallFault::NotHeard, summary, detail)
+    call_error(CallFailure::NotHeard, summary, detail)
 }
 
 /// Creates an error for a call that certainly did not reach the plugin.
 pub(crate) fn not_sent(summary: impl Into<String>, detail: impl Into<String>) -> ProviderDiag {
-    call_error(CallFault::NotAsked, summary, detail)
+    call_error(CallFailure::NotAsked, summary, detail)
 }
 
 /// Converts the failure of a prerequisite, such as the schema request, into that of a call that was never sent.
 pub(crate) fn mark_not_sent(mut diags: Vec<ProviderDiag>) -> Vec<ProviderDiag> {
     for diag in &mut diags {
-        diag.fault = diag.fault.and(Some(CallFault::NotAsked));
+        diag.fault = diag.fault.and(Some(CallFailure::NotAsked));
     }
     diags
 }
 
 pub(crate) fn call_error(
-    fault: CallFault,
+    fault: CallFailure,
     summary: impl Into<String>,
     detail: impl Into<String>,
 ) -> ProviderDiag {
@@ -62,12 +62,12 @@ pub(crate) fn error_chain(error: &dyn Error) -> String {
     text
 }
 
-pub(crate) fn to_function_error(diags: &[ProviderDiag]) -> FunctionFault {
+pub(crate) fn to_function_error(diags: &[ProviderDiag]) -> ProviderFunctionError {
     let messages = diags.iter().map(|diag| match &*diag.detail {
         "" => diag.summary.clone(),
         detail => format!("{}: {detail}", diag.summary),
     });
-    FunctionFault {
+    ProviderFunctionError {
         argument: None,
         message: messages.collect::<Vec<_>>().join("; "),
     }

@@ -2,7 +2,7 @@
 
 use std::path::PathBuf;
 
-use ashlar_sources::Reach;
+use ashlar_sources::EgressPolicy;
 
 /// Whether `local-exec` may run commands.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -21,7 +21,7 @@ pub struct ProvisionerPolicy {
     /// Whether local commands may run.
     pub programs: LocalExecPolicy,
     /// The networks that SSH connections may reach.
-    pub reach: Reach,
+    pub reach: EgressPolicy,
     /// The socket of the SSH agent, if provisioners may use one.
     pub agent: Option<PathBuf>,
 }

@@ -23,11 +23,11 @@ use std::{
 use ashlar_diag::Sources;
 use ashlar_install::{Cache, Installer};
 use ashlar_plan::Options;
-use ashlar_port::Unwatched;
-use ashlar_provider::{Fence, Launcher, SchemaCache, WarmLimits, WarmPool};
-use ashlar_provisioner::{LocalPrograms, Rules};
+use ashlar_port::NoProgress;
+use ashlar_provider::{Launcher, SandboxMode, SchemaCache, WarmLimits, WarmPool};
+use ashlar_provisioner::{LocalExecPolicy, ProvisionerPolicy};
 use ashlar_runner::{Modules, PlanRequest, ProviderReuse, Settings, plan};
-use ashlar_sources::Reach;
+use ashlar_sources::EgressPolicy;
 
 struct Bench {
     settings: Settings,
@@ -66,7 +66,7 @@ impl Bench {
             generate: None,
         };
         let start = Instant::now();
-        let outcome = plan(&settings, request, &Unwatched).await;
+        let outcome = plan(&settings, request, &NoProgress).await;
         let elapsed = start.elapsed();
         assert!(!outcome.diags.has_errors(), "{}", outcome.diags);
         let (plan, _) = outcome.plan.expect("planning should succeed");
@@ -111,9 +111,9 @@ async fn main() {
     let pool = WarmPool::new(WarmLimits::default());
     let bench = Bench {
         settings: Settings {
-            installer: Installer::of_folders(
+            installer: Installer::from_mirror_dirs(
                 vec![mirror.into()],
-                Cache::new(scratch.join("cache"), Cache::USUAL_BYTES),
+                Cache::new(scratch.join("cache"), Cache::DEFAULT_MAX_BYTES),
             ),
             scratch: scratch.join("p"),
             writable: Vec::new(),
@@ -121,12 +121,12 @@ async fn main() {
                 program: ashlar.into(),
                 arguments: vec!["launch".into()],
             },
-            fence: Fence::Required,
+            fence: SandboxMode::Required,
             bounds: Default::default(),
             inherit_environment: false,
-            provisioners: Rules {
-                programs: LocalPrograms::Refused("They are not needed."),
-                reach: Reach::guarded(Vec::new()),
+            provisioners: ProvisionerPolicy {
+                programs: LocalExecPolicy::Refused("They are not needed."),
+                reach: EgressPolicy::restricted(Vec::new()),
                 agent: None,
             },
             states: None,
@@ -137,20 +137,20 @@ async fn main() {
             sidecars: Arc::default(),
             turns: Arc::default(),
             evaluation: Default::default(),
-            schemas: Arc::new(SchemaCache::kept_in(scratch.join("cache/schemas"))),
+            schemas: Arc::new(SchemaCache::with_directory(scratch.join("cache/schemas"))),
         },
         pool: pool.clone(),
         text: fs::read_to_string(directory.join("main.tf")).unwrap().into(),
         state: fs::read(directory.join("terraform.tfstate")).unwrap(),
         scratch: scratch.clone(),
     };
-    let maintenance = tokio::spawn(pool.clone().tend());
+    let maintenance = tokio::spawn(pool.clone().run_eviction());
     println!("first {:.3}", bench.plan(0).await.as_secs_f64() * 1e3);
-    let before = pool.counts().all_started();
+    let before = pool.metrics().started_total();
     for _ in 0..9 {
         println!("warm {:.3}", bench.plan(0).await.as_secs_f64() * 1e3);
     }
-    println!("started {}", pool.counts().all_started() - before);
+    println!("started {}", pool.metrics().started_total() - before);
     for index in 0..plans {
         let elapsed = bench.plan(index % tenants).await;
         if (index + 1) % 50 == 0 || index + 1 == tenants {

@@ -5,14 +5,16 @@
 
 use std::{collections::BTreeMap, ffi::OsString, path::Path, sync::Arc, time::Duration};
 
-use ashlar_config::{Absent, Files, Input, Resolved, Tree, limits, resolve_variables};
+use ashlar_config::{
+    Files, Input, MissingValuePolicy, ResolvedVariables, Tree, check_supported_features, resolve_variables,
+};
 use ashlar_diag::{Diag, Diags, Sources};
 use ashlar_eval::with_run_budget;
 use ashlar_install::InUse;
 use ashlar_plan::{FunctionResults, ProviderPin, Schemas, fetch_schemas};
-use ashlar_port::Outside;
+use ashlar_port::HostServices;
 use ashlar_provider::{Environment, LaunchOptions, PluginOptions, Plugins, Redactor, Timeouts};
-use ashlar_provisioner::LocalPrograms;
+use ashlar_provisioner::LocalExecPolicy;
 use ashlar_state::State;
 use ashlar_value::Value;
 
@@ -120,8 +122,8 @@ impl<'a> RunContext<'a> {
 
     /// Fails if the configuration is invalid, uses an unsupported feature, or has a provisioner that is not allowed.
     pub(crate) fn ensure_applicable(&mut self, tree: &Tree) -> Option<()> {
-        self.diags.extend(limits(tree));
-        if let LocalPrograms::Refused(reason) = self.settings.provisioners.programs {
+        self.diags.extend(check_supported_features(tree));
+        if let LocalExecPolicy::Refused(reason) = self.settings.provisioners.programs {
             let errors = tree
                 .members
                 .values()
@@ -134,13 +136,13 @@ impl<'a> RunContext<'a> {
     }
 
     /// A value of the wrong type does not fail this step, because the planner can still plan everything that does not
-    /// depend on it. Its errors are in [`Resolved::refused`].
+    /// depend on it. Its errors are in [`ResolvedVariables::refused`].
     pub(crate) fn resolve_variables(
         &mut self,
         tree: &Tree,
         inputs: &BTreeMap<Arc<str>, Input>,
-        absent: Absent,
-    ) -> Option<Resolved> {
+        absent: MissingValuePolicy,
+    ) -> Option<ResolvedVariables> {
         let (variables, diags) = with_run_budget(&self.files.budget, || {
             resolve_variables(tree.root(), inputs, absent, self.sources)
         });
@@ -221,12 +223,12 @@ impl<'a> RunContext<'a> {
         let installer = settings.installer.clone();
         let private_inputs = settings.credentials.as_ref().map(|files| files.providers.clone());
         let mut plugins = Plugins::new(selected.binaries, options, schemas, host, Arc::new(states))
-            .with_file_digest(Arc::new(move |path| installer.digests().of(path)))
+            .with_file_digest(Arc::new(move |path| installer.digests().sha256(path)))
             .with_private_inputs(private_inputs.unwrap_or_default())
-            .attached(selected.sidecars, settings.turns.clone());
+            .with_sidecars(selected.sidecars, settings.turns.clone());
         if let Some(ProviderReuse { pool, tenant, anchor }) = settings.warm.clone() {
             // A pooled process outlives the run, so it must also protect its executable from eviction.
-            plugins = plugins.kept_warm(pool, tenant, Arc::new((anchor, selected.in_use.clone())));
+            plugins = plugins.with_pool(pool, tenant, Arc::new((anchor, selected.in_use.clone())));
         }
         let plugins = Arc::new(plugins);
         let functions = ProviderFunctions::new(plugins.clone(), planned);

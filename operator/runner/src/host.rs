@@ -3,7 +3,7 @@
 use std::time::{Duration, Instant};
 
 use ashlar_addr::DeposedKey;
-use ashlar_port::Outside;
+use ashlar_port::HostServices;
 use async_trait::async_trait;
 
 pub(crate) fn timestamp() -> String {
@@ -24,7 +24,7 @@ impl Default for SystemHost {
 }
 
 #[async_trait]
-impl Outside for SystemHost {
+impl HostServices for SystemHost {
     fn now(&self) -> String {
         timestamp()
     }

@@ -7,7 +7,7 @@ use std::{collections::BTreeMap, fmt, sync::Arc};
 
 use ashlar_addr::Provider;
 use ashlar_diag::Diags;
-use ashlar_funcs::{Fault, FuncError};
+use ashlar_funcs::{FuncError, FuncErrorKind};
 use ashlar_plan::FunctionResults;
 use ashlar_port::{Provider as RunningProvider, Providers};
 use ashlar_value::Value;
@@ -41,7 +41,7 @@ impl ProviderFunctions {
 
     pub(crate) fn call(&self, provider: &Provider, name: &str, args: &[Value]) -> Result<Value, FuncError> {
         let failed = |message: String| FuncError {
-            fault: Fault::Call,
+            fault: FuncErrorKind::Call,
             arg: None,
             message,
         };
@@ -53,7 +53,7 @@ impl ProviderFunctions {
                 let result = running.call_function(name, args).await;
                 result.map_err(|error| match error.argument {
                     Some(index) => FuncError {
-                        fault: Fault::Argument,
+                        fault: FuncErrorKind::Argument,
                         arg: Some(usize::try_from(index).unwrap_or(usize::MAX)),
                         message: error.message,
                     },
@@ -61,7 +61,7 @@ impl ProviderFunctions {
                 })
             })
         })?;
-        if self.results.lock().agrees(provider, name, args, &result) {
+        if self.results.lock().record_call(provider, name, args, &result) {
             Ok(result)
         } else {
             Err(failed(format!(

@@ -189,12 +189,12 @@ impl State {
             .resources
             .entry(address.resource.clone())
             .or_insert_with(|| ResourceState {
-                provider: provider.whole(),
+                provider: provider.without_key(),
                 instances: BTreeMap::new(),
             });
         let instance = resource.instances.entry(address.key.clone()).or_default();
         if object.is_some() {
-            resource.provider = provider.whole();
+            resource.provider = provider.without_key();
             instance.provider_key = provider.key.clone();
         }
         match (deposed, object) {

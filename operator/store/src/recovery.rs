@@ -2,7 +2,7 @@
 
 use ashlar_diag::{Diag, Diags};
 use ashlar_port::{Intent, Record, Subject};
-use ashlar_state::{Journal, State, doubts, replay};
+use ashlar_state::{Journal, State, replay, uncertain_changes};
 use serde::{Deserialize, Serialize};
 use sha2::{Digest, Sha256};
 
@@ -130,7 +130,7 @@ pub(crate) fn recover(
 /// Handles a state that another tool wrote after the interrupted run. That tool may have imported, reverted or repeated
 /// the unsaved changes, so they are reported as uncertain instead of replayed.
 fn recover_replaced(saved: State, records: &[Record]) -> Result<Recovered, Diags> {
-    let uncertain = doubts(&saved, records)?;
+    let uncertain = uncertain_changes(&saved, records)?;
     let mut warnings = Diags::new();
     if !uncertain.is_empty() {
         warnings.push(Diag::warning(

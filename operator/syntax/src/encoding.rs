@@ -1,11 +1,13 @@
 //! Explains syntax errors caused by a file's encoding, which the source snippet does not show.
 
-use ashlar_diag::{Diag, Diags, shown};
+use ashlar_diag::{Diag, Diags, display_text};
 
 /// Replaces the details of the diagnostics if the file is UTF-16, or JSON with a byte order mark. Summaries and
 /// ranges are unchanged, because they match Terraform's.
 pub(crate) fn explain(diags: Diags, text: &str, is_json: bool) -> Diags {
-    let start: Vec<char> = shown(&text[..text.floor_char_boundary(16)]).chars().collect();
+    let start: Vec<char> = display_text(&text[..text.floor_char_boundary(16)])
+        .chars()
+        .collect();
     let detail = match start[..] {
         // The two bytes of a UTF-16 byte order mark are invalid in UTF-8.
         ['\u{fffd}', '\u{fffd}', '\0', ..]

@@ -5,7 +5,7 @@
 
 use std::cmp::Ordering;
 
-use ashlar_diag::broken_byte;
+use ashlar_diag::invalid_byte;
 
 /// Whether the text is a valid identifier, such as the name of a variable or attribute.
 pub fn is_identifier(text: &str) -> bool {
@@ -43,7 +43,7 @@ fn letter_length(text: &str, first: bool) -> usize {
         return 0;
     };
     let length = next.len_utf8();
-    let Some(lead) = broken_byte(next) else {
+    let Some(lead) = invalid_byte(next) else {
         let letter = text.as_bytes().get(..length).is_some_and(is_letter);
         return if letter { length } else { 0 };
     };
@@ -58,7 +58,7 @@ fn letter_length(text: &str, first: bool) -> usize {
         if bytes.len() >= sequence_length {
             break;
         }
-        match broken_byte(c) {
+        match invalid_byte(c) {
             Some(byte) => bytes.push(byte),
             None => bytes.extend_from_slice(c.encode_utf8(&mut [0; 4]).as_bytes()),
         }
@@ -258,7 +258,7 @@ mod tests {
     fn invalid_utf8_in_identifiers_matches_hcl() {
         let length = |bytes: &[u8]| {
             let text = ashlar_diag::decode("a.tf", bytes.to_vec());
-            ashlar_diag::shown(text.get(..super::length(&text)).unwrap_or("-")).into_owned()
+            ashlar_diag::display_text(text.get(..super::length(&text)).unwrap_or("-")).into_owned()
         };
         assert_eq!(length(b"a\xe9b = 1"), "a\u{fffd}b ");
         assert_eq!(length(b"\xe9\xb8\n= 1"), "\u{fffd}\u{fffd}\n");

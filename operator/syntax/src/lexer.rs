@@ -6,7 +6,7 @@
 //!
 //! Behavior reference: HCL `hclsyntax/scan_tokens.rl`.
 
-use ashlar_diag::is_broken;
+use ashlar_diag::is_invalid_byte;
 
 use crate::{
     ident,
@@ -327,7 +327,7 @@ impl<'t> Lexer<'t> {
                 b'"' | b'$' | b'%' | b'\n' | b'\r' => break,
                 b'\\' => match rest.get(offset + 1..).and_then(|after| after.chars().next()) {
                     None | Some('\n' | '\r') => break,
-                    Some(escaped) if is_broken(escaped) => break,
+                    Some(escaped) if is_invalid_byte(escaped) => break,
                     Some(escaped) => offset += 1 + escaped.len_utf8(),
                 },
                 0xf4 if rest.get(offset..).is_some_and(starts_with_invalid_byte) => break,
@@ -340,7 +340,7 @@ impl<'t> Lexer<'t> {
     /// If the next character is the placeholder for an invalid UTF-8 byte, returns its length.
     fn invalid_byte_length(&self) -> Option<usize> {
         let next = self.rest().chars().next()?;
-        is_broken(next).then(|| next.len_utf8())
+        is_invalid_byte(next).then(|| next.len_utf8())
     }
 
     fn set_line_start(&mut self, line_start: bool) {
@@ -442,7 +442,7 @@ enum TextPiece {
 }
 
 fn starts_with_invalid_byte(text: &str) -> bool {
-    text.starts_with(is_broken)
+    text.starts_with(is_invalid_byte)
 }
 
 /// The length of the line break at the start of the text, or zero if there is none.

@@ -51,7 +51,7 @@ pub fn parse_traversal(sources: &Sources, file: FileId) -> (Option<Traversal>, D
 fn parser(sources: &Sources, file: FileId, start: StartMode) -> Parser<'_> {
     let parser = Parser::new(text(sources, file), Origin::file(file), start);
     if let Some(source) = sources.get(file) {
-        source.set_seams(parser.column_breaks());
+        source.set_column_breaks(parser.column_breaks());
     }
     parser
 }

@@ -1,6 +1,6 @@
 //! Tokens, and the errors for tokens that are invalid in any context.
 
-use ashlar_diag::{Diag, is_broken};
+use ashlar_diag::{Diag, is_invalid_byte};
 
 use crate::origin::Origin;
 
@@ -173,7 +173,7 @@ pub(crate) fn errors(text: &str, origin: &Origin<'_>, tokens: &[Token]) -> Vec<D
 
 fn is_invalid_utf8(text: &str, token: Token) -> bool {
     let token = text.get(token.start as usize..token.end as usize);
-    token.is_some_and(|token| token.starts_with(is_broken))
+    token.is_some_and(|token| token.starts_with(is_invalid_byte))
 }
 
 fn invalid_character(text: &str, token: Token) -> String {

@@ -21,10 +21,10 @@ use std::{
 
 use anyhow::Context;
 use ashlar_install::{Cache, Installer};
-use ashlar_provider::{Fence, Launcher};
-use ashlar_provisioner::{LocalPrograms, Rules};
+use ashlar_provider::{Launcher, SandboxMode};
+use ashlar_provisioner::{LocalExecPolicy, ProvisionerPolicy};
 use ashlar_runner::Settings;
-use ashlar_sources::Reach;
+use ashlar_sources::EgressPolicy;
 use serde_json::Value as Json;
 
 pub(crate) use self::{
@@ -89,12 +89,12 @@ fn settings(mirror: &Path, scratch: &Path) -> anyhow::Result<Settings> {
             program: std::env::current_exe()?,
             arguments: vec!["launch".into()],
         },
-        fence: Fence::Off,
+        fence: SandboxMode::Off,
         bounds: Default::default(),
         inherit_environment: false,
-        provisioners: Rules {
-            programs: LocalPrograms::Allowed,
-            reach: Reach::everything(),
+        provisioners: ProvisionerPolicy {
+            programs: LocalExecPolicy::Allowed,
+            reach: EgressPolicy::everything(),
             agent: None,
         },
         states: None,

@@ -8,7 +8,7 @@ use std::{
 };
 
 use ashlar_diag::{Diag, Severity, Sources};
-use ashlar_runner::{Settings, read_folder, validate};
+use ashlar_runner::{Settings, read_config_files, validate};
 use ashlar_value::Dialect;
 use serde_json::Value as Json;
 
@@ -29,7 +29,7 @@ pub(crate) fn run(cases: &Path, dialect: Dialect, report: &mut Report) -> anyhow
 
 async fn run_one(folder: PathBuf, settings: Settings, dialect: Dialect) -> anyhow::Result<Verdict> {
     let expected: Json = serde_json::from_slice(&std::fs::read(folder.join(EXPECTED))?)?;
-    let mut files = read_folder(&folder, "", dialect)?;
+    let mut files = read_config_files(&folder, "", dialect)?;
     files.retain(|(name, _)| &**name != EXPECTED);
     let mut sources = Sources::new();
     let diags = validate(

@@ -77,7 +77,7 @@ fn read_journal(bytes: &[u8]) -> bool {
         Err(diags) => panic!("the good part of a journal cannot be read: {diags}"),
     }
     let records = journal.since(0);
-    drop(ashlar_state::doubts(&State::default(), &records));
+    drop(ashlar_state::uncertain_changes(&State::default(), &records));
     if let Ok((state, _)) = ashlar_state::replay(State::default(), &records) {
         drop(written(&state));
     }

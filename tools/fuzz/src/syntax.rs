@@ -1,7 +1,7 @@
 //! Configuration texts: any text is read, to a tree whose places lie within it.
 
 use ashlar_diag::{Diag, Diags, FileId, Sources, Style, render};
-use ashlar_syntax::{Expr, Wanted, parse_expression, parse_file, parse_template, parse_traversal};
+use ashlar_syntax::{Expr, PropertyKind, parse_expression, parse_file, parse_template, parse_traversal};
 
 use crate::spans;
 
@@ -35,10 +35,10 @@ pub(crate) fn json(input: &[u8]) -> bool {
     let Some(unread) = body.unread else {
         return false;
     };
-    let reading = unread.clone().read(|name| match name.len() % 4 {
-        0 => Some(Wanted::Argument),
-        1 => Some(Wanted::Blocks(&[])),
-        2 => Some(Wanted::Blocks(&["type", "name"])),
+    let reading = unread.clone().decode(|name| match name.len() % 4 {
+        0 => Some(PropertyKind::Argument),
+        1 => Some(PropertyKind::Blocks(&[])),
+        2 => Some(PropertyKind::Blocks(&["type", "name"])),
         _ => None,
     });
     let check = spans::Check::new(&sources, file);
@@ -61,7 +61,7 @@ pub(crate) fn json(input: &[u8]) -> bool {
 
 /// What a string in JSON holds, and the static reference it may be.
 fn strings(sources: &Sources, check: &spans::Check<'_>, expr: &Expr) {
-    if let Some((inner, faults)) = expr.in_json_string() {
+    if let Some((inner, faults)) = expr.parse_json_string() {
         spans::expr(check, &inner);
         told(sources, check, faults.iter());
     }

@@ -7,7 +7,7 @@ use ashlar_diag::Diags;
 use ashlar_plan::instance::conditions::{
     check_postconditions, check_postconditions_of_absent, check_preconditions, is_absent,
 };
-use ashlar_plan::{Change, Check, CheckStatus, asserts, instance::Instance, objchange::mark_sensitive};
+use ashlar_plan::{Change, Check, CheckStatus, check_blocks, instance::Instance, objchange::mark_sensitive};
 use ashlar_value::Value;
 
 use super::context::{ApplyContext, StepResult, step_result};
@@ -16,10 +16,10 @@ impl ApplyContext<'_> {
     pub(super) fn evaluate_check_block(&self, module: &Module, name: &Arc<str>) -> Diags {
         let mut diags = Diags::new();
         for instance in &*self.engine.values.instances(module) {
-            let address = asserts::address(instance, name);
+            let address = check_blocks::address(instance, name);
             let data = self.checks.lock().get(&address).cloned();
             let failed = data.filter(|check| check.status == CheckStatus::Fail);
-            let (check, check_diags) = asserts::decide(instance, name, failed.as_ref());
+            let (check, check_diags) = check_blocks::evaluate(instance, name, failed.as_ref());
             self.checks.lock().insert(address, check);
             diags.extend(check_diags);
         }

@@ -9,9 +9,9 @@ use ashlar_config::Tree;
 use ashlar_diag::{Diag, Diags};
 use ashlar_funcs::Budget;
 use ashlar_plan::{
-    Action, Check, CheckStatus, Engine, Expansion, FinalValues, Hooks, Mode, Order, Plan, Values, known_part,
-    node::{Sight, build, build_whole},
-    show::declaration,
+    Action, Check, CheckStatus, DependencyOrder, Engine, Expansion, FinalValues, Hooks, Mode, Plan, Values,
+    graph::{GraphInputs, build, build_untargeted},
+    parse_check_address, unknown_as_null,
 };
 use ashlar_port::{Provisioners, StopFlag};
 use ashlar_state::{OutputState, State};
@@ -41,7 +41,7 @@ pub(crate) struct ApplyContext<'a> {
     pub(crate) stop: &'a StopFlag,
     /// Whether a running step abandoned its change because the apply was halted.
     pub(crate) has_abandoned_change: AtomicBool,
-    pub(crate) order: Order,
+    pub(crate) order: DependencyOrder,
     pub(crate) counts: Mutex<Counts>,
     pub(crate) checks: Mutex<BTreeMap<String, Check>>,
     /// The values of finished instances, until they are combined into the value of their resource.
@@ -78,7 +78,7 @@ impl<'a> ApplyContext<'a> {
         )
         .with_hooks(hooks);
         let selection = &plan.options.selection;
-        let graph_inputs = Sight {
+        let graph_inputs = GraphInputs {
             tree,
             state: &plan.prior_state,
             schemas,
@@ -90,7 +90,7 @@ impl<'a> ApplyContext<'a> {
         // The graph is rebuilt for the dependencies and `create_before_destroy` flags that the state records. It does
         // not affect the order of the steps.
         let graph = build(&graph_inputs, None);
-        let full_graph = (!selection.is_whole()).then(|| build_whole(&graph_inputs));
+        let full_graph = (!selection.is_whole()).then(|| build_untargeted(&graph_inputs));
         let state = initial_state(plan, tree);
         let needs_initial_save = !ashlar_state::same_content(&state, &plan.previous_state);
         let dirty = needs_initial_save || plan.has_changes() || state.serial == 0;
@@ -122,7 +122,7 @@ impl<'a> ApplyContext<'a> {
             provisioners: inputs.provisioners,
             stop: inputs.stop,
             has_abandoned_change: false.into(),
-            order: Order::of(full_graph.as_ref(), &graph, &graph_inputs, &visited),
+            order: DependencyOrder::of(full_graph.as_ref(), &graph, &graph_inputs, &visited),
             counts: Mutex::default(),
             checks: Mutex::new(initial_checks(plan)),
             instances,
@@ -170,7 +170,7 @@ fn initial_checks(plan: &Plan) -> BTreeMap<String, Check> {
     let mut checks = plan.checks.clone();
     let is_refresh_only = plan.options.mode == Mode::RefreshOnly;
     for (address, check) in checks.iter_mut().filter(|(_, check)| !check.vacant) {
-        let is_check_block = matches!(declaration(address), Some((_, "check", _)));
+        let is_check_block = matches!(parse_check_address(address), Some((_, "check", _)));
         if is_check_block || !is_refresh_only {
             *check = Check::of(CheckStatus::Unknown);
         }
@@ -196,7 +196,7 @@ fn initial_state(plan: &Plan, tree: &Tree) -> State {
                     continue;
                 }
                 let stored = OutputState {
-                    value: known_part(output.after.clone()),
+                    value: unknown_as_null(output.after.clone()),
                     sensitive: output.sensitive.1,
                 };
                 state.outputs.insert(name.clone(), stored);

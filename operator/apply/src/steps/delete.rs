@@ -6,11 +6,10 @@ use std::sync::Arc;
 
 use ashlar_diag::{Diag, Diags};
 use ashlar_plan::{
-    Action, Change,
-    instance::{Live, removal::Removal, stored::to_object},
-    known_by,
+    Action, Change, display_id,
+    instance::{DecodedObject, removal::Removal, stored::to_object},
     objchange::null_write_only,
-    provider_diags::place_in,
+    provider_diags::locate_optional,
     unmarked,
 };
 use ashlar_port::{Activity, AppliedObject, ApplyRequest};
@@ -71,7 +70,7 @@ impl ApplyContext<'_> {
         }
         let null = Value::null(self.engine.object_type(schema));
         let prior = unmarked(&decoded.value);
-        let meta = self.engine.meta(&change.address.resource)?;
+        let meta = self.engine.provider_meta(&change.address.resource)?;
         let request = ApplyRequest {
             kind: &change.address.resource.resource.kind,
             prior: &prior,
@@ -81,10 +80,10 @@ impl ApplyContext<'_> {
             identity: decoded.identity.as_ref(),
             meta: meta.as_ref(),
         };
-        let display_id = known_by(&schema.block, &decoded.value);
+        let display_id = display_id(&schema.block, &decoded.value);
         let call = self.call_apply(&*provider, change, Activity::Delete, display_id, request);
         let (response, progress) = call.await?;
-        diags.extend(place_in(response.diags, None, &change.subject()));
+        diags.extend(locate_optional(response.diags, None, &change.subject()));
         let remaining = remaining_object(change, schema, &decoded, &object, response.value, &mut diags)?;
         let has_effects = provider.has_effects();
         let is_deleted = remaining.is_none();
@@ -111,7 +110,7 @@ impl ApplyContext<'_> {
 fn remaining_object(
     change: &Change,
     schema: &Schema,
-    decoded: &Live,
+    decoded: &DecodedObject,
     object: &Arc<Object>,
     response: AppliedObject,
     diags: &mut Diags,
@@ -140,7 +139,7 @@ fn remaining_object(
             }
             let (_, marks) = decoded.value.clone().unmark_deep_with_paths();
             let value = null_write_only(&schema.block, value).mark_paths(&marks);
-            let remaining = Live {
+            let remaining = DecodedObject {
                 value,
                 private: response.private.into(),
                 // This flag comes from the configuration, and a deletion has none.

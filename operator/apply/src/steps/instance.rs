@@ -5,8 +5,8 @@ use std::sync::Arc;
 use ashlar_addr::{AbsResource, ProviderConfig, ResourceInstance};
 use ashlar_config::ResourceConfig;
 use ashlar_diag::{Diag, Diags};
-use ashlar_plan::instance::{Instance, Live};
-use ashlar_plan::{Change, Expansion, ModuleValues, Watch, expand_resource};
+use ashlar_plan::instance::{DecodedObject, Instance};
+use ashlar_plan::{Change, Expansion, ModuleValues, ProgressReporter, expand_resource};
 use ashlar_port::{
     Activity, AppliedObject, ApplyRequest, DisplayId, Intent, Provider, ProviderResponse, Subject,
 };
@@ -93,7 +93,7 @@ impl<'a> ApplyContext<'a> {
         activity: Activity,
         display_id: Option<DisplayId>,
         request: ApplyRequest<'_>,
-    ) -> Result<(ProviderResponse<AppliedObject>, Watch<'_>), Diags> {
+    ) -> Result<(ProviderResponse<AppliedObject>, ProgressReporter<'_>), Diags> {
         let _permit = self.engine.permit().await;
         self.check_may_start()?;
         let deposed = if activity == Activity::Delete {
@@ -113,14 +113,16 @@ impl<'a> ApplyContext<'a> {
             };
             self.state_writer.journal.write_intent(intent).await?;
         }
-        let progress = self.engine.watch(&change.address, deposed, activity, display_id);
+        let progress = self
+            .engine
+            .start_progress(&change.address, deposed, activity, display_id);
         Ok((provider.apply(request).await, progress))
     }
 }
 
 /// Combines a decoded value and identity with the metadata of the stored object.
-pub(super) fn with_stored_metadata(object: &Object, value: Value, identity: Option<Value>) -> Live {
-    Live {
+pub(super) fn with_stored_metadata(object: &Object, value: Value, identity: Option<Value>) -> DecodedObject {
+    DecodedObject {
         value,
         private: object.private.clone(),
         status: object.status,

@@ -38,7 +38,7 @@ impl ApplyContext<'_> {
             .call_action(&*provider, invocation, &unmarked(config))
             .await?;
         let failed = "Error when invoking action";
-        let diag = actions::told(&provider_diags, failed, "Warning when invoking action");
+        let diag = actions::merge_diagnostics(&provider_diags, failed, "Warning when invoking action");
         let diags: Diags = diag.map(|diag| with_span(span, diag)).into_iter().collect();
         if diags.has_errors() {
             return Err(diags);
@@ -65,7 +65,7 @@ impl ApplyContext<'_> {
             return Ok(());
         };
         let instance = self.instance(&trigger.resource)?;
-        if actions::holds(condition, &[trigger.event], module, instance.repetition)? {
+        if actions::condition_holds(condition, &[trigger.event], module, instance.repetition)? {
             return Ok(());
         }
         let detail = "The condition was true during planning but is now false, so the action was not \

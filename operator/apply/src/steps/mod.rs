@@ -15,7 +15,7 @@ use std::collections::BTreeMap;
 
 use ashlar_addr::ResourceInstance;
 use ashlar_diag::Diags;
-use ashlar_plan::{Op, StepId, actions, parts};
+use ashlar_plan::{Op, StepId, actions, module_nodes};
 
 use self::context::corrupt_plan_error;
 pub(crate) use self::context::{ApplyContext, StepResult};
@@ -32,14 +32,19 @@ impl ApplyContext<'_> {
         let change = |index: &usize| self.plan.changes.get(*index).ok_or_else(corrupt_plan_error);
         match &step.op {
             Op::Configure(provider) => self.engine.configure(provider, false).await,
-            Op::Call(module) => parts::call(tree, values, module, false),
-            Op::Variable(module, name) => parts::variable(tree, values, module, name),
-            Op::Validate(module, name) => {
-                parts::validation(tree, values, module, name, &BTreeMap::new(), |address, check| {
+            Op::Call(module) => module_nodes::expand_module(tree, values, module, false),
+            Op::Variable(module, name) => module_nodes::evaluate_variable(tree, values, module, name),
+            Op::Validate(module, name) => module_nodes::validate_variable(
+                tree,
+                values,
+                module,
+                name,
+                &BTreeMap::new(),
+                |address, check| {
                     self.checks.lock().insert(address, check);
-                })
-            }
-            Op::Local(module, name) => parts::local(values, module, name),
+                },
+            ),
+            Op::Local(module, name) => module_nodes::evaluate_local(values, module, name),
             Op::Write(index) => self.create_or_update(change(index)?).await,
             Op::Read(index) => self.read_data_source(change(index)?).await,
             Op::Delete(index) => self.delete(change(index)?).await,

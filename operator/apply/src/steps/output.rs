@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use ashlar_addr::Module;
 use ashlar_diag::{Diags, Severity};
-use ashlar_plan::{Mode, known_part, outputs, parts};
+use ashlar_plan::{Mode, outputs, unknown_as_null};
 use ashlar_state::OutputState;
 
 use super::context::{ApplyContext, StepResult, step_result};
@@ -19,11 +19,12 @@ impl ApplyContext<'_> {
             .filter(|after| after.is_wholly_known());
         for instance in &*self.engine.values.instances(module) {
             // The value is about to be stored, so a failed precondition is an error even if planning only warned.
-            let (check, result) = outputs::judge(instance, name, known, Severity::Error);
+            let (check, result) = outputs::evaluate_output(instance, name, known, Severity::Error);
             if let Some(check) = check {
-                self.checks
-                    .lock()
-                    .insert(parts::checked_address(&instance.address, "output", name), check);
+                self.checks.lock().insert(
+                    ashlar_plan::check_address(&instance.address, "output", name),
+                    check,
+                );
             }
             match result {
                 Err(errors) => diags.extend(errors),
@@ -33,7 +34,7 @@ impl ApplyContext<'_> {
                         // Values from missing or untargeted objects are still unknown, and are stored as null.
                         let is_refreshed =
                             self.plan.options.mode == Mode::RefreshOnly && !evaluated.value.is_null();
-                        let (value, sensitive) = (known_part(evaluated.value), evaluated.sensitive);
+                        let (value, sensitive) = (unknown_as_null(evaluated.value), evaluated.sensitive);
                         self.store_output(name, OutputState { value, sensitive }, is_refreshed);
                     } else {
                         instance.set_output(name, evaluated.value);

@@ -8,8 +8,8 @@ use ashlar_diag::{Diag, Diags};
 use ashlar_eval::{Scope, decode_block};
 use ashlar_plan::{
     Change, Repetition,
-    instance::{Instance, Live, stored::to_object},
-    provider_diags::place_all,
+    instance::{DecodedObject, Instance, stored::to_object},
+    provider_diags::locate_all,
     unmarked,
 };
 use ashlar_port::{Event, ProvisionRequest};
@@ -26,7 +26,7 @@ impl ApplyContext<'_> {
     pub(super) async fn run_create_provisioners(
         &self,
         instance: &Instance<'_, '_>,
-        created: &Live,
+        created: &DecodedObject,
     ) -> Result<Diags, Diags> {
         let scope = instance
             .module
@@ -69,7 +69,7 @@ impl ApplyContext<'_> {
         let module = self
             .engine
             .values
-            .bare(member, change.address.resource.module.clone());
+            .empty_module(member, change.address.resource.module.clone());
         let repetition = Repetition::of_key(&change.address.key);
         let scope = module
             .instance_scope(repetition, Some(value.clone()))
@@ -106,7 +106,7 @@ impl ApplyContext<'_> {
         self.engine.report_arguments(schema, &config);
         let mut connection = Value::null(connection_schema().ty());
         if !diags.has_errors()
-            && let Some(body) = provisioner.connection_within(resource_connection)
+            && let Some(body) = provisioner.effective_connection(resource_connection)
         {
             let (value, errors) = decode_block(&body, connection_schema(), scope);
             self.engine.report_arguments(connection_schema(), &value);
@@ -154,7 +154,7 @@ impl ApplyContext<'_> {
             });
             self.provisioners.provision(request).await
         };
-        let located = place_all(provisioner_diags, &provisioner.body, address);
+        let located = locate_all(provisioner_diags, &provisioner.body, address);
         let failed = located.has_errors();
         report(Event::Provisioned {
             address: address.clone(),

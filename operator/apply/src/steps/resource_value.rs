@@ -6,8 +6,8 @@ use ashlar_addr::{AbsResource, ConfigResource, InstanceKey};
 use ashlar_config::ResourceConfig;
 use ashlar_diag::{Diag, Diags};
 use ashlar_plan::{
-    Action, Change, Expansion, Mode, ModuleValues, asserts, combine, instance::stored::to_object,
-    objchange::mark_sensitive, stored_value, value_beside,
+    Action, Change, Expansion, Mode, ModuleValues, check_blocks, combine, instance::stored::to_object,
+    merge_with_state, objchange::mark_sensitive, stored_value,
 };
 use ashlar_value::Value;
 
@@ -20,7 +20,7 @@ impl ApplyContext<'_> {
             return Ok(Diags::new());
         };
         let mut diags = Diags::new();
-        for (module, address) in self.engine.values.places(resource) {
+        for (module, address) in self.engine.values.resource_addresses(resource) {
             diags.take(self.set_resource_value(&module, &address, config));
         }
         step_result(diags)
@@ -58,7 +58,7 @@ impl ApplyContext<'_> {
                 self.current_changes(&resource.instance(key.clone()))
                     .any(|change| matches!(change.action, Action::Delete | Action::Forget))
             };
-            value_beside(schemas, state, resource, config, values, is_removed)?
+            merge_with_state(schemas, state, resource, config, values, is_removed)?
         };
         module.set_resource(&resource.resource, value);
         self.instances.remove(resource);
@@ -97,7 +97,7 @@ impl ApplyContext<'_> {
             // A failed read in a `check` block fails only the check. The state retains the previous result.
             self.checks
                 .lock()
-                .insert(asserts::address(&instance.module, name), check);
+                .insert(check_blocks::address(&instance.module, name), check);
             return Ok(outcome.diags);
         }
         let Some(decoded) = outcome.read else {

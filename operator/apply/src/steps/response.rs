@@ -7,10 +7,10 @@ use std::sync::Arc;
 use ashlar_diag::{Diag, Diags};
 use ashlar_plan::{
     Action, Change,
-    instance::{Instance, Live, refresh::unknown_identity, stored::to_object},
-    known_part,
+    instance::{DecodedObject, Instance, refresh::unknown_identity, stored::to_object},
     objchange::{Problem, assert_object_compatible, mark_sensitive, non_null_write_only, null_write_only},
-    provider_diags::place_all,
+    provider_diags::locate_all,
+    unknown_as_null,
 };
 use ashlar_port::{AppliedObject, Provider, ProviderResponse, is_outcome_known};
 use ashlar_state::Status;
@@ -26,11 +26,11 @@ impl ApplyContext<'_> {
         instance: &Instance<'_, '_>,
         provider: &dyn Provider,
         change: &Change,
-        prior: Option<&Live>,
+        prior: Option<&DecodedObject>,
         actual: &Change,
         response: ProviderResponse<AppliedObject>,
         diags: &mut Diags,
-    ) -> Result<Live, Diags> {
+    ) -> Result<DecodedObject, Diags> {
         let invalid_result = |summary: &'static str, returned: String| {
             let detail = format!(
                 "Provider {} applied the change to {} and returned {returned}. Report this bug to the \
@@ -41,7 +41,7 @@ impl ApplyContext<'_> {
             Diag::error(summary, detail)
         };
         let outcome_known = is_outcome_known(&response.diags);
-        diags.extend(place_all(response.diags, &instance.config.body, &change.address));
+        diags.extend(locate_all(response.diags, &instance.config.body, &change.address));
         let applied = response.value;
         let call = if diags.has_errors() {
             CallStatus::Failed
@@ -122,14 +122,14 @@ pub(super) fn new_object(
     private: Arc<[u8]>,
     status: Status,
     identity: Option<Value>,
-) -> Live {
-    Live {
+) -> DecodedObject {
+    DecodedObject {
         value,
         private,
         status,
         dependencies: instance.dependencies.clone(),
         create_before_destroy: instance.create_before_destroy,
-        skip_destroy: instance.config.lifecycle.keeps_objects(),
+        skip_destroy: instance.config.lifecycle.skips_destroy(),
         identity,
     }
 }
@@ -161,7 +161,7 @@ fn validate_response(
     // Whatever the errors, the object may exist, so every part that the state can hold is stored.
     let storable = response.map_or_else(
         || Value::null(block.ty()),
-        |value| known_part(null_write_only(block, value)),
+        |value| unknown_as_null(null_write_only(block, value)),
     );
     (storable, errors)
 }

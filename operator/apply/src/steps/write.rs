@@ -6,14 +6,13 @@ use std::sync::Arc;
 
 use ashlar_diag::{Diag, Diags};
 use ashlar_plan::{
-    Action, Change,
+    Action, Change, display_id,
     instance::{
         Instance,
-        change::{PlannedInstance, Settled},
+        change::{ChangeOverrides, PlannedInstance},
         conditions::{check_postconditions, check_preconditions},
         stored::to_object,
     },
-    known_by,
     objchange::{Problem, assert_object_compatible},
     unmarked,
 };
@@ -58,7 +57,7 @@ impl ApplyContext<'_> {
         let prior = stored.flatten().map(|object| {
             with_stored_metadata(&object, change.before.clone(), change.before_identity.clone())
         });
-        let overrides = Settled {
+        let overrides = ChangeOverrides {
             force_replace: None,
             planned: Some(change.action),
         };
@@ -105,7 +104,7 @@ impl ApplyContext<'_> {
             } else {
                 Activity::Update
             };
-            let meta = self.engine.meta(&change.address.resource)?;
+            let meta = self.engine.provider_meta(&change.address.resource)?;
             let request = ApplyRequest {
                 kind: &change.address.resource.resource.kind,
                 prior: &before,
@@ -116,7 +115,7 @@ impl ApplyContext<'_> {
                 meta: meta.as_ref(),
             };
             let display_id = (!creates)
-                .then(|| known_by(&instance.schema.block, &change.before))
+                .then(|| display_id(&instance.schema.block, &change.before))
                 .flatten();
             let (response, reporter) = self
                 .call_apply(provider, change, activity, display_id, request)
@@ -145,7 +144,7 @@ impl ApplyContext<'_> {
         }
         if !diags.has_errors() && !is_no_op {
             if let Some(progress) = progress.take() {
-                progress.completed(known_by(&instance.schema.block, &decoded.value));
+                progress.completed(display_id(&instance.schema.block, &decoded.value));
             }
             let mut counts = self.counts.lock();
             counts.created += usize::from(creates);

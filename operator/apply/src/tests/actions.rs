@@ -1,7 +1,7 @@
 //! Tests of action invocations.
 
 use ashlar_diag::Severity;
-use ashlar_funcs::NoCaps;
+use ashlar_funcs::EmptyContext;
 use ashlar_plan::{Invocation, Trigger};
 use ashlar_port::{
     AppliedObject, ApplyRequest, CallFailure, Deferred, ImportRequest, ImportedObject, MoveRequest,
@@ -204,7 +204,7 @@ fn check(
         schemas: &schemas,
         providers: &ActionProvider(response),
         provisioners: &NoProvisioners,
-        caps: &NoCaps,
+        caps: &EmptyContext,
         outside: &store,
         progress: &NoProgress,
         store: &store,

@@ -8,7 +8,7 @@ use std::{collections::BTreeMap, sync::Arc};
 
 use ashlar_config::Tree;
 use ashlar_diag::{Diag, Diags, Sources};
-use ashlar_funcs::NoCaps;
+use ashlar_funcs::EmptyContext;
 use ashlar_plan::{FunctionResults, Op, Options, Plan, Schemas, Step, StepId};
 use ashlar_port::{HostServices, NoProgress, Provider, Providers, Record, RunStore, StopFlag};
 use ashlar_state::State;
@@ -130,7 +130,7 @@ fn run(tree: &Tree, plan: &Plan, store: &dyn RunStore, stop: &StopFlag) -> Apply
         schemas: &Schemas::new(),
         providers: &NullHost,
         provisioners: &NoProvisioners,
-        caps: &NoCaps,
+        caps: &EmptyContext,
         outside: &NullHost,
         progress: &NoProgress,
         store,

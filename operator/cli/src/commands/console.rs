@@ -10,7 +10,7 @@ use std::{
 use anyhow::Context;
 use ashlar_diag::Sources;
 use ashlar_eval::{Scope, evaluate_for_console};
-use ashlar_runner::{LookRequest, look, read_folder};
+use ashlar_runner::{EvaluateRequest, evaluate_state, read_config_files};
 use ashlar_syntax::{is_unfinished, parse_expression};
 use rustyline::{Config, DefaultEditor, error::ReadlineError};
 
@@ -34,8 +34,8 @@ pub(crate) async fn run(args: &ConsoleArgs, printer: &Printer) -> anyhow::Result
     let (workspace, recovered) = workspace::read_state(dir, args.root.backend_args, printer).await?;
     printer.diags(&recovered.warnings, &sources);
     let downloads = ModuleDownloads::open(dir, &args.download, printer)?;
-    let request = LookRequest {
-        files: read_folder(dir, "", args.language.dialect)?,
+    let request = EvaluateRequest {
+        files: read_config_files(dir, "", args.language.dialect)?,
         inputs: variables,
         env: Vec::new(),
         state: recovered.state,
@@ -44,7 +44,7 @@ pub(crate) async fn run(args: &ConsoleArgs, printer: &Printer) -> anyhow::Result
         dialect: args.language.dialect,
         packages: Some(downloads.packages.clone()),
     };
-    let (evaluation, diags) = look(&workdir.settings, request, &mut sources).await;
+    let (evaluation, diags) = evaluate_state(&workdir.settings, request, &mut sources).await;
     downloads.save(evaluation.is_some())?;
     printer.diags(&diags, &sources);
     let Some(evaluation) = evaluation else {
@@ -74,7 +74,7 @@ pub(crate) async fn run(args: &ConsoleArgs, printer: &Printer) -> anyhow::Result
 
 struct Console<'a> {
     scope: &'a dyn Scope,
-    evaluation: &'a ashlar_runner::Looked,
+    evaluation: &'a ashlar_runner::StateEvaluator,
     sources: &'a Sources,
     printer: &'a Printer,
 }

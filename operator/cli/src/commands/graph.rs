@@ -4,8 +4,8 @@ use std::process::ExitCode;
 
 use anyhow::bail;
 use ashlar_diag::Sources;
-use ashlar_plan::node::PASSES;
-use ashlar_runner::{LookRequest, look};
+use ashlar_plan::graph::PASSES;
+use ashlar_runner::{EvaluateRequest, evaluate_state};
 
 use crate::{
     args::{BackendArgs, GraphArgs},
@@ -31,7 +31,7 @@ pub(crate) async fn run(args: &GraphArgs, printer: &Printer) -> anyhow::Result<E
     let backend_args = BackendArgs { ignore_backend: true };
     let (workspace, recovered) = workspace::read_state(dir, backend_args, printer).await?;
     let downloads = ModuleDownloads::open(dir, &args.download, printer)?;
-    let request = LookRequest {
+    let request = EvaluateRequest {
         files: inputs::require_config(dir, args.language.dialect)?,
         inputs: Default::default(),
         env: Vec::new(),
@@ -41,7 +41,7 @@ pub(crate) async fn run(args: &GraphArgs, printer: &Printer) -> anyhow::Result<E
         dialect: args.language.dialect,
         packages: Some(downloads.packages.clone()),
     };
-    let (evaluation, diags) = look(&workdir.settings, request, &mut sources).await;
+    let (evaluation, diags) = evaluate_state(&workdir.settings, request, &mut sources).await;
     downloads.save(evaluation.is_some())?;
     printer.diags(&diags, &sources);
     let Some(evaluation) = evaluation else {

@@ -12,7 +12,7 @@ use ashlar_addr::{Mode, ResourceInstance, Target};
 use ashlar_diag::Diags;
 use ashlar_eval::source_text;
 use ashlar_port::{Record, RunStore, Subject};
-use ashlar_state::settled_as;
+use ashlar_state::outcome_from_state;
 use ashlar_value::Value;
 
 use crate::{
@@ -115,7 +115,7 @@ pub(crate) async fn run(args: &ImportArgs, printer: &Printer) -> anyhow::Result<
     state.serial += 1;
     // Recording an outcome resolves any uncertain change of this instance.
     let subject = Subject::Object(address.clone(), None);
-    let record = Record::Outcome(settled_as(&state, &subject).map_err(report)?);
+    let record = Record::Outcome(outcome_from_state(&state, &subject).map_err(report)?);
     store.journal(vec![record]).await.map_err(report)?;
     let bytes = ashlar_state::write(&state, state_store::TERRAFORM_VERSION).map_err(report)?;
     store.save(bytes, 1).await.map_err(report)?;

@@ -5,7 +5,7 @@
 use std::process::ExitCode;
 
 use anyhow::bail;
-use ashlar_eval::show;
+use ashlar_eval::format_value;
 use ashlar_plan::text;
 use ashlar_state::OutputState;
 use ashlar_value::{Type, Value, convert, json};
@@ -36,7 +36,7 @@ pub(crate) async fn run(args: &OutputArgs, printer: &Printer) -> anyhow::Result<
     match requested {
         Some((name, output)) if args.raw => printer.result(&raw(name, &output.value)?),
         Some((_, output)) if args.json => printer.result(&format!("{}\n", value_json(output)?)),
-        Some((_, output)) => printer.result(&format!("{}\n", show(&output.value))),
+        Some((_, output)) => printer.result(&format!("{}\n", format_value(&output.value))),
         None if args.json => {
             let mut all = Map::new();
             for (name, output) in &state.outputs {

@@ -10,7 +10,7 @@ use std::process::ExitCode;
 use anyhow::Context;
 use ashlar_diag::{Diag, Sources};
 use ashlar_plan::{Listing, Options, identity_text};
-use ashlar_port::Listed;
+use ashlar_port::ListedObject;
 use ashlar_runner::{QueryOutcome, QueryRequest, query, read_queries};
 use ashlar_value::{Dialect, Mark, Value, json};
 use serde_json::{Value as Json, json};
@@ -156,7 +156,7 @@ fn messages(listing: &Listing) -> Vec<Message> {
     output
 }
 
-fn result_json(address: &str, kind: &str, identity_version: i64, object: &Listed) -> Json {
+fn result_json(address: &str, kind: &str, identity_version: i64, object: &ListedObject) -> Json {
     let mut fields = json!({
         "address": address, "display_name": object.display_name, "identity": to_json(&object.identity),
         "identity_version": identity_version, "resource_type": kind,
@@ -198,7 +198,7 @@ mod tests {
     use super::*;
 
     fn listing(names: &[&str]) -> Listing {
-        let object = |name: &&str| Listed {
+        let object = |name: &&str| ListedObject {
             identity: Value::object([("name", Value::string(name)), ("site", Value::string("s"))]),
             display_name: format!("Brick {name}"),
             object: Some(Value::object([("id", Value::string(name))])),

@@ -6,7 +6,7 @@
 use std::process::ExitCode;
 
 use anyhow::{Context as _, bail};
-use ashlar_provider::{ProviderLog, Served, relay_with_launcher};
+use ashlar_provider::{ProviderLog, RelayOutcome, relay_with_launcher};
 use tokio::{
     signal::unix::{SignalKind, signal},
     sync::oneshot,
@@ -49,8 +49,8 @@ pub(crate) async fn run(args: &SidecarArgs) -> anyhow::Result<ExitCode> {
         served = serve => {
             let program = args.program.display();
             match served.with_context(|| format!("Failed to serve provider {program} at {}", args.listen))? {
-                Served::Stopped => Ok(ExitCode::SUCCESS),
-                Served::Ended(status) => bail!("Provider {program} exited: {status}"),
+                RelayOutcome::Stopped => Ok(ExitCode::SUCCESS),
+                RelayOutcome::Ended(status) => bail!("Provider {program} exited: {status}"),
             }
         }
         () = forced_exit => Ok(ExitCode::SUCCESS),

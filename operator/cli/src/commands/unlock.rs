@@ -6,7 +6,7 @@ use std::process::ExitCode;
 
 use anyhow::bail;
 use ashlar_api::escape_line;
-use ashlar_store::kube::{Slot, Unlocked, force_unlock};
+use ashlar_store::kube::{Slot, UnlockOutcome, force_unlock};
 
 use crate::{args::ForceUnlockArgs, state_store::StateLocation, ui::Printer};
 
@@ -28,17 +28,22 @@ pub(crate) async fn run(args: &ForceUnlockArgs, printer: &Printer) -> anyhow::Re
 }
 
 /// Prints the result of releasing the lock `id`. Fails if the state is still locked.
-pub(crate) fn report(unlocked: Unlocked, slot: &Slot, id: &str, printer: &Printer) -> anyhow::Result<()> {
+pub(crate) fn report(
+    unlocked: UnlockOutcome,
+    slot: &Slot,
+    id: &str,
+    printer: &Printer,
+) -> anyhow::Result<()> {
     let lease = format!("Lease {}/{}", slot.namespace(), slot.lease());
     let message = match unlocked {
-        Unlocked::Released(holder) => format!("Released the lock of {}.", holder.info),
-        Unlocked::AlreadyFree => format!("The state is not locked: {lease} is absent or has no holder."),
-        Unlocked::OtherLock(holder) => bail!(
+        UnlockOutcome::Released(holder) => format!("Released the lock of {}.", holder.info),
+        UnlockOutcome::AlreadyFree => format!("The state is not locked: {lease} is absent or has no holder."),
+        UnlockOutcome::OtherLock(holder) => bail!(
             "The lock has the ID {:?}, not {id:?}. {}",
             holder.info.id,
             escape_line(&holder.describe_state(slot))
         ),
-        Unlocked::Active(holder) => bail!(
+        UnlockOutcome::Active(holder) => bail!(
             "A run of the operator is still renewing {lease}. {}",
             escape_line(&holder.describe_state(slot))
         ),

@@ -3,7 +3,7 @@
 use std::process::ExitCode;
 
 use ashlar_diag::{Diag, Diags, Sources};
-use ashlar_runner::{Validated, read_folder, validate};
+use ashlar_runner::{ValidateOutcome, read_config_files, validate};
 use serde_json::{Value as Json, json};
 
 use crate::{
@@ -16,7 +16,7 @@ pub(crate) async fn run(args: &ValidateArgs, printer: &Printer) -> anyhow::Resul
     let workdir = Workdir::open(&args.root, printer)?;
     let dir = &workdir.path;
     let mut sources = Sources::new();
-    let Validated { diags, limits } = match read_folder(dir, "", args.language.dialect) {
+    let ValidateOutcome { diags, limits } = match read_config_files(dir, "", args.language.dialect) {
         Ok(files) => {
             let (variables, variable_diags) = inputs::collect_variables(dir, &args.values, &mut sources)?;
             let downloads = ModuleDownloads::open(dir, &args.download, printer)?;
@@ -39,7 +39,7 @@ pub(crate) async fn run(args: &ValidateArgs, printer: &Printer) -> anyhow::Resul
         }
         Err(error) => {
             let detail = format!("Cannot read directory {}: {error}.", dir.display());
-            Validated {
+            ValidateOutcome {
                 diags: Diag::error("Failed to read module directory", detail).into(),
                 limits: Diags::new(),
             }

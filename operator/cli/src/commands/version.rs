@@ -14,7 +14,7 @@ use crate::{args::VersionArgs, ui::Printer};
 
 pub(crate) fn run(args: &VersionArgs, printer: &Printer) -> anyhow::Result<ExitCode> {
     let (ashlar, terraform) = (env!("CARGO_PKG_VERSION"), Dialect::Terraform.version());
-    let platform = format!("linux_{}", ashlar_install::Platform::here().arch);
+    let platform = format!("linux_{}", ashlar_install::Platform::current().arch);
     // As in Terraform, this command ignores an unreadable lock file.
     let locked = locked_versions(&args.dir).unwrap_or_default();
     if args.json {

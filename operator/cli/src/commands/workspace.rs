@@ -82,7 +82,7 @@ async fn new(args: &NewWorkspaceArgs, printer: &Printer) -> anyhow::Result<()> {
         Some(path) => Some(state_store::read_file(path, printer)?),
         None => None,
     };
-    workspaces.make(name).map_err(printer.reporter())?;
+    workspaces.create(name).map_err(printer.reporter())?;
     record.save()?;
     workspaces.select(name).map_err(printer.reporter())?;
     printer.result(&format!(
@@ -123,7 +123,7 @@ fn select(args: &SelectWorkspaceArgs, printer: &Printer) -> anyhow::Result<()> {
         );
     }
     if !exists {
-        workspaces.make(name).map_err(printer.reporter())?;
+        workspaces.create(name).map_err(printer.reporter())?;
         record.save()?;
     }
     workspaces.select(name).map_err(printer.reporter())?;

@@ -59,7 +59,7 @@ pub(crate) fn load(printer: &Printer) -> anyhow::Result<CliConfig> {
         };
         let name = path.display().to_string();
         let read = CliConfig::parse(&name, &decode(&name, bytes), &variables)
-            .and_then(|read| merged.and(read))
+            .and_then(|read| merged.merge(read))
             .context("Invalid CLI configuration")?;
         merged = read;
     }

@@ -65,7 +65,7 @@ fn netrc_account(text: &str, host: &str) -> Option<Credentials> {
             _ => {}
         }
     }
-    Some(Credentials::account(login?, password?)).filter(|_| host_matches)
+    Some(Credentials::basic(login?, password?)).filter(|_| host_matches)
 }
 
 #[cfg(test)]

@@ -4,7 +4,7 @@ use std::path::Path;
 
 use anyhow::Context;
 use ashlar_plan::{Plan, digest};
-use ashlar_store::file::make_own_folder;
+use ashlar_store::file::create_ignored_directory;
 use serde::{Deserialize, Serialize};
 
 use super::private_file;
@@ -21,7 +21,7 @@ impl Identity {
     pub(crate) fn open(dir: &Path) -> anyhow::Result<Self> {
         let private_dir = dir.join(".ashlar");
         // This also adds a missing `.gitignore` to an existing directory, so that the key is never committed.
-        make_own_folder(&private_dir)
+        create_ignored_directory(&private_dir)
             .with_context(|| format!("Failed to create directory {}", private_dir.display()))?;
         let path = private_dir.join("identity.json");
         if let Some(identity) = private_file::read(&path, "delete it to generate a new key for plan digests")?

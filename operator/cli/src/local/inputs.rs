@@ -8,14 +8,14 @@ use std::{collections::BTreeMap, path::Path, sync::Arc};
 use anyhow::{Context, bail};
 use ashlar_config::{Files, Input, InputValue, Origin, parse_values_file};
 use ashlar_diag::{Diags, Sources, decode};
-use ashlar_runner::{load_module, read_folder};
+use ashlar_runner::{load_module, read_config_files};
 use ashlar_value::Dialect;
 
 use crate::args::VariableArgs;
 
 /// Reads the configuration files of a directory. The result may be empty.
 pub(crate) fn read_config(dir: &Path, dialect: Dialect) -> anyhow::Result<Files> {
-    read_folder(dir, "", dialect).with_context(|| format!("Failed to read directory {}", dir.display()))
+    read_config_files(dir, "", dialect).with_context(|| format!("Failed to read directory {}", dir.display()))
 }
 
 /// Like [`read_config`], but fails if there are no files.

@@ -9,9 +9,9 @@ use std::path::{Path, PathBuf};
 
 use ashlar_addr::Provider;
 use ashlar_install::{
-    Cache, CliConfig, Installation, Installer, Location, Method, Notice, Pattern, providers_in,
+    Cache, CliConfig, InstallEvent, Installation, Installer, Location, Method, Pattern, providers_in,
 };
-use ashlar_sources::{Client, Limits, Reach};
+use ashlar_sources::{Client, EgressPolicy, Limits};
 
 use super::{
     cli_config, credentials,
@@ -38,7 +38,7 @@ pub(crate) fn for_location(location: Location, dir: &Path, printer: &Printer) ->
         false => None,
     };
     let installation = Installation {
-        methods: vec![Method::of(location)],
+        methods: vec![Method::new(location)],
         ..Installation::default()
     };
     build(installation, dir, client, *printer)
@@ -51,13 +51,13 @@ fn build(
     client: Option<Client>,
     printer: Printer,
 ) -> anyhow::Result<Installer> {
-    let cache = Cache::new(cache_dir(dir).join("plugins"), Cache::USUAL_BYTES);
+    let cache = Cache::new(cache_dir(dir).join("plugins"), Cache::DEFAULT_MAX_BYTES);
     let requires_signatures =
         std::env::var("OPENTOFU_ENFORCE_GPG_VALIDATION").is_ok_and(|value| value == "true");
     Ok(Installer::new(installation, cache, client)
         .with_required_signatures(requires_signatures)
         .with_public_registry(cli_config::public_registry()?)
-        .telling(move |notice| print_notice(&printer, &notice)))
+        .with_listener(move |notice| print_notice(&printer, &notice)))
 }
 
 /// The HTTP client for registries and mirrors.
@@ -72,7 +72,7 @@ fn client(config: &CliConfig) -> anyhow::Result<Client> {
     let retries = retries
         .and_then(|text| text.parse().ok())
         .filter(|count| *count > 0);
-    let client = Client::new(limits, Reach::everything(), credentials::keyring(config))?;
+    let client = Client::new(limits, EgressPolicy::unrestricted(), credentials::keyring(config))?;
     Ok(match retries {
         Some(retries) => client.with_retries(retries),
         None => client,
@@ -84,7 +84,7 @@ fn installation(root: &RootArgs, dir: &Path, config: &CliConfig) -> Installation
     if !root.mirrors.is_empty() {
         return Installation {
             overrides: explicit.map(|explicit| explicit.overrides).unwrap_or_default(),
-            ..Installation::of_folders(root.mirrors.clone())
+            ..Installation::from_mirror_dirs(root.mirrors.clone())
         };
     }
     explicit.unwrap_or_else(|| implied_installation(dir, std::env::home_dir().as_deref(), &xdg_data_dirs()))
@@ -109,12 +109,12 @@ fn implied_installation(dir: &Path, home: Option<&Path>, data: &[PathBuf]) -> In
     // Reuse the packages that `terraform init` installed.
     let initialized = dir.join(paths::data_dir()).join("providers");
     if initialized.is_dir() {
-        methods.push(Method::of(Location::Filesystem(initialized)));
+        methods.push(Method::new(Location::Filesystem(initialized)));
     }
-    methods.extend(dirs.into_iter().map(Location::Filesystem).map(Method::of));
+    methods.extend(dirs.into_iter().map(Location::Filesystem).map(Method::new));
     methods.push(Method {
         exclude,
-        ..Method::of(Location::Direct)
+        ..Method::new(Location::Direct)
     });
     Installation {
         methods,
@@ -136,13 +136,13 @@ fn xdg_data_dirs() -> Vec<PathBuf> {
         .collect()
 }
 
-fn print_notice(printer: &Printer, notice: &Notice) {
+fn print_notice(printer: &Printer, notice: &InstallEvent) {
     match notice {
-        Notice::Fetching(provider, version, origin) => printer.note(&format!(
+        InstallEvent::Fetching(provider, version, origin) => printer.note(&format!(
             "Installing {} v{version} from {origin}...",
             provider.for_display()
         )),
-        Notice::Fetched(provider, version, key) => {
+        InstallEvent::Fetched(provider, version, key) => {
             let signature = match key {
                 Some(key) => format!("signed, key ID {key}"),
                 None => "unsigned".to_owned(),
@@ -152,7 +152,7 @@ fn print_notice(printer: &Printer, notice: &Notice) {
                 provider.for_display()
             ));
         }
-        Notice::Warning(provider, text) => printer.note(&format!(
+        InstallEvent::Warning(provider, text) => printer.note(&format!(
             "Registry warning for {}: {text}",
             provider.for_display()
         )),

@@ -5,8 +5,8 @@
 use std::path::{Path, PathBuf};
 
 use anyhow::Context;
-use ashlar_runner::{Packages, Pins};
-use ashlar_sources::{Fetcher, Limits, Reach};
+use ashlar_runner::{ModuleInstaller, Pins};
+use ashlar_sources::{EgressPolicy, Fetcher, Limits};
 use serde::{Deserialize, Serialize};
 
 use super::{cli_config, credentials, paths, private_file};
@@ -23,7 +23,7 @@ const VERSION: u32 = 1;
 
 /// The module downloader of one command, and the pins that it started with.
 pub(crate) struct ModuleDownloads {
-    pub(crate) packages: Packages,
+    pub(crate) packages: ModuleInstaller,
     path: PathBuf,
     initial_pins: Pins,
 }
@@ -40,7 +40,7 @@ impl ModuleDownloads {
         let config = cli_config::load(printer)?;
         let registry = cli_config::public_registry()?;
         let opener = move || {
-            let fetcher = Fetcher::new(cache.clone(), Limits::default(), Reach::everything())?;
+            let fetcher = Fetcher::new(cache.clone(), Limits::default(), EgressPolicy::unrestricted())?;
             Ok((
                 fetcher.with_git_program().with_public_registry(registry),
                 credentials::keyring(&config),
@@ -49,7 +49,7 @@ impl ModuleDownloads {
         let notice = announce_downloads(*printer);
         let directory = paths::data_dir().join("modules");
         let directory = directory.to_str().context("TF_DATA_DIR must be valid UTF-8")?;
-        let mut packages = Packages::in_directory(directory, opener, initial_pins.clone(), notice);
+        let mut packages = ModuleInstaller::in_directory(directory, opener, initial_pins.clone(), notice);
         if !download.upgrade {
             packages = packages.adopting_installed();
         }

@@ -11,7 +11,7 @@ use std::{
 use anyhow::{Context, bail};
 use ashlar_diag::Sources;
 use ashlar_plan::wire;
-use ashlar_runner::check_given;
+use ashlar_runner::check_apply_inputs;
 use ashlar_store::Recovered;
 use serde::{Deserialize, Serialize};
 
@@ -156,7 +156,7 @@ pub(crate) fn open(
     if plan.errored {
         bail!("Cannot apply incomplete plan: planning failed. Fix the errors and create a new plan.");
     }
-    if let Some(error) = plan.base_fault(&recovered.state) {
+    if let Some(error) = plan.stale_state_error(&recovered.state) {
         return Err(session.printer.report(&error.into(), &Sources::new()));
     }
     if let Some(reason) = header.stale_error(&Header::new(recovered)) {
@@ -168,7 +168,7 @@ pub(crate) fn open(
         return Err(session.printer.report(&diags, &sources));
     }
     // Check the variables before the apply is recorded as started, so that the user can retry with the same plan.
-    let diags = check_given(&plan, &inputs, &mut sources);
+    let diags = check_apply_inputs(&plan, &inputs, &mut sources);
     if diags.has_errors() {
         return Err(session.printer.report(&diags, &sources));
     }

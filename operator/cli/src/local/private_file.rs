@@ -21,7 +21,7 @@ pub(crate) fn read<T: DeserializeOwned>(path: &Path, advice: &str) -> anyhow::Re
 pub(crate) fn write(path: &Path, value: &impl Serialize) -> anyhow::Result<()> {
     let attempt = || -> anyhow::Result<()> {
         let dir = path.parent().unwrap_or(path);
-        ashlar_store::file::make_own_folder(dir)?;
+        ashlar_store::file::create_ignored_directory(dir)?;
         let mut file = tempfile::NamedTempFile::new_in(dir)?;
         serde_json::to_writer_pretty(&mut file, value)?;
         file.as_file().sync_all()?;

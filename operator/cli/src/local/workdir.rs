@@ -9,10 +9,10 @@ use std::{
 
 use anyhow::Context;
 use ashlar_addr::Provider;
-use ashlar_provider::{Fence, Launcher, REATTACH, SchemaCache, Sidecar};
-use ashlar_provisioner::{LocalPrograms, Rules};
+use ashlar_provider::{Launcher, REATTACH_VARIABLE, SandboxMode, SchemaCache, Sidecar};
+use ashlar_provisioner::{LocalExecPolicy, ProvisionerPolicy};
 use ashlar_runner::Settings;
-use ashlar_sources::Reach;
+use ashlar_sources::EgressPolicy;
 use ashlar_store::kube::SecretStates;
 
 use super::{installer, paths::cache_dir};
@@ -71,12 +71,12 @@ pub(crate) fn settings(
         scratch: scratch.to_owned(),
         writable: Vec::new(),
         launcher,
-        fence: Fence::Off,
+        fence: SandboxMode::Off,
         bounds: Default::default(),
         inherit_environment: true,
-        provisioners: Rules {
-            programs: LocalPrograms::Allowed,
-            reach: Reach::everything(),
+        provisioners: ProvisionerPolicy {
+            programs: LocalExecPolicy::Allowed,
+            reach: EgressPolicy::unrestricted(),
             agent: std::env::var_os("SSH_AUTH_SOCK").map(PathBuf::from),
         },
         states: Some(Arc::new(SecretStates::OfPerson)),
@@ -87,12 +87,12 @@ pub(crate) fn settings(
         sidecars: Arc::new(reattached_providers()?),
         turns: Default::default(),
         evaluation: root.evaluation.settings(),
-        schemas: Arc::new(SchemaCache::kept_in(cache_dir(dir).join("schemas"))),
+        schemas: Arc::new(SchemaCache::with_directory(cache_dir(dir).join("schemas"))),
     })
 }
 
 /// The running providers listed in `TF_REATTACH_PROVIDERS`.
 fn reattached_providers() -> anyhow::Result<BTreeMap<Provider, Sidecar>> {
-    let text = std::env::var(REATTACH).unwrap_or_default();
-    Sidecar::of_variable(&text).map_err(|reason| anyhow::anyhow!("Invalid {REATTACH}: {reason}"))
+    let text = std::env::var(REATTACH_VARIABLE).unwrap_or_default();
+    Sidecar::parse_reattach(&text).map_err(|reason| anyhow::anyhow!("Invalid {REATTACH_VARIABLE}: {reason}"))
 }

@@ -3,7 +3,7 @@
 use std::{collections::HashMap, fmt::Write as _};
 
 use ashlar_graph::Graph;
-use ashlar_plan::node::Node;
+use ashlar_plan::graph::Node;
 use serde_json::json;
 
 use crate::args::GraphFormat;

@@ -2,7 +2,7 @@
 
 use std::path::Path;
 
-use ashlar_plan::{Line, Plan, Schemas, StepId, text};
+use ashlar_plan::{Plan, Schemas, StepId, StepLine, text};
 
 /// Renders a plan with only its relevant drift, or with all drift if its configuration cannot be loaded.
 pub(crate) fn render(plan: &Plan, dir: &Path, schemas: &Schemas, style: text::Style) -> String {
@@ -18,7 +18,7 @@ pub(crate) fn render(plan: &Plan, dir: &Path, schemas: &Schemas, style: text::St
 pub(crate) fn steps(plan: &Plan) -> String {
     let mut out = "\nSteps:\n".to_owned();
     for (index, step) in (0..).zip(&plan.steps) {
-        let line = Line {
+        let line = StepLine {
             id: StepId(index),
             step,
             changes: &plan.changes,

@@ -6,7 +6,7 @@ use std::{
     time::{Duration, Instant},
 };
 
-use ashlar_port::{Activity, Event, KnownBy, Progress, Task};
+use ashlar_port::{Activity, DisplayId, Event, Progress, Task};
 use parking_lot::Mutex;
 use tokio::task::JoinHandle;
 
@@ -33,7 +33,7 @@ pub(crate) fn reporter(printer: &Printer) -> Box<dyn Progress> {
         });
         return Box::new(JsonProgress { printer, running });
     }
-    let running = RunningTasks::new(move |name, (verb, id): &(String, Option<KnownBy>), seconds| {
+    let running = RunningTasks::new(move |name, (verb, id): &(String, Option<DisplayId>), seconds| {
         let (minutes, seconds) = (seconds / 60, seconds % 60);
         let id = id.as_ref().map_or_else(String::new, id_prefix);
         printer.note(&format!(
@@ -107,7 +107,7 @@ impl Progress for JsonProgress {
 struct TextProgress {
     printer: Printer,
     /// The verb and object ID of each task, by display name.
-    running: RunningTasks<String, (String, Option<KnownBy>)>,
+    running: RunningTasks<String, (String, Option<DisplayId>)>,
     batch: Arc<Batch>,
 }
 
@@ -227,12 +227,12 @@ fn reports_only_start(activity: Activity) -> bool {
     matches!(activity, Activity::Refresh | Activity::Find)
 }
 
-fn id_suffix(known_by: Option<&KnownBy>) -> String {
+fn id_suffix(known_by: Option<&DisplayId>) -> String {
     known_by.map_or_else(String::new, |id| format!(" [{}={}]", id.key, sanitize(&id.value)))
 }
 
 /// Formats the ID that precedes the elapsed time in a reminder.
-fn id_prefix(known_by: &KnownBy) -> String {
+fn id_prefix(known_by: &DisplayId) -> String {
     let value = sanitize(&known_by.value);
     let count = value.chars().count();
     if count <= MAX_ID_LENGTH {

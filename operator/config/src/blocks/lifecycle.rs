@@ -164,7 +164,7 @@ impl Lifecycle {
             diags.push(
                 Diag::error("Invalid ignore_changes ruleset", detail)
                     .at(wildcard)
-                    .within(expr.span),
+                    .with_context(expr.span),
             );
         }
         if !paths.is_empty() {
@@ -199,7 +199,7 @@ fn path(traversal: &Traversal) -> Path {
 
 /// A condition can refer to its own resource only through `self`.
 fn self_references(block: &Block, resource: &Resource) -> Diags {
-    let body = block.body.as_read();
+    let body = block.body.decoded();
     let refers_to_resource = |expr: &&Expr| {
         let (references, _) = references(expr);
         references

@@ -130,11 +130,11 @@ impl ModuleBuilder {
         self.diags.extend(errors);
         let Some(mut variable) = variable else { return };
         if self.overriding {
-            for inner in block.body.as_read().blocks_of("validation") {
+            for inner in block.body.decoded().blocks_of("validation") {
                 self.diags.push(override_not_allowed(inner));
             }
             variable.validations.clear();
-            let body = block.body.as_read();
+            let body = block.body.decoded();
             let names = body
                 .attributes
                 .iter()

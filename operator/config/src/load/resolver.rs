@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use ashlar_addr::{Constraints, Module as ModuleAddr};
 use ashlar_diag::{Diag, Diags, Span};
-use ashlar_funcs::Caps;
+use ashlar_funcs::FunctionContext;
 
 use crate::{module::Files, source::ModuleSource};
 
@@ -36,7 +36,7 @@ pub trait ModuleResolver {
     fn find(&mut self, request: &ModuleRequest<'_>) -> Result<ResolvedModule, Diags>;
 
     /// File access for functions during early evaluation. Without it, their results are unknown.
-    fn files(&self) -> Option<Arc<dyn Caps>> {
+    fn files(&self) -> Option<Arc<dyn FunctionContext>> {
         None
     }
 }

@@ -21,7 +21,7 @@ fn read(text: &str) -> (Module, Vec<String>) {
     let diags: Vec<Diag> = diags.into_iter().chain(unsupported).collect();
     let show = |diag: &Diag| {
         let severity = if diag.is_error() { "" } else { "(warning) " };
-        let range = diag.subject.and_then(|span| sources.place(span));
+        let range = diag.subject.and_then(|span| sources.resolve(span));
         let range = range.map_or_else(String::new, |range| {
             let (start, end) = (range.start, range.end);
             format!(" {}:{}-{}:{}", start.line, start.column, end.line, end.column)
@@ -163,7 +163,7 @@ fn files_are_read_in_order_of_their_names() {
     let (_, diags) = load_files(&files, &mut sources);
     let files_with_errors: Vec<_> = diags
         .iter()
-        .filter_map(|diag| sources.place(diag.subject?))
+        .filter_map(|diag| sources.resolve(diag.subject?))
         .map(|range| range.file)
         .collect();
     assert_eq!(files_with_errors, ["b.tf".into()]);

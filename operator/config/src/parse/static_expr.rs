@@ -84,7 +84,7 @@ pub(crate) fn keyword<'e>(expr: &'e Expr, diags: &mut Diags) -> Option<Cow<'e, s
 
 /// Parses the expression inside a JSON string. An expression in native syntax is returned unchanged.
 pub(crate) fn parse_json_string(expr: &Expr) -> Result<Expr, Diags> {
-    match expr.in_json_string() {
+    match expr.parse_json_string() {
         None if expr.is_json() => {
             let detail = "Expected a string that contains a reference.";
             Err(Diag::error("Invalid reference expression", detail)

@@ -41,7 +41,9 @@ pub fn import_elements(for_each: &Expr, scope: &dyn Scope) -> Result<Option<Vec<
         ));
     };
     let error = Diag::error("Invalid for_each argument", detail).at(for_each.span);
-    Err(error.naming(describe_references(for_each, scope, cause)).into())
+    Err(error
+        .with_values(describe_references(for_each, scope, cause))
+        .into())
 }
 
 /// Returns the instance that `to` names. In Terraform its keys can refer only to `each`; in OpenTofu, to all of `scope`.

@@ -27,7 +27,7 @@ use std::{
 use ashlar_addr::{Module as ModuleAddr, Provider, ProviderConfig, Resource};
 use ashlar_diag::{Diag, Diags};
 use ashlar_eval::{decode_block, evaluate, reference_errors};
-use ashlar_funcs::Caps;
+use ashlar_funcs::FunctionContext;
 use ashlar_value::{
     Value,
     schema::{ProviderSchema, Schema},
@@ -76,7 +76,7 @@ pub fn skip_provider_validation(requests: &[ValidationRequest<'_>]) -> Vec<Diags
 pub fn check_schemas(
     tree: &Tree,
     schemas: &dyn Fn(&Provider) -> Option<Arc<ProviderSchema>>,
-    caps: &dyn Caps,
+    caps: &dyn FunctionContext,
     validate_with_providers: &ProviderValidator<'_>,
 ) -> Diags {
     let providers = tree.requirements().into_keys();
@@ -132,7 +132,7 @@ pub fn check_schemas(
 struct Validator<'t> {
     tree: &'t Tree,
     schemas: Schemas,
-    caps: &'t dyn Caps,
+    caps: &'t dyn FunctionContext,
     locals: BTreeMap<&'t ModuleAddr, HashMap<&'t Arc<str>, Value>>,
     /// The values that module calls pass to variables.
     arguments: BTreeMap<&'t ModuleAddr, HashMap<&'t Arc<str>, Value>>,

@@ -174,7 +174,7 @@ pub fn check_ephemeral_values(value: &Value, schema: &Block, address: &str, body
         );
         Diag {
             subject: locate(body, &argument),
-            ..Diag::error("Invalid use of ephemeral value", detail).about(address)
+            ..Diag::error("Invalid use of ephemeral value", detail).or_address(address)
         }
     };
     let is_write_only = |path: &Path| {

@@ -7,7 +7,7 @@ use std::sync::Arc;
 use ashlar_addr::{Mode, Module as ModuleAddr, Provider, Resource};
 use ashlar_diag::{Diag, Diags};
 use ashlar_eval::{Reference, Scope, Subject, reference_errors};
-use ashlar_funcs::Caps;
+use ashlar_funcs::FunctionContext;
 use ashlar_value::{Dialect, Marks, ObjectAttr, ObjectType, Type, Value, schema::ProviderSchema};
 
 use super::{Validator, deprecation::mark_deprecated};
@@ -312,7 +312,7 @@ impl Scope for StaticScope<'_, '_> {
         }
     }
 
-    fn caps(&self) -> &dyn Caps {
+    fn caps(&self) -> &dyn FunctionContext {
         self.validator.caps
     }
 

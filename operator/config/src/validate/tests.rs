@@ -2,7 +2,7 @@
 
 use super::*;
 use ashlar_diag::Sources;
-use ashlar_funcs::NoCaps;
+use ashlar_funcs::EmptyContext;
 use ashlar_value::{
     Type,
     schema::{Attribute, AttributeType, Block, NestedBlock, Nesting, Schema},
@@ -67,12 +67,12 @@ fn check(text: &str, expected: &[&str]) {
     let diags = check_schemas(
         &tree,
         &|_| Some(schema.clone()),
-        &NoCaps,
+        &EmptyContext,
         &skip_provider_validation,
     );
     let mut actual: Vec<String> = diags
         .iter()
-        .map(|diag| match diag.subject.and_then(|span| sources.place(span)) {
+        .map(|diag| match diag.subject.and_then(|span| sources.resolve(span)) {
             Some(range) => format!("{} {}:{}", diag.summary, range.start.line, range.start.column),
             None => diag.summary.to_string(),
         })

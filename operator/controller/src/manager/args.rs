@@ -3,7 +3,7 @@
 use std::{collections::BTreeMap, net::SocketAddr, num::NonZeroU32, path::PathBuf, time::Duration};
 
 use ashlar_addr::Provider;
-use ashlar_provider::{Bounds, CgroupLimits, Sidecar, WarmLimits};
+use ashlar_provider::{CgroupLimits, ProcessLimits, Sidecar, WarmLimits};
 use ashlar_sources::Limits;
 
 use crate::{cluster::service_accounts::ServiceAccountMode, resolve::execution::JobMode};
@@ -281,7 +281,7 @@ pub struct ProviderArgs {
 
 impl OperatorArgs {
     pub(crate) fn offered_sidecars(&self) -> anyhow::Result<BTreeMap<Provider, Sidecar>> {
-        Sidecar::offered(&self.sidecars).map_err(|error| anyhow::anyhow!("invalid --sidecars: {error}"))
+        Sidecar::parse_config(&self.sidecars).map_err(|error| anyhow::anyhow!("invalid --sidecars: {error}"))
     }
 }
 
@@ -336,10 +336,10 @@ pub struct ProcessArgs {
 }
 
 impl ProcessArgs {
-    pub(crate) fn bounds(&self) -> Bounds {
+    pub(crate) fn bounds(&self) -> ProcessLimits {
         let limit = |number: u32| (number > 0).then(|| u64::from(number));
         let bytes = |mib: u32| limit(mib).map(|mib| mib << 20);
-        Bounds {
+        ProcessLimits {
             user: NonZeroU32::new(self.provider_uid),
             memory: bytes(self.provider_memory_mib),
             open_files: limit(self.provider_open_files),

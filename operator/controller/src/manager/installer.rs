@@ -10,8 +10,8 @@ use std::{
 };
 
 use anyhow::Context as _;
-use ashlar_install::{Cache, CliConfig, Installation, Installer, Location, Method, Notice};
-use ashlar_sources::{Client, Credentials, Keyring, Limits, Reach};
+use ashlar_install::{Cache, CliConfig, InstallEvent, Installation, Installer, Location, Method};
+use ashlar_sources::{Client, Credentials, EgressPolicy, Keyring, Limits};
 
 use super::args::OperatorArgs;
 
@@ -23,7 +23,7 @@ pub(super) fn installer(args: &OperatorArgs, cache: PathBuf) -> anyhow::Result<I
     let flags = &args.providers;
     let digests = cache.join("digests");
     let cache = Cache::new(cache, u64::from(flags.provider_cache_mib) << 20)
-        .with_unpacked(u64::from(flags.provider_unpacked_mib) << 20);
+        .with_unpack_limit(u64::from(flags.provider_unpacked_mib) << 20);
     let variables = |name: &str| std::env::var(name).ok();
     let mut config = match flags
         .provider_installation
@@ -36,19 +36,19 @@ pub(super) fn installer(args: &OperatorArgs, cache: PathBuf) -> anyhow::Result<I
     };
     if let Some(directory) = &flags.provider_secret_dir {
         config = config
-            .and(read_cli_config(directory)?)
+            .merge(read_cli_config(directory)?)
             .context("provider_installation is set both by a flag and in the provider Secret")?;
     }
     let has_source =
         config.installation.is_some() || !args.mirrors.is_empty() || !args.offered_sidecars()?.is_empty();
-    let registries = (!has_source).then(|| Method::of(Location::Direct));
+    let registries = (!has_source).then(|| Method::new(Location::Direct));
     let configured = config.installation.take().unwrap_or_default();
     let mirrors = args
         .mirrors
         .iter()
         .cloned()
         .map(Location::Filesystem)
-        .map(Method::of);
+        .map(Method::new);
     let installation = Installation {
         methods: mirrors
             .chain(configured.methods)
@@ -63,7 +63,7 @@ pub(super) fn installer(args: &OperatorArgs, cache: PathBuf) -> anyhow::Result<I
             time: Duration::from_secs(flags.provider_timeout.into()),
             ..Limits::default()
         };
-        let reach = Reach::guarded(args.sources.permit_networks.clone());
+        let reach = EgressPolicy::restricted(args.sources.permit_networks.clone());
         let keyring = keyring(config, flags.provider_secret_dir.clone())?;
         Some(Client::new(limits, reach, keyring).context("failed to set up provider downloads")?)
     } else {
@@ -73,7 +73,7 @@ pub(super) fn installer(args: &OperatorArgs, cache: PathBuf) -> anyhow::Result<I
         .with_digests_in(digests)
         .with_required_signatures(flags.require_provider_signatures)
         .with_public_registry(args.sources.public_registry);
-    Ok(installer.telling(|notice| log_notice(&notice)))
+    Ok(installer.with_listener(|notice| log_notice(&notice)))
 }
 
 /// Reads the CLI configuration from a mounted Secret, if it has one.
@@ -140,15 +140,15 @@ fn token(
     }
 }
 
-fn log_notice(notice: &Notice) {
+fn log_notice(notice: &InstallEvent) {
     match notice {
-        Notice::Fetching(provider, version, place) => {
+        InstallEvent::Fetching(provider, version, place) => {
             tracing::info!(%provider, %version, place, "downloading provider");
         }
-        Notice::Fetched(provider, version, key) => {
+        InstallEvent::Fetched(provider, version, key) => {
             tracing::info!(%provider, %version, key, "installed provider");
         }
-        Notice::Warning(provider, text) => tracing::warn!(%provider, text, "registry warning"),
+        InstallEvent::Warning(provider, text) => tracing::warn!(%provider, text, "registry warning"),
     }
 }
 
@@ -176,7 +176,7 @@ mod tests {
     fn places(arguments: &[&str]) -> Result<Vec<String>, String> {
         let provider = "hashicorp/random".parse().unwrap();
         installer(&parse(arguments), "/nowhere".into())
-            .map(|installer| installer.places(&provider))
+            .map(|installer| installer.describe_locations(&provider))
             .map_err(|error| format!("{error:#}"))
     }
 
@@ -201,7 +201,10 @@ mod tests {
         );
         let volume = values["cache"]["sizeLimit"].as_str().unwrap();
         let volume: u64 = volume.strip_suffix("Mi").unwrap().parse().unwrap();
-        assert_eq!(volume, cache + Installer::FETCHES as u64 * package + 512);
+        assert_eq!(
+            volume,
+            cache + Installer::MAX_CONCURRENT_DOWNLOADS as u64 * package + 512
+        );
     }
 
     #[test]

@@ -170,7 +170,7 @@ pub async fn run(args: OperatorArgs) -> anyhow::Result<()> {
     ));
 
     tracing::info!(replica = presence.id(), "starting the operator");
-    let _pool_maintenance: JoinSet<_> = pool.iter().map(|pool| pool.clone().tend()).collect();
+    let _pool_maintenance: JoinSet<_> = pool.iter().map(|pool| pool.clone().run_eviction()).collect();
     let counts = args
         .metrics_address
         .iter()

@@ -12,7 +12,7 @@ use std::{
 use ashlar_api::Workspace;
 use ashlar_diag::Diags;
 use ashlar_store::kube::{
-    KeyCopy, OperatorKey, Presence, Slot, SpareKeys, StateCopy, delete_remains, delete_unused_leases,
+    KeyCopy, OperatorKey, Presence, Slot, SpareKeys, StateCopy, delete_leftovers, delete_unused_leases,
     move_state_with_keys, owned_states,
 };
 use k8s_openapi::api::rbac::v1::RoleBinding;
@@ -168,7 +168,7 @@ impl StateRescue {
                 return Ok(false);
             }
         }
-        delete_remains(client, namespace).await?;
+        delete_leftovers(client, namespace).await?;
         if !states.is_empty() {
             tracing::info!(
                 namespace,

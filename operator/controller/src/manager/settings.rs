@@ -7,10 +7,10 @@ use std::{
 };
 
 use anyhow::{Context as _, anyhow, ensure};
-use ashlar_provider::{Bounds, Fence, Launcher, Sandbox, SchemaCache};
-use ashlar_provisioner::{LocalPrograms, Rules};
-use ashlar_runner::{AllowedProviders, Patience, Settings};
-use ashlar_sources::{Fetcher, Reach};
+use ashlar_provider::{Launcher, ProcessLimits, Sandbox, SandboxMode, SchemaCache};
+use ashlar_provisioner::{LocalExecPolicy, ProvisionerPolicy};
+use ashlar_runner::{AllowedProviders, GracePeriods, Settings};
+use ashlar_sources::{EgressPolicy, Fetcher};
 use ashlar_store::kube::Presence;
 use kube::Client;
 
@@ -72,7 +72,7 @@ fn create_directory(path: &Path) -> anyhow::Result<PathBuf> {
 pub(super) struct LocalSettings {
     runner: Settings,
     fetcher: Fetcher,
-    grace_periods: Patience,
+    grace_periods: GracePeriods,
     workdirs: Arc<Workdirs>,
     markers: PathBuf,
     plan_files_limit: u64,
@@ -136,24 +136,24 @@ fn runner(args: &OperatorArgs, work: &WorkRoot) -> anyhow::Result<Settings> {
             arguments: vec!["launch".into()],
         },
         fence: if args.require_fence {
-            Fence::Required
+            SandboxMode::Required
         } else {
-            Fence::BestEffort
+            SandboxMode::BestEffort
         },
         bounds: process_limits(&args.processes)?,
         inherit_environment: false,
-        provisioners: Rules {
+        provisioners: ProvisionerPolicy {
             programs: if args.allow_local_exec {
-                LocalPrograms::Fenced
+                LocalExecPolicy::Fenced
             } else {
-                LocalPrograms::Refused(LOCAL_EXEC_DISABLED)
+                LocalExecPolicy::Refused(LOCAL_EXEC_DISABLED)
             },
-            reach: Reach::guarded(args.sources.permit_networks.clone()),
+            reach: EgressPolicy::restricted(args.sources.permit_networks.clone()),
             agent: None,
         },
         turns: Default::default(),
         evaluation: args.evaluation.settings(),
-        schemas: Arc::new(SchemaCache::kept_in(args.cache_dir.join("schemas"))),
+        schemas: Arc::new(SchemaCache::with_directory(args.cache_dir.join("schemas"))),
         // Each run sets the remaining fields for its own Workspace.
         states: None,
         credentials: None,
@@ -163,9 +163,9 @@ fn runner(args: &OperatorArgs, work: &WorkRoot) -> anyhow::Result<Settings> {
 }
 
 /// A provider that is asked to stop abandons its operation, so it first gets half of the period to finish.
-fn grace_periods(args: &OperatorArgs) -> Patience {
+fn grace_periods(args: &OperatorArgs) -> GracePeriods {
     let millis = u64::from(args.provider_grace) * 1000;
-    Patience {
+    GracePeriods {
         ask_after_ms: millis / 2,
         end_after_ms: Some(millis),
     }
@@ -181,13 +181,13 @@ fn fetcher(args: &OperatorArgs) -> anyhow::Result<Fetcher> {
     Fetcher::new(
         cache,
         sources.limits(),
-        Reach::guarded(sources.permit_networks.clone()),
+        EgressPolicy::restricted(sources.permit_networks.clone()),
     )
     .map(|fetcher| fetcher.with_public_registry(sources.public_registry))
     .context("failed to set up source downloads")
 }
 
-fn process_limits(args: &ProcessArgs) -> anyhow::Result<Bounds> {
+fn process_limits(args: &ProcessArgs) -> anyhow::Result<ProcessLimits> {
     let bounds = args.bounds();
     ensure!(
         bounds.user.is_none() || rustix::process::geteuid().is_root(),

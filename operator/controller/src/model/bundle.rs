@@ -10,7 +10,7 @@ use std::{
 
 use ashlar_config::{Files, is_config, source::clean};
 use ashlar_diag::decode;
-use ashlar_runner::Laid;
+use ashlar_runner::ModuleLocations;
 use ashlar_value::Dialect;
 use serde::{Deserialize, Serialize};
 
@@ -30,7 +30,7 @@ pub(crate) struct Bundle {
     pub(crate) directories: BTreeSet<String>,
     /// The directory of each child module, relative to the root module. Only a run sets it, when it loads the modules.
     #[serde(skip)]
-    pub(crate) modules: Option<Laid>,
+    pub(crate) modules: Option<ModuleLocations>,
     /// Whether paths that the configuration may use were left out because of the size limit. It is set with `modules`.
     #[serde(skip)]
     pub(crate) is_reduced: bool,

@@ -125,7 +125,7 @@ pub(crate) fn api_error(error: &kube::Error) -> String {
 }
 
 fn format_diagnostic(diag: &Diag, sources: &Sources) -> String {
-    let position = diag.place().and_then(|span| sources.place(span));
+    let position = diag.primary_span().and_then(|span| sources.resolve(span));
     let position = position.map(|position| format!("{} line {}", position.file, position.start.line));
     let context: Vec<String> = diag.address.iter().cloned().chain(position).collect();
     let mut text = diag.summary.to_string();

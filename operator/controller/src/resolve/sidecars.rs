@@ -67,7 +67,7 @@ mod tests {
             "forge.test/studio/kiln": entry(&["a"]),
             "hashicorp/aws": entry(&["b"]),
         });
-        let offered = Sidecar::offered(&offered.to_string()).unwrap();
+        let offered = Sidecar::parse_config(&offered.to_string()).unwrap();
         let mut spec = json!({"source": {"inline": {"files": {"main.tf": ""}}}});
         if sidecars != Json::Null {
             spec["providers"] = json!({"sidecars": sidecars});

@@ -56,7 +56,7 @@ fn resolution(workspace: &Workspace, source: Option<&SourceStatus>, secret: &str
         &objects,
         &Vec::new(),
         &Capabilities {
-            sidecars: ashlar_provider::Sidecar::offered(&sidecars).unwrap(),
+            sidecars: ashlar_provider::Sidecar::parse_config(&sidecars).unwrap(),
             ..Capabilities::default()
         },
         &keys(workspace),

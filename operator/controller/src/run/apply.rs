@@ -7,7 +7,7 @@ use ashlar_api::{OutputStatus, Reason};
 use ashlar_diag::Sources;
 use ashlar_plan::{Action, Change};
 use ashlar_port::StopFlag;
-use ashlar_provider::Taken;
+use ashlar_provider::SidecarGuard;
 use ashlar_runner::{ApplyOutcome, ApplyRequest, Extensions, apply_with, is_limit_error, until_stopped};
 use ashlar_store::{Recovered, kube::peek};
 use jiff::SignedDuration;
@@ -54,7 +54,7 @@ pub(super) async fn run(session: &RunSession, params: &ApplyParams) -> Result<Ru
 async fn run_admitted(
     session: &RunSession,
     params: &ApplyParams,
-    sidecars: Option<Taken>,
+    sidecars: Option<SidecarGuard>,
 ) -> Result<RunResult, RunError> {
     let locked = LockedState::acquire_confirmed(session, "OperationTypeApply").await?;
     let applied = apply(session, &locked, params, sidecars.as_ref()).await;
@@ -75,7 +75,7 @@ async fn run_admitted(
 }
 
 /// Waits for exclusive use of the plan's sidecars. Errors are reported later, under the lock.
-async fn reserve_sidecars(session: &RunSession, params: &ApplyParams) -> Option<Taken> {
+async fn reserve_sidecars(session: &RunSession, params: &ApplyParams) -> Option<SidecarGuard> {
     let inputs = params
         .inputs
         .get()
@@ -99,7 +99,7 @@ async fn load_verified(
         .await
         .map_err(|diags| superseded(&format_errors(&diags)))?
         .ok_or_else(|| superseded("The plan is no longer stored."))?;
-    if stored.plan.base_fault(&state.state).is_some() {
+    if stored.plan.stale_state_error(&state.state).is_some() {
         return Err(superseded("The state changed after the plan was created."));
     }
     let no_files = Changes::default();
@@ -122,7 +122,7 @@ async fn apply(
     session: &RunSession,
     locked: &LockedState,
     params: &ApplyParams,
-    sidecars: Option<&Taken>,
+    sidecars: Option<&SidecarGuard>,
 ) -> Result<Applied, RunError> {
     let StoredPlan {
         plan,
@@ -159,7 +159,7 @@ async fn apply(
     let remote_states = RemoteStates::for_run(session, &locked.stored.state, destroys).await;
     settings.states = Some(remote_states.clone());
     if sidecars.is_some() {
-        settings = settings.of_one_run();
+        settings = settings.without_sidecar_locks();
     }
     let handle = &session.handle;
     let operations = plan.changes.iter().map(operation_count);

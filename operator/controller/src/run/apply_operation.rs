@@ -2,8 +2,8 @@
 
 use ashlar_api::{OperationType, Reason};
 use ashlar_diag::Diags;
-use ashlar_port::Outside;
-use ashlar_runner::SystemOutside;
+use ashlar_port::HostServices;
+use ashlar_runner::SystemHost;
 use ashlar_store::CompletedOperation;
 
 use super::{
@@ -63,7 +63,7 @@ async fn write(
 ) -> Result<(), Diags> {
     let mut state = ashlar_state::read(&edit.state)?;
     if state.lineage.is_empty() {
-        state.lineage = SystemOutside::default().uuid();
+        state.lineage = SystemHost::default().uuid();
     }
     // A restored state must also be newer than a lost one.
     state.serial = locked

@@ -4,7 +4,7 @@ use std::{collections::BTreeMap, path::PathBuf, sync::Arc};
 
 use ashlar_addr::Provider;
 use ashlar_provider::{Sidecar, WarmPool};
-use ashlar_runner::{Patience, Settings};
+use ashlar_runner::{GracePeriods, Settings};
 use ashlar_sources::Fetcher;
 use ashlar_store::kube::{Presence, WorkspaceKeys};
 use kube::Client;
@@ -32,7 +32,7 @@ pub(crate) struct SharedResources {
     pub(crate) presence: Presence,
     pub(crate) runner: Settings,
     /// How long providers have to finish after a run is cancelled.
-    pub(crate) grace_periods: Patience,
+    pub(crate) grace_periods: GracePeriods,
     pub(crate) workdirs: Arc<Workdirs>,
     /// The maximum size in bytes of the files that one plan writes.
     pub(crate) plan_files_limit: u64,
@@ -64,7 +64,7 @@ impl ActiveRuns {
 impl SharedResources {
     pub(crate) fn stop_idle_providers(&self, namespace: &str, workspace_uid: &str) {
         if let Some(pool) = &self.pool {
-            pool.end_tenant(&pool_tenant(namespace, workspace_uid));
+            pool.evict_tenant(&pool_tenant(namespace, workspace_uid));
         }
     }
 }

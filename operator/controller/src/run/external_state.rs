@@ -7,7 +7,7 @@ use ashlar_config::{Module, read_root};
 use ashlar_diag::Sources;
 use ashlar_eval::evaluate_constant;
 use ashlar_plan::{Action, Plan};
-use ashlar_runner::bounded;
+use ashlar_runner::with_evaluation_limits;
 use ashlar_store::{Recovered, kube::Slot};
 use ashlar_value::Dialect;
 
@@ -31,8 +31,9 @@ pub(super) async fn check(
     if !creates || !session.settings.check_external_state || has_managed_resources(stored) {
         return Ok(());
     }
-    let search =
-        |bundle: &Bundle| bounded(|| in_source(bundle, engine_dialect(session.settings.dialect), slot));
+    let search = |bundle: &Bundle| {
+        with_evaluation_limits(|| in_source(bundle, engine_dialect(session.settings.dialect), slot))
+    };
     let evidence = match session.history.applied_plan() {
         None => in_cluster(session, plan).or_else(|| search(bundle)),
         // A Workspace that has destroyed its resources can create them again. Only evidence added since then counts.
@@ -108,7 +109,7 @@ fn in_source(bundle: &Bundle, dialect: Dialect, slot: &Slot) -> Option<String> {
         None => migration(slot),
     };
     let place = sources
-        .place(span)
+        .resolve(span)
         .map(|place| format!(" in {} line {}", place.file, place.start.line));
     Some(format!(
         "the {kind} block{} stores state elsewhere. {remedy}",

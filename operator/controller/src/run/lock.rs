@@ -4,7 +4,7 @@ use ashlar_api::Reason;
 use ashlar_diag::{Diags, Sources};
 use ashlar_store::{
     LockInfo, Recovered, StateOwner,
-    kube::{Asked, Attempt, Holder, KubeStore, Lock, Slot, acquire},
+    kube::{Attempt, Holder, KubeStore, Lock, LockAttempt, Slot, acquire},
 };
 
 use super::session::RunSession;
@@ -76,7 +76,7 @@ impl LockedState {
         }
         // The previous run may have crashed its replica, so fail now and retry with a backoff. This does not apply to a
         // lost Job, which the operator has already reported.
-        let lost = locked.lock.taken_from().filter(|holder| !holder.is_job());
+        let lost = locked.lock.previous_holder().filter(|holder| !holder.is_job());
         if let Some(error) = lost.map(lost_holder) {
             locked.unlock().await;
             return Err(error);
@@ -167,7 +167,7 @@ impl LockedState {
 
     /// Prepares the state to outlive its Workspace: folds in the journal, annotates uncertain changes, and unlocks.
     pub(super) async fn retain(self) -> Result<(), Diags> {
-        let result = self.store.leave(&self.stored.uncertain).await;
+        let result = self.store.close_retained(&self.stored.uncertain).await;
         release(self.lock).await;
         result
     }
@@ -202,10 +202,10 @@ pub(super) async fn take_lock(
         .await
         .map_err(failed)?
     {
-        Asked::Held(lock) => lock,
-        Asked::Busy(holder) => return Err(RunError::lock_held(holder, &session.workspace)),
+        LockAttempt::Held(lock) => lock,
+        LockAttempt::Busy(holder) => return Err(RunError::lock_held(holder, &session.workspace)),
     };
-    if lock.taken_from().is_some() {
+    if lock.previous_holder().is_some() {
         session.handle.record_lock_takeover();
     }
     Ok((slot, lock, lock_id))

@@ -51,13 +51,13 @@ fn noun(activity: Activity) -> &'static str {
 
 #[cfg(test)]
 mod tests {
-    use ashlar_port::Invoked;
+    use ashlar_port::ActionInvocation;
 
     use super::*;
 
     #[test]
     fn an_action_cannot_report_its_own_completion() {
-        let invoked = Invoked {
+        let invoked = ActionInvocation {
             action: "action.kiln_fire.a".parse().unwrap(),
             by: None,
         };

@@ -11,7 +11,7 @@ use std::{
 };
 
 use ashlar_plan::lock;
-use ashlar_port::{ClusterAccess, StatePlace, States};
+use ashlar_port::{ClusterAccess, RemoteStateLocation, RemoteStateReader};
 use ashlar_state::State;
 use ashlar_store::{
     Recovered,
@@ -82,9 +82,11 @@ impl RemoteStates {
     }
 
     /// Tries the original location first. That checks the Workspace's permission, and a move deletes the original last.
-    async fn read(&self, place: &StatePlace, workspace: &str) -> Result<Option<Recovered>, String> {
+    async fn read(&self, place: &RemoteStateLocation, workspace: &str) -> Result<Option<Recovered>, String> {
         match (self.states.read(place, workspace).await?, &self.moved, place) {
-            (None, Some(moved), StatePlace::Kubernetes { suffix, .. }) => moved.read(suffix, workspace).await,
+            (None, Some(moved), RemoteStateLocation::Kubernetes { suffix, .. }) => {
+                moved.read(suffix, workspace).await
+            }
             (stored, ..) => Ok(stored),
         }
     }
@@ -101,7 +103,7 @@ impl MovedStates {
         let target = Slot::new(&self.namespace, workspace, suffix, BTreeMap::new())
             .and_then(|original| Relocation::of(&self.operator_namespace, &uid, &original).slot(workspace))
             .map_err(|diags| format_errors(&diags))?;
-        let place = StatePlace::Kubernetes {
+        let place = RemoteStateLocation::Kubernetes {
             namespace: None,
             suffix: target.suffix().to_owned(),
             access: ClusterAccess::default(),
@@ -119,10 +121,10 @@ impl MovedStates {
 }
 
 #[async_trait]
-impl States for RemoteStates {
+impl RemoteStateReader for RemoteStates {
     async fn outputs(
         &self,
-        place: &StatePlace,
+        place: &RemoteStateLocation,
         workspace: &str,
     ) -> Result<Option<BTreeMap<Arc<str>, Value>>, String> {
         let last_known = self.last_known.outputs(place, workspace);

@@ -9,7 +9,7 @@ use std::{
 use ashlar_api::Reason;
 use ashlar_diag::Diags;
 use ashlar_provider::container_memory_percent;
-use ashlar_runner::{Settings, Warm, until_stopped};
+use ashlar_runner::{ProviderReuse, Settings, until_stopped};
 use ashlar_state::State;
 use ashlar_store::kube::{PlanStore, Slot};
 use ashlar_value::Dialect;
@@ -186,7 +186,7 @@ impl RunSession {
         settings.evaluation.stop = self.handle.stop.clone();
         settings.credentials = credentials.files();
         settings.writable.push(workdir.path().to_owned());
-        settings.warm = self.env.shared.pool.clone().map(|pool| Warm {
+        settings.warm = self.env.shared.pool.clone().map(|pool| ProviderReuse {
             pool,
             tenant: pool_tenant(namespace, uid).into(),
             anchor: workdir.clone(),

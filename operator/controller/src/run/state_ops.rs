@@ -3,7 +3,7 @@
 use ashlar_api::Reason;
 use ashlar_diag::Diags;
 use ashlar_port::{Intent, Record, RunStore};
-use ashlar_state::{State, settled_as};
+use ashlar_state::{State, outcome_from_state};
 use ashlar_store::{StateOwner, kube::lock_exists};
 
 use super::{lock::LockedState, session::RunSession};
@@ -49,7 +49,7 @@ pub(super) async fn resolve_intents(
         return Ok(());
     }
     let outcomes = intents.iter().map(|intent| {
-        settled_as(state.unwrap_or(&locked.stored.state), &intent.subject).map(Record::Outcome)
+        outcome_from_state(state.unwrap_or(&locked.stored.state), &intent.subject).map(Record::Outcome)
     });
     let records = outcomes.collect::<Result<_, Diags>>()?;
     locked.store.journal(records).await?;

@@ -7,7 +7,7 @@ use std::{collections::BTreeMap, sync::Arc};
 use ashlar_config::{Files, Input, InputValue, Module, Origin, parse_values_file};
 use ashlar_diag::{Diag, Diags, Sources};
 use ashlar_plan::Plan;
-use ashlar_runner::{bounded, load_module};
+use ashlar_runner::{load_module, with_evaluation_limits};
 use ashlar_value::{Data, Dialect, Marks, Type, Value, convert::convert, json};
 
 use crate::model::{
@@ -119,7 +119,7 @@ fn parse_valid(
         .collect();
     ordered.sort_by_key(|(_, raw)| raw.precedence);
     let (mut parsed, mut diags) = (BTreeMap::new(), Diags::new());
-    bounded(|| {
+    with_evaluation_limits(|| {
         for (name, raw) in ordered {
             match parse_one(name, raw, tree.root()) {
                 Ok(values) => {
@@ -198,7 +198,7 @@ fn parse_one(name: &str, raw: &RawValue, module: &Module) -> Result<Values, Prob
         }
         (Syntax::Tfvars, _) => {
             return parse_tfvars(text, &mut sources).map_err(|diag| {
-                let position = diag.subject.and_then(|span| sources.place(span));
+                let position = diag.subject.and_then(|span| sources.resolve(span));
                 Problem::Tfvars {
                     line: position.map_or(1, |position| position.start.line).to_string(),
                     summary: diag.summary.into_owned(),

@@ -146,12 +146,12 @@ struct ProviderPool(Arc<WarmPool>);
 
 impl fmt::Debug for ProviderPool {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        self.0.counts().fmt(f)
+        self.0.metrics().fmt(f)
     }
 }
 
 impl Collector for ProviderPool {
     fn encode(&self, mut encoder: DescriptorEncoder<'_>) -> fmt::Result {
-        self.0.counts().encode_metrics(&mut encoder)
+        self.0.metrics().encode_metrics(&mut encoder)
     }
 }

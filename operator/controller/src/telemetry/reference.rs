@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use ashlar_api::{Basis, PlanSummary};
-use ashlar_provider::WarmCounts;
+use ashlar_provider::PoolMetrics;
 use jiff::Timestamp;
 use serde_json::json;
 
@@ -40,7 +40,7 @@ fn exposition() -> String {
     let status = serde_json::from_value(status).unwrap();
     metrics.workspaces.set("team", "app", false, Some(&status), time);
     metrics.retained_states.set([("team".to_owned(), 1)].into());
-    metrics.encode().unwrap() + &WarmCounts::default().exposition()
+    metrics.encode().unwrap() + &PoolMetrics::default().exposition()
 }
 
 fn describe_labels(samples: &str) -> String {

@@ -5,7 +5,7 @@
 use std::{collections::BTreeMap, sync::Arc};
 
 use ashlar_diag::{Diag, Diags, Span};
-use ashlar_syntax::{Attribute, Block, Body, Expr, Ident, Wanted};
+use ashlar_syntax::{Attribute, Block, Body, Expr, Ident, PropertyKind};
 use ashlar_value::schema::{self, Nesting};
 
 use super::dynamic::DynamicBlock;
@@ -79,7 +79,7 @@ pub fn nested_bodies<'b>(
 /// Classifies the properties of a JSON body as arguments or blocks, which requires the schema. An attribute that allows
 /// block syntax counts as an argument. A body in native syntax is returned unchanged.
 pub(crate) fn interpret<'b>(body: &'b Body, schema: &schema::Block) -> &'b Body {
-    classify_properties(body, schema, Some(Wanted::Blocks(&["type"])))
+    classify_properties(body, schema, Some(PropertyKind::Blocks(&["type"])))
 }
 
 /// Like [`interpret`], for a body that cannot contain `dynamic` blocks.
@@ -90,15 +90,15 @@ pub(crate) fn interpret_static<'b>(body: &'b Body, schema: &schema::Block) -> &'
 fn classify_properties<'b>(
     body: &'b Body,
     schema: &schema::Block,
-    dynamic: Option<Wanted<'static>>,
+    dynamic: Option<PropertyKind<'static>>,
 ) -> &'b Body {
-    body.read_once(|unread| {
-        let reading = unread.read(|name| {
+    body.decode_once(|unread| {
+        let reading = unread.decode(|name| {
             if schema.attributes.contains_key(name) {
-                return Some(Wanted::Argument);
+                return Some(PropertyKind::Argument);
             }
             match schema.blocks.get(name) {
-                Some(nested) => Some(Wanted::Blocks(label_names(nested.nesting))),
+                Some(nested) => Some(PropertyKind::Blocks(label_names(nested.nesting))),
                 None => dynamic.filter(|_| name == "dynamic"),
             }
         });

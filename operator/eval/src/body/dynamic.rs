@@ -5,7 +5,7 @@
 use std::sync::Arc;
 
 use ashlar_diag::{Diag, Diags};
-use ashlar_syntax::{Attribute, Block, Body, Expr, ExprKind, Ident, Wanted};
+use ashlar_syntax::{Attribute, Block, Body, Expr, ExprKind, Ident, PropertyKind};
 
 use super::shape::extraneous_property;
 use crate::suggest::did_you_mean;
@@ -82,7 +82,7 @@ impl<'b> DynamicBlock<'b> {
                 diags.push(
                     Diag::error("Extraneous label for content", detail)
                         .at(label.span)
-                        .within(content.kind.span.to(content.open)),
+                        .with_context(content.kind.span.to(content.open)),
                 );
             }
         }
@@ -134,10 +134,10 @@ impl<'b> DynamicBlock<'b> {
 
 /// Classifies the properties of a JSON body as arguments or blocks.
 fn interpret_dynamic<'b>(body: &'b Body, arguments: &[&str]) -> &'b Body {
-    body.read_once(|unread| {
-        let reading = unread.read(|name| match name {
-            "content" => Some(Wanted::Blocks(&[])),
-            name => arguments.contains(&name).then_some(Wanted::Argument),
+    body.decode_once(|unread| {
+        let reading = unread.decode(|name| match name {
+            "content" => Some(PropertyKind::Blocks(&[])),
+            name => arguments.contains(&name).then_some(PropertyKind::Argument),
         });
         let unwanted = reading
             .rest

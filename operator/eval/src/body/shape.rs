@@ -7,7 +7,7 @@
 use std::{collections::BTreeSet, sync::Arc};
 
 use ashlar_diag::{Diag, Diags, Span};
-use ashlar_syntax::{Attribute, Block, Body, Expr, Ident, Wanted};
+use ashlar_syntax::{Attribute, Block, Body, Expr, Ident, PropertyKind};
 use ashlar_value::{Type, schema};
 
 use super::schemas::arguments_schema;
@@ -70,12 +70,12 @@ impl Shape {
         arguments_schema(self.arguments().map(argument))
     }
 
-    fn item_kind(&self, name: &str) -> Option<Wanted<'static>> {
+    fn item_kind(&self, name: &str) -> Option<PropertyKind<'static>> {
         if self.arguments().any(|argument| argument == name) {
-            return Some(Wanted::Argument);
+            return Some(PropertyKind::Argument);
         }
         let block = self.blocks.iter().find(|(kind, _)| *kind == name);
-        block.map(|(_, labels)| Wanted::Blocks(labels))
+        block.map(|(_, labels)| PropertyKind::Blocks(labels))
     }
 
     /// Extracts the matching items from a body, and allows others. `open` is the opening brace of the block.
@@ -99,7 +99,7 @@ impl Shape {
             |attribute: &mut Attribute| self.arguments().any(|name| name == &*attribute.name.name);
         let mut attributes: Vec<_> = rest.attributes.extract_if(.., is_declared).collect();
         if let Some(unread) = rest.unread.take() {
-            let reading = unread.read(|name| self.item_kind(name));
+            let reading = unread.decode(|name| self.item_kind(name));
             diags.extend(reading.faults);
             (attributes, blocks) = (reading.attributes, reading.blocks);
             rest.unread = Some(Box::new(reading.rest));
@@ -181,7 +181,7 @@ pub(crate) fn extraneous_property<'n>(
     );
     Diag::error("Extraneous JSON object property", detail)
         .at(name.span)
-        .within(property.span)
+        .with_context(property.span)
 }
 
 pub(crate) fn missing_argument(name: &str, subject: Option<Span>) -> Diag {
@@ -212,7 +212,7 @@ pub(crate) fn check_labels(block: &Block, names: &[&str], diags: &mut Diags) -> 
     } else {
         return true;
     };
-    diags.push(error.within(context));
+    diags.push(error.with_context(context));
     false
 }
 

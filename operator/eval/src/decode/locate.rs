@@ -12,7 +12,7 @@ use crate::expr::evaluate_constant;
 /// Returns the source range of the item at `path`, or of the nearest enclosing item in the source. Returns `None` if
 /// the body has no range or the path does not start with an attribute.
 pub fn locate(body: &Body, path: &Path) -> Option<Span> {
-    let mut body = body.as_read();
+    let mut body = body.decoded();
     let mut steps = path.0.as_slice();
     loop {
         let (PathStep::Attr(name), rest) = steps.split_first()? else {
@@ -42,7 +42,7 @@ pub fn locate(body: &Body, path: &Path) -> Option<Span> {
         match block {
             Some(block) if rest.is_empty() => return block.body.missing_item(),
             Some(block) => {
-                body = block.body.as_read();
+                body = block.body.decoded();
                 steps = rest;
             }
             None => return body.missing_item(),

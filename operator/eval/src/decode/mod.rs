@@ -182,7 +182,7 @@ impl<'e> Decoder<'e> {
             let argument_span = argument.name.span.to(argument.expr.span);
             let mut diag = Diag::error("Incorrect attribute value type", detail)
                 .at(argument.expr.span)
-                .within(argument_span);
+                .with_context(argument_span);
             diag.values = self.eval.as_ref().map(|eval| {
                 let traversals = traversals(&argument.expr);
                 eval.describe_traversals(&traversals, &frame, ErrorCause::Content)

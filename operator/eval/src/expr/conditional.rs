@@ -41,7 +41,7 @@ impl Evaluator<'_> {
             }
             Err(error) => (Value::dynamic(), Some(error)),
         };
-        diags.extend(error.map(|error| error.within(expr.span)));
+        diags.extend(error.map(|error| error.with_context(expr.span)));
         value
     }
 }

@@ -7,7 +7,7 @@
 
 use std::collections::BTreeMap;
 
-use ashlar_diag::{Diag, Diags, Named};
+use ashlar_diag::{Diag, Diags, ReferencedValue};
 use ashlar_syntax::{Expr, ExprKind, Step, Traversal};
 use ashlar_value::{Data, Marks, Type, Value};
 
@@ -28,7 +28,7 @@ pub enum ErrorCause {
 }
 
 /// Describes the value of each reference in an expression.
-pub fn describe_references(expr: &Expr, scope: &dyn Scope, cause: ErrorCause) -> Vec<Named> {
+pub fn describe_references(expr: &Expr, scope: &dyn Scope, cause: ErrorCause) -> Vec<ReferencedValue> {
     let traversals = traversals(expr);
     let Some(eval) = Evaluator::for_module(&traversals, scope, &mut Diags::new()) else {
         return Vec::new();
@@ -55,7 +55,7 @@ impl Evaluator<'_> {
         traversals: &[&Traversal],
         frame: &Frame<'_>,
         cause: ErrorCause,
-    ) -> Vec<Named> {
+    ) -> Vec<ReferencedValue> {
         let mut descriptions = BTreeMap::new();
         for traversal in traversals {
             // An iterator lacks the marks of its collection, so describing it could disclose a sensitive value.
@@ -74,7 +74,7 @@ impl Evaluator<'_> {
         }
         descriptions
             .into_iter()
-            .map(|(name, is)| Named { name, is })
+            .map(|(name, is)| ReferencedValue { name, is })
             .collect()
     }
 
@@ -192,8 +192,10 @@ mod tests {
         MapScope::new([("var", object)])
     }
 
-    fn render(named: &[Named]) -> String {
-        let lines = named.iter().map(|Named { name, is }| format!("{name} {is}"));
+    fn render(named: &[ReferencedValue]) -> String {
+        let lines = named
+            .iter()
+            .map(|ReferencedValue { name, is }| format!("{name} {is}"));
         lines.collect::<Vec<_>>().join("\n")
     }
 

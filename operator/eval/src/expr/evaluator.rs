@@ -3,7 +3,7 @@
 use std::{cell::Cell, collections::BTreeMap, rc::Rc, sync::Arc};
 
 use ashlar_diag::{Diag, Diags, Span};
-use ashlar_funcs::{Caps, Timer};
+use ashlar_funcs::{FunctionContext, Timer};
 use ashlar_syntax::{Expr, ExprKind, Literal, Step, Traversal};
 use ashlar_value::{Dialect, Marks, Value};
 
@@ -108,7 +108,7 @@ impl<'a> Evaluator<'a> {
         }
     }
 
-    pub(crate) fn caps(&self) -> &dyn Caps {
+    pub(crate) fn caps(&self) -> &dyn FunctionContext {
         self.scope().map_or(&ConstantContext, |scope| scope.caps())
     }
 

@@ -147,7 +147,7 @@ impl Comprehension<'_, '_> {
     }
 
     fn report(&mut self, error: Diag, subject: &Expr) {
-        self.diags.push(error.at(subject.span).within(self.span));
+        self.diags.push(error.at(subject.span).with_context(self.span));
     }
 
     fn bindings(&self, key: Value, value: Value) -> Vec<(Arc<str>, Value)> {

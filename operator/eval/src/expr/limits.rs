@@ -6,7 +6,7 @@ use std::{
 };
 
 use ashlar_diag::{Diag, Diags, Span};
-use ashlar_funcs::{Budget, Caps, Exhausted, Timer};
+use ashlar_funcs::{Budget, Exhausted, FunctionContext, Timer};
 use ashlar_syntax::{Expr, ExprKind};
 use ashlar_value::Value;
 
@@ -38,12 +38,12 @@ pub(crate) const CLOCK_INTERVAL: u64 = 4096;
 const DIAGNOSTIC_BYTES: usize = 512;
 
 /// Counts evaluation time until the result is dropped.
-pub(crate) fn start_timer(caps: &dyn Caps) -> Option<Timer> {
+pub(crate) fn start_timer(caps: &dyn FunctionContext) -> Option<Timer> {
     caps.budget().map(Budget::start_timer)
 }
 
 /// Runs `wait` without counting its duration as evaluation time.
-pub(crate) fn untimed<T>(caps: &dyn Caps, wait: impl FnOnce() -> T) -> T {
+pub(crate) fn untimed<T>(caps: &dyn FunctionContext, wait: impl FnOnce() -> T) -> T {
     match caps.budget() {
         Some(budget) => budget.exclude(wait),
         None => wait(),

@@ -51,7 +51,7 @@ pub fn evaluate_as(expr: &Expr, ty: &Type, scope: &dyn Scope) -> (Value, Diags) 
             let detail = format!("The expression has the wrong type: {}.", error.message);
             let values = describe_references(expr, scope, ErrorCause::Content);
             let error = Diag::error("Incorrect value type", detail).at(expr.span);
-            diags.push(error.naming(values));
+            diags.push(error.with_values(values));
             (Value::unknown(ty.without_optional()), diags)
         }
     }
@@ -144,7 +144,7 @@ pub fn decode_constant(expr: &Expr, ty: &Type, diags: &mut Diags) -> Option<Valu
     diags.push(
         Diag::error("Unsuitable value type", detail)
             .at(expr.start())
-            .within(expr.span),
+            .with_context(expr.span),
     );
     None
 }

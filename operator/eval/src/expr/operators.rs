@@ -79,7 +79,7 @@ impl Operand {
         Some(
             Diag::error("Invalid operand", detail)
                 .at(self.span)
-                .within(context),
+                .with_context(context),
         )
     }
 

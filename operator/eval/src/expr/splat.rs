@@ -36,14 +36,14 @@ impl Evaluator<'_> {
             Data::Null(Type::List(_) | Type::Set(_) | Type::Tuple(_)) => {
                 let detail = "A splat expression ([*] or .*) cannot iterate over a null list, set or tuple. \
                     Check for null first.";
-                Err(Diag::error("Splat of null value", detail).at(source.span).within(source.span.to(marker)))
+                Err(Diag::error("Splat of null value", detail).at(source.span).with_context(source.span.to(marker)))
             }
             Data::Null(_) => Ok(Value::tuple(Vec::new())),
             Data::List(element, items) | Data::Set(element, items) => {
                 projection.list(element, items).ok_or_else(|| {
                     let detail =
                         "The results have different types and cannot form a list. Use a for expression instead.";
-                    Diag::error("Invalid nested splat expressions", detail).at(each.span).within(expr.span)
+                    Diag::error("Invalid nested splat expressions", detail).at(each.span).with_context(expr.span)
                 })
             }
             Data::Tuple(items) => Ok(projection.tuple(items)),

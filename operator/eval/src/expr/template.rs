@@ -43,7 +43,7 @@ impl Evaluator<'_> {
                 ),
                 StringConversion::Invalid(_) | StringConversion::Unknown => return None,
             };
-            diags.push(Diag::error(INVALID, detail).at(part.span).within(expr.span));
+            diags.push(Diag::error(INVALID, detail).at(part.span).with_context(expr.span));
             Some("".into())
         };
         let mut text = String::new();

@@ -47,7 +47,7 @@ pub fn self_referencing_local(name: &str, expr: &Expr) -> Diags {
         .filter(|reference| is_self_reference(reference))
         .map(|reference| {
             let detail = format!("The expression for local.{name} cannot refer to itself.");
-            error_at("Self-referencing local value", detail, reference).within(expr.span)
+            error_at("Self-referencing local value", detail, reference).with_context(expr.span)
         })
         .collect()
 }

@@ -6,7 +6,7 @@ use std::{
     sync::Arc,
 };
 
-use ashlar_funcs::{Budget, Caps, CapsError, FileKind, NoCaps};
+use ashlar_funcs::{Budget, EmptyContext, FileError, FileKind, FunctionContext};
 
 thread_local! {
     /// `None` means unlimited.
@@ -46,7 +46,7 @@ pub fn with_run_budget<T>(budget: &Arc<Budget>, work: impl FnOnce() -> T) -> T {
 /// The function context for constants. It applies this thread's budget, and has no files, clock or randomness.
 pub struct ConstantContext;
 
-impl Caps for ConstantContext {
+impl FunctionContext for ConstantContext {
     fn grant(&self, bytes: usize) -> bool {
         match REMAINING_BYTES.get() {
             None => true,
@@ -76,35 +76,35 @@ impl Caps for ConstantContext {
         BUDGET.with_borrow(Clone::clone)
     }
 
-    fn read_file(&self, path: &str) -> Result<Vec<u8>, CapsError> {
-        NoCaps.read_file(path)
+    fn read_file(&self, path: &str) -> Result<Vec<u8>, FileError> {
+        EmptyContext.read_file(path)
     }
 
-    fn file_kind(&self, path: &str) -> Result<FileKind, CapsError> {
-        NoCaps.file_kind(path)
+    fn file_kind(&self, path: &str) -> Result<FileKind, FileError> {
+        EmptyContext.file_kind(path)
     }
 
-    fn list_dir(&self, path: &str) -> Result<Vec<(String, FileKind)>, CapsError> {
-        NoCaps.list_dir(path)
+    fn list_dir(&self, path: &str) -> Result<Vec<(String, FileKind)>, FileError> {
+        EmptyContext.list_dir(path)
     }
 
-    fn cwd(&self) -> Result<String, CapsError> {
-        NoCaps.cwd()
+    fn cwd(&self) -> Result<String, FileError> {
+        EmptyContext.cwd()
     }
 
-    fn home(&self) -> Result<String, CapsError> {
-        NoCaps.home()
+    fn home(&self) -> Result<String, FileError> {
+        EmptyContext.home()
     }
 
     fn timestamp(&self) -> Option<String> {
-        NoCaps.timestamp()
+        EmptyContext.timestamp()
     }
 
     fn plan_timestamp(&self) -> Option<String> {
-        NoCaps.plan_timestamp()
+        EmptyContext.plan_timestamp()
     }
 
     fn random(&self) -> Option<[u8; 16]> {
-        NoCaps.random()
+        EmptyContext.random()
     }
 }

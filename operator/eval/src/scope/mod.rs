@@ -11,7 +11,7 @@ use std::{collections::BTreeMap, sync::Arc};
 
 use ashlar_addr::Provider;
 use ashlar_diag::{Diag, Diags};
-use ashlar_funcs::{Caps, NoCaps};
+use ashlar_funcs::{EmptyContext, FunctionContext};
 use ashlar_value::{Dialect, Value, schema::ProviderSchema};
 
 use self::cache::ExprCache;
@@ -32,7 +32,7 @@ pub trait Scope: Sync {
     fn lookup(&self, reference: &Reference<'_>) -> Result<Value, Diags>;
 
     /// Files, time and randomness for functions.
-    fn caps(&self) -> &dyn Caps;
+    fn caps(&self) -> &dyn FunctionContext;
 
     /// Whether filesystem functions must return the same results during planning and apply.
     fn tracks_files(&self) -> bool {
@@ -74,20 +74,20 @@ pub trait Scope: Sync {
 /// A scope that maps root names to fixed values, for tests, consoles and tools.
 pub struct MapScope {
     roots: BTreeMap<Arc<str>, Value>,
-    caps: Box<dyn Caps>,
+    caps: Box<dyn FunctionContext>,
     dialect: Dialect,
 }
 
 impl MapScope {
     /// A scope without files, time and randomness.
     pub fn new<N: Into<Arc<str>>>(roots: impl IntoIterator<Item = (N, Value)>) -> Self {
-        Self::with_caps(roots, NoCaps)
+        Self::with_caps(roots, EmptyContext)
     }
 
     /// A scope whose functions access files, time and randomness through `caps`.
     pub fn with_caps<N: Into<Arc<str>>>(
         roots: impl IntoIterator<Item = (N, Value)>,
-        caps: impl Caps + 'static,
+        caps: impl FunctionContext + 'static,
     ) -> Self {
         Self {
             roots: roots
@@ -125,7 +125,7 @@ impl Scope for MapScope {
         Ok(access::follow(root.clone(), steps)?)
     }
 
-    fn caps(&self) -> &dyn Caps {
+    fn caps(&self) -> &dyn FunctionContext {
         &*self.caps
     }
 

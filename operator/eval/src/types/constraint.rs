@@ -33,7 +33,7 @@ pub(crate) fn parse_constraint(expr: &Expr, evaluate: Evaluate) -> Result<Constr
 
 /// Parses a type constructor inside a JSON string.
 fn constructor_in_json(expr: &Expr) -> Option<Expr> {
-    let (inner, errors) = expr.in_json_string()?;
+    let (inner, errors) = expr.parse_json_string()?;
     let is_call = errors.is_empty() && as_call(&inner).is_some();
     is_call.then_some(Expr {
         span: expr.span,
@@ -180,7 +180,7 @@ fn object(
 ) -> Constraint {
     let mut members: BTreeMap<Arc<str>, AttributeConstraint> = BTreeMap::new();
     for item in items {
-        let key_error = |detail: &str| invalid_type(detail, item.key.expr.span).within(context);
+        let key_error = |detail: &str| invalid_type(detail, item.key.expr.span).with_context(context);
         match item.key.keyword() {
             Some(name) if members.contains_key(name) => diags.push(key_error(&format!(
                 "The attribute {name:?} appears more than once in this object type."
@@ -225,7 +225,7 @@ impl AttributeConstraint {
         let modifier = as_call(expr).filter(|call| &*call.name.name == "optional");
         let arguments = modifier.map_or(slice::from_ref(expr), |call| &*call.args);
         let misuse = |detail: &str| {
-            modifier.map(|call| invalid_type(detail, call.open.to(call.close)).within(expr.span))
+            modifier.map(|call| invalid_type(detail, call.open.to(call.close)).with_context(expr.span))
         };
         let (default, errors) = match arguments {
             [_] => (None, Diags::new()),

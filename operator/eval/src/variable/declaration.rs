@@ -94,7 +94,7 @@ impl Variable {
                 if let Some(rule) = rule {
                     diags.extend(variable.check_condition(&rule.condition));
                     variable.validations.push(rule);
-                } else if let Some(condition) = validation.body.as_read().attribute("condition") {
+                } else if let Some(condition) = validation.body.decoded().attribute("condition") {
                     diags.extend(variable.check_condition(&condition.expr));
                 }
             }

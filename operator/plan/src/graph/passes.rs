@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use ashlar_addr::{ConfigAction, ConfigResource, Mode, Module as ModuleAddr, ModuleInstance, ProviderConfig};
-use ashlar_config::{ActionConfig, Member, Tree};
+use ashlar_config::{ActionConfig, LoadedModule, Tree};
 use ashlar_graph::Graph;
 use ashlar_state::State;
 
@@ -57,7 +57,7 @@ pub fn build(inputs: &GraphInputs<'_>, until: Option<&str>) -> Graph<Node> {
 fn add<'a, N>(
     graph: &mut Graph<Node>,
     inputs: &GraphInputs<'a>,
-    names: impl Fn(&'a Member) -> N,
+    names: impl Fn(&'a LoadedModule) -> N,
     node: fn(ModuleAddr, Arc<str>) -> Node,
 ) where
     N: Iterator<Item = &'a Arc<str>> + 'a,
@@ -231,7 +231,7 @@ pub(crate) fn undeclared_imports<'a>(
         tree.resource(resource).is_none() && !state.resources.contains_key(&managed)
     });
     undeclared.filter_map(|resource| {
-        let provider = tree.provider_of_made_up(&resource)?;
+        let provider = tree.provider_of_undeclared_import(&resource)?;
         Some((resource, provider))
     })
 }

@@ -22,7 +22,7 @@ pub(crate) fn add_releases<N: Clone + Eq + Hash + Ord>(
         .collect();
     let mut edges = Vec::new();
     for (node, closing) in &opened {
-        let needing = graph.needing([node]);
+        let needing = graph.transitive_dependents([node]);
         // Waiting for the last dependents implies waiting for all of them.
         let last = needing
             .iter()

@@ -61,13 +61,13 @@ fn stored_value_subgraph(graph: &Graph<Node>, mut stack: Vec<Node>) -> Graph<Nod
 /// The requests with their dependencies, and the root outputs that depend on no other resources.
 pub(crate) fn invoke_subgraph(graph: &Graph<Node>) -> Graph<Node> {
     let is_request = |node: &&Node| matches!(node, Node::Request(_));
-    let mut retained = BTreeSet::from_iter(graph.needed_by(graph.nodes().filter(is_request)));
+    let mut retained = BTreeSet::from_iter(graph.transitive_dependencies(graph.nodes().filter(is_request)));
     let is_resource = |node: &&Node| matches!(node, Node::Resource(_));
     for output in graph
         .nodes()
         .filter(|node| matches!(node, Node::Output(module, _) if module.is_root()))
     {
-        let needed = graph.needed_by([output]);
+        let needed = graph.transitive_dependencies([output]);
         let mut resources = needed.iter().copied().filter(is_resource).peekable();
         if resources.peek().is_some() && resources.all(|resource| retained.contains(resource)) {
             retained.extend(needed);
@@ -88,8 +88,8 @@ pub(crate) fn query_subgraph(graph: &Graph<Node>) -> Graph<Node> {
     let lists = graph
         .nodes()
         .filter(|node| matches!(node, Node::Resource(resource) if is_list(resource)));
-    let retained = graph.needed_by(lists);
-    graph.part(|node| retained.contains(node))
+    let retained = graph.transitive_dependencies(lists);
+    graph.subgraph(|node| retained.contains(node))
 }
 
 pub(crate) fn is_list(resource: &ConfigResource) -> bool {

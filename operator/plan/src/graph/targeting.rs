@@ -16,7 +16,7 @@ pub(crate) fn select(graph: &mut Graph<Node>, inputs: &GraphInputs<'_>) {
     if inputs.selection.is_whole() {
         return;
     }
-    let mut retained = graph.needed_by(selected_resources(graph, inputs));
+    let mut retained = graph.transitive_dependencies(selected_resources(graph, inputs));
     // A resource includes its action triggers, which may depend on further resources.
     loop {
         let is_missing_trigger = |node: &&Node| match node {
@@ -29,18 +29,18 @@ pub(crate) fn select(graph: &mut Graph<Node>, inputs: &GraphInputs<'_>) {
         if triggers.is_empty() {
             break;
         }
-        retained.extend(graph.needed_by(triggers));
+        retained.extend(graph.transitive_dependencies(triggers));
     }
     // An output is up to date if it is downstream of a selected resource and of no omitted one.
     let resources = graph.nodes().filter(|node| is_targetable(node));
     let (selected, omitted): (Vec<&Node>, Vec<&Node>) = resources.partition(|node| retained.contains(*node));
-    let stale = graph.needing(omitted);
+    let stale = graph.transitive_dependents(omitted);
     let outputs = graph
-        .needing(selected)
+        .transitive_dependents(selected)
         .into_iter()
         .filter(|node| matches!(node, Node::Output(module, _) if module.is_root()) && !stale.contains(*node));
-    let with_outputs = graph.needed_by(outputs);
-    let part = graph.part(|node| retained.contains(node) || with_outputs.contains(node));
+    let with_outputs = graph.transitive_dependencies(outputs);
+    let part = graph.subgraph(|node| retained.contains(node) || with_outputs.contains(node));
     *graph = part;
 }
 
@@ -65,7 +65,7 @@ fn selected_resources<'g>(graph: &'g Graph<Node>, inputs: &GraphInputs<'_>) -> V
     if !targets.is_empty() {
         return nodes()
             .filter(|node| match node {
-                Node::Resource(resource) => targets.iter().any(|target| target.concerns(resource)),
+                Node::Resource(resource) => targets.iter().any(|target| target.overlaps(resource)),
                 Node::Orphan(resource) => is_selected(resource).any(|selected| selected),
                 _ => false,
             })
@@ -75,7 +75,7 @@ fn selected_resources<'g>(graph: &'g Graph<Node>, inputs: &GraphInputs<'_>) -> V
     for node in nodes() {
         let (any_excluded, all_excluded) = match node {
             Node::Resource(resource) => (
-                excludes.iter().any(|target| target.concerns(resource)),
+                excludes.iter().any(|target| target.overlaps(resource)),
                 excludes.iter().any(|target| target.contains_all(resource)),
             ),
             Node::Orphan(resource) => (
@@ -88,7 +88,7 @@ fn selected_resources<'g>(graph: &'g Graph<Node>, inputs: &GraphInputs<'_>) -> V
             excluded.insert(node);
         }
         if any_excluded {
-            let dependents = graph.needing([node]);
+            let dependents = graph.transitive_dependents([node]);
             excluded.extend(
                 dependents
                     .into_iter()

@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use ashlar_addr::{ActionInstance, ConfigResource, DeposedKey, ProviderConfig, ResourceInstance};
 use ashlar_config::{ResourceConfig, Tree, TriggerEvent};
-use ashlar_port::Invoked;
+use ashlar_port::ActionInvocation;
 use ashlar_value::{Path, Value};
 
 use super::{Action, Reason};
@@ -134,8 +134,8 @@ pub struct Invocation {
 
 impl Invocation {
     /// Identifies the invocation in progress events.
-    pub fn invoked(&self) -> Invoked {
-        Invoked {
+    pub fn invoked(&self) -> ActionInvocation {
+        ActionInvocation {
             action: self.action.clone(),
             by: self.trigger.as_ref().map(|trigger| trigger.resource.clone()),
         }

@@ -35,7 +35,7 @@ impl Selection {
 
     /// Returns whether a resource is in the graph only because a target needs it.
     pub(crate) fn is_dependency(&self, resource: &ConfigResource) -> bool {
-        !self.targets.is_empty() && !self.targets.iter().any(|target| target.concerns(resource))
+        !self.targets.is_empty() && !self.targets.iter().any(|target| target.overlaps(resource))
     }
 
     /// Whether the addresses themselves select this instance, without regard to dependencies.

@@ -141,7 +141,7 @@ pub(crate) fn describe(op: &Op, changes: &[Change], invocations: &[Invocation]) 
             None => "invoke".to_owned(),
             Some(Invocation { action, trigger, .. }) => match trigger {
                 None => format!("invoke {action}"),
-                Some(trigger) => format!("invoke {action} {} {}", trigger.event.word(), trigger.resource),
+                Some(trigger) => format!("invoke {action} {} {}", trigger.event.keyword(), trigger.resource),
             },
         },
         Op::Open(resource) => format!("open {resource}"),

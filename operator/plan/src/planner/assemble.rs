@@ -42,7 +42,7 @@ pub(super) fn schedule(
         let removed = changes.iter().map(|change| change.address.resource.clone());
         graph = Cow::Owned(runner.destroy_graph(removed));
     } else if !deferrals.is_empty() {
-        graph = Cow::Owned(graph.part(|node| !deferrals.covers(node)));
+        graph = Cow::Owned(graph.subgraph(|node| !deferrals.covers(node)));
     }
     // A declaration that was skipped or deferred may still have instances.
     let has_errors = diags.has_errors();

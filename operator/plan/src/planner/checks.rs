@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use ashlar_addr::{ModuleInstance, ResourceInstance};
-use ashlar_config::{Member, Tree};
+use ashlar_config::{LoadedModule, Tree};
 
 use crate::{
     graph::Node,
@@ -24,7 +24,7 @@ pub(crate) fn add_empty_declarations(
             checks.insert(address, check);
         }
     };
-    for (path, Member { module, .. }) in &tree.members {
+    for (path, LoadedModule { module, .. }) in &tree.members {
         for (resource, config) in &module.resources {
             if config.has_conditions() {
                 let resource = resource.within_config(path.clone());

@@ -10,7 +10,7 @@ use std::{
 
 use ashlar_addr::{ConfigResource, DeposedKey, Mode as ResourceMode, ModuleInstance, ResourceInstance};
 use ashlar_diag::Diags;
-use ashlar_graph::{Graph, Turn};
+use ashlar_graph::{Graph, ReadyNode};
 use ashlar_state::{Object, State};
 use ashlar_value::{Type, Value};
 use futures::{StreamExt, stream::FuturesUnordered};
@@ -48,9 +48,9 @@ pub(crate) fn objects_to_destroy(
         DestroyNode::Dependents(..) => false,
     });
     let reached = if selection.targets.is_empty() {
-        graph.needing(named)
+        graph.transitive_dependents(named)
     } else {
-        graph.needed_by(named)
+        graph.transitive_dependencies(named)
     };
     let is_removed = |node: &&DestroyNode| reached.contains(*node) != selection.targets.is_empty();
     let removed = graph.nodes().filter(is_removed);
@@ -127,12 +127,12 @@ pub(crate) async fn plan_removals(
     let mut running = FuturesUnordered::new();
     loop {
         while running.len() < engine.max_started()
-            && let Some(turn) = walk.turn()
+            && let Some(turn) = walk.next_ready()
         {
             match turn {
-                Turn::Run(node @ DestroyNode::Dependents(..)) => walk.done(&node, true),
-                Turn::Skip(node) => walk.done(&node, false),
-                Turn::Run(DestroyNode::Object(key)) => running.push(async move {
+                ReadyNode::Run(node @ DestroyNode::Dependents(..)) => walk.done(&node, true),
+                ReadyNode::Skip(node) => walk.done(&node, false),
+                ReadyNode::Run(DestroyNode::Object(key)) => running.push(async move {
                     let result = plan_removal(engine, state, (*key).clone()).await;
                     (key, result)
                 }),

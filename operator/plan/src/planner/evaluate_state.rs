@@ -6,8 +6,8 @@ use std::{collections::BTreeMap, sync::Arc};
 
 use ashlar_config::Tree;
 use ashlar_diag::Diags;
-use ashlar_funcs::Caps;
-use ashlar_graph::Turn;
+use ashlar_funcs::FunctionContext;
+use ashlar_graph::ReadyNode;
 use ashlar_state::State;
 use ashlar_value::{Marks, Value};
 
@@ -28,7 +28,7 @@ pub fn evaluate_state<'a>(
     state: &State,
     schemas: &'a Schemas,
     workspace: &'a str,
-    caps: &'a dyn Caps,
+    caps: &'a dyn FunctionContext,
 ) -> (Values<'a>, Diags) {
     let values = Values::with_console(tree, variables, schemas, workspace, None, true, caps);
     let inputs = GraphInputs {
@@ -46,8 +46,8 @@ pub fn evaluate_state<'a>(
         return (values, diags);
     }
     let mut walk = graph.walk();
-    while let Some(turn) = walk.turn() {
-        let (Turn::Run(node) | Turn::Skip(node)) = turn;
+    while let Some(turn) = walk.next_ready() {
+        let (ReadyNode::Run(node) | ReadyNode::Skip(node)) = turn;
         let (Ok(new_diags) | Err(new_diags)) = visit(tree, &values, state, schemas, &node);
         diags.extend(new_diags);
         walk.done(&node, true);

@@ -7,7 +7,7 @@ use std::collections::BTreeMap;
 use ashlar_addr::{ConfigResource, ProviderConfig, ResourceInstance};
 use ashlar_config::{Import, Tree, import_elements, import_target};
 use ashlar_diag::{Diag, Diags};
-use ashlar_eval::{Blame, Scope, evaluate_as, named};
+use ashlar_eval::{ErrorCause, Scope, describe_references, evaluate_as};
 use ashlar_graph::Graph;
 use ashlar_syntax::Expr;
 use ashlar_value::{Marks, Type, Value};
@@ -108,7 +108,7 @@ fn unknown_for_each(for_each: &Expr, scope: &dyn Scope) -> Diag {
         what to import. Use values that are known during planning, or defer the import with \
         --allow-deferral (spec.plan.allowDeferral in a Workspace).";
     let error = Diag::error("Invalid for_each argument", detail).at(for_each.span);
-    error.naming(named(for_each, scope, Blame::Unknown))
+    error.with_values(describe_references(for_each, scope, ErrorCause::Unknown))
 }
 
 /// Reports imports into undeclared resources that the walk did not visit.

@@ -8,8 +8,8 @@ use std::{
 use ashlar_addr::{Module, Provider as ProviderAddr};
 use ashlar_config::Tree;
 use ashlar_diag::{Diags, Span};
-use ashlar_funcs::Caps;
-use ashlar_port::{Outside, Progress, Providers};
+use ashlar_funcs::FunctionContext;
+use ashlar_port::{HostServices, Progress, Providers};
 use ashlar_state::State;
 use ashlar_value::Value;
 use futures::future::join_all;
@@ -22,7 +22,7 @@ use crate::{
 
 /// The inputs of a plan.
 pub struct Inputs<'a> {
-    /// The configuration, for which [`ashlar_config::limits`] must report nothing.
+    /// The configuration, for which [`ashlar_config::check_supported_features`] must report nothing.
     pub tree: &'a Tree,
     /// The name and text of each configuration file.
     pub files: Vec<(Arc<str>, Arc<str>)>,
@@ -47,9 +47,9 @@ pub struct Inputs<'a> {
     /// Versions and digests of the providers in use.
     pub pins: Vec<ProviderPin>,
     /// Files, time and randomness for functions.
-    pub caps: &'a dyn Caps,
+    pub caps: &'a dyn FunctionContext,
     /// The clock and the source of randomness.
-    pub outside: &'a dyn Outside,
+    pub outside: &'a dyn HostServices,
     /// Receives progress events.
     pub progress: &'a dyn Progress,
     /// The value of `plantimestamp()`, in RFC 3339 format.

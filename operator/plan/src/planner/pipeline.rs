@@ -39,7 +39,7 @@ pub async fn plan_with_hooks(mut inputs: Inputs<'_>, hooks: &dyn Hooks) -> PlanR
     for member in inputs.tree.members.values() {
         inputs
             .checked
-            .extend(ashlar_config::self_repetitions(&member.module));
+            .extend(ashlar_config::self_referencing_expansions(&member.module));
     }
     let validation = inputs.checked.clone();
     if validation.has_errors() {

@@ -228,7 +228,7 @@ fn store_known_outputs(results: &mut WalkResults) {
     for (name, change) in outputs {
         if change.after.is_null() {
             refreshed.outputs.remove(name);
-        } else if change.after.is_wholly_known() && ashlar_state::can_hold(&change.after) {
+        } else if change.after.is_wholly_known() && ashlar_state::is_within_nesting_limit(&change.after) {
             let value = OutputState {
                 value: change.after.clone(),
                 sensitive: change.sensitive.1,

@@ -6,7 +6,7 @@ use std::{collections::BTreeMap, fmt::Display, sync::Arc};
 
 use ashlar_config::{ModuleCall, ResourceConfig};
 use ashlar_diag::{Diag, Diags};
-use ashlar_eval::{Blame, named};
+use ashlar_eval::{ErrorCause, describe_references};
 use ashlar_syntax::Expr;
 use ashlar_value::{Type, Value};
 
@@ -199,18 +199,21 @@ fn evaluate_expansion(
                 " To defer this block to a later plan, use --allow-deferral (spec.plan.allowDeferral in a \
                  Workspace).",
             );
-            Blame::Unknown
+            ErrorCause::Unknown
         }
-        Defect::Sensitive => Blame::Sensitive,
-        Defect::Ephemeral => Blame::Ephemeral,
-        _ => Blame::Content,
+        Defect::Sensitive => ErrorCause::Sensitive,
+        Defect::Ephemeral => ErrorCause::Ephemeral,
+        _ => ErrorCause::Content,
     };
     let subject = match defect {
         Defect::NonStringKeys | Defect::NullKey => "for_each set",
         _ => repeater.name,
     };
     let diag = Diag::error(format!("Invalid {subject} argument"), detail);
-    Err(diag.at(expr.span).naming(named(expr, scope, blame)).into())
+    Err(diag
+        .at(expr.span)
+        .with_values(describe_references(expr, scope, blame))
+        .into())
 }
 
 /// The entries of a map or an object, or the elements of a set keyed by themselves.

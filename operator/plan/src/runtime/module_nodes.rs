@@ -9,7 +9,7 @@ use std::{collections::BTreeMap, sync::Arc};
 use ashlar_addr::{Module as ModuleAddr, ModuleInstance};
 use ashlar_config::Tree;
 use ashlar_diag::{Diags, Severity, Span};
-use ashlar_eval::{CheckRule, Given, Scope, evaluate};
+use ashlar_eval::{CheckRule, Scope, VariableInput, evaluate};
 use ashlar_value::{Marks, Value};
 
 use super::{ModuleValues, Values, expand::expand_call, into_result, merge_results};
@@ -74,7 +74,7 @@ pub fn evaluate_variable<'a>(
             let scope = caller.instance_scope(instance.repetition.clone(), None);
             let (value, errors) = evaluate(expr, &scope);
             diags.extend(errors);
-            Given {
+            VariableInput {
                 value,
                 place: Some(expr.span),
             }

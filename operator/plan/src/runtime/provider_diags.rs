@@ -43,7 +43,7 @@ fn locate(reported: ProviderDiag, body: Option<&Body>, address: Option<&dyn fmt:
         diag.attribute = path.map(Path::to_string);
     }
     match body.and(address) {
-        Some(address) => diag.about(address),
+        Some(address) => diag.or_address(address),
         None => diag,
     }
 }
@@ -60,11 +60,11 @@ pub fn unplaced(diags: Vec<ProviderDiag>) -> Diags {
 #[cfg(test)]
 mod tests {
     use ashlar_diag::Sources;
-    use ashlar_port::CallFault;
+    use ashlar_port::CallFailure;
 
     use super::*;
 
-    fn response(fault: Option<CallFault>) -> Vec<ProviderDiag> {
+    fn response(fault: Option<CallFailure>) -> Vec<ProviderDiag> {
         vec![ProviderDiag {
             severity: Severity::Error,
             summary: "Failed".into(),
@@ -79,7 +79,7 @@ mod tests {
         let mut sources = Sources::new();
         let file = sources.add("main.tf", "a = 1");
         let (body, _) = ashlar_syntax::parse_file(&sources, file);
-        for fault in [CallFault::NotHeard, CallFault::NotAsked] {
+        for fault in [CallFailure::NotHeard, CallFailure::NotAsked] {
             for diags in [
                 locate_all(response(Some(fault)), &body, &"t.n[1]"),
                 locate_optional(response(Some(fault)), None, &"t.n[1]"),

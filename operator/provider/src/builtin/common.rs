@@ -1,6 +1,6 @@
 //! Helpers for the schemas, values and errors of the built-in provider.
 
-use ashlar_port::{Answer, ProviderDiag};
+use ashlar_port::{ProviderDiag, ProviderResponse};
 use ashlar_value::{
     Type, Value,
     schema::{Attribute, AttributeType, Block, Schema},
@@ -54,8 +54,8 @@ pub(super) fn error(summary: impl Into<String>, detail: impl Into<String>) -> Pr
     }
 }
 
-pub(super) fn failure<T: Default>(diag: ProviderDiag) -> Answer<T> {
-    Answer {
+pub(super) fn failure<T: Default>(diag: ProviderDiag) -> ProviderResponse<T> {
+    ProviderResponse {
         value: T::default(),
         diags: vec![diag],
     }

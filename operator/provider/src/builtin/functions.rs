@@ -6,7 +6,7 @@ use std::{collections::BTreeMap, sync::Arc};
 
 use ashlar_diag::{Diags, Sources};
 use ashlar_eval::{evaluate_constant, only_arguments, source_text};
-use ashlar_port::FunctionFault;
+use ashlar_port::ProviderFunctionError;
 use ashlar_syntax::{is_identifier, parse_file};
 use ashlar_value::{
     Refinement, Type, Value, ops,
@@ -40,7 +40,7 @@ pub(super) fn signatures() -> BTreeMap<Arc<str>, Function> {
     ])
 }
 
-pub(super) fn call(name: &str, args: &[Value]) -> Result<Value, FunctionFault> {
+pub(super) fn call(name: &str, args: &[Value]) -> Result<Value, ProviderFunctionError> {
     match (name, args) {
         ("encode_tfvars", [value]) => encode_tfvars(value),
         ("decode_tfvars", [text]) => decode_tfvars(text),
@@ -52,14 +52,14 @@ pub(super) fn call(name: &str, args: &[Value]) -> Result<Value, FunctionFault> {
     }
 }
 
-fn function_error(message: impl Into<String>) -> FunctionFault {
-    FunctionFault {
+fn function_error(message: impl Into<String>) -> ProviderFunctionError {
+    ProviderFunctionError {
         argument: None,
         message: message.into(),
     }
 }
 
-fn encode_tfvars(value: &Value) -> Result<Value, FunctionFault> {
+fn encode_tfvars(value: &Value) -> Result<Value, ProviderFunctionError> {
     if !value.is_wholly_known() {
         return Ok(ops::refine_not_null(Value::unknown(Type::String)));
     }
@@ -81,13 +81,13 @@ fn encode_tfvars(value: &Value) -> Result<Value, FunctionFault> {
     Ok(Value::string(text))
 }
 
-fn decode_tfvars(text: &Value) -> Result<Value, FunctionFault> {
+fn decode_tfvars(text: &Value) -> Result<Value, ProviderFunctionError> {
     let text = text.as_str().map(|text| &**text).unwrap_or_default();
     let mut sources = Sources::new();
     let file = sources.add("decode_tfvars", text);
     let check = |context: &str, diags: &Diags| match diags.iter().find(|diag| diag.is_error()) {
         Some(diag) => {
-            let place = diag.subject.and_then(|span| sources.place(span));
+            let place = diag.subject.and_then(|span| sources.resolve(span));
             let place = place.map_or_else(String::new, |place| {
                 format!(" (line {}, column {})", place.start.line, place.start.column)
             });

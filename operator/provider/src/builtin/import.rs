@@ -4,7 +4,7 @@
 
 use std::{collections::BTreeMap, sync::Arc};
 
-use ashlar_port::{ImportRequest, Imported, ImportedObject, MoveRequest, MovedObject, ProviderDiag};
+use ashlar_port::{ImportKey, ImportRequest, ImportedObject, MoveRequest, MovedObject, ProviderDiag};
 use ashlar_value::{Data, Type, Value, json};
 
 use super::common::{check_resource_type, error};
@@ -58,8 +58,8 @@ pub(super) fn move_state(request: &MoveRequest<'_>) -> Result<MovedObject, Provi
 pub(super) fn import(request: &ImportRequest<'_>) -> Result<ImportedObject, ProviderDiag> {
     check_resource_type(request.kind).map_or(Ok(()), Err)?;
     let id = match request.of {
-        Imported::Id(id) => Value::string(id),
-        Imported::Identity(identity) => match identity.data() {
+        ImportKey::Id(id) => Value::string(id),
+        ImportKey::Identity(identity) => match identity.data() {
             Data::Object(attributes) => attributes.get("id").cloned().unwrap_or_else(Value::dynamic),
             _ => {
                 return Err(error(

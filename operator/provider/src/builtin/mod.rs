@@ -14,13 +14,14 @@ use std::sync::{Arc, LazyLock};
 
 use ashlar_diag::Diags;
 use ashlar_port::{
-    Answer, Applied, ApplyRequest, Deferred, FunctionFault, ImportRequest, ImportedObject, MoveRequest,
-    MovedObject, Opened, PlanRequest, Planned, Provider, ProviderDiag, Read, ReadDataRequest, ReadRequest,
-    Renewed, States, Told, UpgradeRequest,
+    AppliedObject, ApplyRequest, Deferred, ImportRequest, ImportedObject, MoveRequest, MovedObject,
+    OpenedResource, OutputSink, PlanRequest, PlannedObject, Provider, ProviderDiag, ProviderFunctionError,
+    ProviderResponse, ReadDataRequest, ReadRequest, RefreshedObject, RemoteStateReader, RenewedResource,
+    UpgradeRequest,
 };
 use ashlar_value::{
     Path, Type, Value, json,
-    schema::{Offered, ProviderSchema, Schema},
+    schema::{LazyMap, ProviderSchema, Schema},
 };
 use async_trait::async_trait;
 
@@ -36,12 +37,12 @@ pub type UuidGenerator = Arc<dyn Fn() -> String + Send + Sync>;
 /// The built-in `terraform` provider.
 pub struct Builtin {
     uuids: UuidGenerator,
-    states: Arc<dyn States>,
+    states: Arc<dyn RemoteStateReader>,
 }
 
 impl Builtin {
     /// Creates the provider. `uuids` generates resource IDs, and `states` reads the outputs of remote states.
-    pub fn new(uuids: UuidGenerator, states: Arc<dyn States>) -> Self {
+    pub fn new(uuids: UuidGenerator, states: Arc<dyn RemoteStateReader>) -> Self {
         Self { uuids, states }
     }
 
@@ -49,8 +50,8 @@ impl Builtin {
     pub fn provider_schema() -> Arc<ProviderSchema> {
         static SCHEMA: LazyLock<Arc<ProviderSchema>> = LazyLock::new(|| {
             Arc::new(ProviderSchema {
-                resources: Offered::from([("terraform_data".into(), data_schema())]),
-                data_sources: Offered::from([("terraform_remote_state".into(), remote_state_schema())]),
+                resources: LazyMap::from([("terraform_data".into(), data_schema())]),
+                data_sources: LazyMap::from([("terraform_remote_state".into(), remote_state_schema())]),
                 functions: functions::signatures(),
                 move_resource_state: true,
                 ..ProviderSchema::default()
@@ -71,9 +72,9 @@ fn remote_state_schema() -> Schema {
 }
 
 /// Returns `value`, with an error if the resource type is unknown.
-fn respond<T>(kind: &str, value: T) -> Answer<T> {
+fn respond<T>(kind: &str, value: T) -> ProviderResponse<T> {
     let diags = check_resource_type(kind).into_iter().collect();
-    Answer { value, diags }
+    ProviderResponse { value, diags }
 }
 
 fn unknown_action(kind: &str) -> ProviderDiag {
@@ -117,12 +118,12 @@ impl Provider for Builtin {
         check_resource_type(kind).into_iter().collect()
     }
 
-    async fn open_ephemeral(&self, kind: &str, _config: &Value, _: bool) -> Answer<Opened> {
+    async fn open_ephemeral(&self, kind: &str, _config: &Value, _: bool) -> ProviderResponse<OpenedResource> {
         respond(kind, empty::OPEN)
     }
 
-    async fn renew_ephemeral(&self, kind: &str, _private: &[u8]) -> Answer<Renewed> {
-        respond(kind, Renewed::default())
+    async fn renew_ephemeral(&self, kind: &str, _private: &[u8]) -> ProviderResponse<RenewedResource> {
+        respond(kind, RenewedResource::default())
     }
 
     async fn close_ephemeral(&self, kind: &str, _private: &[u8]) -> Vec<ProviderDiag> {
@@ -133,20 +134,25 @@ impl Provider for Builtin {
         vec![unknown_action(kind)]
     }
 
-    async fn plan_action(&self, kind: &str, _config: &Value) -> Answer<Option<Deferred>> {
+    async fn plan_action(&self, kind: &str, _config: &Value) -> ProviderResponse<Option<Deferred>> {
         failure(unknown_action(kind))
     }
 
-    async fn invoke_action(&self, kind: &str, _config: &Value, _on_progress: Told<'_>) -> Vec<ProviderDiag> {
+    async fn invoke_action(
+        &self,
+        kind: &str,
+        _config: &Value,
+        _on_progress: OutputSink<'_>,
+    ) -> Vec<ProviderDiag> {
         vec![unknown_action(kind)]
     }
 
-    async fn upgrade_state(&self, request: UpgradeRequest<'_>) -> Answer<Option<Value>> {
+    async fn upgrade_state(&self, request: UpgradeRequest<'_>) -> ProviderResponse<Option<Value>> {
         if let Some(diag) = check_resource_type(request.kind) {
             return failure(diag);
         }
         match json::decode(request.json, &DATA_TYPE) {
-            Ok(value) => Answer::ok(Some(value)),
+            Ok(value) => ProviderResponse::ok(Some(value)),
             Err(cause) => {
                 let detail = format!(
                     "Failed to decode the state of this terraform_data resource: {}.",
@@ -160,29 +166,32 @@ impl Provider for Builtin {
         }
     }
 
-    async fn upgrade_identity(&self, _request: UpgradeRequest<'_>) -> Answer<Option<Value>> {
+    async fn upgrade_identity(&self, _request: UpgradeRequest<'_>) -> ProviderResponse<Option<Value>> {
         let detail =
             "terraform_data has only one identity schema version, so its identity cannot be upgraded.";
         failure(error("Identity cannot be upgraded", detail))
     }
 
-    async fn move_state(&self, request: MoveRequest<'_>) -> Answer<MovedObject> {
-        import::move_state(&request).map_or_else(failure, Answer::ok)
+    async fn move_state(&self, request: MoveRequest<'_>) -> ProviderResponse<MovedObject> {
+        import::move_state(&request).map_or_else(failure, ProviderResponse::ok)
     }
 
-    async fn import(&self, request: ImportRequest<'_>) -> Answer<(Vec<ImportedObject>, Option<Deferred>)> {
-        import::import(&request).map_or_else(failure, |object| Answer::ok((vec![object], None)))
+    async fn import(
+        &self,
+        request: ImportRequest<'_>,
+    ) -> ProviderResponse<(Vec<ImportedObject>, Option<Deferred>)> {
+        import::import(&request).map_or_else(failure, |object| ProviderResponse::ok((vec![object], None)))
     }
 
-    async fn read(&self, request: ReadRequest<'_>) -> Answer<Read> {
+    async fn read(&self, request: ReadRequest<'_>) -> ProviderResponse<RefreshedObject> {
         let state = Some(request.current.clone());
-        respond(request.kind, Read { state, ..empty::READ })
+        respond(request.kind, RefreshedObject { state, ..empty::READ })
     }
 
-    async fn plan(&self, request: PlanRequest<'_>) -> Answer<Planned> {
+    async fn plan(&self, request: PlanRequest<'_>) -> ProviderResponse<PlannedObject> {
         let (state, replaced) = plan_data(request.prior, request.proposed);
         let trigger = replaced.then(|| Path::root().attr("triggers_replace"));
-        let planned = Planned {
+        let planned = PlannedObject {
             state: Some(state),
             requires_replace: trigger.into_iter().collect(),
             ..empty::PLAN
@@ -190,19 +199,22 @@ impl Provider for Builtin {
         respond(request.kind, planned)
     }
 
-    async fn apply(&self, request: ApplyRequest<'_>) -> Answer<Applied> {
-        let applied = Applied {
+    async fn apply(&self, request: ApplyRequest<'_>) -> ProviderResponse<AppliedObject> {
+        let applied = AppliedObject {
             state: Some(apply_data(request.planned, &*self.uuids)),
             ..empty::APPLY
         };
         respond(request.kind, applied)
     }
 
-    async fn read_data(&self, request: ReadDataRequest<'_>) -> Answer<(Option<Value>, Option<Deferred>)> {
+    async fn read_data(
+        &self,
+        request: ReadDataRequest<'_>,
+    ) -> ProviderResponse<(Option<Value>, Option<Deferred>)> {
         remote_state::read(request.config, &*self.states).await
     }
 
-    async fn call_function(&self, name: &str, args: &[Value]) -> Result<Value, FunctionFault> {
+    async fn call_function(&self, name: &str, args: &[Value]) -> Result<Value, ProviderFunctionError> {
         functions::call(name, args)
     }
 

@@ -17,7 +17,7 @@ use std::{
 };
 
 use ashlar_diag::{Diag, Diags};
-use ashlar_port::{Outside, Provider, ProviderDiag, Providers, States};
+use ashlar_port::{HostServices, Provider, ProviderDiag, Providers, RemoteStateReader};
 use ashlar_value::{Value, schema::ProviderSchema};
 use async_trait::async_trait;
 
@@ -47,7 +47,7 @@ pub struct Plugins {
     schemas: Arc<SchemaCache>,
     file_digest: FileDigest,
     uuids: UuidGenerator,
-    states: Arc<dyn States>,
+    states: Arc<dyn RemoteStateReader>,
     warm: Option<PoolAccess>,
     memory: RunGate,
     sidecar_locks: Arc<SidecarLocks>,
@@ -104,8 +104,8 @@ impl Plugins {
         binaries: BTreeMap<ashlar_addr::Provider, Binary>,
         options: PluginOptions,
         schemas: Arc<SchemaCache>,
-        host: Arc<dyn Outside>,
-        states: Arc<dyn States>,
+        host: Arc<dyn HostServices>,
+        states: Arc<dyn RemoteStateReader>,
     ) -> Self {
         let slots = binaries
             .into_iter()

@@ -11,9 +11,10 @@ use std::sync::{
 
 use ashlar_diag::Diags;
 use ashlar_port::{
-    Answer, Applied, ApplyRequest, Deferred, FunctionFault, ImportRequest, ImportedObject, ListRequest,
-    Listed, MoveRequest, MovedObject, Opened, PlanRequest, Planned, Provider, ProviderDiag, Read,
-    ReadDataRequest, ReadRequest, Renewed, Told, UpgradeRequest,
+    AppliedObject, ApplyRequest, Deferred, ImportRequest, ImportedObject, ListRequest, ListedObject,
+    MoveRequest, MovedObject, OpenedResource, OutputSink, PlanRequest, PlannedObject, Provider, ProviderDiag,
+    ProviderFunctionError, ProviderResponse, ReadDataRequest, ReadRequest, RefreshedObject, RenewedResource,
+    UpgradeRequest,
 };
 use ashlar_value::{Value, schema::ProviderSchema};
 use async_trait::async_trait;
@@ -180,7 +181,12 @@ impl Provider for Lease {
         self.track(self.plugin.validate_ephemeral(kind, config)).await
     }
 
-    async fn open_ephemeral(&self, kind: &str, config: &Value, deferral_allowed: bool) -> Answer<Opened> {
+    async fn open_ephemeral(
+        &self,
+        kind: &str,
+        config: &Value,
+        deferral_allowed: bool,
+    ) -> ProviderResponse<OpenedResource> {
         let call = self.plugin.open_ephemeral(kind, config, deferral_allowed);
         let response = self.track(call).await;
         if !response.has_errors() {
@@ -189,7 +195,7 @@ impl Provider for Lease {
         response
     }
 
-    async fn renew_ephemeral(&self, kind: &str, private: &[u8]) -> Answer<Renewed> {
+    async fn renew_ephemeral(&self, kind: &str, private: &[u8]) -> ProviderResponse<RenewedResource> {
         self.track(self.plugin.renew_ephemeral(kind, private)).await
     }
 
@@ -205,36 +211,44 @@ impl Provider for Lease {
         self.track(self.plugin.validate_action(kind, config)).await
     }
 
-    async fn plan_action(&self, kind: &str, config: &Value) -> Answer<Option<Deferred>> {
+    async fn plan_action(&self, kind: &str, config: &Value) -> ProviderResponse<Option<Deferred>> {
         self.track(self.plugin.plan_action(kind, config)).await
     }
 
-    async fn invoke_action(&self, kind: &str, config: &Value, on_progress: Told<'_>) -> Vec<ProviderDiag> {
+    async fn invoke_action(
+        &self,
+        kind: &str,
+        config: &Value,
+        on_progress: OutputSink<'_>,
+    ) -> Vec<ProviderDiag> {
         let call = self.plugin.invoke_action(kind, config, on_progress);
         self.track_as(StopReason::ApplyError, call).await
     }
 
-    async fn upgrade_state(&self, request: UpgradeRequest<'_>) -> Answer<Option<Value>> {
+    async fn upgrade_state(&self, request: UpgradeRequest<'_>) -> ProviderResponse<Option<Value>> {
         self.track(self.plugin.upgrade_state(request)).await
     }
 
-    async fn upgrade_identity(&self, request: UpgradeRequest<'_>) -> Answer<Option<Value>> {
+    async fn upgrade_identity(&self, request: UpgradeRequest<'_>) -> ProviderResponse<Option<Value>> {
         self.track(self.plugin.upgrade_identity(request)).await
     }
 
-    async fn read(&self, request: ReadRequest<'_>) -> Answer<Read> {
+    async fn read(&self, request: ReadRequest<'_>) -> ProviderResponse<RefreshedObject> {
         self.track(self.plugin.read(request)).await
     }
 
-    async fn move_state(&self, request: MoveRequest<'_>) -> Answer<MovedObject> {
+    async fn move_state(&self, request: MoveRequest<'_>) -> ProviderResponse<MovedObject> {
         self.track(self.plugin.move_state(request)).await
     }
 
-    async fn import(&self, request: ImportRequest<'_>) -> Answer<(Vec<ImportedObject>, Option<Deferred>)> {
+    async fn import(
+        &self,
+        request: ImportRequest<'_>,
+    ) -> ProviderResponse<(Vec<ImportedObject>, Option<Deferred>)> {
         self.track(self.plugin.import(request)).await
     }
 
-    async fn generate_config(&self, kind: &str, state: &Value) -> Answer<Option<Value>> {
+    async fn generate_config(&self, kind: &str, state: &Value) -> ProviderResponse<Option<Value>> {
         self.track(self.plugin.generate_config(kind, state)).await
     }
 
@@ -242,24 +256,27 @@ impl Provider for Lease {
         self.track(self.plugin.validate_list(kind, config)).await
     }
 
-    async fn list(&self, request: ListRequest<'_>) -> Answer<Vec<Listed>> {
+    async fn list(&self, request: ListRequest<'_>) -> ProviderResponse<Vec<ListedObject>> {
         self.track(self.plugin.list(request)).await
     }
 
-    async fn plan(&self, request: PlanRequest<'_>) -> Answer<Planned> {
+    async fn plan(&self, request: PlanRequest<'_>) -> ProviderResponse<PlannedObject> {
         self.track(self.plugin.plan(request)).await
     }
 
-    async fn apply(&self, request: ApplyRequest<'_>) -> Answer<Applied> {
+    async fn apply(&self, request: ApplyRequest<'_>) -> ProviderResponse<AppliedObject> {
         let call = self.plugin.apply(request);
         self.track_as(StopReason::ApplyError, call).await
     }
 
-    async fn read_data(&self, request: ReadDataRequest<'_>) -> Answer<(Option<Value>, Option<Deferred>)> {
+    async fn read_data(
+        &self,
+        request: ReadDataRequest<'_>,
+    ) -> ProviderResponse<(Option<Value>, Option<Deferred>)> {
         self.track(self.plugin.read_data(request)).await
     }
 
-    async fn call_function(&self, name: &str, args: &[Value]) -> Result<Value, FunctionFault> {
+    async fn call_function(&self, name: &str, args: &[Value]) -> Result<Value, ProviderFunctionError> {
         self.track(self.plugin.call_function(name, args)).await
     }
 

@@ -1,7 +1,7 @@
 //! Classifies responses, to decide whether a process can be reused.
 
 use ashlar_diag::Diags;
-use ashlar_port::{Answer, FunctionFault, ProviderDiag};
+use ashlar_port::{ProviderDiag, ProviderFunctionError, ProviderResponse};
 use ashlar_value::Value;
 
 use super::StopReason;
@@ -21,7 +21,7 @@ impl CallOutcome for Vec<ProviderDiag> {
     }
 }
 
-impl<T> CallOutcome for Answer<T> {
+impl<T> CallOutcome for ProviderResponse<T> {
     fn stop_reason(&self, on_error: StopReason) -> Option<StopReason> {
         self.diags.stop_reason(on_error)
     }
@@ -33,7 +33,7 @@ impl<T> CallOutcome for Result<T, Diags> {
     }
 }
 
-impl CallOutcome for Result<Value, FunctionFault> {
+impl CallOutcome for Result<Value, ProviderFunctionError> {
     /// An error without an argument index could be a transport failure. An error with one concerns only that argument,
     /// because functions are pure.
     fn stop_reason(&self, _: StopReason) -> Option<StopReason> {

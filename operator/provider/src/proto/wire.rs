@@ -3,7 +3,7 @@
 //! Responses are untrusted, and the value decoders limit their size. Errors never include the content of a value.
 
 use ashlar_diag::Severity;
-use ashlar_port::{CallFault, Deferred, ProviderDiag};
+use ashlar_port::{CallFailure, Deferred, ProviderDiag};
 use ashlar_value::{
     Path, PathStep, Type, Value,
     json::{self, WireError},
@@ -101,7 +101,7 @@ pub(crate) fn diags(mut raw: Vec<Diagnostic>) -> Vec<ProviderDiag> {
     let mut diags: Vec<ProviderDiag> = raw.into_iter().map(convert_diagnostic).collect();
     if !rest.is_empty() {
         diags.push(ProviderDiag {
-            fault: Some(CallFault::NotHeard),
+            fault: Some(CallFailure::NotHeard),
             severity: rest.iter().map(severity).min().unwrap_or(Severity::Error),
             summary: "Too many provider diagnostics".to_owned(),
             detail: format!(

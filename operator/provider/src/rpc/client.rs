@@ -8,7 +8,7 @@
 
 use std::{error::Error, future::Future, ops::ControlFlow, time::Duration};
 
-use ashlar_port::Told;
+use ashlar_port::OutputSink;
 use prost::Message;
 use tokio::task::AbortHandle;
 use tonic::{Code, Response, Status, client::Grpc, codegen::http::uri::PathAndQuery, transport::Channel};
@@ -187,7 +187,7 @@ impl Client {
     pub(crate) async fn invoke_action(
         &self,
         request: tfplugin::invoke_action::Request,
-        on_progress: Told<'_>,
+        on_progress: OutputSink<'_>,
     ) -> Result<Option<Vec<Diagnostic>>, CallError> {
         check_size(&request)?;
         let call = async {

@@ -2,7 +2,7 @@
 
 use std::{error::Error, sync::Arc, time::Duration};
 
-use ashlar_port::{CallFault, ProviderDiag};
+use ashlar_port::{CallFailure, ProviderDiag};
 use tonic::{Code, Status};
 
 use crate::diagnostics::{call_error, error_chain};
@@ -88,8 +88,8 @@ impl CallError {
         // Apply concludes from `NotAsked` that nothing changed, so the request must certainly not have been sent. A
         // status from the plugin, even `Unimplemented`, does not prove that.
         let fault = match self {
-            Self::AlreadyExited(_) | Self::Abandoned(_) | Self::RequestTooLarge => CallFault::NotAsked,
-            _ => CallFault::NotHeard,
+            Self::AlreadyExited(_) | Self::Abandoned(_) | Self::RequestTooLarge => CallFailure::NotAsked,
+            _ => CallFailure::NotHeard,
         };
         call_error(fault, self.summary(), detail)
     }

@@ -6,9 +6,10 @@ use std::sync::Arc;
 
 use ashlar_diag::Diags;
 use ashlar_port::{
-    Answer, Applied, ApplyRequest, Deferred, FunctionFault, ImportRequest, ImportedObject, ListRequest,
-    Listed, MoveRequest, MovedObject, Opened, PlanRequest, Planned, Provider, ProviderDiag, Read,
-    ReadDataRequest, ReadRequest, Renewed, Told, UpgradeRequest,
+    AppliedObject, ApplyRequest, Deferred, ImportRequest, ImportedObject, ListRequest, ListedObject,
+    MoveRequest, MovedObject, OpenedResource, OutputSink, PlanRequest, PlannedObject, Provider, ProviderDiag,
+    ProviderFunctionError, ProviderResponse, ReadDataRequest, ReadRequest, RefreshedObject, RenewedResource,
+    UpgradeRequest,
 };
 use ashlar_value::{Value, schema::ProviderSchema};
 use async_trait::async_trait;
@@ -31,8 +32,8 @@ fn into_diags(response: DiagsResult) -> Vec<ProviderDiag> {
 }
 
 /// Returns the response, or `empty` with the diagnostics of the failure.
-fn or_empty<T>(result: ValueResult<T>, empty: T) -> Answer<T> {
-    result.unwrap_or_else(|diags| Answer { value: empty, diags })
+fn or_empty<T>(result: ValueResult<T>, empty: T) -> ProviderResponse<T> {
+    result.unwrap_or_else(|diags| ProviderResponse { value: empty, diags })
 }
 
 #[async_trait]
@@ -83,15 +84,23 @@ impl Provider for Plugin {
         into_diags(self.try_validate(BlockType::Ephemeral(kind), config).await)
     }
 
-    async fn open_ephemeral(&self, kind: &str, config: &Value, deferral_allowed: bool) -> Answer<Opened> {
+    async fn open_ephemeral(
+        &self,
+        kind: &str,
+        config: &Value,
+        deferral_allowed: bool,
+    ) -> ProviderResponse<OpenedResource> {
         or_empty(
             self.try_open_ephemeral(kind, config, deferral_allowed).await,
             empty::OPEN,
         )
     }
 
-    async fn renew_ephemeral(&self, kind: &str, private: &[u8]) -> Answer<Renewed> {
-        or_empty(self.try_renew_ephemeral(kind, private).await, Renewed::default())
+    async fn renew_ephemeral(&self, kind: &str, private: &[u8]) -> ProviderResponse<RenewedResource> {
+        or_empty(
+            self.try_renew_ephemeral(kind, private).await,
+            RenewedResource::default(),
+        )
     }
 
     async fn close_ephemeral(&self, kind: &str, private: &[u8]) -> Vec<ProviderDiag> {
@@ -102,31 +111,39 @@ impl Provider for Plugin {
         into_diags(self.try_validate(BlockType::Action(kind), config).await)
     }
 
-    async fn plan_action(&self, kind: &str, config: &Value) -> Answer<Option<Deferred>> {
+    async fn plan_action(&self, kind: &str, config: &Value) -> ProviderResponse<Option<Deferred>> {
         or_empty(self.try_plan_action(kind, config).await, None)
     }
 
-    async fn invoke_action(&self, kind: &str, config: &Value, on_progress: Told<'_>) -> Vec<ProviderDiag> {
+    async fn invoke_action(
+        &self,
+        kind: &str,
+        config: &Value,
+        on_progress: OutputSink<'_>,
+    ) -> Vec<ProviderDiag> {
         into_diags(self.try_invoke_action(kind, config, on_progress).await)
     }
 
-    async fn upgrade_state(&self, request: UpgradeRequest<'_>) -> Answer<Option<Value>> {
+    async fn upgrade_state(&self, request: UpgradeRequest<'_>) -> ProviderResponse<Option<Value>> {
         or_empty(self.try_upgrade_state(&request).await, None)
     }
 
-    async fn upgrade_identity(&self, request: UpgradeRequest<'_>) -> Answer<Option<Value>> {
+    async fn upgrade_identity(&self, request: UpgradeRequest<'_>) -> ProviderResponse<Option<Value>> {
         or_empty(self.try_upgrade_identity(&request).await, None)
     }
 
-    async fn move_state(&self, request: MoveRequest<'_>) -> Answer<MovedObject> {
+    async fn move_state(&self, request: MoveRequest<'_>) -> ProviderResponse<MovedObject> {
         or_empty(self.try_move(&request).await, MovedObject::default())
     }
 
-    async fn import(&self, request: ImportRequest<'_>) -> Answer<(Vec<ImportedObject>, Option<Deferred>)> {
+    async fn import(
+        &self,
+        request: ImportRequest<'_>,
+    ) -> ProviderResponse<(Vec<ImportedObject>, Option<Deferred>)> {
         or_empty(self.try_import(&request).await, (Vec::new(), None))
     }
 
-    async fn generate_config(&self, kind: &str, state: &Value) -> Answer<Option<Value>> {
+    async fn generate_config(&self, kind: &str, state: &Value) -> ProviderResponse<Option<Value>> {
         or_empty(self.try_generate_config(kind, state).await, None)
     }
 
@@ -134,27 +151,30 @@ impl Provider for Plugin {
         into_diags(self.try_validate(BlockType::List(kind), config).await)
     }
 
-    async fn list(&self, request: ListRequest<'_>) -> Answer<Vec<Listed>> {
+    async fn list(&self, request: ListRequest<'_>) -> ProviderResponse<Vec<ListedObject>> {
         or_empty(self.try_list(&request).await, Vec::new())
     }
 
-    async fn read(&self, request: ReadRequest<'_>) -> Answer<Read> {
+    async fn read(&self, request: ReadRequest<'_>) -> ProviderResponse<RefreshedObject> {
         or_empty(self.try_read(&request).await, empty::READ)
     }
 
-    async fn plan(&self, request: PlanRequest<'_>) -> Answer<Planned> {
+    async fn plan(&self, request: PlanRequest<'_>) -> ProviderResponse<PlannedObject> {
         or_empty(self.try_plan(&request).await, empty::PLAN)
     }
 
-    async fn apply(&self, request: ApplyRequest<'_>) -> Answer<Applied> {
+    async fn apply(&self, request: ApplyRequest<'_>) -> ProviderResponse<AppliedObject> {
         or_empty(self.try_apply(&request).await, empty::APPLY)
     }
 
-    async fn read_data(&self, request: ReadDataRequest<'_>) -> Answer<(Option<Value>, Option<Deferred>)> {
+    async fn read_data(
+        &self,
+        request: ReadDataRequest<'_>,
+    ) -> ProviderResponse<(Option<Value>, Option<Deferred>)> {
         or_empty(self.try_read_data(&request).await, (None, None))
     }
 
-    async fn call_function(&self, name: &str, args: &[Value]) -> Result<Value, FunctionFault> {
+    async fn call_function(&self, name: &str, args: &[Value]) -> Result<Value, ProviderFunctionError> {
         let response = self.try_call_function(name, args).await;
         response.unwrap_or_else(|failed| Err(to_function_error(&failed)))
     }

@@ -9,7 +9,7 @@ use std::{
     sync::Arc,
 };
 
-use ashlar_value::schema::{Block, Offered, ProviderSchema, Schema};
+use ashlar_value::schema::{Block, LazyMap, ProviderSchema, Schema};
 use bytes::Bytes;
 use prost::Message;
 use sha2::{Digest, Sha256};
@@ -237,14 +237,14 @@ pub(crate) fn unpack(bytes: Bytes) -> Result<ProviderSchema, CorruptSchema> {
         entries,
     });
     let [resources, data_sources, ephemeral_resources, actions, lists] = names;
-    let lazy = |names: Vec<Arc<str>>, kind: Kind| -> Offered<Schema> {
+    let lazy = |names: Vec<Arc<str>>, kind: Kind| -> LazyMap<Schema> {
         let types = types.clone();
-        Offered::made_by(names, Arc::new(move |name: &str| types.schema(kind, name)))
+        LazyMap::with_loader(names, Arc::new(move |name: &str| types.schema(kind, name)))
     };
-    let blocks: Offered<Block> = {
+    let blocks: LazyMap<Block> = {
         let types = types.clone();
         let block = move |name: &str| types.schema(Kind::Action, name).map(|schema| schema.block);
-        Offered::made_by(actions, Arc::new(block))
+        LazyMap::with_loader(actions, Arc::new(block))
     };
     Ok(ProviderSchema {
         resources: lazy(resources, Kind::Resource),

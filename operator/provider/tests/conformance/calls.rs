@@ -3,7 +3,7 @@
 use std::sync::Mutex;
 
 use ashlar_port::{
-    ApplyRequest, Deferred, ImportRequest, Imported, ListRequest, MoveRequest, UpgradeRequest,
+    ApplyRequest, Deferred, ImportKey, ImportRequest, ListRequest, MoveRequest, UpgradeRequest,
 };
 use ashlar_value::{Type, Value};
 
@@ -103,7 +103,7 @@ async fn objects_are_imported_moved_and_upgraded() {
         let fixture = Fixture::mock(Script::healthy(protocol));
         let provider = fixture.started().await;
         let identity = Value::object([("name", text("b"))]);
-        for (of, name) in [(Imported::Id("a"), "a"), (Imported::Identity(&identity), "b")] {
+        for (of, name) in [(ImportKey::Id("a"), "a"), (ImportKey::Identity(&identity), "b")] {
             let request = ImportRequest {
                 kind: THING,
                 of,

@@ -2,7 +2,7 @@
 
 use ashlar_diag::Severity;
 use ashlar_port::{
-    ApplyRequest, CallFault, ImportRequest, Imported, ListRequest, MoveRequest, PlanRequest, Provider,
+    ApplyRequest, CallFailure, ImportKey, ImportRequest, ListRequest, MoveRequest, PlanRequest, Provider,
     ProviderDiag, ReadDataRequest, ReadRequest, UpgradeRequest,
 };
 use ashlar_value::{Type, Value, schema::ProviderSchema};
@@ -28,7 +28,7 @@ pub(crate) async fn drive(call: &str, provider: &dyn Provider) -> Vec<ProviderDi
                 summary: diag.summary.into_owned(),
                 detail: diag.detail,
                 path: None,
-                fault: Some(CallFault::NotHeard),
+                fault: Some(CallFailure::NotHeard),
             };
             return diags.into_iter().map(diagnostic).collect();
         }
@@ -99,7 +99,7 @@ pub(crate) async fn drive(call: &str, provider: &dyn Provider) -> Vec<ProviderDi
         "ImportResourceState" => {
             let request = ImportRequest {
                 kind: THING,
-                of: Imported::Identity(&identity),
+                of: ImportKey::Identity(&identity),
                 deferral_allowed: false,
             };
             provider.import(request).await.diags
@@ -138,7 +138,7 @@ pub(crate) async fn drive(call: &str, provider: &dyn Provider) -> Vec<ProviderDi
                 summary: String::new(),
                 detail: fault.message,
                 path: None,
-                fault: Some(CallFault::NotHeard),
+                fault: Some(CallFailure::NotHeard),
             }],
         },
         "StopProvider" => {

@@ -6,7 +6,7 @@ use std::{
 };
 
 use ashlar_diag::Severity;
-use ashlar_port::{CallFault, Provider, ProviderDiag, Providers};
+use ashlar_port::{CallFailure, Provider, ProviderDiag, Providers};
 use ashlar_provider::{RelayOutcome, SidecarLocks};
 use tokio::sync::oneshot;
 
@@ -81,7 +81,7 @@ async fn error_text(fixture: &Fixture, call: &str) -> String {
     assert!(
         diags
             .iter()
-            .all(|diag| diag.severity == Severity::Error && diag.fault == Some(CallFault::NotHeard)),
+            .all(|diag| diag.severity == Severity::Error && diag.fault == Some(CallFailure::NotHeard)),
         "{diags:?}"
     );
     // A response with several invalid values has one error for each.
@@ -171,7 +171,7 @@ async fn hung_sidecar_is_abandoned() {
         drive("ReadResource", &*provider)
     );
     for diag in [&slow[0], &concurrent[0]] {
-        assert_eq!(diag.fault, Some(CallFault::NotHeard));
+        assert_eq!(diag.fault, Some(CallFailure::NotHeard));
         assert!(!diag.detail.contains("was killed"), "{diag:?}");
     }
     let timed_out = [&slow[0].detail, &concurrent[0].detail]
@@ -184,7 +184,7 @@ async fn hung_sidecar_is_abandoned() {
             .contains("did not respond to ReadResource within 2s"),
         "{later:?}"
     );
-    assert_eq!(later[0].fault, Some(CallFault::NotAsked));
+    assert_eq!(later[0].fault, Some(CallFailure::NotAsked));
     assert!(!fixture.calls().contains(&"PlanResourceChange".to_owned()));
     provider.close().await;
     run.close().await;
@@ -364,13 +364,13 @@ async fn unknown_resource_types_are_rejected() {
         .validate_resource("model_nope", &thing(&schema, &[]))
         .await;
     assert_eq!(diags[0].summary, "unknown resource type \"model_nope\"");
-    assert_eq!(diags[0].fault, Some(CallFault::NotAsked));
+    assert_eq!(diags[0].fault, Some(CallFailure::NotAsked));
     // A value that does not match the schema is not sent either.
     let before = fixture.calls();
     let diags = provider
         .validate_resource(THING, &ashlar_value::Value::bool(true))
         .await;
-    assert_eq!(diags[0].fault, Some(CallFault::NotAsked), "{diags:?}");
+    assert_eq!(diags[0].fault, Some(CallFailure::NotAsked), "{diags:?}");
     assert_eq!(fixture.calls(), before);
     provider.close().await;
 }
@@ -401,9 +401,9 @@ async fn later_errors_name_the_call_that_crashed() {
         first[0].detail.contains("stopped during PlanResourceChange"),
         "{first:?}"
     );
-    assert_eq!(first[0].fault, Some(CallFault::NotHeard));
+    assert_eq!(first[0].fault, Some(CallFailure::NotHeard));
     let later = drive("ApplyResourceChange", &*provider).await;
-    assert_eq!(later[0].fault, Some(CallFault::NotAsked), "{later:?}");
+    assert_eq!(later[0].fault, Some(CallFailure::NotAsked), "{later:?}");
     let later = drive("ReadResource", &*provider).await;
     let detail = &later[0].detail;
     assert!(

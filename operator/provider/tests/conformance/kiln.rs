@@ -3,7 +3,7 @@
 use std::sync::Mutex;
 
 use ashlar_port::{
-    Deferred, ImportRequest, Imported, ListRequest, MoveRequest, PlanRequest, Provider, ReadDataRequest,
+    Deferred, ImportKey, ImportRequest, ListRequest, MoveRequest, PlanRequest, Provider, ReadDataRequest,
     UpgradeRequest,
 };
 use ashlar_value::{Value, json};
@@ -94,7 +94,7 @@ async fn identities(provider: &dyn Provider) {
         (Some(text("b")), Some(text("main")))
     );
     let id = created.attr("id").as_str().unwrap().to_string();
-    for of in [Imported::Id(&id), Imported::Identity(&identity_value)] {
+    for of in [ImportKey::Id(&id), ImportKey::Identity(&identity_value)] {
         let request = ImportRequest {
             kind,
             of,

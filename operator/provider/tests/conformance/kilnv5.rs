@@ -1,6 +1,6 @@
 //! Protocol 5, against a provider built with the legacy SDK.
 
-use ashlar_port::{ImportRequest, Imported, MoveRequest, Provider, ReadDataRequest, UpgradeRequest};
+use ashlar_port::{ImportKey, ImportRequest, MoveRequest, Provider, ReadDataRequest, UpgradeRequest};
 use ashlar_value::{Value, json};
 
 use crate::{
@@ -104,7 +104,7 @@ async fn identities(provider: &dyn Provider) {
         (Some(text("b")), Some(text("main")))
     );
     let id = created.attr("id").as_str().unwrap().to_string();
-    for of in [Imported::Id(&id), Imported::Identity(&identity_value)] {
+    for of in [ImportKey::Id(&id), ImportKey::Identity(&identity_value)] {
         let request = ImportRequest {
             kind,
             of,

@@ -96,7 +96,7 @@ async fn oversized_message_is_rejected() {
         rejected[0].detail.contains("exceeds the limit of 256 MiB"),
         "{rejected:?}"
     );
-    assert_eq!(rejected[0].fault, Some(ashlar_port::CallFault::NotAsked));
+    assert_eq!(rejected[0].fault, Some(ashlar_port::CallFailure::NotAsked));
     assert!(drive("ReadResource", &*provider).await.is_empty());
     provider.close().await;
 }

@@ -1,6 +1,8 @@
 //! A minimal substitute for the engine, which configures a provider and plans and applies changes.
 
-use ashlar_port::{Answer, Applied, ApplyRequest, PlanRequest, Planned, Provider, ReadRequest};
+use ashlar_port::{
+    AppliedObject, ApplyRequest, PlanRequest, PlannedObject, Provider, ProviderResponse, ReadRequest,
+};
 use ashlar_value::Value;
 
 use super::values::{assert_no_diags, config, expect_value};
@@ -54,7 +56,7 @@ pub(crate) async fn plan(
     kind: &str,
     prior: &Object,
     config: &Value,
-) -> Answer<Planned> {
+) -> ProviderResponse<PlannedObject> {
     let proposed = match (prior.state.as_entries(), config.as_entries()) {
         (Some(before), Some(desired)) => Value::object(desired.iter().map(|(name, value)| {
             let merged = if value.is_null() { &before[name] } else { value };
@@ -76,7 +78,12 @@ pub(crate) async fn plan(
 }
 
 /// Plans a change, and asserts that there are no diagnostics.
-pub(crate) async fn planned(provider: &dyn Provider, kind: &str, prior: &Object, config: &Value) -> Planned {
+pub(crate) async fn planned(
+    provider: &dyn Provider,
+    kind: &str,
+    prior: &Object,
+    config: &Value,
+) -> PlannedObject {
     expect_value(plan(provider, kind, prior, config).await)
 }
 
@@ -86,7 +93,7 @@ pub(crate) async fn apply(
     kind: &str,
     prior: &Object,
     config: &Value,
-) -> Answer<Applied> {
+) -> ProviderResponse<AppliedObject> {
     let planned = planned(provider, kind, prior, config).await;
     let request = ApplyRequest {
         kind,

@@ -34,7 +34,7 @@ impl TestDirectories {
     pub(crate) fn binary(&self, mirror: PathBuf, provider: &Address) -> PathBuf {
         let mirrors = Mirrors {
             folders: vec![mirror],
-            cache: Cache::new(self.path("cache"), Cache::USUAL_BYTES),
+            cache: Cache::new(self.path("cache"), Cache::DEFAULT_MAX_BYTES),
         };
         let package = mirrors.select(provider, &Default::default()).unwrap();
         mirrors.binary(provider, &package).unwrap()

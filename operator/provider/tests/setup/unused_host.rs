@@ -3,7 +3,7 @@
 use std::{collections::BTreeMap, sync::Arc};
 
 use ashlar_addr::DeposedKey;
-use ashlar_port::{Outside, StatePlace, States};
+use ashlar_port::{HostServices, RemoteStateLocation, RemoteStateReader};
 use ashlar_value::Value;
 use async_trait::async_trait;
 
@@ -11,14 +11,18 @@ use async_trait::async_trait;
 pub(super) struct UnusedHost;
 
 #[async_trait]
-impl States for UnusedHost {
-    async fn outputs(&self, _: &StatePlace, _: &str) -> Result<Option<BTreeMap<Arc<str>, Value>>, String> {
+impl RemoteStateReader for UnusedHost {
+    async fn outputs(
+        &self,
+        _: &RemoteStateLocation,
+        _: &str,
+    ) -> Result<Option<BTreeMap<Arc<str>, Value>>, String> {
         unreachable!()
     }
 }
 
 #[async_trait]
-impl Outside for UnusedHost {
+impl HostServices for UnusedHost {
     fn now(&self) -> String {
         unreachable!()
     }

@@ -1,6 +1,6 @@
 //! Builds configuration values, and checks responses.
 
-use ashlar_port::{Answer, ProviderDiag};
+use ashlar_port::{ProviderDiag, ProviderResponse};
 use ashlar_value::{
     Value,
     schema::{Block, Nesting},
@@ -31,7 +31,7 @@ pub(crate) fn text(value: &str) -> Value {
 }
 
 #[track_caller]
-pub(crate) fn expect_value<T>(response: Answer<T>) -> T {
+pub(crate) fn expect_value<T>(response: ProviderResponse<T>) -> T {
     assert_no_diags(response.diags);
     response.value
 }

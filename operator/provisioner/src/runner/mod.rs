@@ -6,7 +6,7 @@ mod remote;
 use std::{path::PathBuf, sync::Arc};
 
 use ashlar_diag::Severity;
-use ashlar_funcs::Caps;
+use ashlar_funcs::FunctionContext;
 use ashlar_port::{ProviderDiag, ProvisionRequest, Provisioners};
 use ashlar_provider::LaunchOptions;
 use async_trait::async_trait;
@@ -19,7 +19,7 @@ pub struct ProvisionerRunner {
     policy: ProvisionerPolicy,
     launch: LaunchOptions,
     directory: PathBuf,
-    files: Arc<dyn Caps>,
+    files: Arc<dyn FunctionContext>,
     stopped: watch::Sender<bool>,
 }
 
@@ -30,7 +30,7 @@ impl ProvisionerRunner {
         policy: ProvisionerPolicy,
         launch: LaunchOptions,
         directory: PathBuf,
-        files: Arc<dyn Caps>,
+        files: Arc<dyn FunctionContext>,
     ) -> Self {
         Self {
             policy,

@@ -4,7 +4,7 @@
 
 use std::path::Path;
 
-use ashlar_funcs::{CapsError, FileKind};
+use ashlar_funcs::{FileError, FileKind};
 use ashlar_port::ProvisionRequest;
 use ashlar_value::Value;
 use tokio::time::timeout;
@@ -67,7 +67,7 @@ impl ProvisionerRunner {
         } else {
             let source = string(request.config, "source").ok_or("Either source or content must be set.")?;
             let source = self.expand_home(&source);
-            let read_error = |error: CapsError| read_error(&source, &error);
+            let read_error = |error: FileError| read_error(&source, &error);
             if self.files.file_kind(&source).map_err(read_error)? == FileKind::Directory {
                 let session = Session::open(&connection, &self.policy).await?;
                 let result = self.upload_directory(&session, &source, &destination).await;
@@ -187,7 +187,7 @@ async fn upload_file(session: &Session, path: &str, content: &[u8]) -> Result<()
     scp.finish().await
 }
 
-fn read_error(path: &str, error: &CapsError) -> String {
+fn read_error(path: &str, error: &FileError) -> String {
     format!("Cannot read {path:?}: {error}.")
 }
 

@@ -4,7 +4,7 @@
 
 use std::{sync::Arc, time::Duration};
 
-use ashlar_sources::{Fault, rsa_key};
+use ashlar_sources::{FetchError, rsa_key};
 use russh::{
     Channel, ChannelMsg, Pty,
     client::{self, Msg},
@@ -141,7 +141,10 @@ pub(crate) fn timeout_message() -> String {
 async fn connect_directly(endpoint: &Endpoint, policy: &ProvisionerPolicy) -> Result<Client, ConnectError> {
     match policy.reach.connect(&endpoint.host, endpoint.port).await {
         Ok(stream) => handshake(stream, endpoint).await,
-        Err(error) => match error.get_ref().and_then(|inner| inner.downcast_ref::<Fault>()) {
+        Err(error) => match error
+            .get_ref()
+            .and_then(|inner| inner.downcast_ref::<FetchError>())
+        {
             Some(denied) => Err(ConnectError::Permanent(denied.text.clone())),
             None => Err(ConnectError::Transient(error.to_string())),
         },

@@ -7,11 +7,11 @@ use std::{
 };
 
 use ashlar_config::{connection_schema, provisioner_schema};
-use ashlar_funcs::{Caps, CapsError, FileKind};
+use ashlar_funcs::{FileError, FileKind, FunctionContext};
 use ashlar_port::{ProvisionRequest, Provisioners};
 use ashlar_provider::{Environment, LaunchOptions, Launcher, SandboxMode};
 use ashlar_provisioner::{LocalExecPolicy, ProvisionerPolicy, ProvisionerRunner};
-use ashlar_sources::Reach;
+use ashlar_sources::EgressPolicy;
 use ashlar_value::{Type, Value, convert, schema::Block};
 
 pub(crate) struct Fixture {
@@ -22,25 +22,25 @@ pub(crate) struct Fixture {
 /// File access that is limited to the test's module directory.
 struct ModuleFiles(PathBuf);
 
-impl Caps for ModuleFiles {
-    fn read_file(&self, path: &str) -> Result<Vec<u8>, CapsError> {
+impl FunctionContext for ModuleFiles {
+    fn read_file(&self, path: &str) -> Result<Vec<u8>, FileError> {
         if path.starts_with('/') {
-            return Err(CapsError::Refused("outside the module".to_owned()));
+            return Err(FileError::Refused("outside the module".to_owned()));
         }
-        std::fs::read(self.0.join(path)).map_err(|_| CapsError::Absent)
+        std::fs::read(self.0.join(path)).map_err(|_| FileError::Absent)
     }
 
-    fn file_kind(&self, path: &str) -> Result<FileKind, CapsError> {
+    fn file_kind(&self, path: &str) -> Result<FileKind, FileError> {
         let path = self.0.join(path);
         Ok(match (path.is_dir(), path.exists()) {
             (true, _) => FileKind::Directory,
             (_, true) => FileKind::Regular,
-            _ => return Err(CapsError::Absent),
+            _ => return Err(FileError::Absent),
         })
     }
 
-    fn list_dir(&self, path: &str) -> Result<Vec<(String, FileKind)>, CapsError> {
-        let entries = std::fs::read_dir(self.0.join(path)).map_err(|_| CapsError::Absent)?;
+    fn list_dir(&self, path: &str) -> Result<Vec<(String, FileKind)>, FileError> {
+        let entries = std::fs::read_dir(self.0.join(path)).map_err(|_| FileError::Absent)?;
         let named = entries.map(|entry| entry.unwrap().file_name().into_string().unwrap());
         Ok(named
             .map(|name| {
@@ -50,12 +50,12 @@ impl Caps for ModuleFiles {
             .collect())
     }
 
-    fn cwd(&self) -> Result<String, CapsError> {
+    fn cwd(&self) -> Result<String, FileError> {
         Ok(self.0.display().to_string())
     }
 
-    fn home(&self) -> Result<String, CapsError> {
-        Err(CapsError::Absent)
+    fn home(&self) -> Result<String, FileError> {
+        Err(FileError::Absent)
     }
 
     fn timestamp(&self) -> Option<String> {
@@ -112,7 +112,7 @@ impl Fixture {
         };
         let mut policy = ProvisionerPolicy {
             programs: LocalExecPolicy::Allowed,
-            reach: Reach::everything(),
+            reach: EgressPolicy::unrestricted(),
             agent: None,
         };
         change(&mut policy);

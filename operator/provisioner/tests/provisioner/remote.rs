@@ -3,7 +3,7 @@
 use std::time::{Duration, Instant};
 
 use ashlar_provisioner::ProvisionerPolicy;
-use ashlar_sources::Reach;
+use ashlar_sources::EgressPolicy;
 use ashlar_value::{Number, Value};
 
 use crate::{
@@ -164,7 +164,8 @@ async fn reports_authentication_host_key_and_egress_errors() {
         "the connection is not retried"
     );
 
-    let guarded = Fixture::with(|policy: &mut ProvisionerPolicy| policy.reach = Reach::guarded(Vec::new()));
+    let guarded =
+        Fixture::with(|policy: &mut ProvisionerPolicy| policy.reach = EgressPolicy::restricted(Vec::new()));
     let detail = guarded
         .run(
             "file",

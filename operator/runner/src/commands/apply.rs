@@ -2,7 +2,7 @@
 
 use std::{collections::BTreeMap, ffi::OsString, path::PathBuf, sync::Arc};
 
-use ashlar_apply::{Counts, Inputs, Kept, Patience};
+use ashlar_apply::{Counts, GracePeriods, Inputs, Persistence};
 use ashlar_config::{Input, InputValue, Origin, Tree, variables_at_apply};
 use ashlar_diag::{Diag, Diags, Sources};
 use ashlar_eval::with_run_budget;
@@ -10,7 +10,7 @@ use ashlar_funcs::is_cancellation;
 use ashlar_plan::{Plan, Schemas, fetch_schemas, wire};
 use ashlar_port::{Progress, RunStore, StopFlag};
 use ashlar_provider::Redactor;
-use ashlar_provisioner::Runner;
+use ashlar_provisioner::ProvisionerRunner;
 use ashlar_state::State;
 use ashlar_value::Value;
 
@@ -46,7 +46,7 @@ pub struct ApplyRequest<'a> {
     /// Once this flag is set, no further change starts.
     pub stop: &'a StopFlag,
     /// How long providers have to finish their calls after `stop` is set.
-    pub patience: Patience,
+    pub patience: GracePeriods,
 }
 
 /// The result of an apply.
@@ -54,7 +54,7 @@ pub struct ApplyOutcome {
     /// The new state, or `None` if the apply did not start.
     pub state: Option<State>,
     /// Where the results were persisted.
-    pub kept: Kept,
+    pub kept: Persistence,
     /// The source files that the diagnostics refer to.
     pub sources: Sources,
     /// Errors and warnings.
@@ -94,7 +94,7 @@ pub async fn apply_with(
 ) -> ApplyOutcome {
     let mut outcome = ApplyOutcome {
         state: None,
-        kept: Kept::State,
+        kept: Persistence::State,
         sources: Sources::new(),
         diags: Diags::new(),
         interrupted: false,
@@ -176,7 +176,7 @@ async fn run(
     outcome.interrupted = selected.is_none();
     let selected = context.diags.take(selected?)?;
     context.register_secrets(&variables, &plan.prior_state);
-    let provisioners = Runner::new(
+    let provisioners = ProvisionerRunner::new(
         context.settings.provisioners.clone(),
         context.launch_options(),
         request.folder.clone(),

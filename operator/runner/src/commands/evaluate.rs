@@ -2,12 +2,12 @@
 
 use std::{collections::BTreeMap, ffi::OsString, path::PathBuf, sync::Arc};
 
-use ashlar_config::{Absent, Input, Tree};
+use ashlar_config::{Input, MissingValuePolicy, Tree};
 use ashlar_diag::{Diags, Sources};
 use ashlar_graph::Graph;
 use ashlar_plan::{
     FunctionResults, Schemas, Selection, Values,
-    node::{Node, Sight, build},
+    graph::{GraphInputs, Node, build},
 };
 use ashlar_provider::Redactor;
 use ashlar_state::State;
@@ -61,7 +61,7 @@ impl StateEvaluator {
 
     /// Builds the dependency graph. If `until` names a pass, construction stops after it.
     pub fn graph(&self, until: Option<&str>) -> Graph<Node> {
-        let inputs = Sight {
+        let inputs = GraphInputs {
             tree: &self.tree,
             state: &self.state,
             schemas: &self.schemas,
@@ -81,7 +81,7 @@ impl StateEvaluator {
 
     /// Evaluates all named values of the configuration.
     pub fn values(&self) -> (Values<'_>, Diags) {
-        ashlar_plan::look(
+        ashlar_plan::evaluate_state(
             &self.tree,
             &self.variables,
             &self.state,
@@ -110,7 +110,7 @@ async fn prepare(context: &mut RunContext<'_>, request: EvaluateRequest) -> Opti
     let root = RootModule::new(&request.files, request.dialect, &request.inputs);
     let (tree, _) = context.load(root, &request.packages.map_or(Modules::Beside, Modules::Fetched));
     context.ensure_no_errors()?;
-    let variables = context.resolve_variables(&tree, &request.inputs, Absent::Unknown)?;
+    let variables = context.resolve_variables(&tree, &request.inputs, MissingValuePolicy::Unknown)?;
     context.diags.extend(variables.refused.into_values().flatten());
     context.ensure_no_errors()?;
     let selected = context.select_providers(&tree, &state, LockFileUse::Read).await?;

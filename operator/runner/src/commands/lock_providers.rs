@@ -139,7 +139,7 @@ async fn select_version(
         None => {
             let selected = origin
                 .installer
-                .choose(&origin.provider, constraints, requirements)
+                .select_version(&origin.provider, constraints, requirements)
                 .await;
             selected.map_err(|error| lock_error(error.into()))
         }

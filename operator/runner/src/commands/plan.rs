@@ -8,10 +8,12 @@ use std::{
     sync::Arc,
 };
 
-use ashlar_config::{Absent, Files as SourceFiles, Input, Resolved, Tree, to_be_given_again};
+use ashlar_config::{
+    Files as SourceFiles, Input, MissingValuePolicy, ResolvedVariables, Tree, apply_time_variables,
+};
 use ashlar_diag::{Diags, Sources};
 use ashlar_plan::{FunctionResults, Inputs, Options, Plan, Schemas, locate_generated, wire};
-use ashlar_port::{Progress, Unwatched};
+use ashlar_port::{NoProgress, Progress};
 use ashlar_provider::Redactor;
 use ashlar_state::State;
 
@@ -150,7 +152,7 @@ async fn run(
     context.ensure_applicable(&tree)?;
     let file_results = FileResults::for_plan(options.dialect);
     context.files.results = Some(file_results.clone());
-    let mut variables = context.resolve_variables(&tree, &request.inputs, Absent::Refused)?;
+    let mut variables = context.resolve_variables(&tree, &request.inputs, MissingValuePolicy::Refused)?;
     let supplied_values = mem::take(&mut variables.given);
     let lock_file_use = match request.upgrade {
         true => LockFileUse::Upgrade,
@@ -164,7 +166,7 @@ async fn run(
     let inputs = Inputs {
         files,
         packages: request.modules.packages(),
-        given_again: to_be_given_again(tree.root(), &request.inputs),
+        given_again: apply_time_variables(tree.root(), &request.inputs),
         generate: request.generate.clone(),
         progress,
         ..planner_inputs(context, &providers, &tree, &schemas, variables, state, options).await
@@ -190,7 +192,7 @@ pub(super) async fn planner_inputs<'a>(
     providers: &'a RunProviders,
     tree: &'a Tree,
     schemas: &'a Schemas,
-    variables: Resolved,
+    variables: ResolvedVariables,
     state: State,
     options: Options,
 ) -> Inputs<'a> {
@@ -210,7 +212,7 @@ pub(super) async fn planner_inputs<'a>(
         pins: providers.pins.clone(),
         caps: &context.files,
         outside: &*context.host,
-        progress: &Unwatched,
+        progress: &NoProgress,
         timestamp: context.started_at.clone(),
         generate: None,
         query: false,

@@ -3,7 +3,7 @@
 use std::{collections::BTreeMap, ffi::OsString, path::Path, path::PathBuf, sync::Arc};
 
 use ashlar_addr::Mode;
-use ashlar_config::{Absent, Files as SourceFiles, Input, is_query, limits};
+use ashlar_config::{Files as SourceFiles, Input, MissingValuePolicy, check_supported_features, is_query};
 use ashlar_diag::{Diag, Diags, Sources};
 use ashlar_plan::{FunctionResults, Inputs, Listing, Options};
 use ashlar_provider::Redactor;
@@ -71,9 +71,9 @@ async fn run(context: &mut RunContext<'_>, request: QueryRequest) -> Option<Vec<
     // Warnings about ignored blocks, such as `backend`, are left to the plan.
     context
         .diags
-        .extend(limits(&tree).into_iter().filter(Diag::is_error));
+        .extend(check_supported_features(&tree).into_iter().filter(Diag::is_error));
     context.ensure_no_errors()?;
-    let variables = context.resolve_variables(&tree, &request.inputs, Absent::Refused)?;
+    let variables = context.resolve_variables(&tree, &request.inputs, MissingValuePolicy::Refused)?;
     if !tree.root().resources.keys().any(|key| key.mode == Mode::List) {
         let detail = "No list block was found. Add one to a .tfquery.hcl file in the root module.";
         context.diags.push(Diag::error("No resources to query", detail));

@@ -41,7 +41,7 @@ pub async fn validate(
     let (tree, _) = context.load(RootModule::new(&files, dialect, inputs), &modules);
     let mut limits = Diags::new();
     if !context.diags.has_errors() {
-        limits = ashlar_config::limits(&tree);
+        limits = ashlar_config::check_supported_features(&tree);
         validate_with_providers(&mut context, &tree).await;
     }
     ValidateOutcome {

@@ -19,7 +19,7 @@ use std::{
 };
 
 use ashlar_diag::{Diag, Diags, Sources, Span};
-use ashlar_funcs::{Caps, FileCall, clean_path};
+use ashlar_funcs::{FileCall, FunctionContext, clean_path};
 use ashlar_plan::{CallSite, FunctionResults, LocalFiles, Plan};
 use ashlar_port::StopFlag;
 use ashlar_value::{Dialect, Type, Value};

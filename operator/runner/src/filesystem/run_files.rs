@@ -14,7 +14,9 @@ use std::{
 };
 
 use ashlar_addr::Provider;
-use ashlar_funcs::{Budget, Caps, CapsError, FileAccess, FileCall, FileKind, FuncError, NoCaps, clean_path};
+use ashlar_funcs::{
+    Budget, EmptyContext, FileAccess, FileCall, FileError, FileKind, FuncError, FunctionContext, clean_path,
+};
 use ashlar_value::Value;
 
 use super::{
@@ -104,25 +106,25 @@ impl RunFiles {
     }
 
     /// Opens a file or directory. In a confined run, a link that appears after `resolve` has checked the path is an error.
-    fn open(&self, path: &str) -> Result<File, CapsError> {
+    fn open(&self, path: &str) -> Result<File, FileError> {
         let resolved = self.resolve(path)?;
         let Some(source_root) = &self.confines else {
             return File::open(resolved).map_err(access_error);
         };
         let top = source_root.canonicalize().map_err(access_error)?;
-        let inner = resolved.strip_prefix(&top).map_err(|_| CapsError::Absent)?;
+        let inner = resolved.strip_prefix(&top).map_err(|_| FileError::Absent)?;
         File::open(&top)
             .and_then(|top| open_beneath(&top, inner))
             .map_err(access_error)
     }
 
-    fn resolve(&self, path: &str) -> Result<PathBuf, CapsError> {
+    fn resolve(&self, path: &str) -> Result<PathBuf, FileError> {
         let full = self.folder.join(path);
         let Some(source_root) = &self.confines else {
             return Ok(full);
         };
         let outside = || {
-            CapsError::Refused(format!(
+            FileError::Refused(format!(
                 "{path:?} is outside the Workspace's source. Use a relative path that stays inside the \
                  source, including through symbolic links"
             ))
@@ -131,7 +133,7 @@ impl RunFiles {
             return Err(outside());
         }
         if self.is_outside_directories(path) {
-            return Err(CapsError::Refused(format!(
+            return Err(FileError::Refused(format!(
                 "{path:?} is outside the directories that this run received"
             )));
         }
@@ -147,7 +149,7 @@ impl RunFiles {
                     .find_map(|directory| directory.canonicalize().ok());
                 let inside = existing_ancestor.is_some_and(|directory| directory.starts_with(&root));
                 if inside && std::fs::symlink_metadata(&full).is_err() {
-                    Err(CapsError::Absent)
+                    Err(FileError::Absent)
                 } else {
                     Err(outside())
                 }
@@ -172,20 +174,20 @@ fn stays_inside(directory: &Path, path: &Path) -> bool {
     depth.is_some()
 }
 
-fn access_error(error: std::io::Error) -> CapsError {
+fn access_error(error: std::io::Error) -> FileError {
     if error.kind() == std::io::ErrorKind::NotFound {
-        CapsError::Absent
+        FileError::Absent
     } else {
-        CapsError::Failed(error.to_string())
+        FileError::Failed(error.to_string())
     }
 }
 
-fn directory_text(directory: &Path) -> Result<String, CapsError> {
-    let invalid = || CapsError::Failed("the path of the working directory is not valid UTF-8".to_owned());
+fn directory_text(directory: &Path) -> Result<String, FileError> {
+    let invalid = || FileError::Failed("the path of the working directory is not valid UTF-8".to_owned());
     directory.to_str().map(str::to_owned).ok_or_else(invalid)
 }
 
-impl Caps for RunFiles {
+impl FunctionContext for RunFiles {
     fn grant(&self, bytes: usize) -> bool {
         let total = self
             .made
@@ -197,7 +199,7 @@ impl Caps for RunFiles {
     fn call_provider(&self, provider: &Provider, name: &str, args: &[Value]) -> Result<Value, FuncError> {
         match &self.functions {
             Some(functions) => functions.call(provider, name, args),
-            None => NoCaps.call_provider(provider, name, args),
+            None => EmptyContext.call_provider(provider, name, args),
         }
     }
 
@@ -209,15 +211,15 @@ impl Caps for RunFiles {
         Some(self.budget.clone())
     }
 
-    fn read_file(&self, path: &str) -> Result<Vec<u8>, CapsError> {
+    fn read_file(&self, path: &str) -> Result<Vec<u8>, FileError> {
         // Remote state and provisioners call this method without calling `check_available` first.
         self.check_available(FileAccess::Exists(path)).map_err(|reason| {
             let reason = reason.trim_end_matches('.');
-            CapsError::Refused(format!("{path:?} is not available to this run. {reason}"))
+            FileError::Refused(format!("{path:?} is not available to this run. {reason}"))
         })?;
         let file = self.open(path)?;
         if self.is_confined() && !file.metadata().map_err(access_error)?.is_file() {
-            return Err(CapsError::Failed("not a regular file".to_owned()));
+            return Err(FileError::Failed("not a regular file".to_owned()));
         }
         let limit = if self.is_confined() {
             MAX_FILE_BYTES
@@ -229,14 +231,14 @@ impl Caps for RunFiles {
             .read_to_end(&mut bytes)
             .map_err(access_error)?;
         if bytes.len() as u64 > limit {
-            return Err(CapsError::Failed(format!(
+            return Err(FileError::Failed(format!(
                 "the file is larger than {MAX_FILE_BYTES} bytes"
             )));
         }
         Ok(bytes)
     }
 
-    fn file_kind(&self, path: &str) -> Result<FileKind, CapsError> {
+    fn file_kind(&self, path: &str) -> Result<FileKind, FileError> {
         let metadata = std::fs::metadata(self.resolve(path)?).map_err(access_error)?;
         Ok(match metadata.file_type() {
             kind if kind.is_dir() => FileKind::Directory,
@@ -245,7 +247,7 @@ impl Caps for RunFiles {
         })
     }
 
-    fn list_dir(&self, path: &str) -> Result<Vec<(String, FileKind)>, CapsError> {
+    fn list_dir(&self, path: &str) -> Result<Vec<(String, FileKind)>, FileError> {
         let mut entries = Vec::new();
         // The trailing dot makes anything but a directory fail immediately, including a named pipe.
         let directory = self.open(&Path::new(path).join(".").to_string_lossy())?;
@@ -256,7 +258,7 @@ impl Caps for RunFiles {
             // A link has the kind of its target. A link that leaves a confined source is omitted.
             let inside = Path::new(path).join(&name);
             match self.file_kind(&inside.to_string_lossy()) {
-                Err(CapsError::Refused(_)) => {}
+                Err(FileError::Refused(_)) => {}
                 kind => entries.push((name, kind.unwrap_or(FileKind::Other))),
             }
         }
@@ -287,14 +289,14 @@ impl Caps for RunFiles {
         result.map_err(str::to_owned)
     }
 
-    fn cwd(&self) -> Result<String, CapsError> {
+    fn cwd(&self) -> Result<String, FileError> {
         if self.is_confined() {
             return directory_text(&self.folder);
         }
         directory_text(&paths::absolute(&self.folder).map_err(access_error)?)
     }
 
-    fn original_cwd(&self) -> Result<String, CapsError> {
+    fn original_cwd(&self) -> Result<String, FileError> {
         let original = paths::before_chdir(&self.folder).filter(|_| !self.is_confined());
         original.map_or_else(|| self.cwd(), directory_text)
     }
@@ -305,8 +307,8 @@ impl Caps for RunFiles {
             .is_none_or(|results| results.is_consistent(self, call))
     }
 
-    fn home(&self) -> Result<String, CapsError> {
-        let no_home = || CapsError::Failed("no home directory is available".to_owned());
+    fn home(&self) -> Result<String, FileError> {
+        let no_home = || FileError::Failed("no home directory is available".to_owned());
         let home = self.home.clone().ok_or_else(no_home)?;
         home.into_os_string().into_string().map_err(|_| no_home())
     }

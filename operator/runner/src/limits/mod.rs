@@ -8,9 +8,10 @@ use std::{
 };
 
 use ashlar_diag::{Diags, Sources};
-use ashlar_eval::{Constants, with_run_budget};
+use ashlar_eval::{ConstantContext, with_run_budget};
 use ashlar_funcs::{
-    Budget, Caps, EvaluationLimits, RunMonitor, is_cancellation, is_limit_error, is_memory_shortage,
+    Budget, EvaluationLimits, FunctionContext, RunMonitor, is_cancellation, is_limit_error,
+    is_memory_shortage,
 };
 use ashlar_port::StopFlag;
 use ashlar_syntax::enclosing_block;
@@ -57,7 +58,7 @@ impl EvaluationSettings {
 
 /// Runs `work` with limits on the constants that it evaluates: those of the enclosing run, or else of the process.
 pub fn with_evaluation_limits<T>(work: impl FnOnce() -> T) -> T {
-    with_run_budget(&Constants.budget().unwrap_or_else(process_budget), work)
+    with_run_budget(&ConstantContext.budget().unwrap_or_else(process_budget), work)
 }
 
 /// A budget for constants that are evaluated outside a run.

@@ -3,11 +3,11 @@
 use std::{path::PathBuf, sync::Arc};
 
 use ashlar_config::{
-    FoundModule, Library, ModuleRequest, is_config,
+    ModuleRequest, ModuleResolver, ResolvedModule, is_config,
     source::{ModuleSource, clean},
 };
 use ashlar_diag::{Diag, Diags};
-use ashlar_funcs::Caps;
+use ashlar_funcs::FunctionContext;
 use ashlar_sources::package_name;
 use ashlar_value::Dialect;
 
@@ -29,13 +29,13 @@ pub struct DirectoryResolver {
     pub packages: Option<ModuleInstaller>,
 }
 
-impl Library for DirectoryResolver {
-    fn files(&self) -> Option<Arc<dyn Caps>> {
+impl ModuleResolver for DirectoryResolver {
+    fn files(&self) -> Option<Arc<dyn FunctionContext>> {
         let mode = RunMode::new(self.confines.clone(), Vec::new());
         Some(Arc::new(RunFiles::new(&self.root, &mode)))
     }
 
-    fn find(&mut self, request: &ModuleRequest<'_>) -> Result<FoundModule, Diags> {
+    fn find(&mut self, request: &ModuleRequest<'_>) -> Result<ResolvedModule, Diags> {
         if let Some(installer) = &self.packages
             && let Some(result) = installer.find(request, &self.root, self.dialect)
         {
@@ -73,7 +73,7 @@ impl Library for DirectoryResolver {
             is_config(name, self.dialect)
         })
         .map_err(|error| unreadable_directory(request, &directory, &error))?;
-        Ok(FoundModule {
+        Ok(ResolvedModule {
             folder: directory.into(),
             files,
         })
@@ -89,7 +89,7 @@ fn unreadable_directory(request: &ModuleRequest<'_>, directory: &str, error: &st
         request.path
     );
     let to_diag = |detail: String| Diag::error("Unreadable module directory", detail);
-    let call_error = to_diag(call_detail).within(request.span);
+    let call_error = to_diag(call_detail).with_context(request.span);
     Diags::from_iter([to_diag(directory_detail), call_error])
 }
 

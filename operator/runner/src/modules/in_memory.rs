@@ -3,9 +3,9 @@
 use std::{collections::BTreeMap, path::Path, sync::Arc};
 
 use ashlar_addr::Module;
-use ashlar_config::{Files, FoundModule, Library, ModuleRequest, is_config, source::ModuleSource};
+use ashlar_config::{Files, ModuleRequest, ModuleResolver, ResolvedModule, is_config, source::ModuleSource};
 use ashlar_diag::{Diag, Diags};
-use ashlar_funcs::Caps;
+use ashlar_funcs::FunctionContext;
 use ashlar_plan::{PackagePin, Plan};
 use ashlar_sources::package_name;
 use ashlar_value::Dialect;
@@ -82,13 +82,13 @@ pub struct InMemoryResolver<'f> {
     /// The recorded module locations. With `None`, only local sources are resolved.
     pub laid: Option<&'f ModuleLocations>,
     /// File access for functions in a module's `source` and `version`.
-    pub caps: Option<Arc<dyn Caps>>,
+    pub caps: Option<Arc<dyn FunctionContext>>,
     /// The configuration's language dialect.
     pub dialect: Dialect,
 }
 
 impl InMemoryResolver<'_> {
-    fn read(&self, request: &ModuleRequest<'_>, directory: Arc<str>) -> Result<FoundModule, Diags> {
+    fn read(&self, request: &ModuleRequest<'_>, directory: Arc<str>) -> Result<ResolvedModule, Diags> {
         let is_inside = |name: &str| {
             // The names of the root module's files have no directory prefix.
             let rest = match &*directory {
@@ -112,22 +112,22 @@ impl InMemoryResolver<'_> {
                 request.path
             );
             return Err(Diag::error("Unreadable module directory", detail)
-                .within(request.span)
+                .with_context(request.span)
                 .into());
         }
-        Ok(FoundModule {
+        Ok(ResolvedModule {
             folder: directory,
             files,
         })
     }
 }
 
-impl Library for InMemoryResolver<'_> {
-    fn files(&self) -> Option<Arc<dyn Caps>> {
+impl ModuleResolver for InMemoryResolver<'_> {
+    fn files(&self) -> Option<Arc<dyn FunctionContext>> {
         self.caps.clone()
     }
 
-    fn find(&mut self, request: &ModuleRequest<'_>) -> Result<FoundModule, Diags> {
+    fn find(&mut self, request: &ModuleRequest<'_>) -> Result<ResolvedModule, Diags> {
         let directory = match self.laid {
             Some(locations) => locations.directory(request)?,
             None => local_directory(request)?.into(),
@@ -139,12 +139,12 @@ impl Library for InMemoryResolver<'_> {
 /// Finds the modules of a local plan. Their directories may be the targets of symbolic links that have changed since.
 pub(crate) struct LocalPlanResolver<'f>(pub(crate) InMemoryResolver<'f>);
 
-impl Library for LocalPlanResolver<'_> {
-    fn files(&self) -> Option<Arc<dyn Caps>> {
+impl ModuleResolver for LocalPlanResolver<'_> {
+    fn files(&self) -> Option<Arc<dyn FunctionContext>> {
         self.0.files()
     }
 
-    fn find(&mut self, request: &ModuleRequest<'_>) -> Result<FoundModule, Diags> {
+    fn find(&mut self, request: &ModuleRequest<'_>) -> Result<ResolvedModule, Diags> {
         let planned = self
             .0
             .laid

@@ -7,9 +7,11 @@ use std::{
 };
 
 use ashlar_addr::Module;
-use ashlar_config::{Files, FoundModule, Input, Library, ModuleRequest, Tree, limits, load_query};
+use ashlar_config::{
+    Files, Input, ModuleRequest, ModuleResolver, ResolvedModule, Tree, check_supported_features, load_query,
+};
 use ashlar_diag::{Diags, Sources};
-use ashlar_funcs::Caps;
+use ashlar_funcs::FunctionContext;
 use ashlar_plan::PackagePin;
 use ashlar_value::Dialect;
 
@@ -50,7 +52,7 @@ impl Modules {
         root: &RootModule<'a>,
         directory: &Path,
         mode: &RunMode,
-    ) -> Box<dyn Library + 'a> {
+    ) -> Box<dyn ModuleResolver + 'a> {
         let on_disk = |packages| DirectoryResolver {
             root: directory.to_owned(),
             dialect: root.dialect,
@@ -97,7 +99,11 @@ impl<'a> RootModule<'a> {
     }
 
     /// Returns the module tree and the files of all its modules. The caller must apply evaluation limits.
-    pub(crate) fn load(self, resolver: &mut dyn Library, sources: &mut Sources) -> (Tree, Files, Diags) {
+    pub(crate) fn load(
+        self,
+        resolver: &mut dyn ModuleResolver,
+        sources: &mut Sources,
+    ) -> (Tree, Files, Diags) {
         let files = self.files.iter().filter(|(name, _)| !name.contains('/'));
         let files: Files = files.cloned().collect();
         let mut collector = CollectingResolver {
@@ -124,28 +130,28 @@ pub fn load_module(
     files: &[(Arc<str>, Arc<str>)],
     dialect: Dialect,
     inputs: &BTreeMap<Arc<str>, Input>,
-    resolver: &mut dyn Library,
+    resolver: &mut dyn ModuleResolver,
     sources: &mut Sources,
 ) -> (Tree, Files, Diags) {
     let root = RootModule::new(files, dialect, inputs);
     let (tree, files, mut diags) = with_evaluation_limits(|| root.load(resolver, sources));
-    diags.extend(limits(&tree));
+    diags.extend(check_supported_features(&tree));
     (tree, files, diags)
 }
 
 /// Wraps a resolver and collects the files of the modules that it finds.
 struct CollectingResolver<'l> {
-    resolver: &'l mut dyn Library,
+    resolver: &'l mut dyn ModuleResolver,
     files: Files,
     seen: BTreeSet<Arc<str>>,
 }
 
-impl Library for CollectingResolver<'_> {
-    fn files(&self) -> Option<Arc<dyn Caps>> {
+impl ModuleResolver for CollectingResolver<'_> {
+    fn files(&self) -> Option<Arc<dyn FunctionContext>> {
         self.resolver.files()
     }
 
-    fn find(&mut self, request: &ModuleRequest<'_>) -> Result<FoundModule, Diags> {
+    fn find(&mut self, request: &ModuleRequest<'_>) -> Result<ResolvedModule, Diags> {
         let module = self.resolver.find(request)?;
         if self.seen.insert(module.folder.clone()) {
             self.files.extend(module.files.iter().cloned());

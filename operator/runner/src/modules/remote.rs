@@ -6,11 +6,11 @@
 use std::{collections::BTreeMap, path::Path};
 
 use ashlar_addr::Module;
-use ashlar_config::{FoundModule, ModuleRequest, source::clean};
+use ashlar_config::{ModuleRequest, ResolvedModule, source::clean};
 use ashlar_diag::Diags;
 use ashlar_plan::PackagePin;
 use ashlar_sources::{
-    Content, Fault, Fetcher, Keyring, ModuleFault, Notice, Pin, check_unpacked, package_name,
+    Content, DownloadCallback, FetchError, Fetcher, Keyring, ModuleError, Pin, check_unpacked, package_name,
 };
 use ashlar_value::Dialect;
 
@@ -37,7 +37,7 @@ pub enum StoredPins {
 /// Why a module inside a package could not be loaded.
 pub enum ResolveError {
     /// An entry in the module's directory could not be unpacked.
-    Unpack(Fault),
+    Unpack(FetchError),
     /// The source leaves the package, or its directory is unreadable.
     Source(Diags),
 }
@@ -78,8 +78,8 @@ impl RemoteModules {
         request: &ModuleRequest<'_>,
         fetcher: &Fetcher,
         keyring: &Keyring,
-        on_download: Notice<'_>,
-    ) -> Result<(Content, Pin), ModuleFault> {
+        on_download: DownloadCallback<'_>,
+    ) -> Result<(Content, Pin), ModuleError> {
         let (source, version, pin) = (request.source, request.version, self.select_pin(request));
         if pin.is_none_or(|pin| self.is_trusted(pin)) {
             fetcher.module(source, version, keyring, pin, on_download).await
@@ -120,7 +120,7 @@ impl RemoteModules {
         content: Content,
         pin: Pin,
         dialect: Dialect,
-    ) -> Result<FoundModule, Diags> {
+    ) -> Result<ResolvedModule, Diags> {
         let module_path = match (self.install_directory(request.path), &*pin.folder) {
             (package, "") => package,
             (package, subdirectory) => format!("{package}/{subdirectory}"),
@@ -151,7 +151,7 @@ impl RemoteModules {
         request: &ModuleRequest<'_>,
         path: &str,
         dialect: Dialect,
-    ) -> Option<Result<FoundModule, ResolveError>> {
+    ) -> Option<Result<ResolvedModule, ResolveError>> {
         let (name, callers) = request.path.0.split_last()?;
         // The package is that of the nearest ancestor with a remote source.
         let mut ancestors = (1..=callers.len()).rev().map(|end| Module(callers[..end].into()));
@@ -217,7 +217,7 @@ pub(super) fn read_module(
     module_path: &str,
     dialect: Dialect,
     request: &ModuleRequest<'_>,
-) -> Result<FoundModule, Diags> {
+) -> Result<ResolvedModule, Diags> {
     let files = read_config_files(path, module_path, dialect).map_err(|error| {
         let detail = format!(
             "Cannot read the source directory {module_path:?} of {}: {error}.",
@@ -225,7 +225,7 @@ pub(super) fn read_module(
         );
         call_error(request, "Unreadable module directory", detail)
     })?;
-    Ok(FoundModule {
+    Ok(ResolvedModule {
         folder: module_path.into(),
         files,
     })

@@ -52,7 +52,7 @@ pub(crate) fn describe_constraints(tree: &Tree, sources: &Sources) -> BTreeMap<P
         };
         let mut record = |provider: Provider, version: &Option<(Arc<str>, Span)>| {
             let Some((text, span)) = version else { return };
-            let location = sources.place(*span).map_or(String::new(), |location| {
+            let location = sources.resolve(*span).map_or(String::new(), |location| {
                 format!(" ({} line {})", location.file, location.start.line)
             });
             descriptions

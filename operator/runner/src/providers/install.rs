@@ -14,7 +14,7 @@ const OVERRIDE_VERSION: &str = "dev";
 /// Installs the version that an earlier run of the Workspace selected.
 async fn install_pinned(origin: &PackageOrigin, version: &Version) -> Result<Installed, Diag> {
     origin.install(version).await.map_err(|error| {
-        let is_absent = error.is_absence();
+        let is_absent = error.is_not_found();
         let mut diag = Diag::from(error);
         if is_absent {
             diag.detail = format!(
@@ -36,16 +36,18 @@ pub(super) async fn install_allowed(
     requirements: &[String],
 ) -> Result<Installed, Diag> {
     let (installer, provider) = (&origin.installer, &origin.provider);
-    if let Some(overridden) = installer.overridden(provider).await {
+    if let Some(overridden) = installer.load_override(provider).await {
         return overridden.map_err(Diag::from);
     }
     let Some((address, locked)) = origin.entry() else {
         if let Some(version) = pinned.filter(|version| constraints.allow_provider(version)) {
             return install_pinned(origin, version).await;
         }
-        let version = installer.choose(provider, constraints, requirements).await?;
+        let version = installer
+            .select_version(provider, constraints, requirements)
+            .await?;
         let installed = origin.install(&version).await;
-        return installed.map_err(|error| error.asked(&constraints.to_string()).into());
+        return installed.map_err(|error| error.with_constraints(&constraints.to_string()).into());
     };
     if !constraints.allow_provider(&locked.version) {
         let detail = format!(
@@ -57,7 +59,7 @@ pub(super) async fn install_allowed(
         return Err(Diag::error("Failed to query available provider packages", detail));
     }
     match origin.install(&locked.version).await {
-        Err(error) if error.is_absence() => {
+        Err(error) if error.is_not_found() => {
             // Distinguish a withdrawn version from one that has no package for this platform.
             let versions = installer.versions(provider).await?;
             if versions.contains(&locked.version) {
@@ -84,7 +86,7 @@ pub(super) async fn pin_executable(
         let path = installed.binary()?;
         // A mirror can be relative to the current directory, but the provider starts in the root module.
         let path = std::path::absolute(&path).unwrap_or(path);
-        let digest = installer.digests().of(&path).map_err(|error| {
+        let digest = installer.digests().sha256(&path).map_err(|error| {
             let detail = format!("Cannot read the provider executable {}: {error}.", path.display());
             Diag::error("Failed to instantiate provider", detail)
         })?;

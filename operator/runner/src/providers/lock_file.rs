@@ -10,7 +10,7 @@ use std::{
 
 use ashlar_addr::{Provider, Version};
 use ashlar_diag::{Diag, Diags, Sources};
-use ashlar_funcs::{Caps, CapsError};
+use ashlar_funcs::{FileError, FunctionContext};
 use ashlar_sources::PublicRegistry;
 use hcl::edit::{
     Decorate, Decorated, Ident,
@@ -52,11 +52,11 @@ impl LockFile {
     }
 
     /// Reads the root module's lock file through `files`, which does not follow links out of the working directory.
-    pub(crate) fn read_confined(files: &dyn Caps, sources: &mut Sources) -> Result<Self, Diags> {
+    pub(crate) fn read_confined(files: &dyn FunctionContext, sources: &mut Sources) -> Result<Self, Diags> {
         match files.read_file(NAME) {
             Ok(bytes) => Self::parse(String::from_utf8_lossy(&bytes).into_owned(), sources),
-            Err(CapsError::Absent) => Ok(Self::default()),
-            Err(CapsError::Refused(reason) | CapsError::Failed(reason)) => {
+            Err(FileError::Absent) => Ok(Self::default()),
+            Err(FileError::Refused(reason) | FileError::Failed(reason)) => {
                 let detail = format!("Cannot read {NAME}: {reason}.");
                 Err(Diag::error("Failed to read dependency lock file", detail).into())
             }

@@ -78,7 +78,7 @@ impl PackageOrigin {
     /// Installs a version and verifies it against the lock file.
     pub(crate) async fn install(&self, version: &Version) -> Result<Installed, InstallError> {
         let hashes = |address: &Provider| self.hashes(address, version);
-        let installed = self.install_with(version, &Platform::here(), hashes).await?;
+        let installed = self.install_with(version, &Platform::current(), hashes).await?;
         // After a redirect to the other registry, the installer has not checked that registry's checksums.
         let locked = hashes(&installed.provider);
         if locked.is_empty() || !locked.is_disjoint(&installed.hashes) {
@@ -111,7 +111,7 @@ impl PackageOrigin {
                 .install_from_mirror(address, version, platform, &hashes(address))
                 .await
             {
-                Err(error) if error.is_absence() => {}
+                Err(error) if error.is_not_found() => {}
                 result => return result,
             }
         }

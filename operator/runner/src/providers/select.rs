@@ -201,13 +201,13 @@ pub(crate) async fn select_planned(
             let origin = PackageOrigin::new(installer, &planned.provider, plan.options.dialect, locks);
             let changed = |reason| Err(changed_error(&planned, reason));
             let installed = match planned.version.parse::<Version>() {
-                Ok(version) => match origin.install_unlocked(&version, &Platform::here()).await {
-                    Err(error) if error.is_absence() => {
+                Ok(version) => match origin.install_unlocked(&version, &Platform::current()).await {
+                    Err(error) if error.is_not_found() => {
                         return changed("that version is no longer available from any mirror or registry");
                     }
                     installed => installed?,
                 },
-                Err(_) => match installer.overridden(&planned.provider).await {
+                Err(_) => match installer.load_override(&planned.provider).await {
                     Some(installed) => installed?,
                     None => return changed("its dev_overrides entry has been removed"),
                 },

@@ -1,11 +1,11 @@
 //! Sends each block of a configuration to its provider for validation.
 
 use ashlar_addr::{Mode, Provider};
-use ashlar_config::{About, Question, Tree, check_schemas};
+use ashlar_config::{Tree, ValidationRequest, ValidationTarget, check_schemas};
 use ashlar_diag::Diags;
-use ashlar_funcs::Caps;
-use ashlar_plan::{Schemas, provider_diags::place_all};
-use ashlar_provider::{Plugins, Validation};
+use ashlar_funcs::FunctionContext;
+use ashlar_plan::{Schemas, provider_diags::locate_all};
+use ashlar_provider::{BlockType, Plugins};
 use futures::future::join_all;
 use tokio::runtime::Handle;
 
@@ -18,11 +18,11 @@ const MAX_CONCURRENT_VALIDATIONS: usize = 256;
 pub(crate) async fn validate_config(
     tree: &Tree,
     schemas: &Schemas,
-    functions: &dyn Caps,
+    functions: &dyn FunctionContext,
     plugins: &Plugins,
 ) -> Diags {
     let started = UnconfiguredProviders::default();
-    let validate_all = async |blocks: &[Question<'_>]| {
+    let validate_all = async |blocks: &[ValidationRequest<'_>]| {
         let mut results = Vec::with_capacity(blocks.len());
         for batch in blocks.chunks(MAX_CONCURRENT_VALIDATIONS) {
             let requests = batch
@@ -34,17 +34,17 @@ pub(crate) async fn validate_config(
     };
     let diags = tokio::task::block_in_place(|| {
         let schema_of = |provider: &Provider| schemas.get(provider).cloned();
-        let run = |blocks: &[Question<'_>]| Handle::current().block_on(validate_all(blocks));
+        let run = |blocks: &[ValidationRequest<'_>]| Handle::current().block_on(validate_all(blocks));
         check_schemas(tree, &schema_of, functions, &run)
     });
     for (provider, process) in started.0.into_inner() {
-        plugins.give_back(&provider, process).await;
+        plugins.release_unconfigured(&provider, process).await;
     }
     diags
 }
 
 async fn validate(
-    block: &Question<'_>,
+    block: &ValidationRequest<'_>,
     schemas: &Schemas,
     plugins: &Plugins,
     started: &UnconfiguredProviders,
@@ -54,22 +54,22 @@ async fn validate(
         return Diags::new();
     }
     let (request, address) = match &block.about {
-        About::Provider => (Validation::Provider, block.provider.to_string()),
-        About::Resource(resource, path) => {
+        ValidationTarget::Provider => (BlockType::Provider, block.provider.to_string()),
+        ValidationTarget::Resource(resource, path) => {
             let kind = &resource.kind;
             let request = match resource.mode {
-                Mode::Managed => Validation::Resource(kind),
-                Mode::Data => Validation::Data(kind),
-                Mode::Ephemeral => Validation::Ephemeral(kind),
-                Mode::List => Validation::List(kind),
+                Mode::Managed => BlockType::Resource(kind),
+                Mode::Data => BlockType::Data(kind),
+                Mode::Ephemeral => BlockType::Ephemeral(kind),
+                Mode::List => BlockType::List(kind),
             };
             (request, resource.within_config((*path).clone()).to_string())
         }
-        About::Action(kind, address) => (Validation::Action(kind), address.clone()),
+        ValidationTarget::Action(kind, address) => (BlockType::Action(kind), address.clone()),
     };
     let process = started.get(plugins, provider);
     match plugins.validate(provider, request, &block.config, process).await {
-        Ok(diags) => place_all(diags, block.body, &address),
+        Ok(diags) => locate_all(diags, block.body, &address),
         Err(diags) => diags,
     }
 }

@@ -7,7 +7,7 @@ use std::{collections::HashSet, ffi::OsString, ops::Range, sync::Arc};
 use aho_corasick::AhoCorasick;
 use ashlar_addr::{ProviderConfig, ResourceInstance};
 use ashlar_plan::Hooks;
-use ashlar_provider::{Listener, Redactor};
+use ashlar_provider::{Redactor, SecretListener};
 use ashlar_state::{State, sensitive_texts};
 use ashlar_value::{Data, Mark, Marks, Type, Value};
 use parking_lot::Mutex;
@@ -23,7 +23,7 @@ const MIN_SECRET_BYTES: usize = 4;
 #[derive(Clone)]
 pub(crate) struct Redaction {
     pub(crate) redact: Redactor,
-    pub(crate) secrets: Listener,
+    pub(crate) secrets: SecretListener,
 }
 
 impl Redaction {
@@ -39,7 +39,7 @@ impl Redaction {
 /// Adds the sensitive arguments of each block to a run's secrets, before a provider or provisioner can quote them.
 pub(crate) struct RedactingHooks<'a> {
     pub(crate) inner: &'a dyn Hooks,
-    pub(crate) secrets: Listener,
+    pub(crate) secrets: SecretListener,
 }
 
 impl Hooks for RedactingHooks<'_> {

@@ -3,10 +3,10 @@
 use std::{collections::BTreeMap, ffi::OsString, sync::OnceLock, time::Duration};
 
 use ashlar_addr::Provider;
-use ashlar_funcs::Caps;
+use ashlar_funcs::FunctionContext;
 use ashlar_port::{HttpBackend, S3Backend};
 use ashlar_provider::PrivateInputs;
-use ashlar_sources::{BackendClient, Fault, Limits, Reach};
+use ashlar_sources::{BackendClient, EgressPolicy, FetchError, Limits};
 
 use super::{MAX_STATE_BYTES, Outputs, environment::RunEnvironment};
 use crate::{filesystem::RunFiles, settings::Settings};
@@ -23,9 +23,9 @@ const CONFINED_TIMEOUT: Duration = Duration::from_secs(60);
 pub(crate) struct Backends {
     pub(super) environment: RunEnvironment,
     providers: BTreeMap<Provider, PrivateInputs>,
-    egress: Reach,
+    egress: EgressPolicy,
     /// Created on first use, because loading the system's CA certificates is slow.
-    client: OnceLock<Result<BackendClient, Fault>>,
+    client: OnceLock<Result<BackendClient, FetchError>>,
 }
 
 impl Backends {
@@ -92,7 +92,7 @@ impl Backends {
         client.as_ref().map_err(ToString::to_string)
     }
 
-    async fn decode(&self, downloaded: Result<Option<Vec<u8>>, Fault>) -> Result<Outputs, String> {
+    async fn decode(&self, downloaded: Result<Option<Vec<u8>>, FetchError>) -> Result<Outputs, String> {
         let Some(bytes) = downloaded.map_err(|error| error.text)? else {
             return Ok(None);
         };
@@ -129,7 +129,7 @@ pub(super) mod tests {
                 provider: None,
             },
             providers: BTreeMap::new(),
-            egress: Reach::guarded(Vec::new()),
+            egress: EgressPolicy::restricted(Vec::new()),
             client: OnceLock::new(),
         }
     }

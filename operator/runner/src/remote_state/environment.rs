@@ -7,7 +7,7 @@ use std::{
     path::{Path, PathBuf},
 };
 
-use ashlar_funcs::{Caps, CapsError};
+use ashlar_funcs::{FileError, FunctionContext};
 use ashlar_provider::PrivateInputs;
 use ashlar_sources::BackendEnvironment;
 
@@ -67,8 +67,8 @@ impl RunEnvironment {
         };
         match self.files.read_file(&expanded) {
             Ok(bytes) => Ok(Some(bytes)),
-            Err(CapsError::Absent) => Ok(None),
-            Err(CapsError::Refused(_)) if self.files.is_confined() => Err(
+            Err(FileError::Absent) => Ok(None),
+            Err(FileError::Refused(_)) if self.files.is_confined() => Err(
                 "a backend can read only the files of the Workspace's source and of spec.credentialFiles"
                     .to_owned(),
             ),

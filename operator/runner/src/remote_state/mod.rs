@@ -5,9 +5,9 @@ mod environment;
 
 use std::{collections::BTreeMap, path::Path, sync::Arc};
 
-use ashlar_funcs::{Caps, CapsError};
-use ashlar_port::{StatePlace, States};
-use ashlar_provider::Listener;
+use ashlar_funcs::{FileError, FunctionContext};
+use ashlar_port::{RemoteStateLocation, RemoteStateReader};
+use ashlar_provider::SecretListener;
 use ashlar_value::{Mark, Value};
 use async_trait::async_trait;
 use tokio::sync::Mutex;
@@ -24,17 +24,21 @@ type Outputs = Option<BTreeMap<Arc<str>, Value>>;
 pub(crate) struct RemoteStates {
     files: RunFiles,
     /// Reads the `kubernetes` backend, if the run has cluster access.
-    cluster: Option<Arc<dyn States>>,
+    cluster: Option<Arc<dyn RemoteStateReader>>,
     /// Reads the `s3` and `http` backends.
     backends: Backends,
     /// Receives sensitive outputs for redaction.
-    secrets: Listener,
+    secrets: SecretListener,
     /// A confined run reads each state only once.
-    cache: Mutex<Vec<(StatePlace, String, Outputs)>>,
+    cache: Mutex<Vec<(RemoteStateLocation, String, Outputs)>>,
 }
 
 impl RemoteStates {
-    pub(crate) fn new(backends: Backends, cluster: Option<Arc<dyn States>>, secrets: Listener) -> Self {
+    pub(crate) fn new(
+        backends: Backends,
+        cluster: Option<Arc<dyn RemoteStateReader>>,
+        secrets: SecretListener,
+    ) -> Self {
         Self {
             files: backends.environment.files.clone(),
             cluster,
@@ -44,9 +48,9 @@ impl RemoteStates {
         }
     }
 
-    async fn read(&self, location: &StatePlace, workspace: &str) -> Result<Outputs, String> {
+    async fn read(&self, location: &RemoteStateLocation, workspace: &str) -> Result<Outputs, String> {
         match location {
-            StatePlace::Local {
+            RemoteStateLocation::Local {
                 path,
                 workspace_folder: workspace_directory,
             } => {
@@ -56,9 +60,9 @@ impl RemoteStates {
                     .await
                     .unwrap_or_else(|_| Err("Reading the state was interrupted.".to_owned()))
             }
-            StatePlace::S3(backend) => self.backends.read_s3(backend, workspace).await,
-            StatePlace::Http(backend) => self.backends.read_http(backend, workspace).await,
-            StatePlace::Kubernetes { .. } => match &self.cluster {
+            RemoteStateLocation::S3(backend) => self.backends.read_s3(backend, workspace).await,
+            RemoteStateLocation::Http(backend) => self.backends.read_http(backend, workspace).await,
+            RemoteStateLocation::Kubernetes { .. } => match &self.cluster {
                 Some(cluster) => cluster.outputs(location, workspace).await,
                 None => Err(
                     "The kubernetes backend is unavailable, because this run has no cluster access."
@@ -70,10 +74,10 @@ impl RemoteStates {
 }
 
 #[async_trait]
-impl States for RemoteStates {
+impl RemoteStateReader for RemoteStates {
     /// A local run drops sensitivity marks, as Terraform does. A confined run preserves them, because more users can
     /// read a Workspace's status than the state's Secret.
-    async fn outputs(&self, location: &StatePlace, workspace: &str) -> Result<Outputs, String> {
+    async fn outputs(&self, location: &RemoteStateLocation, workspace: &str) -> Result<Outputs, String> {
         let workspace = if workspace.is_empty() {
             "default"
         } else {
@@ -134,8 +138,8 @@ fn local_path(path: Option<&str>, directory: Option<&str>, workspace: &str) -> R
 fn read(files: &RunFiles, path: &str) -> Result<Outputs, String> {
     let bytes = match files.read_file(path) {
         Ok(bytes) => bytes,
-        Err(CapsError::Absent) => return Ok(None),
-        Err(error @ (CapsError::Failed(_) | CapsError::Refused(_))) => {
+        Err(FileError::Absent) => return Ok(None),
+        Err(error @ (FileError::Failed(_) | FileError::Refused(_))) => {
             return Err(format!("Cannot read state file {path:?}: {error}."));
         }
     };
@@ -181,12 +185,12 @@ mod tests {
         }
     }
 
-    fn remote_states(files: RunFiles, secrets: Listener) -> RemoteStates {
+    fn remote_states(files: RunFiles, secrets: SecretListener) -> RemoteStates {
         RemoteStates::new(backends::tests::without_credentials(files), None, secrets)
     }
 
-    fn local_state(path: &str) -> StatePlace {
-        StatePlace::Local {
+    fn local_state(path: &str) -> RemoteStateLocation {
+        RemoteStateLocation::Local {
             path: Some(path.to_owned()),
             workspace_folder: None,
         }
@@ -202,7 +206,7 @@ mod tests {
         let reported = Arc::new(std::sync::Mutex::new(Vec::new()));
         let states = |confined: bool| {
             let reported = reported.clone();
-            let listener: Listener =
+            let listener: SecretListener =
                 Arc::new(move |_, value| reported.lock().unwrap().push(value.clone().unmark_deep().0));
             remote_states(files(directory.path(), confined), listener)
         };
@@ -286,7 +290,7 @@ mod tests {
                 .unwrap_err();
             assert!(reason.contains("is outside"), "{reason}");
         }
-        let secret = StatePlace::Kubernetes {
+        let secret = RemoteStateLocation::Kubernetes {
             namespace: None,
             suffix: "s".to_owned(),
             access: ashlar_port::ClusterAccess::default(),

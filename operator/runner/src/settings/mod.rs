@@ -7,9 +7,12 @@ use std::{collections::BTreeMap, path::PathBuf, sync::Arc};
 use ashlar_addr::{Provider, Version};
 use ashlar_install::Installer;
 use ashlar_plan::Plan;
-use ashlar_port::States;
-use ashlar_provider::{Anchor, Bounds, Fence, Launcher, SchemaCache, Sidecar, Taken, Turns, WarmPool};
-use ashlar_provisioner::Rules;
+use ashlar_port::RemoteStateReader;
+use ashlar_provider::{
+    KeepAlive, Launcher, ProcessLimits, SandboxMode, SchemaCache, Sidecar, SidecarGuard, SidecarLocks,
+    WarmPool,
+};
+use ashlar_provisioner::ProvisionerPolicy;
 
 pub use self::allowed_providers::AllowedProviders;
 use crate::limits::EvaluationSettings;
@@ -33,22 +36,22 @@ pub struct Settings {
     /// Files with credentials that only this run can read.
     pub credentials: Option<CredentialFiles>,
     /// The sandbox mode of providers.
-    pub fence: Fence,
+    pub fence: SandboxMode,
     /// The resource limits and user of provider processes.
-    pub bounds: Bounds,
+    pub bounds: ProcessLimits,
     /// Whether providers inherit this process's environment, as in Terraform. Otherwise they get only the run's
     /// variables.
     pub inherit_environment: bool,
     /// Restrictions on provisioners.
-    pub provisioners: Rules,
+    pub provisioners: ProvisionerPolicy,
     /// Reads remote states from Kubernetes with the run's permissions. `None` if the run has no cluster access.
-    pub states: Option<Arc<dyn States>>,
+    pub states: Option<Arc<dyn RemoteStateReader>>,
     /// Reuses provider processes between runs. With `None`, each run starts and stops its own.
     pub warm: Option<ProviderReuse>,
     /// Providers that are already running, to which a run connects.
     pub sidecars: Arc<BTreeMap<Provider, Sidecar>>,
     /// The locks that give one run at a time access to a sidecar.
-    pub turns: Arc<Turns>,
+    pub turns: Arc<SidecarLocks>,
     /// The cache of provider schemas.
     pub schemas: Arc<SchemaCache>,
     /// Limits on evaluation.
@@ -59,12 +62,12 @@ impl Settings {
     /// Locks the sidecars that `plan` uses until the guard is dropped. Waits without a time limit.
     ///
     /// Apply the plan with [`Settings::without_sidecar_locks`], or the run would wait for this guard.
-    pub async fn take_sidecars(&self, plan: &Plan) -> Taken {
+    pub async fn take_sidecars(&self, plan: &Plan) -> SidecarGuard {
         let used = plan.providers.iter().filter_map(|pin| {
             let sidecar = self.sidecars.get(&pin.provider)?;
             (sidecar.pin() == pin.digest).then_some(sidecar)
         });
-        self.turns.take(used).await
+        self.turns.lock(used).await
     }
 
     /// Returns settings for a run whose caller has already locked its sidecars.
@@ -95,5 +98,5 @@ pub struct ProviderReuse {
     /// The owner of the run. A tenant has only one run at a time.
     pub tenant: Arc<str>,
     /// Keeps the run's files in place until the last of its provider processes exits.
-    pub anchor: Anchor,
+    pub anchor: KeepAlive,
 }

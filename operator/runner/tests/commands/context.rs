@@ -6,7 +6,7 @@ use ashlar_config::Files;
 use ashlar_diag::{Diags, Sources};
 use ashlar_install::{Cache, Installer, Platform};
 use ashlar_plan::Options;
-use ashlar_port::Unwatched;
+use ashlar_port::NoProgress;
 use ashlar_runner::{
     CredentialFiles, EvaluateRequest, ModuleInstaller, Modules, Pins, PlanRequest, QueryRequest, Settings,
     evaluate_state, is_limit_error, plan, query,
@@ -74,7 +74,7 @@ async fn loading_is_charged_to_the_budget_of_the_run() {
         |diags: Diags| Vec::from_iter(diags.into_iter().filter(is_limit_error).map(|error| error.detail));
 
     let expected = limit_errors(
-        plan(&settings, plan_request(&settings, &text), &Unwatched)
+        plan(&settings, plan_request(&settings, &text), &NoProgress)
             .await
             .diags,
     );
@@ -116,14 +116,14 @@ async fn only_a_local_plan_writes_the_lock_file() {
     let (root, mut settings) = (directory.path(), settings(directory.path()));
     let package = root.join(format!(
         "mirror/registry.terraform.io/hashicorp/a/1.0.0/{}",
-        Platform::here()
+        Platform::current()
     ));
     fs::create_dir_all(&package).unwrap();
     let executable = package.join("terraform-provider-a");
     fs::write(&executable, "").unwrap();
     fs::set_permissions(executable, fs::Permissions::from_mode(0o755)).unwrap();
     settings.installer =
-        Installer::of_folders(vec![root.join("mirror")], Cache::new(root.join("cache"), 1 << 30));
+        Installer::from_mirror_dirs(vec![root.join("mirror")], Cache::new(root.join("cache"), 1 << 30));
     let (text, lock_file) = ("provider \"a\" {}\n", root.join(".terraform.lock.hcl"));
 
     evaluate_state(&settings, evaluate_request(&settings, text), &mut Sources::new()).await;
@@ -133,9 +133,9 @@ async fn only_a_local_plan_writes_the_lock_file() {
             upgrade,
             ..plan_request(&settings, text)
         };
-        plan(&settings, request, &Unwatched).await;
+        plan(&settings, request, &NoProgress).await;
     }
     assert!(!lock_file.exists());
-    let outcome = plan(&settings, plan_request(&settings, text), &Unwatched).await;
+    let outcome = plan(&settings, plan_request(&settings, text), &NoProgress).await;
     assert!(lock_file.exists(), "{}", outcome.diags);
 }

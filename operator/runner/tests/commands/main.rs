@@ -7,26 +7,26 @@ mod opentofu;
 use std::path::Path;
 
 use ashlar_install::{Cache, Installer};
-use ashlar_provider::{Fence, Launcher};
-use ashlar_provisioner::{LocalPrograms, Rules};
+use ashlar_provider::{Launcher, SandboxMode};
+use ashlar_provisioner::{LocalExecPolicy, ProvisionerPolicy};
 use ashlar_runner::Settings;
-use ashlar_sources::Reach;
+use ashlar_sources::EgressPolicy;
 
 fn settings(scratch: &Path) -> Settings {
     Settings {
-        installer: Installer::of_folders(Vec::new(), Cache::new(scratch.join("cache"), 1 << 30)),
+        installer: Installer::from_mirror_dirs(Vec::new(), Cache::new(scratch.join("cache"), 1 << 30)),
         scratch: scratch.to_owned(),
         writable: Vec::new(),
         launcher: Launcher {
             program: "/nowhere".into(),
             arguments: Vec::new(),
         },
-        fence: Fence::Off,
+        fence: SandboxMode::Off,
         bounds: Default::default(),
         inherit_environment: false,
-        provisioners: Rules {
-            programs: LocalPrograms::Refused("Tests run no local programs."),
-            reach: Reach::guarded(Vec::new()),
+        provisioners: ProvisionerPolicy {
+            programs: LocalExecPolicy::Refused("Tests run no local programs."),
+            reach: EgressPolicy::restricted(Vec::new()),
             agent: None,
         },
         states: None,

@@ -5,7 +5,7 @@ use std::{collections::BTreeMap, sync::Arc};
 use ashlar_config::{Input, InputValue, Origin};
 use ashlar_diag::Sources;
 use ashlar_plan::{Mode, Options};
-use ashlar_port::Unwatched;
+use ashlar_port::NoProgress;
 use ashlar_runner::{Modules, PlanRequest, plan};
 use ashlar_value::Dialect;
 
@@ -44,7 +44,7 @@ async fn planned(text: &str, mode: Mode, p: &str) -> (Vec<String>, Vec<String>) 
         confines: None,
         held: Vec::new(),
     };
-    let outcome = plan(&settings(directory.path()), request, &Unwatched).await;
+    let outcome = plan(&settings(directory.path()), request, &NoProgress).await;
     let changes = outcome.plan.map(|(plan, _)| plan.changes).unwrap_or_default();
     let changes = changes.iter().filter_map(|change| {
         let words = change.action.words().join(" then ");

@@ -1,6 +1,6 @@
 //! Selects the download method for a package address, and interprets its query parameters as Terraform does.
 
-use ashlar_config::source::{ModuleSource, RemotePackage, SourceFault};
+use ashlar_config::source::{ModuleSource, RemotePackage, SourceError};
 use base64::{Engine, engine::general_purpose::STANDARD};
 
 use super::{local::fetch_local, subdir::extract_subdir};
@@ -192,7 +192,7 @@ pub(crate) fn parse_package_location(location: &str, from: &Address) -> Result<R
             }
             Ok(package)
         }
-        Ok(_) | Err(SourceFault::NoKind | SourceFault::Malformed(_)) => Err(FetchError::refused(format!(
+        Ok(_) | Err(SourceError::NoKind | SourceError::Malformed(_)) => Err(FetchError::refused(format!(
             "{from} returned an invalid package location: {}.",
             redacted(location)
         ))),

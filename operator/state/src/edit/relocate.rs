@@ -165,7 +165,11 @@ fn clear_dependencies(state: &mut State, moved: &Target) {
         .values_mut()
         .flat_map(|resource| resource.instances.values_mut());
     for object in instances.filter_map(|instance| instance.current.as_mut()) {
-        if object.dependencies.iter().any(|address| moved.meets(address)) {
+        if object
+            .dependencies
+            .iter()
+            .any(|address| moved.matches_dependency(address))
+        {
             Arc::make_mut(object).dependencies = Arc::default();
         }
     }

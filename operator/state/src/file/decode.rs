@@ -54,7 +54,7 @@ pub(crate) fn read_into<'a>(
                 "The state file contains {address}{key}{suffix} more than once. Remove the duplicate entry."
             );
             let diag = Diag::error("Duplicate resource instance in state", detail);
-            diags.push(diag.about(address.instance(key)));
+            diags.push(diag.or_address(address.instance(key)));
         }
     }
 }
@@ -100,7 +100,7 @@ fn read_address(
     if let Some(provider) = cache.providers.get(&**text) {
         return Ok((address, provider.clone()));
     }
-    let provider = read_provider(&address, text)?.whole();
+    let provider = read_provider(&address, text)?.without_key();
     cache.providers.insert(text.to_string(), provider.clone());
     Ok((address, provider))
 }
@@ -116,7 +116,7 @@ fn read_provider(address: &AbsResource, text: &str) -> Result<ProviderConfig, Di
                 truncate(text)
             ),
         )
-        .about(address)
+        .or_address(address)
         .into()
     })
 }
@@ -147,7 +147,7 @@ fn read_provider_key(
         return Ok(InstanceKey::None);
     };
     let provider = read_provider(address, text)?;
-    if provider.whole() == *resource_provider {
+    if provider.without_key() == *resource_provider {
         return Ok(provider.key);
     }
     let detail = format!(
@@ -155,7 +155,7 @@ fn read_provider_key(
          and {provider}. Only the provider instance key may differ within a resource."
     );
     Err(Diag::error("Provider instance field conflict in state", detail)
-        .about(address)
+        .or_address(address)
         .into())
 }
 
@@ -164,7 +164,7 @@ fn read_instance<'a>(
     entry: &Instance<'a>,
     cache: &mut AddressCache<'a>,
 ) -> Result<(InstanceKey, Option<DeposedKey>, Object), Diags> {
-    let invalid = |detail: String| Diag::error(INVALID_INSTANCE, detail).about(address);
+    let invalid = |detail: String| Diag::error(INVALID_INSTANCE, detail).or_address(address);
     let key = match &entry.index_key {
         None => InstanceKey::None,
         Some(raw) => read_key(raw.text()).ok_or_else(|| {
@@ -174,7 +174,7 @@ fn read_instance<'a>(
         })?,
     };
     let name = address.instance(key.clone());
-    let invalid = |detail: String| Diag::error(INVALID_INSTANCE, detail).about(&name);
+    let invalid = |detail: String| Diag::error(INVALID_INSTANCE, detail).or_address(&name);
     let flat = entry
         .attributes_flat
         .as_ref()
@@ -219,7 +219,7 @@ fn read_instance<'a>(
             "Unsupported path step",
             format!("The \"sensitive_attributes\" field of {name} contains an invalid path."),
         )
-        .about(&name)
+        .or_address(&name)
     })?;
     let dependencies = match entry.dependencies.as_ref().map(|list| cache.dependencies(list)) {
         None => Arc::default(),
@@ -228,7 +228,7 @@ fn read_instance<'a>(
             let detail = format!(
                 "The \"dependencies\" field of {name} must be a list of strings. Correct the file or restore it from a backup."
             );
-            return Err(Diag::error(INVALID_FORMAT, detail).about(&name).into());
+            return Err(Diag::error(INVALID_FORMAT, detail).or_address(&name).into());
         }
         Some(Err(DependencyError::InvalidAddress)) => {
             let detail =

@@ -1,7 +1,7 @@
 use std::{fs, path::Path};
 
 use ashlar_port::{Intent, Outcome, Subject};
-use ashlar_state::{Journal, Object, Status, outcome_object};
+use ashlar_state::{Journal, Object, Status, encode_journal_object};
 
 use super::{paths::STATE, *};
 use crate::recovery::digest;
@@ -39,7 +39,7 @@ fn outcome(address: &str) -> Record {
         identity: None,
     };
     let provider = "provider[\"h.example/n/t\"]".parse().unwrap();
-    let object = outcome_object(&address, None, &provider, &object).unwrap();
+    let object = encode_journal_object(&address, None, &provider, &object).unwrap();
     Record::Outcome(Outcome {
         subject: Subject::Object(address, None),
         object: Some(object),

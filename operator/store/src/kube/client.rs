@@ -19,7 +19,7 @@ const RETRY_DELAYS_MS: [u64; 11] = [10, 20, 40, 80, 160, 320, 640, 1000, 1000, 1
 pub enum ClientError {
     /// A proxy environment variable is invalid.
     #[error(transparent)]
-    Proxy(ashlar_sources::Fault),
+    Proxy(ashlar_sources::FetchError),
     /// The configuration is invalid, for example its certificates.
     #[error("Failed to create the Kubernetes client")]
     Config(#[source] Box<::kube::Error>),

@@ -7,7 +7,7 @@ use ::kube::{
     config::{KubeConfigOptions, Kubeconfig},
 };
 use ashlar_diag::Diags;
-use ashlar_port::{ClusterAccess, StatePlace, States};
+use ashlar_port::{ClusterAccess, RemoteStateLocation, RemoteStateReader};
 use ashlar_value::Value;
 use async_trait::async_trait;
 
@@ -116,10 +116,10 @@ fn connect(config: Config) -> Result<Client, String> {
 }
 
 #[async_trait]
-impl States for SecretStates {
+impl RemoteStateReader for SecretStates {
     async fn outputs(
         &self,
-        location: &StatePlace,
+        location: &RemoteStateLocation,
         workspace: &str,
     ) -> Result<Option<BTreeMap<Arc<str>, Value>>, String> {
         let stored = self.read(location, workspace).await?;
@@ -129,8 +129,12 @@ impl States for SecretStates {
 
 impl SecretStates {
     /// Reads the whole state with its annotations. Returns `None` if it does not exist.
-    pub async fn read(&self, location: &StatePlace, workspace: &str) -> Result<Option<Recovered>, String> {
-        let StatePlace::Kubernetes {
+    pub async fn read(
+        &self,
+        location: &RemoteStateLocation,
+        workspace: &str,
+    ) -> Result<Option<Recovered>, String> {
+        let RemoteStateLocation::Kubernetes {
             namespace,
             suffix,
             access,
@@ -180,7 +184,7 @@ mod tests {
         let own = SecretStates::OfNamespace(Client::try_from(config).unwrap(), "own".to_owned());
         assert_eq!(own.namespace(None).as_deref(), Ok("own"));
         assert_eq!(own.namespace(Some("own")).as_deref(), Ok("own"));
-        let elsewhere = StatePlace::Kubernetes {
+        let elsewhere = RemoteStateLocation::Kubernetes {
             namespace: None,
             suffix: "s".to_owned(),
             access: ClusterAccess {
@@ -190,7 +194,7 @@ mod tests {
         };
         let reason = own.outputs(&elsewhere, "default").await.unwrap_err();
         assert!(reason.contains("Remove config_path"), "{reason}");
-        let foreign = StatePlace::Kubernetes {
+        let foreign = RemoteStateLocation::Kubernetes {
             namespace: Some("other".to_owned()),
             suffix: "s".to_owned(),
             access: ClusterAccess::default(),

@@ -7,7 +7,7 @@ use std::{
 };
 
 use ashlar_port::{Intent, Outcome, Record, StopFlag, Subject};
-use ashlar_state::{Object, State, Status, outcome_object};
+use ashlar_state::{Object, State, Status, encode_journal_object};
 use ashlar_store::{
     LockInfo, Recovered,
     kube::{KubeStore, Lock, LockAttempt, Presence, Slot, acquire, peek},
@@ -217,7 +217,7 @@ pub(crate) fn outcome(address: &str, size: usize) -> Record {
     let address = address.parse().unwrap();
     let provider = "provider[\"h.example/n/t\"]".parse().unwrap();
     let object = object(format!("{{\"a\":\"{}\"}}", "x".repeat(size)).into_bytes());
-    let object = outcome_object(&address, None, &provider, &object).unwrap();
+    let object = encode_journal_object(&address, None, &provider, &object).unwrap();
     Record::Outcome(Outcome {
         subject: Subject::Object(address, None),
         object: Some(object),

@@ -93,5 +93,7 @@ pub(super) fn invalid_string(string: Span, offset: usize) -> Diag {
     let span = Span::new(string.file, start, start + usize::from(start + 1 < limit));
     let detail = "A JSON string must be closed on the same line. The valid escape sequences are \\n, \\r, \
         \\t, \\b, \\f, \\\\, \\/, \\\" and \\uXXXX.";
-    Diag::error("Invalid JSON string", detail).at(span).within(string)
+    Diag::error("Invalid JSON string", detail)
+        .at(span)
+        .with_context(string)
 }

@@ -15,7 +15,7 @@ fn parse(text: &str) -> (Body, Vec<String>) {
 }
 
 fn describe(sources: &Sources, summary: &str, span: Option<Span>) -> String {
-    match span.and_then(|span| sources.place(span)) {
+    match span.and_then(|span| sources.resolve(span)) {
         Some(range) => format!("{summary} {}:{}", range.start.line, range.start.column),
         None => summary.to_owned(),
     }

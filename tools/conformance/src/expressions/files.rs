@@ -2,7 +2,7 @@
 
 use std::{fs, path::PathBuf};
 
-use ashlar_funcs::{Caps, CapsError, FileKind};
+use ashlar_funcs::{FileError, FileKind, FunctionContext};
 
 /// Files under the case folder.
 #[derive(Clone)]
@@ -19,11 +19,11 @@ impl Files {
     }
 }
 
-fn failed(error: &std::io::Error) -> CapsError {
+fn failed(error: &std::io::Error) -> FileError {
     if error.kind() == std::io::ErrorKind::NotFound {
-        CapsError::Absent
+        FileError::Absent
     } else {
-        CapsError::Failed(error.kind().to_string())
+        FileError::Failed(error.kind().to_string())
     }
 }
 
@@ -37,18 +37,18 @@ fn kind(kind: fs::FileType) -> FileKind {
     }
 }
 
-impl Caps for Files {
-    fn read_file(&self, path: &str) -> Result<Vec<u8>, CapsError> {
+impl FunctionContext for Files {
+    fn read_file(&self, path: &str) -> Result<Vec<u8>, FileError> {
         fs::read(self.at(path)).map_err(|error| failed(&error))
     }
 
-    fn file_kind(&self, path: &str) -> Result<FileKind, CapsError> {
+    fn file_kind(&self, path: &str) -> Result<FileKind, FileError> {
         fs::metadata(self.at(path))
             .map(|meta| kind(meta.file_type()))
             .map_err(|error| failed(&error))
     }
 
-    fn list_dir(&self, path: &str) -> Result<Vec<(String, FileKind)>, CapsError> {
+    fn list_dir(&self, path: &str) -> Result<Vec<(String, FileKind)>, FileError> {
         let mut names = Vec::new();
         for entry in fs::read_dir(self.at(path)).map_err(|error| failed(&error))? {
             let entry = entry.map_err(|error| failed(&error))?;
@@ -62,11 +62,11 @@ impl Caps for Files {
         Ok(names)
     }
 
-    fn cwd(&self) -> Result<String, CapsError> {
+    fn cwd(&self) -> Result<String, FileError> {
         Ok(self.root.to_string_lossy().into_owned())
     }
 
-    fn home(&self) -> Result<String, CapsError> {
+    fn home(&self) -> Result<String, FileError> {
         Ok(["", "home", "tester"].join("/"))
     }
 

@@ -3,7 +3,9 @@
 use std::{collections::BTreeMap, sync::Arc};
 
 use ashlar_diag::{Diag, Diags, FileId, Sources, Span};
-use ashlar_eval::{Given, Variable, evaluate, evaluate_constant, evaluate_for_console, undeclared};
+use ashlar_eval::{
+    Variable, VariableInput, evaluate, evaluate_constant, evaluate_for_console, reference_errors,
+};
 use ashlar_syntax::{Body, Expr, parse_expression, parse_file};
 use ashlar_value::{Mark, Value};
 use serde_json::{Map, Value as Json, json};
@@ -97,7 +99,7 @@ fn run(
         if diags.has_errors() {
             return None;
         }
-        diags.extend(undeclared::own_local("subject", &subject));
+        diags.extend(reference_errors::self_referencing_local("subject", &subject));
         if diags.has_errors() {
             return None;
         }
@@ -127,7 +129,7 @@ fn subject(body: &Body) -> Option<Expr> {
 struct Variables {
     declared: BTreeMap<Arc<str>, Variable>,
     base: BTreeMap<Arc<str>, Variable>,
-    given: BTreeMap<Arc<str>, Given>,
+    given: BTreeMap<Arc<str>, VariableInput>,
 }
 
 impl Variables {
@@ -222,7 +224,7 @@ fn given(
     base: &BTreeMap<Arc<str>, Variable>,
     sources: &mut Sources,
     diags: &mut Diags,
-) -> BTreeMap<Arc<str>, Given> {
+) -> BTreeMap<Arc<str>, VariableInput> {
     let mut given = BTreeMap::new();
     let of = |via: Via| case.inputs.iter().filter(move |(_, input)| input.via == via);
     let text: String = of(Via::Tfvars)
@@ -238,7 +240,7 @@ fn given(
         if !failed {
             given.insert(
                 item.name.name.clone(),
-                Given {
+                VariableInput {
                     value,
                     place: Some(item.expr.span),
                 },
@@ -251,7 +253,7 @@ fn given(
             let failed = faults.has_errors();
             diags.extend(faults);
             if !failed {
-                given.insert(variable.name.clone(), Given { value, place: None });
+                given.insert(variable.name.clone(), VariableInput { value, place: None });
             }
         }
     }

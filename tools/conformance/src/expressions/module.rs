@@ -12,9 +12,9 @@ use ashlar_addr::Mode;
 use ashlar_diag::{Diag, Diags};
 use ashlar_eval::{
     Reference, Scope, Subject, evaluate,
-    undeclared::{self, Repetition},
+    reference_errors::{self, Repetition},
 };
-use ashlar_funcs::Caps;
+use ashlar_funcs::FunctionContext;
 use ashlar_syntax::Expr;
 use ashlar_value::{
     Dialect, Type, Value,
@@ -212,15 +212,15 @@ impl Scope for Module<'_> {
                             .contains_key(&(resource.kind.clone(), resource.name.clone()))
                 };
                 if !known(resource.mode) {
-                    return undeclared::resource(reference, resource, false).into();
+                    return reference_errors::resource(reference, resource, false).into();
                 }
-                let key = undeclared::instance_key(reference, resource, Repetition::Single);
-                let steps = undeclared::steps(reference.remaining, &self.base.schema);
+                let key = reference_errors::instance_key(reference, resource, Repetition::Single);
+                let steps = reference_errors::steps(reference.remaining, &self.base.schema);
                 key.into_iter().chain(steps).collect()
             }
-            Subject::List { kind, name } => undeclared::list_resource(reference, kind, name).into(),
-            Subject::Module { call, .. } => undeclared::module(reference, call, []).into(),
-            Subject::SelfRef | Subject::Caller => undeclared::no_self(reference).into(),
+            Subject::List { kind, name } => reference_errors::list_resource(reference, kind, name).into(),
+            Subject::Module { call, .. } => reference_errors::module(reference, call, []).into(),
+            Subject::SelfRef | Subject::Caller => reference_errors::invalid_self(reference).into(),
             _ => Diags::new(),
         }
     }
@@ -229,7 +229,7 @@ impl Scope for Module<'_> {
         let known = |map: &BTreeMap<Arc<str>, Value>, name: &Arc<str>| map.get(name).cloned();
         match &reference.subject {
             Subject::Var(name) => known(&self.vars, name).ok_or_else(|| {
-                undeclared::variable(reference, name, self.vars.keys().map(|name| &**name)).into()
+                reference_errors::variable(reference, name, self.vars.keys().map(|name| &**name)).into()
             }),
             Subject::Local(name) => match (self.local(name), known(&self.base.locals, name)) {
                 (Some(result), _) => result,
@@ -241,7 +241,7 @@ impl Scope for Module<'_> {
                 (None, Some(value)) => Ok(value),
                 (None, None) => {
                     Err(
-                        undeclared::local(reference, name, self.base.locals.keys().map(|name| &**name))
+                        reference_errors::local(reference, name, self.base.locals.keys().map(|name| &**name))
                             .into(),
                     )
                 }
@@ -260,25 +260,31 @@ impl Scope for Module<'_> {
                         ))
                     }
                     Some(value) => Ok(value.clone()),
-                    None => Err(undeclared::resource(reference, resource, false).into()),
+                    None => Err(reference_errors::resource(reference, resource, false).into()),
                 }
             }
             Subject::Path(name) => match &**name {
                 "module" | "root" => Ok(Value::string(".")),
                 "cwd" => Ok(Value::string(self.base.files.root.to_string_lossy())),
-                _ => Err(undeclared::path(reference, name).into()),
+                _ => Err(reference_errors::path(reference, name).into()),
             },
             Subject::Terraform(name) => match &**name {
                 "workspace" => Ok(Value::string("default")),
                 "applying" => Ok(Value::bool(false).with_marks(ashlar_value::Marks::EPHEMERAL)),
-                _ => Err(undeclared::terraform(reference, name).into()),
+                _ => Err(reference_errors::terraform(reference, name).into()),
             },
-            Subject::Each(name) => Err(undeclared::each(reference, name, false).into_iter().collect()),
-            Subject::Count(name) => Err(undeclared::count(reference, name, false).into_iter().collect()),
-            Subject::Module { call, .. } => Err(undeclared::module(reference, call, []).into()),
-            Subject::List { kind, name } => Err(undeclared::list_resource(reference, kind, name).into()),
-            Subject::Action { .. } => Err(undeclared::action(reference).into()),
-            Subject::SelfRef | Subject::Caller => Err(undeclared::no_self(reference).into()),
+            Subject::Each(name) => Err(reference_errors::each(reference, name, false)
+                .into_iter()
+                .collect()),
+            Subject::Count(name) => Err(reference_errors::count(reference, name, false)
+                .into_iter()
+                .collect()),
+            Subject::Module { call, .. } => Err(reference_errors::module(reference, call, []).into()),
+            Subject::List { kind, name } => {
+                Err(reference_errors::list_resource(reference, kind, name).into())
+            }
+            Subject::Action { .. } => Err(reference_errors::action(reference).into()),
+            Subject::SelfRef | Subject::Caller => Err(reference_errors::invalid_self(reference).into()),
         }
     }
 
@@ -286,7 +292,7 @@ impl Scope for Module<'_> {
         self.phase == Phase::Console
     }
 
-    fn caps(&self) -> &dyn Caps {
+    fn caps(&self) -> &dyn FunctionContext {
         &self.files
     }
 

@@ -19,9 +19,9 @@ use std::{
 };
 
 use anyhow::Context;
-use ashlar_config::{Module, Tree, ask_nobody, check_schemas, is_config};
+use ashlar_config::{Module, Tree, check_schemas, is_config, skip_provider_validation};
 use ashlar_diag::{Diag, Diags, Sources};
-use ashlar_runner::{Files, read_folder};
+use ashlar_runner::{RunFiles, read_config_files};
 use ashlar_value::Dialect;
 
 use self::stub::Stubs;
@@ -179,7 +179,7 @@ fn one(folder: &Path, terraform: Option<&Path>) -> anyhow::Result<Outcome> {
     let data = tempfile::Builder::new().prefix("ashlar-modules-").tempdir()?;
     let mut stubs = Stubs::new(folder, data.path());
     let load = |stubs: &mut Stubs, sources: &mut Sources| -> anyhow::Result<(Tree, Diags)> {
-        let files = read_folder(folder, "", Dialect::Terraform)?;
+        let files = read_config_files(folder, "", Dialect::Terraform)?;
         Ok(ashlar_config::load(
             files,
             Dialect::Terraform,
@@ -213,7 +213,7 @@ fn one(folder: &Path, terraform: Option<&Path>) -> anyhow::Result<Outcome> {
     };
     let modules = tree.members.len() - stubs.used();
     Ok(Outcome {
-        files: read_folder(folder, "", Dialect::Terraform)?.len(),
+        files: read_config_files(folder, "", Dialect::Terraform)?.len(),
         modules,
         blocks: tree.members.values().map(|member| blocks(&member.module)).sum(),
         stubs: stubs.used(),
@@ -238,8 +238,8 @@ fn difference(theirs: &BTreeSet<String>, ours: BTreeSet<String>) -> Option<(Vec<
 }
 
 /// What functions read.
-fn files_of(folder: &Path) -> Files {
-    Files {
+fn files_of(folder: &Path) -> RunFiles {
+    RunFiles {
         folder: folder.to_owned(),
         confines: None,
         held: Vec::new(),

@@ -10,10 +10,10 @@ use std::{
 use anyhow::Context;
 use ashlar_addr::{Constraints, Module as ModuleAddr, Version};
 use ashlar_config::{
-    Files, FoundModule, Library, Module, ModuleCall, ModuleRequest, Tree, source::ModuleSource,
+    Files, Module, ModuleCall, ModuleRequest, ModuleResolver, ResolvedModule, Tree, source::ModuleSource,
 };
 use ashlar_diag::{Diag, Diags};
-use ashlar_runner::{Folders, read_folder};
+use ashlar_runner::{DirectoryResolver, read_config_files};
 use ashlar_value::Dialect;
 use regex::Regex;
 
@@ -21,7 +21,7 @@ const FILE: &str = "main.tf";
 
 /// Modules that are not at hand, by path.
 pub(crate) struct Stubs {
-    local: Folders,
+    local: DirectoryResolver,
     /// Where they are written.
     data: PathBuf,
     found: BTreeMap<ModuleAddr, Stub>,
@@ -42,7 +42,7 @@ pub(crate) struct Stub {
 impl Stubs {
     pub(crate) fn new(root: &Path, data: &Path) -> Self {
         Self {
-            local: Folders {
+            local: DirectoryResolver {
                 root: root.to_owned(),
                 dialect: Dialect::Terraform,
                 confines: None,
@@ -79,7 +79,7 @@ impl Stubs {
             };
             let folder = self.data.join(format!("stub-{at}-{}", path.0.join("-")));
             std::fs::create_dir_all(&folder)?;
-            let around = read_folder(&self.local.root.join(&*caller.folder), "", Dialect::Terraform)?;
+            let around = read_config_files(&self.local.root.join(&*caller.folder), "", Dialect::Terraform)?;
             let name = path.0.last().map_or("", |name| &**name);
             let text = text(call, &caller.module) + &outputs(name, &around)?;
             std::fs::write(folder.join(FILE), text)
@@ -91,8 +91,8 @@ impl Stubs {
     }
 }
 
-impl Library for Stubs {
-    fn find(&mut self, request: &ModuleRequest<'_>) -> Result<FoundModule, Diags> {
+impl ModuleResolver for Stubs {
+    fn find(&mut self, request: &ModuleRequest<'_>) -> Result<ResolvedModule, Diags> {
         if let ModuleSource::Local(_) = request.source {
             let found = self.local.find(request)?;
             let place = (request.source.to_string(), found.folder.to_string());
@@ -107,8 +107,8 @@ impl Library for Stubs {
         });
         let folder = stub.folder.as_ref().ok_or_else(none)?;
         let shown = folder.display().to_string();
-        let files = read_folder(folder, &shown, Dialect::Terraform).map_err(|_| none())?;
-        Ok(FoundModule {
+        let files = read_config_files(folder, &shown, Dialect::Terraform).map_err(|_| none())?;
+        Ok(ResolvedModule {
             folder: shown.into(),
             files,
         })

@@ -4,7 +4,7 @@
 
 use std::fmt::Write as _;
 
-use ashlar_funcs::{Builtin, Param, Purity, Rule, Ty, families};
+use ashlar_funcs::{Builtin, Param, Purity, Ty, TypeRule, families};
 
 /// Where it belongs.
 pub(crate) const FILE: &str = "docs/functions.md";
@@ -79,8 +79,8 @@ fn signature(builtin: &Builtin) -> String {
     let mut params: Vec<String> = builtin.params.iter().map(param).collect();
     params.extend(builtin.variadic.as_ref().map(|variadic| param(variadic) + "..."));
     let result = match builtin.result {
-        Rule::Is(result) => ty(result),
-        Rule::By(_) => "(depends on the arguments)".to_owned(),
+        TypeRule::Is(result) => ty(result),
+        TypeRule::By(_) => "(depends on the arguments)".to_owned(),
     };
     format!("{}({}) -> {result}", builtin.name, params.join(", "))
 }

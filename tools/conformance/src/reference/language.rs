@@ -5,7 +5,10 @@ mod table;
 use std::{collections::BTreeMap, fmt::Write as _, sync::Arc};
 
 use anyhow::{Context, Result};
-use ashlar_config::{FORMS, Form, FoundModule, Library, ModuleRequest, Shape, limits, provisioner_forms};
+use ashlar_config::{
+    BLOCK_SPECS, BlockSpec, ModuleRequest, ModuleResolver, ResolvedModule, Shape, check_supported_features,
+    provisioner_schemas,
+};
 use ashlar_diag::{Diags, Sources};
 use ashlar_value::Dialect;
 use ashlar_xtask::layout;
@@ -89,7 +92,7 @@ pub(crate) fn text() -> Result<String> {
         write_chapter(&mut out, chapter, &records)?;
     }
     out.push_str("\n## Provisioner and connection arguments\n");
-    for (name, block) in provisioner_forms() {
+    for (name, block) in provisioner_schemas() {
         let arguments: Vec<String> = block
             .attributes
             .iter()
@@ -132,11 +135,11 @@ fn write_chapter(out: &mut String, chapter: &Chapter, records: &Records) -> Resu
     Ok(())
 }
 
-fn form_of(chapter: &Chapter) -> Option<&'static Form> {
-    FORMS.iter().find(|form| form.block == chapter.block)
+fn form_of(chapter: &Chapter) -> Option<&'static BlockSpec> {
+    BLOCK_SPECS.iter().find(|form| form.block == chapter.block)
 }
 
-fn has(form: &Form, name: &str) -> bool {
+fn has(form: &BlockSpec, name: &str) -> bool {
     [&form.shape, &form.opentofu]
         .into_iter()
         .any(|shape| takes(shape, name))
@@ -233,7 +236,7 @@ fn refusal(chapter: &Chapter) -> Result<Option<Refusal>> {
         chapter.block,
         diags.iter().map(|diag| &diag.summary).collect::<Vec<_>>()
     );
-    let told = limits(&tree);
+    let told = check_supported_features(&tree);
     // The innermost block that something is said of.
     let about = |word: &str| {
         let named = format!("{word} block");
@@ -275,9 +278,9 @@ fn load(chapter: &Chapter) -> (ashlar_config::Tree, Diags, Sources) {
 /// Every module that is called is there, and empty.
 struct Empty;
 
-impl Library for Empty {
-    fn find(&mut self, _: &ModuleRequest<'_>) -> Result<FoundModule, Diags> {
-        Ok(FoundModule {
+impl ModuleResolver for Empty {
+    fn find(&mut self, _: &ModuleRequest<'_>) -> Result<ResolvedModule, Diags> {
+        Ok(ResolvedModule {
             folder: "a".into(),
             files: Vec::new(),
         })

@@ -11,9 +11,9 @@ use anyhow::Context;
 use ashlar_config::{Input, InputValue, Origin, parse_values_file};
 use ashlar_diag::Sources;
 use ashlar_plan::{Mode, Options, Plan, Schemas, Selection, generated_file, show};
-use ashlar_port::{StopFlag, Unwatched};
+use ashlar_port::{NoProgress, StopFlag};
 use ashlar_runner::{
-    ApplyRequest, Folders, Modules, Patience, PlanRequest, Settings, apply, load_module, plan,
+    ApplyRequest, DirectoryResolver, GracePeriods, Modules, PlanRequest, Settings, apply, load_module, plan,
 };
 use ashlar_store::file::{DEFAULT, FileStore, Workspaces};
 use ashlar_value::Dialect;
@@ -133,7 +133,7 @@ impl Bench {
             schemas: Default::default(),
             ..self.settings.clone()
         };
-        let outcome = plan(&settings, request, &Unwatched).await;
+        let outcome = plan(&settings, request, &NoProgress).await;
         let failed = outcome.diags.has_errors();
         let unavailable = outcome
             .diags
@@ -172,9 +172,9 @@ impl Bench {
             held: Vec::new(),
             store: &store,
             stop: &stop,
-            patience: Patience::default(),
+            patience: GracePeriods::default(),
         };
-        let applied = apply(&settings, request, &Unwatched).await;
+        let applied = apply(&settings, request, &NoProgress).await;
         let failed = applied.diags.has_errors();
         out["apply"] = self.phase(u8::from(failed), &applied.diags, &applied.sources, &marks)?;
         if let (Some(state), false) = (&applied.state, failed) {
@@ -286,8 +286,8 @@ impl Bench {
         }
     }
 
-    fn folders(&self) -> Folders {
-        Folders {
+    fn folders(&self) -> DirectoryResolver {
+        DirectoryResolver {
             root: self.work.clone(),
             dialect: Dialect::Terraform,
             confines: None,

@@ -14,8 +14,8 @@ mod making;
 use std::sync::atomic::{AtomicUsize, Ordering};
 
 use ashlar_diag::{Sources, render};
-use ashlar_eval::{MapScope, evaluate, show};
-use ashlar_funcs::{Caps, CapsError, FileKind, NoCaps};
+use ashlar_eval::{MapScope, evaluate, format_value};
+use ashlar_funcs::{EmptyContext, FileError, FileKind, FunctionContext};
 use ashlar_syntax::{Expr, parse_expression};
 use ashlar_value::{Marks, Type, Value, convert};
 
@@ -76,7 +76,7 @@ impl<'t> Case<'t> {
             );
         }
         let Some(known) = known else { return false };
-        drop(show(&known));
+        drop(format_value(&known));
         // `issensitive` tells marks, `nonsensitive` takes them off; both are for that.
         if self.text.contains("sensitive(") {
             return true;
@@ -122,25 +122,25 @@ fn settled(unknown: &Value, ty: &Type, given: &Given) -> Value {
 /// Nothing outside, and an end to memory.
 struct Budget(AtomicUsize);
 
-impl Caps for Budget {
-    fn read_file(&self, path: &str) -> Result<Vec<u8>, CapsError> {
-        NoCaps.read_file(path)
+impl FunctionContext for Budget {
+    fn read_file(&self, path: &str) -> Result<Vec<u8>, FileError> {
+        EmptyContext.read_file(path)
     }
 
-    fn file_kind(&self, path: &str) -> Result<FileKind, CapsError> {
-        NoCaps.file_kind(path)
+    fn file_kind(&self, path: &str) -> Result<FileKind, FileError> {
+        EmptyContext.file_kind(path)
     }
 
-    fn list_dir(&self, path: &str) -> Result<Vec<(String, FileKind)>, CapsError> {
-        NoCaps.list_dir(path)
+    fn list_dir(&self, path: &str) -> Result<Vec<(String, FileKind)>, FileError> {
+        EmptyContext.list_dir(path)
     }
 
-    fn cwd(&self) -> Result<String, CapsError> {
-        NoCaps.cwd()
+    fn cwd(&self) -> Result<String, FileError> {
+        EmptyContext.cwd()
     }
 
-    fn home(&self) -> Result<String, CapsError> {
-        NoCaps.home()
+    fn home(&self) -> Result<String, FileError> {
+        EmptyContext.home()
     }
 
     fn timestamp(&self) -> Option<String> {

@@ -196,7 +196,7 @@ fn plan(random: &mut Random) -> Plan {
     let mut functions = FunctionResults::default();
     for _ in 0..random.below(3) {
         let argument = [Value::string(random.text())];
-        assert!(functions.agrees(&provider(random).provider, "echo", &argument, &argument[0]));
+        assert!(functions.record_call(&provider(random).provider, "echo", &argument, &argument[0]));
     }
     Plan {
         options: options(random),

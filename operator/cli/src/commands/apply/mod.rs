@@ -10,7 +10,7 @@ use ashlar_config::Files;
 use ashlar_diag::{Diag, Diags};
 use ashlar_plan::{Plan, Reason};
 use ashlar_port::{Record, RunStore, StopFlag};
-use ashlar_runner::{ApplyRequest, Patience, apply, check_files};
+use ashlar_runner::{ApplyRequest, GracePeriods, apply, check_files};
 use ashlar_state::State;
 use ashlar_store::{Recovered, file::FileStore};
 
@@ -111,7 +111,7 @@ pub(crate) async fn run(args: &ApplyArgs, destroy: bool, printer: &Printer) -> a
         store: &store,
         stop: &stop,
         // There is no deadline: the user can interrupt again to stop waiting.
-        patience: Patience::default(),
+        patience: GracePeriods::default(),
     };
     let outcome = apply(&session.workdir.settings, request, &*progress::reporter(printer)).await;
     watcher.abort();
@@ -226,14 +226,16 @@ async fn acknowledge_uncertain(
     // The journal is replayed over the stored state, so outcomes must describe that state. Refreshed values and moves
     // are part of the next save.
     let outcomes = recovered.uncertain.iter().map(|intent| {
-        let outcome = ashlar_state::settled_as(&recovered.state, &intent.subject)?;
+        let outcome = ashlar_state::outcome_from_state(&recovered.state, &intent.subject)?;
         Ok(Record::Outcome(outcome))
     });
-    store.settle(outcomes.collect::<Result<_, Diags>>()?).await
+    store
+        .record_resolutions(outcomes.collect::<Result<_, Diags>>()?)
+        .await
 }
 
 async fn save_refreshed_state(plan: &Plan, store: &FileStore) -> Result<(), Diags> {
-    let state = plan.found_out().unwrap_or_else(|| State {
+    let state = plan.state_to_save().unwrap_or_else(|| State {
         serial: plan.previous_state.serial + 1,
         ..plan.prior_state.clone()
     });

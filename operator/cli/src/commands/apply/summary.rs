@@ -1,22 +1,22 @@
 //! Reports the result of an apply.
 
 use ashlar_plan::text;
-use ashlar_runner::{Counts, Kept};
+use ashlar_runner::{Counts, Persistence};
 use ashlar_state::State;
 
 use crate::ui::{Printer, messages};
 
 /// Explains where the completed changes are recorded after an interrupt or a storage error.
-pub(super) fn recovery_note(interrupted: bool, persistence: Kept) -> Option<&'static str> {
+pub(super) fn recovery_note(interrupted: bool, persistence: Persistence) -> Option<&'static str> {
     match persistence {
-        Kept::State => interrupted.then_some(
+        Persistence::State => interrupted.then_some(
             "The run was interrupted. Completed changes are saved in the state. Apply again to continue.",
         ),
-        Kept::Journal => Some(
+        Persistence::Journal => Some(
             "The state could not be saved. Completed changes are recorded in the journal, and the next run \
              will recover them. Fix the storage error above, then apply again.",
         ),
-        Kept::Nowhere => Some(
+        Persistence::Nowhere => Some(
             "Neither the state nor the complete journal could be saved, so the most recent changes are not \
              recorded. Fix the storage error above, and compare the remote objects with the state before \
              you apply again.",
@@ -80,11 +80,11 @@ mod tests {
                 "{note:?}"
             );
         };
-        check(false, Kept::State, None);
-        check(true, Kept::State, Some("saved in the state"));
+        check(false, Persistence::State, None);
+        check(true, Persistence::State, Some("saved in the state"));
         for interrupted in [true, false] {
-            check(interrupted, Kept::Journal, Some("recorded in the journal"));
-            check(interrupted, Kept::Nowhere, Some("are not recorded"));
+            check(interrupted, Persistence::Journal, Some("recorded in the journal"));
+            check(interrupted, Persistence::Nowhere, Some("are not recorded"));
         }
     }
 }

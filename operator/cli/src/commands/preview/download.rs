@@ -7,10 +7,9 @@ use std::{collections::BTreeMap, path::Path};
 
 use anyhow::{Context, bail};
 use ashlar_api::{GitSource, OciSource, SecretRef};
-use ashlar_runner::{Packages, Pins};
+use ashlar_runner::{ModuleInstaller, Pins};
 use ashlar_sources::{
-    Content, Credentials, Fetcher, GitPlace, Keyring, Limits, OciPlace, OciReference, Reach, Reference,
-    redacted,
+    Content, Credentials, EgressPolicy, Fetcher, Keyring, Limits, OciReference, Reference, redacted,
 };
 
 use super::manifests::Manifests;
@@ -31,7 +30,7 @@ impl<'a> Downloader<'a> {
         let cache = paths::cache_dir(scratch).join("sources");
         Ok(Self {
             manifests,
-            fetcher: Fetcher::new(cache, Limits::default(), Reach::everything())?
+            fetcher: Fetcher::new(cache, Limits::default(), EgressPolicy::unrestricted())?
                 .with_public_registry(cli_config::public_registry()?),
             local_credentials: credentials::keyring(&cli_config::load(printer)?),
             printer: *printer,
@@ -63,7 +62,7 @@ impl<'a> Downloader<'a> {
             .or(wanted.tag.map(Reference::Tag))
             .or(wanted.branch.map(Reference::Branch))
             .unwrap_or(Reference::Head);
-        let mut location = GitPlace::new(git.url.clone(), reference);
+        let mut location = ashlar_sources::GitSource::new(git.url.clone(), reference);
         location.submodules = git.recurse_submodules == Some(true);
         let credentials = self.credentials("spec.source.git", git.secret_ref.as_ref())?;
         let fetcher = self.fetcher(credentials.is_some());
@@ -82,7 +81,7 @@ impl<'a> Downloader<'a> {
         let credentials = self
             .credentials("spec.source.oci", oci.secret_ref.as_ref())?
             .unwrap_or_else(|| self.local_credentials.for_host(host));
-        let location = OciPlace {
+        let location = ashlar_sources::OciSource {
             url: oci.url.clone(),
             reference,
         };
@@ -90,7 +89,7 @@ impl<'a> Downloader<'a> {
     }
 
     /// Returns the installer for child modules. Like the operator, it ignores `TF_DATA_DIR`.
-    pub(super) fn modules(&self) -> anyhow::Result<Packages> {
+    pub(super) fn modules(&self) -> anyhow::Result<ModuleInstaller> {
         let mut keyring = self.local_credentials.clone();
         let mut has_secret = false;
         for (index, entry) in self
@@ -110,7 +109,7 @@ impl<'a> Downloader<'a> {
         let fetcher = self.fetcher(has_secret);
         let open = move || Ok((fetcher.clone(), keyring.clone()));
         let announce = announce_downloads(self.printer);
-        Ok(Packages::in_directory(
+        Ok(ModuleInstaller::in_directory(
             ".terraform/modules",
             open,
             Pins::new(),

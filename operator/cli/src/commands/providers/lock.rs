@@ -4,7 +4,7 @@ use std::process::ExitCode;
 
 use ashlar_diag::Sources;
 use ashlar_install::{Location, Platform};
-use ashlar_runner::{LockNews, lock_providers};
+use ashlar_runner::{LockChange, lock_providers};
 
 use crate::{
     args::{DownloadArgs, ProvidersLockArgs},
@@ -26,7 +26,7 @@ pub(crate) async fn run(args: &ProvidersLockArgs, printer: &Printer) -> anyhow::
     )?;
     let installer = installer::for_location(location(args)?, &dir, printer)?;
     let platforms = match &*args.platforms {
-        [] => vec![Platform::here()],
+        [] => vec![Platform::current()],
         platforms => platforms.to_vec(),
     };
     let locked = lock_providers(&installer, &dir, &tree, &mut sources, &platforms, &args.providers)
@@ -35,11 +35,11 @@ pub(crate) async fn run(args: &ProvidersLockArgs, printer: &Printer) -> anyhow::
     let mut changed = false;
     for package in locked {
         let outcome = match package.news {
-            LockNews::Provider => "added the provider and its checksums to the lock file",
-            LockNews::Checksums => "added checksums to the lock file",
-            LockNews::Nothing => "checksums are already in the lock file",
+            LockChange::Provider => "added the provider and its checksums to the lock file",
+            LockChange::Checksums => "added checksums to the lock file",
+            LockChange::Nothing => "checksums are already in the lock file",
         };
-        changed |= package.news != LockNews::Nothing;
+        changed |= package.news != LockChange::Nothing;
         printer.note(&format!(
             "{} for {}: {outcome}.",
             package.provider.for_display(),

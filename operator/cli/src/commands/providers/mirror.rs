@@ -4,7 +4,7 @@ use std::process::ExitCode;
 
 use ashlar_diag::{Diag, Diags, Sources};
 use ashlar_install::{InstallError, Location, Platform, write_index};
-use ashlar_runner::versions_of;
+use ashlar_runner::provider_versions;
 
 use crate::{
     args::{DownloadArgs, ProvidersMirrorArgs},
@@ -21,18 +21,18 @@ pub(crate) async fn run(args: &ProvidersMirrorArgs, printer: &Printer) -> anyhow
     // Bypass the configured mirrors, because one of them may be the mirror to update.
     let installer = installer::for_location(Location::Direct, &dir, printer)?;
     let to_diags = |error: InstallError| Diags::from(Diag::from(error));
-    let required = versions_of(&installer, &dir, &tree, &mut sources)
+    let required = provider_versions(&installer, &dir, &tree, &mut sources)
         .await
         .map_err(|diags| printer.report(&diags, &sources))?;
     let platforms = match &*args.platforms {
-        [] => vec![Platform::here()],
+        [] => vec![Platform::current()],
         platforms => platforms.to_vec(),
     };
     let mut count = 0;
     for (provider, version, locked) in required {
         for platform in &platforms {
             let path = installer
-                .lay_out(&args.target, &provider, &version, platform, &locked)
+                .download_to_mirror(&args.target, &provider, &version, platform, &locked)
                 .await
                 .map_err(|error| printer.report(&to_diags(error), &sources))?;
             count += 1;

@@ -10,7 +10,7 @@ use std::{collections::BTreeSet, path::Path, process::ExitCode};
 use ashlar_addr::Module;
 use ashlar_config::Tree;
 use ashlar_diag::Sources;
-use ashlar_runner::{Folders, load_module};
+use ashlar_runner::{DirectoryResolver, load_module};
 
 use crate::{
     args::{DownloadArgs, LanguageArgs, ProvidersArgs, ProvidersCommand, VariableArgs},
@@ -30,7 +30,7 @@ fn load(
     let dialect = language.dialect;
     let (variables, _) = inputs::collect_variables(dir, values, sources)?;
     let downloads = ModuleDownloads::open(dir, download, printer)?;
-    let mut resolver = Folders {
+    let mut resolver = DirectoryResolver {
         root: dir.to_owned(),
         dialect,
         confines: None,

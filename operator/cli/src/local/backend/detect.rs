@@ -5,7 +5,7 @@ use std::path::Path;
 use anyhow::{Context, bail};
 use ashlar_config::{LocalBackend, read_root};
 use ashlar_diag::{Diags, Sources, Span};
-use ashlar_runner::read_folder;
+use ashlar_runner::read_config_files;
 use ashlar_value::Dialect;
 
 use crate::local::inputs;
@@ -30,7 +30,7 @@ pub(super) enum Backend {
 }
 
 fn detect_in_dialect(dir: &Path, dialect: Dialect, scope: Scope) -> anyhow::Result<Backend> {
-    let files = read_folder(dir, "", dialect)
+    let files = read_config_files(dir, "", dialect)
         .with_context(|| format!("Failed to read the configuration in {}", dir.display()))?;
     let mut sources = Sources::new();
     let files = match scope {

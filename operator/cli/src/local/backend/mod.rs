@@ -61,7 +61,7 @@ fn layout(dir: &Path, backend: Option<&LocalBackend>) -> Workspaces {
         return defaults;
     };
     let path = path.as_deref().map(Path::new);
-    defaults.within(path, workspace_dir.as_deref().map(Path::new))
+    defaults.with_backend_paths(path, workspace_dir.as_deref().map(Path::new))
 }
 
 /// Locates the states of a directory's workspaces. A caller that locks or creates a state must save the returned
@@ -129,7 +129,7 @@ fn sample_paths(workspaces: &Workspaces) -> [PathBuf; 2] {
 fn backend_mismatch_error(dir: &Path, initialized: &TerraformBackend, configured: &Workspaces) -> Diag {
     let describe = |workspaces: &Workspaces| {
         let [state, _] = sample_paths(workspaces);
-        let others = workspaces.folder("NAME");
+        let others = workspaces.directory("NAME");
         format!("{} (other workspaces: {})", state.display(), others.display())
     };
     let (location, advice) = match initialized {

@@ -1,7 +1,7 @@
 //! Converts progress events to JSON messages.
 
 use ashlar_addr::ResourceInstance;
-use ashlar_port::{Activity, Event, Invoked, KnownBy, Task};
+use ashlar_port::{ActionInvocation, Activity, DisplayId, Event, Task};
 use serde_json::{Value as Json, json};
 
 use super::{action_address, address};
@@ -57,7 +57,7 @@ const EPHEMERAL: MessageKinds = MessageKinds {
 };
 
 /// Adds an object's ID to `hook`, and returns it as a suffix for the message text.
-fn add_id(known_by: Option<&KnownBy>, hook: &mut Json) -> String {
+fn add_id(known_by: Option<&DisplayId>, hook: &mut Json) -> String {
     let Some(id) = known_by else {
         return String::new();
     };
@@ -221,7 +221,7 @@ pub(crate) fn from_event(event: &Event) -> Option<Message> {
     }
 }
 
-fn action_hook(Invoked { action, by: trigger }: &Invoked) -> Json {
+fn action_hook(ActionInvocation { action, by: trigger }: &ActionInvocation) -> Json {
     let mut hook = json!({ "action": action_address(action) });
     match trigger {
         None => hook["invoke"] = json!({}),
@@ -249,7 +249,7 @@ mod tests {
             deposed: None,
             activity,
         };
-        let known_by = Some(KnownBy {
+        let known_by = Some(DisplayId {
             key: "id",
             value: "x".into(),
         });

@@ -3,7 +3,7 @@
 use ashlar_config::TriggerEvent;
 use ashlar_plan::{
     Action, Change, Mode, Plan, Reason,
-    show::{Counts, is_of_interest},
+    show::{Counts, is_visible},
 };
 use serde_json::{Map, Value as Json, json};
 
@@ -28,7 +28,7 @@ pub(crate) fn from_plan(plan: &Plan) -> Vec<Message> {
     let planned = plan
         .changes
         .iter()
-        .filter(|change| is_of_interest(change) && change.is_effective());
+        .filter(|change| is_visible(change) && change.is_effective());
     messages.extend(planned.map(|planned| {
         let change = change(planned, plan);
         let action = change["action"].as_str().unwrap_or_default();
@@ -95,7 +95,7 @@ fn change(change: &Change, plan: &Plan) -> Json {
         fields["reason"] = reason.into();
     }
     if let Some(importing) = &change.importing {
-        let id = importing.known_by().filter(|id| id.key == "id");
+        let id = importing.display_id().filter(|id| id.key == "id");
         fields["importing"] = id.map_or_else(|| json!({}), |id| json!({ "id": &*id.value }));
     }
     if let Some(text) = plan.generated.get(&change.address) {

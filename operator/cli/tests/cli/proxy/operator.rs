@@ -4,8 +4,10 @@
 
 use std::{env, fs, path::Path, sync::Arc, time::Duration};
 
-use ashlar_provider::{Bounds, Environment, Fence, LaunchOptions, Launcher, Program};
-use ashlar_sources::{Client, Credentials, FaultKind, Fetcher, GitPlace, Keyring, Limits, Reach, Reference};
+use ashlar_provider::{Environment, LaunchOptions, Launcher, ProcessLimits, Program, SandboxMode};
+use ashlar_sources::{
+    Client, Credentials, EgressPolicy, FetchErrorKind, Fetcher, GitSource, Keyring, Limits, Reference,
+};
 
 use super::{git_host, host, run, tinyproxy::Tinyproxy};
 use crate::{
@@ -59,18 +61,23 @@ async fn the_operator_uses_the_proxy_and_the_ca_bundle() {
 
 async fn fetch_sources(root: &Path, [git, plain_git, oci, flux]: [String; 4]) {
     // Allows the servers, but not the proxy.
-    let reach = Reach::guarded(vec!["127.0.0.1/32".parse().unwrap()]);
-    let fetcher = |reach: &Reach| Fetcher::new(root.join("cache"), Limits::default(), reach.clone()).unwrap();
-    let clone = async |reach: &Reach, url: String| {
+    let reach = EgressPolicy::guarded(vec!["127.0.0.1/32".parse().unwrap()]);
+    let fetcher =
+        |reach: &EgressPolicy| Fetcher::new(root.join("cache"), Limits::default(), reach.clone()).unwrap();
+    let clone = async |reach: &EgressPolicy, url: String| {
         fetcher(reach)
-            .git(&GitPlace::new(url, Reference::Head), &Credentials::default())
+            .git(&GitSource::new(url, Reference::Head), &Credentials::default())
             .await
     };
     for url in [format!("https://{git}/repo"), format!("http://{plain_git}/repo")] {
         assert!(clone(&reach, url).await.unwrap().folder.join("main.tf").is_file());
     }
-    let blocked = clone(&Reach::guarded(Vec::new()), format!("http://{plain_git}/blocked")).await;
-    assert_eq!(blocked.unwrap_err().kind, FaultKind::Refused);
+    let blocked = clone(
+        &EgressPolicy::guarded(Vec::new()),
+        format!("http://{plain_git}/blocked"),
+    )
+    .await;
+    assert_eq!(blocked.unwrap_err().kind, FetchErrorKind::Refused);
 
     let (url, digest) = (format!("http://{flux}/artifact"), format!("sha256:{:064}", 0));
     assert_eq!(
@@ -79,7 +86,7 @@ async fn fetch_sources(root: &Path, [git, plain_git, oci, flux]: [String; 4]) {
             .await
             .unwrap_err()
             .kind,
-        FaultKind::Absent
+        FetchErrorKind::Absent
     );
 
     let client = Client::new(Limits::default(), reach, Keyring::default()).unwrap();
@@ -101,8 +108,8 @@ async fn check_sandboxed_process(root: &Path) {
             program: ASHLAR.into(),
             arguments: vec!["launch".into()],
         },
-        fence: Fence::BestEffort,
-        bounds: Bounds::default(),
+        fence: SandboxMode::BestEffort,
+        bounds: ProcessLimits::default(),
         environment: Environment::Only(vec![("http_proxy".into(), "own".into())]),
         working_folder: root.to_owned(),
         scratch: root.join("scratch"),

@@ -7,16 +7,16 @@ use std::sync::{
 };
 
 use ashlar_eval::ConstantContext;
-use ashlar_funcs::{Caps, CapsError, FileAccess, FileKind};
+use ashlar_funcs::{FileAccess, FileError, FileKind, FunctionContext};
 
 /// Delegates file access to the resolver, or records that it was unavailable.
 pub(crate) struct EarlyContext {
     needed_files: AtomicBool,
-    files: Option<Arc<dyn Caps>>,
+    files: Option<Arc<dyn FunctionContext>>,
 }
 
 impl EarlyContext {
-    pub(crate) fn new(files: Option<Arc<dyn Caps>>) -> Self {
+    pub(crate) fn new(files: Option<Arc<dyn FunctionContext>>) -> Self {
         Self {
             needed_files: AtomicBool::new(false),
             files,
@@ -33,7 +33,7 @@ impl EarlyContext {
         self.files.as_ref()?.original_cwd().ok()
     }
 
-    fn filesystem(&self) -> &dyn Caps {
+    fn filesystem(&self) -> &dyn FunctionContext {
         self.files.as_deref().unwrap_or_else(|| {
             self.needed_files.store(true, Ordering::Relaxed);
             &ConstantContext
@@ -41,7 +41,7 @@ impl EarlyContext {
     }
 }
 
-impl Caps for EarlyContext {
+impl FunctionContext for EarlyContext {
     fn grant(&self, bytes: usize) -> bool {
         ConstantContext.grant(bytes)
     }
@@ -54,15 +54,15 @@ impl Caps for EarlyContext {
         ConstantContext.budget()
     }
 
-    fn read_file(&self, path: &str) -> Result<Vec<u8>, CapsError> {
+    fn read_file(&self, path: &str) -> Result<Vec<u8>, FileError> {
         self.filesystem().read_file(path)
     }
 
-    fn file_kind(&self, path: &str) -> Result<FileKind, CapsError> {
+    fn file_kind(&self, path: &str) -> Result<FileKind, FileError> {
         self.filesystem().file_kind(path)
     }
 
-    fn list_dir(&self, path: &str) -> Result<Vec<(String, FileKind)>, CapsError> {
+    fn list_dir(&self, path: &str) -> Result<Vec<(String, FileKind)>, FileError> {
         self.filesystem().list_dir(path)
     }
 
@@ -72,11 +72,11 @@ impl Caps for EarlyContext {
             .map_or(Ok(()), |files| files.check_available(access))
     }
 
-    fn cwd(&self) -> Result<String, CapsError> {
+    fn cwd(&self) -> Result<String, FileError> {
         self.filesystem().cwd()
     }
 
-    fn home(&self) -> Result<String, CapsError> {
+    fn home(&self) -> Result<String, FileError> {
         self.filesystem().home()
     }
 

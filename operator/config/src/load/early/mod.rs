@@ -16,7 +16,7 @@ use std::{
 use ashlar_addr::{Mode, Module as ModuleAddr};
 use ashlar_diag::{Diag, Diags};
 use ashlar_eval::{Reference, Scope, Subject, evaluate, only_arguments, reference_errors, references};
-use ashlar_funcs::Caps;
+use ashlar_funcs::FunctionContext;
 use ashlar_syntax::Expr;
 use ashlar_value::{Dialect, Marks, Type, Value};
 use parking_lot::Mutex;
@@ -103,7 +103,7 @@ impl Scope for EarlyScope<'_> {
         }
     }
 
-    fn caps(&self) -> &dyn Caps {
+    fn caps(&self) -> &dyn FunctionContext {
         &self.caps
     }
 
@@ -126,7 +126,7 @@ impl<'m> EarlyScope<'m> {
         module: &'m Module,
         constants: &'m ConstantValues,
         directory: &'m str,
-        files: Option<Arc<dyn Caps>>,
+        files: Option<Arc<dyn FunctionContext>>,
     ) -> Self {
         Self {
             module,

@@ -7,7 +7,7 @@ use std::{path::PathBuf, pin::pin, sync::Arc, time::Duration};
 
 use anyhow::{Context as _, ensure};
 use ashlar_api::ServiceAccountToken;
-use ashlar_provisioner::LocalPrograms;
+use ashlar_provisioner::LocalExecPolicy;
 use ashlar_store::kube::{Payload, Presence, WorkspaceKeys};
 use futures::StreamExt;
 use k8s_openapi::api::core::v1::Secret;
@@ -133,7 +133,7 @@ async fn resources(
     );
     // The Pod provides the isolation for `local-exec`.
     if args.allow_local_exec {
-        resources.runner.provisioners.programs = LocalPrograms::Allowed;
+        resources.runner.provisioners.programs = LocalExecPolicy::Allowed;
     }
     if request.settings.service_account.is_some() {
         let user = json!({"tokenFile": tokens.join(token_file(&ServiceAccountToken::default()))});

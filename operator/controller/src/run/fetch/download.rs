@@ -5,7 +5,7 @@ use std::{path::Path, sync::Arc};
 use ashlar_api::{GitRef, OciRef};
 use ashlar_config::Files;
 use ashlar_runner::read_config_files;
-use ashlar_sources::{Content, Credentials, Fetcher, GitPlace, OciPlace, OciReference, Reference};
+use ashlar_sources::{Content, Credentials, Fetcher, GitSource, OciReference, OciSource, Reference};
 use ashlar_value::Dialect;
 use sha2::{Digest, Sha256};
 
@@ -100,7 +100,7 @@ pub(super) async fn download(
     })
 }
 
-fn git_location(url: &str, reference: &GitRef) -> GitPlace {
+fn git_location(url: &str, reference: &GitRef) -> GitSource {
     let GitRef {
         commit,
         semver,
@@ -112,16 +112,16 @@ fn git_location(url: &str, reference: &GitRef) -> GitPlace {
         .or(semver.map(Reference::Semver))
         .or(tag.map(Reference::Tag))
         .or(branch.map(Reference::Branch));
-    GitPlace::new(url, reference.unwrap_or(Reference::Head))
+    GitSource::new(url, reference.unwrap_or(Reference::Head))
 }
 
-fn oci_location(url: &str, reference: &OciRef) -> OciPlace {
+fn oci_location(url: &str, reference: &OciRef) -> OciSource {
     let OciRef { digest, semver, tag } = reference.clone();
     let reference = digest
         .map(OciReference::Digest)
         .or(semver.map(OciReference::Semver))
         .unwrap_or_else(|| OciReference::Tag(tag.unwrap_or_else(|| "latest".to_owned())));
-    OciPlace {
+    OciSource {
         url: url.to_owned(),
         reference,
     }

@@ -14,7 +14,7 @@ pub(super) const MAX_PACKAGES: usize = 256;
 #[derive(Debug, thiserror::Error)]
 pub(crate) enum FetchError {
     #[error("{}", .0.text)]
-    Download(#[from] ashlar_sources::Fault),
+    Download(#[from] ashlar_sources::FetchError),
     #[error(transparent)]
     Input(#[from] InputError),
     #[error("{module}: {summary}. {detail}")]

@@ -5,7 +5,7 @@
 use std::{collections::BTreeMap, sync::Arc};
 
 use ashlar_config::source::clean;
-use ashlar_funcs::{Caps, CapsError, FileKind};
+use ashlar_funcs::{FileError, FileKind, FunctionContext};
 use ashlar_runner::RunFiles;
 
 use super::collect::{Mount, find_mount};
@@ -39,10 +39,10 @@ impl EarlyFiles {
         Self::new(&bundle.root, Some(Arc::new(bundle.clone())), Vec::new())
     }
 
-    fn locate(&self, path: &str) -> Result<Location<'_>, CapsError> {
+    fn locate(&self, path: &str) -> Result<Location<'_>, FileError> {
         let full = clean(&format!("{}/{path}", self.root));
         if path.starts_with('/') || escapes(&full) {
-            return Err(CapsError::Refused(format!(
+            return Err(FileError::Refused(format!(
                 "{path:?} is outside the Workspace's source. Use a relative path inside the source"
             )));
         }
@@ -52,12 +52,12 @@ impl EarlyFiles {
                 Ok(Location::Cache(Box::new(files), inner.to_owned()))
             }
             (None, Some(bundle)) => Ok(Location::Memory(bundle, full)),
-            (None, None) => Err(CapsError::Absent),
+            (None, None) => Err(FileError::Absent),
         }
     }
 }
 
-fn list(bundle: &Bundle, directory: &str) -> Result<Vec<(String, FileKind)>, CapsError> {
+fn list(bundle: &Bundle, directory: &str) -> Result<Vec<(String, FileKind)>, FileError> {
     let prefix = prefix(directory);
     let paths = bundle.files.keys().filter_map(|path| path.strip_prefix(&prefix));
     let entries: BTreeMap<_, _> = paths
@@ -67,20 +67,20 @@ fn list(bundle: &Bundle, directory: &str) -> Result<Vec<(String, FileKind)>, Cap
         })
         .collect();
     if entries.is_empty() && directory != "." {
-        return Err(CapsError::Absent);
+        return Err(FileError::Absent);
     }
     Ok(entries.into_iter().collect())
 }
 
-impl Caps for EarlyFiles {
-    fn read_file(&self, path: &str) -> Result<Vec<u8>, CapsError> {
+impl FunctionContext for EarlyFiles {
+    fn read_file(&self, path: &str) -> Result<Vec<u8>, FileError> {
         match self.locate(path)? {
             Location::Cache(files, path) => files.read_file(&path),
-            Location::Memory(bundle, path) => Ok(bundle.files.get(&path).ok_or(CapsError::Absent)?.to_vec()),
+            Location::Memory(bundle, path) => Ok(bundle.files.get(&path).ok_or(FileError::Absent)?.to_vec()),
         }
     }
 
-    fn file_kind(&self, path: &str) -> Result<FileKind, CapsError> {
+    fn file_kind(&self, path: &str) -> Result<FileKind, FileError> {
         match self.locate(path)? {
             Location::Cache(files, path) => files.file_kind(&path),
             Location::Memory(bundle, path) if bundle.files.contains_key(&path) => Ok(FileKind::Regular),
@@ -88,21 +88,21 @@ impl Caps for EarlyFiles {
         }
     }
 
-    fn list_dir(&self, path: &str) -> Result<Vec<(String, FileKind)>, CapsError> {
+    fn list_dir(&self, path: &str) -> Result<Vec<(String, FileKind)>, FileError> {
         match self.locate(path)? {
             Location::Cache(files, path) => files.list_dir(&path),
             Location::Memory(bundle, path) => list(bundle, &path),
         }
     }
 
-    fn cwd(&self) -> Result<String, CapsError> {
-        Err(CapsError::Failed(
+    fn cwd(&self) -> Result<String, FileError> {
+        Err(FileError::Failed(
             "the working directory is not available while modules are fetched".to_owned(),
         ))
     }
 
-    fn home(&self) -> Result<String, CapsError> {
-        Err(CapsError::Failed("a Workspace has no home directory".to_owned()))
+    fn home(&self) -> Result<String, FileError> {
+        Err(FileError::Failed("a Workspace has no home directory".to_owned()))
     }
 
     fn timestamp(&self) -> Option<String> {
@@ -122,7 +122,7 @@ impl Caps for EarlyFiles {
 mod tests {
     use super::*;
 
-    fn text(result: Result<Vec<u8>, CapsError>) -> Result<String, CapsError> {
+    fn text(result: Result<Vec<u8>, FileError>) -> Result<String, FileError> {
         result.map(|bytes| String::from_utf8(bytes).unwrap())
     }
 
@@ -148,13 +148,13 @@ mod tests {
             text(files.read_file(".terraform/modules/m/env")),
             Ok("fetched".to_owned())
         );
-        assert_eq!(files.read_file("lost"), Err(CapsError::Absent));
+        assert_eq!(files.read_file("lost"), Err(FileError::Absent));
         for outside in [
             "/etc/passwd",
             "../../etc/passwd",
             ".terraform/modules/m/way-out/passwd",
         ] {
-            let is_denied = matches!(files.read_file(outside), Err(CapsError::Refused(_)));
+            let is_denied = matches!(files.read_file(outside), Err(FileError::Refused(_)));
             assert!(is_denied, "{outside}");
         }
         assert_eq!(files.file_kind("b"), Ok(FileKind::Directory));

@@ -105,7 +105,7 @@ pub(super) async fn load_fetched(
     let changed = || FetchError::Changed(fetched.revision.clone());
     let cached = match location {
         SourceLocation::Git { .. } | SourceLocation::Oci { .. } => {
-            fetcher.kept(&fetched.digest, &fetched.revision).await?
+            fetcher.cached(&fetched.digest, &fetched.revision).await?
         }
         SourceLocation::Inline(_) | SourceLocation::Artifact(_) => None,
     };

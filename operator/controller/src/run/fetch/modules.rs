@@ -6,11 +6,11 @@ use std::{io, sync::Arc};
 
 use ashlar_api::ModulePin;
 use ashlar_config::{
-    FoundModule, Library, ModuleRequest,
+    ModuleRequest, ModuleResolver, ResolvedModule,
     source::{ModuleSource, clean},
 };
 use ashlar_diag::{Diag, Diags};
-use ashlar_funcs::Caps;
+use ashlar_funcs::FunctionContext;
 use ashlar_runner::{RemoteModules, ResolveError, StoredPins, read_config_files};
 use ashlar_sources::{Content, Fetcher, Keyring, Pin};
 use ashlar_value::Dialect;
@@ -74,7 +74,7 @@ impl<'a> ModuleLoader<'a> {
     }
 
     /// Reads a local module of the Workspace's own source.
-    fn find_in_source(&self, call: &ModuleRequest<'_>, source: &str) -> Result<FoundModule, Diags> {
+    fn find_in_source(&self, call: &ModuleRequest<'_>, source: &str) -> Result<ResolvedModule, Diags> {
         let module_path = clean(&format!("{}/{source}", call.from));
         let directory = self.bundle_path(&module_path);
         if escapes(&directory) {
@@ -101,13 +101,13 @@ impl<'a> ModuleLoader<'a> {
             );
             Diag::error("Unreadable module directory", detail).at(call.span)
         })?;
-        Ok(FoundModule {
+        Ok(ResolvedModule {
             folder: module_path.into(),
             files,
         })
     }
 
-    fn find_remote(&mut self, call: &ModuleRequest<'_>) -> Result<FoundModule, Diags> {
+    fn find_remote(&mut self, call: &ModuleRequest<'_>) -> Result<ResolvedModule, Diags> {
         let (content, pin) = self.download(call).map_err(|error| self.fail(error))?;
         self.mounts.push(Mount {
             path: self.bundle_path(&self.remote.install_directory(call.path)),
@@ -151,8 +151,8 @@ impl<'a> ModuleLoader<'a> {
     }
 }
 
-impl Library for ModuleLoader<'_> {
-    fn files(&self) -> Option<Arc<dyn Caps>> {
+impl ModuleResolver for ModuleLoader<'_> {
+    fn files(&self) -> Option<Arc<dyn FunctionContext>> {
         let inline = match self.root {
             RootPackage::Inline(bundle) => Some(bundle.clone()),
             RootPackage::Cached(_) => None,
@@ -164,7 +164,7 @@ impl Library for ModuleLoader<'_> {
         )))
     }
 
-    fn find(&mut self, call: &ModuleRequest<'_>) -> Result<FoundModule, Diags> {
+    fn find(&mut self, call: &ModuleRequest<'_>) -> Result<ResolvedModule, Diags> {
         if self.error.is_some() {
             return Err(Diags::new());
         }
@@ -205,7 +205,7 @@ fn to_status(pin: Pin) -> ModulePin {
 mod tests {
     use ashlar_config::load;
     use ashlar_diag::Sources;
-    use ashlar_sources::{Limits, Reach};
+    use ashlar_sources::{EgressPolicy, Limits};
 
     use super::*;
     use crate::model::bundle::Bundle;
@@ -224,7 +224,7 @@ mod tests {
         let fetcher = Fetcher::new(
             cache.path().to_owned(),
             Limits::default(),
-            Reach::guarded(Vec::new()),
+            EgressPolicy::restricted(Vec::new()),
         );
         let mut loader = ModuleLoader::new(&root, &request, fetcher.unwrap(), Instant::now()).unwrap();
         let mut sources = Sources::new();

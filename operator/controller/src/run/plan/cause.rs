@@ -8,7 +8,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use ashlar_addr::{ConfigResource, Mode as ResourceMode, ResourceInstance};
 use ashlar_api::{ChangeCause, ChangeSet};
-use ashlar_plan::{Action, Change, Drifted, Mode, Plan, Reason, Schemas, show::is_of_interest, values_at};
+use ashlar_plan::{Action, Change, Drifted, Mode, Plan, Reason, Schemas, show::is_visible, values_at};
 use ashlar_state::State;
 
 use super::{
@@ -89,7 +89,7 @@ impl<'a> DriftScope<'a> {
 
     /// Whether some change may follow from drift.
     pub(super) fn affects_plan(&self) -> bool {
-        let mut changes = self.plan.changes.iter().filter(|change| is_of_interest(change));
+        let mut changes = self.plan.changes.iter().filter(|change| is_visible(change));
         self.plan.options.mode == Mode::Normal
             && (!self.reverted.is_empty() || changes.any(|change| self.is_affected(change)))
     }
@@ -264,7 +264,7 @@ fn find<'d>(drift: &'d [Drifted], address: &ResourceInstance) -> Option<&'d BTre
 }
 
 fn by_subject(plan: &Plan) -> BTreeMap<String, &Change> {
-    let shown = plan.changes.iter().filter(|change| is_of_interest(change));
+    let shown = plan.changes.iter().filter(|change| is_visible(change));
     shown.map(|change| (change.subject(), change)).collect()
 }
 

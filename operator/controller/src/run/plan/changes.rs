@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use ashlar_api::{ChangeSet, Hold, Reason};
-use ashlar_plan::{Action, Change, Mode, Plan, show::is_of_interest};
+use ashlar_plan::{Action, Change, Mode, Plan, show::is_visible};
 use ashlar_state::State;
 
 use super::moves;
@@ -59,7 +59,7 @@ fn dropped_objects(holds: &[Hold], stored: &State) -> ChangeSet {
 
 fn of_plan(plan: &Plan, stored: &State) -> ChangeSet {
     let mut changes = ChangeSet::new();
-    for change in plan.changes.iter().filter(|change| is_of_interest(change)) {
+    for change in plan.changes.iter().filter(|change| is_visible(change)) {
         add_change(&mut changes, change);
     }
     if plan.options.mode == Mode::RefreshOnly && plan.options.invoke.is_empty() {

@@ -7,7 +7,7 @@ use ashlar_api::{PlanKind, Reason};
 use ashlar_config::{Files, Tree};
 use ashlar_diag::{Diag, Diags, Sources};
 use ashlar_plan::{Plan, Schemas};
-use ashlar_port::{Progress, Unwatched};
+use ashlar_port::{NoProgress, Progress};
 use ashlar_runner::{Extensions, PlanOutcome, PlanRequest, is_limit_error, is_memory_shortage, plan_with};
 use ashlar_store::{Recovered, kube::Slot};
 use ashlar_value::Value;
@@ -122,7 +122,7 @@ pub(super) async fn create(
         .with_hooks(&hooks)
         .with_unknown_time(variant.is_hypothetical);
     let progress: &dyn Progress = if variant.is_hypothetical {
-        &Unwatched
+        &NoProgress
     } else {
         &*session.handle
     };
@@ -227,7 +227,7 @@ mod tests {
         let span = ashlar_diag::Span::new(Sources::new().add("main.tf", "a"), 0, 1);
         let language = Diag::error("Unsupported argument", "x").at(span);
         assert_eq!(classify(&language.clone().into()), Reason::InvalidConfiguration);
-        let provider = Diag::error("Timeout", "x").at(span).about("a.b");
+        let provider = Diag::error("Timeout", "x").at(span).or_address("a.b");
         assert_eq!(
             classify(&[language, provider].into_iter().collect()),
             Reason::PlanFailed

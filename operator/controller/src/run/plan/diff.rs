@@ -7,7 +7,7 @@ use ashlar_config::Tree;
 use ashlar_diag::Style;
 use ashlar_plan::{
     Plan, Schemas,
-    show::{is_of_interest, plan_json},
+    show::{is_visible, plan_json},
     text::render_with_config,
 };
 use serde_json::{Value as Json, json};
@@ -39,12 +39,7 @@ pub(super) fn render(
         json
     };
     let for_rules = has_rules.then(|| {
-        let listed = Vec::from_iter(
-            plan.changes
-                .iter()
-                .filter(|change| is_of_interest(change))
-                .cloned(),
-        );
+        let listed = Vec::from_iter(plan.changes.iter().filter(|change| is_visible(change)).cloned());
         let all = std::mem::replace(&mut plan.changes, listed);
         let json = document(&plan, false);
         plan.changes = all;
@@ -52,7 +47,7 @@ pub(super) fn render(
     });
     mark_secret_copies(&mut plan, redactor);
     let text = render_with_config(&plan, config, schemas, Style::Plain);
-    plan.changes.retain(is_of_interest);
+    plan.changes.retain(is_visible);
     Rendered {
         text: text.trim_start_matches('\n').to_owned() + &describe_causes(causes),
         json: document(&plan, true),

@@ -156,7 +156,7 @@ pub(super) async fn explain(
             unmarked: &|| providers::of_run(&created.provider_arguments, inputs, &created.plan),
             earlier: (&stored.state, &earlier),
         };
-        baseline.set_withheld(guard.withheld(created.plan.found_out().as_ref().unwrap_or(&stored.state)));
+        baseline.set_withheld(guard.withheld(created.plan.state_to_save().as_ref().unwrap_or(&stored.state)));
     }
     let reverts = created.plan.options.mode == Mode::Normal;
     Ok(Explained {

@@ -6,7 +6,7 @@ use ashlar_addr::ConfigResource;
 use ashlar_api::Reason;
 use ashlar_config::{Files, Input, InputValue, Origin, Tree};
 use ashlar_diag::{Diags, Sources};
-use ashlar_runner::{Given, Laid, Modules, load_module};
+use ashlar_runner::{InMemoryResolver, ModuleLocations, Modules, load_module};
 use ashlar_state::State;
 use ashlar_store::Recovered;
 use ashlar_value::Dialect;
@@ -98,7 +98,7 @@ fn from_bundle(
     let files = bundle.config_files(dialect);
     let variables = variables::parse(&files, dialect, &inputs.variables, bundle.auto_tfvars());
     let mut sources = Sources::new();
-    let mut library = Given {
+    let mut library = InMemoryResolver {
         files: &files,
         laid: bundle.modules.as_ref(),
         caps: Some(Arc::new(EarlyFiles::of(&bundle))),
@@ -123,9 +123,9 @@ fn from_bundle(
         return Err(invalid(diags));
     }
     // Modules are loaded from memory, never from the working directory, which providers can modify.
-    let modules = bundle.modules.clone().unwrap_or_else(|| Laid {
+    let modules = bundle.modules.clone().unwrap_or_else(|| ModuleLocations {
         folders: fetch::module_directories(&tree),
-        ..Laid::default()
+        ..ModuleLocations::default()
     });
     let variables = variables.map_err(invalid)?;
     Ok(Prepared {
@@ -157,7 +157,7 @@ async fn from_stored_plan(
     };
     let mut variables = variables::remaining_ephemeral(&plan, &inputs.variables, bundle.auto_tfvars());
     let mut current = variables::available(&plan, inputs, bundle.auto_tfvars());
-    let (laid, dialect) = (Laid::of_plan(&plan), plan.options.dialect);
+    let (laid, dialect) = (ModuleLocations::of_plan(&plan), plan.options.dialect);
     let input = |value| Input {
         value: InputValue::Value(value, None),
         origin: Origin::Direct,
@@ -168,7 +168,7 @@ async fn from_stored_plan(
             current.remove(&name).unwrap_or_else(|| input(value)),
         )
     }));
-    let mut library = Given {
+    let mut library = InMemoryResolver {
         files: &plan.config,
         laid: Some(&laid),
         caps: Some(Arc::new(EarlyFiles::of(&bundle))),

@@ -24,7 +24,7 @@ pub(super) fn may_hide_protection(files: &Files, errors: &Diags, sources: &Sourc
     let places = errors
         .iter()
         .filter(|diag| diag.is_error())
-        .filter_map(|diag| sources.place(diag.subject?));
+        .filter_map(|diag| sources.resolve(diag.subject?));
     places
         .filter_map(|place| files.iter().find(|(name, _)| *name == place.file))
         .any(|(_, text)| text.lines().any(sets_argument))

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use ashlar_addr::{ConfigResource, Mode};
 use ashlar_api::PlannedProvisioner;
 use ashlar_config::{Provisioner, connection_schema, provisioner_schema};
-use ashlar_eval::written;
+use ashlar_eval::static_items;
 use ashlar_plan::{Action, Change, Plan};
 use ashlar_state::Status;
 use ashlar_syntax::{Attribute, Body};
@@ -59,14 +59,14 @@ fn describe(
     configuration: &Configuration<'_>,
 ) -> PlannedProvisioner {
     let connection = provisioner
-        .connection_within(outer)
+        .effective_connection(outer)
         .filter(|_| &*provisioner.kind != "local-exec");
     let own = provisioner_schema(&provisioner.kind)
         .into_iter()
-        .flat_map(|schema| written(&provisioner.body, schema).0);
+        .flat_map(|schema| static_items(&provisioner.body, schema).0);
     let target = connection
         .iter()
-        .flat_map(|body| written(body, connection_schema()).0);
+        .flat_map(|body| static_items(body, connection_schema()).0);
     let target = target.filter(|argument| TARGET.contains(&&*argument.name.name));
     let arguments = Vec::from_iter(
         own.map(|argument| ("", argument))
@@ -75,7 +75,7 @@ fn describe(
 
     let mut planned = PlannedProvisioner::default();
     (planned.ty, planned.on_destroy) = (provisioner.kind.to_string(), provisioner.on_destroy);
-    if let Some(place) = configuration.sources.place(provisioner.header) {
+    if let Some(place) = configuration.sources.resolve(provisioner.header) {
         planned.location = format!("{} line {}", place.file, place.start.line);
     }
     for (prefix, Attribute { name, expr, .. }) in &arguments {

@@ -6,7 +6,7 @@ use ashlar_api::{ProviderVersion, Reason};
 use ashlar_diag::Diags;
 use ashlar_plan::{Mode, Plan};
 use ashlar_port::{RunStore, Subject};
-use ashlar_state::settled_as;
+use ashlar_state::outcome_from_state;
 use ashlar_store::Recovered;
 
 use super::{
@@ -53,7 +53,7 @@ pub(super) fn needs_lock(session: &RunSession, stored: &Recovered, explained: &E
         .is_some_and(|owner| owner.uid == session.workspace.uid);
     let is_claimed = stored.state.lineage.is_empty()
         || (is_owned && stored.record == Some(state_record(session, plan, &explained.baseline)));
-    session.settings.mode.changes_infrastructure() && (!is_claimed || plan.found_out().is_some())
+    session.settings.mode.changes_infrastructure() && (!is_claimed || plan.state_to_save().is_some())
 }
 
 /// A sidecar of unknown version reports 0.0.0.
@@ -277,7 +277,7 @@ async fn update_state(
     locked.store.claim().await?;
     // Like `terraform apply` without changes, store the refreshed attributes and data sources.
     if !plan.wants_approval()
-        && let Some(state) = plan.found_out()
+        && let Some(state) = plan.state_to_save()
     {
         let bytes = ashlar_state::write(&state, plan.options.dialect.version())?;
         locked.store.save(bytes, journal_records).await?;
@@ -302,7 +302,7 @@ async fn resolve_refreshed(locked: &mut LockedState, plan: &Plan) -> Result<usiz
         // After an uncertain create, the object in the state may be the one that was being replaced.
         if intent.action != "create"
             && !is_deferred
-            && settled_as(&locked.stored.state, &intent.subject)?
+            && outcome_from_state(&locked.stored.state, &intent.subject)?
                 .object
                 .is_some()
         {

@@ -4,7 +4,7 @@
 
 use std::{collections::BTreeSet, sync::Arc};
 
-use ashlar_plan::{Importing, Plan, show::is_of_interest};
+use ashlar_plan::{Importing, Plan, show::is_visible};
 use ashlar_value::{Data, Mark, Marks, Value, ops::OpError};
 use serde_json::Value as Json;
 
@@ -16,7 +16,7 @@ pub(super) fn mark_secret_copies(plan: &mut Plan, redactor: &Redactor) {
         key_sets: sensitive_key_sets(plan),
     };
     let deferred = plan.deferred.iter_mut().map(|deferred| &mut deferred.change);
-    let shown = plan.changes.iter_mut().filter(|change| is_of_interest(change));
+    let shown = plan.changes.iter_mut().filter(|change| is_visible(change));
     for change in shown.chain(&mut plan.drift).chain(deferred) {
         let secrets = Secrets::new(known, &[&change.before, &change.after]);
         change.before = secrets.mark(&change.before);

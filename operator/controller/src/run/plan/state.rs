@@ -134,7 +134,10 @@ async fn read_under_lock(session: &RunSession, confirms: bool) -> Result<(Slot, 
         if confirms {
             session.handle.await_confirmation(Some(&lock_id)).await?;
         }
-        match lock.taken_from().filter(|holder| confirms && !holder.is_job()) {
+        match lock
+            .previous_holder()
+            .filter(|holder| confirms && !holder.is_job())
+        {
             Some(holder) => Err(lost_holder(holder)),
             None => Ok(stored),
         }

@@ -9,7 +9,7 @@ use ashlar_api::{
 use ashlar_diag::Diag;
 use ashlar_plan::{
     Action, Mode, Plan, Schemas, Summary,
-    show::{is_of_interest, redacted_changes},
+    show::{is_visible, redacted_changes},
 };
 use jiff::Timestamp;
 
@@ -103,7 +103,7 @@ pub(super) fn plan_status(
 
 /// Sets the cause of each listed change. For a refresh-only plan, the listed changes are the drift itself.
 pub(super) fn add_causes(status: &mut PlanStatus, plan: &Plan, causes: &BTreeMap<String, ChangeCause>) {
-    let mut planned = plan.changes.iter().filter(|change| is_of_interest(change));
+    let mut planned = plan.changes.iter().filter(|change| is_visible(change));
     for change in &mut status.changes {
         change.cause = match (plan.options.mode, &*change.action) {
             (Mode::RefreshOnly, "delete") => Some(ChangeCause::Missing),

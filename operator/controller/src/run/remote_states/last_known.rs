@@ -3,7 +3,7 @@
 use std::{collections::BTreeMap, sync::Arc};
 
 use ashlar_addr::Mode;
-use ashlar_port::StatePlace;
+use ashlar_port::RemoteStateLocation;
 use ashlar_state::{Object, State};
 use ashlar_value::{Marks, Type, Value, json};
 
@@ -28,8 +28,8 @@ impl LastKnown {
         }
     }
 
-    pub(super) fn outputs(&self, place: &StatePlace, workspace: &str) -> Option<Outputs> {
-        let StatePlace::Kubernetes { suffix, .. } = place else {
+    pub(super) fn outputs(&self, place: &RemoteStateLocation, workspace: &str) -> Option<Outputs> {
+        let RemoteStateLocation::Kubernetes { suffix, .. } = place else {
             return None;
         };
         self.0.get(&(workspace.to_owned(), suffix.clone())).cloned()
@@ -102,7 +102,7 @@ mod tests {
 
     #[test]
     fn the_newest_outputs_of_the_same_state_are_returned_with_their_marks() {
-        let place = |suffix: &str| StatePlace::Kubernetes {
+        let place = |suffix: &str| RemoteStateLocation::Kubernetes {
             namespace: None,
             suffix: suffix.to_owned(),
             access: Default::default(),

@@ -5,7 +5,7 @@ use ashlar_api::{
     OperationPhase::{Failed, Pending, Running, Skipped, Succeeded},
     OperationType, WORKSPACE_LABEL, Workspace,
 };
-use ashlar_store::kube::{Unlocked, force_unlock, owner_of};
+use ashlar_store::kube::{UnlockOutcome, force_unlock, owner_of};
 use kube::ResourceExt;
 
 use super::{
@@ -125,16 +125,16 @@ async fn unlock(
     }
     let id = operation.spec.lock_id.as_deref().unwrap_or_default();
     Ok(match force_unlock(&context.client, &slot, id).await.map_err(failed)? {
-        Unlocked::Released(holder) => {
+        UnlockOutcome::Released(holder) => {
             context.memos.forget_lock(&workspace.uid);
             (Succeeded, format!("Released the lock of {}.", holder.info))
         }
-        Unlocked::AlreadyFree => (Succeeded, "The state is not locked.".to_owned()),
-        Unlocked::OtherLock(holder) => (
+        UnlockOutcome::AlreadyFree => (Succeeded, "The state is not locked.".to_owned()),
+        UnlockOutcome::OtherLock(holder) => (
             Failed,
             format!("The lock has the ID {:?}, not {id:?}. It is held by {}.", holder.info.id, holder.info),
         ),
-        Unlocked::Active(_) => (
+        UnlockOutcome::Active(_) => (
             Failed,
             "The lock belongs to a run of the operator. Stop the run with `kubectl ashlar cancel`. If its process has ended, \
              the lock is taken over within two minutes."

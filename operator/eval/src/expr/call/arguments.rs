@@ -1,7 +1,7 @@
 //! Expands, counts and evaluates the arguments of a call.
 
 use ashlar_diag::{Diag, Diags, Span};
-use ashlar_funcs::{Builtin, Fault};
+use ashlar_funcs::{Builtin, FuncErrorKind};
 use ashlar_syntax::{Call, Expr};
 use ashlar_value::{Type, Value, describe, ops};
 
@@ -54,7 +54,7 @@ impl Evaluator<'_> {
         };
         if let Some(error) = names.count_error(expr, call, positional, &expanded) {
             // As in HCL, a wrong number of arguments hides the diagnostics of the expanded argument.
-            *diags = error.within(expr.span).into();
+            *diags = error.with_context(expr.span).into();
             return None;
         }
         Some((positional, expanded))
@@ -86,7 +86,7 @@ impl Evaluator<'_> {
         diags.push(
             Diag::error("Invalid expanding argument value", detail)
                 .at(last.span)
-                .within(expr.span),
+                .with_context(expr.span),
         );
         None
     }
@@ -121,7 +121,7 @@ impl<'n> Parameters<'n> {
         let expected = self.names.len();
         if let Some(missing) = self.names.get(actual) {
             let detail = format!("The call to {name} is missing its {missing:?} argument.");
-            return Some(Diag::error(Fault::TooFew.summary(), detail).at(call.close));
+            return Some(Diag::error(FuncErrorKind::TooFew.summary(), detail).at(call.close));
         }
         if self.variadic.is_none() && actual > expected {
             let span = positional
@@ -131,7 +131,7 @@ impl<'n> Parameters<'n> {
                 .unwrap_or(expr.span);
             let detail =
                 format!("The call to {name} has too many arguments: {actual} instead of {expected}.");
-            return Some(Diag::error(Fault::TooMany.summary(), detail).at(span));
+            return Some(Diag::error(FuncErrorKind::TooMany.summary(), detail).at(span));
         }
         None
     }

@@ -1,7 +1,7 @@
 //! Creates function errors and converts them to diagnostics.
 
 use ashlar_diag::{Diag, Span};
-use ashlar_funcs::{Fault, FuncError};
+use ashlar_funcs::{FuncError, FuncErrorKind};
 use ashlar_syntax::{Call, Expr};
 
 use super::arguments::{Arg, Parameters};
@@ -15,11 +15,11 @@ pub(crate) fn call_diagnostic(
     args: &[Arg],
 ) -> Diag {
     match (error.fault, error.arg) {
-        (Fault::Argument, Some(index)) => {
+        (FuncErrorKind::Argument, Some(index)) => {
             let start = args.get(index).map_or(expr.span, |arg| arg.start);
             argument_diagnostic(expr, call, names.name_at(index), &error.message, start)
         }
-        (Fault::Argument, None) => {
+        (FuncErrorKind::Argument, None) => {
             let name = names.variadic.unwrap_or_default();
             argument_diagnostic(expr, call, name, &error.message, expr.span)
         }
@@ -27,7 +27,7 @@ pub(crate) fn call_diagnostic(
             let detail = format!("Function {:?} failed: {}.", &*call.name.name, error.message);
             Diag::error(kind.summary(), detail)
                 .at(expr.start())
-                .within(expr.span)
+                .with_context(expr.span)
         }
     }
 }
@@ -37,15 +37,15 @@ pub(crate) fn argument_diagnostic(expr: &Expr, call: &Call, param: &str, reason:
         "Invalid {param:?} argument in the call to {}: {reason}.",
         &*call.name.name
     );
-    Diag::error(Fault::Argument.summary(), detail)
+    Diag::error(FuncErrorKind::Argument.summary(), detail)
         .at(span)
-        .within(expr.span)
+        .with_context(expr.span)
 }
 
 /// Creates an error for the call as a whole.
 pub(crate) fn call_error(message: impl Into<String>) -> FuncError {
     FuncError {
-        fault: Fault::Call,
+        fault: FuncErrorKind::Call,
         arg: None,
         message: message.into(),
     }
@@ -54,7 +54,7 @@ pub(crate) fn call_error(message: impl Into<String>) -> FuncError {
 /// Creates an error for one argument.
 pub(crate) fn arg_error(index: usize, message: impl Into<String>) -> FuncError {
     FuncError {
-        fault: Fault::Argument,
+        fault: FuncErrorKind::Argument,
         arg: Some(index),
         message: message.into(),
     }

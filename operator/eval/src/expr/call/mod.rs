@@ -14,7 +14,7 @@ mod special;
 mod templates;
 
 use ashlar_diag::{Diag, Diags};
-use ashlar_funcs::{Builtin, Code, Fault, FuncError, Purity};
+use ashlar_funcs::{Builtin, Code, FuncError, FuncErrorKind, Purity};
 use ashlar_syntax::{Call, Expr};
 use ashlar_value::{Dialect, Type, Value};
 
@@ -47,7 +47,10 @@ impl Evaluator<'_> {
         } else if name.starts_with(PROVIDER_PREFIX) {
             self.provider_function(expr, call, frame, &mut errors)
         } else {
-            errors.extend(self.unknown_function(call).map(|error| error.within(expr.span)));
+            errors.extend(
+                self.unknown_function(call)
+                    .map(|error| error.with_context(expr.span)),
+            );
             None
         };
         if result.is_none() && call.expand_last {
@@ -106,8 +109,8 @@ impl Evaluator<'_> {
     }
 
     /// Reports a failed call, unless it only failed because a limit had already stopped the evaluation.
-    pub(crate) fn report(&self, kind: Fault, diag: Diag, diags: &mut Diags) {
-        if kind == Fault::Memory {
+    pub(crate) fn report(&self, kind: FuncErrorKind, diag: Diag, diags: &mut Diags) {
+        if kind == FuncErrorKind::Memory {
             self.stop_at_limit(diag, diags);
         } else if !self.is_exhausted() {
             diags.push(diag);

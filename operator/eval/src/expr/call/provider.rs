@@ -10,7 +10,7 @@ use std::sync::Arc;
 
 use ashlar_addr::Provider;
 use ashlar_diag::{Diag, Diags};
-use ashlar_funcs::{Fault, FuncError};
+use ashlar_funcs::{FuncError, FuncErrorKind};
 use ashlar_syntax::{Call, Expr};
 use ashlar_value::{
     Dialect, Marks, Value, describe,
@@ -50,7 +50,7 @@ impl Evaluator<'_> {
             Ok(None) => return None,
             Err(error) => {
                 let tolerated = self.scope().is_some_and(Scope::tolerates_unknown_functions);
-                let error = error.at(call.name.span).within(expr.span);
+                let error = error.at(call.name.span).with_context(expr.span);
                 match self.dialect() {
                     _ if tolerated => {}
                     Dialect::Terraform => diags.push(error),
@@ -135,7 +135,7 @@ impl Evaluator<'_> {
     /// OpenTofu attributes a plugin's error to the first argument if the error names none.
     fn assign_to_argument(&self, error: FuncError, provider: &Provider) -> FuncError {
         match error.fault {
-            Fault::Call if self.dialect() == Dialect::OpenTofu && !provider.is_builtin() => {
+            FuncErrorKind::Call if self.dialect() == Dialect::OpenTofu && !provider.is_builtin() => {
                 arg_error(0, error.message)
             }
             _ => error,

@@ -94,7 +94,7 @@ fn format_error(diag: &ashlar_diag::Diag, sources: &Sources, marks: Marks) -> St
 }
 
 fn format_location(span: ashlar_diag::Span, sources: &Sources) -> String {
-    sources.place(span).map_or_else(String::new, |location| {
+    sources.resolve(span).map_or_else(String::new, |location| {
         format!(
             " (at {}:{},{})",
             location.file, location.start.line, location.start.column

@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use ashlar_addr::Provider;
 use ashlar_diag::Diags;
-use ashlar_funcs::{Caps, CapsError, FileKind, FuncError};
+use ashlar_funcs::{FileError, FileKind, FuncError, FunctionContext};
 use ashlar_value::{
     Dialect, Marks, Type, Value,
     schema::{Function, Parameter, ProviderSchema},
@@ -20,33 +20,33 @@ const CANARY: &str = "73914";
 
 struct Files;
 
-impl Caps for Files {
-    fn read_file(&self, path: &str) -> Result<Vec<u8>, CapsError> {
+impl FunctionContext for Files {
+    fn read_file(&self, path: &str) -> Result<Vec<u8>, FileError> {
         match path {
             "utf16" => Ok(b"\xff\xfea\0".to_vec()),
             "latin1" => Ok(b"a\nb\xe9".to_vec()),
             "template" => Ok(b"${tonumber(x)}".to_vec()),
-            _ => Err(CapsError::Refused(format!("{path} is denied"))),
+            _ => Err(FileError::Refused(format!("{path} is denied"))),
         }
     }
-    fn file_kind(&self, path: &str) -> Result<FileKind, CapsError> {
+    fn file_kind(&self, path: &str) -> Result<FileKind, FileError> {
         self.read_file(path).map(|_| FileKind::Regular)
     }
-    fn list_dir(&self, path: &str) -> Result<Vec<(String, FileKind)>, CapsError> {
+    fn list_dir(&self, path: &str) -> Result<Vec<(String, FileKind)>, FileError> {
         self.read_file(path).map(|_| Vec::new())
     }
     fn call_provider(&self, _: &Provider, _: &str, args: &[Value]) -> Result<Value, FuncError> {
         Err(FuncError {
-            fault: ashlar_funcs::Fault::Call,
+            fault: ashlar_funcs::FuncErrorKind::Call,
             arg: None,
             message: format!("rejected {}", crate::source_text(&args[0])),
         })
     }
-    fn cwd(&self) -> Result<String, CapsError> {
-        Err(CapsError::Absent)
+    fn cwd(&self) -> Result<String, FileError> {
+        Err(FileError::Absent)
     }
-    fn home(&self) -> Result<String, CapsError> {
-        Err(CapsError::Absent)
+    fn home(&self) -> Result<String, FileError> {
+        Err(FileError::Absent)
     }
     fn timestamp(&self) -> Option<String> {
         None
@@ -269,7 +269,7 @@ impl Scope for ProviderScope {
     fn lookup(&self, reference: &Reference<'_>) -> Result<Value, Diags> {
         self.0.lookup(reference)
     }
-    fn caps(&self) -> &dyn Caps {
+    fn caps(&self) -> &dyn FunctionContext {
         self.0.caps()
     }
     fn dialect(&self) -> Dialect {

@@ -2,7 +2,7 @@
 
 mod errors;
 
-use ashlar_funcs::{Caps, CapsError, FileKind};
+use ashlar_funcs::{FileError, FileKind, FunctionContext};
 use ashlar_value::{Dialect, Marks, Refinement, Type, Value, ops};
 
 use crate::{
@@ -330,24 +330,24 @@ fn console_only_function_does_not_suggest_a_dialect() {
 /// Every file is a template that renders itself.
 struct RecursiveTemplates;
 
-impl Caps for RecursiveTemplates {
-    fn read_file(&self, _path: &str) -> Result<Vec<u8>, CapsError> {
+impl FunctionContext for RecursiveTemplates {
+    fn read_file(&self, _path: &str) -> Result<Vec<u8>, FileError> {
         Ok(b"${templatefile(\"self\", {})}".to_vec())
     }
 
-    fn file_kind(&self, _path: &str) -> Result<FileKind, CapsError> {
+    fn file_kind(&self, _path: &str) -> Result<FileKind, FileError> {
         Ok(FileKind::Regular)
     }
 
-    fn list_dir(&self, _path: &str) -> Result<Vec<(String, FileKind)>, CapsError> {
+    fn list_dir(&self, _path: &str) -> Result<Vec<(String, FileKind)>, FileError> {
         Ok(Vec::new())
     }
 
-    fn cwd(&self) -> Result<String, CapsError> {
+    fn cwd(&self) -> Result<String, FileError> {
         Ok("/".to_owned())
     }
 
-    fn home(&self) -> Result<String, CapsError> {
+    fn home(&self) -> Result<String, FileError> {
         Ok("/".to_owned())
     }
 

@@ -3,7 +3,7 @@
 use std::sync::atomic::{AtomicUsize, Ordering::Relaxed};
 
 use ashlar_diag::Diags;
-use ashlar_funcs::{Caps, CapsError, FileKind, NoCaps};
+use ashlar_funcs::{EmptyContext, FileError, FileKind, FunctionContext};
 use ashlar_value::{Dialect, Marks, Type};
 
 use super::*;
@@ -16,30 +16,30 @@ struct Counters {
     calls: AtomicUsize,
 }
 
-impl Caps for Counters {
+impl FunctionContext for Counters {
     fn grant(&self, bytes: usize) -> bool {
         self.bytes.fetch_add(bytes, Relaxed);
         true
     }
 
-    fn read_file(&self, _: &str) -> Result<Vec<u8>, CapsError> {
+    fn read_file(&self, _: &str) -> Result<Vec<u8>, FileError> {
         Ok(self.calls.fetch_add(1, Relaxed).to_string().into_bytes())
     }
 
-    fn file_kind(&self, _: &str) -> Result<FileKind, CapsError> {
+    fn file_kind(&self, _: &str) -> Result<FileKind, FileError> {
         Ok(FileKind::Regular)
     }
 
-    fn list_dir(&self, path: &str) -> Result<Vec<(String, FileKind)>, CapsError> {
-        NoCaps.list_dir(path)
+    fn list_dir(&self, path: &str) -> Result<Vec<(String, FileKind)>, FileError> {
+        EmptyContext.list_dir(path)
     }
 
-    fn cwd(&self) -> Result<String, CapsError> {
+    fn cwd(&self) -> Result<String, FileError> {
         Ok("/".to_owned())
     }
 
-    fn home(&self) -> Result<String, CapsError> {
-        NoCaps.home()
+    fn home(&self) -> Result<String, FileError> {
+        EmptyContext.home()
     }
 
     fn timestamp(&self) -> Option<String> {
@@ -66,7 +66,7 @@ impl Scope for Instance<'_> {
         self.names.lookup(reference)
     }
 
-    fn caps(&self) -> &dyn Caps {
+    fn caps(&self) -> &dyn FunctionContext {
         self.counters
     }
 

@@ -295,7 +295,7 @@ fn invocation_json(invocation: &Invocation, key: &[u8]) -> Json {
             stable_text(&trigger.resource),
             trigger.block,
             trigger.at,
-            trigger.event.word()
+            trigger.event.keyword()
         ])
     });
     json!({

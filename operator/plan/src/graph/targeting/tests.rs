@@ -1,7 +1,7 @@
 use std::sync::Arc;
 
 use ashlar_addr::{InstanceKey, ModuleInstance, ResourceInstance};
-use ashlar_config::{FoundModule, Library, ModuleRequest, Tree};
+use ashlar_config::{ModuleRequest, ModuleResolver, ResolvedModule, Tree};
 use ashlar_diag::Sources;
 use ashlar_state::State;
 use ashlar_value::Dialect;
@@ -49,9 +49,9 @@ output "id" { value = terraform_data.y[0].id }
 
 struct ChildResolver;
 
-impl Library for ChildResolver {
-    fn find(&mut self, _: &ModuleRequest<'_>) -> Result<FoundModule, Diags> {
-        Ok(FoundModule {
+impl ModuleResolver for ChildResolver {
+    fn find(&mut self, _: &ModuleRequest<'_>) -> Result<ResolvedModule, Diags> {
+        Ok(ResolvedModule {
             files: vec![("m/main.tf".into(), CHILD.into())],
             folder: "m".into(),
         })

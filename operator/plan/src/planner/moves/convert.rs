@@ -7,7 +7,7 @@ use std::{collections::BTreeMap, sync::Arc};
 use ashlar_addr::{Provider as ProviderAddr, ResourceInstance};
 use ashlar_diag::{Diag, Diags, Span};
 use ashlar_port::{MoveRequest, MovedObject, Provider, Providers};
-use ashlar_state::{Object, ObjectParts, State, encode_object};
+use ashlar_state::{Object, ObjectMetadata, State, encode_object};
 use ashlar_value::schema::Schema;
 
 use super::Statement;
@@ -148,7 +148,7 @@ impl<'s> Conversion<'s> {
             Diag::error("Provider returned invalid value", detail).at(self.span)
         })?;
         let identity = accept_identity(response.identity, || unknown_identity(to))?;
-        let parts = ObjectParts {
+        let parts = ObjectMetadata {
             identity: identity.as_ref(),
             private: response.private.into(),
             status: object.status,

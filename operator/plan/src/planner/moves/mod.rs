@@ -130,7 +130,7 @@ impl Moves {
             let mut converted = Vec::new();
             for (from, to) in instances {
                 if let Some(conversion) = Conversion::required(statement, &from, &to, state) {
-                    let locate = |errors: Diags| errors.map(|error| error.within(statement.span));
+                    let locate = |errors: Diags| errors.map(|error| error.with_context(statement.span));
                     let object = diags.take(converter.convert(conversion).await.map_err(locate));
                     converted.extend(object.map(|object| (to.clone(), object)));
                 }
@@ -170,7 +170,7 @@ impl Moves {
                  conflict with `ashlar state mv` before applying.",
                 lines.concat()
             );
-            Diag::warning("Unresolved resource instance address changes", detail).within(*span)
+            Diag::warning("Unresolved resource instance address changes", detail).with_context(*span)
         })
     }
 }

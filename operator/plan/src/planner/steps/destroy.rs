@@ -169,13 +169,13 @@ impl Linker<'_> {
             Direction::Normal => (waiting, awaited),
             Direction::Reversed => (awaited, waiting),
         };
-        let needing = graph.needing(ends);
+        let needing = graph.transitive_dependents(ends);
         if !starts.iter().any(|op| needing.contains(op)) {
             return self.connect(waiting, awaited, direction);
         }
         for op in ends {
             let graph = self.unreversed.as_ref().unwrap_or(self.graph);
-            let needing = graph.needing([op]);
+            let needing = graph.transitive_dependents([op]);
             let acyclic = starts.iter().filter(|op| !needing.contains(op));
             let acyclic: Vec<Op> = acyclic.cloned().collect();
             match direction {

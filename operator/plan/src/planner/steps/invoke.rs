@@ -31,7 +31,7 @@ pub(super) fn link(
     for (index, invocation) in inputs.invocations.iter().enumerate() {
         let op = Op::Invoke(index);
         graph.depend(op.clone(), Op::Action(invocation.action.config()));
-        graph.depend(op.clone(), Op::Configure(invocation.provider.whole()));
+        graph.depend(op.clone(), Op::Configure(invocation.provider.without_key()));
         let Some(trigger) = &invocation.trigger else {
             continue;
         };

@@ -90,7 +90,7 @@ fn add_operations(
         } else {
             graph.depend(
                 change_op.op.clone(),
-                Op::Configure(change_op.change.provider.whole()),
+                Op::Configure(change_op.change.provider.without_key()),
             );
         }
         if change_op.phase == Phase::Write {

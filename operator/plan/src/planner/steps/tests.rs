@@ -163,7 +163,7 @@ impl StepOrder {
         let (step, other) = (step.to_owned(), other.to_owned());
         assert!(self.0.contains(&step), "no step {step:?}");
         assert!(self.0.contains(&other), "no step {other:?}");
-        self.0.needing([&other]).contains(&step)
+        self.0.transitive_dependents([&other]).contains(&step)
     }
 
     /// Asserts that each step waits for the previous one.

@@ -9,7 +9,7 @@ use ashlar_addr::{ConfigResource, ResourceInstance};
 use ashlar_config::{ListArguments, ResourceConfig};
 use ashlar_diag::{Diag, Diags};
 use ashlar_eval::{Scope, decode_block};
-use ashlar_port::{ListRequest, Listed, ProviderDiag};
+use ashlar_port::{ListRequest, ListedObject, ProviderDiag};
 use ashlar_syntax::Expr;
 use ashlar_value::{Type, Value, schema::Schema};
 use futures::future::join_all;
@@ -39,7 +39,7 @@ pub struct Listing {
     /// The version of the identities' schema.
     pub identity_version: i64,
     /// The objects in the provider's order, or `None` if listing failed.
-    pub objects: Option<Vec<Listed>>,
+    pub objects: Option<Vec<ListedObject>>,
 }
 
 impl<'a> PlanWalk<'_, 'a> {
@@ -147,7 +147,7 @@ impl<'a> PlanWalk<'_, 'a> {
 }
 
 /// The value of a listed object in expressions.
-fn listed_value(listed: &Listed, schema: Option<&Schema>) -> Value {
+fn listed_value(listed: &ListedObject, schema: Option<&Schema>) -> Value {
     let object = match (&listed.object, schema) {
         (Some(object), Some(schema)) => mark_sensitive(&schema.block, object.clone()),
         (None, Some(schema)) => Value::null(schema.block.ty()),

@@ -24,7 +24,7 @@ use std::{collections::HashMap, sync::Arc};
 use ashlar_addr::{AbsResource, ConfigResource, Module as ModuleAddr, ResourceInstance};
 use ashlar_config::ResourceConfig;
 use ashlar_diag::Diags;
-use ashlar_graph::{Graph, Turn};
+use ashlar_graph::{Graph, ReadyNode};
 use ashlar_state::State;
 use futures::{StreamExt, stream::FuturesUnordered};
 use parking_lot::Mutex;
@@ -80,12 +80,12 @@ impl PlanWalk<'_, '_> {
         let mut running = FuturesUnordered::new();
         loop {
             while running.len() < self.engine.max_started()
-                && let Some(turn) = walk.turn()
+                && let Some(turn) = walk.next_ready()
             {
                 match turn {
                     // An ephemeral resource must be closed even if its dependents failed.
-                    Turn::Skip(node) if !matches!(node, Node::Release(_)) => walk.done(&node, false),
-                    Turn::Run(node) | Turn::Skip(node) => {
+                    ReadyNode::Skip(node) if !matches!(node, Node::Release(_)) => walk.done(&node, false),
+                    ReadyNode::Run(node) | ReadyNode::Skip(node) => {
                         let upstream = collector.upstream(&node);
                         running.push(async move {
                             let mut records = Vec::new();

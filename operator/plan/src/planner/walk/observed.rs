@@ -58,7 +58,7 @@ fn data_dependencies(
         }
         module = parent;
     }
-    resources.extend(resources_among(walk.graph.needed_by(&transitive)));
+    resources.extend(resources_among(walk.graph.transitive_dependencies(&transitive)));
     resources.retain(|resource| resource.resource.mode == Mode::Managed);
     resources
 }

@@ -4,7 +4,7 @@
 
 use ashlar_addr::{AbsResource, InstanceKey, ResourceInstance};
 use ashlar_diag::{Diag, Diags};
-use ashlar_eval::{Reference, Subject, references, undeclared};
+use ashlar_eval::{Reference, Subject, reference_errors, references};
 use ashlar_syntax::{Expr, Literal, Step};
 use ashlar_value::{Number, Type, Value, ops};
 
@@ -104,7 +104,7 @@ fn fires(upstream: &Upstream, instance: &Instance<'_, '_>, expr: &Expr) -> Resul
             let schema = instance
                 .engine
                 .resource_schema(&config.provider_config.provider, named)?;
-            let diags = undeclared::steps(reference.remaining, &schema.block);
+            let diags = reference_errors::steps(reference.remaining, &schema.block);
             into_result(diags).map(|_| differs)
         }
         (Some(_), None) => Err(no_change_error(&reference)),

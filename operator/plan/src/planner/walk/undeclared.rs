@@ -29,7 +29,7 @@ impl PlanWalk<'_, '_> {
         let tree = self.engine.tree;
         let mut blocks = tree.root().imports.iter();
         let import = blocks.find(|import| import_resource(import) == *resource);
-        let Some((import, provider_config)) = import.zip(tree.provider_of_made_up(resource)) else {
+        let Some((import, provider_config)) = import.zip(tree.provider_of_undeclared_import(resource)) else {
             return Ok(Diags::new());
         };
         if self.inputs.generate.is_none() {

@@ -13,7 +13,7 @@ use std::{
 
 use ashlar_addr::{Module as ModuleAddr, ModuleInstance, Resource, ResourceInstance};
 use ashlar_config::{ResourceConfig, Tree};
-use ashlar_eval::{Reference, Subject, block_references, made_blocks, references, written};
+use ashlar_eval::{Reference, Subject, block_references, nested_bodies, references, static_items};
 use ashlar_syntax::{Body, Expr, Step};
 use ashlar_value::schema::{Block, Nesting};
 use serde_json::{Value as Json, json};
@@ -81,7 +81,7 @@ fn definitions(tree: &Tree) -> Definitions<'_> {
         let module = &member.module;
         let mut define = |symbol, expr| index.entry((path.clone(), symbol)).or_default().push(expr);
         if let Some((_, call)) = tree.call(path) {
-            for argument in written(&call.body, &call_schema(module)).0 {
+            for argument in static_items(&call.body, &call_schema(module)).0 {
                 define(Symbol::Variable(argument.name.name.clone()), &argument.expr);
             }
         }
@@ -237,7 +237,7 @@ fn references_at<'a>(bodies: &[&'a Body], schema: &'a Block, steps: &[Step]) -> 
         );
     };
     let Some(nested) = schema.blocks.get(&*name) else {
-        let arguments = bodies.iter().flat_map(|body| written(body, schema).0);
+        let arguments = bodies.iter().flat_map(|body| static_items(body, schema).0);
         let selected = arguments.filter(|argument| *argument.name.name == *name);
         return Some(
             selected
@@ -245,8 +245,10 @@ fn references_at<'a>(bodies: &[&'a Body], schema: &'a Block, steps: &[Step]) -> 
                 .collect(),
         );
     };
-    let (inner, generators): (Vec<_>, Vec<_>) =
-        bodies.iter().map(|body| made_blocks(body, schema, &name)).unzip();
+    let (inner, generators): (Vec<_>, Vec<_>) = bodies
+        .iter()
+        .map(|body| nested_bodies(body, schema, &name))
+        .unzip();
     let mut results = references_at(&inner.concat(), &nested.block, steps.get(consumed..)?)?;
     results.extend(
         generators

@@ -54,7 +54,7 @@ fn resource(
     deposed: Option<DeposedKey>,
     object: &Object,
 ) -> Result<Json, Diags> {
-    let error = |detail: String| Diags::from(Diag::error("Failed to read state", detail).about(address));
+    let error = |detail: String| Diags::from(Diag::error("Failed to read state", detail).or_address(address));
     let provider = state
         .resources
         .get(&address.resource)
@@ -73,7 +73,8 @@ fn resource(
         );
         return Err(error(detail));
     }
-    let value = decode_object(object, schema).map_err(|errors| errors.map(|error| error.about(address)))?;
+    let value =
+        decode_object(object, schema).map_err(|errors| errors.map(|error| error.or_address(address)))?;
     let mut out = change::instance_fields(address, provider);
     // Terraform writes no version for deposed objects, which reads as 0.
     let version = if deposed.is_none() {

@@ -28,7 +28,7 @@ use std::{
 pub use self::stored::{stored_object, stored_state};
 use ashlar_config::Tree;
 pub use ashlar_diag::Style;
-use ashlar_eval::show;
+use ashlar_eval::format_value;
 use ashlar_state::State;
 use ashlar_value::{Marks, Value, schema::Schema};
 
@@ -141,7 +141,7 @@ pub fn outputs(state: &State, style: Style) -> String {
         let value = if output.sensitive {
             "<sensitive>".to_owned()
         } else {
-            show(&output.value)
+            format_value(&output.value)
         };
         let _ = writeln!(out, "{name} = {value}");
     }

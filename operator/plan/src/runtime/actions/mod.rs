@@ -72,7 +72,7 @@ fn evaluate_config(config: &ActionConfig, schema: &Block, scope: &dyn Scope, nam
     }
     let (value, mut diags) = decode_block(&config.body, schema, scope);
     if !diags.has_errors() {
-        diags.extend(ashlar_config::ephemeral_faults(
+        diags.extend(ashlar_config::check_ephemeral_values(
             &value,
             schema,
             name,

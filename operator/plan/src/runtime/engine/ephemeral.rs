@@ -10,7 +10,7 @@ use std::{convert::Infallible, sync::Arc};
 
 use ashlar_addr::{ConfigResource, ResourceInstance};
 use ashlar_diag::{Diags, Severity};
-use ashlar_port::{Activity, Opened, Outside, Provider, ProviderDiag};
+use ashlar_port::{Activity, HostServices, OpenedResource, Provider, ProviderDiag};
 use ashlar_syntax::Body;
 use ashlar_value::{Marks, Value};
 use futures::{
@@ -73,7 +73,7 @@ impl<'a> Ephemerals<'a> {
         address: &ResourceInstance,
         provider: Arc<dyn Provider>,
         body: &'a Body,
-        opened: &Opened,
+        opened: &OpenedResource,
     ) {
         let open = Arc::new(OpenInstance {
             address: address.clone(),
@@ -257,7 +257,7 @@ impl OpenInstance<'_> {
 }
 
 /// Waits until a Unix time in milliseconds, even if a pause ends early.
-async fn wait_until(outside: &dyn Outside, renew_at: u64) {
+async fn wait_until(outside: &dyn HostServices, renew_at: u64) {
     loop {
         let remaining = renew_at.saturating_sub(outside.unix_ms());
         if remaining == 0 {

@@ -19,7 +19,7 @@ use ashlar_addr::{Module as ModuleAddr, Provider as ProviderAddr, ProviderConfig
 use ashlar_config::{ResourceConfig, Tree};
 use ashlar_diag::{Diags, Severity};
 use ashlar_eval::block_references;
-use ashlar_port::{Outside, Progress, Provider, Providers};
+use ashlar_port::{HostServices, Progress, Provider, Providers};
 use ashlar_syntax::Body;
 use ashlar_value::{
     Type, Value,
@@ -45,7 +45,7 @@ pub struct Engine<'a> {
     /// The provider schemas.
     pub schemas: &'a Schemas,
     /// The clock and the source of randomness.
-    pub outside: &'a dyn Outside,
+    pub outside: &'a dyn HostServices,
     /// Receives progress events.
     pub progress: &'a dyn Progress,
     /// The planning mode.
@@ -79,7 +79,7 @@ impl<'a> Engine<'a> {
         values: Values<'a>,
         schemas: &'a Schemas,
         providers: &'a dyn Providers,
-        outside: &'a dyn Outside,
+        outside: &'a dyn HostServices,
         progress: &'a dyn Progress,
         options: &Options,
     ) -> Self {

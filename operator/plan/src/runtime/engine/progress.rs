@@ -3,7 +3,7 @@
 //! The only object data in an event is its display ID, which is never sensitive.
 
 use ashlar_addr::{DeposedKey, ResourceInstance};
-use ashlar_port::{Activity, Event, KnownBy, Outside, Progress, Task};
+use ashlar_port::{Activity, DisplayId, Event, HostServices, Progress, Task};
 use ashlar_value::{Mark, Marks, Type, Value, convert, schema::Block};
 
 use super::Engine;
@@ -12,7 +12,7 @@ use crate::model::Importing;
 /// Tracks a running operation. Dropping it without calling [`ProgressReporter::completed`] reports a failure.
 pub struct ProgressReporter<'e> {
     progress: &'e dyn Progress,
-    outside: &'e dyn Outside,
+    outside: &'e dyn HostServices,
     task: Option<Task>,
     start: u64,
 }
@@ -24,7 +24,7 @@ impl<'a> Engine<'a> {
         address: &ResourceInstance,
         deposed: Option<DeposedKey>,
         activity: Activity,
-        known_by: Option<KnownBy>,
+        known_by: Option<DisplayId>,
     ) -> ProgressReporter<'a> {
         let task = Task {
             address: address.clone(),
@@ -46,7 +46,7 @@ impl<'a> Engine<'a> {
 
 impl ProgressReporter<'_> {
     /// Reports success, with the object's current display ID.
-    pub fn completed(mut self, known_by: Option<KnownBy>) {
+    pub fn completed(mut self, known_by: Option<DisplayId>) {
         let elapsed_ms = self.elapsed_ms();
         if let Some(task) = self.task.take() {
             self.progress.tell(Event::Completed {
@@ -73,7 +73,7 @@ impl Drop for ProgressReporter<'_> {
 
 /// The object's `id` attribute or, without one, its `name`, if that is a known string and not sensitive.
 /// Behavior reference: Terraform `internal/command/format/object_id.go`.
-pub fn display_id(schema: &Block, object: &Value) -> Option<KnownBy> {
+pub fn display_id(schema: &Block, object: &Value) -> Option<DisplayId> {
     let entries = object.as_entries()?;
     let is_text = |key: &&&str| {
         schema
@@ -95,7 +95,7 @@ pub fn display_id(schema: &Block, object: &Value) -> Option<KnownBy> {
     }
     let value = value.clone().unmark().0;
     let text = value.as_str().filter(|text| !text.is_empty())?;
-    Some(KnownBy {
+    Some(DisplayId {
         key,
         value: text.clone(),
     })
@@ -131,7 +131,7 @@ fn part_text(value: &Value) -> String {
 
 impl Importing {
     /// The ID or identity for progress messages, unless it is sensitive.
-    pub fn display_id(&self) -> Option<KnownBy> {
+    pub fn display_id(&self) -> Option<DisplayId> {
         let (key, value) = match self {
             Self::Id(id) => ("id", id),
             Self::Identity(identity) => ("identity", identity),
@@ -144,7 +144,7 @@ impl Importing {
             Self::Id(_) => plain.as_str()?.clone(),
             Self::Identity(_) => identity_text(&plain).into(),
         };
-        Some(KnownBy { key, value })
+        Some(DisplayId { key, value })
     }
 }
 

@@ -101,7 +101,7 @@ impl Engine<'_> {
             Some(config) if config.provider_key.is_none() && config.passed_key.is_none() => {
                 config.provider_config.clone()
             }
-            Some(config) if stored.whole() == config.provider_config => stored.clone(),
+            Some(config) if stored.without_key() == config.provider_config => stored.clone(),
             Some(config) => return Err(fallback_error(config, Some(stored), address)),
         };
         check_exists(self.tree, &provider, address, deposed)?;

@@ -180,7 +180,7 @@ impl Engine<'_> {
             return Ok(Some(known.clone()));
         }
         // The block has no references, and the module instance may no longer exist.
-        let module = self.values.bare(member, resource.module.clone());
+        let module = self.values.empty_module(member, resource.module.clone());
         let (value, diags) = decode_block(&meta.body, &schema.block, &module.scope());
         if diags.has_errors() {
             return Err(diags);

@@ -6,7 +6,7 @@ use std::sync::Arc;
 
 use ashlar_config::IgnoreChanges;
 use ashlar_diag::{Diag, Diags};
-use ashlar_port::{PlanRequest, Planned, Provider};
+use ashlar_port::{PlanRequest, PlannedObject, Provider};
 use ashlar_state::Status;
 use ashlar_value::{Mark, Marks, Path, Value, ops};
 
@@ -56,7 +56,7 @@ struct ProviderPlan {
     config: Value,
     marks: Vec<(Path, Marks)>,
     state: Value,
-    response: Planned,
+    response: PlannedObject,
 }
 
 impl Instance<'_, '_> {
@@ -261,7 +261,7 @@ impl Instance<'_, '_> {
     }
 
     fn replacement(&self) -> Action {
-        if self.config.lifecycle.keeps_objects() {
+        if self.config.lifecycle.skips_destroy() {
             Action::ForgetThenCreate
         } else if self.create_before_destroy {
             Action::CreateThenDelete

@@ -6,7 +6,7 @@
 
 use ashlar_addr::InstanceKey;
 use ashlar_diag::{Diag, Diags, Severity};
-use ashlar_eval::{Blame, CheckRule, Scope, evaluate, named};
+use ashlar_eval::{CheckRule, ErrorCause, Scope, describe_references, evaluate};
 use ashlar_syntax::Expr;
 use ashlar_value::{Type, Value, convert};
 
@@ -82,8 +82,8 @@ pub fn check(
                 severity,
                 ..Diag::error(summary, detail)
             };
-            let values = named(&rule.condition, scope, Blame::Content);
-            diags.push(diag.at(rule.condition.span).naming(values));
+            let values = describe_references(&rule.condition, scope, ErrorCause::Content);
+            diags.push(diag.at(rule.condition.span).with_values(values));
         }
         total = total.and(outcome);
     }

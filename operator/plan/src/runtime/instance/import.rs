@@ -3,7 +3,7 @@
 //! Behavior reference: Terraform `node_resource_plan_instance.go`.
 
 use ashlar_diag::{Diag, Diags};
-use ashlar_port::{Activity, ImportRequest, Imported, ImportedObject, Provider};
+use ashlar_port::{Activity, ImportKey, ImportRequest, ImportedObject, Provider};
 use ashlar_value::Value;
 
 use super::{
@@ -52,8 +52,8 @@ impl Instance<'_, '_> {
         let request = ImportRequest {
             kind,
             of: match importing {
-                Importing::Id(id) => Imported::Id(id.as_str().map_or("", |id| &**id)),
-                Importing::Identity(identity) => Imported::Identity(identity),
+                Importing::Id(id) => ImportKey::Id(id.as_str().map_or("", |id| &**id)),
+                Importing::Identity(identity) => ImportKey::Identity(identity),
             },
             deferral_allowed: self.engine.may_defer,
         };

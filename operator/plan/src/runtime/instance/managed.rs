@@ -179,7 +179,7 @@ impl Instance<'_, '_> {
     /// Adds the configured lifecycle flags and dependencies to an object. Returns whether its dependencies differed.
     fn update_metadata(&self, decoded: &mut DecodedObject, is_import: bool, is_refresh: bool) -> bool {
         let dependencies_changed = decoded.dependencies != self.dependencies;
-        decoded.skip_destroy = self.config.lifecycle.keeps_objects();
+        decoded.skip_destroy = self.config.lifecycle.skips_destroy();
         // As in Terraform, an import alone records neither the replacement order nor dependencies.
         if !is_import {
             decoded.create_before_destroy = self.create_before_destroy;

@@ -98,7 +98,7 @@ impl<'a> Instance<'_, 'a> {
             self.address
         );
         Diag::error("Provider produced invalid ephemeral resource instance", detail)
-            .about(self.address.to_string())
+            .or_address(self.address.to_string())
             .at(self.config.header)
     }
 }

@@ -55,7 +55,7 @@ pub(crate) fn forget_reason(
     if engine.tree.root().dialect != Dialect::OpenTofu {
         return None;
     }
-    if config.is_some_and(|config| config.lifecycle.keeps_objects()) {
+    if config.is_some_and(|config| config.lifecycle.skips_destroy()) {
         return Some(Reason::ForgotBecauseLifecycleDestroyInConfig);
     }
     object

@@ -8,7 +8,7 @@ use std::{borrow::Cow, cmp::Ordering, collections::BTreeMap, sync::Arc};
 use ashlar_addr::ResourceInstance;
 use ashlar_diag::{Diag, Diags};
 use ashlar_port::{Provider, UpgradeRequest};
-use ashlar_state::{Object, ObjectParts, decode_identity, encode_object, sorted_dependencies};
+use ashlar_state::{Object, ObjectMetadata, decode_identity, encode_object, sorted_dependencies};
 use ashlar_syntax::Body;
 use ashlar_value::{
     Marks, Type, Value,
@@ -145,7 +145,7 @@ fn invalid_identity(address: &ResourceInstance) -> Diag {
 
 /// Encodes an object for the state.
 pub fn to_object(decoded: &DecodedObject, schema: &Schema) -> Result<Arc<Object>, Diags> {
-    let parts = ObjectParts {
+    let parts = ObjectMetadata {
         identity: decoded.identity.as_ref(),
         private: decoded.private.clone(),
         status: decoded.status,

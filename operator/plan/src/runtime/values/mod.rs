@@ -15,9 +15,9 @@ use std::{
 };
 
 use ashlar_addr::{AbsResource, ConfigResource, Module as ModuleAddr, ModuleInstance};
-use ashlar_config::{Member, Tree};
+use ashlar_config::{LoadedModule, Tree};
 use ashlar_eval::ExprCache;
-use ashlar_funcs::Caps;
+use ashlar_funcs::FunctionContext;
 use ashlar_value::Value;
 use parking_lot::{Mutex, RwLock};
 
@@ -49,7 +49,7 @@ struct SharedContext<'a> {
     schemas: &'a Schemas,
     workspace: &'a str,
     console: bool,
-    caps: &'a dyn Caps,
+    caps: &'a dyn FunctionContext,
     /// Present only during apply.
     final_values: Option<&'a FinalValues>,
     cache: ExprCache,
@@ -63,7 +63,7 @@ impl<'a> Values<'a> {
         schemas: &'a Schemas,
         workspace: &'a str,
         final_values: Option<&'a FinalValues>,
-        caps: &'a dyn Caps,
+        caps: &'a dyn FunctionContext,
     ) -> Self {
         Self::with_console(tree, variables, schemas, workspace, final_values, false, caps)
     }
@@ -76,7 +76,7 @@ impl<'a> Values<'a> {
         workspace: &'a str,
         final_values: Option<&'a FinalValues>,
         console: bool,
-        caps: &'a dyn Caps,
+        caps: &'a dyn FunctionContext,
     ) -> Self {
         if let Some(budget) = caps.budget() {
             budget.start_walk();
@@ -205,7 +205,7 @@ impl<'a> Values<'a> {
 
     /// Creates a module instance without values, for expressions that refer to nothing else in it. The instance need
     /// not exist in the configuration.
-    pub fn empty_module(&self, member: &'a Member, address: ModuleInstance) -> ModuleValues<'a> {
+    pub fn empty_module(&self, member: &'a LoadedModule, address: ModuleInstance) -> ModuleValues<'a> {
         ModuleValues::new(
             member,
             address,

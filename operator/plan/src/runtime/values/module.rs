@@ -9,7 +9,7 @@ use std::{
 };
 
 use ashlar_addr::{InstanceKey, ModuleInstance, Resource};
-use ashlar_config::Member;
+use ashlar_config::LoadedModule;
 use ashlar_value::{Data, Dialect, Type, Value};
 use parking_lot::Mutex;
 
@@ -21,7 +21,7 @@ pub struct ModuleValues<'a> {
     pub address: ModuleInstance,
     /// The `each` and `count` values in its call. They are empty for the root module.
     pub repetition: Repetition,
-    pub(super) member: &'a Member,
+    pub(super) member: &'a LoadedModule,
     pub(super) shared: Arc<SharedContext<'a>>,
     pub(super) variables: HashMap<Arc<str>, OnceLock<Value>>,
     pub(super) locals: HashMap<Arc<str>, OnceLock<Value>>,
@@ -47,7 +47,7 @@ pub(super) struct ExpandedCall<'a> {
 
 impl<'a> ModuleValues<'a> {
     pub(super) fn new(
-        member: &'a Member,
+        member: &'a LoadedModule,
         address: ModuleInstance,
         repetition: Repetition,
         shared: Arc<SharedContext<'a>>,

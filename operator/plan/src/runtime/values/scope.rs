@@ -4,8 +4,8 @@ use std::sync::Arc;
 
 use ashlar_addr::{InstanceKey, Mode, Provider, Resource};
 use ashlar_diag::{Diag, Diags};
-use ashlar_eval::{ExprCache, Reference, Scope, Subject, undeclared};
-use ashlar_funcs::Caps;
+use ashlar_eval::{ExprCache, Reference, Scope, Subject, reference_errors};
+use ashlar_funcs::FunctionContext;
 use ashlar_value::{Dialect, Marks, Value, schema::ProviderSchema};
 
 use super::{ModuleValues, Repetition};
@@ -94,7 +94,7 @@ impl Scope for InstanceScope<'_, '_> {
         value.ok_or_else(|| unresolved_error(values, reference))
     }
 
-    fn caps(&self) -> &dyn Caps {
+    fn caps(&self) -> &dyn FunctionContext {
         self.values.shared.caps
     }
 
@@ -128,14 +128,14 @@ fn unresolved_error(values: &ModuleValues<'_>, reference: &Reference<'_>) -> Dia
     let (summary, detail) = match &reference.subject {
         Subject::Var(name) if !values.variables.contains_key(name) => {
             let known = values.variables.keys().map(|known| &**known);
-            return undeclared::variable(reference, name, known).into();
+            return reference_errors::variable(reference, name, known).into();
         }
         Subject::Local(name) if !values.locals.contains_key(name) => {
             let known = values.locals.keys().map(|known| &**known);
-            return undeclared::local(reference, name, known).into();
+            return reference_errors::local(reference, name, known).into();
         }
-        Subject::Path(name) => return undeclared::path(reference, name).into(),
-        Subject::Terraform(name) => return undeclared::terraform(reference, name).into(),
+        Subject::Path(name) => return reference_errors::path(reference, name).into(),
+        Subject::Terraform(name) => return reference_errors::terraform(reference, name).into(),
         Subject::Each(_) => (
             "Reference to \"each\" in context without for_each",
             "each.key and each.value are only available in a block that sets for_each.",

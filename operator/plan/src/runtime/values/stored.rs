@@ -66,8 +66,9 @@ fn decode_instances(
             let value = match &instance.current {
                 Some(object) => mark_sensitive(
                     &schema.block,
-                    ashlar_state::decode_object(object, schema)
-                        .map_err(|errors| errors.map(|error| error.about(resource.instance(key.clone()))))?,
+                    ashlar_state::decode_object(object, schema).map_err(|errors| {
+                        errors.map(|error| error.or_address(resource.instance(key.clone())))
+                    })?,
                 ),
                 None => Value::unknown(schema.block.ty()),
             };

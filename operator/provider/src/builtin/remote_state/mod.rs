@@ -1,6 +1,6 @@
 //! `terraform_remote_state`: the root outputs of another state.
 //!
-//! The caller's [`States`] decides which states are readable and which outputs are sensitive.
+//! The caller's [`RemoteStateReader`] decides which states are readable and which outputs are sensitive.
 //!
 //! Behavior reference: Terraform 1.15.5 `internal/builtin/providers/terraform/data_source_state.go`,
 //! `internal/backend/local` and `internal/backend/remote-state/kubernetes`.
@@ -11,7 +11,9 @@ mod s3;
 
 use std::{collections::BTreeMap, sync::Arc};
 
-use ashlar_port::{Answer, ClusterAccess, Deferred, ProviderDiag, StatePlace, States};
+use ashlar_port::{
+    ClusterAccess, Deferred, ProviderDiag, ProviderResponse, RemoteStateLocation, RemoteStateReader,
+};
 use ashlar_value::{Data, Path, Type, Value};
 
 use self::arguments::Arguments;
@@ -50,17 +52,20 @@ fn attribute_error(name: &str, summary: &str, detail: impl Into<String>) -> Prov
 }
 
 /// Decodes the location of the state from the `backend` and `config` arguments.
-fn location(config: &Value) -> Result<StatePlace, ProviderDiag> {
+fn location(config: &Value) -> Result<RemoteStateLocation, ProviderDiag> {
     let backend = get(config, "backend");
     let arguments = object_argument(config, "config", INVALID)?;
     let backend = backend.as_str().map_or("", |name| &**name);
     let supported: &[&str] = match backend {
         "local" => &["path", "workspace_dir"],
         "kubernetes" => &["secret_suffix", "namespace", "config_path", "config_context"],
-        "s3" => return s3::decode(Arguments::new(backend, &arguments)).map(|s3| StatePlace::S3(s3.into())),
+        "s3" => {
+            return s3::decode(Arguments::new(backend, &arguments))
+                .map(|s3| RemoteStateLocation::S3(s3.into()));
+        }
         "http" => {
             return http::decode(Arguments::new(backend, &arguments))
-                .map(|http| StatePlace::Http(http.into()));
+                .map(|http| RemoteStateLocation::Http(http.into()));
         }
         other => {
             let detail = format!(
@@ -113,7 +118,7 @@ fn location(config: &Value) -> Result<StatePlace, ProviderDiag> {
         }
     }
     if backend == "local" {
-        return Ok(StatePlace::Local {
+        return Ok(RemoteStateLocation::Local {
             path: strings.remove("path"),
             workspace_folder: strings.remove("workspace_dir"),
         });
@@ -125,7 +130,7 @@ fn location(config: &Value) -> Result<StatePlace, ProviderDiag> {
     };
     access.config_path = strings.remove("config_path");
     access.context = strings.remove("config_context");
-    Ok(StatePlace::Kubernetes {
+    Ok(RemoteStateLocation::Kubernetes {
         namespace: strings.remove("namespace"),
         suffix,
         access,
@@ -162,14 +167,17 @@ fn decode_non_string_argument(
     Ok(true)
 }
 
-pub(super) async fn read(config: &Value, states: &dyn States) -> Answer<(Option<Value>, Option<Deferred>)> {
+pub(super) async fn read(
+    config: &Value,
+    states: &dyn RemoteStateReader,
+) -> ProviderResponse<(Option<Value>, Option<Deferred>)> {
     match try_read(config, states).await {
-        Ok(value) => Answer::ok((Some(value), None)),
+        Ok(value) => ProviderResponse::ok((Some(value), None)),
         Err(diag) => failure(diag),
     }
 }
 
-async fn try_read(config: &Value, states: &dyn States) -> Result<Value, ProviderDiag> {
+async fn try_read(config: &Value, states: &dyn RemoteStateReader) -> Result<Value, ProviderDiag> {
     let location = location(config)?;
     let workspace = get(config, "workspace");
     let workspace = workspace.as_str().map_or(DEFAULT_WORKSPACE, |name| &**name);
@@ -209,13 +217,13 @@ mod tests {
     struct SingleState;
 
     #[async_trait]
-    impl States for SingleState {
+    impl RemoteStateReader for SingleState {
         async fn outputs(
             &self,
-            location: &StatePlace,
+            location: &RemoteStateLocation,
             workspace: &str,
         ) -> Result<Option<BTreeMap<Arc<str>, Value>>, String> {
-            let existing = StatePlace::Local {
+            let existing = RemoteStateLocation::Local {
                 path: Some("there".to_owned()),
                 workspace_folder: None,
             };
@@ -308,7 +316,7 @@ mod tests {
             ("in_cluster_config", Value::bool(false)),
         ]);
         let actual = location(&config("kubernetes", arguments, null(), null())).unwrap();
-        let expected = StatePlace::Kubernetes {
+        let expected = RemoteStateLocation::Kubernetes {
             namespace: None,
             suffix: "s".to_owned(),
             access: ClusterAccess {

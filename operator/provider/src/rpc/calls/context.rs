@@ -1,6 +1,6 @@
 //! Encodes and decodes the values of one call, with errors that name the provider and the call.
 
-use ashlar_port::{Answer, ProviderDiag};
+use ashlar_port::{ProviderDiag, ProviderResponse};
 use ashlar_value::{Type, Value, json::WireError};
 
 use crate::{
@@ -73,9 +73,9 @@ impl<'a> Call<'a> {
         self.ok_or_report(wire::decode_identity(raw, types.identity.as_ref()))?
     }
 
-    pub(super) fn finish<T>(self, value: T) -> CallResult<Answer<T>> {
+    pub(super) fn finish<T>(self, value: T) -> CallResult<ProviderResponse<T>> {
         let diags = self.diags;
-        Ok(Answer { value, diags })
+        Ok(ProviderResponse { value, diags })
     }
 
     pub(super) fn decode_error(&self, error: &WireError) -> Vec<ProviderDiag> {

@@ -1,6 +1,6 @@
 //! The calls for ephemeral resources and actions.
 
-use ashlar_port::{Answer, Deferred, Opened, Renewed, Told};
+use ashlar_port::{Deferred, OpenedResource, OutputSink, ProviderResponse, RenewedResource};
 use ashlar_value::Value;
 
 use super::{DiagsResult, ValueResult, capabilities, context::Call};
@@ -16,7 +16,7 @@ impl Plugin {
         kind: &str,
         config: &Value,
         deferral_allowed: bool,
-    ) -> ValueResult<Opened> {
+    ) -> ValueResult<OpenedResource> {
         let mut call = Call::new(self, "OpenEphemeralResource");
         let (_, ty) = call.config_type(BlockType::Ephemeral(kind)).await?;
         let request = tfplugin::open_ephemeral_resource::Request {
@@ -26,7 +26,7 @@ impl Plugin {
         };
         let response = call.check(self.client.open_ephemeral(request).await)?;
         call.diags = wire::diags(response.diagnostics);
-        let value = Opened {
+        let value = OpenedResource {
             result: call.decode(response.result, &ty),
             private: response.private.unwrap_or_default(),
             renew_at: response.renew_at.map(wire::unix_ms),
@@ -38,20 +38,24 @@ impl Plugin {
         call.finish(value)
     }
 
-    pub(crate) async fn try_renew_ephemeral(&self, kind: &str, private: &[u8]) -> ValueResult<Renewed> {
+    pub(crate) async fn try_renew_ephemeral(
+        &self,
+        kind: &str,
+        private: &[u8],
+    ) -> ValueResult<RenewedResource> {
         let call = Call::new(self, "RenewEphemeralResource");
         let request = tfplugin::renew_ephemeral_resource::Request {
             type_name: kind.to_owned(),
             private: Some(private.to_vec()),
         };
         let response = call.check(self.client.renew_ephemeral(request).await)?;
-        let value = Renewed {
+        let value = RenewedResource {
             // The previous private data remains valid unless the provider replaces it.
             private: response.private.unwrap_or_else(|| private.to_vec()),
             renew_at: response.renew_at.map(wire::unix_ms),
         };
         let diags = wire::diags(response.diagnostics);
-        Ok(Answer { value, diags })
+        Ok(ProviderResponse { value, diags })
     }
 
     pub(crate) async fn try_close_ephemeral(&self, kind: &str, private: &[u8]) -> DiagsResult {
@@ -82,7 +86,7 @@ impl Plugin {
         &self,
         kind: &str,
         config: &Value,
-        on_progress: Told<'_>,
+        on_progress: OutputSink<'_>,
     ) -> DiagsResult {
         let call = Call::new(self, "InvokeAction");
         let request = tfplugin::invoke_action::Request {

@@ -3,7 +3,7 @@
 use std::collections::HashMap;
 
 use ashlar_port::{
-    Deferred, ImportRequest, Imported, ImportedObject, MoveRequest, MovedObject, UpgradeRequest,
+    Deferred, ImportKey, ImportRequest, ImportedObject, MoveRequest, MovedObject, UpgradeRequest,
 };
 use ashlar_value::Value;
 
@@ -96,8 +96,8 @@ impl Plugin {
         let mut call = Call::new(self, "ImportResourceState");
         let (loaded, types) = call.resource_types(input.kind).await?;
         let (id, identity) = match input.of {
-            Imported::Id(id) => (id.to_owned(), None),
-            Imported::Identity(identity) => (String::new(), Some(identity)),
+            ImportKey::Id(id) => (id.to_owned(), None),
+            ImportKey::Identity(identity) => (String::new(), Some(identity)),
         };
         let request = tfplugin::import_resource_state::Request {
             type_name: input.kind.to_owned(),

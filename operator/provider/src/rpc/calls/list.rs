@@ -2,7 +2,7 @@
 
 use std::ops::ControlFlow;
 
-use ashlar_port::{Answer, ListRequest, Listed, ProviderDiag};
+use ashlar_port::{ListRequest, ListedObject, ProviderDiag, ProviderResponse};
 use ashlar_value::schema::Block;
 use prost::Message;
 
@@ -23,7 +23,7 @@ const MAX_BYTES: usize = 256 << 20;
 const MAX_DIAGNOSTICS: usize = 10_000;
 
 impl Plugin {
-    pub(crate) async fn try_list(&self, input: &ListRequest<'_>) -> ValueResult<Vec<Listed>> {
+    pub(crate) async fn try_list(&self, input: &ListRequest<'_>) -> ValueResult<Vec<ListedObject>> {
         let call = Call::new(self, "ListResource");
         let config = call
             .encode_config(BlockType::List(input.kind), input.config)
@@ -37,7 +37,7 @@ impl Plugin {
         }
         // Terraform also reads no results if the limit is zero.
         if input.limit == 0 {
-            return Ok(Answer::ok(Vec::new()));
+            return Ok(ProviderResponse::ok(Vec::new()));
         }
         let request = tfplugin::list_resource::Request {
             type_name: input.kind.to_owned(),
@@ -58,7 +58,7 @@ impl Plugin {
         let result = self.client.list(request, |event| list.add(event)).await;
         let (value, mut diags) = (list.objects, wire::diags(list.diags));
         diags.extend(list.failure.into_iter().chain(call.check(result).err()).flatten());
-        Ok(Answer { value, diags })
+        Ok(ProviderResponse { value, diags })
     }
 }
 
@@ -68,7 +68,7 @@ struct ListCollector<'a> {
     input: &'a ListRequest<'a>,
     block: Option<&'a Block>,
     types: ResourceTypes,
-    objects: Vec<Listed>,
+    objects: Vec<ListedObject>,
     bytes: usize,
     diags: Vec<Diagnostic>,
     /// The error that ended the collection early.
@@ -121,7 +121,7 @@ impl ListCollector<'_> {
         };
         let display_name =
             (self.call.plugin.redact)(&wire::truncate(event.display_name, wire::MAX_SUMMARY_BYTES));
-        self.objects.push(Listed {
+        self.objects.push(ListedObject {
             identity,
             display_name,
             object,

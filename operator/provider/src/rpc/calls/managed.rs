@@ -1,6 +1,8 @@
 //! The calls that validate, read, plan and apply managed resources.
 
-use ashlar_port::{Answer, Applied, ApplyRequest, PlanRequest, Planned, Read, ReadRequest};
+use ashlar_port::{
+    AppliedObject, ApplyRequest, PlanRequest, PlannedObject, ProviderResponse, ReadRequest, RefreshedObject,
+};
 
 use super::{ValueResult, capabilities, context::Call};
 use crate::{
@@ -9,7 +11,7 @@ use crate::{
 };
 
 impl Plugin {
-    pub(crate) async fn try_read(&self, input: &ReadRequest<'_>) -> ValueResult<Read> {
+    pub(crate) async fn try_read(&self, input: &ReadRequest<'_>) -> ValueResult<RefreshedObject> {
         let mut call = Call::new(self, "ReadResource");
         let (loaded, types) = call.resource_types(input.kind).await?;
         let request = tfplugin::read_resource::Request {
@@ -23,7 +25,7 @@ impl Plugin {
         let response = call.check(self.client.read(request).await)?;
         call.diags = wire::diags(response.diagnostics);
         let read = call.decode(response.new_state, &types.object);
-        let value = Read {
+        let value = RefreshedObject {
             state: self.report_secrets(loaded.resource_block(input.kind), read),
             private: response.private,
             identity: call.decode_identity(response.new_identity, &types),
@@ -32,11 +34,11 @@ impl Plugin {
         call.finish(value)
     }
 
-    pub(crate) async fn try_plan(&self, input: &PlanRequest<'_>) -> ValueResult<Planned> {
+    pub(crate) async fn try_plan(&self, input: &PlanRequest<'_>) -> ValueResult<PlannedObject> {
         let mut call = Call::new(self, "PlanResourceChange");
         let (loaded, types) = call.resource_types(input.kind).await?;
         if input.proposed.is_null() && !loaded.schema.plan_destroy {
-            return Ok(Answer::ok(Planned {
+            return Ok(ProviderResponse::ok(PlannedObject {
                 state: Some(input.proposed.clone()),
                 private: input.private.to_vec(),
                 ..empty::PLAN
@@ -55,7 +57,7 @@ impl Plugin {
         let response = call.check(self.client.plan(request).await)?;
         call.diags = wire::diags(response.diagnostics);
         let planned = call.decode(response.planned_state, &types.object);
-        let value = Planned {
+        let value = PlannedObject {
             state: self.report_secrets(loaded.resource_block(input.kind), planned),
             requires_replace: response.requires_replace.into_iter().map(wire::path).collect(),
             private: response.planned_private,
@@ -66,7 +68,7 @@ impl Plugin {
         call.finish(value)
     }
 
-    pub(crate) async fn try_apply(&self, input: &ApplyRequest<'_>) -> ValueResult<Applied> {
+    pub(crate) async fn try_apply(&self, input: &ApplyRequest<'_>) -> ValueResult<AppliedObject> {
         let mut call = Call::new(self, "ApplyResourceChange");
         let (loaded, types) = call.resource_types(input.kind).await?;
         let request = tfplugin::apply_resource_change::Request {
@@ -81,7 +83,7 @@ impl Plugin {
         let response = call.check(self.client.apply(request).await)?;
         call.diags = wire::diags(response.diagnostics);
         let applied = call.decode(response.new_state, &types.object);
-        let value = Applied {
+        let value = AppliedObject {
             state: self.report_secrets(loaded.resource_block(input.kind), applied),
             private: response.private,
             identity: call.decode_identity(response.new_identity, &types),

@@ -8,7 +8,7 @@ mod existing;
 mod list;
 mod managed;
 
-use ashlar_port::{Answer, Deferred, FunctionFault, ReadDataRequest};
+use ashlar_port::{Deferred, ProviderFunctionError, ProviderResponse, ReadDataRequest};
 use ashlar_value::{Type, Value, schema::Block};
 
 use self::context::{Call, unknown_type};
@@ -25,7 +25,7 @@ use crate::{
 /// The result of a call that returns only diagnostics.
 pub(super) type DiagsResult = CallResult<Vec<Diagnostic>>;
 /// The result of a call that returns a value with diagnostics.
-pub(super) type ValueResult<T> = CallResult<Answer<T>>;
+pub(super) type ValueResult<T> = CallResult<ProviderResponse<T>>;
 
 fn capabilities(deferral_allowed: bool) -> Option<ClientCapabilities> {
     Some(ClientCapabilities {
@@ -106,7 +106,7 @@ impl Plugin {
         &self,
         name: &str,
         args: &[Value],
-    ) -> CallResult<Result<Value, FunctionFault>> {
+    ) -> CallResult<Result<Value, ProviderFunctionError>> {
         let call = Call::new(self, "CallFunction");
         let loaded = self.load_schema().await.map_err(mark_not_sent)?;
         let signature = loaded.schema.functions.get(name);
@@ -121,7 +121,7 @@ impl Plugin {
         };
         let response = call.check(self.client.call_function(request).await)?;
         if let Some(error) = response.error {
-            return Ok(Err(FunctionFault {
+            return Ok(Err(ProviderFunctionError {
                 argument: error.function_argument,
                 message: wire::truncate(error.text, wire::MAX_DETAIL_BYTES),
             }));

@@ -17,12 +17,12 @@ use std::{
 
 use ashlar_addr::{Module, Version};
 use ashlar_config::{
-    FoundModule, ModuleRequest,
+    ModuleRequest, ResolvedModule,
     source::{ModuleSource, clean},
 };
 use ashlar_diag::Diags;
 use ashlar_plan::PackagePin;
-use ashlar_sources::{Content, Fault, Fetcher, Keyring, ModuleFault, Pin, package_name};
+use ashlar_sources::{Content, FetchError, Fetcher, Keyring, ModuleError, Pin, package_name};
 use ashlar_value::Dialect;
 use parking_lot::Mutex;
 
@@ -42,11 +42,11 @@ pub struct ModuleInstaller {
 }
 
 /// Creates the download client and loads its credentials.
-type Connect = dyn Fn() -> Result<(Fetcher, Keyring), Fault> + Send + Sync;
+type Connect = dyn Fn() -> Result<(Fetcher, Keyring), FetchError> + Send + Sync;
 
 struct Inner {
     connect: Box<Connect>,
-    client: OnceLock<Result<(Fetcher, Keyring), Fault>>,
+    client: OnceLock<Result<(Fetcher, Keyring), FetchError>>,
     stored: Pins,
     on_download: Box<DownloadListener>,
     modules: Mutex<RemoteModules>,
@@ -64,7 +64,7 @@ impl ModuleInstaller {
     /// Creates an installer that honors each of the `stored` pins while it satisfies its call. `connect` is called at
     /// most once, when the first package is needed.
     pub fn new(
-        connect: impl Fn() -> Result<(Fetcher, Keyring), Fault> + Send + Sync + 'static,
+        connect: impl Fn() -> Result<(Fetcher, Keyring), FetchError> + Send + Sync + 'static,
         stored: Pins,
         on_download: impl Fn(&str, Option<&Version>, &str) + Send + Sync + 'static,
     ) -> Self {
@@ -75,7 +75,7 @@ impl ModuleInstaller {
     /// and either absolute or relative to the root module. It becomes the start of `path.module`.
     pub fn in_directory(
         directory: &str,
-        connect: impl Fn() -> Result<(Fetcher, Keyring), Fault> + Send + Sync + 'static,
+        connect: impl Fn() -> Result<(Fetcher, Keyring), FetchError> + Send + Sync + 'static,
         stored: Pins,
         on_download: impl Fn(&str, Option<&Version>, &str) + Send + Sync + 'static,
     ) -> Self {
@@ -113,7 +113,7 @@ impl ModuleInstaller {
         request: &ModuleRequest<'_>,
         root: &Path,
         dialect: Dialect,
-    ) -> Option<Result<FoundModule, Diags>> {
+    ) -> Option<Result<ResolvedModule, Diags>> {
         let mut modules = self.inner.modules.lock();
         if let ModuleSource::Local(path) = request.source {
             let result = modules.find_local(request, path, dialect)?;
@@ -198,11 +198,11 @@ impl ModuleInstaller {
         &self,
         modules: &RemoteModules,
         request: &ModuleRequest<'_>,
-    ) -> Result<(Content, Pin), ModuleFault> {
+    ) -> Result<(Content, Pin), ModuleError> {
         let (inner, call) = (&*self.inner, call_key(request.path));
         let notify = |package: &str, version: Option<&Version>| (inner.on_download)(package, version, &call);
         let client = inner.client.get_or_init(&inner.connect).as_ref();
-        let (fetcher, keyring) = client.map_err(Fault::clone)?;
+        let (fetcher, keyring) = client.map_err(FetchError::clone)?;
         let download = modules.download(request, fetcher, keyring, &notify);
         tokio::task::block_in_place(|| tokio::runtime::Handle::current().block_on(download))
     }

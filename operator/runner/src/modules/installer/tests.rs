@@ -4,9 +4,9 @@ use std::{
 };
 
 use ashlar_addr::Constraints;
-use ashlar_config::{Library, source::ModuleSource};
+use ashlar_config::{ModuleResolver, source::ModuleSource};
 use ashlar_diag::{FileId, Span};
-use ashlar_sources::{Limits, Reach};
+use ashlar_sources::{EgressPolicy, Limits};
 
 use super::*;
 use crate::modules::DirectoryResolver;
@@ -41,7 +41,7 @@ impl Fixture {
         let downloads = Arc::new(AtomicUsize::new(0));
         let count = downloads.clone();
         let connect = move || {
-            let fetcher = Fetcher::new(cache.clone(), Limits::default(), Reach::everything())?;
+            let fetcher = Fetcher::new(cache.clone(), Limits::default(), EgressPolicy::unrestricted())?;
             Ok((fetcher, Keyring::default()))
         };
         let packages = ModuleInstaller::new(connect, stored, move |_, _, _| {

@@ -8,7 +8,7 @@ const TERRAFORM: &str = "registry.terraform.io";
 const OPENTOFU: &str = "registry.opentofu.org";
 
 fn installer(root: &Path) -> Installer {
-    Installer::of_folders(vec![root.join("mirror")], Cache::new(root.join("cache"), 1 << 30))
+    Installer::from_mirror_dirs(vec![root.join("mirror")], Cache::new(root.join("cache"), 1 << 30))
 }
 
 fn locks(entries: &[(&str, &str)]) -> LockFile {
@@ -53,7 +53,7 @@ async fn a_mirror_of_either_layout_is_verified_unless_it_has_another_build() {
         let root = tempfile::tempdir().unwrap();
         let package = root.path().join(format!(
             "mirror/{layout}/{namespace}/a/1.0.0/{}",
-            Platform::here()
+            Platform::current()
         ));
         fs::create_dir_all(&package).unwrap();
         fs::write(package.join("terraform-provider-a"), "").unwrap();

@@ -6,7 +6,7 @@ mod query;
 
 /// A block.
 pub(super) struct Chapter {
-    /// With the blocks around it, as `ashlar_config::FORMS` names it.
+    /// With the blocks around it, as `ashlar_config::BLOCK_SPECS` names it.
     pub(super) block: &'static str,
     /// Its schema in `tests/oracle/blocks`, if there is one.
     pub(super) schema: &'static str,

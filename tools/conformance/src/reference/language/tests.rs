@@ -9,7 +9,7 @@ fn crates() -> std::path::PathBuf {
 #[test]
 fn the_table_and_the_decoders_name_the_same() {
     let records = Records::read().unwrap();
-    for form in FORMS {
+    for form in BLOCK_SPECS {
         let chapter = chapters().find(|chapter| chapter.block == form.block);
         assert!(chapter.is_some(), "{:?} has no chapter", form.block);
     }
@@ -105,7 +105,11 @@ fn every_form_that_a_decoder_uses_is_listed() {
             let Some(stem) = path.file_stem().filter(|_| path.is_file()) else {
                 continue;
             };
-            let stem = if stem == "mod" { "super".into() } else { stem.to_string_lossy() };
+            let stem = if stem == "mod" {
+                "super".into()
+            } else {
+                stem.to_string_lossy()
+            };
             let text = std::fs::read_to_string(&path).unwrap();
             for line in text.lines().filter(|line| line.contains(": Shape = Shape {")) {
                 let name = line.split(':').next().unwrap().split(' ').next_back().unwrap();
@@ -128,7 +132,7 @@ fn every_form_that_a_decoder_uses_is_listed() {
 
 #[test]
 fn every_form_names_an_existing_file() {
-    for form in FORMS {
+    for form in BLOCK_SPECS {
         assert!(crates().join(form.file).is_file(), "there is no {}", form.file);
     }
 }

@@ -1,7 +1,7 @@
 use std::{fs, os::unix::fs::symlink, path::Path};
 
 use ashlar_config::source::ModuleSource;
-use ashlar_sources::{Limits, Reach};
+use ashlar_sources::{EgressPolicy, Limits};
 use sha2::{Digest, Sha256};
 
 use super::*;
@@ -52,7 +52,7 @@ impl Source {
         let fetcher = Fetcher::new(
             self.cache.path().to_owned(),
             Limits::default(),
-            Reach::everything(),
+            EgressPolicy::unrestricted(),
         )
         .unwrap();
         let address = ModuleSource::parse(
@@ -490,7 +490,7 @@ fn variables_and_files_can_select_modules() {
         let fetcher = Fetcher::new(
             cache.path().to_owned(),
             Limits::default(),
-            Reach::guarded(Vec::new()),
+            EgressPolicy::restricted(Vec::new()),
         )
         .unwrap();
         load_blocking(

@@ -8,8 +8,8 @@ use std::{
 };
 
 use ashlar_addr::Module;
-use ashlar_config::{InputValue, Member, Tree};
-use ashlar_funcs::Caps;
+use ashlar_config::{InputValue, LoadedModule, Tree};
+use ashlar_funcs::FunctionContext;
 use ashlar_syntax::{Body, Expr, ExprKind, For, Literal, ObjectItem, Step, Traversal};
 
 use super::{
@@ -48,12 +48,12 @@ pub(super) enum Named {
 #[derive(Clone)]
 pub(super) struct Scope<'a> {
     pub(super) module: &'a Module,
-    pub(super) member: &'a Member,
+    pub(super) member: &'a LoadedModule,
     names: Vec<(String, Values)>,
 }
 
 impl<'a> Scope<'a> {
-    pub(super) fn of((module, member): (&'a Module, &'a Member)) -> Self {
+    pub(super) fn of((module, member): (&'a Module, &'a LoadedModule)) -> Self {
         let names = Vec::new();
         Self {
             module,

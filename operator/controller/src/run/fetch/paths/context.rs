@@ -10,8 +10,8 @@ use std::{
     time::Duration,
 };
 
-use ashlar_eval::Constants;
-use ashlar_funcs::{Budget, Caps, CapsError, FileKind, Timer, clean_path};
+use ashlar_eval::ConstantContext;
+use ashlar_funcs::{Budget, FileError, FileKind, FunctionContext, Timer, clean_path};
 
 use super::values::{TOP, Text, Values, live_bytes};
 
@@ -45,7 +45,7 @@ pub(in crate::run::fetch) struct Argument {
 
 /// What built-in functions can access during an analysis.
 pub(super) struct Context<'a> {
-    files: &'a dyn Caps,
+    files: &'a dyn FunctionContext,
     /// The directory of the root module, relative to the source.
     root: &'a str,
     created: AtomicUsize,
@@ -54,13 +54,13 @@ pub(super) struct Context<'a> {
 }
 
 impl<'a> Context<'a> {
-    pub(super) fn new(files: &'a dyn Caps, root: &'a str) -> Self {
+    pub(super) fn new(files: &'a dyn FunctionContext, root: &'a str) -> Self {
         Self {
             files,
             root,
             created: AtomicUsize::new(0),
             visited: AtomicUsize::new(0),
-            timer: Constants.budget().map(Budget::start_timer),
+            timer: ConstantContext.budget().map(Budget::start_timer),
         }
     }
 
@@ -108,7 +108,7 @@ impl<'a> Context<'a> {
     }
 }
 
-impl Caps for Context<'_> {
+impl FunctionContext for Context<'_> {
     fn grant(&self, bytes: usize) -> bool {
         self.created
             .fetch_add(bytes.min(MAX_CREATED_BYTES + 1), Ordering::Relaxed);
@@ -120,26 +120,26 @@ impl Caps for Context<'_> {
     }
 
     fn budget(&self) -> Option<Arc<Budget>> {
-        Constants.budget()
+        ConstantContext.budget()
     }
 
-    fn read_file(&self, path: &str) -> Result<Vec<u8>, CapsError> {
+    fn read_file(&self, path: &str) -> Result<Vec<u8>, FileError> {
         self.files.read_file(&self.relative(path))
     }
 
-    fn file_kind(&self, path: &str) -> Result<FileKind, CapsError> {
+    fn file_kind(&self, path: &str) -> Result<FileKind, FileError> {
         self.files.file_kind(&self.relative(path))
     }
 
-    fn list_dir(&self, path: &str) -> Result<Vec<(String, FileKind)>, CapsError> {
+    fn list_dir(&self, path: &str) -> Result<Vec<(String, FileKind)>, FileError> {
         self.files.list_dir(&self.relative(path))
     }
 
-    fn cwd(&self) -> Result<String, CapsError> {
+    fn cwd(&self) -> Result<String, FileError> {
         Ok(self.working_directory())
     }
 
-    fn home(&self) -> Result<String, CapsError> {
+    fn home(&self) -> Result<String, FileError> {
         self.files.home()
     }
 

@@ -12,7 +12,7 @@ use std::collections::BTreeSet;
 
 use ashlar_config::{Provisioner, Tree};
 use ashlar_eval::CheckRule;
-use ashlar_funcs::Caps;
+use ashlar_funcs::FunctionContext;
 use ashlar_syntax::{Block, Body, Expr, ExprKind};
 
 pub(super) use self::{
@@ -30,7 +30,7 @@ use self::{
 pub(super) const MAX_DIRECTORIES: usize = 256;
 
 /// `root` is the directory of the root module, in which the relative paths of `files` start.
-pub(super) fn find(tree: &Tree, inputs: Inputs<'_>, root: &str, files: &dyn Caps) -> Uses {
+pub(super) fn find(tree: &Tree, inputs: Inputs<'_>, root: &str, files: &dyn FunctionContext) -> Uses {
     let mut analysis = Analysis::new(tree, inputs, Context::new(files, root));
     for scope in tree.members.iter().map(Scope::of) {
         named_values(&mut analysis, &scope);

@@ -1,6 +1,6 @@
 //! Applies built-in functions and templates to every combination of possible strings.
 
-use ashlar_funcs::{Builtin, Caps, Purity};
+use ashlar_funcs::{Builtin, FunctionContext, Purity};
 use ashlar_value::{Data, Value};
 
 use super::{

@@ -14,7 +14,7 @@ use std::{
 };
 
 use ashlar_diag::Sources;
-use ashlar_funcs::{Caps, clean_path};
+use ashlar_funcs::{FunctionContext, clean_path};
 use ashlar_runner::{Omission, SourceView};
 use ashlar_sources::{missing_submodules, omitted_entries};
 use ashlar_value::{Dialect, Value};
@@ -310,7 +310,7 @@ impl Selector<'_> {
 }
 
 /// The files that match a `fileset` pattern, if it is known and valid.
-fn search(files: &dyn Caps, pattern: &str) -> Option<Vec<String>> {
+fn search(files: &dyn FunctionContext, pattern: &str) -> Option<Vec<String>> {
     let fileset = ashlar_funcs::find("fileset", Dialect::Terraform).filter(|_| !pattern.contains(UNKNOWN))?;
     let matches = ashlar_funcs::call(fileset, &[Value::string("."), Value::string(pattern)], files).ok()?;
     Some(

@@ -2,7 +2,7 @@
 //!
 //! Behavior reference: Terraform `internal/command/jsonconfig/expression.go`.
 
-use ashlar_eval::{Reference, Subject, block_attributes, evaluate_constant, quote, references, written};
+use ashlar_eval::{Reference, Subject, block_attributes, evaluate_constant, quote, references, static_items};
 use ashlar_syntax::{Body, Expr, Literal, Step};
 use ashlar_value::{
     Value,
@@ -32,7 +32,7 @@ fn expression_json(value: &Value, references: &[Reference<'_>]) -> Json {
 
 /// Converts the arguments and nested blocks that the schema defines. `dynamic` blocks are omitted.
 pub(super) fn arguments(body: &Body, schema: &Block) -> Json {
-    let (attributes, blocks) = written(body, schema);
+    let (attributes, blocks) = static_items(body, schema);
     let plain = attributes
         .iter()
         .map(|attribute| (attribute.name.name.to_string(), expression(&attribute.expr)));

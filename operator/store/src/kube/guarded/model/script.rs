@@ -3,7 +3,7 @@
 use std::{collections::BTreeMap, sync::Arc};
 
 use ashlar_port::{Intent, Outcome, Record, Subject};
-use ashlar_state::{Journal, Object, Status, outcome_object, replay};
+use ashlar_state::{Journal, Object, Status, encode_journal_object, replay};
 use k8s_openapi::{ByteString, api::core::v1::Secret};
 
 use crate::{
@@ -171,6 +171,6 @@ fn outcome(address: &str, id: u64) -> Record {
     let provider = r#"provider["h.example/n/t"]"#.parse().unwrap();
     Record::Outcome(Outcome {
         subject: subject(address),
-        object: Some(outcome_object(&address.parse().unwrap(), None, &provider, &object).unwrap()),
+        object: Some(encode_journal_object(&address.parse().unwrap(), None, &provider, &object).unwrap()),
     })
 }

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use ashlar_diag::Sources;
-use ashlar_funcs::{Caps, Purity, clean_path};
+use ashlar_funcs::{FunctionContext, Purity, clean_path};
 use ashlar_syntax::{Call, ExprKind, parse_template};
 use ashlar_value::{Dialect, Value};
 
