@@ -79,9 +79,9 @@ where
 /// Settings under which only the test providers' mirror is known, and nothing is fenced.
 fn settings(mirror: &Path, scratch: &Path) -> anyhow::Result<Settings> {
     Ok(Settings {
-        installer: Installer::of_folders(
+        installer: Installer::from_mirror_dirs(
             vec![mirror.to_owned()],
-            Cache::new(scratch.join("cache"), Cache::USUAL_BYTES),
+            Cache::new(scratch.join("cache"), Cache::DEFAULT_MAX_BYTES),
         ),
         scratch: scratch.to_owned(),
         writable: Vec::new(),
@@ -94,7 +94,7 @@ fn settings(mirror: &Path, scratch: &Path) -> anyhow::Result<Settings> {
         inherit_environment: false,
         provisioners: ProvisionerPolicy {
             programs: LocalExecPolicy::Allowed,
-            reach: EgressPolicy::everything(),
+            reach: EgressPolicy::unrestricted(),
             agent: None,
         },
         states: None,
@@ -201,7 +201,10 @@ fn words(bench: &step::Bench, root: &Path, settings: &Settings) -> [(String, &'s
     [
         (bench.work.display().to_string(), "<root>"),
         (root.display().to_string(), "<top>"),
-        (settings.installer.folders()[0].display().to_string(), "<mirror>"),
+        (
+            settings.installer.mirror_dirs()[0].display().to_string(),
+            "<mirror>",
+        ),
         ("registry.terraform.io".to_owned(), "<default-host>"),
     ]
 }

@@ -73,7 +73,7 @@ fn judge(name: &str, case: &Case) -> Verdict {
         .map(|diag| {
             let start = diag
                 .subject
-                .and_then(|span| sources.place(span))
+                .and_then(|span| sources.resolve(span))
                 .map(|place| place.start);
             let (line, column, byte) =
                 start.map_or((0, 0, 0), |start| (start.line, start.column, start.byte));

@@ -79,7 +79,7 @@ pub(crate) fn fact(diag: &Diag, sources: &Sources) -> String {
         Severity::Error => "error",
         Severity::Warning => "warning",
     };
-    let place = diag.subject.and_then(|span| sources.place(span)).map(|place| {
+    let place = diag.subject.and_then(|span| sources.resolve(span)).map(|place| {
         // Terraform shows an empty range as one character wide.
         let end = place.end.column + usize::from(place.start == place.end);
         format!(

@@ -147,7 +147,7 @@ async fn providers_mirror_creates_a_usable_mirror() {
         serde_json::from_slice(&fs::read(provider_dir.join(name)).unwrap()).unwrap()
     };
     assert_eq!(read("index.json"), serde_json::json!({"versions": {"1.1.0": {}}}));
-    let platform = ashlar_install::Platform::here().to_string();
+    let platform = ashlar_install::Platform::current().to_string();
     let archives = read("1.1.0.json");
     let archive = &archives["archives"][&platform];
     let zip = archive["url"].as_str().unwrap();

@@ -183,7 +183,7 @@ fn ours(text: &Text) -> (Value, Value) {
 fn facts(sources: &Sources, diags: &Diags) -> Value {
     let place = |span: Option<Span>| {
         let point = |at: LineColumn| json!([at.line, at.column, at.byte]);
-        let place = span.and_then(|span| sources.place(span));
+        let place = span.and_then(|span| sources.resolve(span));
         place.map(|place| json!([point(place.start), point(place.end)]))
     };
     diags

@@ -201,7 +201,12 @@ fn one(folder: &Path, terraform: Option<&Path>) -> anyhow::Result<Outcome> {
     }
     // Without a provider there is nothing to wait for, and everything is checked, as Terraform does.
     if !diags.has_errors() && tree.requirements().is_empty() {
-        diags.extend(check_schemas(&tree, &|_| None, &files_of(folder), &ask_nobody));
+        diags.extend(check_schemas(
+            &tree,
+            &|_| None,
+            &files_of(folder),
+            &skip_provider_validation,
+        ));
     }
     let facts: BTreeSet<String> = diags.iter().map(|diag| fact(diag, &sources)).collect();
     let differ = match terraform {

@@ -139,7 +139,7 @@ fn fitting(asked: &Constraints) -> Option<String> {
 /// The whole module.
 fn text(call: &ModuleCall, caller: &Module) -> String {
     let mut out = String::new();
-    let read = call.body.as_read();
+    let read = call.body.decoded();
     for attribute in &read.attributes {
         // Writing to a String cannot fail.
         let _ = writeln!(out, "variable {:?} {{}}", attribute.name.name);

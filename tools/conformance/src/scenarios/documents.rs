@@ -191,7 +191,7 @@ async fn ours(bench: &Bench, step: &Json) -> anyhow::Result<Result<Json, String>
     }
     if has_state(step) {
         let file = Workspaces::of(&bench.work)
-            .folder(&bench.workspace(step)?)
+            .directory(&bench.workspace(step)?)
             .join("terraform.tfstate");
         let state = match std::fs::read(file) {
             Ok(bytes) => ashlar_state::read(&bytes).map_err(told)?,

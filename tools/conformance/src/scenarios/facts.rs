@@ -93,7 +93,7 @@ pub(super) fn diagnostics(diags: &Diags, sources: &Sources) -> Json {
         if let Some(address) = &diag.address {
             out["address"] = address.as_str().into();
         }
-        if let Some(place) = diag.subject.and_then(|span| sources.place(span)) {
+        if let Some(place) = diag.subject.and_then(|span| sources.resolve(span)) {
             // Terraform shows an empty range as one character wide.
             let end = place.end.column + usize::from(place.start == place.end);
             out["range"] = json!({

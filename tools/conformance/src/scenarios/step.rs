@@ -82,7 +82,7 @@ impl Bench {
             return self.finish(out);
         }
         let workspace = self.workspace(step)?;
-        let folder = Workspaces::of(&self.work).folder(&workspace);
+        let folder = Workspaces::of(&self.work).directory(&workspace);
         let (store, recovered) = FileStore::open(&folder, "OperationTypePlan")
             .await
             .map_err(|diags| anyhow::anyhow!("{diags}"))?;
@@ -332,7 +332,7 @@ impl Bench {
         command::Invocation {
             folder: self.work.clone(),
             env: self.environment(step),
-            mirrors: self.settings.installer.folders(),
+            mirrors: self.settings.installer.mirror_dirs(),
             scratch: self.settings.scratch.clone(),
         }
     }
@@ -386,7 +386,7 @@ impl Bench {
         let workspaces = Workspaces::of(&self.work);
         let names = workspaces.all().map_err(|diags| anyhow::anyhow!("{diags}"))?;
         for name in names {
-            let state = workspaces.folder(&name).join("terraform.tfstate");
+            let state = workspaces.directory(&name).join("terraform.tfstate");
             if !state.is_file() {
                 continue;
             }

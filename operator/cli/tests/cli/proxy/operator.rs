@@ -61,7 +61,7 @@ async fn the_operator_uses_the_proxy_and_the_ca_bundle() {
 
 async fn fetch_sources(root: &Path, [git, plain_git, oci, flux]: [String; 4]) {
     // Allows the servers, but not the proxy.
-    let reach = EgressPolicy::guarded(vec!["127.0.0.1/32".parse().unwrap()]);
+    let reach = EgressPolicy::restricted(vec!["127.0.0.1/32".parse().unwrap()]);
     let fetcher =
         |reach: &EgressPolicy| Fetcher::new(root.join("cache"), Limits::default(), reach.clone()).unwrap();
     let clone = async |reach: &EgressPolicy, url: String| {
@@ -73,7 +73,7 @@ async fn fetch_sources(root: &Path, [git, plain_git, oci, flux]: [String; 4]) {
         assert!(clone(&reach, url).await.unwrap().folder.join("main.tf").is_file());
     }
     let blocked = clone(
-        &EgressPolicy::guarded(Vec::new()),
+        &EgressPolicy::restricted(Vec::new()),
         format!("http://{plain_git}/blocked"),
     )
     .await;
