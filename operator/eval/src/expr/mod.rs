@@ -135,7 +135,7 @@ pub fn decode_constant(expr: &Expr, ty: &Type, diags: &mut Diags) -> Option<Valu
     diags.extend(errors);
     // As in HCL, a value that is unknown because of an earlier error gets a second error.
     let reason = match convert(&value, ty) {
-        Ok(value) if value.is_null() => format!("a {} is required", ty.friendly_name()),
+        Ok(value) if value.is_null() => format!("expected a {}", ty.friendly_name()),
         Ok(value) if !value.is_known() => "the value is unknown".to_owned(),
         Ok(value) => return Some(value),
         Err(error) => error.message,

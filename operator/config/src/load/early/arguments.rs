@@ -268,5 +268,5 @@ impl EarlyScope<'_> {
 }
 
 fn not_a_string(expr: &Expr) -> Diag {
-    Diag::error("Unsuitable value type", "A string is required.").at(expr.start())
+    Diag::error("Unsuitable value type", "Expected a string.").at(expr.start())
 }
