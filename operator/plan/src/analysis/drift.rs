@@ -1,16 +1,18 @@
-//! Finds the drift that matters: changes made outside that a plan would revert or, if it only refreshes, record.
+//! Finds the drift that a plan would revert or, in refresh-only mode, record.
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use ashlar_addr::{Mode as ResourceMode, ResourceInstance};
-use ashlar_state::State;
 use ashlar_value::{Data, Value};
 
 use crate::{
-    Action, Change, Mode, Plan, Schemas, model::schema_of, render::text::changed_attributes, unmarked,
+    Action, Change, Mode, Plan, Schemas,
+    model::{objects_as_json, schema_of},
+    render::text::changed_attributes,
+    unmarked,
 };
 
-/// A resource instance that changed outside.
+/// A resource instance that was changed outside Ashlar.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Drifted {
     /// The instance.
@@ -45,18 +47,14 @@ impl Plan {
                 let reverted = change
                     .map(|change| change.changed_paths(schemas))
                     .unwrap_or_default();
-                attributes.retain(|path| {
-                    reverted
-                        .iter()
-                        .any(|other| is_within(path, other) || is_within(other, path))
-                });
+                attributes.retain(|path| overlaps_any(path, &reverted));
             }
             (!attributes.is_empty()).then_some(Drifted { address, attributes })
         });
         drifted.collect()
     }
 
-    /// Whether the plan only reverts this drift, and updates the values that are unknown until it has.
+    /// Whether the plan only reverts this drift and updates values that are unknown as a result.
     pub fn is_explained_by(&self, drift: &[Drifted], schemas: &Schemas) -> bool {
         let instances = BTreeMap::from_iter(
             drift
@@ -69,13 +67,7 @@ impl Plan {
             if change.action == Action::Create || change.action == Action::Delete {
                 return drifted.is_some();
             }
-            let is_reverted = |path: &str| {
-                drifted
-                    .into_iter()
-                    .copied()
-                    .flatten()
-                    .any(|other| is_within(path, other) || is_within(other, path))
-            };
+            let is_reverted = |path: &str| drifted.is_some_and(|drifted| overlaps_any(path, drifted));
             let is_affected = drifted.is_some()
                 || change
                     .dependencies
@@ -93,26 +85,14 @@ impl Plan {
             .changes
             .iter()
             .filter(|change| change.is_effective() && change.action != Action::Read);
-        let mut outputs = self
-            .outputs
-            .values()
-            .filter(|output| output.action != Action::NoOp);
+        let mut outputs = self.changed_outputs();
         self.options.mode == Mode::RefreshOnly
             || (changes.all(is_explained) && outputs.all(|output| !output.after.is_wholly_known()))
     }
 
     /// Whether both plans found the same objects of this mode.
     pub fn found_same_objects(&self, other: &Self, mode: ResourceMode) -> bool {
-        let objects = |state: &State| {
-            let objects = state
-                .objects()
-                .filter(|(address, ..)| address.resource.resource.mode == mode);
-            let attributes = |bytes: &[u8]| serde_json::from_slice::<serde_json::Value>(bytes).ok();
-            Vec::from_iter(
-                objects.map(|(address, deposed, object)| (address, deposed, attributes(&object.attributes))),
-            )
-        };
-        objects(&self.prior_state) == objects(&other.prior_state)
+        objects_as_json(&self.prior_state, mode).eq(objects_as_json(&other.prior_state, mode))
     }
 }
 
@@ -128,15 +108,20 @@ impl Change {
 /// object. Null, empty and zero attributes are left out, because providers use them interchangeably.
 pub fn values_at(object: &Value, path: &str) -> Vec<(String, Value)> {
     let names = Vec::from_iter(path.split('.').filter(|name| !name.is_empty()));
-    let mut found = Vec::new();
-    collect_leaves(&unmarked(object), &names, String::new(), &mut found);
-    found
+    let mut leaves = Vec::new();
+    collect_leaves(&unmarked(object), &names, String::new(), &mut leaves);
+    leaves
 }
 
-/// Whether a dotted attribute path is `parent` or lies below it.
+/// Whether a dotted attribute path is `parent` or is nested in it.
 pub fn is_within(path: &str, parent: &str) -> bool {
     path.strip_prefix(parent)
         .is_some_and(|rest| rest.is_empty() || rest.starts_with('.'))
+}
+
+fn overlaps_any(path: &str, others: &BTreeSet<String>) -> bool {
+    let mut others = others.iter();
+    others.any(|other| is_within(path, other) || is_within(other, path))
 }
 
 fn is_unknown_at(value: &Value, path: &str) -> bool {
@@ -144,7 +129,7 @@ fn is_unknown_at(value: &Value, path: &str) -> bool {
 }
 
 /// Collects the primitive values below `path` with their keys. Null, empty and zero attributes all contribute nothing.
-fn collect_leaves(value: &Value, path: &[&str], key: String, found: &mut Vec<(String, Value)>) {
+fn collect_leaves(value: &Value, path: &[&str], key: String, leaves: &mut Vec<(String, Value)>) {
     match value.data() {
         Data::Object(members) => {
             let selected = members
@@ -155,19 +140,19 @@ fn collect_leaves(value: &Value, path: &[&str], key: String, found: &mut Vec<(St
                     member,
                     path.get(1..).unwrap_or_default(),
                     format!("{key}.{name}"),
-                    found,
+                    leaves,
                 );
             }
         }
         _ => match (value.as_entries(), value.as_items()) {
             (Some(entries), _) => entries
                 .iter()
-                .for_each(|(name, entry)| collect_leaves(entry, path, format!("{key}[{name:?}]"), found)),
+                .for_each(|(name, entry)| collect_leaves(entry, path, format!("{key}[{name:?}]"), leaves)),
             (_, Some(items)) => items
                 .iter()
                 .zip(0..)
-                .for_each(|(item, index)| collect_leaves(item, path, format!("{key}[{index}]"), found)),
-            _ => found.push((key, value.clone())),
+                .for_each(|(item, index)| collect_leaves(item, path, format!("{key}[{index}]"), leaves)),
+            _ => leaves.push((key, value.clone())),
         },
     }
 }
@@ -187,16 +172,16 @@ mod tests {
     use super::*;
     use crate::render::text::sample::{change, plan, schemas};
 
-    /// The drifted attributes, if the state had `stored`, the provider returns `found`, and the plan wants `wanted`.
-    fn drift(mode: Mode, stored: &str, found: &str, wanted: &str) -> Option<String> {
-        let action = if found == wanted {
+    /// The drifted attributes, if the state had `stored`, the provider returns `remote`, and the plan wants `desired`.
+    fn drift(mode: Mode, stored: &str, remote: &str, desired: &str) -> Option<String> {
+        let action = if remote == desired {
             Action::NoOp
         } else {
             Action::Update
         };
-        let mut plan = plan(vec![change("kiln_pot.a", action, found, wanted)]);
+        let mut plan = plan(vec![change("kiln_pot.a", action, remote, desired)]);
         plan.options.mode = mode;
-        plan.drift = vec![change("kiln_pot.a", Action::Update, stored, found)];
+        plan.drift = vec![change("kiln_pot.a", Action::Update, stored, remote)];
         let drifted = plan.relevant_drift(&schemas()).pop()?;
         Some(Vec::from_iter(drifted.attributes).join(" "))
     }
@@ -207,7 +192,7 @@ mod tests {
             r#"{"labels": {}, "parts": [], "note": "", "fired": false, "size": 0, "origin": {"quarry": ""}}"#;
         assert_eq!(drift(Mode::RefreshOnly, "{}", normalized, normalized), None);
         assert_eq!(drift(Mode::Normal, normalized, "{}", r#"{"size": 2}"#), None);
-        for (stored, found, attribute) in [
+        for (stored, remote, attribute) in [
             (r#"{"fired": true}"#, r#"{"fired": false}"#, "fired"),
             ("{}", r#"{"labels": {"team": ""}}"#, "labels"),
             (
@@ -217,7 +202,7 @@ mod tests {
             ),
         ] {
             assert_eq!(
-                drift(Mode::RefreshOnly, stored, found, found).as_deref(),
+                drift(Mode::RefreshOnly, stored, remote, remote).as_deref(),
                 Some(attribute)
             );
         }
@@ -225,14 +210,14 @@ mod tests {
 
     #[test]
     fn drift_does_not_explain_another_change_to_the_same_resource() {
-        let (stored, found) = (
+        let (stored, remote) = (
             r#"{"id": "1", "size": 1, "name": "a"}"#,
             r#"{"id": "1", "size": 2, "name": "a"}"#,
         );
         for (name, expected) in [("a", true), ("b", false)] {
-            let wanted = format!(r#"{{"id": "?", "size": 1, "name": "{name}"}}"#);
-            let mut plan = plan(vec![change("kiln_pot.a", Action::Update, found, &wanted)]);
-            plan.drift = vec![change("kiln_pot.a", Action::Update, stored, found)];
+            let desired = format!(r#"{{"id": "?", "size": 1, "name": "{name}"}}"#);
+            let mut plan = plan(vec![change("kiln_pot.a", Action::Update, remote, &desired)]);
+            plan.drift = vec![change("kiln_pot.a", Action::Update, stored, remote)];
             assert_eq!(
                 plan.is_explained_by(&plan.relevant_drift(&schemas()), &schemas()),
                 expected
@@ -242,16 +227,16 @@ mod tests {
 
     #[test]
     fn only_reverted_attributes_are_drift() {
-        let (stored, found) = (
+        let (stored, remote) = (
             r#"{"size": 1, "note": "a", "name": "a"}"#,
             r#"{"size": 2, "note": "b", "name": "a"}"#,
         );
-        assert_eq!(drift(Mode::Normal, stored, found, found), None);
+        assert_eq!(drift(Mode::Normal, stored, remote, remote), None);
         assert_eq!(
             drift(
                 Mode::Normal,
                 stored,
-                found,
+                remote,
                 r#"{"size": 1, "note": "b", "name": "new"}"#
             )
             .as_deref(),

@@ -1,8 +1,7 @@
-//! Objects of the stored state that planning did not find.
+//! Finds stored objects that the refresh reported as missing.
 //!
-//! Whoever applies the plan drops them from the state. Terraform does so without a word where nothing else is to be done, for there a
-//! person asked for the run; where runs begin by themselves it has to pass the gate, because credentials for another account find
-//! nothing either. Changes nothing.
+//! Applying the plan drops them from the state. Terraform does so silently if there are no other changes. An unattended
+//! run needs approval, because credentials for the wrong account also make objects appear to be missing.
 
 use std::collections::HashMap;
 
@@ -12,8 +11,8 @@ use ashlar_state::State;
 use crate::model::Plan;
 
 impl Plan {
-    /// Managed objects that the stored state has and the one that the plan goes on from has not, in the order of addresses. In a plan
-    /// that destroys those that moved may be among them; without any that is gone there is none.
+    /// The managed objects that are in the stored state but not in the refreshed one, sorted by address. In a destroy
+    /// plan, a non-empty result may also include moved objects.
     pub fn vanished(&self) -> Vec<(ResourceInstance, Option<DeposedKey>)> {
         let imported = self
             .changes
@@ -29,13 +28,13 @@ impl Plan {
             .collect();
         managed(&self.previous_state)
             .filter(|(address, deposed)| {
-                let now = moved.get(address).copied().unwrap_or(address);
-                self.prior_state.object(now, *deposed).is_none()
+                let new_address = moved.get(address).copied().unwrap_or(address);
+                self.prior_state.object(new_address, *deposed).is_none()
             })
             .collect()
     }
 
-    /// Has somebody to be asked before it is applied by a program that begins runs by itself?
+    /// Whether an unattended run must pass the approval gate before it applies the plan.
     pub fn wants_approval(&self) -> bool {
         self.wants_apply() || !self.vanished().is_empty()
     }
@@ -98,21 +97,21 @@ mod tests {
         plan.prior_state = plan.previous_state.clone();
         let unchanged = digest(&plan, seed);
         plan.prior_state = state(after);
-        let told = plan
+        let vanished = plan
             .vanished()
             .into_iter()
             .map(|(address, deposed)| match deposed {
                 None => address.to_string(),
                 Some(key) => format!("{address}/{key}"),
             });
-        assert_eq!(told.collect::<Vec<_>>(), expected, "{before:?} {after:?}");
-        // An approval says which objects go.
+        assert_eq!(vanished.collect::<Vec<_>>(), expected, "{before:?} {after:?}");
+        // The digest covers the vanished objects.
         assert_eq!(digest(&plan, seed) != unchanged, !expected.is_empty());
         assert_eq!(plan.wants_approval(), !expected.is_empty() || !moved.is_empty());
     }
 
     #[test]
-    fn what_is_imported_does_not_make_up_for_what_is_gone() {
+    fn an_import_does_not_hide_a_vanished_object() {
         let mut import = change("kiln_pot.b", Action::NoOp, "{}", "{}");
         import.importing = Some(crate::Importing::Id(ashlar_value::Value::string("b")));
         let mut plan = plan(vec![import]);
@@ -122,7 +121,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_not_found_is_told_and_asked_about() {
+    fn vanished_objects_are_reported_and_need_approval() {
         check(
             &["kiln_pot.a", "kiln_pot.b"],
             &["kiln_pot.a"],

@@ -1,48 +1,38 @@
-//! Resources and modules of which it is not known yet which instances they have. Objects that state holds of them are read and
-//! nothing more: each may turn out to be wanted.
+//! Visits resources and modules whose instance keys are unknown. Their current objects are refreshed but not removed,
+//! because any of them may still be configured.
 //!
-//! Source: Terraform `node_resource_partial_plan.go`, `node_resource_plan_partialexp.go`.
+//! Behavior reference: Terraform `node_resource_partial_plan.go`, `node_resource_plan_partialexp.go`.
 
 use std::sync::Arc;
 
 use ashlar_addr::{AbsResource, InstanceKey, Mode as ResourceMode, Module};
-use ashlar_config::ResourceConfig;
 use ashlar_diag::Diags;
 use ashlar_value::Value;
 
-use super::{PlanWalk, Wanted};
+use super::{
+    PlanWalk, removals::Configured, replace_triggers, resources::ResourceContext, results::Record,
+    upstream::Upstream,
+};
 use crate::{
-    graph::node::Node,
+    graph::Node,
     model::{Action, Change, DeferredReason, Mode, Reason},
-    planner::replace_triggers,
-    runtime::{
-        engine::lock,
-        instance::{Instance, change::Settled},
-        module_nodes,
-        stored_value::stored_value,
-        values::{Expansion, ModuleValues},
-    },
+    runtime::{Expansion, Instance, ModuleValues, instance::change::ChangeOverrides, module_nodes},
 };
 
 impl<'a> PlanWalk<'_, 'a> {
-    /// Finds out which instances a called module has.
     pub(super) fn visit_call(&self, module: &Module) -> Result<Diags, Diags> {
         let engine = self.engine;
-        let told = module_nodes::call(engine.tree, &engine.values, module, engine.defers)?;
-        if !engine
-            .values
-            .instances(module)
-            .iter()
-            .any(|one| one.address.is_placeholder())
-        {
-            return Ok(told);
+        let warnings = module_nodes::expand_module(engine.tree, &engine.values, module, engine.may_defer)?;
+        if engine.values.known_instances(module).len() == engine.values.instances(module).len() {
+            return Ok(warnings);
         }
-        let mut deferrals = lock(&engine.deferrals);
+        let mut deferrals = engine.deferrals.lock();
         if self.options.mode == Mode::RefreshOnly {
-            // An apply that makes nothing would not know, either.
+            // A refresh-only apply changes nothing, so the keys would still be unknown.
             deferrals.defer_node(&Node::Call(module.clone()));
         } else if self.has_objects(module) {
-            // Another round follows in any case, and knows the outputs: who uses them is not replaced for their being unknown now.
+            // Another plan is needed anyway. Deferring the outputs avoids replacing their dependents because of unknown
+            // values.
             let outputs = engine
                 .tree
                 .members
@@ -53,10 +43,10 @@ impl<'a> PlanWalk<'_, 'a> {
                 deferrals.defer_node(&Node::Output(module.clone(), name.clone()));
             }
         }
-        Ok(told)
+        Ok(warnings)
     }
 
-    /// Does a module, or one that it calls, declare anything that a plan tells of?
+    /// Whether the module or one of its descendants declares a resource that is not ephemeral.
     fn has_objects(&self, module: &Module) -> bool {
         let members = self.engine.tree.members.iter();
         let within = members.filter(|(path, _)| path.0.starts_with(&module.0));
@@ -69,56 +59,51 @@ impl<'a> PlanWalk<'_, 'a> {
         &self,
         module: &Arc<ModuleValues<'a>>,
         resource: &AbsResource,
-        config: &ResourceConfig,
+        context: &ResourceContext<'_>,
+        records: &mut Vec<Record>,
     ) -> Result<Diags, Diags> {
-        let engine = self.engine;
-        let told = self.remove_others(resource, Wanted::Undecided(config)).await?;
+        let removed = self.visit_removals(resource, Configured::Unknown(context.config));
+        let warnings = removed.await.merge_into(records)?;
         let mut value = Value::dynamic();
         if self.options.mode != Mode::RefreshOnly {
-            self.plan_placeholder(module, resource, config).await?;
+            self.plan_placeholder(module, resource, context, records).await?;
         } else if !module.address.is_placeholder() {
-            value = stored_value(
-                engine.schemas,
-                engine.mode,
-                &lock(&self.found).refreshed,
-                resource,
-                config,
-            )?;
+            value = self.refreshed_value(resource, context.config, records)?;
         }
         module.set_resource(&resource.resource, value);
-        Ok(told)
+        Ok(warnings)
     }
 
-    /// Objects that are there would be replaced if it were known that they stay.
-    fn warn_of_trigger(&self, instance: &Instance<'_, '_>) {
+    /// Warns if stored objects may miss a triggered replacement because their keys are unknown.
+    fn trigger_warning(&self, instance: &Instance<'_, '_>, upstream: &Upstream) -> Option<Record> {
         let resource = &instance.address.resource;
-        let has_objects =
-            self.state.resources.contains_key(resource) || self.in_state.contains_key(&resource.config());
-        if has_objects && replace_triggers::may_be_triggered(self, instance) {
-            lock(&self.found)
-                .diags
-                .push(replace_triggers::deferred(&instance.address));
-        }
+        let has_objects = self.state.resources.contains_key(resource)
+            || self.stored_addresses.contains_key(&resource.config());
+        (has_objects && replace_triggers::may_be_triggered(upstream, instance))
+            .then(|| Record::Warning(Box::new(replace_triggers::deferral_warning(&instance.address))))
     }
 
     async fn plan_placeholder(
         &self,
         module: &Arc<ModuleValues<'a>>,
         resource: &AbsResource,
-        config: &ResourceConfig,
+        context: &ResourceContext<'_>,
+        records: &mut Vec<Record>,
     ) -> Result<(), Diags> {
         let address = resource.instance(InstanceKey::Wildcard);
-        lock(&self.engine.deferrals).defer(&address, DeferredReason::InstanceCountUnknown);
-        let provider = &config.provider_config;
-        let ty = self
+        self.engine
+            .deferrals
+            .lock()
+            .defer(&address, DeferredReason::InstanceCountUnknown);
+        let provider = &context.config.provider_config;
+        let schema = self
             .engine
-            .resource_schema(&provider.provider, &resource.resource)?
-            .block
-            .ty();
-        // There may be no instance at all, so what is wrong with one is told by the plan that has it.
-        let after = match self.instance(module, address.clone(), config, &Expansion::Unknown) {
+            .resource_schema(&provider.provider, &resource.resource)?;
+        let ty = schema.block.ty();
+        // There may be no instances, so errors are left to the plan that knows them.
+        let after = match self.instance(module, address.clone(), context.config, &Expansion::Unknown) {
             Ok(instance) => {
-                self.warn_of_trigger(&instance);
+                records.extend(self.trigger_warning(&instance, context.upstream));
                 preview(&instance).await.ok()
             }
             Err(_) => None,
@@ -128,20 +113,22 @@ impl<'a> PlanWalk<'_, 'a> {
             ResourceMode::Data => (Action::Read, Some(Reason::ReadBecauseConfigUnknown)),
             _ => (Action::Create, None),
         };
-        lock(&self.found).changes.push(Change {
+        records.push(Record::Change(Box::new(Change {
             reason,
-            ..Change::bare(address, provider.clone(), action, Value::null(ty), after)
-        });
+            ..Change::new(address, provider.clone(), action, Value::null(ty), after)
+        })));
         Ok(())
     }
 }
 
-/// What all instances would have in common.
+/// Plans the attributes that all instances would have in common.
 async fn preview(instance: &Instance<'_, '_>) -> Result<Value, Diags> {
     if instance.address.resource.resource.mode == ResourceMode::Data {
         return Ok(instance.read_data(true).await?.value);
     }
     let provider = instance.engine.provider(&instance.provider)?;
-    let planned = instance.plan_change(&*provider, None, Settled::default()).await?;
+    let planned = instance
+        .plan_change(&*provider, None, ChangeOverrides::default())
+        .await?;
     Ok(planned.change.after)
 }

@@ -1,26 +1,23 @@
-//! One instance's change: configuration and prior object in, the provider's plan judged, an action out.
+//! Asks the provider to plan one instance, validates the response and chooses the action.
 //!
-//! Used while planning and again while applying, when values have become known. The provider calls and the
-//! resulting action must match those of Terraform's `plan` in
-//! `node_resource_abstract_instance.go`.
+//! Apply repeats this with the final values. Behavior reference: Terraform `node_resource_abstract_instance.go`.
 
 use std::sync::Arc;
 
 use ashlar_config::IgnoreChanges;
 use ashlar_diag::{Diag, Diags};
-use ashlar_eval::decode_block;
-use ashlar_port::{Answer, PlanRequest, Planned, Provider};
+use ashlar_port::{PlanRequest, Planned, Provider};
 use ashlar_state::Status;
 use ashlar_value::{Mark, Marks, Path, Value, ops};
 
-use super::{Instance, Live, refresh::unknown_identity};
+use super::{DecodedObject, Instance, refresh::unknown_identity};
 use crate::{
     model::{Action, Change, Reason, unmarked},
     objchange::{
         Ignore, Problem, assert_plan_valid, ignore_in_config, ignore_in_planned, mark_sensitive,
         non_null_write_only, proposed_new, required_replaces, write_only_paths,
     },
-    runtime::{hooks::expand_path, provider_diags::place_all},
+    runtime::{fail_on_errors, hooks::expand_path},
 };
 
 /// A planned instance.
@@ -29,31 +26,32 @@ pub struct PlannedInstance {
     pub change: Change,
     /// The configuration the provider was given, unmarked.
     pub config: Value,
-    /// Of a replacement, the new object as `replace_triggered_by` compares it: with the marks of its configuration alone. Terraform
-    /// drops those of the schema there, so a trigger on a sensitive attribute fires although its value stays.
+    /// For a replacement, the new object as `replace_triggered_by` compares it, with only the configuration's marks.
+    /// Terraform omits the schema's marks there, so a trigger on a sensitive attribute fires even if its value is
+    /// unchanged.
     pub watched: Option<Value>,
     /// Warnings.
     pub diags: Diags,
 }
 
-/// What the caller has settled already.
+/// Decisions of the caller that override the computed action.
 #[derive(Clone, Copy, Default)]
-pub struct Settled {
-    /// Replace it even without need, and why.
+pub struct ChangeOverrides {
+    /// Forces a replacement for this reason.
     pub force_replace: Option<Reason>,
-    /// At apply: the action that was planned, to which a creation after its destroying half belongs.
+    /// During apply, the planned action. A replacement remains one after its old object has been destroyed.
     pub planned: Option<Action>,
 }
 
 /// The object that a plan request starts from.
-struct Base<'a> {
+struct PriorObject<'a> {
     value: &'a Value,
     private: &'a [u8],
     identity: Option<&'a Value>,
 }
 
 /// One plan request and its response. The values are unmarked; `marks` holds the marks of the configuration.
-struct Draft {
+struct ProviderPlan {
     prior: Value,
     config: Value,
     marks: Vec<(Path, Marks)>,
@@ -62,31 +60,32 @@ struct Draft {
 }
 
 impl Instance<'_, '_> {
-    /// Plans this instance from its prior object, of one that is gone from what its provider remembers. Its preconditions have been checked.
+    /// Plans the change from `prior`, which has a null value if the refresh found the object deleted. The caller must
+    /// have checked the preconditions.
     pub async fn plan_change(
         &self,
         provider: &dyn Provider,
-        prior: Option<&Live>,
-        settled: Settled,
+        prior: Option<&DecodedObject>,
+        overrides: ChangeOverrides,
     ) -> Result<PlannedInstance, Diags> {
         let (original, mut diags) = self.validated_config(provider).await?;
         let null = Value::null(self.engine.object_type(self.schema));
         let before = prior.map_or(&null, |prior| &prior.value).clone();
         // A tainted object cannot be updated, so the provider plans as if it did not exist.
         let updatable = prior.filter(|prior| prior.status != Status::Tainted);
-        let base = Base {
+        let base = PriorObject {
             value: updatable.map_or(&null, |prior| &prior.value),
             private: updatable.map_or(&[][..], |prior| &prior.private),
             identity: updatable.and_then(|prior| prior.identity.as_ref()),
         };
-        let mut draft = self.draft(provider, base, &original, &mut diags).await?;
+        let mut draft = self.request_plan(provider, base, &original, &mut diags).await?;
         let replace_paths = self
             .verify(&mut draft)
             .map_err(|problems| self.invalid_plan(&problems))?;
         let reason = match (before.is_null(), updatable) {
             (true, _) => None,
             (false, None) => Some(Reason::ReplaceBecauseTainted),
-            (false, Some(_)) => settled
+            (false, Some(_)) => overrides
                 .force_replace
                 .or((!replace_paths.is_empty()).then_some(Reason::ReplaceBecauseCannotUpdate)),
         };
@@ -95,13 +94,15 @@ impl Instance<'_, '_> {
         let mut earlier_marks = Vec::new();
         if needs_successor {
             earlier_marks = std::mem::take(&mut draft.marks);
-            let base = Base {
+            let base = PriorObject {
                 value: &null,
                 private: &draft.response.private,
                 identity: draft.response.identity.as_ref(),
             };
             // The warnings of this call would repeat those of the first.
-            draft = self.draft(provider, base, &original, &mut Diags::new()).await?;
+            draft = self
+                .request_plan(provider, base, &original, &mut Diags::new())
+                .await?;
         }
         let configured = draft
             .state
@@ -113,7 +114,7 @@ impl Instance<'_, '_> {
         let planned = draft.response;
         let action = match reason {
             Some(_) => self.replacement(),
-            None if before.is_null() => settled
+            None if before.is_null() => overrides
                 .planned
                 .filter(|action| action.is_replace())
                 .unwrap_or(Action::Create),
@@ -129,15 +130,7 @@ impl Instance<'_, '_> {
             None => Action::Update,
         };
         let change = Change {
-            address: self.address.clone(),
-            deposed: None,
-            previous_address: None,
-            importing: None,
-            provider: self.provider.clone(),
-            action,
             reason,
-            before,
-            after,
             replace_paths,
             private: if planned.private.is_empty() {
                 Arc::default()
@@ -146,9 +139,9 @@ impl Instance<'_, '_> {
             },
             before_identity: prior.and_then(|prior| prior.identity.clone()),
             after_identity: planned.identity,
-            depose_as: None,
             dependencies: self.dependencies.clone(),
             create_before_destroy: self.create_before_destroy,
+            ..self.new_change(action, before, after)
         };
         Ok(PlannedInstance {
             change,
@@ -158,60 +151,39 @@ impl Instance<'_, '_> {
         })
     }
 
-    fn kind(&self) -> &str {
-        &self.address.resource.resource.kind
-    }
-
-    fn add(&self, diags: &mut Diags, remarks: Vec<ashlar_port::ProviderDiag>) -> Result<(), Diags> {
-        diags.extend(place_all(remarks, &self.config.body, &self.address));
-        if diags.has_errors() {
-            Err(std::mem::take(diags))
-        } else {
-            Ok(())
-        }
-    }
-
     /// Evaluates the configuration and has the provider validate it. Returns the value and any warnings.
     async fn validated_config(&self, provider: &dyn Provider) -> Result<(Value, Diags), Diags> {
-        let scope = self.module.instance_scope(self.repetition.clone(), None);
-        let (config, mut diags) = decode_block(&self.config.body, &self.schema.block, &scope);
-        self.engine.report_arguments(&self.schema.block, &config);
-        if diags.has_errors() {
-            return Err(diags);
-        }
-        self.charge_planned(&config)?;
-        self.refuse_ephemeral(&config, &mut diags)?;
+        let mut diags = Diags::new();
+        let config = self.evaluate_arguments(&mut diags)?;
+        self.reject_ephemeral(&config, &mut diags)?;
         let _permit = self.engine.permit().await;
         let response = provider.validate_resource(self.kind(), &unmarked(&config)).await;
-        self.add(&mut diags, response).inspect_err(|_| {
+        self.add_diags(&mut diags, response).inspect_err(|_| {
             // Invalid generated configuration still needs a plan, which carries it to the user.
-            if self
-                .engine
-                .tree
-                .resource(&self.address.resource.config())
-                .is_some()
-            {
-                self.engine.refuse(&self.config.body, &self.schema.block);
+            let declared = self.engine.tree.resource(&self.address.resource.config());
+            if declared.is_some() {
+                self.engine
+                    .record_rejection(&self.config.body, &self.schema.block);
             }
         })?;
         Ok((config, diags))
     }
 
     /// Asks the provider to plan the change from `base` to `config`.
-    async fn draft(
+    async fn request_plan(
         &self,
         provider: &dyn Provider,
-        base: Base<'_>,
+        base: PriorObject<'_>,
         config: &Value,
         diags: &mut Diags,
-    ) -> Result<Draft, Diags> {
+    ) -> Result<ProviderPlan, Diags> {
         let ignored = self.ignored_paths(base.value);
         let ignore = ignored.as_deref().map_or(Ignore::All, Ignore::Paths);
         let (config, marks) = ignore_in_config(&self.schema.block, base.value, config, ignore)
             .into_owned()
             .unmark_deep_with_paths();
         let prior = unmarked(base.value);
-        let meta = self.engine.meta(&self.address.resource)?;
+        let meta = self.engine.provider_meta(&self.address.resource)?;
         let _permit = self.engine.permit().await;
         let proposed = proposed_new(&self.schema.block, &prior, &config);
         let request = PlanRequest {
@@ -221,13 +193,29 @@ impl Instance<'_, '_> {
             config: &config,
             private: base.private,
             identity: base.identity,
-            deferral_allowed: self.engine.defers,
+            deferral_allowed: self.engine.may_defer,
             meta: meta.as_ref(),
         };
-        let response = self.judge(provider, provider.plan(request).await, diags)?;
-        Ok(Draft {
-            state: self.state_of(&response)?,
-            marks: lasting(&marks),
+        let response = provider.plan(request).await;
+        self.add_diags(diags, response.diags)?;
+        let mut response = response.value;
+        let mut state = response.state.take();
+        let is_deferred = self
+            .engine
+            .record_deferral(provider, &self.address, response.deferred)?;
+        // A provider that defers the change need not return an object.
+        if is_deferred && state.as_ref().is_none_or(Value::is_null) {
+            state = Some(Value::unknown(self.schema.block.ty()));
+        }
+        let state = state.ok_or_else(|| self.invalid("the response contains no object"))?;
+        let leaked = non_null_write_only(&self.schema.block, &state);
+        if !leaked.is_empty() {
+            let error = |path| self.invalid(&format!("the write-only attribute {path} is not null"));
+            return Err(leaked.iter().flat_map(error).collect());
+        }
+        Ok(ProviderPlan {
+            state,
+            marks: without_ephemeral_marks(&marks),
             prior,
             config,
             response,
@@ -236,7 +224,7 @@ impl Instance<'_, '_> {
 
     /// Enforces the provider contract and returns the paths that force replacement. Legacy SDK providers cannot
     /// meet the contract, so only their changes to ignored attributes are reverted.
-    fn verify(&self, draft: &mut Draft) -> Result<Vec<Path>, Vec<Problem>> {
+    fn verify(&self, draft: &mut ProviderPlan) -> Result<Vec<Path>, Vec<Problem>> {
         if draft.response.legacy_type_system {
             let ignored = self.ignored_paths(&draft.prior);
             let ignore = ignored.as_deref().map_or(Ignore::All, Ignore::Paths);
@@ -272,38 +260,6 @@ impl Instance<'_, '_> {
         Some(paths)
     }
 
-    /// Adds the remarks; refuses what is no plan at all.
-    fn judge(
-        &self,
-        provider: &dyn Provider,
-        answer: Answer<Planned>,
-        diags: &mut Diags,
-    ) -> Result<Planned, Diags> {
-        self.add(diags, answer.diags)?;
-        let mut planned = answer.value;
-        if self
-            .engine
-            .note_deferred(provider, &self.address, planned.deferred)?
-        {
-            // Who puts it off owes no plan.
-            let given = planned.state.filter(|state| !state.is_null());
-            planned.state = given.or_else(|| Some(Value::unknown(self.schema.block.ty())));
-        }
-        Ok(planned)
-    }
-
-    fn state_of(&self, planned: &Planned) -> Result<Value, Diags> {
-        let Some(state) = planned.state.clone() else {
-            return Err(self.invalid("the response contains no object"));
-        };
-        let leaked = non_null_write_only(&self.schema.block, &state);
-        if leaked.is_empty() {
-            return Ok(state);
-        }
-        let fault = |path| self.invalid(&format!("the write-only attribute {path} is not null"));
-        Err(leaked.iter().flat_map(fault).collect())
-    }
-
     fn replacement(&self) -> Action {
         if self.config.lifecycle.keeps_objects() {
             Action::ForgetThenCreate
@@ -314,7 +270,7 @@ impl Instance<'_, '_> {
         }
     }
 
-    fn refuse_ephemeral(&self, config: &Value, diags: &mut Diags) -> Result<(), Diags> {
+    fn reject_ephemeral(&self, config: &Value, diags: &mut Diags) -> Result<(), Diags> {
         if !config.marks_deep().contains(Mark::Ephemeral) {
             return Ok(());
         }
@@ -332,11 +288,7 @@ impl Instance<'_, '_> {
                 diags.push(diag);
             }
         }
-        if diags.has_errors() {
-            Err(std::mem::take(diags))
-        } else {
-            Ok(())
-        }
+        fail_on_errors(diags)
     }
 
     fn invalid_plan(&self, problems: &[Problem]) -> Diags {
@@ -346,9 +298,9 @@ impl Instance<'_, '_> {
             .collect()
     }
 
-    fn invalid(&self, what: &str) -> Diags {
+    fn invalid(&self, problem: &str) -> Diags {
         let detail = format!(
-            "Provider {} returned an invalid plan for {}: {what}. Report this bug to the provider's developers.",
+            "Provider {} returned an invalid plan for {}: {problem}. Report this bug to the provider's developers.",
             self.provider.provider.for_display(),
             self.address
         );
@@ -356,15 +308,14 @@ impl Instance<'_, '_> {
     }
 }
 
-/// The marks that a plan keeps.
-fn lasting(marks: &[(Path, Marks)]) -> Vec<(Path, Marks)> {
+fn without_ephemeral_marks(marks: &[(Path, Marks)]) -> Vec<(Path, Marks)> {
     marks
         .iter()
         .map(|(path, marks)| (path.clone(), marks.without(Mark::Ephemeral)))
         .collect()
 }
 
-/// Do the values differ in what of them is sensitive?
+/// Whether different parts of the two values are marked.
 fn marks_differ(before: &Value, after: &Value) -> bool {
     let paths = |value: &Value| {
         let (_, mut marks) = value.clone().unmark_deep_with_paths();
@@ -375,24 +326,17 @@ fn marks_differ(before: &Value, after: &Value) -> bool {
         || (!before.marks_deep().is_empty() && paths(before) != paths(after))
 }
 
-/// A change that does nothing, for an object that is left as it is.
-pub fn no_op(instance: &Instance<'_, '_>, object: &Live) -> Change {
+/// Creates a change that leaves the object unchanged.
+pub fn no_op(instance: &Instance<'_, '_>, object: &DecodedObject) -> Change {
     Change {
-        address: instance.address.clone(),
-        deposed: None,
-        previous_address: None,
-        importing: None,
-        provider: instance.provider.clone(),
-        action: Action::NoOp,
-        reason: None,
-        before: object.value.clone(),
-        after: object.value.clone(),
-        replace_paths: Vec::new(),
         private: Arc::clone(&object.private),
         before_identity: object.identity.clone(),
         after_identity: object.identity.clone(),
-        depose_as: None,
         dependencies: instance.dependencies.clone(),
         create_before_destroy: instance.create_before_destroy,
+        ..instance.new_change(Action::NoOp, object.value.clone(), object.value.clone())
     }
 }
+
+#[doc(hidden)]
+pub use self::ChangeOverrides as Settled;

@@ -1,64 +1,62 @@
-//! What is final of resources while applying, instance by instance.
+//! The values of the instances that an apply has completed.
 
-use std::{
-    collections::{BTreeMap, BTreeSet, HashMap},
-    sync::Mutex,
-};
+use std::collections::{BTreeMap, BTreeSet, HashMap};
 
 use ashlar_addr::{AbsResource, InstanceKey, ResourceInstance};
 use ashlar_value::Value;
+use parking_lot::Mutex;
 
-use super::expansion::{Expansion, combine};
-use crate::runtime::engine::lock;
+use super::{Expansion, combine};
 
-/// Values of instances as they become final while applying, for what refers to them by their keys and so waits for no other
-/// instance of their resource.
+/// The final values of instances during apply. A reference with a key reads them without waiting for the rest of the
+/// resource.
 #[derive(Default)]
 pub struct FinalValues(Mutex<HashMap<AbsResource, FinalInstances>>);
 
 #[derive(Default)]
 struct FinalInstances {
     values: BTreeMap<InstanceKey, Value>,
-    /// What references see. Made when it is asked for.
-    seen: Option<Value>,
-    /// The instances that were set after `seen` was built.
+    /// The cached value of the whole resource, built on demand.
+    combined: Option<Value>,
+    /// The instances that were set after `combined` was built.
     newer: BTreeSet<InstanceKey>,
 }
 
 impl FinalValues {
-    /// Keeps the value of an instance.
+    /// Records the final value of an instance.
     pub fn set(&self, address: &ResourceInstance, value: Value) {
-        let mut all = lock(&self.0);
+        let mut all = self.0.lock();
         let instances = all.entry(address.resource.clone()).or_default();
         instances.values.insert(address.key.clone(), value);
-        if instances.seen.is_some() {
+        if instances.combined.is_some() {
             instances.newer.insert(address.key.clone());
         }
     }
 
-    /// The values of a resource's instances, as far as they are final.
+    /// The final values of a resource's instances so far.
     pub fn of(&self, resource: &AbsResource) -> BTreeMap<InstanceKey, Value> {
-        let all = lock(&self.0);
+        let all = self.0.lock();
         all.get(resource)
             .map_or_else(BTreeMap::new, |instances| instances.values.clone())
     }
 
-    /// Forgets a resource.
+    /// Discards the values of a resource.
     pub fn remove(&self, resource: &AbsResource) {
-        lock(&self.0).remove(resource);
+        self.0.lock().remove(resource);
     }
 
-    /// What references by key see of a resource: what is not final is not known, and what comes after all that is, not there.
-    /// Instances other than `key` can be out of date, so that the value is not rebuilt after every change.
-    pub(super) fn seen(&self, resource: &AbsResource, key: &InstanceKey) -> Option<Value> {
-        let mut all = lock(&self.0);
+    /// The resource's value for a reference to the instance `key`. Unfinished instances are unknown if a higher index
+    /// is final, and absent otherwise. Other instances can be out of date, which avoids rebuilding the value after
+    /// every change.
+    pub(super) fn combined(&self, resource: &AbsResource, key: &InstanceKey) -> Option<Value> {
+        let mut all = self.0.lock();
         let instances = all.get_mut(resource)?;
         let has_current_key = instances.values.contains_key(key) && !instances.newer.contains(key);
-        if instances.seen.is_none() || !(has_current_key || instances.newer.is_empty()) {
+        if instances.combined.is_none() || !(has_current_key || instances.newer.is_empty()) {
             instances.newer.clear();
             let (last, _) = instances.values.last_key_value()?;
             let values = &instances.values;
-            instances.seen = Some(match last {
+            instances.combined = Some(match last {
                 InstanceKey::None | InstanceKey::Wildcard => values.get(last)?.clone(),
                 InstanceKey::Int(last) => combine(&Expansion::Count(last.saturating_add(1)), values.clone()),
                 InstanceKey::String(_) => {
@@ -69,7 +67,7 @@ impl FinalValues {
                 }
             });
         }
-        instances.seen.clone()
+        instances.combined.clone()
     }
 }
 
@@ -84,16 +82,16 @@ mod tests {
         let resource = Resource::new(Mode::Managed, "x", "a").within(ModuleInstance::root());
         let values = FinalValues::default();
         let set = |index, text| values.set(&resource.instance(InstanceKey::Int(index)), Value::string(text));
-        let seen = |key| values.seen(&resource, &key).unwrap();
+        let combined = |key| values.combined(&resource, &key).unwrap();
         let tuple = |texts: &[&str]| Value::tuple(texts.iter().map(Value::string).collect());
         set(0, "a");
-        let first = seen(InstanceKey::Int(0));
+        let first = combined(InstanceKey::Int(0));
         set(1, "b");
-        assert!(seen(InstanceKey::Int(0)).is_identical(&first));
-        assert_eq!(seen(InstanceKey::Int(1)), tuple(&["a", "b"]));
+        assert!(combined(InstanceKey::Int(0)).is_identical(&first));
+        assert_eq!(combined(InstanceKey::Int(1)), tuple(&["a", "b"]));
         set(0, "c");
-        assert_eq!(seen(InstanceKey::Int(0)), tuple(&["c", "b"]));
+        assert_eq!(combined(InstanceKey::Int(0)), tuple(&["c", "b"]));
         set(2, "d");
-        assert_eq!(seen(InstanceKey::None), tuple(&["c", "b", "d"]));
+        assert_eq!(combined(InstanceKey::None), tuple(&["c", "b", "d"]));
     }
 }
