@@ -240,13 +240,13 @@ fn a_partial_plan_is_shown_but_cannot_be_applied() {
         String::from_utf8_lossy(&output.stderr),
     );
     assert!(
-        printed.contains("\nAshlar planned the following actions, but then encountered a problem:\n\n  # terraform_data.a will be \
+        printed.contains("\nPlanning stopped at an error. The partial plan has these actions:\n\n  # terraform_data.a will be \
                           created\n")
             && printed.ends_with("\nPlan: 1 to add, 0 to change, 0 to destroy.\n"),
         "{printed}"
     );
     assert!(text.contains("Resource precondition failed"), "{text}");
-    assert!(run_ok(dir, &["show", "part"]).contains("encountered a problem"));
+    assert!(run_ok(dir, &["show", "part"]).contains("The partial plan"));
     assert!(run_err(dir, &["apply", "part"]).contains("Cannot apply incomplete plan"));
     assert_eq!(ashlar(dir, &["apply", "-auto-approve"]).status.code(), Some(1));
     assert!(!dir.join("terraform.tfstate").exists());

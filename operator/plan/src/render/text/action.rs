@@ -24,7 +24,7 @@ pub(super) fn write_triggered(
         };
         let mut invocations = plan.invocations.iter().filter(triggered).peekable();
         if invocations.peek().is_some() {
-            let title = format!("# Actions to be invoked {when} this change, in this order:");
+            let title = format!("# These actions run one by one {when} the change:");
             let _ = writeln!(out, "\n    {}", painter.bold(&title));
         }
         for invocation in invocations {

@@ -70,7 +70,7 @@ pub(super) enum MappingKind {
     NestedAttributes,
     /// Elements of a map.
     Elements,
-    /// A map with a nested attribute type. Keys are not aligned, and each element shows `# forces_replacement replacement`.
+    /// A map with a nested attribute type. Keys are not aligned, and each element shows `# forces replacement`.
     NestedElements,
 }
 
@@ -82,7 +82,7 @@ pub(super) enum SequenceKind {
     Set,
     /// A list with a nested attribute type.
     NestedList,
-    /// A set with a nested attribute type. Each element shows `# forces_replacement replacement`.
+    /// A set with a nested attribute type. Each element shows `# forces replacement`.
     NestedSet,
 }
 

@@ -24,7 +24,7 @@ pub(super) struct PrintOptions {
     pub(super) replace_comment: ReplaceComment,
 }
 
-/// Which values show the comment `# forces_replacement replacement`.
+/// Which values show the comment `# forces replacement`.
 #[derive(Clone, Copy, Default, PartialEq)]
 pub(super) enum ReplaceComment {
     /// Only the values that force a replacement.

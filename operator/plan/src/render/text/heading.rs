@@ -71,7 +71,7 @@ pub(super) fn heading(change: &Change, origin: Origin, painter: Painter) -> Stri
         let _ = writeln!(out, "  # ({explanation})");
     }
     if change.deposed.is_some() && change.action == Action::Delete {
-        out.push_str("  # (left over from a replacement of this instance that did not complete)\n");
+        out.push_str("  # (deposed by an earlier replacement that did not complete)\n");
     }
     match &change.importing {
         Some(Importing::Id(id)) if !id.marks().contains(Mark::Sensitive) => {
@@ -107,34 +107,29 @@ fn explanation(change: &Change, reason: Reason) -> Option<String> {
         | Reason::ForgotBecauseLifecycleDestroyInState => return None,
         Reason::DeleteBecauseNoResourceConfig => {
             format!(
-                "because {} is not in configuration",
+                "because {} is no longer declared",
                 change.address.resource.resource
             )
         }
         Reason::DeleteBecauseNoMoveTarget => format!(
-            "because {} was moved to {}, which is not in configuration",
+            "because {} moves to the undeclared address {}",
             change.previous_address.as_ref().unwrap_or(&change.address),
             change.address
         ),
         Reason::DeleteBecauseEnabledFalse => "because enabled is false".to_owned(),
         Reason::DeleteBecauseWrongRepetition => match key {
-            InstanceKey::None | InstanceKey::Wildcard => "because resource uses count or for_each".to_owned(),
-            InstanceKey::Int(_) => "because resource does not use count".to_owned(),
-            InstanceKey::String(_) => "because resource does not use for_each".to_owned(),
+            InstanceKey::None | InstanceKey::Wildcard => "because count or for_each was added".to_owned(),
+            InstanceKey::Int(_) => "because count was removed".to_owned(),
+            InstanceKey::String(_) => "because for_each was removed".to_owned(),
         },
-        Reason::DeleteBecauseCountIndex => format!("because index {key_text} is out of range for count"),
-        Reason::DeleteBecauseEachKey => format!("because key {key_text} is not in for_each map"),
+        Reason::DeleteBecauseCountIndex => format!("because count no longer includes {key_text}"),
+        Reason::DeleteBecauseEachKey => format!("because for_each no longer includes {key_text}"),
         Reason::DeleteBecauseNoModule => {
-            format!(
-                "because {} is not in configuration",
-                change.address.resource.module
-            )
+            format!("because {} is no longer declared", change.address.resource.module)
         }
-        Reason::ReadBecauseConfigUnknown => "config refers to values not yet known".to_owned(),
-        Reason::ReadBecauseCheckNested => "config will be reloaded to verify a check block".to_owned(),
-        Reason::ReadBecauseDependencyPending => {
-            "depends on a resource or a module with changes pending".to_owned()
-        }
+        Reason::ReadBecauseConfigUnknown => "some arguments are unknown until apply".to_owned(),
+        Reason::ReadBecauseCheckNested => "its check block reads it again after the changes".to_owned(),
+        Reason::ReadBecauseDependencyPending => "its dependencies must be applied first".to_owned(),
     })
 }
 
@@ -154,8 +149,8 @@ pub(super) fn block_header(address: &ResourceInstance) -> String {
 fn forget_reason(change: &Change) -> &'static str {
     match change.reason {
         Some(Reason::ForgotBecauseLifecycleDestroyInState) => {
-            "(destroy = false was set in the last applied configuration)"
+            "(the last applied configuration set destroy = false)"
         }
-        _ => "(destroy = false is set in the configuration)",
+        _ => "(the configuration sets destroy = false)",
     }
 }

@@ -90,7 +90,7 @@ pub fn render_with_config(plan: &Plan, config: Option<&Tree>, schemas: &Schemas,
     }
     if !changes.is_empty() || !plan.invocations.is_empty() {
         out.push_str(if plan.errored {
-            "\nAshlar planned the following actions, but then encountered a problem:\n"
+            "\nPlanning stopped at an error. The partial plan has these actions:\n"
         } else {
             "\nAshlar will perform the following actions:\n"
         });
@@ -198,7 +198,7 @@ fn write_empty_plan(plan: &Plan, drift_shown: bool, painter: Painter, out: &mut 
             out,
             "\n{} {}",
             painter.bold_red("Planning failed."),
-            painter.bold("Ashlar encountered an error while generating this plan.")
+            painter.bold("See the errors for the cause.")
         );
         return;
     }
@@ -220,7 +220,7 @@ fn write_empty_plan(plan: &Plan, drift_shown: bool, painter: Painter, out: &mut 
         ),
         Mode::Destroy => (
             "No objects need to be destroyed.",
-            "The resources have not been created or have already been deleted.",
+            "The selected part of the state has no managed objects.",
         ),
     };
     let _ = writeln!(

@@ -34,7 +34,7 @@ pub fn stored_object(
 /// decoded shows the error in place of its attributes.
 pub fn stored_state(state: &State, schemas: &Schemas, style: Style) -> String {
     if state.is_empty() {
-        return "The state file is empty. No resources are represented.\n".to_owned();
+        return "The state has no resources or outputs.\n".to_owned();
     }
     let mut out = String::new();
     for (address, deposed, object) in state.objects() {

@@ -89,7 +89,7 @@ fn creation_shows_all_that_is_set() {
                 }
 
               # module.m[0].data.kiln_pot.d["k"] will be read during apply
-              # (config refers to values not yet known)
+              # (some arguments are unknown until apply)
              <= data "kiln_pot" "d" {
                   + id     = (known after apply)
                   + key_wo = (write-only attribute)
@@ -124,7 +124,7 @@ fn destruction_shows_the_object_and_reason() {
             Ashlar will perform the following actions:
 
               # kiln_pot.a will be destroyed
-              # (because kiln_pot.a is not in configuration)
+              # (because kiln_pot.a is no longer declared)
               - resource "kiln_pot" "a" {
                   - fired  = true -> null
                   - id     = "pot-1" -> null
@@ -159,8 +159,8 @@ fn destruction_shows_the_object_and_reason() {
                 }
 
               # kiln_pot.b[2] (deposed object 00000abc) will be destroyed
-              # (because index [2] is out of range for count)
-              # (left over from a replacement of this instance that did not complete)
+              # (because count no longer includes [2])
+              # (deposed by an earlier replacement that did not complete)
               - resource "kiln_pot" "b" {
                   - id     = "b" -> null
                   - key_wo = (write-only attribute) -> null

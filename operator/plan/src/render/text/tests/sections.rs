@@ -156,7 +156,7 @@ fn empty_and_failed_plans_have_a_message() {
 
             No changes. No objects need to be destroyed.
 
-            The resources have not been created or have already been deleted.
+            The selected part of the state has no managed objects.
         "#]],
     );
     let mut failed = plan(Vec::new());
@@ -165,7 +165,7 @@ fn empty_and_failed_plans_have_a_message() {
         &failed,
         expect![[r#"
 
-        Planning failed. Ashlar encountered an error while generating this plan.
+        Planning failed. See the errors for the cause.
     "#]],
     );
 }
@@ -256,7 +256,7 @@ fn triggered_actions_follow_their_change_and_direct_ones_are_separate() {
                   + name   = "a"
                 }
 
-                # Actions to be invoked before this change, in this order:
+                # These actions run one by one before the change:
                 action "kiln_fire" "f" {
                     config {
                         key_wo = (write-only attribute)
@@ -269,7 +269,7 @@ fn triggered_actions_follow_their_change_and_direct_ones_are_separate() {
                     }
                 }
 
-                # Actions to be invoked after this change, in this order:
+                # These actions run one by one after the change:
                 action "kiln_fire" "f" {
                     config {
                         key_wo = (write-only attribute)
