@@ -2,7 +2,7 @@
 
 use std::{borrow::Cow, fmt};
 
-use crate::Span;
+use crate::{DiagKind, Span};
 
 /// Whether a diagnostic is an error or a warning.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -111,6 +111,11 @@ impl Diag {
     pub fn or_address(mut self, address: impl fmt::Display) -> Self {
         self.address.get_or_insert_with(|| address.to_string());
         self
+    }
+
+    /// The kind of this diagnostic, if it has one. Match on it instead of comparing text.
+    pub fn kind(&self) -> Option<DiagKind> {
+        DiagKind::from_summary(&self.summary)
     }
 
     /// Whether this is an error.

@@ -4,7 +4,7 @@
 //! resolved to a line and column ([`SourceRange`]) only for display. Each stage collects its errors and warnings as
 //! [`Diag`] values in [`Diags`], and [`render()`] formats them with a source snippet.
 //!
-//! Modules, each importing only later ones: `render`, `diagnostic`, `source`, `json`, `encoding`.
+//! Modules, each importing only later ones: `render`, `diagnostic`, `kind`, `source`, `json`, `encoding`.
 //!
 //! The crate performs no I/O and has no access to values. Code that creates a diagnostic must leave sensitive values
 //! out of it.
@@ -13,6 +13,7 @@ mod compat;
 mod diagnostic;
 mod encoding;
 pub mod json;
+mod kind;
 mod render;
 mod source;
 
@@ -20,5 +21,6 @@ mod source;
 pub use compat::*;
 pub use diagnostic::{Diag, Diags, ReferencedValue, Severity};
 pub use encoding::{decode, display_text, invalid_byte, is_invalid_byte};
+pub use kind::DiagKind;
 pub use render::{Style, render, render_unframed};
 pub use source::{FileId, LineColumn, Source, SourceRange, Sources, Span};

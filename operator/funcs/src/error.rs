@@ -2,6 +2,7 @@
 
 use std::fmt;
 
+use ashlar_diag::DiagKind;
 use ashlar_value::{convert::ConvertError, ops::OpError};
 
 /// The kind of a [`FuncError`], which determines the summary and source range of its diagnostic.
@@ -23,11 +24,11 @@ impl FuncErrorKind {
     /// The diagnostic summary. All except that of `Memory` match Terraform's.
     pub fn summary(self) -> &'static str {
         match self {
-            FuncErrorKind::TooFew => "Not enough function arguments",
-            FuncErrorKind::TooMany => "Too many function arguments",
-            FuncErrorKind::Argument => "Invalid function argument",
-            FuncErrorKind::Call => "Error in function call",
-            FuncErrorKind::Memory => "Module uses too much memory",
+            FuncErrorKind::TooFew => DiagKind::TooFewArguments.summary(),
+            FuncErrorKind::TooMany => DiagKind::TooManyArguments.summary(),
+            FuncErrorKind::Argument => DiagKind::InvalidFunctionArgument.summary(),
+            FuncErrorKind::Call => DiagKind::FunctionFailed.summary(),
+            FuncErrorKind::Memory => DiagKind::MemoryLimit.summary(),
         }
     }
 }

@@ -2,18 +2,9 @@
 
 use std::time::Duration;
 
-use ashlar_diag::Diag;
+use ashlar_diag::{Diag, DiagKind};
 
 const MIB: u64 = 1 << 20;
-
-const MEMORY: &str = "Module uses too much memory";
-const INSTANCES: &str = "Too many instances";
-const PLANNED: &str = "Planned values are too large";
-const DEPTH: &str = "Value nested too deeply";
-const TIME: &str = "Evaluation takes too long";
-const UNAVAILABLE: &str = "File is not available to this run";
-const SHORTAGE: &str = "Insufficient memory";
-const CANCELLED: &str = "Evaluation cancelled";
 
 /// The limits on one plan or apply.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -70,7 +61,7 @@ impl EvaluationLimits {
             self.instances,
             raise_hint("max-instances", "maxInstances")
         );
-        Diag::error(INSTANCES, detail)
+        Diag::error(DiagKind::InstanceLimit, detail)
     }
 
     pub(crate) fn planned_error(&self, block: &str, total: u64) -> Diag {
@@ -80,7 +71,7 @@ impl EvaluationLimits {
             format_size(self.planned_bytes),
             raise_hint("max-planned-mib", "maxPlannedMiB")
         );
-        Diag::error(PLANNED, detail)
+        Diag::error(DiagKind::PlannedSizeLimit, detail)
     }
 
     pub(crate) fn memory_error(&self, total: u64) -> Diag {
@@ -90,7 +81,7 @@ impl EvaluationLimits {
             format_size(self.memory_bytes),
             raise_hint("max-evaluation-mib", "maxMemoryMiB")
         );
-        Diag::error(MEMORY, detail)
+        Diag::error(DiagKind::MemoryLimit, detail)
     }
 
     pub(crate) fn value_error(&self, bytes: u64) -> Diag {
@@ -100,7 +91,7 @@ impl EvaluationLimits {
             format_size(self.value_bytes()),
             raise_hint("max-evaluation-mib", "maxMemoryMiB")
         );
-        Diag::error(MEMORY, detail)
+        Diag::error(DiagKind::MemoryLimit, detail)
     }
 
     pub(crate) fn depth_error(&self, depth: u32) -> Diag {
@@ -109,7 +100,7 @@ impl EvaluationLimits {
             self.depth,
             raise_hint("max-value-depth", "maxValueDepth")
         );
-        Diag::error(DEPTH, detail)
+        Diag::error(DiagKind::DepthLimit, detail)
     }
 
     pub(crate) fn time_error(&self) -> Diag {
@@ -119,40 +110,50 @@ impl EvaluationLimits {
             self.time.as_secs(),
             raise_hint("max-evaluation-seconds", "maxSeconds")
         );
-        Diag::error(TIME, detail)
+        Diag::error(DiagKind::TimeLimit, detail)
     }
 }
 
 pub(crate) fn cancellation_error() -> Diag {
     Diag::error(
-        CANCELLED,
+        DiagKind::Canceled,
         "The run was cancelled while this expression was being evaluated.",
     )
 }
 
 pub(crate) fn unavailable_error(detail: String) -> Diag {
-    Diag::error(UNAVAILABLE, detail)
+    Diag::error(DiagKind::FileUnavailable, detail)
 }
 
 pub(crate) fn shortage_error() -> Diag {
     let detail = "This plan is large, and other large plans are using the operator's memory. It will be retried. If this \
                   recurs, raise resources.limits.memory in the chart, or execute large Workspaces as Jobs.";
-    Diag::error(SHORTAGE, detail)
+    Diag::error(DiagKind::MemoryShortage, detail)
 }
 
 /// Whether a diagnostic reports that other runs left too little memory.
 pub fn is_memory_shortage(diag: &Diag) -> bool {
-    diag.summary == SHORTAGE
+    diag.kind() == Some(DiagKind::MemoryShortage)
 }
 
 /// Whether a diagnostic reports an exceeded evaluation limit, or an access beyond the files that the run received.
 pub fn is_limit_error(diag: &Diag) -> bool {
-    [MEMORY, INSTANCES, PLANNED, DEPTH, TIME, UNAVAILABLE].contains(&&*diag.summary)
+    matches!(
+        diag.kind(),
+        Some(
+            DiagKind::MemoryLimit
+                | DiagKind::InstanceLimit
+                | DiagKind::PlannedSizeLimit
+                | DiagKind::DepthLimit
+                | DiagKind::TimeLimit
+                | DiagKind::FileUnavailable
+        )
+    )
 }
 
 /// Whether a diagnostic reports an evaluation that stopped because the run was canceled.
 pub fn is_cancellation(diag: &Diag) -> bool {
-    diag.summary == CANCELLED
+    diag.kind() == Some(DiagKind::Canceled)
 }
 
 fn raise_hint(flag: &str, chart_value: &str) -> String {

@@ -9,7 +9,7 @@ use std::process::ExitCode;
 
 use anyhow::bail;
 use ashlar_addr::{Mode, ResourceInstance, Target};
-use ashlar_diag::Diags;
+use ashlar_diag::{DiagKind, Diags};
 use ashlar_eval::source_text;
 use ashlar_port::{Record, RunStore, Subject};
 use ashlar_state::outcome_from_state;
@@ -28,10 +28,6 @@ use crate::{
 
 /// The file name of the generated `import` block in diagnostics.
 const GENERATED_FILE: &str = "<import-address>.tf";
-
-const TARGETING_SUMMARY: &str = "Resource targeting is in effect";
-
-const UNDECLARED_SUMMARY: &str = "Configuration for import target does not exist";
 
 fn options(args: &ImportArgs) -> anyhow::Result<PlanOptions> {
     let target: Target = args.address.to_string().parse()?;
@@ -87,7 +83,7 @@ pub(crate) async fn run(args: &ImportArgs, printer: &Printer) -> anyhow::Result<
     if result
         .diags
         .iter()
-        .any(|diag| &*diag.summary == UNDECLARED_SUMMARY)
+        .any(|diag| diag.kind() == Some(DiagKind::UndeclaredImportTarget))
     {
         bail!("{}", undeclared_message(address));
     }
@@ -95,7 +91,7 @@ pub(crate) async fn run(args: &ImportArgs, printer: &Printer) -> anyhow::Result<
     let diags = result
         .diags
         .iter()
-        .filter(|diag| &*diag.summary != TARGETING_SUMMARY);
+        .filter(|diag| diag.kind() != Some(DiagKind::TargetingInEffect));
     let diags: Diags = diags.cloned().collect();
     let Some(prepared) = result.prepared.filter(|_| !diags.has_errors()) else {
         return Err(printer.report(&diags, &result.sources));

@@ -11,6 +11,7 @@ use crate::{
     ui::Printer,
 };
 use anyhow::{Context, bail};
+use ashlar_diag::{Diag, DiagKind};
 use ashlar_state::{edit, instances, object_id, select};
 
 pub(crate) async fn run(command: StateCommand, printer: &Printer) -> anyhow::Result<ExitCode> {
@@ -54,6 +55,13 @@ async fn list(args: &ListArgs, printer: &Printer) -> anyhow::Result<()> {
     Ok(())
 }
 
+fn with_list_advice(mut diag: Diag) -> Diag {
+    if diag.kind() == Some(DiagKind::MissingMoveSource) {
+        diag.detail += " Run `ashlar state list` to see the available addresses.";
+    }
+    diag
+}
+
 async fn relocate(args: &MoveArgs, printer: &Printer) -> anyhow::Result<()> {
     let MoveArgs {
         selector,
@@ -63,7 +71,9 @@ async fn relocate(args: &MoveArgs, printer: &Printer) -> anyhow::Result<()> {
     } = args;
     let moved = state_store::update(selector, "state-mv", printer, |state| {
         let before = state.clone();
-        let moved = edit::relocate(state, source, destination).map_err(printer.reporter())?;
+        let moved = edit::relocate(state, source, destination)
+            .map_err(|diags| diags.map(with_list_advice))
+            .map_err(printer.reporter())?;
         if *dry_run {
             *state = before;
         }

@@ -15,7 +15,10 @@ use ashlar_runner::{
     Extensions, Modules, PlanOutcome, PlanRequest, THREAD_STACK, plan, plan_unsaved, plan_with,
 };
 use ashlar_state::State;
-use ashlar_store::{Recovered, file::FileStore};
+use ashlar_store::{
+    Recovered,
+    file::{FileStore, OpenError},
+};
 
 use super::{
     backend,
@@ -30,9 +33,6 @@ use crate::{
     args::{PlanOptions, RootArgs, RunArgs},
     ui::{AlreadyReported, Printer, diagnostics::redact_diags, messages, plan_text, progress},
 };
-
-/// The summary of the store's error for a lock that is already held.
-const LOCK_HELD_SUMMARY: &str = "Error acquiring the state lock";
 
 const LOCK_RETRY_INTERVAL: Duration = Duration::from_millis(500);
 
@@ -130,17 +130,18 @@ impl<'a> Session<'a> {
         timeout: Duration,
     ) -> anyhow::Result<(FileStore, Recovered)> {
         let deadline = Instant::now() + timeout;
-        let is_busy = |diags: &Diags| diags.iter().any(|diag| &*diag.summary == LOCK_HELD_SUMMARY);
-        let mut opened = FileStore::open(self.workspace.state.clone(), operation).await;
-        if opened.as_ref().is_err_and(is_busy) && !timeout.is_zero() {
+        let mut opened = FileStore::try_open(self.workspace.state.clone(), operation).await;
+        if matches!(opened, Err(OpenError::Locked(_))) && !timeout.is_zero() {
             self.printer
                 .note("Waiting for another process to release the state lock...");
         }
-        while opened.as_ref().is_err_and(is_busy) && Instant::now() < deadline {
+        while matches!(opened, Err(OpenError::Locked(_))) && Instant::now() < deadline {
             tokio::time::sleep(LOCK_RETRY_INTERVAL).await;
-            opened = FileStore::open(self.workspace.state.clone(), operation).await;
+            opened = FileStore::try_open(self.workspace.state.clone(), operation).await;
         }
-        let (store, recovered) = opened.map_err(self.printer.reporter())?;
+        let (store, recovered) = opened
+            .map_err(OpenError::into_diags)
+            .map_err(self.printer.reporter())?;
         self.printer.diags(&recovered.warnings, &Sources::new());
         self.workspace.record.save()?;
         Ok((store, recovered))

@@ -2,12 +2,15 @@
 
 use std::collections::HashMap;
 
-use ashlar_diag::{Diag, Diags, Sources};
+use ashlar_diag::{Diag, DiagKind, Diags, Sources};
 use ashlar_provider::Redactor;
 
 /// Whether this is the warning for an assertion of a `check` block that failed or is not known yet.
 pub(crate) fn is_check_result(diag: &Diag) -> bool {
-    diag.summary.starts_with("Check block assertion")
+    matches!(
+        diag.kind(),
+        Some(DiagKind::AssertionFailed | DiagKind::AssertionUnknown)
+    )
 }
 
 /// Returns the diagnostics to print, each with the number of later warnings that have the same summary.

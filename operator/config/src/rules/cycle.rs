@@ -1,17 +1,18 @@
 //! The diagnostic for a dependency cycle, shared by validation and planning.
 
-use ashlar_diag::Diag;
-
-const PREFIX: &str = "Cycle: ";
+use ashlar_diag::{Diag, DiagKind};
 
 /// Creates the error for a cycle between the named objects.
 pub fn cycle_error(names: &[String], detail: &str) -> Diag {
-    Diag::error(format!("{PREFIX}{}", names.join(", ")), detail)
+    Diag::error(
+        format!("{}{}", DiagKind::Cycle.summary(), names.join(", ")),
+        detail,
+    )
 }
 
 /// Returns whether a diagnostic has the form that [`cycle_error`] creates.
 pub fn is_cycle(diag: &Diag) -> bool {
-    diag.summary.starts_with(PREFIX)
+    diag.kind() == Some(DiagKind::Cycle)
 }
 
 /// The error for objects that depend on each other.

@@ -1,6 +1,6 @@
 //! Warns about values that derive from deprecated attributes, resource types and module outputs.
 
-use ashlar_diag::{Diag, Diags, Span};
+use ashlar_diag::{Diag, DiagKind, Diags, Span};
 use ashlar_eval::{Reference, Scope, Subject, block_references, locate, references};
 use ashlar_syntax::{Body, Expr, Step};
 use ashlar_value::{Dialect, Mark, Marks, Path, PathStep, Value, schema::Block};
@@ -51,7 +51,7 @@ impl StaticScope<'_, '_> {
             )
         };
         let summary = match self.dialect() {
-            Dialect::Terraform => "Deprecated value used",
+            Dialect::Terraform => DiagKind::DeprecatedValue.summary(),
             Dialect::OpenTofu => "Value derived from a deprecated source",
         };
         diags.push(Diag {

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use ashlar_diag::{Diag, Diags, Span};
+use ashlar_diag::{Diag, DiagKind, Diags, Span};
 use ashlar_eval::{evaluate_constant, only_arguments};
 use ashlar_syntax::{Attribute, Expr};
 
@@ -30,14 +30,17 @@ pub fn check_supported_features(tree: &Tree) -> Diags {
             state, export it with `tofu state pull`.";
         diags.push(Diag::warning("Unused encryption block", detail).at(span));
     }
-    for (span, keyword) in [(root.backend, "backend"), (root.cloud, "cloud")] {
+    for (span, keyword, kind) in [
+        (root.backend, "backend", DiagKind::UnusedBackend),
+        (root.cloud, "cloud", DiagKind::UnusedCloud),
+    ] {
         if let Some(span) = span {
             let detail = format!(
                 "Ashlar stores the state itself and ignores this {keyword} block. If a state already exists \
                  there, migrate it first (`terraform state pull`); otherwise Ashlar plans to create its \
                  resources again."
             );
-            diags.push(Diag::warning(format!("Unused {keyword} block"), detail).at(span));
+            diags.push(Diag::warning(kind, detail).at(span));
         }
     }
     diags
@@ -48,7 +51,7 @@ fn unknown_repetition(block: &ProviderBlock) -> Option<Diag> {
     let for_each = block.for_each.as_ref().filter(|_| block.instances.is_none())?;
     let detail = "The for_each value of a provider block must be known before planning. Use literals, \
         variables that are set, or local values derived from them.";
-    Some(Diag::error("Invalid for_each argument", detail).at(for_each.span))
+    Some(Diag::error(DiagKind::InvalidForEach, detail).at(for_each.span))
 }
 
 /// Reports constant `connection` arguments that select an unsupported transport or platform.

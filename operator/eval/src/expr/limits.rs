@@ -5,7 +5,7 @@ use std::{
     time::Duration,
 };
 
-use ashlar_diag::{Diag, Diags, Span};
+use ashlar_diag::{Diag, DiagKind, Diags, Span};
 use ashlar_funcs::{Budget, Exhausted, FunctionContext, Timer};
 use ashlar_syntax::{Expr, ExprKind};
 use ashlar_value::Value;
@@ -15,8 +15,6 @@ use super::evaluator::Evaluator;
 /// Limits the nodes that one evaluation visits, counting each loop iteration. Real configurations need far fewer, but a
 /// single line of nested loops could otherwise exhaust time and memory.
 const MAX_STEPS: u32 = if cfg!(test) { 200_000 } else { 50_000_000 };
-
-const OUT_OF_MEMORY: &str = "Module uses too much memory";
 
 /// Shared by an evaluation and the templates that it renders.
 #[derive(Default)]
@@ -120,9 +118,10 @@ impl Evaluator<'_> {
         self.charge_diagnostics(0, span, diags);
         if let Some(limit) = self.progress.out_of_memory.take() {
             // The error may have been repeated by enclosing expressions, or discarded by `try`.
+            let is_repeat = |kind: DiagKind| kind == DiagKind::MemoryLimit || Some(kind) == limit.kind();
             *diags = std::mem::take(diags)
                 .into_iter()
-                .filter(|diag| diag.summary != OUT_OF_MEMORY && diag.summary != limit.summary)
+                .filter(|diag| !diag.kind().is_some_and(is_repeat))
                 .chain([limit.clone()])
                 .collect();
         } else if self.progress.steps.get() >= MAX_STEPS {
@@ -158,7 +157,7 @@ impl Evaluator<'_> {
         if !granted {
             let detail = "The strings and collections that this module creates exceed the memory limit. \
                 Reduce their number or size.";
-            self.stop_at_limit(Diag::error(OUT_OF_MEMORY, detail).at(span), diags);
+            self.stop_at_limit(Diag::error(DiagKind::MemoryLimit, detail).at(span), diags);
         }
         granted
     }
@@ -175,7 +174,7 @@ impl Evaluator<'_> {
 
         let detail = "This value exceeds the size limit for a single value. Repeated elements count \
             each time they appear. Reduce the number or size of its elements.";
-        self.stop_at_limit(Diag::error(OUT_OF_MEMORY, detail).at(span), diags);
+        self.stop_at_limit(Diag::error(DiagKind::MemoryLimit, detail).at(span), diags);
         Value::dynamic()
     }
 

@@ -20,7 +20,7 @@ mod template;
 
 use std::{collections::BTreeMap, sync::Arc};
 
-use ashlar_diag::{Diag, Diags};
+use ashlar_diag::{Diag, DiagKind, Diags};
 use ashlar_syntax::Expr;
 use ashlar_value::{Marks, Type, Value, convert};
 
@@ -30,7 +30,6 @@ use self::limits::start_timer;
 use self::resolve::{Frame, ResolvedReferences, RootNames, address, resolve_references};
 use crate::reference::{
     Reference,
-    errors::invalid_self,
     find::{traversals, traversals_without},
 };
 use crate::scope::Scope;
@@ -82,8 +81,12 @@ pub(crate) fn evaluate_tolerantly(expr: &Expr, related: &[&Expr], scope: &dyn Sc
             errors.extend(scope.check(&reference));
             if errors.has_errors() {
                 // A misplaced `self` hides only itself. Any other static error hides all names.
-                let misplaced = invalid_self(&reference).summary;
-                is_resolvable &= errors.iter().any(|error| error.summary == misplaced);
+                is_resolvable &= errors.iter().any(|error| {
+                    matches!(
+                        error.kind(),
+                        Some(DiagKind::InvalidSelf | DiagKind::InvalidCaller)
+                    )
+                });
                 value = None;
             } else if let Some(known) = errors.take(scope.lookup(&reference)) {
                 value = Some((known, reference.consumed));

@@ -3,7 +3,7 @@
 //! Behavior reference: Terraform `terraform/evaluate.go`, `terraform/evaluate_valid.go`, `configschema/validate_traversal.go`.
 
 use ashlar_addr::{InstanceKey, Mode, Resource};
-use ashlar_diag::{Diag, Diags};
+use ashlar_diag::{Diag, DiagKind, Diags};
 use ashlar_syntax::{Expr, Literal, Step, is_identifier};
 use ashlar_value::{
     Value,
@@ -181,12 +181,17 @@ pub fn terraform(reference: &Reference<'_>, name: &str) -> Diag {
 
 /// The error for `self` or `caller` in a block that does not define it.
 pub fn invalid_self(reference: &Reference<'_>) -> Diag {
-    let keyword = &*reference.traversal.root.name;
-    let detail = match keyword {
-        "caller" => "The caller object is available only in the configuration of an action.",
-        _ => "The self object is available only in provisioner, connection and postcondition blocks.",
+    let (kind, detail) = match &*reference.traversal.root.name {
+        "caller" => (
+            DiagKind::InvalidCaller,
+            "The caller object is available only in the configuration of an action.",
+        ),
+        _ => (
+            DiagKind::InvalidSelf,
+            "The self object is available only in provisioner, connection and postcondition blocks.",
+        ),
     };
-    Diag::error(format!("Invalid {keyword:?} reference"), detail).at(reference.span)
+    Diag::error(kind, detail).at(reference.span)
 }
 
 /// The error for a reference to an action outside an `actions` list.

@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use ashlar_addr::{AbsResource, ConfigResource, ResourceInstance, Target};
-use ashlar_diag::{Diag, Diags, Span};
+use ashlar_diag::{Diag, DiagKind, Diags, Span};
 
 /// The addresses that a run targets or excludes. If both lists are empty, everything is selected.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -52,7 +52,7 @@ impl Selection {
     pub(crate) fn plan_warning(&self) -> Option<Diag> {
         let detail = "This plan targets or excludes specific addresses, so it may omit changes that the \
             configuration requires. Create a full plan afterwards.";
-        (!self.is_whole()).then(|| Diag::warning("Resource targeting is in effect", detail))
+        (!self.is_whole()).then(|| Diag::warning(DiagKind::TargetingInEffect, detail))
     }
 
     /// The warning for applying a targeted plan.

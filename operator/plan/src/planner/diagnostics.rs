@@ -2,28 +2,27 @@
 
 use std::collections::HashMap;
 
-use ashlar_diag::{Diag, Diags};
-use ashlar_eval::CheckRule;
+use ashlar_diag::{Diag, DiagKind, Diags};
 
-/// The summaries that are never deduplicated. Terraform attaches extra data to these diagnostics, such as the check or
+/// The kinds that are never deduplicated. Terraform attaches extra data to these diagnostics, such as the check or
 /// the function, and treats each as distinct.
-const NEVER_DEDUPLICATED: [&str; 16] = [
-    "Call to unknown function",
-    "Check block assertion failed",
-    "Check block assertion known after apply",
-    "Deprecated value used",
-    "Error in function call",
-    "Invalid count argument",
-    CheckRule::INVALID_VALUE,
-    "Invalid expanding argument value",
-    "Invalid for_each argument",
-    "Invalid function argument",
-    "Module output value precondition failed",
-    "Not enough function arguments",
-    "Resource postcondition failed",
-    "Resource precondition failed",
-    "Too many function arguments",
-    "Unknown provider function",
+const NEVER_DEDUPLICATED: [DiagKind; 16] = [
+    DiagKind::UnknownFunction,
+    DiagKind::AssertionFailed,
+    DiagKind::AssertionUnknown,
+    DiagKind::DeprecatedValue,
+    DiagKind::FunctionFailed,
+    DiagKind::InvalidCount,
+    DiagKind::VariableValidationFailed,
+    DiagKind::InvalidExpandingArgument,
+    DiagKind::InvalidForEach,
+    DiagKind::InvalidFunctionArgument,
+    DiagKind::OutputPreconditionFailed,
+    DiagKind::TooFewArguments,
+    DiagKind::PostconditionFailed,
+    DiagKind::PreconditionFailed,
+    DiagKind::TooManyArguments,
+    DiagKind::UnknownProviderFunction,
 ];
 
 /// Sorts diagnostics and removes the duplicates that multiple instances produce. Those from `validation` are retained
@@ -39,7 +38,7 @@ pub(super) fn deduplicate(diags: Diags, validation: &Diags) -> Diags {
         *remaining.entry(key(diag)).or_default() += 1;
     }
     let mut should_report = |diag: &Diag| {
-        if NEVER_DEDUPLICATED.contains(&&*diag.summary) || diag.subject.is_none() {
+        if diag.kind().is_some_and(|kind| NEVER_DEDUPLICATED.contains(&kind)) || diag.subject.is_none() {
             return true;
         }
         let remaining = remaining.entry(key(diag)).or_insert(1);

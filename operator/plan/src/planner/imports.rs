@@ -6,7 +6,7 @@ use std::collections::BTreeMap;
 
 use ashlar_addr::{ConfigResource, ProviderConfig, ResourceInstance};
 use ashlar_config::{Import, Tree, import_elements, import_target};
-use ashlar_diag::{Diag, Diags};
+use ashlar_diag::{Diag, DiagKind, Diags};
 use ashlar_eval::{ErrorCause, Scope, describe_references, evaluate_as};
 use ashlar_graph::Graph;
 use ashlar_syntax::Expr;
@@ -107,7 +107,7 @@ fn unknown_for_each(for_each: &Expr, scope: &dyn Scope) -> Diag {
     let detail = "The for_each value contains values that are unknown until apply, so Ashlar cannot determine \
         what to import. Use values that are known during planning, or defer the import with \
         --allow-deferral (spec.plan.allowDeferral in a Workspace).";
-    let error = Diag::error("Invalid for_each argument", detail).at(for_each.span);
+    let error = Diag::error(DiagKind::InvalidForEach, detail).at(for_each.span);
     error.with_values(describe_references(for_each, scope, ErrorCause::Unknown))
 }
 
@@ -127,7 +127,7 @@ pub(crate) fn undeclared_error(import: &Import) -> Diag {
          --generate-config-out=FILE`.",
         import_resource(import)
     );
-    Diag::error("Configuration for import target does not exist", detail).at(import.to.span)
+    Diag::error(DiagKind::UndeclaredImportTarget, detail).at(import.to.span)
 }
 
 /// Reports an import into an instance that the configuration does not have.
@@ -142,7 +142,7 @@ pub(crate) fn reject_missing<'a>(
         "The import target {address} is not an instance in the configuration. Check the instance key, \
              or remove the import block."
     );
-    Err(Diag::error("Configuration for import target does not exist", detail).into())
+    Err(Diag::error(DiagKind::UndeclaredImportTarget, detail).into())
 }
 
 const ID_RULES: &[Rule] = &[

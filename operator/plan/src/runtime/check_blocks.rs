@@ -4,7 +4,7 @@
 
 use std::sync::Arc;
 
-use ashlar_diag::{Diag, Diags, Severity};
+use ashlar_diag::{Diag, DiagKind, Diags, Severity};
 
 use super::{ModuleValues, instance::conditions};
 use crate::model::{Check, CheckStatus, check_address};
@@ -21,13 +21,13 @@ pub fn evaluate(module: &ModuleValues<'_>, name: &Arc<str>, data: Option<&Check>
     let mut total = Check::of(CheckStatus::Pass);
     let mut diags = Diags::new();
     for assert in &check.asserts {
-        let summary = "Check block assertion failed";
+        let summary = DiagKind::AssertionFailed.summary();
         let rule = std::slice::from_ref(assert);
         let (result, new_diags) = conditions::check(rule, &module.scope(), summary, Severity::Warning);
         diags.extend(new_diags);
         if result.status == CheckStatus::Unknown {
             let detail = "The condition depends on unknown values and will be checked during apply.";
-            let diag = Diag::warning("Check block assertion known after apply", detail);
+            let diag = Diag::warning(DiagKind::AssertionUnknown, detail);
             diags.push(diag.at(assert.condition.span));
         }
         total = total.and(result);

@@ -5,7 +5,7 @@
 use std::{collections::BTreeMap, fmt::Display, sync::Arc};
 
 use ashlar_config::{ModuleCall, ResourceConfig};
-use ashlar_diag::{Diag, Diags};
+use ashlar_diag::{Diag, DiagKind, Diags};
 use ashlar_eval::{ErrorCause, describe_references};
 use ashlar_syntax::Expr;
 use ashlar_value::{Type, Value};
@@ -14,7 +14,7 @@ use super::{Argument, BlockRef, Defect, Expansion, ModuleValues, Rule};
 
 /// A meta-argument that determines the instances of a block.
 struct Repeater {
-    name: &'static str,
+    error_summary: &'static str,
     ty: Option<Type>,
     rules: &'static [Rule],
     /// Only called with an argument that satisfies the rules.
@@ -22,7 +22,7 @@ struct Repeater {
 }
 
 const ENABLED: Repeater = Repeater {
-    name: "enabled",
+    error_summary: "Invalid enabled argument",
     ty: Some(Type::Bool),
     rules: &[
         (
@@ -51,7 +51,7 @@ const ENABLED: Repeater = Repeater {
 };
 
 const COUNT: Repeater = Repeater {
-    name: "count",
+    error_summary: DiagKind::InvalidCount.summary(),
     ty: Some(Type::Number),
     rules: &[
         (
@@ -81,7 +81,7 @@ const COUNT: Repeater = Repeater {
 };
 
 const FOR_EACH: Repeater = Repeater {
-    name: "for_each",
+    error_summary: DiagKind::InvalidForEach.summary(),
     ty: None,
     rules: &[
         (
@@ -205,11 +205,11 @@ fn evaluate_expansion(
         Defect::Ephemeral => ErrorCause::Ephemeral,
         _ => ErrorCause::Content,
     };
-    let subject = match defect {
-        Defect::NonStringKeys | Defect::NullKey => "for_each set",
-        _ => repeater.name,
+    let summary = match defect {
+        Defect::NonStringKeys | Defect::NullKey => "Invalid for_each set argument",
+        _ => repeater.error_summary,
     };
-    let diag = Diag::error(format!("Invalid {subject} argument"), detail);
+    let diag = Diag::error(summary, detail);
     Err(diag
         .at(expr.span)
         .with_values(describe_references(expr, scope, blame))

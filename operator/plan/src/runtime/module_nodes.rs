@@ -8,7 +8,7 @@ use std::{collections::BTreeMap, sync::Arc};
 
 use ashlar_addr::{Module as ModuleAddr, ModuleInstance};
 use ashlar_config::Tree;
-use ashlar_diag::{Diags, Severity, Span};
+use ashlar_diag::{DiagKind, Diags, Severity, Span};
 use ashlar_eval::{CheckRule, Scope, VariableInput, evaluate};
 use ashlar_value::{Marks, Value};
 
@@ -144,7 +144,7 @@ fn validation_result(rule: &CheckRule, new_diags: &Diags, scope: &dyn Scope) -> 
     // An error message that cannot be displayed causes an additional error.
     let invalid = errors
         .clone()
-        .find(|diag| diag.summary == CheckRule::INVALID_VALUE);
+        .find(|diag| diag.kind() == Some(DiagKind::VariableValidationFailed));
     match (invalid, errors.next()) {
         (Some(error), _) => {
             check.status = CheckStatus::Fail;

@@ -6,11 +6,11 @@
 use std::sync::Arc;
 
 use ashlar_addr::{AbsResource, InstanceKey, Mode, ModuleInstance, ResourceInstance, Target};
-use ashlar_diag::{Diag, Diags};
+use ashlar_diag::{Diag, DiagKind, Diags};
 
 use crate::State;
 
-const INVALID_SOURCE: &str = "Invalid source address";
+const INVALID_SOURCE: &str = DiagKind::MissingMoveSource.summary();
 const INVALID_TARGET: &str = "Invalid target address";
 const INVALID_REQUEST: &str = "Invalid state move request";
 
@@ -136,10 +136,7 @@ fn resource_of(address: &Target) -> Option<&AbsResource> {
 }
 
 fn missing<T>(address: &Target) -> Result<T, Diags> {
-    reject(
-        INVALID_SOURCE,
-        format!("{address} is not in the state. Run `ashlar state list` to see the available addresses."),
-    )
+    reject(INVALID_SOURCE, format!("{address} is not in the state."))
 }
 
 fn reject<T>(summary: &'static str, detail: String) -> Result<T, Diags> {

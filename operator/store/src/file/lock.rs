@@ -18,6 +18,30 @@ use crate::LockInfo;
 
 pub(super) const SUMMARY: &str = "Error acquiring the state lock";
 
+/// The reason that a local state could not be opened.
+#[derive(Debug)]
+#[non_exhaustive]
+pub enum OpenError {
+    /// Another operation holds the lock, so a later attempt can succeed.
+    Locked(Diags),
+    /// A file is inaccessible or invalid.
+    Failed(Diags),
+}
+
+impl OpenError {
+    /// The diagnostics to report.
+    pub fn into_diags(self) -> Diags {
+        let (Self::Locked(diags) | Self::Failed(diags)) = self;
+        diags
+    }
+}
+
+impl From<Diags> for OpenError {
+    fn from(diags: Diags) -> Self {
+        Self::Failed(diags)
+    }
+}
+
 /// Ashlar's `flock`, which is held until this value is dropped.
 pub(super) struct Lock {
     /// Closing the file releases the lock.
@@ -42,7 +66,7 @@ fn lock_with_retries(file: &File) -> Result<(), TryLockError> {
 
 impl Lock {
     /// Locks the file at `path`. `info_file` describes the current holder.
-    pub(super) fn acquire(path: &Path, info_file: PathBuf) -> Result<Self, Diags> {
+    pub(super) fn acquire(path: &Path, info_file: PathBuf) -> Result<Self, OpenError> {
         let file = OpenOptions::new()
             .write(true)
             .create(true)
@@ -57,7 +81,7 @@ impl Lock {
                 wrote_info: false,
             }),
             Err(TryLockError::WouldBlock) => Err(locked_error(&info_file)),
-            Err(TryLockError::Error(error)) => Err(DiskError::new("lock", path, error).diags(SUMMARY)),
+            Err(TryLockError::Error(error)) => Err(DiskError::new("lock", path, error).diags(SUMMARY).into()),
         }
     }
 
@@ -88,14 +112,12 @@ pub(super) fn lock_state(file: &File) -> std::io::Result<()> {
 }
 
 /// The error for a locked state, which names the holder.
-pub(super) fn locked_error(info_file: &Path) -> Diags {
+pub(super) fn locked_error(info_file: &Path) -> OpenError {
     let holder = fs::read_to_string(info_file)
         .ok()
         .and_then(|text| LockInfo::from_json(&text));
     let holder = holder.map_or_else(|| "another process".to_owned(), |info| info.to_string());
-    Diag::error(
-        SUMMARY,
-        format!("The state is locked by {holder}. Wait for that operation to finish, then try again."),
-    )
-    .into()
+    let detail =
+        format!("The state is locked by {holder}. Wait for that operation to finish, then try again.");
+    OpenError::Locked(Diag::error(SUMMARY, detail).into())
 }

@@ -12,7 +12,7 @@ use ashlar_state::Journal;
 
 use super::{
     disk::{self, DiskError},
-    lock::{self, Lock},
+    lock::{self, Lock, OpenError},
     paths::{Paths, create_ignored_directory},
 };
 use crate::{
@@ -42,7 +42,7 @@ pub(super) struct LockedState {
 }
 
 impl LockedState {
-    pub(super) fn open(paths: Paths, info: &LockInfo) -> Result<(Self, Recovered), Diags> {
+    pub(super) fn open(paths: Paths, info: &LockInfo) -> Result<(Self, Recovered), OpenError> {
         let create_error = |error| DiskError::new("create", &paths.data_dir, error).diags(lock::SUMMARY);
         create_ignored_directory(&paths.data_dir).map_err(create_error)?;
         // Take Ashlar's lock first. If this process already had the state open, a second descriptor would release
@@ -54,7 +54,11 @@ impl LockedState {
                 Some(file)
             }
             Err(error) if error.kind() == std::io::ErrorKind::NotFound => None,
-            Err(error) => return Err(DiskError::new("open", &paths.state, error).diags(READ_FAILED)),
+            Err(error) => {
+                return Err(DiskError::new("open", &paths.state, error)
+                    .diags(READ_FAILED)
+                    .into());
+            }
         };
         lock.write_info(info)?;
         let prior = match &state_file {

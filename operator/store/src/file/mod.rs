@@ -18,13 +18,14 @@ use parking_lot::Mutex;
 
 #[doc(hidden)]
 pub use self::create_ignored_directory as make_own_folder;
+pub use self::{
+    lock::OpenError,
+    paths::{StateFile, create_ignored_directory},
+    workspaces::{DEFAULT, Workspaces, is_workspace_name},
+};
 use self::{
     locked::{LockedState, SAVE_FAILED, read_unlocked},
     paths::Paths,
-};
-pub use self::{
-    paths::{StateFile, create_ignored_directory},
-    workspaces::{DEFAULT, Workspaces, is_workspace_name},
 };
 use crate::{LockInfo, PulledState, Recovered};
 
@@ -38,13 +39,23 @@ impl FileStore {
     /// Locks and reads the state. If the journal has changes from an interrupted run, saves them first. `operation`
     /// appears in the lock information, for example `OperationTypeApply`.
     pub async fn open(file: impl Into<StateFile>, operation: &str) -> Result<(Self, Recovered), Diags> {
+        Self::try_open(file, operation)
+            .await
+            .map_err(OpenError::into_diags)
+    }
+
+    /// Like [`FileStore::open`], but distinguishes a held lock from other failures.
+    pub async fn try_open(
+        file: impl Into<StateFile>,
+        operation: &str,
+    ) -> Result<(Self, Recovered), OpenError> {
         let file = file.into();
         let paths = Paths::of(&file);
         let info = LockInfo {
             path: file.name,
             ..LockInfo::here(operation)
         };
-        let (inner, recovered) = blocking(move || LockedState::open(paths, &info)).await?;
+        let (inner, recovered) = blocking(move || Ok(LockedState::open(paths, &info))).await??;
         let inner = Arc::new(Mutex::new(inner));
         Ok((Self { inner }, recovered))
     }

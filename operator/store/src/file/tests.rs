@@ -226,6 +226,21 @@ async fn the_lock_is_exclusive() {
 }
 
 #[tokio::test]
+async fn a_held_lock_is_distinguished_from_an_unusable_lock_file() {
+    let directory = tempfile::tempdir().unwrap();
+    let (store, _) = FileStore::open(directory.path(), APPLY).await.unwrap();
+    let result = FileStore::try_open(directory.path(), APPLY).await.map(drop);
+    assert!(matches!(result, Err(OpenError::Locked(_))), "{result:?}");
+
+    let lock_file = store.inner.lock().paths.data_dir.join("lock");
+    drop(store);
+    fs::remove_file(&lock_file).unwrap();
+    fs::create_dir(&lock_file).unwrap();
+    let result = FileStore::try_open(directory.path(), APPLY).await.map(drop);
+    assert!(matches!(result, Err(OpenError::Failed(_))), "{result:?}");
+}
+
+#[tokio::test]
 async fn only_the_owner_can_read_the_state_and_journal() {
     use std::os::unix::fs::PermissionsExt;
     let directory = tempfile::tempdir().unwrap();

@@ -13,7 +13,7 @@ use std::{
 
 use anyhow::bail;
 use ashlar_config::LocalBackend;
-use ashlar_diag::{Diag, Diags};
+use ashlar_diag::{Diag, DiagKind, Diags};
 use ashlar_store::file::{DEFAULT, Workspaces};
 
 pub(crate) use self::{detect::Scope, record::BackendRecord};
@@ -39,8 +39,8 @@ fn migration_advice(path: &Path) -> String {
 
 /// Removes the warning that a backend block has no effect, if the backend is local or `--ignore-backend` is set.
 pub(crate) fn without_unused_warning(diags: Diags, dir: &Path, backend_args: BackendArgs) -> Diags {
-    const UNUSED: [&str; 2] = ["Unused backend block", "Unused cloud block"];
-    let is_unused_warning = |diag: &Diag| UNUSED.contains(&&*diag.summary);
+    let is_unused_warning =
+        |diag: &Diag| matches!(diag.kind(), Some(DiagKind::UnusedBackend | DiagKind::UnusedCloud));
     let is_handled =
         || backend_args.ignore_backend || matches!(detect(dir, Scope::BackendFiles), Ok(Backend::Local(_)));
     if !diags.iter().any(is_unused_warning) || !is_handled() {

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use ashlar_addr::ProviderConfig;
 use ashlar_api::{PlanKind, Reason};
 use ashlar_config::{Files, Tree};
-use ashlar_diag::{Diag, Diags, Sources};
+use ashlar_diag::{Diag, DiagKind, Diags, Sources};
 use ashlar_plan::{Plan, Schemas};
 use ashlar_port::{NoProgress, Progress};
 use ashlar_runner::{Extensions, PlanOutcome, PlanRequest, is_limit_error, is_memory_shortage, plan_with};
@@ -36,6 +36,8 @@ use crate::{
 pub(super) struct Variant {
     /// Files to add to the root module.
     pub(super) extra_files: Files,
+    /// Replaces the failure message if the first error is an import into an undeclared resource.
+    pub(super) undeclared_import_message: Option<String>,
     pub(super) preserved: Preserved,
     /// Plans against the stored objects, without a refresh. Such a plan is only compared, so its progress is not reported.
     pub(super) is_hypothetical: bool,
@@ -147,7 +149,11 @@ pub(super) async fn create(
             .set_diagnostics(redactor.diagnostics(&diags, &sources));
     }
     let Some((plan, encoded)) = plan.filter(|_| !diags.has_errors()) else {
-        let mut message = redactor.errors(&diags, &sources);
+        let first_kind = diags.iter().find(|diag| diag.is_error()).and_then(Diag::kind);
+        let mut message = match (first_kind, variant.undeclared_import_message) {
+            (Some(DiagKind::UndeclaredImportTarget), Some(message)) => message,
+            _ => redactor.errors(&diags, &sources),
+        };
         if lacks_variables {
             message.insert_str(
                 0,

@@ -13,7 +13,7 @@ mod render;
 mod special;
 mod templates;
 
-use ashlar_diag::{Diag, Diags};
+use ashlar_diag::{Diag, DiagKind, Diags};
 use ashlar_funcs::{Builtin, Code, FuncError, FuncErrorKind, Purity};
 use ashlar_syntax::{Call, Expr};
 use ashlar_value::{Dialect, Type, Value};
@@ -152,9 +152,9 @@ impl Evaluator<'_> {
         let (namespace, function) = name.rsplit_once("::").unzip();
         let function = function.unwrap_or(name);
         let summary = match (namespace, dialect) {
-            (None, _) | (Some("core"), Dialect::OpenTofu) => "Call to unknown function",
+            (None, _) | (Some("core"), Dialect::OpenTofu) => DiagKind::UnknownFunction.summary(),
             (Some(_), Dialect::OpenTofu) => "Unknown function namespace",
-            (Some(_), Dialect::Terraform) => "Unknown provider function",
+            (Some(_), Dialect::Terraform) => DiagKind::UnknownProviderFunction.summary(),
         };
         let exists_in = |dialect| ashlar_funcs::find(function, dialect).is_some();
         let builtins = ashlar_funcs::all().filter(|builtin| builtin.is_in(dialect));

@@ -9,7 +9,7 @@
 use std::sync::Arc;
 
 use ashlar_addr::Provider;
-use ashlar_diag::{Diag, Diags};
+use ashlar_diag::{Diag, DiagKind, Diags};
 use ashlar_funcs::{FuncError, FuncErrorKind};
 use ashlar_syntax::{Call, Expr};
 use ashlar_value::{
@@ -159,12 +159,12 @@ impl Evaluator<'_> {
             }
             (_, Dialect::Terraform) => {
                 let detail = format!("{name:?} is not of the form provider::NAME::FUNCTION.");
-                return Err(Diag::error("Unknown provider function", detail));
+                return Err(Diag::error(DiagKind::UnknownProviderFunction, detail));
             }
         };
         let Some((provider, schema)) = self.scope().and_then(|scope| scope.provider(local)) else {
             let summary = match dialect {
-                Dialect::Terraform => "Unknown provider function",
+                Dialect::Terraform => DiagKind::UnknownProviderFunction.summary(),
                 Dialect::OpenTofu => "Unknown function provider",
             };
             let detail = format!(
@@ -184,7 +184,7 @@ impl Evaluator<'_> {
                 return Ok(None);
             }
             let summary = match dialect {
-                Dialect::Terraform => "Unknown provider function",
+                Dialect::Terraform => DiagKind::UnknownProviderFunction.summary(),
                 Dialect::OpenTofu => "Function not found in provider",
             };
             let known = callee.schema.functions.keys().map(|known| &**known);

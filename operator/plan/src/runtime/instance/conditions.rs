@@ -5,7 +5,7 @@
 //! `internal/terraform/eval_conditions.go`.
 
 use ashlar_addr::InstanceKey;
-use ashlar_diag::{Diag, Diags, Severity};
+use ashlar_diag::{Diag, DiagKind, Diags, Severity};
 use ashlar_eval::{CheckRule, ErrorCause, Scope, describe_references, evaluate};
 use ashlar_syntax::Expr;
 use ashlar_value::{Type, Value, convert};
@@ -45,12 +45,17 @@ pub fn check_postconditions_of_absent(instance: &Instance<'_, '_>) -> (Check, Di
 impl Instance<'_, '_> {
     pub(super) fn preconditions(&self, severity: Severity) -> (Check, Diags) {
         let rules = &self.config.lifecycle.preconditions;
-        check(rules, &self.scope(None), "Resource precondition failed", severity)
+        check(
+            rules,
+            &self.scope(None),
+            DiagKind::PreconditionFailed.summary(),
+            severity,
+        )
     }
 
     pub(super) fn postconditions(&self, scope: &dyn Scope, severity: Severity) -> (Check, Diags) {
         let rules = &self.config.lifecycle.postconditions;
-        check(rules, scope, "Resource postcondition failed", severity)
+        check(rules, scope, DiagKind::PostconditionFailed.summary(), severity)
     }
 
     /// The result of postconditions that were not evaluated.

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use ashlar_addr::{InstanceKey, Mode, Provider, Resource};
-use ashlar_diag::{Diag, Diags};
+use ashlar_diag::{Diag, DiagKind, Diags};
 use ashlar_eval::{ExprCache, Reference, Scope, Subject, reference_errors};
 use ashlar_funcs::FunctionContext;
 use ashlar_value::{Dialect, Marks, Value, schema::ProviderSchema};
@@ -145,7 +145,7 @@ fn unresolved_error(values: &ModuleValues<'_>, reference: &Reference<'_>) -> Dia
             "count.index is only available in a block that sets count.",
         ),
         Subject::SelfRef => (
-            "Invalid \"self\" reference",
+            DiagKind::InvalidSelf.summary(),
             "self is only available in the postcondition, provisioner and connection blocks of a resource.",
         ),
         _ => (

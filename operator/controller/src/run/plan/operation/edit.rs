@@ -38,9 +38,7 @@ pub(super) enum Effect {
 /// An error is a message for the requester.
 pub(super) fn apply(spec: &OperationSpec, stored: &Recovered, source: Source) -> Result<Edit, String> {
     let (before, mut state) = (&stored.state, stored.state.clone());
-    // Remove the advice to run `ashlar state list`: the requester may have no access to the state Secret.
-    let failed =
-        |diags| format_errors(&diags).replace(" Run `ashlar state list` to see the available addresses.", "");
+    let failed = |diags| format_errors(&diags);
     let mut resolves = Vec::new();
     let changes = match (spec.ty, source) {
         (_, Source::Imported(source)) => {

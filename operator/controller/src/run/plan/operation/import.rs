@@ -19,8 +19,6 @@ use crate::{
     },
 };
 
-const UNDECLARED: &str = "Configuration for import target does not exist";
-
 /// Returns a state that contains the object, and a diff that shows only its import.
 pub(super) async fn read(
     session: &RunSession,
@@ -35,13 +33,13 @@ pub(super) async fn read(
     );
     let variant = Variant {
         extra_files: vec![("<operation>.tf".into(), block.into())],
+        undeclared_import_message: Some(format!(
+            "{address} is not in the configuration. Add its resource block first."
+        )),
         ..Variant::default()
     };
     let created = create(session, &locked.slot, &locked.stored, params, variant).await;
     let created = created.map_err(|error| match error {
-        RunError::Failed { message, .. } if message.starts_with(UNDECLARED) => Error::Invalid(format!(
-            "{address} is not in the configuration. Add its resource block first."
-        )),
         RunError::Failed { message, .. } if !session.handle.stop.is_set() => Error::Invalid(message),
         error => Error::Run(error),
     })?;
