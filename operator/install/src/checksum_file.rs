@@ -25,44 +25,31 @@ pub enum ChecksumFileError {
 
 /// Checks that the entry for `file` equals the checksum that the registry reported.
 pub(crate) fn check(list: &[u8], file: &str, reported: &str) -> Result<(), ChecksumFileError> {
-    let listed = lines(list).find_map(|(sum, name)| (name == Some(file.as_bytes())).then_some(sum));
-    let listed = listed.ok_or_else(|| ChecksumFileError::Missing(file.to_owned()))?;
-    let listed = std::str::from_utf8(listed)
-        .ok()
-        .filter(|sum| hash::is_sha256_hex(sum))
-        .ok_or_else(|| ChecksumFileError::Malformed(file.to_owned()))?;
-    if listed.eq_ignore_ascii_case(reported) {
-        Ok(())
-    } else {
-        Err(ChecksumFileError::Contradiction {
-            listed: listed.to_owned(),
+    match entries(list).find_map(|(sum, name)| (name? == file.as_bytes()).then_some(sum)) {
+        Some(Some(sum)) if sum.eq_ignore_ascii_case(reported) => Ok(()),
+        Some(Some(sum)) => Err(ChecksumFileError::Contradiction {
+            listed: sum.to_owned(),
             told: reported.to_owned(),
-        })
+        }),
+        Some(None) => Err(ChecksumFileError::Malformed(file.to_owned())),
+        None => Err(ChecksumFileError::Missing(file.to_owned())),
     }
 }
 
 /// Returns the `zh:` hashes of all entries, or an empty set if any line is malformed.
 pub(crate) fn hashes(list: &[u8]) -> Hashes {
-    let mut hashes = Hashes::new();
-    for (sum, name) in lines(list) {
-        let sum = std::str::from_utf8(sum)
-            .ok()
-            .filter(|sum| hash::is_sha256_hex(sum));
-        match (sum, name) {
-            (Some(sum), Some(_)) => hashes.insert(hash::zh_from_hex(sum)),
-            _ => return Hashes::new(),
-        };
-    }
-    hashes
+    let hashes = entries(list).map(|(sum, name)| name.and(sum).map(hash::zh_from_hex));
+    hashes.collect::<Option<_>>().unwrap_or_default()
 }
 
-/// The checksum and file name of each nonempty line.
-fn lines(list: &[u8]) -> impl Iterator<Item = (&[u8], Option<&[u8]>)> {
+/// The checksum, if it is valid, and the file name of each line that is not blank.
+fn entries(list: &[u8]) -> impl Iterator<Item = (Option<&str>, Option<&[u8]>)> {
     list.split(|byte| *byte == b'\n').filter_map(|line| {
         let mut words = line
             .split(u8::is_ascii_whitespace)
             .filter(|word| !word.is_empty());
-        Some((words.next()?, words.next()))
+        let sum = str::from_utf8(words.next()?).ok();
+        Some((sum.filter(|sum| hash::is_sha256_hex(sum)), words.next()))
     })
 }
 

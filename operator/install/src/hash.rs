@@ -22,39 +22,35 @@ pub type Hashes = BTreeSet<String>;
 
 /// Computes the `h1:` hash of a directory. `digest` returns the hexadecimal SHA-256 of a file.
 pub(crate) fn dir_h1(dir: &Path, mut digest: impl FnMut(&Path) -> io::Result<String>) -> io::Result<String> {
-    // In a mirror, the directory itself may be a symbolic link.
-    let dir = dir.canonicalize()?;
-    let mut files = Vec::new();
-    collect_files(&dir, "", &mut files)?;
-    files.sort();
-    let mut sums = Vec::new();
-    for file in files {
-        let sum = digest(&dir.join(&file))?;
-        sums.push((file, sum));
-    }
-    Ok(h1(sums))
+    let root = fs::canonicalize(dir)?;
+    h1(walkdir::WalkDir::new(&root)
+        .min_depth(1)
+        .into_iter()
+        .map(|entry| {
+            let entry = entry?;
+            if entry.file_type().is_dir() {
+                return Ok(None);
+            }
+            let name = entry.path().strip_prefix(&root).ok().and_then(Path::to_str);
+            let name = name.ok_or_else(|| io::Error::other("a file name is not valid UTF-8"))?;
+            Ok(Some((name.to_owned(), digest(entry.path())?)))
+        }))
 }
 
 /// Computes the `h1:` hash of a zip archive without unpacking it to disk.
 pub(crate) fn archive_h1(archive: &File) -> io::Result<String> {
-    let mut zip = zip::ZipArchive::new(io::BufReader::new(archive))?;
-    let mut sums = BTreeMap::new();
-    for index in 0..zip.len() {
-        let mut entry = zip.by_index(index)?;
-        if entry.is_file() {
-            sums.insert(entry.name().to_owned(), sha256(&mut entry)?);
-        }
-    }
-    Ok(h1(sums))
+    let mut zip = zip::ZipArchive::new(archive)?;
+    h1((0..zip.len()).map(|index| match zip.by_index(index)? {
+        entry if entry.is_file() => Ok(Some((entry.name().to_owned(), sha256(entry)?))),
+        _ => Ok(None),
+    }))
 }
 
-/// Hashes pairs of a path and its SHA-256, which must be sorted by path.
-fn h1(sums: impl IntoIterator<Item = (String, String)>) -> String {
-    let mut hash = Sha256::new();
-    for (name, sum) in sums {
-        hash.update(format!("{sum}  {name}\n"));
-    }
-    format!("h1:{}", BASE64_STANDARD.encode(hash.finalize()))
+/// Hashes the name and digest of each entry. `None` represents an entry that is not a file.
+fn h1(entries: impl Iterator<Item = io::Result<Option<(String, String)>>>) -> io::Result<String> {
+    let files: BTreeMap<_, _> = entries.filter_map(Result::transpose).collect::<Result<_, _>>()?;
+    let listing = String::from_iter(files.iter().flat_map(|(name, sum)| [sum, "  ", name, "\n"]));
+    Ok(format!("h1:{}", BASE64_STANDARD.encode(Sha256::digest(listing))))
 }
 
 /// Computes the `zh:` hash of an archive, and rewinds the file.
@@ -91,20 +87,6 @@ pub(crate) fn is_supported(hash: &str) -> bool {
 
 pub(crate) fn is_sha256_hex(text: &str) -> bool {
     text.len() == 64 && text.bytes().all(|byte| byte.is_ascii_hexdigit())
-}
-
-/// Appends the relative paths of all files under `dir`.
-fn collect_files(dir: &Path, prefix: &str, files: &mut Vec<String>) -> io::Result<()> {
-    for entry in fs::read_dir(dir)? {
-        let entry = entry?;
-        let name = format!("{prefix}{}", entry.file_name().to_string_lossy());
-        if entry.file_type()?.is_dir() {
-            collect_files(&entry.path(), &format!("{name}/"), files)?;
-        } else {
-            files.push(name);
-        }
-    }
-    Ok(())
 }
 
 #[cfg(test)]

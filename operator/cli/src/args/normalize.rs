@@ -103,22 +103,25 @@ pub(crate) fn normalize_flags(words: Vec<OsString>, cli: &clap::Command) -> Resu
 
 /// Removes a `-chdir=DIR` that precedes the command, and returns the directory.
 fn take_chdir(words: &mut Vec<OsString>) -> Result<Option<PathBuf>, String> {
-    let mut found = None;
-    let before = words.iter().enumerate().skip(1);
-    for (index, word) in before.take_while(|(_, word)| word.to_string_lossy().starts_with('-')) {
-        let text = word.to_string_lossy();
-        let name = text.trim_start_matches('-');
-        if matches!(name, "chdir" | "chdir=") {
-            return Err("-chdir requires an equals sign and a directory: -chdir=DIR.".to_owned());
-        }
-        if let Some(dir) = name.strip_prefix("chdir=") {
-            found = Some((index, PathBuf::from(dir)));
+    let mut options = words
+        .iter()
+        .enumerate()
+        .skip(1)
+        .take_while(|(_, word)| word.as_encoded_bytes().starts_with(b"-"));
+    let found = options.find_map(|(index, word)| {
+        let option = word.to_str()?.trim_start_matches('-');
+        let (name, dir) = option.split_once('=').unwrap_or((option, ""));
+        (name == "chdir").then_some((index, dir))
+    });
+    match found {
+        None => Ok(None),
+        Some((_, "")) => Err("-chdir requires an equals sign and a directory: -chdir=DIR.".to_owned()),
+        Some((index, dir)) => {
+            let dir = PathBuf::from(dir);
+            words.remove(index);
+            Ok(Some(dir))
         }
     }
-    Ok(found.map(|(index, dir)| {
-        words.remove(index);
-        dir
-    }))
 }
 
 /// Returns the index after the command and its subcommand, and their names.

@@ -3,16 +3,16 @@
 //! Behavior reference: Terraform `internal/command/console.go`, `console_interactive.go`, `internal/repl/session.go`.
 
 use std::{
-    io::{BufRead, IsTerminal},
+    io::{self, IsTerminal},
     process::ExitCode,
 };
 
 use anyhow::Context;
 use ashlar_diag::Sources;
-use ashlar_eval::{Scope, evaluate_for_console};
+use ashlar_eval::evaluate_for_console;
 use ashlar_runner::{LookRequest, look, read_folder};
 use ashlar_syntax::{is_unfinished, parse_expression};
-use rustyline::{Config, DefaultEditor, error::ReadlineError};
+use rustyline::{DefaultEditor, error::ReadlineError};
 
 use crate::{
     args::ConsoleArgs,
@@ -57,133 +57,81 @@ pub(crate) async fn run(args: &ConsoleArgs, printer: &Printer) -> anyhow::Result
         printer.note("Some values are unknown because of the errors above.");
     }
     let scope = values.root().scope();
-    let console = Console {
-        scope: &scope,
-        evaluation: &evaluation,
-        sources: &sources,
-        printer,
-    };
-    let status = if std::io::stdin().is_terminal() {
-        console.run_interactive()
-    } else {
-        console.run_piped(std::io::stdin().lock())
-    };
+    let status = run_session(printer, |text| {
+        evaluation.reset_budget();
+        // A copy prevents the inputs of a long session from accumulating.
+        let mut sources = sources.clone();
+        let file = sources.add("<console-input>", text);
+        let (expr, mut diags) = parse_expression(&sources, file);
+        let evaluated = (!diags.has_errors()).then(|| evaluate_for_console(&expr, &scope));
+        let (answer, new_diags) = evaluated.unwrap_or_default();
+        diags.extend(new_diags);
+        let diags = redact_diags(diags, &evaluation.redact);
+        printer.diags(&diags, &sources);
+        (!diags.has_errors()).then_some(answer)
+    });
     evaluation.close().await;
     status
 }
 
-struct Console<'a> {
-    scope: &'a dyn Scope,
-    evaluation: &'a ashlar_runner::Looked,
-    sources: &'a Sources,
-    printer: &'a Printer,
+/// Answers entries until the session ends. `evaluate` returns `None` after it reports an error.
+fn run_session(printer: &Printer, evaluate: impl Fn(&str) -> Option<String>) -> anyhow::Result<ExitCode> {
+    let editor = io::stdin().is_terminal().then(DefaultEditor::new).transpose();
+    let mut editor = editor.context("Failed to initialize the terminal")?;
+    let mut final_answer = editor.is_none().then(String::new);
+    while let Some(entry) = match &mut editor {
+        Some(editor) => typed_entry(editor, printer).context("Failed to read from the terminal")?,
+        None => piped_entry().context("Failed to read standard input")?,
+    } {
+        let answer = match entry.trim() {
+            "exit" => return Ok(ExitCode::SUCCESS),
+            "help" => Some(HELP.to_owned()),
+            "" => Some(String::new()),
+            // The closing delimiter of a heredoc needs its newline.
+            text if is_unfinished(text) && !is_unfinished(&entry) => evaluate(&entry),
+            text => evaluate(text),
+        };
+        match (&editor, answer) {
+            (Some(_), Some(answer)) => printer.result(&(answer + "\n")),
+            (Some(_), None) => {}
+            (None, None) => return Ok(ExitCode::FAILURE),
+            (None, answer) => final_answer = answer,
+        }
+    }
+    if let Some(answer) = final_answer {
+        printer.result(&(answer + "\n"));
+    }
+    Ok(ExitCode::SUCCESS)
 }
 
-enum Response {
-    Text(String),
-    /// The errors have been printed.
-    Failed,
-    Exit,
+/// Appends lines to `entry` until it is complete or the lines end.
+fn fill_entry<E>(entry: &mut String, lines: impl Iterator<Item = Result<String, E>>) -> Result<(), E> {
+    for line in lines {
+        let line = line?;
+        entry.extend([&line, "\n"]);
+        if line.trim().is_empty() || !is_unfinished(entry) {
+            break;
+        }
+    }
+    Ok(())
 }
 
-impl Console<'_> {
-    fn handle(&self, input: &str) -> Response {
-        match input.trim() {
-            "" => Response::Text(String::new()),
-            "exit" => Response::Exit,
-            "help" => Response::Text(HELP.to_owned()),
-            _ => self.evaluate(input),
-        }
-    }
-
-    fn evaluate(&self, input: &str) -> Response {
-        self.evaluation.reset_budget();
-        // A copy prevents inputs from accumulating during a long session.
-        let mut sources = self.sources.clone();
-        let file = sources.add("<console-input>", input);
-        let (expr, mut diags) = parse_expression(&sources, file);
-        let mut text = String::new();
-        if !diags.has_errors() {
-            let (formatted, new_diags) = evaluate_for_console(&expr, self.scope);
-            text = formatted;
-            diags.extend(new_diags);
-        }
-        let diags = redact_diags(diags, &self.evaluation.redact);
-        self.printer.diags(&diags, &sources);
-        if diags.has_errors() {
-            Response::Failed
-        } else {
-            Response::Text(text)
-        }
-    }
-
-    /// As in Terraform, the first error ends the command, and only the last result is printed. Unlike in Terraform, an
-    /// expression may span several lines.
-    fn run_piped(&self, input: impl BufRead) -> anyhow::Result<ExitCode> {
-        let mut last = String::new();
-        let mut pending = String::new();
-        let mut lines = input.lines();
-        loop {
-            let line = lines
-                .next()
-                .transpose()
-                .context("Failed to read standard input")?;
-            if let Some(line) = &line {
-                pending.push_str(line);
-                pending.push('\n');
-                if needs_more_input(line, &pending) {
-                    continue;
-                }
-            } else if pending.is_empty() {
-                self.printer.result(&format!("{last}\n"));
-                return Ok(ExitCode::SUCCESS);
-            }
-            match self.handle(pending.trim()) {
-                Response::Text(text) => last = text,
-                Response::Failed => return Ok(ExitCode::FAILURE),
-                Response::Exit => return Ok(ExitCode::SUCCESS),
-            }
-            pending.clear();
-        }
-    }
-
-    fn run_interactive(&self) -> anyhow::Result<ExitCode> {
-        let config = Config::builder().auto_add_history(false).build();
-        let mut editor = DefaultEditor::with_config(config).context("Failed to initialize the terminal")?;
-        let mut pending = String::new();
-        loop {
-            let prompt = if pending.is_empty() { "> " } else { ": " };
-            match editor.readline(prompt) {
-                Ok(line) => {
-                    pending.push_str(&line);
-                    pending.push('\n');
-                    if needs_more_input(&line, &pending) {
-                        continue;
-                    }
-                }
-                Err(ReadlineError::Interrupted) if !pending.is_empty() => {
-                    self.printer.note("(expression discarded)");
-                    pending.clear();
-                    continue;
-                }
-                Err(ReadlineError::Interrupted | ReadlineError::Eof) => return Ok(ExitCode::SUCCESS),
-                Err(error) => return Err(error).context("Failed to read from the terminal"),
-            }
-            // A multi-line expression is one history entry.
-            if !pending.trim().is_empty() {
-                let _ = editor.add_history_entry(pending.trim_end());
-            }
-            match self.handle(&pending) {
-                Response::Text(text) => self.printer.result(&format!("{text}\n")),
-                Response::Failed => {}
-                Response::Exit => return Ok(ExitCode::SUCCESS),
-            }
-            pending.clear();
-        }
-    }
+fn piped_entry() -> io::Result<Option<String>> {
+    let mut entry = String::new();
+    fill_entry(&mut entry, io::stdin().lines())?;
+    Ok((!entry.is_empty()).then_some(entry))
 }
 
-/// An empty line ends an expression even if a bracket is still open.
-fn needs_more_input(line: &str, pending: &str) -> bool {
-    !line.trim().is_empty() && is_unfinished(pending)
+fn typed_entry(editor: &mut DefaultEditor, printer: &Printer) -> rustyline::Result<Option<String>> {
+    loop {
+        let mut entry = String::new();
+        let prompts = ["> "].into_iter().chain(std::iter::repeat(". "));
+        match fill_entry(&mut entry, prompts.map(|prompt| editor.readline(prompt))) {
+            // The history ignores empty items.
+            Ok(()) => return editor.add_history_entry(entry.trim()).map(|_| Some(entry)),
+            Err(ReadlineError::Interrupted) if !entry.is_empty() => printer.note("(expression discarded)"),
+            Err(ReadlineError::Interrupted | ReadlineError::Eof) => return Ok(None),
+            Err(error) => return Err(error),
+        }
+    }
 }

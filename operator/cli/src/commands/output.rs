@@ -68,16 +68,10 @@ pub(crate) fn value_json(output: &OutputState) -> anyhow::Result<Json> {
 
 /// Formats a primitive value without quotes or a trailing newline.
 fn raw(name: &str, value: &Value) -> anyhow::Result<String> {
-    match convert(value, &Type::String) {
-        Ok(text) if text.is_null() => {
-            bail!("Unsupported value for raw output: {name:?} is null. Use --json.")
-        }
-        Ok(text) => match text.as_str() {
-            Some(text) => Ok(text.to_string()),
-            None => bail!("Unsupported value for raw output: {name:?} is unknown. Run `ashlar apply` first."),
-        },
-        Err(_) => {
-            bail!("Unsupported value for raw output: {name:?} is not a string, number or bool. Use --json.")
-        }
-    }
+    let problem = match convert(value, &Type::String).as_ref().map(Value::as_str) {
+        Ok(Some(text)) => return Ok(text.to_string()),
+        Ok(None) => "null",
+        Err(_) => "not a string, number or bool",
+    };
+    bail!("Unsupported value for raw output: {name:?} is {problem}. Use --json.")
 }

@@ -89,29 +89,19 @@ pub(crate) async fn run(args: &QueryArgs, printer: &Printer) -> anyhow::Result<E
 /// Formats one aligned row per object, followed by an empty line.
 fn table(listing: &Listing) -> String {
     let objects = listing.objects.as_deref().unwrap_or_default();
-    let identities: Vec<String> = objects
-        .iter()
-        .map(|object| identity_text(&object.identity))
-        .collect();
-    let width = identities
-        .iter()
-        .map(|text| text.chars().count())
-        .max()
-        .unwrap_or_default();
-    let mut text: String = objects
-        .iter()
-        .zip(&identities)
-        .map(|(object, identity)| {
-            format!(
-                "{}   {identity:width$}   {}\n",
-                listing.address, object.display_name
-            )
-        })
-        .collect();
-    if !text.is_empty() {
-        text.push('\n');
-    }
-    text
+    let identities = Vec::from_iter(objects.iter().map(|object| identity_text(&object.identity)));
+    let Some(width) = identities.iter().map(|text| text.chars().count()).max() else {
+        return String::new();
+    };
+    let rows = objects.iter().zip(identities).map(|(object, identity)| {
+        // A width in a format string panics above 65,535.
+        let padding = " ".repeat(width - identity.chars().count());
+        format!(
+            "{}   {identity}{padding}   {}\n",
+            listing.address, object.display_name
+        )
+    });
+    String::from_iter(rows) + "\n"
 }
 
 /// Warns about the blocks without results, which the table would not mention.

@@ -4,10 +4,11 @@
 
 use std::process::ExitCode;
 
-use anyhow::bail;
+use anyhow::{bail, ensure};
 use ashlar_addr::Mode;
-use ashlar_diag::{Diag, Sources};
+use ashlar_diag::Diag;
 use ashlar_port::RunStore;
+use ashlar_state::State;
 use ashlar_store::file::{DEFAULT, FileStore, Workspaces, is_workspace_name};
 
 use crate::{
@@ -67,112 +68,94 @@ fn check_name(name: &str) -> anyhow::Result<()> {
     Ok(())
 }
 
+fn overridden(name: &str) -> String {
+    format!("{OVERRIDE_NOTE} Unset it, or set it to {name:?}.")
+}
+
 async fn new(args: &NewWorkspaceArgs, printer: &Printer) -> anyhow::Result<()> {
-    let NewWorkspaceArgs { root, state, name } = args;
+    let (name, report) = (&args.name, printer.reporter());
     check_name(name)?;
-    if env_override()?.is_some_and(|current| current != *name) {
-        bail!("{OVERRIDE_NOTE} Unset it, or set it to {name:?}.");
-    }
-    let (workspaces, record) = locate_all(root, printer)?;
-    if names(&workspaces, printer)?.contains(name) {
-        bail!("Workspace {name:?} already exists");
-    }
-    // Read the state first, so that an invalid file does not leave an empty workspace behind.
-    let state = match state {
-        Some(path) => Some(state_store::read_file(path, printer)?),
-        None => None,
-    };
-    workspaces.make(name).map_err(printer.reporter())?;
+    let (workspaces, record) = locate_all(&args.root, printer)?;
+    ensure!(
+        env_override()?.is_none_or(|other| other == *name),
+        overridden(name)
+    );
+    let exists = names(&workspaces, printer)?.contains(name);
+    ensure!(!exists, "Workspace {name:?} already exists");
+    let initial_state = args.state.as_ref().map(|path| {
+        let state = State {
+            lineage: state_store::new_lineage(),
+            serial: 1,
+            ..state_store::read_file(path, printer)?
+        };
+        ashlar_state::write(&state, TERRAFORM_VERSION).map_err(report)
+    });
+    let initial_state = initial_state.transpose()?;
+    workspaces.create(name).map_err(report)?;
     record.save()?;
-    workspaces.select(name).map_err(printer.reporter())?;
+    if let Some(bytes) = initial_state {
+        let opened = FileStore::open(workspaces.state(name), "workspace-new").await;
+        opened.map_err(report)?.0.save(bytes, 0).await.map_err(report)?;
+    }
+    workspaces.select(name).map_err(report)?;
     printer.result(&format!(
         "Created and switched to workspace {name:?}!\n\nThis workspace has its own state, separate from \
          other workspaces.\n"
     ));
-    if let Some(mut state) = state {
-        let opened = FileStore::open(workspaces.state(name), "workspace-new").await;
-        let (store, _) = opened.map_err(printer.reporter())?;
-        state.lineage = state_store::new_lineage();
-        state.serial = 1;
-        let bytes = ashlar_state::write(&state, TERRAFORM_VERSION).map_err(printer.reporter())?;
-        store.save(bytes, 0).await.map_err(printer.reporter())?;
-    }
     Ok(())
 }
 
 fn select(args: &SelectWorkspaceArgs, printer: &Printer) -> anyhow::Result<()> {
-    let SelectWorkspaceArgs {
-        root,
-        or_create,
-        name,
-    } = args;
+    let name = &args.name;
     check_name(name)?;
-    if env_override()?.is_some() {
-        bail!("{OVERRIDE_NOTE} Unset it, or set it to {name:?}.");
-    }
-    let (workspaces, record) = locate_all(root, printer)?;
-    // An invalid selection is not an error here, because this command is how the user repairs it.
-    if workspaces.selected().is_ok_and(|current| current == *name) {
-        return Ok(());
-    }
-    let exists = names(&workspaces, printer)?.contains(name);
-    if !exists && !or_create {
-        bail!(
-            "Workspace {name:?} doesn't exist. Create it with `ashlar workspace new {name}`, or pass \
-             --or-create."
-        );
-    }
-    if !exists {
-        workspaces.make(name).map_err(printer.reporter())?;
-        record.save()?;
-    }
-    workspaces.select(name).map_err(printer.reporter())?;
-    let verb = if exists {
-        "Switched"
-    } else {
-        "Created and switched"
+    let (workspaces, record) = locate_all(&args.root, printer)?;
+    ensure!(env_override()?.is_none(), overridden(name));
+    let outcome = match workspaces.selected() {
+        Ok(current) if current == *name => return Ok(()),
+        _ if names(&workspaces, printer)?.contains(name) => "Switched",
+        _ if args.or_create => {
+            workspaces.create(name).map_err(printer.reporter())?;
+            record.save()?;
+            "Created and switched"
+        }
+        _ => bail!(
+            "Workspace {name:?} doesn't exist. Create it with `ashlar workspace new {name}`, or pass --or-create."
+        ),
     };
-    printer.result(&format!("{verb} to workspace {name:?}.\n"));
+    workspaces.select(name).map_err(printer.reporter())?;
+    printer.result(&format!("{outcome} to workspace {name:?}.\n"));
     Ok(())
 }
 
 async fn delete(args: &DeleteWorkspaceArgs, printer: &Printer) -> anyhow::Result<()> {
-    let DeleteWorkspaceArgs { root, force, name } = args;
-    let (workspaces, record) = locate_all(root, printer)?;
-    if !names(&workspaces, printer)?.contains(name) {
-        bail!("Workspace {name:?} doesn't exist.");
-    }
-    if selected_name(root, printer)? == *name {
-        bail!("Cannot delete {name:?} while it is the active workspace. Select another one first.");
-    }
-    if name == DEFAULT {
-        bail!("The default workspace cannot be deleted.");
-    }
+    let (name, report) = (&args.name, printer.reporter());
+    ensure!(
+        *name != selected_name(&args.root, printer)?,
+        "Cannot delete {name:?} while it is the active workspace. Select another one first."
+    );
+    ensure!(name != DEFAULT, "The default workspace cannot be deleted.");
+    let (workspaces, record) = locate_all(&args.root, printer)?;
+    let exists = names(&workspaces, printer)?.contains(name);
+    ensure!(exists, "Workspace {name:?} doesn't exist.");
     let opened = FileStore::open(workspaces.state(name), "workspace-delete").await;
-    let (store, recovered) = opened.map_err(printer.reporter())?;
+    let (store, recovered) = opened.map_err(report)?;
     record.save()?;
-    let managed: Vec<String> = recovered
-        .state
-        .objects()
-        .filter(|(address, ..)| address.resource.resource.mode == Mode::Managed)
-        .map(|(address, deposed, _)| match deposed {
-            None => format!("\n  - {address}"),
-            Some(key) => format!("\n  - {address} (deposed object {key})"),
-        })
-        .collect();
-    if !managed.is_empty() && !force {
+    let list = String::from_iter(recovered.state.objects().filter_map(|(address, deposed, _)| {
+        let suffix = deposed.map_or_else(String::new, |key| format!(" (deposed object {key})"));
+        (address.resource.resource.mode == Mode::Managed).then(|| format!("\n  {address}{suffix}"))
+    }));
+    if !list.is_empty() && !args.force {
         let detail = format!(
-            "Workspace {name:?} still manages these resources:{}\n\nDestroy them first, or pass --force to \
-             delete the workspace and leave them unmanaged.",
-            managed.concat()
+            "Workspace {name:?} still manages these resources:{list}\n\nDestroy them first, or pass --force \
+             to delete the workspace and leave them unmanaged."
         );
-        let diag = Diag::error("Workspace is not empty", detail);
-        return Err(printer.report(&diag.into(), &Sources::new()));
+        return Err(report(Diag::error("Workspace is not empty", detail).into()));
     }
+    // The store has files open in the directory.
     drop(store);
-    workspaces.remove(name).map_err(printer.reporter())?;
+    workspaces.remove(name).map_err(report)?;
     printer.result(&format!("Deleted workspace {name:?}!\n"));
-    if !managed.is_empty() {
+    if !list.is_empty() {
         printer.note(&format!(
             "Warning: the remote objects of {name:?} were not destroyed, and no state tracks them now."
         ));

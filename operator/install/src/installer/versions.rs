@@ -29,20 +29,20 @@ pub(super) type VersionCache = HashMap<(usize, Provider), (Instant, Arc<VersionL
 impl Installer {
     /// Lists the available versions, oldest first.
     pub async fn versions(&self, provider: &Provider) -> Result<Vec<Version>> {
-        let mut versions = BTreeSet::new();
-        let mut unknown = None;
-        for (method_index, method) in self.methods(provider) {
-            match self.list_versions(method_index, method, provider).await {
-                Ok(listed) => versions.extend(listed.versions.keys().cloned()),
-                Err(error @ InstallError::Unknown { .. }) => unknown = Some(error),
-                Err(error) if error.is_not_found() => {}
-                Err(error) => return Err(error),
+        let mut replies = Vec::new();
+        for (index, method) in self.methods(provider) {
+            match self.list_versions(index, method, provider).await {
+                Err(error) if !error.is_not_found() => return Err(error),
+                reply => replies.push(reply),
             }
         }
-        if versions.is_empty() {
-            return Err(unknown.unwrap_or_else(|| self.not_found(provider)));
+        let versions = BTreeSet::from_iter(replies.iter().flatten().flat_map(|list| list.versions.keys()));
+        if !versions.is_empty() {
+            return Ok(versions.into_iter().cloned().collect());
         }
-        Ok(versions.into_iter().collect())
+        let mut errors = replies.into_iter().filter_map(Result::err);
+        let unknown = errors.rfind(|error| matches!(error, InstallError::Unknown { .. }));
+        Err(unknown.unwrap_or_else(|| self.not_found(provider)))
     }
 
     /// Selects the newest matching version. `requirements` describes each module's constraint for the error message.

@@ -1,16 +1,14 @@
 //! The `include` and `exclude` patterns of an installation method.
 
-use std::{fmt, str::FromStr};
+use std::{fmt, str::FromStr, sync::Arc};
 
 use ashlar_addr::Provider;
 
 /// A provider address whose trailing components may be wildcards.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Pattern {
-    /// `None` stands for `*` in each field.
-    host: Option<String>,
-    namespace: Option<String>,
-    name: Option<String>,
+    /// The components before the first wildcard, starting with the host.
+    pub(super) prefix: Vec<Arc<str>>,
 }
 
 /// An invalid [`Pattern`].
@@ -24,15 +22,7 @@ pub struct PatternError {
 impl Pattern {
     /// Whether the pattern covers `provider`.
     pub fn matches(&self, provider: &Provider) -> bool {
-        let part_matches =
-            |part: &Option<String>, value: &str| part.as_deref().is_none_or(|part| part == value);
-        part_matches(&self.host, &provider.host)
-            && part_matches(&self.namespace, &provider.namespace)
-            && part_matches(&self.name, &provider.name)
-    }
-
-    pub(crate) fn parts(&self) -> [Option<&str>; 3] {
-        [&self.host, &self.namespace, &self.name].map(Option::as_deref)
+        Self::from(provider).prefix.starts_with(&self.prefix)
     }
 }
 
@@ -45,56 +35,45 @@ impl FromStr for Pattern {
             text: text.chars().take(200).collect(),
             reason,
         };
-        let parts: Vec<&str> = text.split('/').collect();
-        let (host, namespace, name) = match *parts {
-            [namespace, name] => (Provider::DEFAULT_HOST, namespace, name),
-            [host, namespace, name] => (host, namespace, name),
+        let components = match *Vec::from_iter(text.splitn(4, '/')) {
+            [namespace, name] => [Provider::DEFAULT_HOST, namespace, name],
+            [host, namespace, name] => [host, namespace, name],
             _ => return Err(invalid("expected NAMESPACE/TYPE or HOST/NAMESPACE/TYPE")),
         };
-        // Validate and normalize the components as a provider address, with placeholders for the wildcards.
-        let or_placeholder = |part: &'static str, value: &str| match value {
-            "*" => part.to_owned(),
-            value => value.to_owned(),
+        let literals = match components {
+            ["*", "*", "*"] => 0,
+            ["*", _, _] => return Err(invalid("if the host is *, the namespace and type must also be *")),
+            [_, "*", "*"] => 1,
+            [_, "*", _] => return Err(invalid("if the namespace is *, the type must also be *")),
+            [_, _, "*"] => 2,
+            _ => 3,
         };
-        let address = [
-            or_placeholder("h", host),
-            or_placeholder("n", namespace),
-            or_placeholder("t", name),
-        ]
-        .join("/");
-        let address: Provider = address
-            .parse()
-            .map_err(|_| invalid("each component must be a valid name or *"))?;
-        let part = |value: &str, parsed: &str| (value != "*").then(|| parsed.to_owned());
-        let parsed = Self {
-            host: part(host, &address.host),
-            namespace: part(namespace, &address.namespace),
-            name: part(name, &address.name),
-        };
-        if parsed.host.is_none() && (parsed.namespace.is_some() || parsed.name.is_some()) {
-            return Err(invalid("if the host is *, the namespace and type must also be *"));
-        }
-        if parsed.namespace.is_none() && parsed.name.is_some() {
-            return Err(invalid("if the namespace is *, the type must also be *"));
-        }
-        Ok(parsed)
+        // Parsing an address that the pattern covers validates and normalizes the literals.
+        let covered = components.join("/").replacen("*", "any", 3 - literals).parse();
+        let covered = covered.map_err(|_| invalid("each component must be a valid name or *"))?;
+        let mut pattern = Self::from(&covered);
+        pattern.prefix.truncate(literals);
+        Ok(pattern)
     }
 }
 
 impl fmt::Display for Pattern {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let [host, namespace, name] = self.parts().map(|part| part.unwrap_or("*"));
-        write!(f, "{host}/{namespace}/{name}")
+        let components = [0, 1, 2].map(|index| self.prefix.get(index).map_or("*", |literal| literal));
+        f.write_str(&components.join("/"))
     }
 }
 
 /// Matches exactly one provider.
 impl From<&Provider> for Pattern {
     fn from(provider: &Provider) -> Self {
+        let Provider {
+            host,
+            namespace,
+            name,
+        } = provider.clone();
         Self {
-            host: Some(provider.host.to_string()),
-            namespace: Some(provider.namespace.to_string()),
-            name: Some(provider.name.to_string()),
+            prefix: vec![host, namespace, name],
         }
     }
 }

@@ -5,68 +5,44 @@
 //!
 //! Behavior reference: OpenTofu `internal/command/cliconfig/provider_installation.go`.
 
-use std::{fmt, sync::Arc};
+use std::{collections::BTreeSet, fmt, sync::Arc};
 
 use ashlar_addr::Provider;
 use ashlar_diag::Sources;
 use ashlar_eval::{MapScope, evaluate_with, traversals};
-use ashlar_syntax::parse_template;
+use ashlar_syntax::{Expr, parse_template};
 use ashlar_value::Value;
 
 use super::pattern::Pattern;
+
+/// The names of a provider's components, in address order.
+const VARIABLES: [&str; 3] = ["hostname", "namespace", "type"];
 
 /// A validated repository template.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Template(String);
 
-const NAMES: [&str; 3] = ["hostname", "namespace", "type"];
-
 impl Template {
     /// Parses a template and validates it against the method's `include` patterns.
     pub fn parse(text: &str, include: &[Pattern]) -> Result<Self, String> {
-        let mut sources = Sources::new();
-        let file = sources.add("repository_template", text);
-        let (expr, diags) = parse_template(&sources, file);
-        if let Some(diag) = diags.iter().next() {
+        let template = Self(text.to_owned());
+        let expr = template.expression()?;
+        let roots = Vec::from_iter(traversals(&expr).into_iter().map(|found| &*found.root.name));
+        if let Some(root) = roots.iter().find(|root| !VARIABLES.contains(root)) {
             return Err(format!(
-                "failed to parse the repository template {text:?}: {diag}"
+                "the repository template refers to {root:?}; only hostname, namespace and type are available"
             ));
         }
-        let mut named = [false; 3];
-        for traversal in traversals(&expr) {
-            let root = &*traversal.root.name;
-            let at = NAMES.iter().position(|name| **name == *root).ok_or_else(|| {
-                format!(
-                    "the repository template refers to {root:?}; only hostname, namespace and type are \
-                     available"
-                )
-            })?;
-            if let Some(named) = named.get_mut(at) {
-                *named = true;
-            }
-        }
-        for (at, name) in NAMES.iter().enumerate() {
-            let mut chosen: Vec<&str> = include
-                .iter()
-                .filter_map(|pattern| pattern.parts().get(at).copied().flatten())
-                .collect();
-            chosen.sort_unstable();
-            chosen.dedup();
-            if chosen.len() != 1 && named.get(at) != Some(&true) {
+        for (index, name) in VARIABLES.iter().enumerate() {
+            let literals =
+                BTreeSet::from_iter(include.iter().filter_map(|pattern| pattern.prefix.get(index)));
+            if literals.len() != 1 && !roots.contains(name) {
                 return Err(format!(
-                    "the repository template must refer to {name}, unless \"include\" restricts it to a \
-                     single value"
+                    "the repository template must refer to {name}, unless \"include\" restricts it to a single value"
                 ));
             }
         }
-        let template = Self(text.to_owned());
-        let example = Provider {
-            host: "example.com".into(),
-            namespace: "example-namespace".into(),
-            name: "example-type".into(),
-        };
-        let address = template.repository(&example)?;
-        if !address.contains('/') {
+        if !template.repository(&Provider::implied("sample"))?.contains('/') {
             return Err(format!(
                 "the repository template {text:?} must produce an address of the form HOST/REPOSITORY"
             ));
@@ -76,24 +52,25 @@ impl Template {
 
     /// Evaluates the template to `HOST[:PORT]/NAME`.
     pub fn repository(&self, provider: &Provider) -> Result<String, String> {
-        let mut sources = Sources::new();
-        let file = sources.add("repository_template", &*self.0);
-        let (expr, _) = parse_template(&sources, file);
-        let values = [&provider.host, &provider.namespace, &provider.name];
-        let values: Vec<(Arc<str>, Value)> = NAMES
-            .iter()
-            .zip(values)
-            .map(|(name, value)| ((*name).into(), Value::string(value)))
-            .collect();
-        let (value, diags) = evaluate_with(&expr, &MapScope::new::<&str>([]), &values);
-        if let Some(diag) = diags.iter().find(|diag| diag.is_error()) {
-            return Err(format!(
-                "failed to evaluate the repository template {:?}: {diag}",
-                self.0
-            ));
+        let text = &self.0;
+        let values = [&provider.host, &provider.namespace, &provider.name].map(Value::string);
+        let locals = Vec::from_iter(VARIABLES.map(Arc::from).into_iter().zip(values));
+        let (value, diags) = evaluate_with(&self.expression()?, &MapScope::empty(), &locals);
+        match (diags.iter().find(|diag| diag.is_error()), value.as_str()) {
+            (None, Some(address)) => Ok(address.to_string()),
+            (None, None) => Err(format!("the repository template {text:?} must produce a string")),
+            (Some(diag), _) => Err(format!(
+                "failed to evaluate the repository template {text:?}: {diag}"
+            )),
         }
-        let text = value.as_str().map(ToString::to_string);
-        text.ok_or_else(|| format!("the repository template {:?} must produce a string", self.0))
+    }
+
+    fn expression(&self) -> Result<Expr, String> {
+        let (text, mut sources) = (&*self.0, Sources::new());
+        let file = sources.add("repository_template", text);
+        let (expr, diags) = parse_template(&sources, file);
+        let describe = |diag| format!("failed to parse the repository template {text:?}: {diag}");
+        diags.into_iter().next().map(describe).map_or(Ok(expr), Err)
     }
 }
 

@@ -5,13 +5,13 @@
 use std::{
     collections::BTreeMap,
     fs::{self, File},
-    io,
+    io::{self, Write},
     os::unix::fs::PermissionsExt,
     path::{Path, PathBuf},
 };
 
 use ashlar_addr::{Provider, Version};
-use serde_json::{Map, Value, json};
+use serde_json::json;
 
 use super::{parse_archive_name, provider_dir};
 use crate::{error::mirror::MirrorWriteError, hash, platform::Platform};
@@ -36,39 +36,26 @@ pub(crate) fn write_archive(
 pub fn write_index(mirror: &Path, provider: &Provider) -> Result<(), MirrorWriteError> {
     let dir = provider_dir(mirror, provider);
     let unreadable = |error| MirrorWriteError::Read(dir.clone(), error);
-    let mut by_version = BTreeMap::<Version, Map<String, Value>>::new();
+    // A version starts with a digit, so the index is written after the documents that it refers to.
+    let mut documents = BTreeMap::from([("index".to_owned(), json!({ "versions": {} }))]);
     for entry in fs::read_dir(&dir).map_err(unreadable)? {
         let path = entry.map_err(unreadable)?.path();
-        let name = path
-            .file_name()
-            .and_then(|name| name.to_str())
-            .unwrap_or_default();
-        let Some((version, platform)) = parse_archive_name(name, &provider.name) else {
-            continue;
-        };
-        let h1 = File::open(&path)
-            .and_then(|file| hash::archive_h1(&file))
-            .map_err(|error| MirrorWriteError::Read(path.clone(), error))?;
-        let archive = json!({"url": name, "hashes": [h1]});
-        by_version
-            .entry(version)
-            .or_default()
-            .insert(platform.to_string(), archive);
+        let name = path.file_name().unwrap_or_default().to_string_lossy();
+        if let Some((version, platform)) = parse_archive_name(&name, &provider.name) {
+            let hash = File::open(&path).and_then(|archive| hash::archive_h1(&archive));
+            let hash = hash.map_err(|error| MirrorWriteError::Read(path.clone(), error))?;
+            let archive = json!({ "hashes": [hash], "url": name });
+            documents.entry(version.to_string()).or_default()["archives"][platform.to_string()] = archive;
+            documents.entry("index".to_owned()).or_default()["versions"][version.to_string()] = json!({});
+        }
     }
-    let versions: Map<String, Value> = by_version
-        .keys()
-        .map(|version| (version.to_string(), json!({})))
-        .collect();
-    let mut documents = vec![("index.json".to_owned(), json!({ "versions": versions }))];
-    for (version, archives) in by_version {
-        documents.push((format!("{version}.json"), json!({ "archives": archives })));
-    }
-    for (name, document) in documents {
-        write_file(&dir, &name, |file| {
-            Ok(serde_json::to_writer_pretty(file, &document)?)
-        })?;
-    }
-    Ok(())
+    documents.into_iter().try_for_each(|(stem, mut document)| {
+        document.sort_all_objects();
+        write_file(&dir, &format!("{stem}.json"), |file| {
+            file.write_all(format!("{document:#}").as_bytes())
+        })
+        .map(drop)
+    })
 }
 
 /// Writes a file atomically. It is world-readable, so that a web server can serve it.

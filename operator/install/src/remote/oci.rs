@@ -26,104 +26,91 @@ const TARGET: &str = "application/vnd.opentofu.provider-target";
 const MODULE: &str = "application/vnd.opentofu.modulepkg";
 const ZIP: &str = "archive/zip";
 
-#[derive(Deserialize)]
-#[serde(rename_all = "camelCase")]
+/// An index or a manifest.
+#[derive(Default, Deserialize)]
+#[serde(default, rename_all = "camelCase")]
 struct Document {
-    #[serde(default)]
     media_type: String,
-    #[serde(default)]
     artifact_type: String,
-    #[serde(default)]
-    manifests: Vec<Descriptor>,
-    #[serde(default)]
-    layers: Vec<Descriptor>,
+    manifests: Vec<Entry>,
+    layers: Vec<Entry>,
 }
 
 #[derive(Deserialize)]
 #[serde(rename_all = "camelCase")]
-struct Descriptor {
+struct Entry {
+    digest: String,
     #[serde(default)]
     media_type: String,
     #[serde(default)]
     artifact_type: String,
-    digest: String,
-    platform: Option<Target>,
+    platform: Option<EntryPlatform>,
 }
 
-#[derive(Deserialize)]
-struct Target {
-    #[serde(default)]
+#[derive(Default, Deserialize, PartialEq)]
+#[serde(default)]
+struct EntryPlatform {
     os: String,
-    #[serde(default)]
     architecture: String,
-    #[serde(default, rename = "os.version")]
+    #[serde(rename = "os.version")]
     os_version: String,
 }
 
-fn parse_document(bytes: &[u8], media_type: &str, artifact_type: &str) -> Result<Document, String> {
-    let document: Document = serde_json::from_slice(bytes).map_err(|error| error.to_string())?;
-    let kind = &*document.media_type;
-    if kind != media_type {
-        return Err(match kind {
-            MANIFEST => {
-                "expected an index of platform packages, but found a single image manifest".to_owned()
+impl Document {
+    /// Decodes a document that must have the given media and artifact types.
+    fn parse(json: &[u8], media: &str, artifact: &str) -> Result<Self, String> {
+        let document: Self = serde_json::from_slice(json).map_err(|error| error.to_string())?;
+        let wrong_media = Some(&*document.media_type).filter(|kind| *kind != media);
+        let wrong_artifact = Some(&*document.artifact_type).filter(|kind| *kind != artifact);
+        Err(match (wrong_media, wrong_artifact) {
+            (None, None) => return Ok(document),
+            (None, Some("")) => "the manifest has no artifact type and may be a container image".into(),
+            (None, Some(MODULE)) => "the artifact is a module package, not a provider".into(),
+            (None, Some(kind)) => format!("the artifact type is {kind:?}; expected {artifact}"),
+            (Some(INDEX), _) => "expected a package manifest, but found an index".into(),
+            (Some(MANIFEST), _) => {
+                "expected an index of platform packages, but found a single image manifest".into()
             }
-            INDEX => "expected a package manifest, but found an index".to_owned(),
-            kind => format!("the media type is {kind:?}; expected {media_type}"),
-        });
+            (Some(kind), _) => format!("the media type is {kind:?}; expected {media}"),
+        })
     }
-    if document.artifact_type != artifact_type {
-        return Err(match &*document.artifact_type {
-            MODULE => "the artifact is a module package, not a provider".to_owned(),
-            "" => "the manifest has no artifact type and may be a container image".to_owned(),
-            kind => format!("the artifact type is {kind:?}; expected {artifact_type}"),
-        });
-    }
-    Ok(document)
 }
 
 /// Returns the manifest digest for a platform, or `None` if the index has only other platforms.
 fn target(index: &[u8], platform: &Platform) -> Result<Option<String>, String> {
-    let index = parse_document(index, INDEX, PROVIDER)?;
-    let (mut found, mut others) = (Vec::new(), 0);
-    for descriptor in index.manifests {
-        if descriptor.artifact_type != TARGET {
-            continue;
-        }
-        if descriptor.media_type != MANIFEST {
-            return Err(format!(
-                "an index entry has the unsupported media type {:?}",
-                descriptor.media_type
-            ));
-        }
-        let own = descriptor
-            .platform
-            .ok_or("an index entry does not specify its platform")?;
-        if own.os_version.is_empty() && own.os == platform.os && own.architecture == platform.arch {
-            found.push(descriptor.digest);
-        } else {
-            others += 1;
-        }
+    let mut packages = Document::parse(index, INDEX, PROVIDER)?.manifests;
+    packages.retain(|entry| entry.artifact_type == TARGET);
+    if packages.is_empty() {
+        return Err(format!("the index has no package with artifact type {TARGET}"));
     }
-    match (found.pop(), found.is_empty()) {
-        (Some(_), false) => Err(format!("the index has several packages for {platform}")),
-        (Some(digest), true) => Ok(Some(digest)),
-        (None, _) if others > 0 => Ok(None),
-        (None, _) => Err(format!("the index has no package with artifact type {TARGET}")),
+    let wanted = EntryPlatform {
+        os: platform.os.clone(),
+        architecture: platform.arch.clone(),
+        os_version: String::new(),
+    };
+    let digests = packages
+        .into_iter()
+        .filter_map(|entry| match (entry.platform, &*entry.media_type) {
+            (Some(found), MANIFEST) => (found == wanted).then_some(Ok(entry.digest)),
+            (Some(_), kind) => Some(Err(format!(
+                "an index entry has the unsupported media type {kind:?}"
+            ))),
+            (None, _) => Some(Err("an index entry does not specify its platform".to_owned())),
+        });
+    match &*digests.collect::<Result<Vec<_>, _>>()? {
+        [_, _, ..] => Err(format!("the index has several packages for {platform}")),
+        digests => Ok(digests.first().cloned()),
     }
 }
 
 /// Returns the digest of the manifest's only zip layer.
 fn archive_digest(manifest: &[u8]) -> Result<String, String> {
-    let manifest = parse_document(manifest, MANIFEST, TARGET)?;
-    let mut zips = manifest
-        .layers
-        .into_iter()
-        .filter(|layer| layer.media_type == ZIP);
-    match (zips.next(), zips.next()) {
-        (Some(layer), None) => Ok(layer.digest),
-        (Some(_), Some(_)) => Err(format!("the manifest has several layers of type {ZIP}")),
-        (None, _) => Err(format!("the manifest has no layer of type {ZIP}")),
+    let mut archives = Document::parse(manifest, MANIFEST, TARGET)?.layers;
+    archives.retain(|layer| layer.media_type == ZIP);
+    match &*archives {
+        [archive] => Ok(archive.digest.clone()),
+        [] => Err(format!("the manifest has no layer of type {ZIP}")),
+        _ => Err(format!("the manifest has several layers of type {ZIP}")),
     }
 }
 

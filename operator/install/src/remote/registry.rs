@@ -55,6 +55,20 @@ struct DownloadResponse {
     signing_keys: Option<Keys>,
 }
 
+impl DownloadResponse {
+    fn parse(body: &[u8], platform: &Platform) -> Result<Self, String> {
+        match serde_json::from_slice(body).map_err(|error| error.to_string())? {
+            Self { shasum, .. } if !hash::is_sha256_hex(&shasum) => {
+                Err("the shasum field is not a SHA-256 hash".to_owned())
+            }
+            Self { os, arch, .. } if os != platform.os || arch != platform.arch => {
+                Err(format!("the package is for {os}_{arch}, not for {platform}"))
+            }
+            response => Ok(response),
+        }
+    }
+}
+
 #[derive(Deserialize)]
 struct Keys {
     gpg_public_keys: Option<Vec<Key>>,
@@ -145,66 +159,51 @@ impl<'a> Registry<'a> {
 
     /// Returns the location and hashes of a package, after verifying its checksum file.
     pub(crate) async fn metadata(&self, version: &Version, platform: &Platform) -> Result<PackageMetadata> {
-        let Platform { os, arch } = platform;
+        let (query, Platform { os, arch }) = (&self.query, platform);
         let mut reply = self.get(&format!("{version}/download/{os}/{arch}")).await?;
         if reply.status() == 404 {
-            return Err(self.query.no_package(version, platform));
+            return Err(query.no_package(version, platform));
         }
-        let body = self.query.read(&mut reply, MAX_RESPONSE_BYTES).await?;
-        let download: DownloadResponse =
-            serde_json::from_slice(&body).map_err(|error| self.query.invalid(error.to_string()))?;
-        let protocols = download.protocols.unwrap_or_default();
-        if !supports_protocol(&protocols) {
+        let body = query.read(&mut reply, MAX_RESPONSE_BYTES).await?;
+        let response = DownloadResponse::parse(&body, platform).map_err(|reason| query.invalid(reason))?;
+        if let Some(protocols) = response.protocols.filter(|listed| !supports_protocol(listed)) {
             return Err(InstallError::Protocol {
-                provider: self.query.provider.clone(),
+                provider: query.provider.clone(),
                 version: version.clone(),
                 protocols,
                 closest: closest(&self.versions().await?, version),
                 constraints: String::new(),
             });
         }
-        if (&download.os, &download.arch) != (os, arch) {
-            let reason = format!(
-                "the package is for {}_{}, not for {platform}",
-                download.os, download.arch
-            );
-            return Err(self.query.invalid(reason));
-        }
-        if !hash::is_sha256_hex(&download.shasum) {
-            return Err(self.query.invalid("the shasum field is not a SHA-256 hash"));
-        }
-        let resolve = |text: &str| reply.resolve_url(text).map_err(|error| self.query.failed(error));
-        let package = resolve(&download.download_url)?;
-        let list = self.download(&resolve(&download.shasums_url)?).await?;
-        let keys = download.signing_keys.and_then(|keys| keys.gpg_public_keys);
-        let keys: Vec<String> = keys.into_iter().flatten().map(|key| key.ascii_armor).collect();
-        let key = if keys.is_empty() && *self.query.provider.host == *PublicRegistry::OpenTofu.host() {
-            None
-        } else {
-            let url = download.shasums_signature_url.as_deref();
-            let url = url.ok_or_else(|| self.query.invalid("the shasums_signature_url field is missing"))?;
-            let signed = signature::check(&list, &self.download(&resolve(url)?).await?, &keys);
-            Some(signed.map_err(|error| InstallError::Signature {
-                provider: self.query.provider.clone(),
+        let resolve = |url: &str| reply.resolve_url(url).map_err(|error| query.failed(error));
+        let package = PackageLocation::Http(resolve(&response.download_url)?);
+        let sums = self.download(&resolve(&response.shasums_url)?).await?;
+        let keys = response.signing_keys.and_then(|keys| keys.gpg_public_keys);
+        let keys = Vec::from_iter(keys.into_iter().flatten().map(|key| key.ascii_armor));
+        let verdict = match (&*keys, response.shasums_signature_url) {
+            ([], _) if &*query.provider.host == PublicRegistry::OpenTofu.host() => Ok(None),
+            (_, Some(url)) => {
+                signature::check(&sums, &self.download(&resolve(&url)?).await?, &keys).map(Some)
+            }
+            (_, None) => return Err(query.invalid("the shasums_signature_url field is missing")),
+        };
+        let expected = ExpectedHashes::Registry {
+            key: verdict.map_err(|error| InstallError::Signature {
+                provider: query.provider.clone(),
                 version: version.clone(),
                 error,
-            })?)
+            })?,
+            archive: hash::zh_from_hex(&response.shasum),
+            all_platforms: checksum_file::hashes(&sums),
         };
-        checksum_file::check(&list, &download.filename, &download.shasum).map_err(|error| {
+        checksum_file::check(&sums, &response.filename, &response.shasum).map_err(|error| {
             InstallError::Sums {
-                provider: self.query.provider.clone(),
+                provider: query.provider.clone(),
                 version: version.clone(),
                 error,
             }
         })?;
-        Ok(PackageMetadata {
-            package: PackageLocation::Http(package),
-            expected: ExpectedHashes::Registry {
-                key,
-                archive: hash::zh_from_hex(&download.shasum),
-                all_platforms: checksum_file::hashes(&list),
-            },
-        })
+        Ok(PackageMetadata { package, expected })
     }
 
     async fn download(&self, url: &Endpoint) -> Result<Vec<u8>> {

@@ -41,90 +41,81 @@ pub(super) fn signatures() -> BTreeMap<Arc<str>, Function> {
 }
 
 pub(super) fn call(name: &str, args: &[Value]) -> Result<Value, FunctionFault> {
-    match (name, args) {
-        ("encode_tfvars", [value]) => encode_tfvars(value),
-        ("decode_tfvars", [text]) => decode_tfvars(text),
-        ("encode_expr", [value]) => Ok(encode_expr(value)),
-        _ => Err(function_error(format!(
-            "the provider has no function {name:?} that takes {} arguments",
-            args.len()
-        ))),
-    }
-}
-
-fn function_error(message: impl Into<String>) -> FunctionFault {
-    FunctionFault {
+    let count = args.len();
+    let result = match (name, args) {
+        ("encode_expr", [value]) if value.is_wholly_known() => Ok(Value::string(source_text(value))),
+        ("encode_expr", [value]) => Ok(unknown_text(opening_delimiter(value))),
+        ("encode_tfvars", [value]) if value.is_wholly_known() => encode_tfvars(value).map(Value::string),
+        ("encode_tfvars", [_]) => Ok(unknown_text(None)),
+        ("decode_tfvars", [text]) => decode_tfvars(text.as_str().map_or("", |text| text)),
+        _ => Err(format!(
+            "the provider has no function {name:?} that takes {count} arguments"
+        )),
+    };
+    result.map_err(|message| FunctionFault {
+        message,
         argument: None,
-        message: message.into(),
-    }
+    })
 }
 
-fn encode_tfvars(value: &Value) -> Result<Value, FunctionFault> {
-    if !value.is_wholly_known() {
-        return Ok(ops::refine_not_null(Value::unknown(Type::String)));
-    }
-    let Some(entries) = value.as_entries() else {
-        return Err(function_error(
-            "the argument must be an object or a map whose keys are variable names",
-        ));
-    };
-    let mut text = String::new();
-    for (name, value) in entries {
-        if !is_identifier(name) {
-            return Err(function_error(format!(
-                "{name:?} is not a valid variable name: start with a letter or underscore, and use only \
-                 letters, digits, underscores and dashes"
-            )));
-        }
-        text.extend([name, " = ", &source_text(value), "\n"]);
-    }
-    Ok(Value::string(text))
-}
-
-fn decode_tfvars(text: &Value) -> Result<Value, FunctionFault> {
-    let text = text.as_str().map(|text| &**text).unwrap_or_default();
-    let mut sources = Sources::new();
-    let file = sources.add("decode_tfvars", text);
-    let check = |context: &str, diags: &Diags| match diags.iter().find(|diag| diag.is_error()) {
-        Some(diag) => {
-            let place = diag.subject.and_then(|span| sources.place(span));
-            let place = place.map_or_else(String::new, |place| {
-                format!(" (line {}, column {})", place.start.line, place.start.column)
-            });
-            Err(function_error(format!("{context}: {diag}{place}")))
-        }
-        None => Ok(()),
-    };
-    let (body, diags) = parse_file(&sources, file);
-    check("the string is not valid .tfvars syntax", &diags)?;
-    let (attributes, diags) = only_arguments(body);
-    check("the string may contain only variable assignments", &diags)?;
-    let mut values = BTreeMap::new();
-    for attribute in attributes {
-        let (value, diags) = evaluate_constant(&attribute.expr);
-        check("failed to evaluate a variable value", &diags)?;
-        values.insert(attribute.name.name, value);
-    }
-    Ok(Value::object_of(values))
-}
-
-fn encode_expr(value: &Value) -> Value {
-    if value.is_wholly_known() {
-        return Value::string(source_text(value));
-    }
-    // The type determines the first character, unless the value may be null.
-    let start = match value.ty() {
-        _ if !ops::range(value).not_null => None,
-        Type::Object(_) | Type::Map(_) => Some("{"),
-        Type::Tuple(_) | Type::List(_) | Type::Set(_) => Some("["),
-        Type::String => Some("\""),
-        Type::Dynamic | Type::Bool | Type::Number => None,
-    };
+fn unknown_text(prefix: Option<&str>) -> Value {
     let refinement = Refinement {
-        prefix: start.map(Into::into),
-        ..Refinement::not_null()
+        not_null: true,
+        prefix: prefix.map(Arc::from),
+        ..Refinement::default()
     };
     ops::unknown_refined(Type::String, refinement)
+}
+
+/// The first character of the value's literal, if that is certain.
+fn opening_delimiter(value: &Value) -> Option<&'static str> {
+    ops::range(value).not_null.then_some(match value.ty() {
+        Type::String => "\"",
+        Type::List(_) | Type::Set(_) | Type::Tuple(_) => "[",
+        Type::Map(_) | Type::Object(_) => "{",
+        Type::Dynamic | Type::Bool | Type::Number => return None,
+    })
+}
+
+fn encode_tfvars(value: &Value) -> Result<String, String> {
+    let entries = value
+        .as_entries()
+        .ok_or("the argument must be an object or a map whose keys are variable names")?;
+    let line = |(name, value)| format!("{name} = {}\n", source_text(value));
+    match entries.keys().find(|name| !is_identifier(name)) {
+        None => Ok(entries.iter().map(line).collect()),
+        Some(name) => Err(format!(
+            "{name:?} is not a valid variable name: start with a letter or underscore, and use only letters, \
+             digits, underscores and dashes"
+        )),
+    }
+}
+
+fn decode_tfvars(text: &str) -> Result<Value, String> {
+    let mut sources = Sources::new();
+    let file = sources.add("decode_tfvars", text);
+    let (body, syntax) = parse_file(&sources, file);
+    check(&syntax, "the string is not valid .tfvars syntax", &sources)?;
+    let (assignments, blocks) = only_arguments(body);
+    check(
+        &blocks,
+        "the string may contain only variable assignments",
+        &sources,
+    )?;
+    let entries = assignments.into_iter().map(|assignment| {
+        let (value, diags) = evaluate_constant(&assignment.expr);
+        check(&diags, "failed to evaluate a variable value", &sources).map(|()| (assignment.name.name, value))
+    });
+    entries.collect::<Result<Vec<_>, _>>().map(Value::object)
+}
+
+/// Fails with the first error and its position.
+fn check(diags: &Diags, context: &str, sources: &Sources) -> Result<(), String> {
+    diags.iter().find(|diag| diag.is_error()).map_or(Ok(()), |diag| {
+        let start = diag.subject.and_then(|span| Some(sources.resolve(span)?.start));
+        let position = start.map(|start| format!(" (line {}, column {})", start.line, start.column));
+        Err(format!("{context}: {diag}{}", position.unwrap_or_default()))
+    })
 }
 
 #[cfg(test)]

@@ -2,8 +2,6 @@
 //!
 //! Behavior reference: Terraform 1.15.5 `internal/builtin/providers/terraform/resource_data.go`.
 
-use std::{collections::BTreeMap, sync::Arc};
-
 use ashlar_port::{ImportRequest, Imported, ImportedObject, MoveRequest, MovedObject, ProviderDiag};
 use ashlar_value::{Data, Type, Value, json};
 
@@ -12,46 +10,43 @@ use super::common::{check_resource_type, error};
 /// Converts the state of a `null_resource`. Its `triggers` become `triggers_replace`.
 pub(super) fn move_state(request: &MoveRequest<'_>) -> Result<MovedObject, ProviderDiag> {
     check_resource_type(request.kind).map_or(Ok(()), Err)?;
-    let problem = if !request.source_provider.ends_with("/hashicorp/null") {
-        Some("Unsupported source provider for move operation")
-    } else if request.source_kind != "null_resource" {
-        Some("Unsupported source resource type for move operation")
-    } else {
-        None
-    };
-    if let Some(summary) = problem {
+    let (provider, kind) = (request.source_provider, request.source_kind);
+    let unsupported = |part: &str| {
         let detail = format!(
-            "Only null_resource from hashicorp/null can be moved to terraform_data. The source is {} from \
-             {}.",
-            request.source_kind, request.source_provider
+            "Only null_resource from hashicorp/null can be moved to terraform_data. The source is {kind} \
+             from {provider}."
         );
-        return Err(error(summary, detail));
-    }
-    let ty = Type::object([
-        (Arc::from("id"), Type::String),
-        (Arc::from("triggers"), Type::map(Type::String)),
-    ]);
-    let value = json::decode(request.json, &ty).map_err(|cause| {
-        let detail = format!(
-            "Failed to decode the state of the null_resource: {}.",
-            cause.message
-        );
-        error("Invalid stored object", detail)
-    })?;
-    let Data::Object(attributes) = value.data() else {
-        let detail = "The state of the null_resource is null.";
-        return Err(error("Invalid stored object", detail));
+        error(format!("Unsupported source {part} for move operation"), detail)
     };
-    let id = value.attr("id").unwrap_or_else(|| Value::null(Type::String));
-    let triggers = match attributes.get("triggers").map(Value::data) {
-        Some(Data::Map(_, entries)) => Value::object_of(BTreeMap::clone(entries)),
-        _ => Value::null(Type::Dynamic),
+    let state = match (provider.ends_with("/hashicorp/null"), kind) {
+        (true, "null_resource") => {
+            from_null_resource(request.json).map_err(|detail| error("Invalid stored object", detail))
+        }
+        (true, _) => Err(unsupported("resource type")),
+        (false, _) => Err(unsupported("provider")),
     };
     Ok(MovedObject {
-        state: Some(object(id, triggers)),
+        state: Some(state?),
         private: Vec::new(),
         identity: None,
     })
+}
+
+fn from_null_resource(stored: &[u8]) -> Result<Value, String> {
+    let ty = Type::object([("id", Type::String), ("triggers", Type::map(Type::String))]);
+    let state = json::decode(stored, &ty).map_err(|error| {
+        format!(
+            "Failed to decode the state of the null_resource: {}.",
+            error.message
+        )
+    })?;
+    let attribute = |name| state.as_entries()?.get(name);
+    let id = attribute("id").ok_or("The state of the null_resource is null.")?;
+    let triggers = attribute("triggers").and_then(Value::as_entries).cloned();
+    Ok(object(
+        id.clone(),
+        triggers.map_or(Value::null(Type::Dynamic), Value::object_of),
+    ))
 }
 
 /// Imports any ID, as an object whose other attributes are null.

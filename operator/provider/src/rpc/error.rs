@@ -68,20 +68,19 @@ impl CallError {
                  attributes or paths. This is a bug in the provider."
             ),
             Self::Rpc(status) => match status.code() {
+                Code::Cancelled => format!("Provider {provider} cancelled the {call} request."),
+                Code::Unimplemented => format!(
+                    "Provider {provider} does not implement {call}. Check whether a newer version supports it."
+                ),
                 Code::Unavailable => {
                     format!("Provider {provider} was unreachable during {call}. Check the provider's log.")
                 }
-                Code::Cancelled => format!("Provider {provider} cancelled the {call} request."),
-                Code::Unimplemented => format!(
-                    "Provider {provider} does not implement {call}. Check whether a newer version \
-                     supports it."
-                ),
                 code => format!(
-                    "Provider {provider} responded to {call} with an unexpected error ({code:?}): {}",
-                    match status.source() {
-                        Some(cause) => format!("{}: {}", status.message(), error_chain(cause)),
-                        None => status.message().to_owned(),
-                    }
+                    "Provider {provider} responded to {call} with an unexpected error ({code:?}): {}{}",
+                    status.message(),
+                    status
+                        .source()
+                        .map_or_else(String::new, |source| format!(": {}", error_chain(source)))
                 ),
             },
         };
@@ -96,12 +95,9 @@ impl CallError {
 
     fn summary(&self) -> &'static str {
         match self {
-            Self::Rpc(status) => match status.code() {
-                Code::Unavailable => "Plugin did not respond",
-                Code::Cancelled => "Request cancelled",
-                Code::Unimplemented => "Unsupported plugin method",
-                _ => "Plugin error",
-            },
+            Self::Rpc(status) if status.code() == Code::Cancelled => "Request cancelled",
+            Self::Rpc(_) if self.is_unimplemented() => "Unsupported plugin method",
+            Self::Rpc(status) if status.code() != Code::Unavailable => "Plugin error",
             Self::RequestTooLarge | Self::ResponseTooLarge | Self::TooManyFields => "Plugin error",
             _ => "Plugin did not respond",
         }

@@ -2,7 +2,7 @@
 //!
 //! Behavior reference: Terraform `builtin/provisioners/{remote-exec,file}` and `communicator/ssh/communicator.go`.
 
-use std::path::Path;
+use std::{collections::BTreeMap, path::Path};
 
 use ashlar_funcs::{CapsError, FileKind};
 use ashlar_port::ProvisionRequest;
@@ -22,119 +22,139 @@ use crate::{
 
 const MAX_DIRECTORY_DEPTH: usize = 64;
 
+enum Payload {
+    Bytes(Vec<u8>),
+    Tree(String),
+}
+
+/// A pending part of a recursive transfer. The fields are the local path, the remote name and the depth.
+enum Step {
+    File(String, String),
+    Directory(String, String, usize),
+    Contents(String, usize),
+    Leave,
+}
+
 impl ProvisionerRunner {
     /// Uploads and runs each script in order.
     pub(super) async fn remote_exec(&self, request: &ProvisionRequest<'_>) -> Result<(), String> {
         let connection = Connection::read(request.connection)?;
         let scripts = self.scripts(request.config)?;
-        let redact = &self.launch.redact;
+        let redact = |text: &str| (self.launch.redact)(text);
         let emit = |line: &str| (request.hearer)(&redact(line));
         self.log_connection(&connection, &emit);
         let session = Session::open(&connection, &self.policy).await?;
         emit("The SSH connection is open.");
         for script in scripts {
-            let script_number = format!("{}", self.files.random().map_or(0, script_number));
-            let path = connection.script_path.replace("%RAND%", &script_number);
-            upload_file(&session, &path, &with_shebang(&script))
-                .await
-                .map_err(|reason| format!("Failed to upload the script to {path}: {reason}."))?;
-            let mut chmod_output = LineBuffer::new(|text| redact(text), |_| {});
-            let chmod = format!("chmod 0777 {}", shell_quote(&path));
-            let run = session.run(&chmod, |bytes| chmod_output.push(bytes));
-            let result = timeout(RESPONSE_TIMEOUT, run).await;
-            let result = result.unwrap_or_else(|_| Err(timeout_message()));
-            result.map_err(|reason| {
-                let tail = chmod_output.finish();
-                format!("Failed to make the script {path} executable: {reason}. {tail}")
-            })?;
-            let mut output = LineBuffer::new(|text| redact(text), request.hearer);
+            let number = self.files.random().map_or(0, script_number);
+            let path = connection.script_path.replace("%RAND%", &number.to_string());
+            self.install_script(&session, &path, &script).await?;
+            let mut output = LineBuffer::new(redact, request.hearer);
             let result = session.run(&shell_quote(&path), |bytes| output.push(bytes)).await;
             output.finish();
-            // Try to empty the script, because it may contain secrets.
-            let _ = upload_file(&session, &path, b"").await;
+            // The script may contain secrets, so it is emptied even if it failed.
+            let _ = write_remote(&session, &path, &[]).await;
             result.map_err(|reason| format!("The script at {path} failed: {reason}."))?;
         }
         Ok(())
     }
 
+    fn scripts(&self, config: &Value) -> Result<Vec<Vec<u8>>, String> {
+        let inline = config.attr("inline").filter(|lines| !lines.is_null());
+        match (inline, string(config, "script")) {
+            (Some(_), _) => {
+                let lines = non_empty_strings(config, "inline")?.into_iter();
+                Ok(vec![
+                    String::from_iter(lines.map(|line| line + "\n")).into_bytes(),
+                ])
+            }
+            (None, Some(path)) if path.is_empty() => Err("The script argument must not be empty.".to_owned()),
+            (None, first) => {
+                let paths = first.into_iter().chain(non_empty_strings(config, "scripts")?);
+                paths.map(|path| self.read_file(&path)).collect()
+            }
+        }
+    }
+
+    /// Creates an executable script on the remote host.
+    async fn install_script(&self, session: &Session, path: &str, script: &[u8]) -> Result<(), String> {
+        let header = if script.starts_with(b"#!") {
+            ""
+        } else {
+            "#!/bin/sh\n"
+        };
+        let written = write_remote(session, path, &[header.as_bytes(), script].concat()).await;
+        written.map_err(|reason| format!("Failed to upload the script to {path}: {reason}."))?;
+        let mut output = LineBuffer::new(|text| (self.launch.redact)(text), |_| {});
+        let chmod = format!("chmod 0777 {}", shell_quote(path));
+        let result = timeout(RESPONSE_TIMEOUT, session.run(&chmod, |bytes| output.push(bytes))).await;
+        let tail = output.finish();
+        result
+            .unwrap_or_else(|_| Err(timeout_message()))
+            .map_err(|reason| format!("Failed to make the script {path} executable: {reason}. {tail}"))
+    }
+
     /// Uploads a string, a file or a directory.
     pub(super) async fn file(&self, request: &ProvisionRequest<'_>) -> Result<(), String> {
         let connection = Connection::read(request.connection)?;
-        let destination = string(request.config, "destination").unwrap_or_default();
-        let upload_error = |reason| format!("Failed to upload to {destination}: {reason}.");
-        let content = if let Some(content) = string(request.config, "content") {
-            content.into_bytes()
-        } else {
-            let source = string(request.config, "source").ok_or("Either source or content must be set.")?;
-            let source = self.expand_home(&source);
-            let read_error = |error: CapsError| read_error(&source, &error);
-            if self.files.file_kind(&source).map_err(read_error)? == FileKind::Directory {
-                let session = Session::open(&connection, &self.policy).await?;
-                let result = self.upload_directory(&session, &source, &destination).await;
-                return result.map_err(upload_error);
-            }
-            self.read_file(&source)?
+        let argument = |name| string(request.config, name);
+        let payload = match (
+            argument("content"),
+            argument("source").map(|path| self.expand_home(&path)),
+        ) {
+            (Some(content), _) => Payload::Bytes(content.into_bytes()),
+            (None, Some(path)) => match self.files.file_kind(&path) {
+                Ok(FileKind::Directory) => Payload::Tree(path),
+                Ok(_) => Payload::Bytes(self.read_file(&path)?),
+                Err(error) => return Err(read_error(&path, &error)),
+            },
+            (None, None) => return Err("Either source or content must be set.".to_owned()),
         };
+        let destination = argument("destination").unwrap_or_default();
         let session = Session::open(&connection, &self.policy).await?;
-        let result = upload_file(&session, &destination, &content).await;
-        result.map_err(upload_error)
+        let result = match payload {
+            Payload::Bytes(bytes) => write_remote(&session, &destination, &bytes).await,
+            Payload::Tree(source) => self.copy_tree(&session, &source, &destination).await,
+        };
+        result.map_err(|reason| format!("Failed to upload to {destination}: {reason}."))
     }
 
-    /// Uploads a directory into `destination`. If `source` ends with a slash, uploads only its contents.
-    async fn upload_directory(
-        &self,
-        session: &Session,
-        source: &str,
-        destination: &str,
-    ) -> Result<(), String> {
+    /// Copies a directory, or only its contents if `source` does not end in a name.
+    async fn copy_tree(&self, session: &Session, source: &str, destination: &str) -> Result<(), String> {
         let mut scp = Scp::start(session, destination, true).await?;
-        let name = Path::new(source).file_name().and_then(|name| name.to_str());
-        let entered = name.filter(|_| !source.ends_with('/'));
-        if let Some(name) = entered {
-            scp.enter(name).await?;
-        }
-        self.upload_entries(&mut scp, source, 0).await?;
-        if entered.is_some() {
-            scp.leave().await?;
+        let name = Path::new(source).file_name().filter(|_| !source.ends_with('/'));
+        let mut pending = vec![match name {
+            Some(name) => Step::Directory(source.to_owned(), name.to_string_lossy().into_owned(), 0),
+            None => Step::Contents(source.to_owned(), 0),
+        }];
+        while let Some(step) = pending.pop() {
+            match step {
+                Step::File(path, name) => scp.file(&name, &self.read_file(&path)?).await?,
+                Step::Directory(path, name, depth) => {
+                    scp.enter(&name).await?;
+                    pending.extend([Step::Leave, Step::Contents(path, depth)]);
+                }
+                Step::Contents(directory, depth @ ..=MAX_DIRECTORY_DEPTH) => {
+                    let entries = self.files.list_dir(&directory);
+                    let entries =
+                        BTreeMap::from_iter(entries.map_err(|error| read_error(&directory, &error))?);
+                    pending.extend(entries.into_iter().rev().map(|(name, kind)| {
+                        let path = Path::new(&directory).join(&name).display().to_string();
+                        match kind {
+                            FileKind::Directory => Step::Directory(path, name, depth + 1),
+                            _ => Step::File(path, name),
+                        }
+                    }));
+                }
+                Step::Contents(directory, _) => {
+                    return Err(format!(
+                        "the directory {directory:?} is nested too deeply or contains a symbolic link cycle"
+                    ));
+                }
+                Step::Leave => scp.leave().await?,
+            }
         }
         scp.finish().await
-    }
-
-    async fn upload_entries(&self, scp: &mut Scp, directory: &str, depth: usize) -> Result<(), String> {
-        if depth > MAX_DIRECTORY_DEPTH {
-            return Err(format!(
-                "the directory {directory:?} is nested too deeply or contains a symbolic link cycle"
-            ));
-        }
-        let listing = self.files.list_dir(directory);
-        let mut entries = listing.map_err(|error| read_error(directory, &error))?;
-        entries.sort_by(|(one, _), (other, _)| one.cmp(other));
-        for (name, kind) in entries {
-            let path = format!("{}/{name}", directory.trim_end_matches('/'));
-            if kind == FileKind::Directory {
-                scp.enter(&name).await?;
-                Box::pin(self.upload_entries(scp, &path, depth + 1)).await?;
-                scp.leave().await?;
-            } else {
-                scp.file(&name, &self.read_file(&path)?).await?;
-            }
-        }
-        Ok(())
-    }
-
-    fn scripts(&self, config: &Value) -> Result<Vec<Vec<u8>>, String> {
-        let is_set = |name| config.attr(name).is_some_and(|value| !value.is_null());
-        if is_set("inline") {
-            let mut lines = non_empty_strings(config, "inline")?;
-            lines.push(String::new());
-            return Ok(vec![lines.join("\n").into_bytes()]);
-        }
-        let mut paths: Vec<String> = string(config, "script").into_iter().collect();
-        if paths.iter().any(String::is_empty) {
-            return Err("The script argument must not be empty.".to_owned());
-        }
-        paths.extend(non_empty_strings(config, "scripts")?);
-        paths.iter().map(|path| self.read_file(path)).collect()
     }
 
     fn read_file(&self, path: &str) -> Result<Vec<u8>, String> {
@@ -175,13 +195,9 @@ impl ProvisionerRunner {
     }
 }
 
-/// Writes `content` to the remote `path`.
-async fn upload_file(session: &Session, path: &str, content: &[u8]) -> Result<(), String> {
-    let (directory, name) = match path.rsplit_once('/') {
-        Some(("", name)) => ("/", name),
-        Some((directory, name)) => (directory, name),
-        None => (".", path),
-    };
+async fn write_remote(session: &Session, path: &str, content: &[u8]) -> Result<(), String> {
+    let (directory, name) = path.rsplit_once('/').unwrap_or((".", path));
+    let directory = if directory.is_empty() { "/" } else { directory };
     let mut scp = Scp::start(session, directory, false).await?;
     scp.file(name, content).await?;
     scp.finish().await
@@ -189,14 +205,6 @@ async fn upload_file(session: &Session, path: &str, content: &[u8]) -> Result<()
 
 fn read_error(path: &str, error: &CapsError) -> String {
     format!("Cannot read {path:?}: {error}.")
-}
-
-/// Adds `#!/bin/sh` unless the script names an interpreter.
-fn with_shebang(script: &[u8]) -> Vec<u8> {
-    if script.starts_with(b"#!") {
-        return script.to_vec();
-    }
-    [b"#!/bin/sh\n", script].concat()
 }
 
 fn script_number(random: [u8; 16]) -> u32 {

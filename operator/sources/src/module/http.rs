@@ -1,6 +1,10 @@
 //! HTTP module sources: archives, and pages that redirect to a package with `X-Terraform-Get`.
 
 use http::header::CONTENT_TYPE;
+use quick_xml::{
+    events::attributes::Attributes,
+    parser::{ElementParser, Parser},
+};
 
 use super::{checksum::Checksum, package::PackageFetch};
 use crate::{
@@ -134,35 +138,19 @@ fn select_format(requested: Option<&str>, address: &Address) -> Result<Option<Ar
 
 /// The content of `<meta name="terraform-get" content="…">`.
 fn meta_location(page: &str) -> Option<String> {
-    let mut rest = page;
-    while let Some(start) = rest.find("<meta") {
-        rest = rest.get(start + "<meta".len()..)?;
-        let (element, _) = rest.split_once('>')?;
-        if attribute(element, "name").is_some_and(|name| name == "terraform-get") {
-            return attribute(element, "content");
-        }
-    }
-    None
-}
-
-fn attribute(element: &str, name: &str) -> Option<String> {
-    let mut rest = element;
-    while let Some((before, after)) = rest.split_once('=') {
-        let key = before.split_whitespace().next_back()?;
-        let after = after.trim_start();
-        let quote = after.chars().next()?;
-        let (value, next) = match quote {
-            '"' | '\'' => after.get(1..)?.split_once(quote)?,
-            _ => after
-                .split_once(char::is_whitespace)
-                .unwrap_or((after.trim_end_matches('/'), "")),
+    // Each element is parsed separately, so malformed markup elsewhere cannot hide it.
+    page.split("<meta").skip(1).find_map(|rest| {
+        let rest = rest.strip_prefix(char::is_whitespace)?;
+        let tag = rest.get(..ElementParser::default().feed(rest.as_bytes())?)?;
+        let attribute = |name: &str| {
+            let mut all = Attributes::html(tag.strip_suffix('/').unwrap_or(tag), 0);
+            all.with_checks(false)
+                .flatten()
+                .find(|found| found.key.0.eq_ignore_ascii_case(name))
         };
-        if key.eq_ignore_ascii_case(name) {
-            return Some(value.replace("&amp;", "&"));
-        }
-        rest = next;
-    }
-    None
+        attribute("name").filter(|name| name.value == "terraform-get")?;
+        Some(attribute("content")?.value.replace("&amp;", "&"))
+    })
 }
 
 #[cfg(test)]
@@ -180,6 +168,12 @@ mod tests {
         check("<meta content='./m.zip' name='terraform-get'>", Some("./m.zip"));
         check("<meta name=terraform-get content=m.zip>", Some("m.zip"));
         check("<meta name=\"go-import\" content=\"x\">", None);
+        check(
+            "<p '<meta é><meta NAME = terraform-get x Content=é?a&b/>",
+            Some("é?a&b"),
+        );
+        check("<meta name='terraform-get'content='a>b'>", Some("a>b"));
+        check("<meta =é é= ><meta a'b='é><meta name=>", None);
         check("<meta name=", None);
         check("", None);
     }

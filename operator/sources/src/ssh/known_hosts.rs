@@ -49,20 +49,12 @@ pub(crate) fn host_keys(known_hosts: &str, host: &str, port: u16) -> Result<Vec<
 fn matches(patterns: &HostPatterns, name: &str) -> bool {
     match patterns {
         HostPatterns::HashedName { salt, hash } => Hmac::<Sha1>::new_from_slice(salt)
-            .is_ok_and(|hmac| hmac.chain_update(name).verify_slice(hash).is_ok()),
-        HostPatterns::Patterns(patterns) => {
-            let mut is_match = false;
-            for pattern in patterns {
-                match pattern.strip_prefix('!') {
-                    Some(pattern) if glob_matches(pattern.as_bytes(), name.as_bytes()) => return false,
-                    Some(_) => {}
-                    None => {
-                        is_match =
-                            is_match || glob_matches(pattern.to_ascii_lowercase().as_bytes(), name.as_bytes())
-                    }
-                }
-            }
-            is_match
+            .is_ok_and(|mac| mac.chain_update(name).verify_slice(hash).is_ok()),
+        HostPatterns::Patterns(list) => {
+            let fits = |pattern: &str| glob_matches(pattern.as_bytes(), name.as_bytes());
+            let mut included = list.iter().filter(|pattern| !pattern.starts_with('!'));
+            let mut excluded = list.iter().filter_map(|pattern| pattern.strip_prefix('!'));
+            included.any(|pattern| fits(&pattern.to_lowercase())) && !excluded.any(fits)
         }
     }
 }

@@ -4,6 +4,7 @@
 //! `terraform.tfstate.d`. Behavior reference: Terraform `internal/backend/local/backend.go`.
 
 use std::{
+    collections::BTreeSet,
     fs, io,
     path::{Path, PathBuf},
 };
@@ -98,24 +99,15 @@ impl Workspaces {
 
     /// The names of all workspaces: `default` first, then the others in sorted order.
     pub fn all(&self) -> Result<Vec<String>, Diags> {
-        let path = self.workspace_dir.clone();
-        let list_error = |error| DiskError::new("read", &path, error).diags("Failed to list workspaces");
-        let mut names = Vec::new();
-        match fs::read_dir(&path) {
-            Ok(entries) => {
-                for entry in entries {
-                    let entry = entry.map_err(list_error)?;
-                    if entry.path().is_dir() {
-                        names.push(entry.file_name().to_string_lossy().into_owned());
-                    }
-                }
-            }
-            Err(error) if error.kind() == io::ErrorKind::NotFound => {}
-            Err(error) => return Err(list_error(error)),
-        }
-        names.sort();
-        names.insert(0, DEFAULT.to_owned());
-        Ok(names)
+        let dir = &self.workspace_dir;
+        let entries: Vec<_> = match fs::read_dir(dir).and_then(Iterator::collect) {
+            Err(error) if error.kind() == io::ErrorKind::NotFound => Vec::new(),
+            Err(error) => return Err(DiskError::new("read", dir, error).diags("Failed to list workspaces")),
+            Ok(entries) => entries,
+        };
+        let directories = entries.iter().filter(|entry| entry.path().is_dir());
+        let names = BTreeSet::from_iter(directories.map(|entry| entry.file_name().display().to_string()));
+        Ok([DEFAULT.to_owned()].into_iter().chain(names).collect())
     }
 
     /// The directory of a workspace.

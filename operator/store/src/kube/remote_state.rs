@@ -57,25 +57,22 @@ fn variable(name: &str) -> Option<String> {
 
 /// The kubeconfig files, selected with the same precedence as in Terraform's backend.
 fn config_paths(access: &ClusterAccess, variable: impl Fn(&str) -> Option<String>) -> Vec<PathBuf> {
-    let one = access
-        .config_path
-        .clone()
-        .or_else(|| variable("KUBE_CONFIG_PATH"));
-    let named = match (one, &*access.config_paths) {
-        (Some(one), _) => vec![PathBuf::from(one)],
-        (None, []) => variable("KUBE_CONFIG_PATHS")
-            .map(|paths| std::env::split_paths(&paths).collect())
-            .unwrap_or_default(),
-        (None, paths) => paths.iter().map(PathBuf::from).collect(),
+    let by_precedence = [
+        Vec::from_iter(access.config_path.iter().map(PathBuf::from)),
+        Vec::from_iter(variable("KUBE_CONFIG_PATH").map(PathBuf::from)),
+        Vec::from_iter(access.config_paths.iter().map(PathBuf::from)),
+        Vec::from_iter(
+            variable("KUBE_CONFIG_PATHS")
+                .iter()
+                .flat_map(std::env::split_paths),
+        ),
+    ];
+    let paths = by_precedence.into_iter().find(|paths| !paths.is_empty());
+    let expand = |path: PathBuf| match (path.strip_prefix("~"), std::env::home_dir()) {
+        (Ok(rest), Some(home)) => home.join(rest),
+        _ => path,
     };
-    let home = std::env::home_dir();
-    let expanded = named
-        .into_iter()
-        .map(|path| match (path.strip_prefix("~"), &home) {
-            (Ok(rest), Some(home)) => home.join(rest),
-            _ => path,
-        });
-    expanded.collect()
+    paths.into_iter().flatten().map(expand).collect()
 }
 
 /// Behavior reference: Terraform `internal/backend/remote-state/kubernetes/backend.go`.

@@ -35,16 +35,14 @@ pub(crate) fn require(args: &ApplyArgs, plan: &Plan, digest: &str, printer: &Pri
 
 /// Except for drift, the questions match Terraform's, because scripts wait for them.
 fn question(plan: &Plan) -> String {
-    let workspace = Some(&*plan.options.workspace).filter(|name| *name != DEFAULT);
-    let qualifier = |preposition: &str| {
-        workspace.map_or_else(String::new, |name| format!(" {preposition} workspace {name:?}"))
+    let (question, preposition) = match plan.options.mode {
+        Mode::Normal => ("Do you want to perform these actions", "in"),
+        Mode::Destroy => ("Do you really want to destroy all resources", "in"),
+        Mode::RefreshOnly if plan.options.invoke.is_empty() => ("Record this drift in the state", "of"),
+        Mode::RefreshOnly => return "Would you like to invoke the specified actions?".to_owned(),
     };
-    match plan.options.mode {
-        Mode::Destroy => format!("Do you really want to destroy all resources{}?", qualifier("in")),
-        Mode::RefreshOnly if !plan.options.invoke.is_empty() => {
-            "Would you like to invoke the specified actions?".to_owned()
-        }
-        Mode::RefreshOnly => format!("Record this drift in the state{}?", qualifier("of")),
-        Mode::Normal => format!("Do you want to perform these actions{}?", qualifier("in")),
+    match &*plan.options.workspace {
+        DEFAULT => format!("{question}?"),
+        name => format!("{question} {preposition} workspace {name:?}?"),
     }
 }

@@ -42,28 +42,16 @@ pub(super) fn print(printer: &Printer, counts: Counts, destroy: bool, is_complet
 
 /// Behavior reference: Terraform `internal/command/views/apply.go`.
 fn summary(counts: Counts, destroy: bool, is_complete: bool) -> String {
-    let Counts {
-        imported,
-        created,
-        updated,
-        destroyed,
-        invoked,
-    } = counts;
-    let verdict = if is_complete { "complete" } else { "incomplete" };
-    let resources = match (destroy, imported) {
-        (true, _) => format!("Destroy {verdict}! Resources: {destroyed} destroyed."),
-        (false, 0) => {
-            format!("Apply {verdict}! Resources: {created} added, {updated} changed, {destroyed} destroyed.")
-        }
-        (false, _) => format!(
-            "Apply {verdict}! Resources: {imported} imported, {created} added, {updated} changed, {destroyed} destroyed."
-        ),
-    };
-    let invoked = match invoked {
-        0 => String::new(),
-        _ => format!(" Actions: {invoked} invoked."),
-    };
-    format!("\n{resources}{invoked}\n")
+    let operation = if destroy { "Destroy" } else { "Apply" };
+    let outcome = if is_complete { "complete" } else { "incomplete" };
+    let parts = [
+        (!destroy && counts.imported > 0).then(|| format!(" {} imported,", counts.imported)),
+        (!destroy).then(|| format!(" {} added, {} changed,", counts.created, counts.updated)),
+        Some(format!(" {} destroyed.", counts.destroyed)),
+        (counts.invoked > 0).then(|| format!(" Actions: {} invoked.", counts.invoked)),
+    ];
+    let totals = String::from_iter(parts.into_iter().flatten());
+    format!("\n{operation} {outcome}! Resources:{totals}\n")
 }
 
 #[cfg(test)]

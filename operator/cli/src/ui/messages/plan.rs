@@ -81,62 +81,50 @@ pub(crate) fn from_plan(plan: &Plan) -> Vec<Message> {
 }
 
 fn change(change: &Change, plan: &Plan) -> Json {
-    let mut action_name = action(change.action);
-    if change.action == Action::NoOp && change.previous_address.is_some() {
-        action_name = "move";
-    } else if change.action == Action::NoOp && change.importing.is_some() {
-        action_name = "import";
+    let action = match (change.action, &change.previous_address, &change.importing) {
+        (Action::NoOp, Some(_), _) => "move",
+        (Action::NoOp, None, Some(_)) => "import",
+        (other, ..) => action(other),
+    };
+    let importing = change.importing.as_ref().map(|source| match source.known_by() {
+        Some(known) if known.key == "id" => json!({ "id": &*known.value }),
+        _ => json!({}),
+    });
+    let generated = plan.generated.get(&change.address);
+    let fields = [
+        ("action", Some(action.into())),
+        ("generated_config", generated.map(|text| json!(&**text))),
+        ("importing", importing),
+        ("previous_resource", change.previous_address.as_ref().map(address)),
+        ("reason", change.reason.and_then(reason).map(Json::from)),
+        ("resource", Some(address(&change.address))),
+    ];
+    Json::from_iter(fields.into_iter().filter_map(|(key, value)| Some((key, value?))))
+}
+
+/// Messages name some reasons differently from the JSON plan.
+fn reason(reason: Reason) -> Option<&'static str> {
+    match reason {
+        Reason::ForgotBecauseLifecycleDestroyInConfig | Reason::ForgotBecauseLifecycleDestroyInState => None,
+        Reason::DeleteBecauseEnabledFalse => Some("unknown"),
+        Reason::ReplaceBecauseCannotUpdate => Some("cannot_update"),
+        Reason::ReplaceBecauseTainted => Some("tainted"),
+        Reason::ReplaceByRequest => Some("requested"),
+        Reason::ReplaceByTriggers => Some("replace_triggered_by"),
+        other => Some(other.as_str()),
     }
-    let mut fields = json!({ "resource": address(&change.address), "action": action_name });
-    if let Some(previous) = &change.previous_address {
-        fields["previous_resource"] = address(previous);
-    }
-    if let Some(reason) = change.reason.and_then(reason) {
-        fields["reason"] = reason.into();
-    }
-    if let Some(importing) = &change.importing {
-        let id = importing.known_by().filter(|id| id.key == "id");
-        fields["importing"] = id.map_or_else(|| json!({}), |id| json!({ "id": &*id.value }));
-    }
-    if let Some(text) = plan.generated.get(&change.address) {
-        fields["generated_config"] = (**text).into();
-    }
-    fields
 }
 
 fn action(action: Action) -> &'static str {
     match action {
-        Action::NoOp => "noop",
         Action::Create => "create",
-        Action::Read => "read",
-        Action::Update => "update",
-        Action::DeleteThenCreate | Action::CreateThenDelete | Action::ForgetThenCreate => "replace",
         Action::Delete => "delete",
         Action::Forget => "remove",
+        Action::NoOp => "noop",
+        Action::Read => "read",
+        Action::Update => "update",
+        Action::CreateThenDelete | Action::DeleteThenCreate | Action::ForgetThenCreate => "replace",
     }
-}
-
-fn reason(reason: Reason) -> Option<&'static str> {
-    Some(match reason {
-        Reason::ReplaceBecauseTainted => "tainted",
-        Reason::ReplaceByRequest => "requested",
-        Reason::ReplaceBecauseCannotUpdate => "cannot_update",
-        Reason::ReplaceByTriggers => "replace_triggered_by",
-        Reason::DeleteBecauseNoResourceConfig => "delete_because_no_resource_config",
-        Reason::DeleteBecauseWrongRepetition => "delete_because_wrong_repetition",
-        Reason::DeleteBecauseCountIndex => "delete_because_count_index",
-        Reason::DeleteBecauseEachKey => "delete_because_each_key",
-        Reason::DeleteBecauseNoModule => "delete_because_no_module",
-        Reason::DeleteBecauseNoMoveTarget => "delete_because_no_move_target",
-        Reason::ReadBecauseConfigUnknown => "read_because_config_unknown",
-        Reason::ReadBecauseDependencyPending => "read_because_dependency_pending",
-        Reason::ReadBecauseCheckNested => "read_because_check_nested",
-        // This reason exists only in OpenTofu.
-        Reason::DeleteBecauseEnabledFalse => "unknown",
-        Reason::ForgotBecauseLifecycleDestroyInConfig | Reason::ForgotBecauseLifecycleDestroyInState => {
-            return None;
-        }
-    })
 }
 
 fn event(event: TriggerEvent) -> &'static str {

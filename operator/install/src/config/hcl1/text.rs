@@ -5,92 +5,29 @@ use super::{Parser, SyntaxError};
 impl<'a> Parser<'a> {
     /// Parses a quoted string. Escapes can produce individual bytes, but the result must be valid UTF-8.
     pub(super) fn quoted(&mut self) -> Result<String, SyntaxError> {
-        self.next();
-        let mut out = Vec::new();
-        loop {
-            // Copy an interpolation verbatim, including any quotes in it.
-            if self.rest().starts_with("${") {
-                out.extend_from_slice(self.interpolation()?.as_bytes());
-                continue;
-            }
-            match self.peek() {
-                Some('"') => {
-                    self.next();
-                    return String::from_utf8(out)
-                        .map_err(|_| self.error("the escape sequences in the string are not valid UTF-8"));
+        self.eat("\"");
+        let mut bytes = Vec::new();
+        while !self.eat("\"") {
+            let rest = self.rest();
+            let verbatim = match rest.as_bytes() {
+                [] | [b'\n', ..] => return Err(self.error("unterminated string")),
+                [b'\\', sequence @ ..] => {
+                    let (length, value) = unescape(sequence).map_err(|message| self.error(message))?;
+                    bytes.extend(value);
+                    self.offset += 1 + length;
+                    continue;
                 }
-                None | Some('\n') => return Err(self.error("unterminated string")),
-                Some('\\') => {
-                    self.next();
-                    self.escaped(&mut out)?;
-                }
-                Some(plain) => {
-                    self.next();
-                    push(&mut out, plain);
-                }
-            }
+                [b'$', b'{', ..] => interpolation_length(rest).ok_or_else(|| {
+                    self.offset = self.text.len();
+                    self.error("unterminated ${ in a string")
+                })?,
+                _ => rest.ceil_char_boundary(1),
+            };
+            bytes.extend(rest.bytes().take(verbatim));
+            self.offset += verbatim;
         }
-    }
-
-    fn interpolation(&mut self) -> Result<&'a str, SyntaxError> {
-        let start = self.offset;
-        let mut depth = 0_usize;
-        loop {
-            match self.next() {
-                None => return Err(self.error("unterminated ${ in a string")),
-                Some('{') => depth += 1,
-                Some('}') if depth <= 1 => return Ok(self.text.get(start..self.offset).unwrap_or_default()),
-                Some('}') => depth -= 1,
-                Some(_) => {}
-            }
-        }
-    }
-
-    fn escaped(&mut self, out: &mut Vec<u8>) -> Result<(), SyntaxError> {
-        let character = match self.next() {
-            Some('n') => '\n',
-            Some('r') => '\r',
-            Some('t') => '\t',
-            Some('a') => '\u{7}',
-            Some('b') => '\u{8}',
-            Some('f') => '\u{c}',
-            Some('v') => '\u{b}',
-            Some(character @ ('\\' | '"')) => character,
-            Some('x') => {
-                out.push(self.byte(2, 16)?);
-                return Ok(());
-            }
-            Some('0'..='7') => {
-                self.offset -= 1;
-                out.push(self.byte(3, 8)?);
-                return Ok(());
-            }
-            Some('u') => self.character(4)?,
-            Some('U') => self.character(8)?,
-            _ => return Err(self.error("invalid escape sequence")),
-        };
-        push(out, character);
-        Ok(())
-    }
-
-    /// Parses exactly `count` digits.
-    fn digits(&mut self, count: usize, base: u32) -> Option<u32> {
-        let digits = self.rest().get(..count)?;
-        // `from_str_radix` alone would accept a leading `+`.
-        let all_digits = digits.chars().all(|digit| digit.is_digit(base));
-        let number = all_digits.then(|| u32::from_str_radix(digits, base).ok())??;
-        self.offset += count;
-        Some(number)
-    }
-
-    fn byte(&mut self, count: usize, base: u32) -> Result<u8, SyntaxError> {
-        let byte = self.digits(count, base).and_then(|code| code.try_into().ok());
-        byte.ok_or_else(|| self.error("invalid byte escape sequence"))
-    }
-
-    fn character(&mut self, count: usize) -> Result<char, SyntaxError> {
-        let character = self.digits(count, 16).and_then(char::from_u32);
-        character.ok_or_else(|| self.error("invalid Unicode escape sequence"))
+        String::from_utf8(bytes)
+            .map_err(|_| self.error("the escape sequences in the string are not valid UTF-8"))
     }
 
     /// Parses a heredoc after its `<<`. With `<<-`, the closing delimiter's indentation is stripped if every line has
@@ -125,14 +62,40 @@ impl<'a> Parser<'a> {
     }
 }
 
-fn push(out: &mut Vec<u8>, character: char) {
-    out.extend_from_slice(character.encode_utf8(&mut [0; 4]).as_bytes());
-}
-
 fn unindented(lines: &str, indent: &str) -> String {
     let stripped: Option<String> = lines
         .split_inclusive('\n')
         .map(|line| line.strip_prefix(indent))
         .collect();
     stripped.unwrap_or_else(|| lines.to_owned())
+}
+
+/// The length of `text` through the brace that closes its initial `${`.
+fn interpolation_length(text: &str) -> Option<usize> {
+    let mut depth = 0_isize;
+    text.match_indices(['{', '}']).find_map(|(index, brace)| {
+        depth += if brace == "{" { 1 } else { -1 };
+        (depth == 0).then_some(index + 1)
+    })
+}
+
+/// Returns the length and value of the escape sequence that follows a backslash.
+fn unescape(sequence: &[u8]) -> Result<(usize, Vec<u8>), &'static str> {
+    let number = |start: usize, end: usize, radix: u32| {
+        let mut digits = sequence.get(start..end)?.iter();
+        digits.try_fold(0, |sum, digit| {
+            Some(sum * radix + char::from(*digit).to_digit(radix)?)
+        })
+    };
+    let byte = |start, radix| Some((3, vec![u8::try_from(number(start, 3, radix)?).ok()?]));
+    let scalar = |end| Some((end, char::from_u32(number(1, end, 16)?)?.to_string().into_bytes()));
+    match sequence.first() {
+        Some(b'u') => scalar(5).ok_or("invalid Unicode escape sequence"),
+        Some(b'U') => scalar(9).ok_or("invalid Unicode escape sequence"),
+        Some(b'x') => byte(1, 16).ok_or("invalid byte escape sequence"),
+        Some(b'0'..=b'7') => byte(0, 8).ok_or("invalid byte escape sequence"),
+        letter => std::iter::zip(b"\"\\abtnvfr", b"\"\\\x07\x08\t\n\x0b\x0c\r")
+            .find_map(|(name, value)| (letter? == name).then(|| (1, vec![*value])))
+            .ok_or("invalid escape sequence"),
+    }
 }
