@@ -125,7 +125,7 @@ fn piped_entry() -> io::Result<Option<String>> {
 fn typed_entry(editor: &mut DefaultEditor, printer: &Printer) -> rustyline::Result<Option<String>> {
     loop {
         let mut entry = String::new();
-        let prompts = ["> "].into_iter().chain(std::iter::repeat(". "));
+        let prompts = ["> "].into_iter().chain(std::iter::repeat(": "));
         match fill_entry(&mut entry, prompts.map(|prompt| editor.readline(prompt))) {
             // The history ignores empty items.
             Ok(()) => return editor.add_history_entry(entry.trim()).map(|_| Some(entry)),
