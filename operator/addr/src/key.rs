@@ -20,30 +20,33 @@ pub enum InstanceKey {
 impl fmt::Display for InstanceKey {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            InstanceKey::None => Ok(()),
-            InstanceKey::Wildcard => f.write_str("[*]"),
-            InstanceKey::Int(index) => write!(f, "[{index}]"),
-            InstanceKey::String(key) => {
+            Self::None => Ok(()),
+            Self::Wildcard => f.write_str("[*]"),
+            Self::Int(index) => write!(f, "[{index}]"),
+            Self::String(text) => {
                 f.write_str("[\"")?;
-                let mut rest = &**key;
-                while let Some(c) = rest.chars().next() {
-                    match c {
-                        '"' => f.write_str("\\\"")?,
-                        '\\' => f.write_str("\\\\")?,
-                        '\n' => f.write_str("\\n")?,
-                        '\r' => f.write_str("\\r")?,
-                        '\t' => f.write_str("\\t")?,
-                        '$' | '%' if rest[1..].starts_with('{') => write!(f, "{c}{c}")?,
-                        c if is_printable(c) => write!(f, "{c}")?,
-                        '\0'..='\u{ffff}' => write!(f, "\\u{:04x}", u32::from(c))?,
-                        _ => write!(f, "\\U{:08x}", u32::from(c))?,
-                    }
-                    rest = &rest[c.len_utf8()..];
-                }
+                write_escaped(text, f)?;
                 f.write_str("\"]")
             }
         }
     }
+}
+
+/// Writes the contents of a string literal that evaluates to `text`.
+fn write_escaped(mut text: &str, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+    let is_special = |c| matches!(c, '"' | '\\' | '{') || !is_printable(c);
+    while let Some((offset, c)) = text.char_indices().find(|(_, c)| is_special(*c)) {
+        let plain = &text[..offset];
+        f.write_str(plain)?;
+        match (plain.chars().next_back(), c) {
+            (Some(sign @ ('$' | '%')), '{') => write!(f, "{sign}{{"),
+            (_, '\t' | '\n' | '\r' | ' '..='~') => write!(f, "{}", c.escape_default()),
+            (_, ..='\u{ffff}') => write!(f, "\\u{:04x}", u32::from(c)),
+            _ => write!(f, "\\U{:08x}", u32::from(c)),
+        }?;
+        text = &text[offset + c.len_utf8()..];
+    }
+    f.write_str(text)
 }
 
 /// Whether `c` is a letter, mark, number, punctuation, symbol or the ASCII space. Terraform escapes all other characters.

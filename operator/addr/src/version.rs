@@ -40,14 +40,27 @@ impl Version {
         !self.pre.is_empty()
     }
 
-    /// Compares by semver precedence, which ignores build metadata.
+    /// Compares as in section 11 of SemVer 2.0, but with any number of components.
     fn precedence(&self, other: &Self) -> Ordering {
-        let longest = self.numbers.len().max(other.numbers.len());
-        let number = |version: &Self, index: usize| version.numbers.get(index).copied().unwrap_or(0);
-        (0..longest)
-            .map(|index| number(self, index).cmp(&number(other, index)))
-            .find(|order| order.is_ne())
-            .unwrap_or_else(|| compare_prereleases(&self.pre, &other.pre))
+        self.release_key()
+            .cmp(&other.release_key())
+            .then_with(|| self.identifier_keys().cmp(other.identifier_keys()))
+    }
+
+    /// The components without trailing zeros, and a flag that sorts a release after its prereleases.
+    fn release_key(&self) -> (&[u64], bool) {
+        let last = self.numbers.iter().rposition(|number| *number != 0);
+        (&self.numbers[..=last.unwrap_or(0)], !self.is_prerelease())
+    }
+
+    /// Sort keys for the prerelease identifiers. Numbers sort by length and then digits, and precede other text.
+    fn identifier_keys(&self) -> impl Iterator<Item = (usize, &str)> {
+        self.pre
+            .split_terminator('.')
+            .map(|part| match part.trim_start_matches('0') {
+                digits if is_number(part) => (digits.len(), digits),
+                _ => (usize::MAX, part),
+            })
     }
 }
 
@@ -65,42 +78,8 @@ impl PartialOrd for Version {
     }
 }
 
-/// Compares prerelease suffixes as semver does. A release sorts last, numeric parts sort before others, and a prefix
-/// sorts before its extensions.
-fn compare_prereleases(a: &str, b: &str) -> Ordering {
-    match (a.is_empty(), b.is_empty()) {
-        (true, true) => return Ordering::Equal,
-        (true, false) => return Ordering::Greater,
-        (false, true) => return Ordering::Less,
-        (false, false) => {}
-    }
-    let (mut left, mut right) = (a.split('.'), b.split('.'));
-    loop {
-        let order = match (left.next(), right.next()) {
-            (None, None) => return Ordering::Equal,
-            (None, Some(_)) => Ordering::Less,
-            (Some(_), None) => Ordering::Greater,
-            (Some(x), Some(y)) => match (is_number(x), is_number(y)) {
-                (true, false) => Ordering::Less,
-                (false, true) => Ordering::Greater,
-                (true, true) => compare_digits(x, y),
-                (false, false) => x.cmp(y),
-            },
-        };
-        if order.is_ne() {
-            return order;
-        }
-    }
-}
-
 fn is_number(part: &str) -> bool {
     !part.is_empty() && part.bytes().all(|byte| byte.is_ascii_digit())
-}
-
-/// Compares decimal numbers of any length.
-fn compare_digits(a: &str, b: &str) -> Ordering {
-    let (a, b) = (a.trim_start_matches('0'), b.trim_start_matches('0'));
-    a.len().cmp(&b.len()).then_with(|| a.cmp(b))
 }
 
 impl fmt::Display for Version {

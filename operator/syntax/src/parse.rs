@@ -3,11 +3,7 @@
 use ashlar_diag::{Diags, FileId, Source, Sources};
 
 use crate::{
-    Body, Expr, Traversal, encoding, json,
-    lexer::StartMode,
-    origin::Origin,
-    parser::{Newlines, Parser},
-    token::Kind,
+    Body, Expr, Traversal, encoding, json, lexer::StartMode, origin::Origin, parser::Parser, token::Kind,
 };
 
 /// Parses a configuration file as JSON or native syntax, depending on its name. If there are errors, the body is
@@ -26,8 +22,6 @@ pub fn parse_file(sources: &Sources, file: FileId) -> (Body, Diags) {
 /// Parses the whole input as one expression, such as a `-var` value or a console line.
 pub fn parse_expression(sources: &Sources, file: FileId) -> (Expr, Diags) {
     let mut parser = parser(sources, file, StartMode::Code);
-    // Line breaks are ignored, as they are inside parentheses.
-    parser.push_newlines(Newlines::Ignored);
     let expr = parser.standalone_expr();
     (expr, parser.finish().into_iter().collect())
 }
@@ -43,7 +37,6 @@ pub fn parse_template(sources: &Sources, file: FileId) -> (Expr, Diags) {
 /// the steps before it, or `None` if there is no root name.
 pub fn parse_traversal(sources: &Sources, file: FileId) -> (Option<Traversal>, Diags) {
     let mut parser = parser(sources, file, StartMode::Code);
-    parser.push_newlines(Newlines::Ignored);
     let traversal = parser.standalone_traversal();
     (traversal, parser.finish().into_iter().collect())
 }

@@ -10,30 +10,17 @@ use crate::{
 /// Whether the text has an unclosed bracket, template sequence or heredoc. Returns false after a mismatched bracket or
 /// invalid token, which more input cannot fix.
 pub fn is_unfinished(text: &str) -> bool {
-    let mut open = Vec::new();
-    for token in lexer::tokens(text, StartMode::Code) {
-        match token.kind {
-            Kind::OpenBrace
-            | Kind::OpenBracket
-            | Kind::OpenParen
-            | Kind::OpenHeredoc
-            | Kind::Interpolation
-            | Kind::Directive => open.push(token.kind),
-            Kind::CloseBrace
-            | Kind::CloseBracket
-            | Kind::CloseParen
-            | Kind::CloseHeredoc
-            | Kind::SequenceEnd => {
-                let is_matched = open.pop().and_then(Kind::closer) == Some(token.kind);
-                if !is_matched {
-                    return false;
-                }
-            }
-            Kind::Invalid | Kind::QuotedNewline => return false,
-            _ => {}
+    let mut closers = Vec::new();
+    let tokens = lexer::tokens(text, StartMode::Code);
+    let can_continue = tokens.iter().all(|token| match token.kind {
+        Kind::Invalid | Kind::QuotedNewline => false,
+        Kind::OpenQuote | Kind::CloseQuote => true,
+        kind => {
+            closers.extend(kind.closer());
+            !kind.is_closer() || closers.pop() == Some(kind)
         }
-    }
-    !open.is_empty()
+    });
+    can_continue && !closers.is_empty()
 }
 
 #[cfg(test)]

@@ -5,7 +5,8 @@
 //!
 //! Imports point downward in this list of modules.
 //!
-//! - [`msgpack`] encodes values for providers, and [`json`] encodes them for the state. `decode_budget` limits both.
+//! - [`msgpack`] encodes values for providers, and [`json`] encodes them for the state.
+//! - `decode` has the decoding rules of both formats, and `decode_budget` limits their memory use.
 //! - [`schema`] describes providers and resources, which `lazy_map` loads on demand.
 //! - [`mod@convert`] converts values and finds common types.
 //! - [`describe`] formats values for error messages.
@@ -22,6 +23,7 @@
 
 mod compat;
 pub mod convert;
+mod decode;
 mod decode_budget;
 pub mod describe;
 mod dialect;

@@ -202,16 +202,20 @@ impl Block {
     /// Returns the attribute at a path. Returns `None` if the path ends at a block or element, or inside a plain
     /// attribute.
     pub fn attribute_at(&self, path: &[PathStep]) -> Option<&Attribute> {
-        let mut block = self;
-        for (index, step) in path.iter().enumerate() {
-            let PathStep::Attr(name) = step else { continue };
-            if let Some(attribute) = block.attributes.get(name) {
-                return attribute.descendant(path.get(index + 1..).unwrap_or_default());
-            }
-            block = &block.blocks.get(name)?.block;
+        let (name, rest) = names(path).next()?;
+        match self.attributes.get(name) {
+            Some(attribute) => attribute.descendant(rest),
+            None => self.blocks.get(name)?.block.attribute_at(rest),
         }
-        None
     }
+}
+
+/// The attribute names in a path, each with the steps that follow it.
+fn names(path: &[PathStep]) -> impl Iterator<Item = (&str, &[PathStep])> {
+    path.iter().enumerate().filter_map(|(index, step)| match step {
+        PathStep::Attr(name) => Some((&**name, &path[index + 1..])),
+        PathStep::Index(_) => None,
+    })
 }
 
 impl Attribute {
@@ -220,22 +224,15 @@ impl Attribute {
         attributes: &'s BTreeMap<Arc<str>, Attribute>,
         path: &[PathStep],
     ) -> Option<&'s Attribute> {
-        let lookup = |step: &PathStep| match step {
-            PathStep::Attr(name) => attributes.get(name),
-            PathStep::Index(_) => None,
-        };
-        let (index, attribute) = path
-            .iter()
-            .enumerate()
-            .find_map(|(index, step)| Some((index, lookup(step)?)))?;
-        attribute.descendant(path.get(index + 1..).unwrap_or_default())
+        let (attribute, rest) = names(path).find_map(|(name, rest)| Some((attributes.get(name)?, rest)))?;
+        attribute.descendant(rest)
     }
 
-    fn descendant(&self, rest: &[PathStep]) -> Option<&Attribute> {
-        match &self.ty {
-            _ if rest.is_empty() => Some(self),
-            AttributeType::Nested { attributes, .. } => Self::nested_at(attributes, rest),
-            AttributeType::Plain(_) => None,
+    fn descendant(&self, path: &[PathStep]) -> Option<&Attribute> {
+        match (path, &self.ty) {
+            ([], _) => Some(self),
+            (_, AttributeType::Nested { attributes, .. }) => Self::nested_at(attributes, path),
+            (_, AttributeType::Plain(_)) => None,
         }
     }
 

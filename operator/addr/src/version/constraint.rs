@@ -1,60 +1,106 @@
 //! Parses, formats and evaluates version constraints.
 
-use std::{fmt, str::FromStr};
+use std::{cmp::Ordering, fmt, str::FromStr, sync::Arc};
 
 use super::{Version, VersionError, parse_version};
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+/// Constraints that a version must all satisfy.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
+pub struct Constraints(Vec<Term>);
+
+/// The variants are in the order that a lock file uses for equal bounds.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 enum Operator {
-    Equal,
-    NotEqual,
-    Greater,
-    Less,
+    Above,
     AtLeast,
+    Exactly,
+    Compatible,
     AtMost,
-    /// `~>`, which allows only the last specified component to increase.
-    Pessimistic,
+    Below,
+    Except,
 }
 
-impl Operator {
-    /// Longer operators come first, so that `>=` is not parsed as `>`.
-    const ALL: [(&'static str, Operator); 7] = [
-        ("!=", Operator::NotEqual),
-        (">=", Operator::AtLeast),
-        ("<=", Operator::AtMost),
-        ("~>", Operator::Pessimistic),
-        ("=", Operator::Equal),
-        (">", Operator::Greater),
-        ("<", Operator::Less),
-    ];
-
-    fn text(self) -> &'static str {
-        Self::ALL
-            .iter()
-            .find(|(_, operator)| *operator == self)
-            .map_or("", |(text, _)| text)
-    }
-}
+/// Each symbol precedes any that is a prefix of it.
+const SYMBOLS: [(&str, Operator); 7] = [
+    ("!=", Operator::Except),
+    ("<=", Operator::AtMost),
+    ("<", Operator::Below),
+    ("=", Operator::Exactly),
+    (">=", Operator::AtLeast),
+    (">", Operator::Above),
+    ("~>", Operator::Compatible),
+];
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
-struct Constraint {
+struct Term {
     operator: Operator,
     bound: Version,
-    /// The number of components that the constraint specifies, such as 2 for `1.2`.
+    /// How many components of the bound were written. It is at least one.
     components: usize,
 }
 
-/// Constraints that a version must all satisfy.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
-pub struct Constraints(Vec<Constraint>);
+impl Term {
+    fn parse(text: &str) -> Option<Self> {
+        let (operator, version) = SYMBOLS
+            .iter()
+            .find_map(|(symbol, operator)| Some((*operator, text.trim_start().strip_prefix(symbol)?)))
+            .unwrap_or((Operator::Exactly, text));
+        let (bound, components) = parse_version(version.trim())?;
+        Some(Self {
+            operator,
+            bound,
+            components,
+        })
+    }
+
+    /// Whether this is `~>` without a patch component.
+    fn is_minor_range(&self) -> bool {
+        self.operator == Operator::Compatible && self.components < 3
+    }
+
+    /// Tests precedence alone, without the upper limit of `~>`.
+    fn accepts_order(&self, version: &Version) -> bool {
+        use Operator::{Above, AtLeast, AtMost, Below, Compatible, Exactly, Except};
+        match version.precedence(&self.bound) {
+            Ordering::Less => matches!(self.operator, Below | AtMost | Except),
+            Ordering::Equal => matches!(self.operator, AtMost | Exactly | AtLeast | Compatible),
+            Ordering::Greater => matches!(self.operator, Above | AtLeast | Compatible | Except),
+        }
+    }
+
+    /// The first provider release that `~>` excludes.
+    fn ceiling(&self) -> Version {
+        let (major, minor) = (self.bound.numbers[0], self.bound.numbers[1]);
+        let numbers = if self.is_minor_range() {
+            [major.saturating_add(1), 0, 0]
+        } else {
+            [major, minor.saturating_add(1), 0]
+        };
+        Version {
+            numbers: numbers.into(),
+            pre: Arc::default(),
+            build: Arc::default(),
+        }
+    }
+
+    /// Formats the term without the last `omitted` period-separated parts of its bound.
+    fn text(&self, omitted: usize) -> String {
+        let bound = self.bound.to_string();
+        let bound = bound.rsplitn(omitted + 1, '.').last().unwrap_or_default();
+        match SYMBOLS.iter().find(|(_, operator)| *operator == self.operator) {
+            Some((_, Operator::Exactly)) | None => bound.to_owned(),
+            Some((symbol, _)) => format!("{symbol} {bound}"),
+        }
+    }
+}
 
 impl Constraints {
     /// Adds the constraints of `other`, omitting duplicates.
     #[must_use]
     pub fn and(mut self, other: &Self) -> Self {
-        for constraint in &other.0 {
-            if !self.0.contains(constraint) {
-                self.0.push(constraint.clone());
+        for term in &other.0 {
+            if !self.0.contains(term) {
+                self.0.push(term.clone());
             }
         }
         self
@@ -62,11 +108,12 @@ impl Constraints {
 
     /// Formats the constraints for a lock file: sorted by version, deduplicated and padded with zero components.
     pub fn canonical(&self) -> String {
-        let mut constraints: Vec<&Constraint> = self.0.iter().collect();
-        constraints.sort_by_key(|constraint| (&constraint.bound, constraint.canonical_rank()));
-        let mut parts: Vec<String> = constraints.into_iter().map(Constraint::canonical).collect();
-        parts.dedup();
-        parts.join(", ")
+        let mut terms: Vec<&Term> = self.0.iter().collect();
+        terms.sort_by_key(|term| (&term.bound, term.operator, term.is_minor_range()));
+        let text = |term: &Term| term.text(usize::from(term.is_minor_range() && !term.bound.is_prerelease()));
+        let mut texts: Vec<String> = terms.into_iter().map(text).collect();
+        texts.dedup();
+        texts.join(", ")
     }
 
     /// Whether there are no constraints.
@@ -76,137 +123,51 @@ impl Constraints {
 
     /// Whether any constraint names a prerelease.
     pub fn has_prerelease(&self) -> bool {
-        self.0.iter().any(|constraint| constraint.bound.is_prerelease())
+        self.0.iter().any(|term| term.bound.is_prerelease())
     }
 
     /// Whether a provider version is allowed. A prerelease requires an exact `=` constraint, and `~> 1` implies `< 2`.
     pub fn allow_provider(&self, version: &Version) -> bool {
-        let is_exact =
-            |constraint: &Constraint| constraint.operator == Operator::Equal && constraint.bound == *version;
-        (!version.is_prerelease() || self.0.iter().any(is_exact))
-            && self
-                .0
-                .iter()
-                .all(|constraint| constraint.allows_provider(version))
+        let pins = |term: &Term| term.operator == Operator::Exactly && term.bound == *version;
+        let accepts = |term: &Term| match term.operator {
+            Operator::Exactly | Operator::Except if term.bound.build != version.build => {
+                term.operator == Operator::Except
+            }
+            Operator::Compatible if version.precedence(&term.ceiling()).is_ge() => false,
+            _ => term.accepts_order(version),
+        };
+        self.0.iter().all(accepts) && (!version.is_prerelease() || self.0.iter().any(pins))
     }
 
     /// Whether a module or Terraform version is allowed. A prerelease satisfies a range only if its bound is a
     /// prerelease of the same version. `~> 1` has no upper bound.
     pub fn allow(&self, version: &Version) -> bool {
-        self.0.iter().all(|constraint| constraint.allows(version))
-    }
-}
-
-impl Constraint {
-    /// Whether this is a `~>` constraint that fixes only the major version.
-    fn pins_major(&self) -> bool {
-        self.operator == Operator::Pessimistic && self.components < 3
-    }
-
-    fn canonical_rank(&self) -> u8 {
-        match self.operator {
-            Operator::Greater => 1,
-            Operator::AtLeast => 2,
-            Operator::Equal => 3,
-            Operator::Pessimistic => 4 + u8::from(self.pins_major()),
-            Operator::AtMost => 6,
-            Operator::Less => 7,
-            Operator::NotEqual => 8,
-        }
-    }
-
-    fn canonical(&self) -> String {
-        let bound = self.bound.to_string();
-        let version = match bound.rsplit_once('.') {
-            Some((minor, _)) if self.pins_major() && !self.bound.is_prerelease() => minor,
-            _ => &bound,
-        };
-        match self.operator {
-            Operator::Equal => version.to_owned(),
-            operator => format!("{} {version}", operator.text()),
-        }
-    }
-
-    fn allows_provider(&self, version: &Version) -> bool {
-        let order = version.precedence(&self.bound);
-        match self.operator {
-            Operator::Equal => order.is_eq() && version.build == self.bound.build,
-            Operator::NotEqual => order.is_ne() || version.build != self.bound.build,
-            Operator::Greater => order.is_gt(),
-            Operator::Less => order.is_lt(),
-            Operator::AtLeast => order.is_ge(),
-            Operator::AtMost => order.is_le(),
-            Operator::Pessimistic => {
-                // The upper limit is a release, so its own prereleases are below it.
-                let fixed = if self.components >= 3 { 2 } else { 1 };
-                let number = |index: usize| match self.bound.numbers.get(index) {
-                    Some(number) if index < fixed => number.saturating_add(u64::from(index + 1 == fixed)),
-                    _ => 0,
-                };
-                let limit = Version {
-                    numbers: (0..3).map(number).collect(),
-                    pre: "".into(),
-                    build: "".into(),
-                };
-                order.is_ge() && version.precedence(&limit).is_lt()
-            }
-        }
-    }
-
-    fn allows(&self, version: &Version) -> bool {
-        let order = version.precedence(&self.bound);
-        let comparable = match (version.is_prerelease(), self.bound.is_prerelease()) {
-            (true, true) => version.numbers == self.bound.numbers,
-            (true, false) => false,
-            (false, _) => true,
-        };
-        match self.operator {
-            Operator::Equal => order.is_eq(),
-            Operator::NotEqual => order.is_ne(),
-            Operator::Greater => comparable && order.is_gt(),
-            Operator::Less => comparable && order.is_lt(),
-            Operator::AtLeast => comparable && order.is_ge(),
-            Operator::AtMost => comparable && order.is_le(),
-            Operator::Pessimistic => {
-                let fixed = self.components - 1;
-                comparable
-                    && (version.is_prerelease() || !self.bound.is_prerelease())
-                    && order.is_ge()
-                    && version
-                        .numbers
-                        .iter()
-                        .take(fixed)
-                        .eq(self.bound.numbers.iter().take(fixed))
-            }
-        }
+        self.0.iter().all(|term @ Term { bound, .. }| {
+            let eligible = match (term.operator, version.is_prerelease()) {
+                (Operator::Exactly | Operator::Except, _) => true,
+                (_, true) => bound.is_prerelease() && bound.numbers == version.numbers,
+                (Operator::Compatible, false) => {
+                    !bound.is_prerelease()
+                        && version.numbers.starts_with(&bound.numbers[..term.components - 1])
+                }
+                (_, false) => true,
+            };
+            eligible && term.accepts_order(version)
+        })
     }
 }
 
 /// Formats the constraints in their original order, with a space after each operator and without `=`.
 impl fmt::Display for Constraints {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        for (index, constraint) in self.0.iter().enumerate() {
-            if index > 0 {
-                f.write_str(", ")?;
-            }
-            if constraint.operator != Operator::Equal {
-                write!(f, "{} ", constraint.operator.text())?;
-            }
-            if constraint.bound.pre.is_empty() && constraint.bound.build.is_empty() {
-                for (index, number) in constraint
-                    .bound
-                    .numbers
-                    .iter()
-                    .take(constraint.components)
-                    .enumerate()
-                {
-                    write!(f, "{}{number}", if index > 0 { "." } else { "" })?;
-                }
-            } else {
-                write!(f, "{}", constraint.bound)?;
-            }
-        }
-        Ok(())
+        let texts = self
+            .0
+            .iter()
+            .map(|term| match (&*term.bound.pre, &*term.bound.build) {
+                ("", "") => term.text(term.bound.numbers.len() - term.components),
+                _ => term.text(0),
+            });
+        f.write_str(&texts.collect::<Vec<_>>().join(", "))
     }
 }
 
@@ -215,26 +176,11 @@ impl FromStr for Constraints {
     type Err = VersionError;
 
     fn from_str(text: &str) -> Result<Self, VersionError> {
-        let constraints = text.split(',').map(|part| {
-            let part = part.trim();
-            let (operator, rest) = Operator::ALL
-                .iter()
-                .find_map(|(sign, operator)| Some((*operator, part.strip_prefix(sign)?)))
-                .unwrap_or((Operator::Equal, part));
-            let (bound, components) = parse_version(rest.trim_start())?;
-            Some(Constraint {
-                operator,
-                bound,
-                components,
-            })
-        });
-        constraints
-            .collect::<Option<Vec<_>>>()
-            .map(Self)
-            .ok_or_else(|| VersionError {
-                text: text.to_owned(),
-                reason: "expected comma-separated versions, each with an optional operator (=, !=, >, \
-                    >=, <, <= or ~>)",
-            })
+        let terms: Option<_> = text.split(',').map(Term::parse).collect();
+        terms.map(Self).ok_or_else(|| VersionError {
+            text: text.to_owned(),
+            reason: "expected comma-separated versions, each with an optional operator \
+                     (=, !=, >, >=, <, <= or ~>)",
+        })
     }
 }

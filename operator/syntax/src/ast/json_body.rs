@@ -55,19 +55,35 @@ pub struct JsonContent {
 
 impl JsonBody {
     fn new(value: Expr) -> Self {
-        let start = value.start();
-        let mut json = JsonBody {
-            non_object_span: (!matches!(value.kind, ExprKind::JsonObject(_))).then_some(start),
-            ..JsonBody::default()
+        Self::flatten(value, |in_array| {
+            let alternative = if in_array { "" } else { ", or an array of objects," };
+            format!("Expected an object{alternative} containing arguments and blocks.")
+        })
+    }
+
+    /// Collects the properties of an object or an array of objects. `detail` describes any other value, given whether
+    /// it is an array element.
+    fn flatten(value: Expr, detail: impl Fn(bool) -> String) -> Self {
+        let in_array = matches!(value.kind, ExprKind::Tuple { .. });
+        let mut body = Self {
+            non_object_span: (!matches!(value.kind, ExprKind::JsonObject(_))).then(|| value.start()),
+            ..Self::default()
         };
-        json.properties = collect_properties(value, &mut json.errors, |single| {
-            if single {
-                "Expected an object, or an array of objects, containing arguments and blocks.".to_owned()
-            } else {
-                "Expected an object containing arguments and blocks.".to_owned()
-            }
-        });
-        json
+        for element in one_or_many(value) {
+            let ExprKind::JsonObject(object) = element.kind else {
+                body.errors
+                    .push(Diag::error(WRONG_TYPE, detail(in_array)).at(element.start()));
+                continue;
+            };
+            body.properties
+                .extend(object.items.into_iter().map(|item| Attribute {
+                    name: item.name(),
+                    equals: item.colon,
+                    span: item.key.span.to(item.value.span),
+                    expr: item.value,
+                }));
+        }
+        body
     }
 
     pub(crate) fn layered(layers: Vec<Body>) -> Self {
@@ -98,26 +114,14 @@ impl JsonBody {
             faults: self.errors,
             ..JsonContent::default()
         };
-        let mut rest = Vec::new();
+        content.rest.non_object_span = self.non_object_span;
         for property in self.properties {
             match schema(&property.name.name) {
-                None => rest.push(property),
+                None => content.rest.properties.push(property),
                 Some(PropertyKind::Argument) => content.add_argument(property, "Duplicate argument"),
-                Some(PropertyKind::Blocks(labels)) => {
-                    let Attribute { name, expr, .. } = property;
-                    let header = BlockHeader {
-                        kind: name,
-                        labels: Vec::new(),
-                    };
-                    header.decode_labels(expr, labels, &mut content);
-                }
+                Some(PropertyKind::Blocks(labels)) => content.add_blocks(property, labels),
             }
         }
-        content.rest = JsonBody {
-            properties: rest,
-            non_object_span: self.non_object_span,
-            ..JsonBody::default()
-        };
         content
     }
 
@@ -191,6 +195,63 @@ impl Body {
 }
 
 impl JsonContent {
+    /// Adds the blocks of one type. Each level of nested properties supplies one label.
+    fn add_blocks(&mut self, property: Attribute, label_names: &[&str]) {
+        let kind = &property.name.name;
+        let mut pending = vec![(Vec::<Ident>::new(), property.expr)];
+        while let Some((labels, value)) = pending.pop() {
+            let start = value.start();
+            match (label_names.get(labels.len()), &value.kind) {
+                (
+                    None,
+                    ExprKind::JsonObject(_) | ExprKind::Tuple { .. } | ExprKind::JsonScalar(Literal::Null),
+                ) => {
+                    self.blocks.extend(one_or_many(value).map(|element| Block {
+                        kind: property.name.clone(),
+                        labels: labels.clone(),
+                        bracket: Some(start),
+                        open: element.start(),
+                        close: match &element.kind {
+                            ExprKind::JsonObject(object) => object.close,
+                            _ => element.span,
+                        },
+                        body: Body::from_json(element),
+                    }));
+                }
+                (None, _) => {
+                    let detail = format!(
+                        "Expected an object for one {kind} block, or an array of objects for several."
+                    );
+                    self.faults.push(Diag::error(WRONG_TYPE, detail).at(start));
+                }
+                (Some(label), _) => {
+                    // The stack is filled in reverse, so that it yields document order.
+                    let children = self.label_level(value, kind, label).into_iter().rev();
+                    pending.extend(children.map(|child| ([&labels[..], &[child.name]].concat(), child.expr)));
+                }
+            }
+        }
+    }
+
+    /// Returns the properties whose names are the values of `label`, and reports an error if there are none.
+    fn label_level(&mut self, value: Expr, kind: &str, label: &str) -> Vec<Attribute> {
+        let start = value.start();
+        let level = JsonBody::flatten(value, |in_array| {
+            let alternative = if in_array { "" } else { ", or an array of objects," };
+            format!(
+                "An object{alternative} is required here. Each property name is the {label} label of a \
+                 {kind} block."
+            )
+        });
+        self.faults.extend(level.errors);
+        if level.properties.is_empty() {
+            let detail = format!("The {kind} block has no {label} label. Add the label as a property name.");
+            self.faults
+                .push(Diag::error("Missing block label", detail).at(start));
+        }
+        level.properties
+    }
+
     fn add_argument(&mut self, property: Attribute, duplicate_summary: &'static str) {
         if self.seen.insert(property.name.name.clone()) {
             self.attributes.push(property);
@@ -205,111 +266,16 @@ impl JsonContent {
     }
 }
 
+/// Yields the elements of an array, nothing for null, and any other value itself.
+fn one_or_many(value: Expr) -> impl Iterator<Item = Expr> {
+    let (one, many) = match value.kind {
+        ExprKind::Tuple { items, .. } => (None, items),
+        ExprKind::JsonScalar(Literal::Null) => (None, Vec::new()),
+        _ => (Some(value), Vec::new()),
+    };
+    one.into_iter().chain(many)
+}
+
 fn is_comment(property: &Attribute) -> bool {
     &*property.name.name == "//"
-}
-
-/// Collects the properties of an object or an array of objects. `detail` describes any other value, and receives
-/// whether that is the whole value (true) or an array element.
-fn collect_properties(
-    value: Expr,
-    errors: &mut Vec<Diag>,
-    detail: impl Fn(bool) -> String,
-) -> Vec<Attribute> {
-    let single = !matches!(value.kind, ExprKind::Tuple { .. });
-    let values = match value.kind {
-        ExprKind::JsonScalar(Literal::Null) => Vec::new(),
-        ExprKind::Tuple { items, .. } => items,
-        _ => vec![value],
-    };
-    let mut properties = Vec::new();
-    for value in values {
-        let at = value.start();
-        let ExprKind::JsonObject(object) = value.kind else {
-            errors.push(Diag::error(WRONG_TYPE, detail(single)).at(at));
-            continue;
-        };
-        properties.extend(object.items.into_iter().map(|item| {
-            let name = item.name();
-            Attribute {
-                span: name.span.to(item.value.span),
-                name,
-                equals: item.colon,
-                expr: item.value,
-            }
-        }));
-    }
-    properties
-}
-
-/// A block's type and the labels found so far.
-#[derive(Clone)]
-struct BlockHeader {
-    kind: Ident,
-    labels: Vec<Ident>,
-}
-
-impl BlockHeader {
-    fn decode_labels(self, value: Expr, remaining_labels: &[&str], content: &mut JsonContent) {
-        let Some((label, remaining_labels)) = remaining_labels.split_first() else {
-            return self.decode_bodies(value, content);
-        };
-        let kind = self.kind.name.clone();
-        let start = value.start();
-        let properties = collect_properties(value, &mut content.faults, |single| {
-            let expected = if single {
-                "An object, or an array of objects,"
-            } else {
-                "An object"
-            };
-            format!("{expected} is required here. Each property name is the {label} label of a {kind} block.")
-        });
-        if properties.is_empty() {
-            let detail = format!("The {kind} block has no {label} label. Add the label as a property name.");
-            content
-                .faults
-                .push(Diag::error("Missing block label", detail).at(start));
-        }
-        for property in properties {
-            let mut inner = self.clone();
-            inner.labels.push(property.name);
-            inner.decode_labels(property.expr, remaining_labels, content);
-        }
-    }
-
-    fn decode_bodies(self, value: Expr, content: &mut JsonContent) {
-        let bracket = value.start();
-        match value.kind {
-            ExprKind::JsonScalar(Literal::Null) => {}
-            ExprKind::JsonObject(_) => content.blocks.push(self.block(value, bracket)),
-            ExprKind::Tuple { items, .. } => {
-                for item in items {
-                    content.blocks.push(self.clone().block(item, bracket));
-                }
-            }
-            _ => {
-                let detail = format!(
-                    "Expected an object for one {} block, or an array of objects for several.",
-                    self.kind.name
-                );
-                content.faults.push(Diag::error(WRONG_TYPE, detail).at(bracket));
-            }
-        }
-    }
-
-    fn block(self, value: Expr, bracket: Span) -> Block {
-        let open = value.start();
-        let close = match &value.kind {
-            ExprKind::JsonObject(object) => object.close,
-            _ => value.span,
-        };
-        Block {
-            kind: self.kind,
-            labels: self.labels,
-            body: Body::from_json(value),
-            open,
-            close,
-            bracket: Some(bracket),
-        }
-    }
 }

@@ -11,7 +11,7 @@ use crate::{
     ast::{Expr, ExprKind, Ident, JsonString, Template, Traversal},
     lexer::StartMode,
     origin::Origin,
-    parser::{Newlines, Parser},
+    parser::Parser,
 };
 
 /// Builds the node for a string, parsing it as a template if it has sequences. `span` includes the quotes.
@@ -39,9 +39,7 @@ pub(super) fn parse(string: Unquoted, span: Span) -> JsonString {
 
 fn static_parser(string: &JsonString, span: Span) -> Parser<'_> {
     let origin = origin(span, &string.escapes).counted_from_quote(&string.text);
-    let mut parser = Parser::new(&string.text, origin, StartMode::Code);
-    parser.push_newlines(Newlines::Ignored);
-    parser
+    Parser::new(&string.text, origin, StartMode::Code)
 }
 
 fn origin(span: Span, escapes: &[Escape]) -> Origin<'_> {

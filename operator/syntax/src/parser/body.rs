@@ -5,7 +5,10 @@ use std::{collections::HashSet, sync::Arc};
 use ashlar_diag::Span;
 use foldhash::fast::RandomState;
 
-use super::{Parser, between, expect::Message};
+use super::{
+    Parser, between,
+    expect::{Abort, Message},
+};
 use crate::{
     Attribute, Block, Body, Ident,
     token::{Kind, Token},
@@ -16,7 +19,57 @@ const UNCLOSED: Message = (
     "The file ends before this block is closed. Check for unbalanced braces.",
 );
 const ITEM_REQUIRED: &str = "Argument or block definition required";
-const INVALID_INLINE: &str = "Invalid single-argument block definition";
+const MISSING_ITEM: Message = (ITEM_REQUIRED, "Expected an argument name or a block type.");
+const MISSING_NAME: Message = (ITEM_REQUIRED, "Expected an argument name.");
+const LONE_NAME: Message = (
+    ITEM_REQUIRED,
+    "Expected an equals sign and a value to set an argument, or braces to define a block.",
+);
+const QUOTED_NAME: Message = (
+    "Invalid argument name",
+    "Remove the quotes around the argument name.",
+);
+const NESTED_INLINE: Message = (
+    "Argument definition required",
+    "Expected name = value. To nest a block, start a new line after the opening brace.",
+);
+
+/// The messages for a missing brace.
+struct BraceErrors {
+    summary: &'static str,
+    /// Details for tokens that indicate a specific mistake. They are reported even during recovery.
+    hints: [(Kind, &'static str); 2],
+    fallback: &'static str,
+}
+
+const OPENING_BRACE: BraceErrors = BraceErrors {
+    summary: "Invalid block definition",
+    hints: [
+        (
+            Kind::Newline,
+            "The opening brace must be on the same line as the block type and labels.",
+        ),
+        (
+            Kind::Assign,
+            "A block header cannot contain an equals sign. Remove it, or remove the labels to set an argument.",
+        ),
+    ],
+    fallback: "Expected a quoted label or an opening brace after the block type.",
+};
+const INLINE_CLOSING_BRACE: BraceErrors = BraceErrors {
+    summary: "Invalid single-argument block definition",
+    hints: [
+        (
+            Kind::Newline,
+            "Close the block on this line, or move the argument to the line after the opening brace.",
+        ),
+        (
+            Kind::Comma,
+            "To set several arguments, put each of them and the closing brace on a new line.",
+        ),
+    ],
+    fallback: "Expected a closing brace after the argument of a single-line block.",
+};
 
 /// A body whose end has not been read yet.
 struct OpenBody {
@@ -91,9 +144,11 @@ impl Parser<'_> {
         let mut last = self.span(found);
         if found.kind != expected {
             last = self.last_span();
-            if !self.recovering {
-                self.unexpected_in_body(found, open.start, expected);
-            }
+            match found.kind {
+                Kind::End => self.reject(open.start, None, UNCLOSED),
+                Kind::OpenQuote => self.reject(self.span(found), None, QUOTED_NAME),
+                _ => self.reject(self.span(found), None, MISSING_ITEM),
+            };
             self.recover(expected);
         }
         open.body.attributes.shrink_to_fit();
@@ -105,38 +160,17 @@ impl Parser<'_> {
         }
     }
 
-    fn unexpected_in_body(&mut self, token: Token, start: Span, end: Kind) {
-        let at = self.span(token);
-        match token.kind {
-            Kind::OpenQuote => {
-                let detail = "Remove the quotes around the argument name.";
-                self.error(at, None, "Invalid argument name", detail);
-            }
-            Kind::End if end == Kind::CloseBrace => self.report(start, None, UNCLOSED),
-            _ => {
-                let detail = "Expected an argument name or a block type.";
-                self.error(at, None, ITEM_REQUIRED, detail);
-            }
-        }
-    }
-
-    /// Reports and skips a line that starts with `first` but is not a valid item here.
+    /// Reports and skips an item that starts with the consumed token `first`.
     fn reject_item(&mut self, first: Token) {
         let span = self.span(first);
-        let (span, summary, detail) = match (first.kind, self.peek().kind) {
-            (Kind::Ident, Kind::OpenQuote | Kind::OpenBrace | Kind::Ident) => (
-                between(span, self.next_span()),
-                "Argument definition required",
-                "Expected name = value. To nest a block, start a new line after the opening brace.",
-            ),
-            (Kind::Ident, _) => (
-                span,
-                ITEM_REQUIRED,
-                "Expected an equals sign and a value to set an argument, or braces to define a block.",
-            ),
-            _ => (span, ITEM_REQUIRED, "Expected an argument name."),
+        let (at, message) = match (first.kind, self.peek().kind) {
+            (Kind::Ident, Kind::Ident | Kind::OpenQuote | Kind::OpenBrace) => {
+                (between(span, self.next_span()), NESTED_INLINE)
+            }
+            (Kind::Ident, _) => (span, LONE_NAME),
+            _ => (span, MISSING_NAME),
         };
-        self.error(span, None, summary, detail);
+        self.report(at, None, message);
         self.recover_after_item();
     }
 
@@ -222,7 +256,7 @@ impl Parser<'_> {
             block.open = self.next_span();
             self.read();
         } else {
-            self.report_invalid_header(block.kind.span, self.peek());
+            self.report_missing_brace(&OPENING_BRACE, Some(block.kind.span));
             self.recover_after_item();
         }
         present
@@ -235,19 +269,6 @@ impl Parser<'_> {
             block.kind.span,
             ("Missing newline after block definition", detail),
         );
-    }
-
-    fn report_invalid_header(&mut self, kind: Span, token: Token) {
-        let detail = match token.kind {
-            Kind::Assign => {
-                "A block header cannot contain an equals sign. Remove it, or remove the labels to set an argument."
-            }
-            Kind::Newline => "The opening brace must be on the same line as the block type and labels.",
-            _ if self.recovering => return,
-            _ => "Expected a quoted label or an opening brace after the block type.",
-        };
-        let at = self.span(token);
-        self.error(at, Some(between(kind, at)), "Invalid block definition", detail);
     }
 
     /// Reads the rest of a single-line block, which contains exactly one argument.
@@ -268,30 +289,18 @@ impl Parser<'_> {
     }
 
     fn close_inline_block(&mut self, kind: Span, open: Span) {
-        let next = self.peek();
-        let at = self.span(next);
-        match next.kind {
-            Kind::CloseBrace => {
-                self.read();
-                return;
-            }
-            Kind::Comma => {
-                let detail =
-                    "To set several arguments, put each of them and the closing brace on a new line.";
-                self.error(at, None, INVALID_INLINE, detail);
-            }
-            Kind::Newline => {
-                let detail =
-                    "Close the block on this line, or move the argument to the line after the opening brace.";
-                self.error(at, None, INVALID_INLINE, detail);
-            }
-            _ if self.recovering => {}
-            Kind::End => self.report(open, Some(kind), UNCLOSED),
-            _ => {
-                let detail = "Expected a closing brace after the argument of a single-line block.";
-                self.error(at, None, INVALID_INLINE, detail);
-            }
-        }
-        self.recover(Kind::CloseBrace);
+        let result = self.eat(Kind::CloseBrace).ok_or_else(|| match self.peek().kind {
+            Kind::End => self.reject(open, Some(kind), UNCLOSED),
+            _ => self.report_missing_brace(&INLINE_CLOSING_BRACE, None),
+        });
+        self.close(Kind::CloseBrace, result);
+    }
+
+    fn report_missing_brace(&mut self, errors: &BraceErrors, from: Option<Span>) -> Abort {
+        let Some((_, hint)) = errors.hints.iter().find(|(kind, _)| self.at(*kind)) else {
+            return self.unexpected(from, (errors.summary, errors.fallback));
+        };
+        self.report(self.next_span(), from, (errors.summary, hint));
+        Abort
     }
 }

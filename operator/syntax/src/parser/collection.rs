@@ -73,7 +73,7 @@ impl Parser<'_> {
         open: Span,
         mut item: impl FnMut(&mut Self) -> Parsed<()>,
     ) -> Span {
-        self.push_newlines(syntax.newlines);
+        let outer = self.cursor.set_newlines(syntax.newlines);
         let mut after_item = false;
         let result = loop {
             match (self.peek().kind, after_item) {
@@ -90,7 +90,7 @@ impl Parser<'_> {
             }
         };
         let close = self.close(syntax.closer, result);
-        self.pop_newlines();
+        self.cursor.set_newlines(outer);
         close
     }
 
@@ -112,7 +112,7 @@ impl Parser<'_> {
         let is_object = self.at(Kind::OpenBrace);
         let syntax = if is_object { &OBJECT } else { &TUPLE };
         let open = self.bump();
-        self.push_newlines(Newlines::Ignored);
+        let outer = self.cursor.set_newlines(Newlines::Ignored);
         let (kind, close) = if self.at_word("for") {
             self.for_expr(open, syntax.closer)
         } else if is_object {
@@ -126,7 +126,7 @@ impl Parser<'_> {
             items.shrink_to_fit();
             (ExprKind::Tuple { items, open }, close)
         };
-        self.pop_newlines();
+        self.cursor.set_newlines(outer);
         self.node(kind, open, close)
     }
 

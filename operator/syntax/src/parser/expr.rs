@@ -29,8 +29,8 @@ const INVALID_OPERAND: Message = (
 
 /// A construct that needs one more operand.
 enum Pending {
-    /// `(`
-    Group(Span),
+    /// `(`, with the treatment of line breaks outside it.
+    Group(Span, Newlines),
     /// `-` or `!`
     Prefix(UnaryOp, Span),
     /// `left +`, with the operator's precedence.
@@ -55,7 +55,7 @@ impl Frame {
         match self.pending {
             Pending::Prefix(..) => Some(u8::MAX),
             Pending::Infix(_, _, precedence) => Some(precedence + 1),
-            Pending::Group(_) | Pending::Then(_) | Pending::Else(..) => None,
+            Pending::Group(..) | Pending::Then(_) | Pending::Else(..) => None,
         }
     }
 }
@@ -71,6 +71,7 @@ enum State {
 impl Parser<'_> {
     /// Parses an expression that makes up the whole input.
     pub(crate) fn standalone_expr(&mut self) -> Expr {
+        self.cursor.set_newlines(Newlines::Ignored);
         let expr = self.expr();
         if !self.at(Kind::End) {
             self.unexpected(None, EXTRA_INPUT);
@@ -106,10 +107,15 @@ impl Parser<'_> {
         State::Term(match token.kind {
             Kind::Minus => return self.shift(stack, Pending::Prefix(UnaryOp::Negate, span)),
             Kind::Bang => return self.shift(stack, Pending::Prefix(UnaryOp::Not, span)),
-            Kind::OpenParen => return self.shift(stack, Pending::Group(span)),
+            Kind::OpenParen => {
+                let outer = self.cursor.set_newlines(Newlines::Ignored);
+                return self.shift(stack, Pending::Group(span, outer));
+            }
             Kind::OpenBracket | Kind::OpenBrace => self.collection(),
             Kind::OpenQuote | Kind::OpenHeredoc => self.template(),
-            Kind::Ident if matches!(self.peek_second(), Kind::OpenParen | Kind::DoubleColon) => self.call(),
+            Kind::Ident if matches!(self.cursor.peek_second(), Kind::OpenParen | Kind::DoubleColon) => {
+                self.call()
+            }
             _ => self.atom(),
         })
     }
@@ -117,9 +123,6 @@ impl Parser<'_> {
     /// Consumes the token that introduces the missing operand of `pending`.
     fn shift(&mut self, stack: &mut Vec<Frame>, pending: Pending) -> State {
         self.read();
-        if matches!(pending, Pending::Group(_)) {
-            self.push_newlines(Newlines::Ignored);
-        }
         stack.push(Frame {
             pending,
             mark: self.mark(),
@@ -177,9 +180,9 @@ impl Parser<'_> {
                 self.report(self.next_span(), Some(condition.span), MISSING_COLON);
                 return State::Operand(*condition);
             }
-            Pending::Group(open) => {
+            Pending::Group(open, outer) => {
                 let term = self.close_group(open, operand, mark);
-                self.pop_newlines();
+                self.cursor.set_newlines(outer);
                 return State::Term(term);
             }
             Pending::Prefix(op, symbol) => (symbol, ExprKind::Unary { op, operand, symbol }),

@@ -19,30 +19,63 @@ pub(super) fn string(text: &str) -> Literal {
     Literal::String(text.nfc().collect::<String>().into())
 }
 
-/// Decodes a [`Kind::QuotedText`] or [`Kind::PlainText`] token.
+/// Decodes a text token and reports its invalid escapes.
 pub(super) fn text<'t>(parser: &mut Parser<'t>, token: Token) -> Cow<'t, str> {
-    let raw = parser.token_text(token);
-    if token.kind != Kind::QuotedText {
-        return unescape_sequences(raw);
+    let mut rest = parser.token_text(token);
+    match (token.kind, rest.as_bytes()) {
+        (Kind::PlainText, _) => return unescape_sequences(rest),
+        (_, [b'$', b'$', b'{', ..] | [b'%', b'%', b'{', ..]) => return rest[1..].into(),
+        (_, bytes) if !bytes.contains(&b'\\') => return rest.into(),
+        _ => {}
     }
-    // In quoted text, `$${` and `%%{` are always separate tokens.
-    let doubled = raw.starts_with("$${") || raw.starts_with("%%{");
-    let mut rest = raw.get(usize::from(doubled)..).unwrap_or(raw);
-    if !rest.contains('\\') {
-        return Cow::Borrowed(rest);
-    }
-    let mut out = String::with_capacity(rest.len());
+    let mut decoded = String::with_capacity(rest.len());
     while let Some(offset) = rest.find('\\') {
-        let (before, escape) = rest.split_at(offset);
-        out.push_str(before);
-        let length = escape_length(escape);
-        let (escape, after) = escape.split_at(length.min(escape.len()));
-        let start = token.end as usize - after.len() - escape.len();
-        decode_escape(parser, escape, start, &mut out);
-        rest = after;
+        let start = token.end as usize - rest.len() + offset;
+        decoded.push_str(&rest[..offset]);
+        let (length, result) = escape(&rest[offset..]);
+        match result {
+            Ok(c) => decoded.push(c),
+            Err((replacement, detail)) => {
+                decoded.push_str(replacement);
+                let at = parser.range_span(start, start + length);
+                parser.error(at, None, "Invalid escape sequence", detail);
+            }
+        }
+        rest = &rest[offset + length..];
     }
-    out.push_str(rest);
-    Cow::Owned(out)
+    Cow::Owned(decoded + rest)
+}
+
+/// Decodes the escape at a leading backslash. Returns its length, and its character or else replacement text and an
+/// error detail.
+fn escape(text: &str) -> (usize, Result<char, (&str, String)>) {
+    let selector = &text[1..text.ceil_char_boundary(2)];
+    let (width, example) = match selector {
+        "\"" => return (2, Ok('"')),
+        "\\" => return (2, Ok('\\')),
+        "n" => return (2, Ok('\n')),
+        "r" => return (2, Ok('\r')),
+        "t" => return (2, Ok('\t')),
+        "u" => (4, r"\u20ac"),
+        "U" => (8, r"\U0001f9f1"),
+        _ => {
+            let hint = r#"Use \n, \r, \t, \", \u or \U, or \\ for a literal backslash."#;
+            let detail = format!("Unknown escape character {selector:?}. {hint}");
+            return (1 + selector.len(), Err((selector, detail)));
+        }
+    };
+    let end = 2 + text[2..]
+        .bytes()
+        .take(width)
+        .take_while(u8::is_ascii_hexdigit)
+        .count();
+    let digits = &text[2..end];
+    let detail = match u32::from_str_radix(digits, 16).ok().and_then(char::from_u32) {
+        _ if digits.len() < width => format!("Write \\{selector} with {width} hex digits, as in {example}."),
+        Some(c) => return (end, Ok(c)),
+        None => format!("U+{digits} is not a valid Unicode character."),
+    };
+    (end, Err((&text[..end], detail)))
 }
 
 /// Replaces `$${` and `%%{` in unquoted text with `${` and `%{`. Repeated signs are paired from the left.
@@ -68,51 +101,6 @@ fn unescape_sequences(raw: &str) -> Cow<'_, str> {
     }
     out.push_str(rest);
     Cow::Owned(out)
-}
-
-/// The length of the possibly incomplete escape at the start of the text.
-fn escape_length(text: &str) -> usize {
-    let mut chars = text.chars().skip(1);
-    let max_digits = match chars.next() {
-        Some('u') => 4,
-        Some('U') => 8,
-        Some(other) => return 1 + other.len_utf8(),
-        None => return 1,
-    };
-    2 + chars.take(max_digits).take_while(char::is_ascii_hexdigit).count()
-}
-
-fn decode_escape(parser: &mut Parser<'_>, escape: &str, start: usize, out: &mut String) {
-    let selector = escape.get(1..).unwrap_or("");
-    match selector {
-        "n" => return out.push('\n'),
-        "r" => return out.push('\r'),
-        "t" => return out.push('\t'),
-        "\"" | "\\" => return out.push_str(selector),
-        _ => {}
-    }
-    let detail = match selector.as_bytes().first() {
-        Some(b'u') if selector.len() != 5 => "Write \\u with 4 hex digits, as in \\u20ac.".to_owned(),
-        Some(b'U') if selector.len() != 9 => "Write \\U with 8 hex digits, as in \\U0001f9f1.".to_owned(),
-        Some(b'u' | b'U') => {
-            let digits = selector.get(1..).unwrap_or("");
-            match u32::from_str_radix(digits, 16).ok().and_then(char::from_u32) {
-                Some(c) => return out.push(c),
-                None => format!("U+{digits} is not a valid Unicode character."),
-            }
-        }
-        _ => format!(
-            "Unknown escape character {selector:?}. Use \\n, \\r, \\t, \\\", \\u or \\U, or \\\\ for a \
-             literal backslash."
-        ),
-    };
-    let span = parser.range_span(start, start + escape.len());
-    parser.error(span, None, "Invalid escape sequence", detail);
-    out.push_str(if matches!(selector.as_bytes().first(), Some(b'u' | b'U')) {
-        escape
-    } else {
-        selector
-    });
 }
 
 /// Converts a [`Kind::Number`] token to a literal, or reports an error and returns `None`.

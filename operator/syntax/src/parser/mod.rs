@@ -1,4 +1,4 @@
-//! The parser for native syntax. This file has the token cursor, error recovery and nesting limits, and the submodules
+//! The parser for native syntax. This file has token access, error recovery and nesting limits, and the submodules
 //! have the grammar.
 //!
 //! Recovery follows `hclsyntax`: skip to the matching closing bracket, suppress likely follow-on errors, and continue
@@ -6,6 +6,7 @@
 
 mod body;
 mod collection;
+mod cursor;
 mod directive;
 mod expect;
 mod expr;
@@ -24,6 +25,7 @@ use std::{borrow::Cow, cell::RefCell, collections::HashSet, sync::Arc};
 use ashlar_diag::{Diag, Span};
 use foldhash::fast::RandomState;
 
+use self::cursor::{Cursor, Newlines};
 use crate::{
     ast::{Expr, ExprKind, Ident},
     lexer::{self, StartMode},
@@ -42,9 +44,7 @@ const UNITS_PER_LEVEL: u32 = 32;
 pub(crate) struct Parser<'t> {
     text: &'t str,
     origin: Origin<'t>,
-    tokens: Vec<Token>,
-    next: usize,
-    newlines: Vec<bool>,
+    cursor: Cursor,
     /// The identifiers and labels read so far. Equal ones share their text.
     names: RefCell<HashSet<Arc<str>, RandomState>>,
     /// Set by the first error recovery. Later input may be misparsed, so most further errors are suppressed.
@@ -58,16 +58,6 @@ pub(crate) struct Parser<'t> {
     height: u32,
     /// Whether the nesting limit was reached, which ends parsing and error reporting.
     halted: bool,
-    /// Lets tests check that parsing is linear.
-    #[cfg(test)]
-    tokens_examined: std::cell::Cell<usize>,
-}
-
-/// Whether line breaks end items or count as whitespace.
-#[derive(Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Newlines {
-    Significant,
-    Ignored,
 }
 
 impl<'t> Parser<'t> {
@@ -89,9 +79,7 @@ impl<'t> Parser<'t> {
         Self {
             text,
             origin,
-            tokens,
-            next: 0,
-            newlines: Vec::new(),
+            cursor: Cursor::new(tokens),
             names: RefCell::default(),
             recovering: false,
             last_was_incomplete: false,
@@ -99,8 +87,6 @@ impl<'t> Parser<'t> {
             depth: 0,
             height: 0,
             halted: false,
-            #[cfg(test)]
-            tokens_examined: std::cell::Cell::default(),
         }
     }
 
@@ -111,7 +97,7 @@ impl<'t> Parser<'t> {
             let byte = offset.and_then(|offset| self.text.as_bytes().get(offset as usize));
             byte.is_some_and(|byte| !byte.is_ascii())
         };
-        let starts = self.tokens.iter().map(|token| token.start);
+        let starts = self.cursor.tokens.iter().map(|token| token.start);
         starts
             .filter(|start| is_non_ascii(Some(*start)) || is_non_ascii(start.checked_sub(1)))
             .collect()
@@ -122,48 +108,8 @@ impl<'t> Parser<'t> {
         self.diags
     }
 
-    fn find(&self, mut index: usize) -> (Token, usize) {
-        let counting = self.newlines.last() != Some(&false);
-        while let Some(&token) = self.tokens.get(index) {
-            index += 1;
-            #[cfg(test)]
-            self.tokens_examined.set(self.tokens_examined.get() + 1);
-            match token.kind {
-                Kind::Newline if !counting => {}
-                Kind::Comment => {
-                    // A line comment includes its line break, which can end an item.
-                    if counting && self.token_text(token).ends_with('\n') {
-                        return (
-                            Token {
-                                kind: Kind::Newline,
-                                ..token
-                            },
-                            index,
-                        );
-                    }
-                }
-                _ => return (token, index),
-            }
-        }
-        let end = u32::try_from(self.text.len()).unwrap_or(u32::MAX);
-        (
-            Token {
-                kind: Kind::End,
-                start: end,
-                end,
-            },
-            self.tokens.len(),
-        )
-    }
-
-    /// Returns the next token without consuming it. Past the end of the input, this is always [`Kind::End`].
     fn peek(&self) -> Token {
-        self.find(self.next).0
-    }
-
-    /// Returns the kind of the token after the next one.
-    fn peek_second(&self) -> Kind {
-        self.find(self.find(self.next).1).0.kind
+        self.cursor.peek()
     }
 
     fn at(&self, kind: Kind) -> bool {
@@ -176,19 +122,12 @@ impl<'t> Parser<'t> {
         next.kind == Kind::Ident && self.token_text(next) == word
     }
 
-    /// Consumes the next token.
     fn read(&mut self) -> Token {
-        let (token, next) = self.find(self.next);
-        self.next = next;
-        token
+        self.cursor.read()
     }
 
-    /// The span of the last consumed token, or of the next token if none has been consumed.
     fn last_span(&self) -> Span {
-        match self.next.checked_sub(1).and_then(|index| self.tokens.get(index)) {
-            Some(token) => self.span(*token),
-            None => self.span(self.peek()),
-        }
+        self.span(self.cursor.last())
     }
 
     fn span(&self, token: Token) -> Span {
@@ -226,15 +165,6 @@ impl<'t> Parser<'t> {
             names.insert(name.clone());
             name
         })
-    }
-
-    /// Sets the treatment of line breaks until the matching [`Parser::pop_newlines`].
-    pub(crate) fn push_newlines(&mut self, newlines: Newlines) {
-        self.newlines.push(newlines == Newlines::Significant);
-    }
-
-    fn pop_newlines(&mut self) {
-        self.newlines.pop();
     }
 
     /// Reports an error, unless parsing has halted.
@@ -297,13 +227,9 @@ impl<'t> Parser<'t> {
 
     /// Skips through the first line break outside brackets. A closer also ends any unclosed brackets inside it.
     fn recover_after_item(&mut self) {
-        use Kind::{CloseBrace, CloseBracket, CloseHeredoc, CloseParen, CloseQuote, SequenceEnd};
         let mut open_closers = Vec::new();
         self.skip_through(|kind| {
-            if matches!(
-                kind,
-                CloseBrace | CloseBracket | CloseHeredoc | CloseParen | CloseQuote | SequenceEnd
-            ) {
+            if kind.is_closer() {
                 open_closers.truncate(
                     open_closers
                         .iter()
@@ -370,7 +296,7 @@ impl<'t> Parser<'t> {
         }
         self.halted = true;
         self.recovering = true;
-        self.next = self.tokens.len();
+        self.cursor.discard_rest();
     }
 
     /// Returns the placeholder for an expression with a valid start, such as `var.`.

@@ -214,10 +214,10 @@ impl Parser<'_> {
                 between(open, self.end_suffix(mark, UNCLOSED_SPLAT)),
             );
         }
-        self.push_newlines(Newlines::Ignored);
+        let outer = self.cursor.set_newlines(Newlines::Ignored);
         let key = self.expr();
         let span = between(open, self.end_suffix(mark, UNCLOSED_INDEX));
-        self.pop_newlines();
+        self.cursor.set_newlines(outer);
         match constant(&key).cloned() {
             Some(key) => (Suffix::Constant(Step::Index { key, span }), span),
             None => (Suffix::Computed(Box::new(key)), span),

@@ -10,7 +10,7 @@ use super::{
     directive::{self, Block, Delimiter, Event},
     expect::{Abort, Message, Parsed},
     literal,
-    template_text::Content,
+    template_text::{Content, narrow},
 };
 use crate::{Expr, ExprKind, token::Kind};
 
@@ -54,7 +54,7 @@ struct TemplateParser<'p, 't> {
     /// The first token inside the template.
     start: Span,
     closer: Kind,
-    content: Content,
+    content: Content<'t>,
 }
 
 impl<'p, 't> TemplateParser<'p, 't> {
@@ -108,13 +108,12 @@ impl<'p, 't> TemplateParser<'p, 't> {
     fn text(&mut self, mut strip_start: bool) {
         while matches!(self.parser.peek().kind, Kind::PlainText | Kind::QuotedText) {
             let token = self.parser.read();
-            let decoded = literal::text(self.parser, token);
-            let mut text = &*decoded;
+            let mut text = literal::text(self.parser, token);
             if std::mem::take(&mut strip_start) {
-                text = text.trim_start();
+                narrow(&mut text, str::trim_start);
             }
             if self.at_sequence() && self.next_text().ends_with('~') {
-                text = text.trim_end();
+                narrow(&mut text, str::trim_end);
             }
             self.content.push_text(text, self.parser.span(token));
         }
@@ -124,7 +123,7 @@ impl<'p, 't> TemplateParser<'p, 't> {
     fn sequence(&mut self) -> bool {
         let is_directive = self.parser.at(Kind::Directive);
         let open = self.parser.bump();
-        self.parser.push_newlines(Newlines::Ignored);
+        let outer = self.parser.cursor.set_newlines(Newlines::Ignored);
         let keyword = is_directive.then(|| self.next_text());
         let event = match keyword {
             None => Ok(Event::Output(self.parser.expr())),
@@ -145,7 +144,7 @@ impl<'p, 't> TemplateParser<'p, 't> {
         });
         let strip = has_tilde && result.is_ok();
         self.parser.close(Kind::SequenceEnd, result);
-        self.parser.pop_newlines();
+        self.parser.cursor.set_newlines(outer);
         strip
     }
 

@@ -1,117 +1,113 @@
 //! Accumulates the content of a template and removes the indentation of `<<-` heredocs.
-//!
-//! Adjacent text is joined as it arrives. The common margin is measured at the same time, and is omitted when each
-//! run of text becomes a literal. Interpolated values are never unindented.
 
-use std::ops::Range;
+use std::borrow::Cow;
 
 use ashlar_diag::Span;
 use unicode_segmentation::UnicodeSegmentation;
 
-use super::{directive::Event, literal};
+use super::{between, directive::Event, literal};
 use crate::{Expr, ExprKind};
 
-/// The text between two template sequences.
-#[derive(Default)]
-struct Run {
-    text: String,
-    /// `None` if the run has no text token.
-    span: Option<Span>,
-    /// The byte ranges of the tokens that start a line with a margin to remove.
-    indented: Vec<Range<usize>>,
-}
-
-impl Run {
-    fn into_event(self, margin: usize) -> Option<Event> {
-        let mut span = self.span?;
-        let mut text = self.text;
-        if margin > 0 {
-            let mut unindented = String::with_capacity(text.len());
-            let mut copied = 0;
-            for line in self.indented {
-                unindented.push_str(&text[copied..line.start]);
-                let width: usize = text[line.clone()]
-                    .graphemes(true)
-                    .take(margin)
-                    .map(str::len)
-                    .sum();
-                copied = line.start + width;
-                if line.start == 0 {
-                    let width = u32::try_from(width).unwrap_or(u32::MAX);
-                    span.start = span.start.saturating_add(width).min(span.end);
-                }
-            }
-            text = unindented + &text[copied..];
-        }
-        let kind = ExprKind::Literal(literal::string(&text));
-        Some(Event::Output(Expr { kind, span }))
-    }
-}
-
 /// The content of a template in source order.
-pub(super) struct Content {
-    /// Each sequence with the text before it.
-    sequences: Vec<(Run, Event)>,
-    tail: Run,
-    /// The smallest indentation so far, in grapheme clusters.
+pub(super) struct Content<'t> {
+    items: Vec<Item<'t>>,
+    /// For `<<-`, the least indentation so far, in grapheme clusters. Otherwise zero.
     margin: usize,
-    at_line_start: bool,
 }
 
-impl Content {
-    /// Creates empty content. `unindent` is true for a `<<-` heredoc.
-    pub(crate) fn new(unindent: bool) -> Self {
+enum Item<'t> {
+    Text(Piece<'t>),
+    Sequence(Event),
+}
+
+/// The decoded text of one token.
+struct Piece<'t> {
+    text: Cow<'t, str>,
+    span: Span,
+    /// Whether the piece starts a line that is not blank.
+    has_margin: bool,
+}
+
+impl<'t> Content<'t> {
+    pub(super) fn new(unindent: bool) -> Self {
         Self {
-            sequences: Vec::new(),
-            tail: Run::default(),
+            items: Vec::new(),
             margin: if unindent { usize::MAX } else { 0 },
-            at_line_start: true,
         }
     }
 
-    /// Appends the text of one token. Blank lines do not affect the margin and keep their whitespace.
-    pub(super) fn push_text(&mut self, text: &str, span: Span) {
-        let ends_line = text.ends_with('\n');
-        let run = &mut self.tail;
-        if self.at_line_start && self.margin > 0 {
-            let (indent, rest) = text.split_at(text.len() - text.trim_start().len());
-            if !(rest.is_empty() && ends_line) {
-                self.margin = self.margin.min(indent.graphemes(true).count());
-                run.indented.push(run.text.len()..run.text.len() + text.len());
-            }
-        }
-        run.text.push_str(text);
-        run.span.get_or_insert(span).end = span.end;
-        self.at_line_start = ends_line;
+    /// Whether the next item starts a line and there is still a margin that it could reduce.
+    fn at_margin(&self) -> bool {
+        let ends_line = |item: &Item<'_>| matches!(item, Item::Text(piece) if piece.text.ends_with('\n'));
+        self.margin > 0 && self.items.last().is_none_or(ends_line)
     }
 
-    /// Appends an interpolation or directive.
+    pub(super) fn push_text(&mut self, text: Cow<'t, str>, span: Span) {
+        let has_margin = self.at_margin() && !(text.ends_with('\n') && text.trim_end().is_empty());
+        if has_margin {
+            let indentation = &text[..text.len() - text.trim_start().len()];
+            self.margin = indentation.graphemes(true).take(self.margin).count();
+        }
+        self.items.push(Item::Text(Piece {
+            text,
+            span,
+            has_margin,
+        }));
+    }
+
     pub(super) fn push_sequence(&mut self, event: Event) {
-        if std::mem::take(&mut self.at_line_start) {
+        if self.at_margin() {
             self.margin = 0;
         }
-        self.sequences.push((std::mem::take(&mut self.tail), event));
+        self.items.push(Item::Sequence(event));
     }
 
-    /// Removes and returns the interpolated expression if the template contains nothing else.
+    /// Removes and returns an interpolation that is the whole content.
     pub(super) fn take_sole_interpolation(&mut self) -> Option<Expr> {
-        let ([(Run { span: None, .. }, Event::Output(_))], None) =
-            (self.sequences.as_slice(), self.tail.span)
-        else {
-            return None;
-        };
-        match self.sequences.pop()? {
-            (_, Event::Output(expr)) => Some(expr),
+        let is_sole = matches!(self.items[..], [Item::Sequence(Event::Output(_))]);
+        match self.items.pop_if(|_| is_sole)? {
+            Item::Sequence(Event::Output(expr)) => Some(expr),
             _ => None,
         }
     }
 
-    /// Returns the literals, interpolations and directives in source order.
+    /// Yields the sequences, and one literal for each run of text.
     pub(super) fn into_events(self) -> impl Iterator<Item = Event> {
-        let margin = self.margin;
-        self.sequences
-            .into_iter()
-            .flat_map(move |(run, event)| run.into_event(margin).into_iter().chain([event]))
-            .chain(self.tail.into_event(margin))
+        let mut items = self.items.into_iter();
+        std::iter::from_fn(move || {
+            let first = match items.next()? {
+                Item::Sequence(event) => return Some(event),
+                Item::Text(piece) => piece,
+            };
+            let (mut text, mut span) = (Cow::from(first.without_margin(self.margin)), first.span);
+            span.start = span
+                .start
+                .saturating_add((first.text.len() - text.len()) as u32)
+                .min(span.end);
+            while let [Item::Text(piece), ..] = items.as_slice() {
+                text.to_mut().push_str(piece.without_margin(self.margin));
+                span = between(span, piece.span);
+                items.next();
+            }
+            let kind = ExprKind::Literal(literal::string(&text));
+            Some(Event::Output(Expr { kind, span }))
+        })
+    }
+}
+
+impl Piece<'_> {
+    fn without_margin(&self, margin: usize) -> &str {
+        if !self.has_margin {
+            return &self.text;
+        }
+        &self.text[self.text.graphemes(true).take(margin).map(str::len).sum()..]
+    }
+}
+
+/// Replaces text with a part of it. Borrowed text is not copied.
+pub(super) fn narrow(text: &mut Cow<'_, str>, part: fn(&str) -> &str) {
+    match text {
+        Cow::Borrowed(text) => *text = part(text),
+        Cow::Owned(text) => *text = part(text).to_owned(),
     }
 }

@@ -158,7 +158,7 @@ const LONG_INPUTS: [RepeatedInput; 24] = [
 fn tokens_examined(text: &str) -> usize {
     let mut parser = Parser::new(text, Origin::file(FileId(0)), StartMode::Code);
     parser.body(Kind::End);
-    parser.tokens_examined.get()
+    parser.cursor.tokens_examined.get()
 }
 
 #[test]

@@ -2,7 +2,7 @@
 
 use ashlar_diag::Span;
 
-use super::{Parser, between, expect::Message, literal};
+use super::{Newlines, Parser, between, expect::Message, literal};
 use crate::{Literal, Step, Traversal, token::Kind};
 
 /// The part of a step that is expected next. Spans locate the step's first token.
@@ -43,6 +43,7 @@ impl Expected {
 impl Parser<'_> {
     /// Parses a reference that makes up the whole input. After an error, returns the steps that precede it.
     pub(crate) fn standalone_traversal(&mut self) -> Option<Traversal> {
+        self.cursor.set_newlines(Newlines::Ignored);
         let root = self.ident(self.peek());
         let message = ("Variable name required", "A reference must start with a name.");
         self.require(Kind::Ident, None, message).ok()?;

@@ -1,18 +1,18 @@
 //! Decodes values from JSON.
 
-use std::{collections::BTreeMap, sync::Arc};
+use std::{borrow::Cow, collections::BTreeMap};
 
 use crate::{
-    Data, Number, ObjectType, PathStep, Type, Value,
-    decode_budget::{BudgetExceeded, DecodeBudget},
-    ops,
+    Number, PathStep, Type, Value,
+    decode::{Decoded, Failure, Format, descend, kind_name},
+    decode_budget::DecodeBudget,
     value::nfc,
 };
 
 use super::{
-    DEPTH_LIMIT, WireError,
-    reader::{Reader, SyntaxError, ValueKind},
-    types,
+    WireError,
+    reader::{Reader, ValueKind},
+    type_from_text,
 };
 
 /// Decodes a value of type `ty`. Where the type is dynamic, the JSON must be `{"value":…,"type":…}`. Primitives are
@@ -22,8 +22,7 @@ pub fn decode(json: &[u8], ty: &Type) -> Result<Value, WireError> {
 }
 
 pub(crate) fn decode_with_budget(json: &[u8], ty: &Type, budget: DecodeBudget) -> Result<Value, WireError> {
-    let ty = ty.without_optional();
-    decode_document(json, budget, |decoder| decoder.value(&ty)).map_err(|(error, _)| error)
+    document(json, budget, |decoder| decoder.value(&ty.without_optional(), 0)).map_err(|(error, _)| error)
 }
 
 /// Decodes JSON to objects, tuples and primitives, as `jsondecode` does. Nulls have the dynamic type.
@@ -33,320 +32,177 @@ pub fn decode_implied(json: &[u8]) -> Result<Value, WireError> {
 
 /// Like [`decode_implied`], but an error comes with the byte offset at which decoding stopped.
 pub fn decode_implied_located(json: &[u8]) -> Result<Value, (WireError, usize)> {
-    decode_document(json, DecodeBudget::for_json(), Decoder::implied_value)
+    document(json, DecodeBudget::for_json(), |decoder| decoder.implied(0))
 }
 
-fn decode_document<'t>(
-    json: &'t [u8],
+/// Applies `read` to the whole input, and adds the offset to any error.
+fn document(
+    json: &[u8],
     budget: DecodeBudget,
-    read: impl FnOnce(&mut Decoder<'t>) -> Result<Value, WireError>,
+    read: impl FnOnce(&mut Decoder<'_>) -> Decoded,
 ) -> Result<Value, (WireError, usize)> {
-    let reader = Reader::new(json).map_err(|error| (WireError::at(&[], error), 0))?;
-    let mut decoder = Decoder {
-        reader,
-        path: Vec::new(),
-        depth: 0,
-        budget,
-    };
+    let reader = Reader::new(json).map_err(|message| (WireError::at(&[], message), 0))?;
+    let mut decoder = Decoder { reader, budget };
     read(&mut decoder)
-        .and_then(|value| decoder.read(Reader::finish).map(|()| value))
-        .map_err(|error| (error, decoder.reader.offset()))
+        .and_then(|value| Ok(decoder.reader.finish().map(|()| value)?))
+        .map_err(|failure| (*failure.0, decoder.reader.offset()))
+}
+
+/// Decodes the type that accompanies a dynamic value. It is JSON text in both formats.
+pub(crate) fn wrapper_type(text: &[u8], budget: &mut DecodeBudget) -> Decoded<Type> {
+    budget.encoded_type(text)?;
+    let ty = type_from_text(text).map_err(|error| error.message)?;
+    Ok(ty.without_optional())
 }
 
 struct Decoder<'t> {
     reader: Reader<'t>,
-    path: Vec<PathStep>,
-    depth: usize,
     budget: DecodeBudget,
 }
 
+impl<'t> Format<'t> for Decoder<'t> {
+    /// The closing bracket.
+    type End = u8;
+    const INDEXES_SETS: bool = false;
+
+    fn budget(&mut self) -> &mut DecodeBudget {
+        &mut self.budget
+    }
+
+    fn has_next(&mut self, count: usize, close: u8) -> Decoded<bool> {
+        if count == 0 {
+            self.reader.open();
+        }
+        Ok(self.reader.has_next(count, close)?)
+    }
+
+    fn key(&mut self) -> Decoded<Cow<'t, str>> {
+        Ok(self.reader.key()?)
+    }
+
+    fn value(&mut self, ty: &Type, depth: usize) -> Decoded {
+        match (self.reader.peek_kind()?, ty) {
+            (ValueKind::Array, Type::List(_) | Type::Set(_) | Type::Tuple(_)) => {
+                self.positional(ty, b']', 0, depth)
+            }
+            (ValueKind::Object, Type::Map(_) | Type::Object(_)) => self.keyed(ty, b'}', depth),
+            (ValueKind::Object, Type::Dynamic) => {
+                let (ty, text) = self.wrapper()?;
+                let outer = std::mem::replace(&mut self.reader, Reader::from_text(text));
+                let value = self.value(&ty, descend(depth)?);
+                self.reader = outer;
+                value
+            }
+            (kind, _) => self.scalar(kind, ty),
+        }
+    }
+
+    fn missing_attribute(ty: &Type) -> Decoded {
+        Ok(Value::null(ty.clone()))
+    }
+}
+
 impl<'t> Decoder<'t> {
-    fn error(&self, message: impl Into<String>) -> WireError {
-        WireError::at(&self.path, message)
-    }
-
-    fn reserve(
-        &mut self,
-        charge: impl FnOnce(&mut DecodeBudget) -> Result<(), BudgetExceeded>,
-    ) -> Result<(), WireError> {
-        charge(&mut self.budget).map_err(|error| self.error(error.message()))
-    }
-
-    fn read<T>(
-        &mut self,
-        read: impl FnOnce(&mut Reader<'t>) -> Result<T, SyntaxError>,
-    ) -> Result<T, WireError> {
-        read(&mut self.reader).map_err(|error| WireError::at(&self.path, error))
-    }
-
-    /// Decodes a child value, tracking its path and enforcing the depth limit.
-    fn child(
-        &mut self,
-        step: PathStep,
-        read: impl FnOnce(&mut Self) -> Result<Value, WireError>,
-    ) -> Result<Value, WireError> {
-        if self.depth >= DEPTH_LIMIT {
-            return Err(self.error("the value is nested too deeply"));
-        }
-        self.depth += 1;
-        self.path.push(step);
-        let value = read(self)?;
-        self.path.pop();
-        self.depth -= 1;
-        Ok(value)
-    }
-
-    fn value(&mut self, ty: &Type) -> Result<Value, WireError> {
-        let kind = self.read(Reader::peek_kind)?;
-        if kind == ValueKind::Null {
-            self.read(|reader| reader.keyword(kind))?;
-            return Ok(Value::null(ty.clone()));
-        }
-        match ty {
-            Type::Dynamic => self.dynamic(kind),
-            Type::Bool | Type::Number | Type::String => self.primitive(ty, kind),
-            Type::List(element) | Type::Set(element) => self.sequence(ty, element, kind),
-            Type::Map(element) => self.map(element, kind),
-            Type::Tuple(types) => self.tuple(types, kind),
-            Type::Object(object) => self.object(object, kind),
-        }
-    }
-
-    fn primitive(&mut self, ty: &Type, kind: ValueKind) -> Result<Value, WireError> {
-        let value = match (kind, ty) {
+    /// Reads a token and interprets its text as `ty`.
+    fn scalar(&mut self, kind: ValueKind, ty: &Type) -> Decoded {
+        let mismatch = || Failure::expected(kind_name(ty));
+        let text = match (kind, ty) {
+            (ValueKind::Null, _) => {
+                return Ok(self.reader.keyword(kind).map(|()| Value::null(ty.clone()))?);
+            }
+            (ValueKind::String, _) if ty.is_primitive() => self.reader.string()?,
+            (ValueKind::Number, Type::Number | Type::String) => self.reader.number()?.into(),
             (ValueKind::True | ValueKind::False, Type::Bool | Type::String) => {
-                self.read(|reader| reader.keyword(kind))?;
-                let boolean = kind == ValueKind::True;
-                Some(if *ty == Type::Bool {
-                    Value::bool(boolean)
-                } else {
-                    Value::string(if boolean { "true" } else { "false" })
-                })
+                self.reader.keyword(kind)?;
+                Cow::Borrowed(if kind == ValueKind::True { "true" } else { "false" })
             }
-            (ValueKind::Number, Type::String) => Some(Value::string(self.read(Reader::number)?)),
-            (ValueKind::Number, Type::Number) => Number::parse(self.read(Reader::number)?).map(Value::number),
-            (ValueKind::String, Type::String) => Some(Value::string(self.read(Reader::string)?)),
-            (ValueKind::String, Type::Number) => {
-                Number::parse(&self.read(Reader::string)?).map(Value::number)
-            }
-            (ValueKind::String, Type::Bool) => match &*self.read(Reader::string)? {
-                "true" | "1" => Some(Value::bool(true)),
-                "false" | "0" => Some(Value::bool(false)),
-                _ => None,
-            },
-            _ => None,
+            _ => return Err(mismatch()),
         };
-        let value = value.ok_or_else(|| self.error(format!("expected a {}", ty.friendly_name())))?;
-        self.reserve(|budget| match value.data() {
-            Data::String(text) => budget.text(text),
-            Data::Number(number) => budget.number(number),
-            _ => Ok(()),
-        })?;
-        Ok(value)
+        match (ty, &*text) {
+            (Type::String, text) => self.string(text),
+            (Type::Number, text) => {
+                let number = Number::parse(text).ok_or_else(mismatch)?;
+                self.budget.number(&number)?;
+                Ok(Value::number(number))
+            }
+            (_, "true" | "1") => Ok(Value::bool(true)),
+            (_, "false" | "0") => Ok(Value::bool(false)),
+            _ => Err(mismatch()),
+        }
     }
 
-    fn open(&mut self, kind: ValueKind, expected: ValueKind, description: &str) -> Result<(), WireError> {
-        if kind != expected {
-            return Err(self.error(format!("expected {description}")));
+    /// Calls `read` with the position of each member of the next container.
+    fn each_member(
+        &mut self,
+        close: u8,
+        mut read: impl FnMut(&mut Self, usize) -> Decoded<()>,
+    ) -> Decoded<()> {
+        let mut count = 0;
+        while self.has_next(count, close)? {
+            read(self, count)?;
+            count += 1;
         }
-        self.reader.open();
         Ok(())
     }
 
-    /// Consumes an opening bracket and charges the container to the budget.
-    fn open_container(
-        &mut self,
-        kind: ValueKind,
-        expected: ValueKind,
-        description: &str,
-    ) -> Result<(), WireError> {
-        self.open(kind, expected, description)?;
-        self.reserve(DecodeBudget::container)
-    }
-
-    fn sequence(&mut self, ty: &Type, element: &Type, kind: ValueKind) -> Result<Value, WireError> {
-        let is_set = matches!(ty, Type::Set(_));
-        self.open_container(kind, ValueKind::Array, if is_set { "a set" } else { "a list" })?;
-        let mut items = Vec::new();
-        while self.read(|reader| reader.has_next(items.len(), b']'))? {
-            let step = PathStep::Index(if is_set {
-                Value::unknown(element.clone())
-            } else {
-                Value::number(items.len())
-            });
-            self.reserve(|budget| budget.elements(1))?;
-            items.push(self.child(step, |decoder| decoder.value(element))?);
-        }
-        if items.is_empty() {
-            return Ok(Value::empty(ty));
-        }
-        if is_set {
-            ops::set_of(items)
-        } else {
-            ops::list_of(items)
-        }
-        .ok_or_else(|| self.mixed_types_error())
-    }
-
-    fn mixed_types_error(&self) -> WireError {
-        self.error("the elements have different types")
-    }
-
-    fn map(&mut self, element: &Type, kind: ValueKind) -> Result<Value, WireError> {
-        self.open_container(kind, ValueKind::Object, "a map")?;
-        let mut entries = BTreeMap::new();
-        let mut count = 0;
-        while self.read(|reader| reader.has_next(count, b'}'))? {
-            let key = nfc(&self.read(Reader::key)?);
-            self.reserve(|budget| budget.entry(count, &key))?;
-            count += 1;
-            let step = PathStep::Index(Data::String(key.clone()).into());
-            let value = self.child(step, |decoder| decoder.value(element))?;
-            entries.insert(key, value);
-        }
-        if entries.is_empty() {
-            return Ok(Value::map_of(element.clone(), entries));
-        }
-        ops::map_of(entries).ok_or_else(|| self.mixed_types_error())
-    }
-
-    fn tuple(&mut self, types: &[Type], kind: ValueKind) -> Result<Value, WireError> {
-        self.open_container(kind, ValueKind::Array, "a tuple")?;
-        let mut items = Vec::new();
-        while self.read(|reader| reader.has_next(items.len(), b']'))? {
-            let Some(ty) = types.get(items.len()) else {
-                return Err(self.error(format!(
-                    "the tuple has too many elements (expected {})",
-                    types.len()
-                )));
-            };
-            let step = PathStep::Index(Value::number(items.len()));
-            self.reserve(|budget| budget.elements(1))?;
-            items.push(self.child(step, |decoder| decoder.value(ty))?);
-        }
-        if items.len() < types.len() {
-            return Err(self.error(format!(
-                "the tuple has too few elements (expected {})",
-                types.len()
-            )));
-        }
-        Ok(Value::tuple(items))
-    }
-
-    fn object(&mut self, object: &ObjectType, kind: ValueKind) -> Result<Value, WireError> {
-        self.open_container(kind, ValueKind::Object, "an object")?;
-        self.reserve(|budget| budget.attributes(object.attrs().len()))?;
-        let mut attrs: BTreeMap<Arc<str>, Value> = BTreeMap::new();
-        let mut count = 0;
-        while self.read(|reader| reader.has_next(count, b'}'))? {
-            let name = self.read(Reader::key)?;
-            // Names are compared without Unicode normalization.
-            let Some(attr) = object.get_at(count, &name) else {
-                return Err(self.error(format!("the object type has no attribute {name:?}")));
-            };
-            count += 1;
-            let value = self.child(PathStep::Attr(attr.name.clone()), |decoder| {
-                decoder.value(&attr.ty)
-            })?;
-            attrs.insert(attr.name.clone(), value);
-        }
-        if attrs.len() < object.attrs().len() {
-            for attr in object.attrs() {
-                attrs
-                    .entry(attr.name.clone())
-                    .or_insert_with(|| Value::null(attr.ty.clone()));
-            }
-        }
-        Ok(Value::object_of(attrs))
-    }
-
-    fn dynamic(&mut self, kind: ValueKind) -> Result<Value, WireError> {
-        self.open(kind, ValueKind::Object, "an object with \"value\" and \"type\"")?;
-        let (mut ty, mut body) = (None, None);
-        let mut count = 0;
-        while self.read(|reader| reader.has_next(count, b'}'))? {
-            count += 1;
-            let key = self.read(Reader::key)?;
-            // The type can follow the value, so the value's text is decoded after the loop.
-            let text = self.read(Reader::skip)?;
-            match &*key {
-                "type" => {
-                    self.reserve(|budget| budget.encoded_type(text.as_bytes()))?;
-                    let parsed =
-                        types::type_from_text(text.as_bytes()).map_err(|error| self.error(error.message))?;
-                    ty = Some(parsed.without_optional());
-                }
-                "value" => body = Some(text),
+    /// Reads `{"value":…,"type":…}`. The value remains text, because it can precede its type.
+    fn wrapper(&mut self) -> Decoded<(Type, &'t str)> {
+        let (mut ty, mut value) = (Err("type"), Err("value"));
+        self.each_member(b'}', |Self { reader, budget }, _| {
+            match (&*reader.key()?, reader.skip()?) {
+                ("value", text) => value = Ok(text),
+                ("type", text) => ty = Ok(wrapper_type(text.as_bytes(), budget)?),
                 _ => {
                     return Err(
-                        self.error("a dynamic value can contain only the properties \"value\" and \"type\"")
+                        r#"a dynamic value can contain only the properties "value" and "type""#.into(),
                     );
                 }
             }
-        }
-        let ty = ty.ok_or_else(|| self.error("the dynamic value is missing its \"type\" property"))?;
-        let body = body.ok_or_else(|| self.error("the dynamic value is missing its \"value\" property"))?;
-        if self.depth >= DEPTH_LIMIT {
-            return Err(self.error("the value is nested too deeply"));
-        }
-        let outer = std::mem::replace(&mut self.reader, Reader::from_text(body));
-        self.depth += 1;
-        let value = self.value(&ty);
-        self.depth -= 1;
-        self.reader = outer;
-        value
+            Ok(())
+        })?;
+        ty.and_then(|ty| Ok((ty, value?)))
+            .map_err(|name| format!("the dynamic value is missing its {name:?} property").into())
     }
 
-    fn implied_value(&mut self) -> Result<Value, WireError> {
-        let kind = self.read(Reader::peek_kind)?;
-        match kind {
-            ValueKind::Null => self
-                .read(|reader| reader.keyword(kind))
-                .map(|()| Value::null(Type::Dynamic)),
-            ValueKind::True | ValueKind::False => self.primitive(&Type::Bool, kind),
-            ValueKind::Number => self.primitive(&Type::Number, kind),
-            ValueKind::String => self.primitive(&Type::String, kind),
+    /// Reads a value whose type follows from its syntax.
+    fn implied(&mut self, depth: usize) -> Decoded {
+        match self.reader.peek_kind()? {
+            kind @ ValueKind::Null => self.scalar(kind, &Type::Dynamic),
+            kind @ (ValueKind::True | ValueKind::False) => self.scalar(kind, &Type::Bool),
+            kind @ ValueKind::Number => self.scalar(kind, &Type::Number),
+            kind @ ValueKind::String => self.scalar(kind, &Type::String),
             ValueKind::Array => {
-                self.reserve(DecodeBudget::container)?;
-                self.reader.open();
+                self.budget.container()?;
                 let mut items = Vec::new();
-                while self.read(|reader| reader.has_next(items.len(), b']'))? {
-                    self.reserve(|budget| budget.elements(1))?;
-                    let step = PathStep::Index(Value::number(items.len()));
-                    items.push(self.child(step, Self::implied_value)?);
-                }
+                self.each_member(b']', |decoder, index| {
+                    decoder.budget.elements(1)?;
+                    let item = decoder.implied(descend(depth)?);
+                    items.push(item.map_err(|failure| failure.under(PathStep::from(index as i64)))?);
+                    Ok(())
+                })?;
                 Ok(Value::tuple(items))
             }
-            ValueKind::Object => self.implied_object(),
-        }
-    }
-
-    fn implied_object(&mut self) -> Result<Value, WireError> {
-        self.reserve(DecodeBudget::container)?;
-        self.reader.open();
-        let mut attrs: BTreeMap<Arc<str>, Value> = BTreeMap::new();
-        let mut count = 0;
-        while self.read(|reader| reader.has_next(count, b'}'))? {
-            let raw_name = self.read(Reader::key)?;
-            let name = nfc(&raw_name);
-            self.reserve(|budget| budget.entry(count, &name))?;
-            count += 1;
-            if *name != *raw_name {
-                // go-cty rejects such a key, because it looks up the original spelling among normalized names.
-                return Err(self.error(format!(
-                    "the property name {raw_name:?} is not in Unicode form NFC"
-                )));
+            ValueKind::Object => {
+                self.budget.container()?;
+                let mut attrs = BTreeMap::new();
+                self.each_member(b'}', |decoder, index| {
+                    let key = decoder.key()?;
+                    decoder.budget.entry(index, &key)?;
+                    let name = nfc(&key);
+                    if *name != *key {
+                        return Err(format!("the property name {key:?} is not in Unicode form NFC").into());
+                    }
+                    let value = decoder.implied(descend(depth)?);
+                    let value = value.map_err(|failure| failure.under(PathStep::Attr(name.clone())))?;
+                    match attrs.insert(name, value) {
+                        Some(earlier) if earlier.ty() != attrs[&*key].ty() => {
+                            Err(format!("the property {key:?} appears twice with different types").into())
+                        }
+                        _ => Ok(()),
+                    }
+                })?;
+                Ok(Value::object_of(attrs))
             }
-            let value = self.child(PathStep::Attr(name.clone()), Self::implied_value)?;
-            if let Some(previous) = attrs.get(&name)
-                && previous.ty() != value.ty()
-            {
-                return Err(self.error(format!(
-                    "the property {name:?} appears twice with different types"
-                )));
-            }
-            attrs.insert(name, value);
         }
-        Ok(Value::object_of(attrs))
     }
 }

@@ -1,15 +1,14 @@
 //! Decodes values from MessagePack.
 
-use std::{collections::BTreeMap, sync::Arc};
+use std::borrow::Cow;
 
 use rmp::Marker;
 
 use crate::{
-    Data, Number, ObjectType, PathStep, Type, Value,
-    decode_budget::{BudgetExceeded, DecodeBudget},
-    json::{self, DEPTH_LIMIT, WireError},
-    ops,
-    value::nfc,
+    Number, Type, Value,
+    decode::{Decoded, Failure, Format, descend, kind_name},
+    decode_budget::DecodeBudget,
+    json::{self, WireError},
 };
 
 use super::{REFINEMENT_EXT, refinement};
@@ -26,129 +25,170 @@ pub fn decode(bytes: &[u8], ty: &Type) -> Result<Value, WireError> {
 pub(crate) fn decode_with_budget(bytes: &[u8], ty: &Type, budget: DecodeBudget) -> Result<Value, WireError> {
     let mut decoder = Decoder::new(bytes);
     decoder.budget = budget;
-    decoder.value(&ty.without_optional())
+    decoder
+        .value(&ty.without_optional(), 0)
+        .map_err(|failure| *failure.0)
 }
 
 pub(super) struct Decoder<'b> {
     rest: &'b [u8],
-    path: Vec<PathStep>,
-    depth: usize,
     unknown_elements_left: u64,
     budget: DecodeBudget,
+}
+
+impl<'b> Format<'b> for Decoder<'b> {
+    /// The declared number of members.
+    type End = usize;
+    const INDEXES_SETS: bool = true;
+
+    fn budget(&mut self) -> &mut DecodeBudget {
+        &mut self.budget
+    }
+
+    fn has_next(&mut self, count: usize, length: usize) -> Decoded<bool> {
+        Ok(count < length)
+    }
+
+    fn key(&mut self) -> Decoded<Cow<'b, str>> {
+        self.text("a string key").map(Cow::Borrowed)
+    }
+
+    fn value(&mut self, ty: &Type, depth: usize) -> Decoded {
+        use Marker::{Ext8, Ext16, Ext32, FixExt1, FixExt2, FixExt4, FixExt8, FixExt16};
+        match (self.peek()?, ty) {
+            (Marker::Null, _) => self.take(1).map(|_| Value::null(ty.clone())),
+            (Ext8 | Ext16 | Ext32 | FixExt1 | FixExt2 | FixExt4 | FixExt8 | FixExt16, _) => self.unknown(ty),
+            (_, Type::Bool) => self.boolean().map(Value::bool),
+            (_, Type::Number) => self.number().map(Value::number),
+            (_, Type::String) => self.text("a string").and_then(|text| self.string(text)),
+            (_, Type::List(_) | Type::Set(_) | Type::Tuple(_)) => {
+                match (self.array_length(kind_name(ty))?, ty) {
+                    (length, Type::Tuple(types)) if length != types.len() => {
+                        Err(format!("expected a tuple of length {}", types.len()).into())
+                    }
+                    // Every element takes at least one byte, which limits what a false length can allocate.
+                    (length, _) => self.positional(ty, length, length.min(self.rest.len()), depth),
+                }
+            }
+            (_, Type::Map(_) | Type::Object(_)) => match (self.map_length(kind_name(ty))?, ty) {
+                (length, Type::Object(object)) if length != object.attrs().len() => {
+                    let declared = object.attrs().len();
+                    Err(format!("expected an object with {declared} attributes, found {length}").into())
+                }
+                (length, _) => self.keyed(ty, length, depth),
+            },
+            (_, Type::Dynamic) => {
+                const WRAPPER: &str = "a [type, value] array";
+                if self.array_length(WRAPPER)? != 2 {
+                    return Err(Failure::expected(WRAPPER));
+                }
+                let ty = json::wrapper_type(self.text_bytes("an encoded type")?, &mut self.budget)?;
+                self.value(&ty, descend(depth)?)
+            }
+        }
+    }
+
+    /// The header has the right count, so another attribute must have been repeated.
+    fn missing_attribute(_: &Type) -> Decoded {
+        Err("the object contains a duplicate attribute".into())
+    }
 }
 
 impl<'b> Decoder<'b> {
     pub(super) fn new(bytes: &'b [u8]) -> Self {
         Self {
             rest: bytes,
-            path: Vec::new(),
-            depth: 0,
             unknown_elements_left: MAX_UNKNOWN_ELEMENTS,
             budget: DecodeBudget::for_msgpack(),
         }
     }
 
-    pub(super) fn error(&self, message: impl Into<String>) -> WireError {
-        WireError::at(&self.path, message)
-    }
-
-    fn reserve(
-        &mut self,
-        charge: impl FnOnce(&mut DecodeBudget) -> Result<(), BudgetExceeded>,
-    ) -> Result<(), WireError> {
-        charge(&mut self.budget).map_err(|error| self.error(error.message()))
-    }
-
-    fn type_error(&self, description: &str) -> WireError {
-        self.error(format!("expected {description}"))
-    }
-
-    pub(super) fn peek(&self) -> Result<Marker, WireError> {
+    pub(super) fn peek(&self) -> Decoded<Marker> {
         self.rest
             .first()
             .map(|byte| Marker::from_u8(*byte))
-            .ok_or_else(|| self.error("unexpected end of MessagePack data"))
+            .ok_or_else(|| "unexpected end of MessagePack data".into())
     }
 
-    pub(super) fn marker(&mut self) -> Result<Marker, WireError> {
+    pub(super) fn marker(&mut self) -> Decoded<Marker> {
         let marker = self.peek()?;
         self.take(1)?;
         Ok(marker)
     }
 
-    pub(super) fn take(&mut self, length: usize) -> Result<&'b [u8], WireError> {
+    pub(super) fn take(&mut self, length: usize) -> Decoded<&'b [u8]> {
         let (taken, rest) = self
             .rest
             .split_at_checked(length)
-            .ok_or_else(|| self.error("unexpected end of MessagePack data"))?;
+            .ok_or("unexpected end of MessagePack data")?;
         self.rest = rest;
         Ok(taken)
     }
 
-    fn array<const N: usize>(&mut self) -> Result<[u8; N], WireError> {
+    fn array<const N: usize>(&mut self) -> Decoded<[u8; N]> {
         self.take(N)?
             .try_into()
-            .map_err(|_| self.error("unexpected end of MessagePack data"))
+            .map_err(|_| "unexpected end of MessagePack data".into())
     }
 
     /// Reads a big-endian unsigned integer that is `bytes` long.
-    pub(super) fn unsigned(&mut self, bytes: usize) -> Result<u64, WireError> {
+    pub(super) fn unsigned(&mut self, bytes: usize) -> Decoded<u64> {
         Ok(self
             .take(bytes)?
             .iter()
             .fold(0, |number, byte| number << 8 | u64::from(*byte)))
     }
 
-    fn length(&mut self, bytes: usize) -> Result<usize, WireError> {
+    fn length(&mut self, bytes: usize) -> Decoded<usize> {
         self.unsigned(bytes)
             .map(|length| usize::try_from(length).unwrap_or(usize::MAX))
     }
 
     /// Reads a string's bytes. Like Go's library, it also accepts binary data.
-    fn text_bytes(&mut self, description: &str) -> Result<&'b [u8], WireError> {
+    fn text_bytes(&mut self, description: &str) -> Decoded<&'b [u8]> {
         let length = match self.marker()? {
             Marker::FixStr(length) => usize::from(length),
             Marker::Str8 | Marker::Bin8 => self.length(1)?,
             Marker::Str16 | Marker::Bin16 => self.length(2)?,
             Marker::Str32 | Marker::Bin32 => self.length(4)?,
-            _ => return Err(self.type_error(description)),
+            _ => return Err(Failure::expected(description)),
         };
         self.take(length)
     }
 
-    pub(super) fn text(&mut self, description: &str) -> Result<&'b str, WireError> {
+    pub(super) fn text(&mut self, description: &str) -> Decoded<&'b str> {
         let bytes = self.text_bytes(description)?;
-        std::str::from_utf8(bytes).map_err(|_| self.error("a string is not valid UTF-8"))
+        std::str::from_utf8(bytes).map_err(|_| "a string is not valid UTF-8".into())
     }
 
-    fn array_length(&mut self, description: &str) -> Result<usize, WireError> {
+    fn array_length(&mut self, description: &str) -> Decoded<usize> {
         match self.marker()? {
             Marker::FixArray(length) => Ok(usize::from(length)),
             Marker::Array16 => self.length(2),
             Marker::Array32 => self.length(4),
-            _ => Err(self.type_error(description)),
+            _ => Err(Failure::expected(description)),
         }
     }
 
-    pub(super) fn map_length(&mut self, description: &str) -> Result<usize, WireError> {
+    pub(super) fn map_length(&mut self, description: &str) -> Decoded<usize> {
         match self.marker()? {
             Marker::FixMap(length) => Ok(usize::from(length)),
             Marker::Map16 => self.length(2),
             Marker::Map32 => self.length(4),
-            _ => Err(self.type_error(description)),
+            _ => Err(Failure::expected(description)),
         }
     }
 
-    pub(super) fn boolean(&mut self) -> Result<bool, WireError> {
+    pub(super) fn boolean(&mut self) -> Decoded<bool> {
         match self.marker()? {
             Marker::True => Ok(true),
             Marker::False => Ok(false),
-            _ => Err(self.type_error("a bool")),
+            _ => Err(Failure::expected("a bool")),
         }
     }
 
     /// Reads an integer of any width.
-    pub(super) fn integer(&mut self) -> Result<i128, WireError> {
+    pub(super) fn integer(&mut self) -> Decoded<i128> {
         Ok(match self.marker()? {
             Marker::FixPos(number) => number.into(),
             Marker::FixNeg(number) => number.into(),
@@ -160,11 +200,11 @@ impl<'b> Decoder<'b> {
             Marker::I16 => i16::from_be_bytes(self.array()?).into(),
             Marker::I32 => i32::from_be_bytes(self.array()?).into(),
             Marker::I64 => i64::from_be_bytes(self.array()?).into(),
-            _ => return Err(self.type_error("a whole number")),
+            _ => return Err(Failure::expected("a whole number")),
         })
     }
 
-    fn number(&mut self) -> Result<Number, WireError> {
+    fn number(&mut self) -> Decoded<Number> {
         let number = match self.peek()? {
             Marker::F32 => {
                 self.marker()?;
@@ -192,181 +232,30 @@ impl<'b> Decoder<'b> {
             }
             _ => Number::parse(self.text("a number")?),
         };
-        let number = number.ok_or_else(|| self.type_error("a number"))?;
-        self.reserve(|budget| budget.number(&number))?;
+        let number = number.ok_or_else(|| Failure::expected("a number"))?;
+        self.budget.number(&number)?;
         Ok(number)
     }
 
-    /// Decodes a child value, tracking its path and enforcing the depth limit.
-    fn child(&mut self, step: PathStep, ty: &Type) -> Result<Value, WireError> {
-        self.descend()?;
-        self.path.push(step);
-        let value = self.value(ty)?;
-        self.path.pop();
-        self.depth -= 1;
-        Ok(value)
-    }
-
-    fn descend(&mut self) -> Result<(), WireError> {
-        if self.depth >= DEPTH_LIMIT {
-            return Err(self.error("the value is nested too deeply"));
-        }
-        self.depth += 1;
-        Ok(())
-    }
-
-    pub(super) fn value(&mut self, ty: &Type) -> Result<Value, WireError> {
-        match self.peek()? {
-            Marker::FixExt1
-            | Marker::FixExt2
-            | Marker::FixExt4
-            | Marker::FixExt8
-            | Marker::FixExt16
-            | Marker::Ext8
-            | Marker::Ext16
-            | Marker::Ext32 => return self.unknown(ty),
-            Marker::Null => {
-                self.marker()?;
-                return Ok(Value::null(ty.clone()));
-            }
-            _ => {}
-        }
-        match ty {
-            Type::Dynamic => self.dynamic(),
-            Type::Bool => self.boolean().map(Value::bool),
-            Type::Number => self.number().map(Value::number),
-            Type::String => {
-                let text = self.text("a string")?;
-                self.reserve(|budget| budget.text(text))?;
-                Ok(Value::string(text))
-            }
-            Type::List(element) => {
-                let items = self.items(element, "a list")?;
-                if items.is_empty() {
-                    Some(Value::empty(ty))
-                } else {
-                    ops::list_of(items)
-                }
-                .ok_or_else(|| self.mixed_types_error())
-            }
-            Type::Set(element) => {
-                let items = self.items(element, "a set")?;
-                if items.is_empty() {
-                    Some(Value::empty(ty))
-                } else {
-                    ops::set_of(items)
-                }
-                .ok_or_else(|| self.mixed_types_error())
-            }
-            Type::Map(element) => self.map(element),
-            Type::Tuple(types) => self.tuple(types),
-            Type::Object(object) => self.object(object),
-        }
-    }
-
-    fn mixed_types_error(&self) -> WireError {
-        self.error("the elements have different types")
-    }
-
-    fn items(&mut self, element: &Type, description: &str) -> Result<Vec<Value>, WireError> {
-        let length = self.array_length(description)?;
-        // Each element takes at least one byte, so the remaining input bounds the allocation.
-        let capacity = length.min(self.rest.len());
-        self.reserve(|budget| budget.container().and_then(|()| budget.elements(capacity)))?;
-        let mut items = Vec::with_capacity(capacity);
-        for index in 0..length {
-            items.push(self.child(PathStep::Index(Value::number(index)), element)?);
-        }
-        Ok(items)
-    }
-
-    fn map(&mut self, element: &Type) -> Result<Value, WireError> {
-        let length = self.map_length("a map")?;
-        self.reserve(DecodeBudget::container)?;
-        let mut entries = BTreeMap::new();
-        for count in 0..length {
-            let key = nfc(self.text("a string key")?);
-            self.reserve(|budget| budget.entry(count, &key))?;
-            let value = self.child(PathStep::Index(Data::String(key.clone()).into()), element)?;
-            entries.insert(key, value);
-        }
-        if entries.is_empty() {
-            return Ok(Value::map_of(element.clone(), entries));
-        }
-        ops::map_of(entries).ok_or_else(|| self.mixed_types_error())
-    }
-
-    fn tuple(&mut self, types: &[Type]) -> Result<Value, WireError> {
-        let length = self.array_length("a tuple")?;
-        if length != types.len() {
-            return Err(self.type_error(&format!("a tuple of length {}", types.len())));
-        }
-        let capacity = length.min(self.rest.len());
-        self.reserve(|budget| budget.container().and_then(|()| budget.elements(capacity)))?;
-        let mut items = Vec::with_capacity(capacity);
-        for (index, ty) in types.iter().enumerate() {
-            items.push(self.child(PathStep::Index(Value::number(index)), ty)?);
-        }
-        Ok(Value::tuple(items))
-    }
-
-    fn object(&mut self, object: &ObjectType) -> Result<Value, WireError> {
-        let length = self.map_length("an object")?;
-        if length != object.attrs().len() {
-            let expected = object.attrs().len();
-            return Err(self.error(format!(
-                "expected an object with {expected} attributes, found {length}"
-            )));
-        }
-        self.reserve(|budget| budget.container().and_then(|()| budget.attributes(length)))?;
-        let mut attrs: BTreeMap<Arc<str>, Value> = BTreeMap::new();
-        for index in 0..length {
-            let name = self.text("a string key")?;
-            // Names are compared without Unicode normalization.
-            let Some(attr) = object.get_at(index, name) else {
-                return Err(self.error(format!("the object type has no attribute {name:?}")));
-            };
-            let value = self.child(PathStep::Attr(attr.name.clone()), &attr.ty)?;
-            attrs.insert(attr.name.clone(), value);
-        }
-        if attrs.len() < length {
-            return Err(self.error("the object contains a duplicate attribute"));
-        }
-        Ok(Value::object_of(attrs))
-    }
-
-    fn dynamic(&mut self) -> Result<Value, WireError> {
-        if self.array_length("a [type, value] array")? != 2 {
-            return Err(self.type_error("a [type, value] array"));
-        }
-        let text = self.text_bytes("an encoded type")?;
-        self.reserve(|budget| budget.encoded_type(text))?;
-        let ty = json::type_from_text(text).map_err(|error| self.error(error.message))?;
-        self.descend()?;
-        let value = self.value(&ty.without_optional())?;
-        self.depth -= 1;
-        Ok(value)
-    }
-
     /// Decodes an extension as an unknown value. The payload is ignored unless it holds refinements.
-    fn unknown(&mut self, ty: &Type) -> Result<Value, WireError> {
+    fn unknown(&mut self, ty: &Type) -> Decoded {
         let (kind, payload) = self.extension()?;
         if kind != REFINEMENT_EXT || payload.len() <= 1 {
             return Ok(Value::unknown(ty.clone()));
         }
-        self.reserve(|budget| budget.refinement(payload.len()))?;
-        let (value, unknown_elements) =
-            refinement::read(payload, ty).map_err(|error| self.error(error.message))?;
+        self.budget.refinement(payload.len())?;
+        let (value, unknown_elements) = refinement::read(payload, ty).map_err(|failure| failure.0.message)?;
         self.unknown_elements_left = self
             .unknown_elements_left
             .checked_sub(unknown_elements)
-            .ok_or_else(|| self.error("the total declared length of unknown lists exceeds the limit"))?;
-        self.reserve(|budget| budget.elements(usize::try_from(unknown_elements).unwrap_or(usize::MAX)))?;
+            .ok_or("the total declared length of unknown lists exceeds the limit")?;
+        self.budget
+            .elements(usize::try_from(unknown_elements).unwrap_or(usize::MAX))?;
         Ok(value)
     }
 
     /// Reads the type and payload of an extension.
-    fn extension(&mut self) -> Result<(i8, &'b [u8]), WireError> {
+    fn extension(&mut self) -> Decoded<(i8, &'b [u8])> {
         let length = match self.marker()? {
             Marker::FixExt1 => 1,
             Marker::FixExt2 => 2,
@@ -376,14 +265,14 @@ impl<'b> Decoder<'b> {
             Marker::Ext8 => self.length(1)?,
             Marker::Ext16 => self.length(2)?,
             Marker::Ext32 => self.length(4)?,
-            _ => return Err(self.type_error("a MessagePack extension")),
+            _ => return Err(Failure::expected("a MessagePack extension")),
         };
         let kind = i8::from_be_bytes(self.array()?);
         Ok((kind, self.take(length)?))
     }
 
     /// Skips one value of any kind, without recursion.
-    pub(super) fn skip(&mut self) -> Result<(), WireError> {
+    pub(super) fn skip(&mut self) -> Decoded<()> {
         let mut pending: u64 = 1;
         while pending > 0 {
             pending -= 1;
@@ -422,7 +311,7 @@ impl<'b> Decoder<'b> {
                 Marker::U16 | Marker::I16 => 3,
                 Marker::U32 | Marker::I32 | Marker::F32 => 5,
                 Marker::U64 | Marker::I64 | Marker::F64 => 9,
-                Marker::Reserved => return Err(self.error("invalid MessagePack marker")),
+                Marker::Reserved => return Err("invalid MessagePack marker".into()),
             };
             self.take(length)?;
         }

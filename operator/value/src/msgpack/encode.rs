@@ -5,7 +5,7 @@ use std::{collections::BTreeMap, sync::Arc};
 use rmp::encode::{self, ByteBuf};
 
 use crate::{
-    Bound, Data, Number, PathStep, Refinement, Type, Value,
+    Data, Number, PathStep, Refinement, Type, Value,
     json::{self, DEPTH_LIMIT, WireError},
     ops,
 };
@@ -162,62 +162,46 @@ fn write_number(number: &Number, bytes: &mut ByteBuf) {
     }
 }
 
-/// Encodes the refinement map, or returns no bytes if the map would be empty.
+/// Encodes the map of refinements, or nothing if it would be empty.
 fn encode_refinement(refinement: &Refinement) -> Vec<u8> {
-    let mut count = 0;
-    let mut entries = ByteBuf::new();
-    let mut entry = |key: i64, write: &dyn Fn(&mut ByteBuf)| {
-        count += 1;
-        let Ok(()) = encode::write_sint(&mut entries, key).map(drop);
-        write(&mut entries);
-    };
+    let mut payload = ByteBuf::new();
     if refinement.not_null {
-        entry(key::NULLNESS, &|bytes| {
-            let Ok(()) = encode::write_bool(bytes, false);
-        });
+        let Ok(()) = encode::write_bool(add_key(&mut payload, key::NULLNESS), false);
     }
     if let Some(prefix) = refinement.prefix.as_deref().filter(|prefix| !prefix.is_empty()) {
-        let prefix = shorten(prefix);
-        entry(key::PREFIX, &|bytes| {
-            let Ok(()) = encode::write_str(bytes, &prefix);
-        });
+        let short =
+            (prefix.len() > MAX_PREFIX_BYTES).then(|| ops::shorten_prefix(prefix, MAX_PREFIX_BYTES - 1));
+        let Ok(()) = encode::write_str(
+            add_key(&mut payload, key::PREFIX),
+            short.as_deref().unwrap_or(prefix),
+        );
     }
     for (key, bound) in [(key::MIN, &refinement.min), (key::MAX, &refinement.max)] {
-        if let Some(Bound { value, inclusive }) = bound {
-            let mut number = ByteBuf::new();
-            write_number(value, &mut number);
-            if number.as_slice().len() > MAX_BOUND_BYTES {
-                continue;
-            }
-            entry(key, &|bytes| {
-                let Ok(()) = encode::write_array_len(bytes, 2).map(drop);
-                bytes.as_mut_vec().extend_from_slice(number.as_slice());
-                let Ok(()) = encode::write_bool(bytes, *inclusive);
-            });
+        let Some(bound) = bound else { continue };
+        let mut limit = ByteBuf::new();
+        write_number(&bound.value, &mut limit);
+        if limit.as_slice().len() <= MAX_BOUND_BYTES {
+            let Ok(_) = encode::write_array_len(add_key(&mut payload, key), 2);
+            payload.as_mut_vec().extend_from_slice(limit.as_slice());
+            let Ok(()) = encode::write_bool(&mut payload, bound.inclusive);
         }
     }
     for (key, length) in [
         (key::LENGTH_MIN, refinement.length_min),
         (key::LENGTH_MAX, refinement.length_max),
     ] {
-        if let Some(length) = length {
-            entry(key, &|bytes| {
-                let Ok(()) = encode::write_uint(bytes, length).map(drop);
-            });
-        }
+        let Some(length) = length else { continue };
+        let Ok(_) = encode::write_uint(add_key(&mut payload, key), length);
     }
-    if count == 0 {
-        return Vec::new();
-    }
-    let mut payload = ByteBuf::new();
-    let Ok(()) = encode::write_map_len(&mut payload, count).map(drop);
-    payload.as_mut_vec().extend_from_slice(entries.as_slice());
     payload.into_vec()
 }
 
-fn shorten(prefix: &str) -> String {
-    if prefix.len() <= MAX_PREFIX_BYTES {
-        return prefix.to_owned();
+/// Starts an entry in a map of at most 15 entries, whose first byte holds their count.
+fn add_key(map: &mut ByteBuf, key: i64) -> &mut ByteBuf {
+    match map.as_mut_vec().first_mut() {
+        Some(header) => *header += 1,
+        None => map.as_mut_vec().push(rmp::Marker::FixMap(1).to_u8()),
     }
-    ops::shorten_prefix(prefix, MAX_PREFIX_BYTES - 1)
+    let Ok(_) = encode::write_sint(map, key);
+    map
 }

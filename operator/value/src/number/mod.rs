@@ -8,6 +8,7 @@
 
 mod arithmetic;
 mod float;
+mod parse;
 mod text;
 
 use std::{cmp::Ordering, fmt, sync::Arc};
@@ -79,7 +80,7 @@ impl Number {
     /// Parses decimal text at 512 bits. Like Go's `big.ParseFloat`, it accepts `inf`, `1p3` and `.5`. Returns `None` if
     /// the text is invalid or the exponent is out of range.
     pub fn parse(text: &str) -> Option<Self> {
-        text::parse(text, TEXT_PRECISION)
+        parse::parse(text)
     }
 
     /// A number with 53 bits of mantissa; `None` for NaN.

@@ -171,3 +171,11 @@ fn very_long_numbers_are_formatted() {
     assert_eq!(format("1e74500"), format!("1{}", "0".repeat(74_500)));
     assert_eq!(format("1e-70000"), format!("0.{}1", "0".repeat(69_999)));
 }
+
+#[test]
+fn extreme_exponents_do_not_overflow() {
+    assert_eq!(Number::parse("0.1e-9223372036854775808"), None);
+    assert_eq!(Number::parse("1p-9223372036854775808"), None);
+    assert_eq!(number("1e-70000").to_general(3), "1e-70000");
+    assert_eq!(number("0.5").to_general(usize::MAX), "0.5");
+}

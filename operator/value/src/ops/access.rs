@@ -1,11 +1,12 @@
 //! Indexing, attribute access, length and iteration.
 
-use std::{collections::btree_map, slice, sync::Arc};
+use std::{cmp::Ordering, collections::btree_map, slice, sync::Arc};
 
 use crate::{Bound, Data, Number, Refinement, Type, Value, ops::OpError};
 
 use super::{
-    equal::is_member,
+    equal::same_member,
+    has_exact_type,
     logic::bool_result,
     refine::{range, unknown_refined},
 };
@@ -133,31 +134,30 @@ pub fn has_index(collection: &Value, key: &Value) -> Value {
 /// Whether a set contains a value. The result is unknown if the value is unknown, or if there is no match and the set
 /// is not wholly known.
 pub fn has_element(set: &Value, member: &Value) -> Result<Value, OpError> {
-    let marks = set.marks().union(member.marks_deep());
-    let result = match set.data() {
-        Data::Unknown(Type::Set(_) | Type::Dynamic, _) => None,
-        Data::Set(ty, members) => {
-            let member_type = member.ty();
-            if member_type != Type::Dynamic && *ty != Type::Dynamic && member_type != *ty {
-                Some(false)
-            } else if !member.is_known() {
-                None
-            } else if member_type != *ty {
-                Some(false)
-            } else if is_member(members, member) {
-                Some(true)
-            } else {
-                set.is_wholly_known().then_some(false)
-            }
+    let result = match (set.data(), member.data()) {
+        (Data::Unknown(Type::Set(_) | Type::Dynamic, _), _) => None,
+        (Data::Set(element, _), Data::Unknown(ty, _))
+            if ty == element || [ty, element].contains(&&Type::Dynamic) =>
+        {
+            None
         }
+        (Data::Set(element, items), _) if has_exact_type(member, element) => {
+            let present = match member.as_str() {
+                // Known strings are sorted, and precede unknowns and null.
+                Some(text) => items
+                    .binary_search_by(|item| item.as_str().map_or(Ordering::Greater, |item| item.cmp(text)))
+                    .is_ok(),
+                None => items.iter().any(|item| same_member(item, member)),
+            };
+            (present || set.is_wholly_known()).then_some(present)
+        }
+        (Data::Set(..), _) => Some(false),
         _ => {
-            return Err(OpError::new(format!(
-                "a set is required, but the value is {}",
-                set.ty().friendly_name()
-            )));
+            let ty = set.ty().friendly_name();
+            return Err(OpError::new(format!("a set is required, but the value is {ty}")));
         }
     };
-    Ok(bool_result(result, marks))
+    Ok(bool_result(result, set.marks().union(member.marks_deep())))
 }
 
 /// Returns an object's attribute, with the object's marks added. An unknown object has unknown attributes.

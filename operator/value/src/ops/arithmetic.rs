@@ -6,7 +6,7 @@ use crate::{Bound, Data, Number, Refinement, Type, Value, ops::OpError};
 
 use super::{
     compare::check_number,
-    refine::{lower_bound, range, unknown_refined, upper_bound},
+    refine::{interval, unknown_refined},
 };
 
 /// `-a`
@@ -76,7 +76,7 @@ fn binary(a: &Value, b: &Value, operation: Operation, result_range: ResultRange)
             .map(Value::number)
             .ok_or_else(|| OpError::new("the result is undefined for these zero or infinite operands"))?,
         _ if result_range == ResultRange::Bounded && is_typed(a) && is_typed(b) => {
-            unknown_number(result_bounds(&range(a), &range(b), operation))
+            unknown_number(result_bounds(a, b, operation).unwrap_or_else(Refinement::not_null))
         }
         _ => unknown_number(Refinement::not_null()),
     };
@@ -91,30 +91,19 @@ fn unknown_number(refinement: Refinement) -> Value {
     unknown_refined(Type::Number, refinement)
 }
 
-/// Computes inclusive bounds by interval arithmetic. The result is unbounded if the operation is undefined for any pair
-/// of endpoints, such as infinity minus infinity.
-fn result_bounds(a: &Refinement, b: &Refinement, operation: Operation) -> Refinement {
-    let (a, b) = ([lower_bound(a), upper_bound(a)], [lower_bound(b), upper_bound(b)]);
-    let mut results = a.iter().flat_map(|a| b.iter().map(move |b| operation(a, b)));
-    let Some(Some(first)) = results.next() else {
-        return Refinement::not_null();
+/// Bounds the results at the ends of the operands' intervals. Returns `None` if one of them is undefined.
+fn result_bounds(a: &Value, b: &Value, operation: Operation) -> Option<Refinement> {
+    let [low, high] = interval(b);
+    let [first, second] = interval(a).map(|end| Some([operation(&end, &low)?, operation(&end, &high)?]));
+    let corners = [first?, second?];
+    // `min_by` selects the earliest of equal results, which determines the precision and the sign of zero.
+    let extreme = |order: fn(&&Number, &&Number) -> _| {
+        let limit = corners.iter().flatten().min_by(order)?;
+        (!limit.is_infinite()).then(|| Bound::inclusive(limit.clone()))
     };
-    let (mut min, mut max) = (first.clone(), first);
-    for result in results {
-        let Some(result) = result else {
-            return Refinement::not_null();
-        };
-        if result.compare(&min).is_lt() {
-            min = result.clone();
-        }
-        if result.compare(&max).is_gt() {
-            max = result;
-        }
-    }
-    let bound = |value: Number| (!value.is_infinite()).then_some(Bound::inclusive(value));
-    Refinement {
-        min: bound(min),
-        max: bound(max),
+    Some(Refinement {
+        min: extreme(|a, b| a.compare(b)),
+        max: extreme(|a, b| b.compare(a)),
         ..Refinement::not_null()
-    }
+    })
 }

@@ -34,16 +34,11 @@ pub fn map_of(mut entries: BTreeMap<Arc<str>, Value>) -> Option<Value> {
     Some(Value::map_of(element, entries))
 }
 
-fn common_type<'a>(items: impl Iterator<Item = &'a Value>) -> Option<Type> {
-    let mut common = Type::Dynamic;
-    for item in items {
-        if common == Type::Dynamic {
-            common = item.ty();
-        } else if !has_type(item, &common) {
-            return None;
-        }
-    }
-    Some(common)
+/// The type that all items share, disregarding dynamic ones.
+fn common_type<'a>(mut items: impl Iterator<Item = &'a Value>) -> Option<Type> {
+    let first = items.find(|item| !has_type(item, &Type::Dynamic));
+    let ty = first.map_or(Type::Dynamic, Value::ty);
+    items.all(|item| has_type(item, &ty)).then_some(ty)
 }
 
 /// Whether the value has type `ty` or is dynamic. This avoids building the value's type.

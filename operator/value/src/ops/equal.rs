@@ -2,233 +2,122 @@
 //!
 //! Behavior reference: go-cty `Value.Equals`. Rust's `==` on values corresponds to `RawEquals`.
 
-use std::{cmp::Ordering, collections::BTreeMap, sync::Arc};
+use std::iter::zip;
 
-use crate::{Data, Number, Refinement, Type, Value};
+use crate::{Data, Marks, Type, Value};
 
-use super::{logic, logic::bool_result, refine::range};
+use super::{has_exact_type, logic::bool_result, refine::admits};
 
 /// `a == b`. All nulls are equal. Other values must have the same type, and are not converted.
 ///
 /// The result is unknown if it depends on an unknown part. It has all marks of both operands, or only their top-level
 /// marks if exactly one is null.
 pub fn equal(a: &Value, b: &Value) -> Value {
-    let marks = if a.is_null() == b.is_null() {
-        a.marks_deep().union(b.marks_deep())
-    } else {
-        a.marks().union(b.marks())
-    };
-    bool_result(try_equal(a, b), marks)
+    bool_result(decide(a, b), result_marks(a, b))
 }
 
 /// The opposite of [`equal`].
 pub fn not_equal(a: &Value, b: &Value) -> Value {
-    let result = equal(a, b);
-    // `not` cannot fail on a bool.
-    logic::not(&result).unwrap_or(result)
+    bool_result(decide(a, b).map(|equal| !equal), result_marks(a, b))
 }
 
-/// Returns whether the values are equal, or `None` if that depends on an unknown part.
-fn try_equal(a: &Value, b: &Value) -> Option<bool> {
-    if (a.is_null() && b.is_not_null()) || (b.is_null() && a.is_not_null()) {
-        return Some(false);
-    }
-    match (a.data(), b.data()) {
-        (Data::Unknown(..), Data::Unknown(..)) => return None,
-        (Data::Unknown(ty, refinement), _) => return equal_to_unknown(ty, refinement.as_deref(), b),
-        (_, Data::Unknown(ty, refinement)) => return equal_to_unknown(ty, refinement.as_deref(), a),
-        (Data::Null(_), Data::Null(_)) => return Some(true),
-        (Data::Null(_), _) | (_, Data::Null(_)) => return Some(false),
-        _ => {}
-    }
-    if a.is_wholly_known() && b.is_wholly_known() {
-        if !same_type(a, b) {
-            return Some(false);
-        }
+fn result_marks(a: &Value, b: &Value) -> Marks {
+    if a.is_null() == b.is_null() {
+        a.marks_deep().union(b.marks_deep())
     } else {
-        let (a_type, b_type) = (a.ty(), b.ty());
-        if !(has_known_type(a) && has_known_type(b)) {
-            let incompatible = !conforms(&a_type, &b_type) && !conforms(&b_type, &a_type);
-            return if incompatible { Some(false) } else { None };
-        }
-        if a_type != b_type {
-            return Some(false);
-        }
+        a.marks().union(b.marks())
     }
-    equal_same_type(a, b, ZeroEquality::Same)
 }
 
-/// Equals `a.ty() == b.ty()`, but builds no type for tuples and objects.
+/// Returns `None` if equality is undecided. Types are compared only at the root, which keeps the time linear.
+fn decide(a: &Value, b: &Value) -> Option<bool> {
+    if a.depth() == 0 || b.depth() == 0 {
+        compare_contents::<false>(a, b)
+    } else if has_undecided_type(a) || has_undecided_type(b) {
+        undecided_if(value_conforms(a, &b.ty()) || value_conforms(b, &a.ty()))
+    } else {
+        match compare_contents::<false>(a, b) {
+            Some(true) | None if !same_type(a, b) => Some(false),
+            result => result,
+        }
+    }
+}
+
+fn undecided_if(may_be_equal: bool) -> Option<bool> {
+    (!may_be_equal).then_some(false)
+}
+
+/// Whether the value contains an unknown whose type has a dynamic part.
+fn has_undecided_type(value: &Value) -> bool {
+    match value.data() {
+        _ if value.is_wholly_known() => false,
+        Data::Unknown(ty, _) => ty.has_dynamic(),
+        Data::Map(_, entries) | Data::Object(entries) => entries.values().any(has_undecided_type),
+        _ => value
+            .as_items()
+            .unwrap_or_default()
+            .iter()
+            .any(has_undecided_type),
+    }
+}
+
+/// Equals `a.ty() == b.ty()`, but builds no type.
 fn same_type(a: &Value, b: &Value) -> bool {
     match (a.data(), b.data()) {
-        (Data::Tuple(a), Data::Tuple(b)) => {
-            a.len() == b.len() && a.iter().zip(b.iter()).all(|(a, b)| same_type(a, b))
-        }
-        (Data::Object(a), Data::Object(b)) => {
-            a.len() == b.len()
-                && a.iter()
-                    .zip(b.iter())
-                    .all(|(a, b)| a.0 == b.0 && same_type(a.1, b.1))
-        }
+        (Data::Null(ty) | Data::Unknown(ty, _), _) => has_exact_type(b, ty),
+        (_, Data::Null(ty) | Data::Unknown(ty, _)) => has_exact_type(a, ty),
         (Data::List(a, _), Data::List(b, _))
         | (Data::Set(a, _), Data::Set(b, _))
         | (Data::Map(a, _), Data::Map(b, _)) => a == b,
-        _ => a.ty() == b.ty(),
-    }
-}
-
-/// Compares an unknown of type `ty` with a known value.
-fn equal_to_unknown(ty: &Type, refinement: Option<&Refinement>, known: &Value) -> Option<bool> {
-    if known.is_null() {
-        // The callers have already handled unknowns that cannot be null.
-        return None;
-    }
-    let known_type = known.ty();
-    if !conforms(&known_type, ty) || refinement.is_some_and(|refinement| excludes(refinement, known)) {
-        return Some(false);
-    }
-    // The types differ at most in dynamic parts, so the values may still be equal.
-    None
-}
-
-/// Whether the refinement excludes a known, non-null value of a conforming type.
-fn excludes(refinement: &Refinement, known: &Value) -> bool {
-    match known.data() {
-        Data::String(text) => refinement
-            .prefix
-            .as_ref()
-            .is_some_and(|prefix| !text.starts_with(&**prefix)),
-        Data::Number(number) => {
-            let below = refinement.min.as_ref().is_some_and(|min| {
-                !if min.inclusive {
-                    number_le(&min.value, number)
-                } else {
-                    number_lt(&min.value, number)
-                }
-            });
-            let above = refinement.max.as_ref().is_some_and(|max| {
-                !if max.inclusive {
-                    number_le(number, &max.value)
-                } else {
-                    number_lt(number, &max.value)
-                }
-            });
-            below || above
+        (Data::Tuple(a), Data::Tuple(b)) => {
+            a.len() == b.len() && zip(a.iter(), b.iter()).all(|(a, b)| same_type(a, b))
         }
-        Data::List(..) | Data::Set(..) | Data::Map(..) => {
-            // Set members that are not wholly known may turn out to be duplicates.
-            let max_length = known
-                .as_items()
-                .map(<[Value]>::len)
-                .or(known.as_entries().map(BTreeMap::len))
-                .unwrap_or(0) as u64;
-            let min_length = range(known).length_min.unwrap_or(1);
-            refinement.length_max.is_some_and(|max| min_length > max)
-                || refinement.length_min.is_some_and(|min| max_length < min)
+        (Data::Object(a), Data::Object(b)) => {
+            a.len() == b.len() && zip(a.iter(), b.iter()).all(|(a, b)| a.0 == b.0 && same_type(a.1, b.1))
         }
-        _ => false,
+        (a, b) => std::mem::discriminant(a) == std::mem::discriminant(b),
     }
 }
 
-/// `a < b`, by exact value.
-pub(super) fn number_lt(a: &Number, b: &Number) -> bool {
-    a.compare(b) == Ordering::Less
+/// Whether two values of one type are certainly the same set member.
+pub(super) fn same_member(a: &Value, b: &Value) -> bool {
+    compare_contents::<true>(a, b) == Some(true)
 }
 
-/// `a < b`, or equal according to [`Number`]'s `==`.
-pub(super) fn number_le(a: &Number, b: &Number) -> bool {
-    number_lt(a, b) || a == b
-}
-
-/// How zero compares with negative zero. They are equal for `==`, but are distinct set members.
-#[derive(Clone, Copy, PartialEq)]
-enum ZeroEquality {
-    Same,
-    Distinct,
-}
-
-/// Compares two values of the same wholly known type.
-fn equal_same_type(a: &Value, b: &Value, zeros: ZeroEquality) -> Option<bool> {
+/// Compares values without the types of their nulls and collections. Inside a set, 0 and -0 are distinct.
+fn compare_contents<const IN_SET: bool>(a: &Value, b: &Value) -> Option<bool> {
     match (a.data(), b.data()) {
-        (Data::Null(_), Data::Null(_)) => Some(true),
-        (Data::Null(_), Data::Unknown(..)) => b.is_not_null().then_some(false),
-        (Data::Unknown(..), Data::Null(_)) => a.is_not_null().then_some(false),
-        (Data::Unknown(..), Data::Unknown(..)) => None,
-        (Data::Unknown(ty, refinement), _) => equal_to_unknown(ty, refinement.as_deref(), b),
-        (_, Data::Unknown(ty, refinement)) => equal_to_unknown(ty, refinement.as_deref(), a),
-        (Data::Bool(a), Data::Bool(b)) => Some(a == b),
         (Data::String(a), Data::String(b)) => Some(a == b),
+        (Data::Bool(a), Data::Bool(b)) => Some(a == b),
         (Data::Number(a), Data::Number(b)) => {
-            Some(a == b && (zeros == ZeroEquality::Same || a.is_negative_zero() == b.is_negative_zero()))
+            Some(a == b && (!IN_SET || a.is_negative_zero() == b.is_negative_zero()))
         }
-        (Data::List(_, a), Data::List(_, b)) => equal_items(a, b, zeros),
-        (Data::Tuple(a), Data::Tuple(b)) => equal_items(a, b, zeros),
-        (Data::Set(_, a), Data::Set(_, b)) => equal_sets(a, b),
-        (Data::Map(_, a), Data::Map(_, b)) => equal_entries(a, b, zeros),
-        (Data::Object(a), Data::Object(b)) => equal_entries(a, b, zeros),
+        (Data::Null(_), Data::Null(_)) => Some(true),
+        (Data::List(_, a), Data::List(_, b)) | (Data::Tuple(a), Data::Tuple(b)) if a.len() == b.len() => {
+            zip(a.iter(), b.iter())
+                .map(|(a, b)| compare_contents::<IN_SET>(a, b))
+                .find(|result| *result != Some(true))
+                .unwrap_or(Some(true))
+        }
+        (Data::Map(_, left), Data::Map(_, right)) | (Data::Object(left), Data::Object(right)) => {
+            let may_be_equal = left.len() == right.len()
+                && zip(left.iter(), right.iter())
+                    .all(|(a, b)| a.0 == b.0 && compare_contents::<IN_SET>(a.1, b.1) != Some(false));
+            // A pair that contains an unknown is never certainly equal, and any other pair is decided.
+            (!may_be_equal || a.is_wholly_known() && b.is_wholly_known()).then_some(may_be_equal)
+        }
+        (Data::Set(_, a), Data::Set(_, b)) => a
+            .iter()
+            .chain(b.iter())
+            .all(Value::is_known)
+            .then(|| a.len() == b.len() && zip(a.iter(), b.iter()).all(|(a, b)| same_member(a, b))),
+        (Data::Unknown(ty, refinement), other) => undecided_if(match other {
+            Data::Unknown(..) => true,
+            Data::Null(_) => !a.is_not_null(),
+            _ => value_conforms(b, ty) && refinement.as_ref().is_none_or(|refinement| admits(refinement, b)),
+        }),
+        (_, Data::Unknown(..)) => compare_contents::<IN_SET>(b, a),
         _ => Some(false),
-    }
-}
-
-/// As in go-cty, the first pair that is unequal or undecided determines the result.
-fn equal_items(a: &[Value], b: &[Value], zeros: ZeroEquality) -> Option<bool> {
-    if a.len() != b.len() {
-        return Some(false);
-    }
-    for (a, b) in a.iter().zip(b) {
-        match equal_same_type(a, b, zeros) {
-            Some(true) => {}
-            other => return other,
-        }
-    }
-    Some(true)
-}
-
-/// An unequal pair takes precedence over an undecided one. go-cty returns either result, because its iteration order is
-/// random.
-fn equal_entries(
-    a: &BTreeMap<Arc<str>, Value>,
-    b: &BTreeMap<Arc<str>, Value>,
-    zeros: ZeroEquality,
-) -> Option<bool> {
-    if a.len() != b.len() || a.keys().ne(b.keys()) {
-        return Some(false);
-    }
-    let mut all = Some(true);
-    for (a, b) in a.values().zip(b.values()) {
-        match equal_same_type(a, b, zeros) {
-            Some(true) => {}
-            Some(false) => return Some(false),
-            None => all = None,
-        }
-    }
-    all
-}
-
-/// Sets are sorted, so they can be compared pairwise. An unknown member makes the result unknown. A member that
-/// contains an unknown equals no other member.
-fn equal_sets(a: &[Value], b: &[Value]) -> Option<bool> {
-    if a.iter().chain(b).any(|member| !member.is_known()) {
-        return None;
-    }
-    Some(a.len() == b.len() && a.iter().zip(b).all(|(a, b)| same_member(a, b)))
-}
-
-/// Whether two values count as the same set member.
-fn same_member(a: &Value, b: &Value) -> bool {
-    equal_same_type(a, b, ZeroEquality::Distinct) == Some(true)
-}
-
-/// Whether the types of the value and all its nested values are known.
-fn has_known_type(value: &Value) -> bool {
-    if value.is_wholly_known() {
-        return true;
-    }
-    match value.data() {
-        Data::Unknown(ty, _) => !ty.has_dynamic(),
-        Data::List(_, items) | Data::Set(_, items) | Data::Tuple(items) => items.iter().all(has_known_type),
-        Data::Map(_, entries) | Data::Object(entries) => entries.values().all(has_known_type),
-        Data::Null(_) | Data::Bool(_) | Data::Number(_) | Data::String(_) => true,
     }
 }
 
@@ -289,17 +178,4 @@ pub(crate) fn value_conforms(value: &Value, expected: &Type) -> bool {
         }
         _ => false,
     }
-}
-
-/// Whether a set's sorted members definitely include `member`.
-pub(super) fn is_member(set: &[Value], member: &Value) -> bool {
-    if let Some(needle) = member.as_str() {
-        // Known strings come first, in byte order.
-        let position = set.binary_search_by(|candidate| match candidate.as_str() {
-            Some(text) => text.cmp(needle),
-            None => Ordering::Greater,
-        });
-        return position.is_ok();
-    }
-    set.iter().any(|candidate| same_member(candidate, member))
 }

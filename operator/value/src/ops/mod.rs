@@ -24,7 +24,7 @@ pub use equal::{conforms, equal, not_equal};
 pub use logic::{and, not, or};
 pub use prefix::safe_prefix;
 pub(crate) use prefix::shorten_prefix;
-pub(crate) use refine::{check_bounds, narrow, refined_value};
+pub(crate) use refine::{check_bounds, constrained, intersect};
 pub use refine::{range, refine, refine_not_null, unknown_refined};
 
 /// A failed operation. The message never contains a value.

@@ -1,10 +1,8 @@
 //! Adds refinements to unknown values, and computes the range of any value.
 
-use std::sync::Arc;
+use std::{cmp::Ordering, sync::Arc};
 
-use crate::{Bound, Data, Number, Refinement, Type, Value, ops::OpError};
-
-use super::{equal::number_le, equal::number_lt};
+use crate::{Bound, Data, Number, Refinement, Type, Value, ops::OpError, value::shared_nfc};
 
 /// An unknown list of known length becomes a list of unknowns only up to this length. go-cty has no limit, but a few
 /// bytes of untrusted input must not allocate gigabytes.
@@ -32,191 +30,138 @@ pub fn refine_not_null(value: Value) -> Value {
 ///
 /// Fails if the constraints contradict each other or the existing refinement.
 pub fn refine(value: Value, refinement: &Refinement) -> Result<Value, OpError> {
-    let Data::Unknown(ty, previous) = value.data() else {
-        return Ok(value);
-    };
-    if *ty == Type::Dynamic {
-        return Ok(value);
+    match value.data() {
+        Data::Unknown(ty, existing) if *ty != Type::Dynamic => {
+            let mut combined = existing.as_deref().cloned().unwrap_or_default();
+            intersect(&mut combined, refinement, ty).map_err(OpError::new)?;
+            Ok(constrained(ty, combined).with_marks(value.marks()))
+        }
+        _ => Ok(value),
     }
-    let mut current = previous.as_deref().cloned().unwrap_or_default();
-    narrow(ty, &mut current, refinement)?;
-    let marks = value.marks();
-    Ok(refined_value(ty, current).with_marks(marks))
 }
 
-/// Merges `refinement` into `current`, ignoring constraints that do not apply to `ty`.
-pub(crate) fn narrow(ty: &Type, current: &mut Refinement, refinement: &Refinement) -> Result<(), OpError> {
-    current.not_null |= refinement.not_null;
-    match ty {
-        Type::String => {
-            if let Some(prefix) = &refinement.prefix {
-                narrow_prefix(current, &crate::value::nfc(prefix))?;
-            }
+/// Narrows `current` by the constraints of `new` that apply to `ty`, or describes their contradiction.
+pub(crate) fn intersect(current: &mut Refinement, new: &Refinement, ty: &Type) -> Result<(), &'static str> {
+    current.not_null |= new.not_null;
+    match (ty, &new.prefix) {
+        (Type::Number, _) => {
+            tighten(&mut current.min, new.min.as_ref(), Ordering::Greater);
+            tighten(&mut current.max, new.max.as_ref(), Ordering::Less);
         }
-        Type::Number => {
-            if let Some(bound) = &refinement.min {
-                narrow_min(current, bound);
-            }
-            if let Some(bound) = &refinement.max {
-                narrow_max(current, bound);
-            }
-            check_bounds(current)?;
+        (Type::String, Some(prefix)) => match (current.prefix.as_deref().unwrap_or(""), shared_nfc(prefix)) {
+            (old, new) if old.starts_with(&*new) => {}
+            (old, new) if new.starts_with(old) => current.prefix = Some(new),
+            _ => return Err("the string has conflicting prefix refinements"),
+        },
+        _ if ty.is_collection() => {
+            let maximums = current.length_max.into_iter().chain(new.length_max);
+            current.length_max = maximums.min().filter(|max| *max < i64::MAX.unsigned_abs());
+            current.length_min = current.length_min.max(new.length_min).filter(|min| *min > 0);
         }
-        Type::List(_) | Type::Set(_) | Type::Map(_) => narrow_length(current, refinement)?,
         _ => {}
     }
-    Ok(())
+    check_bounds(current)
 }
 
-fn narrow_prefix(current: &mut Refinement, prefix: &Arc<str>) -> Result<(), OpError> {
-    let previous = current.prefix.as_deref().unwrap_or_default();
-    if !(previous.starts_with(&**prefix) || prefix.starts_with(previous)) {
-        return Err(OpError::new("the string has conflicting prefix refinements"));
+/// Selects the stricter bound. `inward` is how a stricter limit compares with a looser one.
+fn tighten(current: &mut Option<Bound>, new: Option<&Bound>, inward: Ordering) {
+    let unlimited = Number::infinity(inward.is_gt());
+    if let Some(new) = new.filter(|new| new.value != unlimited)
+        && current.as_ref().is_none_or(|old| {
+            new.value.compare(&old.value) == inward
+                || new.value == old.value && (old.inclusive || !new.inclusive)
+        })
+    {
+        *current = Some(new.clone());
     }
-    if prefix.len() > previous.len() {
-        current.prefix = Some(prefix.clone());
-    }
-    Ok(())
 }
 
-fn narrow_min(current: &mut Refinement, bound: &Bound) {
-    if bound.value.is_infinite() && bound.value.sign() < 0 {
-        return;
-    }
-    let tighter = current.min.as_ref().is_none_or(|previous| {
-        let lower_or_same = number_le(&previous.value, &bound.value);
-        if bound.inclusive && !previous.inclusive {
-            number_lt(&previous.value, &bound.value)
-        } else {
-            lower_or_same
+/// Fails if a minimum contradicts its maximum. For compatibility, equal exclusive limits are accepted.
+pub(crate) fn check_bounds(refinement: &Refinement) -> Result<(), &'static str> {
+    match (
+        &refinement.min,
+        &refinement.max,
+        refinement.length_min.zip(refinement.length_max),
+    ) {
+        (Some(min), Some(max), _) if min.value.compare(&max.value).is_ge() && min != max => {
+            Err("the lower bound is greater than the upper bound")
         }
-    });
-    if tighter {
-        current.min = Some(bound.clone());
+        (.., Some((min, max))) if min > max => Err("the minimum length exceeds the maximum length"),
+        _ => Ok(()),
     }
 }
 
-fn narrow_max(current: &mut Refinement, bound: &Bound) {
-    if bound.value.is_infinite() && bound.value.sign() > 0 {
-        return;
-    }
-    let tighter = current.max.as_ref().is_none_or(|previous| {
-        let higher_or_same = number_le(&bound.value, &previous.value);
-        if bound.inclusive && !previous.inclusive {
-            number_lt(&bound.value, &previous.value)
-        } else {
-            higher_or_same
-        }
-    });
-    if tighter {
-        current.max = Some(bound.clone());
-    }
-}
-
-/// Rejects contradictory bounds. As in go-cty 1.18, equal bounds are rejected only if exactly one is inclusive.
-pub(crate) fn check_bounds(current: &Refinement) -> Result<(), OpError> {
-    let (Some(min), Some(max)) = (&current.min, &current.max) else {
-        return Ok(());
-    };
-    let fits = if min.inclusive == max.inclusive {
-        number_le(&min.value, &max.value)
-    } else {
-        number_lt(&min.value, &max.value)
-    };
-    if fits {
-        Ok(())
-    } else {
-        Err(OpError::new("the lower bound is greater than the upper bound"))
-    }
-}
-
-fn narrow_length(current: &mut Refinement, refinement: &Refinement) -> Result<(), OpError> {
-    let min = current
-        .length_min
-        .unwrap_or(0)
-        .max(refinement.length_min.unwrap_or(0));
-    let max = current
+/// The most specific value that a result of [`intersect`] describes.
+pub(crate) fn constrained(ty: &Type, refinement: Refinement) -> Value {
+    let length = refinement
         .length_max
-        .unwrap_or(u64::MAX)
-        .min(refinement.length_max.unwrap_or(u64::MAX));
-    if min > max {
-        return Err(OpError::new("the minimum length exceeds the maximum length"));
-    }
-    current.length_min = (min > 0).then_some(min);
-    current.length_max = (max < i64::MAX.unsigned_abs()).then_some(max);
-    Ok(())
-}
-
-/// Builds the value that a refinement describes. It is known if the refinement allows only one value.
-pub(crate) fn refined_value(ty: &Type, current: Refinement) -> Value {
-    if current.not_null {
-        if let (Some(min), Some(max)) = (&current.min, &current.max)
-            && min.inclusive
-            && max.inclusive
-            && min.value == max.value
-        {
-            return Value::number(min.value.clone());
+        .filter(|max| *max == refinement.length_min.unwrap_or(0));
+    let unknowns = |element: &Type, count| vec![Value::unknown(element.clone()); count as usize];
+    match (refinement.not_null, ty, length, &refinement.min) {
+        (true, _, Some(0), _) => Value::empty(ty),
+        (true, Type::Set(element), Some(1), _) => Value::set(Type::clone(element), unknowns(element, 1)),
+        (true, Type::List(element), Some(count @ ..=MAX_COLLAPSED_LENGTH), _) => {
+            Value::list(Type::clone(element), unknowns(element, count))
         }
-        let length = current
-            .length_max
-            .filter(|max| *max == current.length_min.unwrap_or(0));
-        match (ty, length) {
-            (Type::List(_) | Type::Set(_) | Type::Map(_), Some(0)) => return Value::empty(ty),
-            (Type::List(element), Some(length)) if length <= MAX_COLLAPSED_LENGTH => {
-                let unknown = Value::unknown(Type::clone(element));
-                let length = usize::try_from(length).unwrap_or(0);
-                return Value::list(Type::clone(element), vec![unknown; length]);
-            }
-            (Type::Set(element), Some(1)) => {
-                return Value::set(Type::clone(element), vec![Value::unknown(Type::clone(element))]);
-            }
-            _ => {}
+        (true, .., Some(min)) if min.inclusive && refinement.min == refinement.max => {
+            Value::number(min.value.clone())
         }
+        (false, ..) if refinement.is_empty() => Value::unknown(ty.clone()),
+        _ => Data::Unknown(ty.clone(), Some(Arc::new(refinement))).into(),
     }
-    let current = (!current.is_empty()).then(|| Arc::new(current));
-    Data::Unknown(ty.clone(), current).into()
 }
 
 /// Returns the refinement of an unknown value, or the exact bounds of a known one. Marks are ignored. The range of null
 /// is unconstrained, so check [`Value::is_null`] first.
 pub fn range(value: &Value) -> Refinement {
-    let mut range = Refinement::not_null();
-    match value.data() {
-        Data::Null(_) => range.not_null = false,
-        Data::Unknown(_, refinement) => return refinement.as_deref().cloned().unwrap_or_default(),
-        Data::Number(number) => {
-            let bound = Bound::inclusive(number.clone());
-            range.min = Some(bound.clone());
-            range.max = Some(bound);
-        }
-        Data::String(text) => range.prefix = Some(text.clone()),
-        Data::List(_, items) => set_exact_length(&mut range, items.len()),
-        Data::Map(_, entries) => set_exact_length(&mut range, entries.len()),
-        Data::Set(_, items) if items.len() <= 1 || value.is_wholly_known() => {
-            set_exact_length(&mut range, items.len())
-        }
-        Data::Bool(_) | Data::Set(..) | Data::Tuple(_) | Data::Object(_) => {}
+    if let Some(refinement) = value.refinement() {
+        return refinement.clone();
     }
-    range
+    let limit = value.as_number().cloned().map(Bound::inclusive);
+    let length = possible_lengths(value).and_then(|(min, max)| (min == max).then_some(min));
+    Refinement {
+        not_null: value.is_not_null(),
+        prefix: value.as_str().cloned(),
+        min: limit.clone(),
+        max: limit,
+        length_min: length,
+        length_max: length,
+    }
 }
 
-fn set_exact_length(range: &mut Refinement, length: usize) {
-    range.length_min = Some(length as u64);
-    range.length_max = Some(length as u64);
+/// The least and greatest final length of a known collection. Unknown set members can turn out to be duplicates.
+fn possible_lengths(value: &Value) -> Option<(u64, u64)> {
+    let length = match value.data() {
+        Data::Set(_, items) if !value.is_wholly_known() => return Some((1, items.len() as u64)),
+        Data::List(_, items) | Data::Set(_, items) => items.len(),
+        Data::Map(_, entries) => entries.len(),
+        _ => return None,
+    };
+    Some((length as u64, length as u64))
 }
 
-/// The lower bound, or negative infinity if there is none.
-pub(super) fn lower_bound(refinement: &Refinement) -> Number {
-    refinement
-        .min
-        .as_ref()
-        .map_or_else(|| Number::infinity(true), |bound| bound.value.clone())
+/// Whether a known, non-null value can satisfy the refinement.
+pub(super) fn admits(refinement: &Refinement, value: &Value) -> bool {
+    match value.data() {
+        Data::String(text) => text.starts_with(refinement.prefix.as_deref().unwrap_or("")),
+        Data::Number(number) => [
+            (&refinement.min, Ordering::Greater),
+            (&refinement.max, Ordering::Less),
+        ]
+        .into_iter()
+        .filter_map(|(bound, inward)| bound.as_ref().zip(Some(inward)))
+        .all(|(bound, inward)| {
+            number.compare(&bound.value) == inward || bound.inclusive && *number == bound.value
+        }),
+        _ => possible_lengths(value).is_none_or(|(min, max)| {
+            refinement.length_min.unwrap_or(0) <= max && min <= refinement.length_max.unwrap_or(u64::MAX)
+        }),
+    }
 }
 
-/// The upper bound, or infinity if there is none.
-pub(super) fn upper_bound(refinement: &Refinement) -> Number {
-    refinement
-        .max
-        .as_ref()
-        .map_or_else(|| Number::infinity(false), |bound| bound.value.clone())
+/// The ends of the closed interval that contains a known or unknown number.
+pub(super) fn interval(value: &Value) -> [Number; 2] {
+    let Refinement { min, max, .. } = range(value);
+    [(min, true), (max, false)]
+        .map(|(bound, negative)| bound.map_or(Number::infinity(negative), |bound| bound.value))
 }

@@ -55,7 +55,7 @@ fn is_nfc(text: &str) -> bool {
 }
 
 /// Like [`nfc`], but shares text that is already normalized.
-fn shared_nfc(text: &Arc<str>) -> Arc<str> {
+pub(crate) fn shared_nfc(text: &Arc<str>) -> Arc<str> {
     if is_nfc(text) { text.clone() } else { nfc(text) }
 }
 

@@ -108,73 +108,60 @@ fn exact_key(member: &Value) -> String {
     key
 }
 
+/// Appends the sort key. Its exact text determines the order of members, so it must not change.
 fn write_key(value: &Value, digits: Digits, key: &mut String) {
-    match value.data() {
-        Data::Unknown(..) => key.push('?'),
-        Data::Null(_) => key.push('~'),
-        Data::Bool(boolean) => key.push(if *boolean { 'T' } else { 'F' }),
-        Data::Number(number) => match digits {
-            Digits::Ten => key.push_str(&number.to_general(10)),
-            Digits::All => key.push_str(&number.equality_key()),
-        },
-        Data::String(text) => write_quoted(text, key),
-        Data::Map(_, entries) => {
-            key.push('{');
-            for (name, item) in entries.iter() {
-                write_quoted(name, key);
-                key.push(':');
-                write_key(item, digits, key);
-                key.push(';');
-            }
-            key.push('}');
-        }
-        Data::List(_, items) | Data::Set(_, items) => write_items(items.iter(), ['[', ']'], digits, key),
-        Data::Tuple(items) => write_items(items.iter(), ['<', '>'], digits, key),
-        Data::Object(attrs) => write_items(attrs.values(), ['<', '>'], digits, key),
-    }
-}
-
-fn write_items<'a>(
-    items: impl Iterator<Item = &'a Value>,
-    [open, close]: [char; 2],
-    digits: Digits,
-    key: &mut String,
-) {
+    let (open, close) = match (value.data(), digits) {
+        (Data::Tuple(_) | Data::Object(_), _) => ('<', '>'),
+        (Data::List(..) | Data::Set(..), _) => ('[', ']'),
+        (Data::Map(..), _) => ('{', '}'),
+        (Data::String(text), _) => return write_quoted(text, key),
+        (Data::Number(number), Digits::Ten) => return key.push_str(&number.to_general(10)),
+        (Data::Number(number), Digits::All) => return key.push_str(&number.equality_key()),
+        (Data::Bool(boolean), _) => return key.push(if *boolean { 'T' } else { 'F' }),
+        (Data::Unknown(..), _) => return key.push('?'),
+        (Data::Null(_), _) => return key.push('~'),
+    };
     key.push(open);
-    for item in items {
-        write_key(item, digits, key);
+    let mut write_member = |name: Option<&str>, member| {
+        if let (Some(name), Data::Map(..)) = (name, value.data()) {
+            write_quoted(name, key);
+            key.push(':');
+        }
+        write_key(member, digits, key);
         key.push(';');
+    };
+    match value.as_entries() {
+        Some(entries) => entries
+            .iter()
+            .for_each(|(name, member)| write_member(Some(name), member)),
+        None => value
+            .as_items()
+            .unwrap_or_default()
+            .iter()
+            .for_each(|member| write_member(None, member)),
     }
     key.push(close);
 }
 
-/// Quotes text like Go's `%q`.
 fn write_quoted(text: &str, key: &mut String) {
+    let is_plain = |byte: &u8| matches!(byte, b' '..=b'~') && !matches!(byte, b'"' | b'\\');
+    let (plain, rest) = text.split_at(text.bytes().take_while(is_plain).count());
     key.push('"');
-    for c in text.chars() {
-        match c {
-            '"' => key.push_str("\\\""),
-            '\\' => key.push_str("\\\\"),
-            '\x07' => key.push_str("\\a"),
-            '\x08' => key.push_str("\\b"),
-            '\x0c' => key.push_str("\\f"),
-            '\n' => key.push_str("\\n"),
-            '\r' => key.push_str("\\r"),
-            '\t' => key.push_str("\\t"),
-            '\x0b' => key.push_str("\\v"),
-            ' '..='~' => key.push(c),
-            c if c < ' ' || c == '\x7f' => write_escape(key, 'x', 2, c),
-            c if is_printable(c) => key.push(c),
-            c if c < '\u{10000}' => write_escape(key, 'u', 4, c),
-            c => write_escape(key, 'U', 8, c),
-        }
+    key.push_str(plain);
+    for c in rest.chars() {
+        let code = c as usize;
+        // Writing to a string cannot fail.
+        let _ = match c {
+            '"' | '\\' => key.write_char('\\').and(key.write_char(c)),
+            ' '..='~' => key.write_char(c),
+            '\x07'..='\r' => write!(key, "\\{}", char::from(b"abtnvfr"[code - 7])),
+            ..='\x7f' => write!(key, "\\x{code:02x}"),
+            _ if is_printable(c) => key.write_char(c),
+            ..='\u{ffff}' => write!(key, "\\u{code:04x}"),
+            _ => write!(key, "\\U{code:08x}"),
+        };
     }
     key.push('"');
-}
-
-fn write_escape(key: &mut String, kind: char, width: usize, c: char) {
-    // Writing to a String cannot fail.
-    let _ = write!(key, "\\{kind}{:0width$x}", u32::from(c));
 }
 
 /// Whether Go prints the character unescaped. Rust's `escape_debug` agrees, except that it escapes a leading combining
