@@ -181,7 +181,7 @@ fn unquoted(text: &str) -> Option<Lexeme> {
         (None, _) => ordinary_length::<false>(text),
     };
     match content + line_break(&bytes[content..]) {
-        0 => text.starts_with(is_broken).then(|| invalid_character(text)),
+        0 => text.starts_with(is_invalid_byte).then(|| invalid_character(text)),
         length => Some((Kind::PlainText, length)),
     }
 }
@@ -192,7 +192,7 @@ fn heredoc(before: &str, text: &str, delimiter: &str) -> Lexeme {
         return (Kind::Invalid, text.len());
     };
     match text[..length].strip_suffix('\n') {
-        Some(line) if line.trim() == delimiter && before.trim_end_matches(is_broken).ends_with('\n') => {
+        Some(line) if line.trim() == delimiter && before.trim_end_matches(is_invalid_byte).ends_with('\n') => {
             (Kind::CloseHeredoc, line.trim_end_matches('\r').len())
         }
         _ => (kind, length),
@@ -220,7 +220,7 @@ fn ordinary_length<const QUOTED: bool>(text: &str) -> usize {
             b'\\' if QUOTED && text[end + 1..].starts_with(is_escapable) => 2,
             b'\\' | b'"' if QUOTED => break,
             // Every character that stands for invalid UTF-8 starts with this byte.
-            0xf4 if text[end..].starts_with(is_broken) => break,
+            0xf4 if text[end..].starts_with(is_invalid_byte) => break,
             _ => 1,
         };
     }

@@ -168,7 +168,7 @@ fn describe(kind: Kind, lexeme: &str) -> Diag {
             "A quoted string must be closed on the same line. Use \\n for a line break, or a heredoc for \
              multiple lines.",
         ),
-        _ if lexeme.starts_with(is_broken) => Diag::error(
+        _ if lexeme.starts_with(is_invalid_byte) => Diag::error(
             "Invalid character encoding",
             "The file contains bytes that are not valid UTF-8. Save it as UTF-8.",
         ),
