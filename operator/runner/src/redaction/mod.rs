@@ -98,6 +98,10 @@ pub(crate) fn redactor<'a>(
     extensions: Extensions<'_>,
 ) -> Redaction {
     let mut texts: Vec<String> = extensions.secrets.to_vec();
+    // A secret that becomes a value is normalized to NFC.
+    for secret in extensions.secrets {
+        collect_secrets(&Value::string(secret), true, &mut texts);
+    }
     for value in values {
         collect_secrets(value, false, &mut texts);
     }
@@ -225,8 +229,14 @@ fn collect_secrets(value: &Value, sensitive: bool, secrets: &mut Vec<String>) {
 
 #[cfg(test)]
 mod tests {
-
     use super::*;
+
+    #[test]
+    fn additional_secrets_are_redacted_before_and_after_normalization() {
+        let secrets = ["cafe\u{301}-token".to_owned()];
+        let redaction = redactor([], &State::default(), &[], Extensions::default().with_secrets(&secrets));
+        assert!(!(redaction.redact)("cafe\u{301}-token caf\u{e9}-token").contains("token"));
+    }
 
     #[test]
     fn public_environment_values_are_not_redacted() {
