@@ -1,31 +1,16 @@
-//! Durations as Kubernetes' users write them: `90s`, `1h30m`.
+//! Parses the durations in custom resources, such as `90s` and `1h30m`.
 
 use std::time::Duration;
 
-/// Reads a duration; `None` if it is none, negative or larger than can be told. The text is a tenant's: kube's own parser
-/// panics on large numbers.
+/// Parses an unsigned duration with the units `h`, `m`, `s` and `ms`. Returns `None` if it is invalid or too large.
+///
+/// Use this function for text from tenants, because kube's parser panics on large numbers.
 pub fn parse_duration(text: &str) -> Option<Duration> {
-    let mut rest = text;
-    let mut total = None;
-    while !rest.is_empty() {
-        let digits = rest.find(|c: char| !c.is_ascii_digit() && c != '.')?;
-        let number: f64 = rest[..digits].parse().ok()?;
-        rest = &rest[digits..];
-        let letters = rest
-            .find(|c: char| !c.is_ascii_alphabetic())
-            .unwrap_or(rest.len());
-        let unit = match &rest[..letters] {
-            "ms" => 0.001,
-            "s" => 1.0,
-            "m" => 60.0,
-            "h" => 3600.0,
-            _ => return None,
-        };
-        rest = &rest[letters..];
-        let part = Duration::try_from_secs_f64(number * unit).ok()?;
-        total = Some(total.unwrap_or(Duration::ZERO).checked_add(part)?);
+    if text == "0" || text.contains(|c| !matches!(c, '0'..='9' | '.' | 'h' | 'm' | 's')) {
+        return None;
     }
-    total
+    let nanoseconds = u128::try_from(ashlar_value::parse_duration(text)?).ok()?;
+    (nanoseconds <= Duration::MAX.as_nanos()).then(|| Duration::from_nanos_u128(nanoseconds))
 }
 
 #[cfg(test)]
@@ -33,7 +18,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn durations_are_read() {
+    fn parses_valid_durations_and_rejects_others() {
         for (text, seconds) in [
             ("30s", Some(30)),
             ("1h30m", Some(5400)),

@@ -69,6 +69,11 @@ impl<'a> Args<'a> {
         })
     }
 
+    /// Like [`Args::int`], but returns `None` for an unknown argument.
+    pub(crate) fn int_if_known(&self, index: usize) -> Result<Option<i64>, FuncError> {
+        self.get(index).is_known().then(|| self.int(index)).transpose()
+    }
+
     /// Returns a known number argument as a 64-bit float.
     pub(crate) fn float(&self, index: usize) -> Result<f64, FuncError> {
         let number = self.number(index)?;

@@ -5,7 +5,7 @@
 //!
 //! Behavior reference: go-cty `Function.Call` and HCL's function call expression.
 
-use ashlar_value::{Marks, Type, Value, convert::convert_described, describe, ops};
+use ashlar_value::{Data, Marks, Value, convert::convert_described, describe, ops};
 
 use crate::{Args, Builtin, Code, FuncError, FuncErrorKind, FunctionContext, Ty, TypeRule, args::is_dynamic};
 
@@ -104,73 +104,72 @@ fn call_converted(
     context: &dyn FunctionContext,
     inherited: Marks,
 ) -> Result<Value, FuncError> {
-    let mut type_unknown = false;
-    for (index, value) in values.iter().enumerate() {
-        let Some(param) = builtin.param(index) else {
-            continue;
-        };
-        if value.is_null() && !param.null {
-            return Err(FuncError::argument(index, "this parameter does not accept null"));
-        }
-        if is_dynamic(value) && !param.dynamic {
-            type_unknown = true;
-            break;
-        }
-        // Converting a set of unknown length to a list preserves its element type, even if another was requested.
-        if let (false, Ty::List(element)) = (value.is_known(), param.ty) {
-            let (expected, actual) = (element.to_type(), value.ty());
-            if expected != Type::Dynamic && actual.element() != Some(&expected) {
-                let message = format!("a list of {} is required", expected.friendly_name());
-                // For this error, go-cty numbers variadic arguments from the first variadic one.
-                let index = index.checked_sub(builtin.params.len()).unwrap_or(index);
-                return Err(FuncError::argument(index, message));
-            }
-        }
-    }
-    let mut marks: Vec<Marks> = values.iter().map(Value::marks_deep).collect();
-    let mut result_marks = Marks::NONE;
-    let mut unknown = false;
-    for (index, value) in values.iter_mut().enumerate() {
-        let Some(param) = builtin.param(index) else {
-            continue;
-        };
-        if !param.marked && !marks[index].is_empty() {
-            result_marks = result_marks.union(marks[index]);
-            *value = value.clone().unmark_deep().0;
-        }
-        unknown |= !value.is_known() && !param.unknown;
-        marks[index] = marks[index].union(inherited);
-    }
-    if type_unknown {
-        return Ok(Value::dynamic().with_marks(result_marks));
-    }
-    let args = Args::new(&values, &marks, context);
-    let result = if unknown {
-        Value::unknown(match builtin.result {
-            TypeRule::Is(ty) => ty.to_type(),
-            TypeRule::By(rule) => rule(&args)?,
+    let params = || builtin.params.iter().chain(builtin.variadic.iter().cycle());
+    let redactions: Vec<Marks> = values
+        .iter()
+        .map(|value| value.marks_deep().union(inherited))
+        .collect();
+    let lifted = values
+        .iter_mut()
+        .zip(params())
+        .filter(|(value, param)| !param.marked && !value.marks_deep().is_empty())
+        .map(|(value, _)| {
+            let (unmarked, marks) = value.clone().unmark_deep();
+            *value = unmarked;
+            marks
         })
-    } else {
-        match builtin.code {
-            Code::Run(run) => {
-                let result = run(&args)?;
-                args.charge(&result)?;
-                result
-            }
-            Code::Form => {
-                return Err(FuncError::call(format!(
-                    "{} cannot be used as a plain function",
-                    builtin.name
-                )));
-            }
-        }
-    };
+        .fold(Marks::NONE, Marks::union);
+    if let Some(outcome) = values
+        .iter()
+        .enumerate()
+        .find_map(|(index, value)| forced_outcome(builtin, index, value))
+    {
+        return Ok(outcome?.with_marks(lifted));
+    }
+
+    let args = Args::new(&values, &redactions, context);
+    let ready = values
+        .iter()
+        .zip(params())
+        .all(|(value, param)| param.unknown || value.is_known());
+    let result = match (ready, builtin.code, builtin.result) {
+        (true, Code::Run(run), _) => run(&args).and_then(|result| args.charge(&result).map(|()| result)),
+        (true, Code::Form, _) => Err(FuncError::call(format!(
+            "{} cannot be used as a plain function",
+            builtin.name
+        ))),
+        (false, _, TypeRule::Is(ty)) => Ok(Value::unknown(ty.to_type())),
+        (false, _, TypeRule::By(rule)) => rule(&args).map(Value::unknown),
+    }?;
     let result = if builtin.not_null {
         ops::refine_not_null(result)
     } else {
         result
     };
-    Ok(result.with_marks(result_marks))
+    Ok(result.with_marks(lifted))
+}
+
+/// The outcome of the call, if this argument alone determines it.
+fn forced_outcome(builtin: &Builtin, index: usize, value: &Value) -> Option<Result<Value, FuncError>> {
+    let param = builtin.param(index)?;
+    Some(match (value.data(), param.ty) {
+        (Data::Null(_), _) if !param.null => {
+            Err(FuncError::argument(index, "this parameter does not accept null"))
+        }
+        _ if is_dynamic(value) && !param.dynamic => Ok(Value::dynamic()),
+        // A set of unknown length converts to a list without a change of its element type.
+        (Data::Unknown(ty, _), Ty::List(element))
+            if *element != Ty::Any && ty.element() != Some(&element.to_type()) =>
+        {
+            // For this error, Terraform numbers variadic arguments separately.
+            let reported = index.checked_sub(builtin.params.len()).unwrap_or(index);
+            Err(FuncError::argument(
+                reported,
+                format!("a list of {} is required", element.to_type().friendly_name()),
+            ))
+        }
+        _ => return None,
+    })
 }
 
 /// Removes an argument index that is out of range. If no parameter has that index either, the error becomes a call

@@ -1,13 +1,12 @@
 //! Functions that inspect a collection or select one value, such as `length`, `contains` and `coalesce`.
 
-use std::cmp::Ordering;
-
-use ashlar_value::{Bound, Data, Number, Refinement, Type, Value, convert, ops, unify};
+use ashlar_value::{Bound, Data, Number, Refinement, Type, Value, convert, ops};
 use unicode_segmentation::UnicodeSegmentation;
 
 use crate::{
     Args, Builtin, Code, FuncError, Ty, TypeRule,
     builtin::{PURE, Param, any, number, param},
+    shape::{self, Shape},
 };
 
 const BOOLS: Ty = Ty::List(&Ty::Bool);
@@ -47,7 +46,7 @@ pub(crate) const TABLE: &[Builtin] = &[
         doc: "Picks the earliest argument other than null and `\"\"`, converted to the arguments' common \
               type.",
         variadic: Some(CANDIDATES),
-        result: TypeRule::By(coalesce_type),
+        result: TypeRule::Is(Ty::Any),
         examples: &[
             r#"coalesce("", null, "gp3", "io2") == "gp3""#,
             r#"coalesce(null, 8080, "auto") == "8080""#,
@@ -82,7 +81,7 @@ pub(crate) const TABLE: &[Builtin] = &[
         name: "element",
         doc: "Returns the list element at an index. An index outside the list wraps around.",
         params: &[any("list").marked(), number("index")],
-        result: TypeRule::By(element_type),
+        result: TypeRule::By(|args| Ok(element(args)?.ty())),
         not_null: false,
         examples: &[
             r#"element(["blue", "green"], 6) == "blue""#,
@@ -121,7 +120,7 @@ pub(crate) const TABLE: &[Builtin] = &[
             param("keys", ANY_LIST),
             param("searchset", ANY_LIST),
         ],
-        result: TypeRule::By(|args| key_type(args).map(|_| args.get(0).ty())),
+        result: TypeRule::By(|args| Ok(match_keys(args)?.ty())),
         examples: &[r#"matchkeys([53, 80, 123], ["udp", "tcp", "udp"], ["udp"]) == tolist([53, 123])"#],
         code: Code::Run(match_keys),
         ..PURE
@@ -131,7 +130,7 @@ pub(crate) const TABLE: &[Builtin] = &[
         doc: "Unwraps a list, set or tuple that holds a single element. No elements yield null, and \
               several are an error.",
         params: &[any("list")],
-        result: TypeRule::By(one_type),
+        result: TypeRule::By(|args| Ok(one(args)?.ty())),
         not_null: false,
         examples: &["one([5432]) == 5432", r#"one(compact([""])) == null"#],
         code: Code::Run(one),
@@ -163,30 +162,19 @@ fn any_true(args: &Args<'_>) -> Result<Value, FuncError> {
     })
 }
 
-fn coalesce_type(args: &Args<'_>) -> Result<Type, FuncError> {
-    let types: Vec<Type> = args.rest(0).iter().map(Value::ty).collect();
-    if types.is_empty() {
-        return Ok(Type::Dynamic);
-    }
-    unify(&types).ok_or_else(|| FuncError::call("the arguments cannot be converted to a common type"))
-}
-
 fn coalesce(args: &Args<'_>) -> Result<Value, FuncError> {
-    let ty = coalesce_type(args)?;
-    for value in args.rest(0) {
-        // The conversion can fail even though the types unify. As in Terraform, the value then counts as null.
-        let Ok(value) = convert(value, &ty) else { continue };
-        if !value.is_known() {
-            return Ok(Value::unknown(ty));
-        }
-        let empty = value
-            .as_str()
-            .is_some_and(|text| text.is_empty() && ty == Type::String);
-        if !value.is_null() && !empty {
-            return Ok(value);
-        }
-    }
-    Err(FuncError::call("every argument is null or an empty string"))
+    let ty = shape::common_type(args.rest(0))
+        .ok_or_else(|| FuncError::call("the arguments cannot be converted to a common type"))?;
+    args.rest(0)
+        .iter()
+        .filter_map(|value| convert(value, &ty).ok())
+        .find_map(|value| match value.data() {
+            Data::Null(_) => None,
+            Data::String(text) if text.is_empty() && ty == Type::String => None,
+            Data::Unknown(..) => Some(Value::unknown(ty.clone())),
+            _ => Some(value),
+        })
+        .ok_or_else(|| FuncError::call("every argument is null or an empty string"))
 }
 
 /// The common type of the arguments. It is dynamic if their types differ or any argument is unknown.
@@ -237,55 +225,58 @@ fn has_items(value: &Value) -> bool {
     value.as_items().is_some_and(|items| !items.is_empty())
 }
 
-fn contains(args: &Args<'_>) -> Result<Value, FuncError> {
-    let (list, needle) = (args.get(0), args.get(1));
-    let Some(items) = list.as_items() else {
-        return Err(FuncError::call("a list, tuple or set is required"));
-    };
-    if let Some(needle) = needle.as_str()
-        && let Some(positions) = list.string_positions()
-    {
-        return Ok(Value::bool(positions.contains_key(needle)));
-    }
-    let mut has_unknown = false;
-    for item in items {
-        match ops::equal(needle, item).as_bool() {
-            Some(true) => return Ok(Value::bool(true)),
-            Some(false) => {}
-            None => has_unknown = true,
-        }
-    }
-    Ok(if has_unknown {
-        Value::unknown(Type::Bool)
-    } else {
-        Value::bool(false)
-    })
+/// An element that is not certainly different from the value being searched for.
+#[derive(PartialEq)]
+enum Match {
+    At(usize),
+    Undecided,
 }
 
-fn element_type(args: &Args<'_>) -> Result<Type, FuncError> {
-    let types = match args.get(0).ty() {
-        Type::List(element) => return Ok(Type::clone(&element)),
-        Type::Tuple(types) => types,
-        other => {
-            return Err(FuncError::call(format!(
-                "a list or tuple is required, not {}",
-                other.friendly_name()
-            )));
+/// Yields the matches in order. Those after the first certain one may be omitted.
+fn search(collection: &Value, needle: &Value) -> impl Iterator<Item = Match> {
+    let indexed = needle
+        .as_str()
+        .and_then(|text| Some(collection.string_positions()?.get(text).copied()));
+    let unindexed = collection
+        .as_items()
+        .filter(|_| indexed.is_none())
+        .unwrap_or_default();
+    let scanned = unindexed.iter().enumerate().filter_map(|(position, item)| {
+        match ops::equal(needle, item).as_bool() {
+            Some(equal) => equal.then_some(Match::At(position)),
+            None => Some(Match::Undecided),
         }
-    };
-    if !args.get(1).is_known() {
-        return Ok(Type::Dynamic);
+    });
+    indexed.flatten().map(Match::At).into_iter().chain(scanned)
+}
+
+fn contains(args: &Args<'_>) -> Result<Value, FuncError> {
+    if args.get(0).as_items().is_none() {
+        return Err(FuncError::call("a list, tuple or set is required"));
     }
-    Ok(types[wrap_index(args.int(1)?, types.len())?].clone())
+    let mut matches = search(args.get(0), args.get(1));
+    Ok(match matches.next() {
+        None => Value::bool(false),
+        Some(Match::Undecided) if matches.all(|later| later == Match::Undecided) => {
+            Value::unknown(Type::Bool)
+        }
+        Some(_) => Value::bool(true),
+    })
 }
 
 fn element(args: &Args<'_>) -> Result<Value, FuncError> {
     let list = args.get(0);
-    match list.data() {
-        Data::List(_, items) | Data::Tuple(items) => {
-            let index = wrap_index(args.int(1)?, items.len())?;
-            Ok(items[index].clone().with_marks(list.marks()))
-        }
+    match (
+        Shape::of(list),
+        shape::items(list).filter(|_| args.get(1).is_known()),
+    ) {
+        (Shape::List(_) | Shape::Tuple, Some(items)) => args
+            .int(1)?
+            .checked_rem_euclid(items.len() as i64)
+            .map(|position| items[position as usize].clone().with_marks(list.marks()))
+            .ok_or_else(|| FuncError::call("the list must not be empty")),
+        (Shape::List(element), None) => Ok(Value::unknown(element.clone())),
+        (Shape::Tuple, None) => Ok(Value::dynamic()),
         _ => Err(FuncError::call(format!(
             "a list or tuple is required, not {}",
             list.ty().friendly_name()
@@ -293,35 +284,17 @@ fn element(args: &Args<'_>) -> Result<Value, FuncError> {
     }
 }
 
-fn wrap_index(index: i64, length: usize) -> Result<usize, FuncError> {
-    if length == 0 {
-        return Err(FuncError::call("the list must not be empty"));
-    }
-    Ok(index.rem_euclid(length as i64) as usize)
-}
-
 fn index(args: &Args<'_>) -> Result<Value, FuncError> {
-    let (list, needle) = (args.get(0), args.get(1));
-    let (Data::List(_, items) | Data::Tuple(items)) = list.data() else {
+    let list = args.get(0);
+    if !Shape::of(list).is_sequence() {
         return Err(FuncError::call("a list or tuple is required"));
-    };
-    if items.is_empty() {
-        return Err(FuncError::call("the list must not be empty"));
     }
-    let missing = || FuncError::call("the list does not contain the value");
-    if let Some(needle) = needle.as_str()
-        && let Some(positions) = list.string_positions()
-    {
-        return Ok(Value::number(*positions.get(needle).ok_or_else(missing)? as u64));
+    match search(list, args.get(1)).next() {
+        Some(Match::At(position)) => Ok(Value::number(position)),
+        Some(Match::Undecided) => Ok(Value::unknown(Type::Number)),
+        None if has_items(list) => Err(FuncError::call("the list does not contain the value")),
+        None => Err(FuncError::call("the list must not be empty")),
     }
-    for (index, item) in items.iter().enumerate() {
-        match ops::equal(item, needle).as_bool() {
-            Some(true) => return Ok(Value::number(index as u64)),
-            Some(false) => {}
-            None => return Ok(Value::unknown(Type::Number)),
-        }
-    }
-    Err(missing())
 }
 
 fn length(args: &Args<'_>) -> Result<Value, FuncError> {
@@ -362,68 +335,40 @@ fn string_length(value: &Value) -> Value {
     }
 }
 
-fn key_type(args: &Args<'_>) -> Result<Type, FuncError> {
-    unify(&[args.get(1).ty(), args.get(2).ty()])
-        .ok_or_else(|| FuncError::call("keys and searchset must have the same element type"))
-}
-
 fn match_keys(args: &Args<'_>) -> Result<Value, FuncError> {
-    let ty = key_type(args)?;
-    let (keys, search) = (convert(args.get(1), &ty)?, convert(args.get(2), &ty)?);
-    let values = args.get(0);
-    let (Data::List(element, items), Some(keys_items), Some(search)) =
-        (values.data(), keys.as_items(), search.as_items())
-    else {
-        return Err(FuncError::call("all arguments must be lists"));
+    let key_type = shape::common_type(args.rest(1))
+        .ok_or_else(|| FuncError::call("keys and searchset must have the same element type"))?;
+    let list = args.get(0);
+    let (Data::List(element, values), true) = (list.data(), args.rest(1).iter().all(Value::is_known)) else {
+        return Ok(Value::unknown(list.ty()));
     };
-    if items.len() != keys_items.len() {
-        return Err(FuncError::call("values and keys must have the same length"));
+    let (keys, wanted) = (convert(args.get(1), &key_type)?, convert(args.get(2), &key_type)?);
+    let keys = keys
+        .as_items()
+        .filter(|keys| keys.len() == values.len())
+        .ok_or_else(|| FuncError::call("values and keys must have the same length"))?;
+    if has_items(&wanted) && !values.iter().chain(keys).all(Value::is_wholly_known) {
+        return Ok(Value::unknown(list.ty()));
     }
-    if search.is_empty() {
-        return Ok(Value::list(element.clone(), Vec::new()));
-    }
-    if !values.is_wholly_known() || !keys.is_wholly_known() {
-        return Ok(Value::unknown(values.ty()));
-    }
-    let mut matched = Vec::new();
-    for (item, key) in items.iter().zip(keys_items) {
-        for needle in search {
-            match ops::equal(key, needle).as_bool() {
-                Some(true) => {
-                    matched.push(item.clone());
-                    break;
-                }
-                Some(false) => {}
-                // As in Terraform, an unknown comparison discards the earlier matches.
-                None => return Ok(Value::list(element.clone(), Vec::new())),
-            }
-        }
-    }
-    Ok(Value::list(element.clone(), matched))
-}
-
-fn one_type(args: &Args<'_>) -> Result<Type, FuncError> {
-    match args.get(0).ty() {
-        Type::List(element) | Type::Set(element) => Ok(Type::clone(&element)),
-        Type::Tuple(types) if types.is_empty() => Ok(Type::Dynamic),
-        Type::Tuple(types) if types.len() == 1 => Ok(types[0].clone()),
-        _ => Err(one_argument_error()),
-    }
-}
-
-fn one_argument_error() -> FuncError {
-    FuncError::argument(0, "a list, set or tuple with at most one element is required")
+    let selected: Option<Vec<Value>> = keys
+        .iter()
+        .zip(values.iter())
+        .filter_map(|(key, value)| Some((search(&wanted, key).next()?, value)))
+        .map(|(first, value)| (first != Match::Undecided).then(|| value.clone()))
+        .collect();
+    // As in Terraform, one undecided search makes the result empty rather than unknown.
+    Ok(Value::list(element.clone(), selected.unwrap_or_default()))
 }
 
 fn one(args: &Args<'_>) -> Result<Value, FuncError> {
-    let list = args.get(0);
-    let ty = one_type(args)?;
-    let Some(length) = ops::length(list).as_number().and_then(Number::to_i64) else {
-        return Ok(Value::unknown(ty));
-    };
-    match (length.cmp(&1), list.as_items().and_then(<[Value]>::first)) {
-        (Ordering::Less, _) => Ok(Value::null(ty)),
-        (Ordering::Equal, Some(only)) => Ok(only.clone()),
-        _ => Err(one_argument_error()),
+    match (shape::items(args.get(0)).as_deref(), Shape::of(args.get(0))) {
+        (Some([only]), _) => Ok(only.clone()),
+        (Some([]), Shape::List(element) | Shape::Set(element)) => Ok(Value::null(element.clone())),
+        (Some([]), _) => Ok(Value::null(Type::Dynamic)),
+        (None, Shape::List(element) | Shape::Set(element)) => Ok(Value::unknown(element.clone())),
+        _ => Err(FuncError::argument(
+            0,
+            "a list, set or tuple with at most one element is required",
+        )),
     }
 }

@@ -10,8 +10,6 @@ use crate::{
     rsa,
 };
 
-const DEFAULT_COST: i64 = 10;
-
 pub(crate) const TABLE: &[Builtin] = &[
     Builtin {
         name: "base64sha256",
@@ -124,31 +122,24 @@ pub(crate) fn sha512(bytes: &[u8]) -> Vec<u8> {
     sha2::Sha512::digest(bytes).to_vec()
 }
 
-/// As in Terraform, a cost below 4 selects the default.
 fn bcrypt_hash(args: &Args<'_>) -> Result<Value, FuncError> {
     let Some(salt) = args.context().random() else {
         return Ok(Value::unknown(Ty::String.to_type()));
     };
-    let cost = if args.len() > 1 {
-        args.int(1)?
-    } else {
-        DEFAULT_COST
-    };
-    if args.len() > 2 {
-        return Err(FuncError::call("one or two arguments are required"));
+    let password = args.text(0)?;
+    let cost = match (args.len() > 1).then(|| args.int(1)).transpose()? {
+        _ if args.len() > 2 => Err("one or two arguments are required"),
+        Some(32..) => Err("the cost must not be greater than 31"),
+        _ if password.len() > 72 => Err("the string must not be longer than 72 bytes"),
+        Some(cost @ 4..) => Ok(cost as u32),
+        _ => Ok(10),
     }
-    let cost = if cost < 4 { DEFAULT_COST } else { cost };
-    let cost = u32::try_from(cost).ok().filter(|cost| *cost <= 31);
-    let cost = cost.ok_or_else(|| FuncError::call("the cost must not be greater than 31"))?;
-    let text = args.text(0)?;
-    if text.len() > 72 {
-        return Err(FuncError::call("the string must not be longer than 72 bytes"));
-    }
-    // Hashing cannot be interrupted. Each of its rounds takes about 60 microseconds.
+    .map_err(FuncError::call)?;
+    // Hashing cannot be interrupted, so its estimated duration must fit in the remaining time.
     args.check_time(std::time::Duration::from_micros(60 << cost))?;
-    let hash = bcrypt::hash_with_salt(text, cost, salt)
-        .map_err(|_| FuncError::call("the string cannot be hashed"))?;
-    Ok(Value::string(hash.format_for_version(bcrypt::Version::TwoA)))
+    bcrypt::hash_with_salt(password, cost, salt)
+        .map(|hash| Value::string(hash.format_for_version(bcrypt::Version::TwoA)))
+        .map_err(|_| FuncError::call("the string cannot be hashed"))
 }
 
 fn rsa_decrypt(args: &Args<'_>) -> Result<Value, FuncError> {

@@ -246,21 +246,15 @@ fn json_decode(args: &Args<'_>) -> Result<Value, FuncError> {
     })
 }
 
-/// Infers the result type from the known prefix of the JSON string.
+/// Infers the decoded type from the known prefix of an unknown string.
 fn json_type(args: &Args<'_>) -> Result<Type, FuncError> {
-    let refinement = ops::range(args.get(0));
-    let first = refinement
-        .prefix
-        .as_deref()
-        .unwrap_or_default()
-        .trim()
-        .chars()
-        .next();
-    match first {
-        None | Some('{' | '[' | 'n') => Ok(Type::Dynamic),
-        Some('"') => Ok(Type::String),
-        Some('t' | 'f') => Ok(Type::Bool),
+    let prefix = ops::range(args.get(0)).prefix.unwrap_or_default();
+    match prefix.trim_start().chars().next() {
+        None | Some('[' | 'n' | '{') => Ok(Type::Dynamic),
+        // Terraform assumes that a dot starts a number.
         Some('-' | '.' | '0'..='9') => Ok(Type::Number),
+        Some('f' | 't') => Ok(Type::Bool),
+        Some('"') => Ok(Type::String),
         Some(other) => Err(FuncError::argument(
             0,
             format!(
@@ -272,26 +266,25 @@ fn json_type(args: &Args<'_>) -> Result<Type, FuncError> {
 }
 
 fn json_encode(args: &Args<'_>) -> Result<Value, FuncError> {
-    let value = args.get(0);
+    let (value, ty) = (args.get(0), args.get(0).ty());
     if value.is_wholly_known() {
-        let bytes = json::encode(value, &value.ty()).map_err(|error| FuncError::call(error.message))?;
-        return match String::from_utf8(bytes) {
-            Ok(text) => Ok(Value::string(text)),
-            Err(_) => Err(FuncError::call("the value cannot be encoded as JSON")),
-        };
+        let bytes = json::encode(value, &ty).map_err(|error| FuncError::call(error.message))?;
+        return Ok(Value::string(String::from_utf8_lossy(&bytes)));
     }
-    let prefix = match value.ty() {
-        _ if !value.is_not_null() => None,
-        Type::String => Some("\""),
-        Type::Object(_) | Type::Map(_) => Some("{"),
-        Type::Tuple(_) | Type::List(_) | Type::Set(_) => Some("["),
+    let opener = match ty {
         Type::Dynamic | Type::Bool | Type::Number => None,
+        Type::String => Some("\""),
+        Type::List(_) | Type::Set(_) | Type::Tuple(_) => Some("["),
+        Type::Map(_) | Type::Object(_) => Some("{"),
     };
-    let refinement = Refinement {
-        prefix: prefix.map(Into::into),
-        ..Refinement::not_null()
-    };
-    Ok(ops::unknown_refined(Type::String, refinement))
+    let prefix = opener.filter(|_| value.is_not_null()).map(Arc::from);
+    Ok(ops::unknown_refined(
+        Type::String,
+        Refinement {
+            prefix,
+            ..Refinement::not_null()
+        },
+    ))
 }
 
 fn charset(args: &Args<'_>) -> Result<Charset, FuncError> {

@@ -16,6 +16,8 @@ use crate::{
     limits::unavailable_error,
 };
 
+use self::glob::GlobError;
+
 pub(crate) const TABLE: &[Builtin] = &[
     Builtin {
         name: "abspath",
@@ -283,35 +285,33 @@ fn file_exists(args: &Args<'_>) -> Result<Value, FuncError> {
 }
 
 fn file_set(args: &Args<'_>) -> Result<Value, FuncError> {
-    let marks = args.shallow_marks();
-    let (Some(directory), Some(pattern)) = (args.get(0).as_str(), args.get(1).as_str()) else {
-        return Ok(Value::unknown(Type::set(Type::String)).with_marks(marks));
+    let Some((directory, pattern)) = args.get(0).as_str().zip(args.get(1).as_str()) else {
+        return Ok(Value::unknown(Type::set(Type::String)).with_marks(args.shallow_marks()));
     };
     let directory = path::clean(directory);
-    let full_pattern = path::join(&directory, pattern);
-    require_available(args, FileAccess::Search(&full_pattern)).map_err(FuncError::call)?;
-    let matches = glob::matches(args.context(), &full_pattern).map_err(|error| match error {
-        glob::GlobError::BadPattern => FuncError::call(format!(
+    let search = path::join(&directory, pattern);
+    require_available(args, FileAccess::Search(&search)).map_err(FuncError::call)?;
+    let names = glob::matches(args.context(), &search)
+        .map_err(|error| search_error(args, pattern, error))?
+        .iter()
+        .map(|file| path::relative(&directory, file).map(Value::string))
+        .collect::<Option<_>>()
+        .ok_or_else(|| FuncError::call("a matching path cannot be expressed relative to the directory"))?;
+    Ok(Value::set(Type::String, names).with_marks(args.shallow_marks()))
+}
+
+fn search_error(args: &Args<'_>, pattern: &str, error: GlobError) -> FuncError {
+    let redact = |text: String| args.redact(0, args.redact(1, text));
+    FuncError::call(match error {
+        GlobError::BadPattern => format!(
             "the pattern {} is malformed or too complex; check its brackets, braces and backslashes",
             args.quote(1, pattern)
-        )),
-        glob::GlobError::Denied(reason) => FuncError::call(args.redact(0, args.redact(1, reason))),
-        glob::GlobError::Memory => FuncError::memory(),
-    })?;
-    let mut files = Vec::new();
-    for matched in matches {
-        let kind = args.context().file_kind(&matched).map_err(|_| {
-            let quoted = args.redact(0, args.redact(1, format!("{matched:?}")));
-            FuncError::call(format!(
-                "{quoted} matches the pattern but is a broken symbolic link; remove it or narrow the pattern"
-            ))
-        })?;
-        if kind == FileKind::Regular {
-            let relative = path::relative(&directory, &matched).ok_or_else(|| {
-                FuncError::call("a matching path cannot be expressed relative to the directory")
-            })?;
-            files.push(Value::string(relative));
-        }
-    }
-    Ok(Value::set(Type::String, files).with_marks(marks))
+        ),
+        GlobError::Denied(reason) => redact(reason),
+        GlobError::BrokenLink(link) => format!(
+            "{} matches the pattern but is a broken symbolic link; remove it or narrow the pattern",
+            redact(format!("{link:?}"))
+        ),
+        GlobError::Memory => return FuncError::memory(),
+    })
 }

@@ -3,19 +3,19 @@
 //! As in go-cty, a verb consists of flags, a width, a precision, an argument index and a letter. Numbers are formatted
 //! like Go's big integers and floats. A value is converted only if its verb requires it.
 
-mod digits;
-mod verb;
+mod render;
+mod syntax;
 
-use std::slice;
+use ashlar_value::{Refinement, Type, Value, ops};
 
-use ashlar_value::{Data, Refinement, Type, Value, ops};
-
-use self::verb::parse;
 use crate::{
     Args, Builtin, Code, FuncError, FuncErrorKind, Ty, TypeRule,
-    args::ELEMENT_BYTES,
+    args::{ELEMENT_BYTES, is_dynamic},
     builtin::{PURE, Param, any, text},
+    shape,
 };
+
+use self::syntax::Piece;
 
 const ARGS: Param = any("args").null().unknown().dynamic();
 
@@ -48,14 +48,14 @@ pub(crate) const TABLE: &[Builtin] = &[
 ];
 
 fn format(args: &Args<'_>) -> Result<Value, FuncError> {
-    let (format, values) = (args.text(0)?, args.rest(1));
-    if values.iter().all(Value::is_wholly_known) {
-        return Ok(Value::string(render(args, format, values)?));
+    if args.rest(1).iter().all(Value::is_wholly_known) {
+        return interpolate(args, args.rest(1));
     }
-    let prefix = match format.find('%') {
-        Some(percent) if percent > 0 => Some(ops::safe_prefix(&format[..percent]).into()),
-        _ => None,
-    };
+    let prefix = args
+        .text(0)?
+        .split_once('%')
+        .filter(|(literal, _)| !literal.is_empty())
+        .map(|(literal, _)| ops::safe_prefix(literal).into());
     Ok(ops::unknown_refined(
         Type::String,
         Refinement {
@@ -66,123 +66,101 @@ fn format(args: &Args<'_>) -> Result<Value, FuncError> {
 }
 
 fn format_list(args: &Args<'_>) -> Result<Value, FuncError> {
-    let (format, values) = (args.text(0)?, args.rest(1));
+    let values = args.rest(1);
     if values.is_empty() {
-        return Ok(Value::list(
-            Type::String,
-            vec![Value::string(render(args, format, values)?)],
-        ));
+        return Ok(Value::list(Type::String, vec![interpolate(args, &[])?]));
     }
-    let Some(length) = result_length(values)? else {
+    let rows = row_count(values)?;
+    if values
+        .iter()
+        .any(|value| shape::is_opaque(value) || is_dynamic(value) && !value.is_known())
+    {
         return Ok(Value::unknown(Type::list(Type::String)));
-    };
-    // A value that is not a sequence is a column that repeats one element.
+    }
     let mut columns: Vec<_> = values
         .iter()
-        .map(|value| value.as_items().unwrap_or(slice::from_ref(value)).iter().cycle())
+        .map(|value| {
+            value
+                .as_items()
+                .unwrap_or(std::slice::from_ref(value))
+                .iter()
+                .cycle()
+        })
         .collect();
-    let results = (0..length).map(|index| {
-        // Collecting stops at an unknown element, so later columns do not advance. Terraform has the same offset.
-        let row: Option<Vec<Value>> = columns
+    let lines = (0..rows).map(|row| {
+        // As in Terraform, the columns to the right of an unknown cell do not advance.
+        let cells: Option<Vec<Value>> = columns
             .iter_mut()
             .map(|column| column.next().filter(|cell| cell.is_wholly_known()).cloned())
             .collect();
-        let Some(row) = row else {
+        let Some(cells) = cells else {
             return Ok(ops::refine_not_null(Value::unknown(Type::String)));
         };
         args.reserve(ELEMENT_BYTES)?;
-        render(args, format, &row)
-            .map(Value::string)
-            .map_err(|error| match error.fault {
-                FuncErrorKind::Memory => error,
-                _ => FuncError::call(format!("at list index {index}: {}", error.message)),
-            })
+        interpolate(args, &cells).map_err(|error| match error.fault {
+            FuncErrorKind::Memory => error,
+            _ => FuncError::call(format!("at list index {row}: {error}")),
+        })
     });
-    Ok(Value::list(Type::String, results.collect::<Result<_, _>>()?))
+    Ok(Value::list(Type::String, lines.collect::<Result<_, _>>()?))
 }
 
-/// Returns the common length of the sequences in `values`, or 1 if there are none. `None` makes the result unknown.
-fn result_length(values: &[Value]) -> Result<Option<usize>, FuncError> {
-    let mut lengths = values
-        .iter()
-        .zip(1..)
-        .filter_map(|(value, position)| match value.data() {
-            Data::Unknown(Type::Tuple(types), _) => Some((types.len(), position)),
-            _ if is_unresolved(value) => None,
-            _ => Some((value.as_items()?.len(), position)),
-        });
-    let (expected, first) = lengths.next().unwrap_or((1, 0));
-    match lengths.find(|(length, _)| *length != expected) {
-        Some((length, position)) => {
-            let message = format!(
-                "this list has length {length}, but value {first} has length {expected}; all lists must \
-                 have the same length"
-            );
-            Err(FuncError::argument(position, message))
+/// The length that all collections of certain length share, or 1 if there are none.
+fn row_count(values: &[Value]) -> Result<usize, FuncError> {
+    let mut lengths = (1..)
+        .zip(values)
+        .filter_map(|(index, value)| Some((index, shape::items(value)?.len())));
+    let (first, rows) = lengths.next().unwrap_or((0, 1));
+    match lengths.find(|(_, length)| *length != rows) {
+        None => Ok(rows),
+        Some((index, length)) => Err(FuncError::argument(
+            index,
+            format!(
+                "this list has length {length}, but value {first} has length {rows}; all lists must have \
+                 the same length"
+            ),
+        )),
+    }
+}
+
+/// Applies the format string in the first argument to wholly known values.
+fn interpolate(args: &Args<'_>, values: &[Value]) -> Result<Value, FuncError> {
+    let template = args.text(0)?;
+    args.reserve(template.len())?;
+    let mut output = String::with_capacity(template.len());
+    let mut used = 0;
+    for (offset, piece) in syntax::pieces(template) {
+        let subject = format_args!("verb at byte {offset} of the format string");
+        match piece {
+            Piece::Literal(text) => output.push_str(text),
+            Piece::Invalid => {
+                return Err(FuncError::call(format!(
+                    "invalid {subject}; write %% for a literal percent sign"
+                )));
+            }
+            Piece::Verb(verb, number) => {
+                let value = values.get(number - 1).ok_or_else(|| {
+                    let (number, count) = (args.redact(0, number), values.len());
+                    FuncError::call(format!(
+                        "the {subject} needs value {number}, but the call provides {count}"
+                    ))
+                })?;
+                let text = render::render(&verb, value).map_err(|reason| {
+                    FuncError::call(format!("cannot apply the {subject} to value {number}: {reason}"))
+                })?;
+                args.reserve(text.len())?;
+                output.push_str(&text);
+                used = used.max(number);
+            }
         }
-        None => Ok((!values.iter().any(is_unresolved)).then_some(expected)),
     }
-}
-
-/// Returns whether the value can be a sequence whose elements cannot be enumerated yet.
-fn is_unresolved(value: &Value) -> bool {
-    match value.data() {
-        Data::Unknown(Type::Dynamic | Type::List(_) | Type::Set(_) | Type::Tuple(_), _) => true,
-        Data::Set(..) => !ops::length(value).is_known(),
-        _ => false,
-    }
-}
-
-fn render(args: &Args<'_>, format: &str, values: &[Value]) -> Result<String, FuncError> {
-    args.reserve(format.len())?;
-    let mut out = String::with_capacity(format.len());
-    let mut rest = format;
-    let (mut next, mut highest_index) = (1, 0);
-    while let Some(percent) = rest.find('%') {
-        out.push_str(&rest[..percent]);
-        rest = &rest[percent + 1..];
-        if let Some(after) = rest.strip_prefix('%') {
-            out.push('%');
-            rest = after;
-            continue;
-        }
-        let position = format.len() - rest.len() - 1;
-        let (verb, index, after) = parse(rest).ok_or_else(|| {
-            FuncError::call(format!(
-                "invalid verb at byte {position} of the format string; write %% for a literal percent sign"
-            ))
-        })?;
-        let index = index.unwrap_or(next);
-        rest = after;
-        highest_index = highest_index.max(index);
-        next = index.saturating_add(1);
-        let Some(value) = index.checked_sub(1).and_then(|index| values.get(index)) else {
-            let index = args.redact(0, index);
-            let message = format!(
-                "the verb at byte {position} of the format string needs value {index}, but the call provides {}",
-                values.len()
-            );
-            return Err(FuncError::call(message));
-        };
-        let before = out.len();
-        verb.write(&mut out, value).map_err(|reason| {
-            FuncError::call(format!(
-                "cannot apply the verb at byte {position} of the format string to value {index}: {reason}"
-            ))
-        })?;
-        args.reserve(out.len() - before)?;
-    }
-    out.push_str(rest);
-    if highest_index < values.len() {
-        let used = if highest_index == 0 {
-            "the format string contains no verbs".into()
-        } else {
-            format!("the format string uses only {highest_index}")
-        };
-        return Err(FuncError::argument(
-            highest_index + 1,
-            format!("too many values: {used}"),
-        ));
-    }
-    Ok(out)
+    let problem = match used {
+        _ if used == values.len() => return Ok(Value::string(output)),
+        0 => "contains no verbs".to_owned(),
+        _ => format!("uses only {used}"),
+    };
+    Err(FuncError::argument(
+        used + 1,
+        format!("too many values: the format string {problem}"),
+    ))
 }

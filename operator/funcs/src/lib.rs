@@ -12,7 +12,7 @@
 //! Imports point downward in this list.
 //!
 //! - `registry`, `call`: lookup by name, and the steps common to every call.
-//! - `text`, `numeric`, `files` and the other families, with their helpers `gzip`, `rsa` and `explain`.
+//! - `text`, `numeric`, `files` and the other families, with their helpers `gzip`, `rsa`, `scan`, `shape` and `explain`.
 //! - `builtin`, `args`: function definitions, and the arguments that an implementation receives.
 //! - `context`, `budget`, `limits`, `error`: the environment of a call, evaluation limits and errors.
 //!
@@ -45,8 +45,10 @@ mod numeric;
 mod regex;
 mod registry;
 mod rsa;
+mod scan;
 mod sequence;
 mod sets;
+mod shape;
 mod text;
 mod time;
 mod yaml;

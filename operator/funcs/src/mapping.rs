@@ -1,13 +1,14 @@
 //! Functions on maps and objects: keys, values, lookup, building and merging.
 
-use std::{collections::BTreeMap, sync::Arc};
+use std::collections::BTreeMap;
 
-use ashlar_value::{Data, Dialect, Marks, Type, Value, convert};
+use ashlar_value::{Data, Dialect, Marks, Type, Value, convert, ops};
 
 use crate::{
     Args, Builtin, Code, FuncError, Ty, TypeRule,
     args::is_dynamic,
     builtin::{PURE, any, param, text},
+    shape::{self, Shape},
 };
 
 const STRING_LISTS: Ty = Ty::Map(&Ty::List(&Ty::String));
@@ -27,7 +28,7 @@ pub(crate) const TABLE: &[Builtin] = &[
         doc: "Returns the value for a key in a map or object, or the default if the key does not exist.",
         params: &[any("inputMap").unknown().marked(), text("key").unknown().marked()],
         variadic: Some(any("default").unknown().dynamic().null().marked()),
-        result: TypeRule::By(lookup_type),
+        result: TypeRule::Is(Ty::Any),
         not_null: false,
         examples: &[
             r#"lookup({ prod = 5 }, "prod", 1) == 5"#,
@@ -83,7 +84,7 @@ pub(crate) const TABLE: &[Builtin] = &[
             param("keys", Ty::List(&Ty::String)).marked(),
             any("values").marked(),
         ],
-        result: TypeRule::By(zipmap_type),
+        result: TypeRule::By(|args| Ok(zipmap(args)?.ty())),
         examples: &[r#"zipmap(["ssh", "dns"], [22, 53]) == { dns = 53, ssh = 22 }"#],
         code: Code::Run(zipmap),
         ..PURE
@@ -117,180 +118,138 @@ fn keys(args: &Args<'_>) -> Result<Value, FuncError> {
     Ok(result.with_marks(input.marks()))
 }
 
-fn lookup_type(args: &Args<'_>) -> Result<Type, FuncError> {
-    if args.len() > 3 {
-        return Err(FuncError::call("two or three arguments are required"));
-    }
-    let (input, key) = (args.get(0), args.get(1));
-    let default = args.rest(2).first();
-    match input.ty() {
-        Type::Object(object) => {
-            let Some(key) = key.as_str() else {
-                return Ok(Type::Dynamic);
-            };
-            match (object.get(key), default) {
-                (Some(attr), _) => Ok(attr.ty.clone()),
-                (None, Some(default)) => Ok(default.ty()),
-                (None, None) => {
-                    let message = format!("the object has no attribute {}", args.quote(1, key));
-                    Err(FuncError::argument(0, message))
-                }
-            }
-        }
-        Type::Map(element) => {
-            if default.is_some_and(|default| convert(default, &element).is_err()) {
-                return Err(FuncError::argument(
-                    2,
-                    "the default must be convertible to the map's element type",
-                ));
-            }
-            Ok(Type::clone(&element))
-        }
-        _ => Err(FuncError::argument(0, "a map or object is required")),
-    }
-}
-
 fn lookup(args: &Args<'_>) -> Result<Value, FuncError> {
-    let (input, key) = (args.get(0), args.get(1));
-    let marks = input.marks().union(key.marks());
-    // Avoid computing the type of a large object to find one attribute. A map with a default takes the slow path, which
-    // checks the default's type.
-    let value = match (input.data(), key.as_str()) {
-        (Data::Object(attrs), Some(key)) => attrs.get(key),
-        (Data::Map(_, entries), Some(key)) if args.len() == 2 => entries.get(key),
-        _ => None,
+    let (collection, key) = (args.get(0), args.get(1));
+    let shape = Shape::of(collection);
+    let default = match (args.rest(2), shape) {
+        ([_, _, ..], _) => Err(FuncError::call("two or three arguments are required")),
+        ([default], Shape::Map(element)) => convert(default, element)
+            .map(Some)
+            .map_err(|_| FuncError::argument(2, "the default must be convertible to the map's element type")),
+        (rest, Shape::Map(_) | Shape::Object) => Ok(rest.first().cloned()),
+        _ => Err(FuncError::argument(0, "a map or object is required")),
+    }?;
+    let selected = match (collection.data(), key.as_str(), shape) {
+        (Data::Map(_, entries) | Data::Object(entries), Some(key), _) => {
+            entries.get(key).cloned().or(default)
+        }
+        (Data::Unknown(Type::Object(object), _), Some(key), _) => object
+            .get(key)
+            .map(|attr| attr.ty.clone())
+            .or_else(|| default.as_ref().map(Value::ty))
+            .map(Value::unknown),
+        (_, _, Shape::Map(element)) => Some(Value::unknown(element.clone())),
+        _ => Some(Value::dynamic()),
     };
-    if let Some(value) = value.filter(|_| args.len() <= 3) {
-        return Ok(value.clone().with_marks(marks));
-    }
-    let ty = lookup_type(args)?;
-    let (Some(entries), Some(key)) = (input.as_entries(), key.as_str()) else {
-        return Ok(Value::unknown(ty).with_marks(marks));
+    let Some(value) = selected else {
+        let key = args.quote(1, args.text(1)?);
+        return Err(match shape {
+            Shape::Object => FuncError::argument(0, format!("the object has no attribute {key}")),
+            _ => FuncError::call(format!("the map has no key {key}; add the key or pass a default")),
+        });
     };
-    match (entries.get(key), args.rest(2).first()) {
-        (Some(value), _) => Ok(value.clone().with_marks(marks)),
-        (None, Some(default)) => Ok(convert(default, &ty)?.with_marks(marks)),
-        (None, None) => Err(FuncError::call(format!(
-            "the map has no key {}; add the key or pass a default",
-            args.quote(1, key)
-        ))),
+    Ok(value.with_marks(collection.marks().union(key.marks())))
+}
+
+fn not_mergeable(value: &Value) -> FuncError {
+    FuncError::call(format!(
+        "expected a map or object, found {}",
+        value.ty().friendly_name()
+    ))
+}
+
+/// Requires maps or objects up to the first dynamically typed argument, and returns the arguments from that one on.
+fn unchecked_merge_arguments(values: &[Value]) -> Result<&[Value], FuncError> {
+    let mappings = values
+        .iter()
+        .take_while(|value| Shape::of(value).is_mapping())
+        .count();
+    match &values[mappings..] {
+        [other, ..] if !is_dynamic(other) => Err(not_mergeable(other)),
+        rest => Ok(rest),
     }
 }
 
-/// The arguments' type if it is the same for all, otherwise an object with all their keys. It is dynamic if the keys
-/// are unknown.
 fn merge_type(args: &Args<'_>) -> Result<Type, FuncError> {
-    let mut attrs: BTreeMap<Arc<str>, Type> = BTreeMap::new();
-    let mut keys_known = true;
-    let mut common: Option<Type> = None;
-    let mut all_same = true;
-    for value in args.rest(0) {
-        if is_dynamic(value) {
-            return Ok(Type::Dynamic);
-        }
-        let ty = value.ty();
-        match (&ty, value.data()) {
-            (Type::Object(_) | Type::Map(_), Data::Null(_)) => {}
-            (Type::Object(object), _) => {
-                attrs.extend(
-                    object
-                        .attrs()
-                        .iter()
-                        .map(|attr| (attr.name.clone(), attr.ty.clone())),
-                );
-            }
-            (Type::Map(element), Data::Map(_, entries)) => {
-                attrs.extend(entries.keys().map(|key| (key.clone(), Type::clone(element))));
-            }
-            (Type::Map(_), _) => keys_known = false,
-            _ => return Err(not_mergeable(&ty)),
-        }
-        match &common {
-            None => common = Some(ty),
-            Some(common) => all_same &= *common == ty,
-        }
+    let values = args.rest(0);
+    if !unchecked_merge_arguments(values)?.is_empty() {
+        return Ok(Type::Dynamic);
     }
-    Ok(match common {
-        None => Type::object::<Arc<str>>([]),
-        Some(common) if all_same => common,
-        Some(_) if !keys_known => Type::Dynamic,
-        Some(_) => Type::object(attrs),
-    })
+    let types: Vec<Type> = values.iter().map(Value::ty).collect();
+    if let [first, rest @ ..] = types.as_slice()
+        && rest.iter().all(|ty| ty == first)
+    {
+        return Ok(first.clone());
+    }
+    let attributes: Option<Vec<Vec<_>>> = values
+        .iter()
+        .zip(&types)
+        .filter(|(value, _)| !value.is_null())
+        .map(|(value, ty)| match (value.data(), ty) {
+            (Data::Map(element, entries), _) => {
+                Some(entries.keys().map(|key| (key.clone(), element.clone())).collect())
+            }
+            (_, Type::Object(object)) => Some(
+                object
+                    .attrs()
+                    .iter()
+                    .map(|attr| (attr.name.clone(), attr.ty.clone()))
+                    .collect(),
+            ),
+            _ => None,
+        })
+        .collect();
+    Ok(attributes.map_or(Type::Dynamic, |attributes| Type::object(attributes.concat())))
 }
 
 fn merge(args: &Args<'_>) -> Result<Value, FuncError> {
-    let mut merged: BTreeMap<Arc<str>, Value> = BTreeMap::new();
-    let mut marks = Marks::NONE;
-    let mut element: Option<&Type> = None;
-    let (mut same_map_type, mut saw_untyped_null) = (true, false);
-    for value in args.rest(0) {
-        saw_untyped_null |= is_dynamic(value);
+    let values = args.rest(0);
+    unchecked_merge_arguments(values)?;
+    let mut merged = BTreeMap::new();
+    for value in values {
         match value.data() {
-            Data::Map(ty, _) => same_map_type &= *element.get_or_insert(ty) == ty,
-            Data::Null(Type::Map(ty)) => same_map_type &= *element.get_or_insert(ty) == &**ty,
-            Data::Object(_) | Data::Null(Type::Object(_) | Type::Dynamic) => same_map_type = false,
-            // Terraform skips type checks after an untyped null, and then uses each string in a set as its own key.
-            Data::Set(_, members)
-                if saw_untyped_null && members.iter().all(|member| member.as_str().is_some()) =>
-            {
-                same_map_type = false;
-                marks = marks.union(value.marks());
-                let keyed = members
-                    .iter()
-                    .filter_map(|member| Some((member.as_str()?.clone(), member.clone())));
-                merged.extend(keyed);
+            Data::Map(_, entries) | Data::Object(entries) if merged.is_empty() => {
+                merged = BTreeMap::clone(entries)
             }
-            // Null and empty sequences add no entries.
-            Data::Null(_) | Data::Tuple(_) | Data::List(..) | Data::Set(..)
-                if saw_untyped_null && value.as_items().is_none_or(<[Value]>::is_empty) =>
-            {
-                same_map_type = false;
+            Data::Bool(_) | Data::Number(_) | Data::String(_) => return Err(not_mergeable(value)),
+            // After an untyped null, Terraform accepts any collection whose keys are all strings.
+            _ => {
+                for (key, item) in ops::elements(value) {
+                    merged.insert(key.as_str().ok_or_else(|| not_mergeable(value))?.clone(), item);
+                }
             }
-            _ => return Err(not_mergeable(&value.ty())),
-        }
-        if let Some(entries) = value.as_entries() {
-            marks = marks.union(value.marks());
-            merged.extend(entries.iter().map(|(key, value)| (key.clone(), value.clone())));
         }
     }
-    Ok(match element.filter(|_| same_map_type) {
-        Some(element) => Value::map_of(element.clone(), merged),
-        None => Value::object_of(merged),
-    }
-    .with_marks(marks))
-}
-
-fn not_mergeable(ty: &Type) -> FuncError {
-    FuncError::call(format!("expected a map or object, found {}", ty.friendly_name()))
+    let mut shapes = values.iter().map(Shape::of);
+    let result = match shapes.next() {
+        Some(first @ Shape::Map(element)) if shapes.all(|shape| shape == first) => {
+            Value::map_of(element.clone(), merged)
+        }
+        _ => Value::object_of(merged),
+    };
+    let sources = values
+        .iter()
+        .filter(|value| matches!(value.data(), Data::Map(..) | Data::Object(_) | Data::Set(..)));
+    Ok(result.with_marks(sources.map(Value::marks).fold(Marks::NONE, Marks::union)))
 }
 
 fn transpose(args: &Args<'_>) -> Result<Value, FuncError> {
-    let input = args.get(0);
-    if !input.is_wholly_known() {
+    let Some(entries) = args.get(0).as_entries().filter(|_| args.get(0).is_wholly_known()) else {
         return Ok(Value::unknown(STRING_LISTS.to_type()));
-    }
-    let mut swapped: BTreeMap<Arc<str>, Vec<Value>> = BTreeMap::new();
-    // The keys are visited in order, so each new list is sorted.
-    for (key, list) in input.as_entries().into_iter().flatten() {
-        let Some(items) = list.as_items() else {
-            return Err(FuncError::call(format!(
-                "the list for key {} is null",
-                args.quote(0, key)
-            )));
-        };
-        for item in items {
-            let text = item.as_str().ok_or_else(|| {
-                FuncError::call(format!("the list for key {} contains null", args.quote(0, key)))
-            })?;
-            let key = Value::from(Data::String(key.clone()));
-            swapped.entry(text.clone()).or_default().push(key);
+    };
+    let mut pairs = Vec::new();
+    for (key, list) in entries {
+        let error = |problem| FuncError::call(format!("the list for key {} {problem}", args.quote(0, key)));
+        for item in list.as_items().ok_or_else(|| error("is null"))? {
+            pairs.push((item.as_str().ok_or_else(|| error("contains null"))?, key));
         }
     }
-    let lists = swapped
-        .into_iter()
-        .map(|(key, items)| (key, Value::list(Type::String, items)))
-        .collect();
-    Ok(Value::map_of(Type::list(Type::String), lists))
+    pairs.sort_unstable();
+    let groups = pairs.chunk_by(|a, b| a.0 == b.0).map(|group| {
+        let keys = group.iter().map(|(_, key)| Value::shared_string(key));
+        (group[0].0.clone(), Value::list(Type::String, keys.collect()))
+    });
+    Ok(Value::map_of(Type::list(Type::String), groups.collect()))
 }
 
 fn values_type(args: &Args<'_>) -> Result<Type, FuncError> {
@@ -311,58 +270,35 @@ fn values(args: &Args<'_>) -> Result<Value, FuncError> {
     Ok(result.with_marks(input.marks()))
 }
 
-fn zipmap_type(args: &Args<'_>) -> Result<Type, FuncError> {
-    let (keys, values) = (args.get(0), args.get(1));
-    match values.ty() {
-        Type::List(element) => Ok(Type::map(Type::clone(&element))),
-        Type::Tuple(types) => {
-            let Some(items) = keys.as_items().filter(|_| keys.is_wholly_known()) else {
-                return Ok(Type::Dynamic);
-            };
-            check_same_length(items.len(), types.len())?;
-            let mut attrs = Vec::with_capacity(items.len());
-            for (index, (key, ty)) in items.iter().zip(types.iter()).enumerate() {
-                attrs.push((key_text(index, key)?.clone(), ty.clone()));
-            }
-            Ok(Type::object(attrs))
-        }
-        _ => Err(FuncError::call("expected the values as a list or tuple")),
-    }
-}
-
 fn zipmap(args: &Args<'_>) -> Result<Value, FuncError> {
-    let (keys, values) = (args.get(0), args.get(1));
-    let mut marks = args.shallow_marks();
-    let value_items = match values.data() {
-        Data::List(_, items) | Data::Tuple(items) => items,
+    let element = match Shape::of(args.get(1)) {
+        Shape::List(element) => Some(element.clone()),
+        Shape::Tuple => None,
         _ => return Err(FuncError::call("expected the values as a list or tuple")),
     };
-    let Some(key_items) = keys.as_items().filter(|_| keys.is_wholly_known()) else {
-        return Ok(Value::unknown(zipmap_type(args)?).with_marks(marks));
+    let keys = args.get(0).as_items().filter(|_| args.get(0).is_wholly_known());
+    let Some((keys, values)) = keys.zip(shape::items(args.get(1))) else {
+        return Ok(Value::unknown(element.map_or(Type::Dynamic, Type::map)).with_marks(args.shallow_marks()));
     };
-    check_same_length(key_items.len(), value_items.len())?;
-    let mut zipped = BTreeMap::new();
-    for (index, (key, value)) in key_items.iter().zip(value_items.iter()).enumerate() {
-        marks = marks.union(key.marks());
-        zipped.insert(key_text(index, key)?.clone(), value.clone());
+    if keys.len() != values.len() {
+        return Err(FuncError::call(format!(
+            "keys and values must have the same length, but have lengths {} and {}",
+            keys.len(),
+            values.len()
+        )));
     }
-    Ok(match values.data() {
-        Data::List(element, _) => Value::map_of(element.clone(), zipped),
-        _ => Value::object_of(zipped),
+    if let Some(index) = keys.iter().position(Value::is_null) {
+        return Err(FuncError::call(format!("the key at index {index} is null")));
     }
-    .with_marks(marks))
-}
-
-fn check_same_length(keys: usize, values: usize) -> Result<(), FuncError> {
-    if keys == values {
-        return Ok(());
-    }
-    Err(FuncError::call(format!(
-        "keys and values must have the same length, but have lengths {keys} and {values}"
-    )))
-}
-
-fn key_text(index: usize, key: &Value) -> Result<&Arc<str>, FuncError> {
-    key.as_str()
-        .ok_or_else(|| FuncError::call(format!("the key at index {index} is null")))
+    let entries = keys
+        .iter()
+        .filter_map(Value::as_str)
+        .cloned()
+        .zip(values.iter().cloned())
+        .collect();
+    let result = match element {
+        Some(element) => Value::map_of(element, entries),
+        None => Value::object_of(entries),
+    };
+    Ok(result.with_marks(args.shallow_marks().union(args.get(0).marks_deep())))
 }

@@ -1,6 +1,6 @@
 //! Functions that add, remove or test the sensitive and ephemeral marks.
 
-use ashlar_value::{Dialect, Mark, Marks, Type, Value, ops::OpError};
+use ashlar_value::{Dialect, Mark, Marks, Type, Value};
 
 use crate::{
     Args, Builtin, Code, FuncError, Ty, TypeRule,
@@ -85,24 +85,18 @@ const MARK_FUNCTION: Builtin = Builtin {
     ..PURE
 };
 
-/// An unknown ephemeral value stays unknown, because its final type may be more specific than its current one.
 fn ephemeral_as_null(args: &Args<'_>) -> Result<Value, FuncError> {
     let value = args.get(0);
     if !value.marks_deep().contains(Mark::Ephemeral) {
         return Ok(value.clone());
     }
-    let result = value.transform(&mut |_, part| {
-        if !part.marks().contains(Mark::Ephemeral) {
-            return Ok::<_, OpError>(part);
-        }
-        let marks = part.marks().without(Mark::Ephemeral);
-        let ty = part.ty();
-        let replaced = if part.is_known() {
-            Value::null(ty)
-        } else {
-            Value::unknown(ty)
+    value.transform(&mut |_, part| {
+        let marks = part.marks();
+        let storable = match (marks.contains(Mark::Ephemeral), part.is_known()) {
+            (true, true) => Value::null(part.ty()),
+            (true, false) => Value::unknown(part.ty()),
+            (false, _) => part,
         };
-        Ok(replaced.with_marks(marks))
-    })?;
-    Ok(result)
+        Ok(storable.with_marks(marks.without(Mark::Ephemeral)))
+    })
 }

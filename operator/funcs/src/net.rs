@@ -7,15 +7,12 @@ use std::net::{Ipv4Addr, Ipv6Addr};
 
 use ashlar_value::{Dialect, Number, Type, Value};
 use dashu_base::UnsignedAbs;
-use dashu_int::{IBig, UBig};
+use dashu_int::IBig;
 
 use crate::{
     Args, Builtin, Code, FuncError, Ty, TypeRule,
     builtin::{PURE, RETURNS_STRING, number, text},
 };
-
-/// The maximum number of bits that `cidrsubnets` adds to a prefix.
-const MAX_NEW_BITS: i64 = 32;
 
 pub(crate) const TABLE: &[Builtin] = &[
     Builtin {
@@ -115,18 +112,38 @@ impl Network {
         is_v4((self.address, self.bits))
     }
 
-    /// Whether the network contains the address. IPv4-mapped networks and addresses count as IPv4.
-    fn contains(self, address: (u128, u32)) -> bool {
-        if !self.is_v4() {
-            return !is_v4(address) && address.0 & !self.host_mask() == self.address;
-        }
-        let netmask = (!self.host_mask() & low_bits(32)) as u32;
-        is_v4(address) && address.0 as u32 & netmask == self.address as u32 & netmask
+    fn is_mapped(self) -> bool {
+        self.bits == 128 && self.is_v4()
+    }
+
+    /// The first and last addresses. Those of an IPv4 network are IPv4-mapped, so that both notations compare equal.
+    fn bounds(self) -> [u128; 2] {
+        let first = if self.bits == 32 {
+            0xffff << 32 | self.address
+        } else {
+            self.address
+        };
+        [first, first | self.host_mask()]
+    }
+
+    /// The prefix length after adding `newbits`, if it is valid.
+    fn extended_prefix(self, newbits: i64) -> Option<u32> {
+        self.prefix
+            .checked_add_signed(newbits.try_into().ok()?)
+            .filter(|prefix| *prefix <= self.bits)
+    }
+
+    /// Sets the bits of `offset` in the address. As in Terraform, a negative result loses its sign.
+    fn address_with(self, offset: IBig) -> Result<u128, FuncError> {
+        u128::try_from((IBig::from(self.address) | offset).unsigned_abs())
+            .ok()
+            .filter(|address| *address <= low_bits(self.bits))
+            .ok_or_else(|| FuncError::call("the number is too large for the address"))
     }
 
     /// Formats the network in CIDR notation, using IPv4 notation if it is IPv4-mapped.
     fn to_cidr(self) -> String {
-        let prefix = if self.is_v4() && self.bits == 128 {
+        let prefix = if self.is_mapped() {
             self.prefix.saturating_sub(96)
         } else {
             self.prefix
@@ -196,63 +213,50 @@ fn integer_argument(args: &Args<'_>, index: usize) -> Result<IBig, FuncError> {
         .ok_or_else(|| FuncError::call(format!("argument {} must be a whole number", index + 1)))
 }
 
-/// Computes `network.address | number << shift`, and fails if the result is wider than the address. As in Terraform, a
-/// negative number is sign-extended and the absolute value of the result is used.
-fn insert_bits(network: Network, number: IBig, shift: u32) -> Result<u128, FuncError> {
-    let inserted = (number << shift as usize) | IBig::from(network.address);
-    u128::try_from(inserted.unsigned_abs())
-        .ok()
-        .filter(|address| *address <= low_bits(network.bits))
-        .ok_or_else(|| FuncError::call("the number is too large for the address"))
-}
-
 fn cidr_contains(args: &Args<'_>) -> Result<Value, FuncError> {
-    let network = network_argument(args)?;
-    let text = args.text(1)?;
-    let (first, last) = match (parse_address(text), Network::parse(text)) {
-        (Some(address), _) => (address, address),
-        (None, Some(inner)) => (
-            (inner.address, inner.bits),
-            (inner.address | inner.host_mask(), inner.bits),
-        ),
-        (None, None) => {
-            return Err(FuncError::call(format!(
+    let (outer, text) = (network_argument(args)?, args.text(1)?);
+    let inner = parse_address(text)
+        .map(|(address, bits)| Network {
+            address,
+            bits,
+            prefix: bits,
+        })
+        .or_else(|| Network::parse(text))
+        .ok_or_else(|| {
+            FuncError::call(format!(
                 "{} is neither an address nor a network in CIDR notation",
                 args.quote(1, text)
-            )));
-        }
-    };
-    if is_v4(first) != network.is_v4() {
+            ))
+        })?;
+    if inner.is_v4() != outer.is_v4() {
         return Err(FuncError::call("both arguments must use the same IP version"));
     }
-    Ok(Value::bool(network.contains(first) && network.contains(last)))
+    let [first, last] = outer.bounds();
+    let inside = |address| (first..=last).contains(&address) && is_v4((address, 128)) == outer.is_v4();
+    Ok(Value::bool(inner.bounds().into_iter().all(inside)))
+}
+
+/// The low 64 bits of the magnitude. Terraform ignores the others when it checks host and subnet numbers.
+fn low_word(number: &IBig) -> u64 {
+    number.unsigned_abs() & u64::MAX
 }
 
 fn cidr_host(args: &Args<'_>) -> Result<Value, FuncError> {
-    let number = integer_argument(args, 1)?;
-    let network = network_argument(args)?;
-    let last = IBig::from(network.host_mask());
-    // Terraform checks only the low 64 bits, as a signed integer, so it accepts some numbers that are out of range.
-    let (number, checked) = if number < IBig::ZERO {
-        let checked = -&number - 1;
-        (&last + number + 1, checked)
+    let (number, network) = (integer_argument(args, 1)?, network_argument(args)?);
+    let size = IBig::from(network.host_mask()) + IBig::ONE;
+    let host = if (-&size..size.clone()).contains(&number) {
+        number & IBig::from(network.host_mask())
+    } else if number >= size && IBig::from(low_word(&number).cast_signed()) < size {
+        number
     } else {
-        let low = u64::try_from(&number & IBig::from(u64::MAX)).unwrap_or(u64::MAX);
-        (number, IBig::from(low.cast_signed()))
+        let last = args.redact(0, network.host_mask());
+        return Err(FuncError::call(format!(
+            "hostnum is out of range; the last host number is {last}"
+        )));
     };
-    if checked > last {
-        let message = format!(
-            "hostnum is out of range; the last host number is {}",
-            args.redact(0, last)
-        );
-        return Err(FuncError::call(message));
-    }
-    // Terraform treats an IPv4-mapped address as 32 bits wide, which shifts the host number by 96 bits.
-    let shift = if network.is_v4() { network.bits - 32 } else { 0 };
-    Ok(Value::string(format_address(
-        insert_bits(network, number, shift)?,
-        network.bits,
-    )))
+    // Terraform puts the host number of an IPv4-mapped network in the first four bytes.
+    let address = network.address_with(if network.is_mapped() { host << 96 } else { host })?;
+    Ok(Value::string(format_address(address, network.bits)))
 }
 
 fn cidr_netmask(args: &Args<'_>) -> Result<Value, FuncError> {
@@ -267,34 +271,26 @@ fn cidr_netmask(args: &Args<'_>) -> Result<Value, FuncError> {
 }
 
 fn cidr_subnet(args: &Args<'_>) -> Result<Value, FuncError> {
-    let new_bits = args.int(1)?;
-    let number = integer_argument(args, 2)?;
-    let network = network_argument(args)?;
-    let prefix = i64::from(network.prefix).saturating_add(new_bits);
-    let prefix = u32::try_from(prefix)
-        .ok()
-        .filter(|prefix| *prefix <= network.bits)
-        .ok_or_else(|| {
-            FuncError::call(format!(
-                "the prefix length plus newbits must be between 0 and {}",
-                network.bits
-            ))
-        })?;
-    // As in Terraform, only the low 64 bits of the absolute value are checked.
-    let low = number.clone().unsigned_abs() & UBig::from(u64::MAX);
-    let max = u32::try_from(new_bits).map_or(u128::MAX, low_bits);
-    if low > UBig::from(max) {
+    let (newbits, number, network) = (args.int(1)?, integer_argument(args, 2)?, network_argument(args)?);
+    let bits = network.bits;
+    let prefix = network.extended_prefix(newbits).ok_or_else(|| {
+        FuncError::call(format!(
+            "the prefix length plus newbits must be between 0 and {bits}"
+        ))
+    })?;
+    let last = u32::try_from(newbits).map_or(u128::MAX, low_bits);
+    if u128::from(low_word(&number)) > last {
         return Err(FuncError::call(format!(
             "netnum must be between 0 and {}; increase newbits for more subnets",
-            args.redact(1, max)
+            args.redact(1, last)
         )));
     }
-    let address = insert_bits(network, number, network.bits - prefix)?;
+    let address = network.address_with(number << (bits - prefix) as usize)?;
     Ok(Value::string(
         Network {
             address,
+            bits,
             prefix,
-            ..network
         }
         .to_cidr(),
     ))
@@ -302,59 +298,42 @@ fn cidr_subnet(args: &Args<'_>) -> Result<Value, FuncError> {
 
 fn cidr_subnets(args: &Args<'_>) -> Result<Value, FuncError> {
     let network = network_argument(args).map_err(|error| error.at(0))?;
-    let mut subnets = Vec::with_capacity(args.len() - 1);
-    // As in Terraform, networks that start at address zero or are IPv4-mapped have no subnets.
-    let usable = network.address > 0 && !(network.is_v4() && network.bits == 128);
-    // The first unallocated address, or `None` if the address space is exhausted.
-    let mut free = usable.then_some(network.address);
-    for index in 1..args.len() {
-        let new_bits = args.int(index).map_err(|error| error.at(index))?;
-        if new_bits < 1 {
-            return Err(FuncError::argument(index, "newbits must be positive"));
+    let bits = network.bits;
+    // The offsets of the unallocated addresses. Terraform finds no space in a network that is mapped or starts at zero.
+    let mut free = if network.is_mapped() || network.address == 0 {
+        0..0
+    } else {
+        0..network.host_mask() + 1
+    };
+    let mut allocate = |index| {
+        let prefix = match args.int(index)? {
+            ..=0 => Err("newbits must be positive".to_owned()),
+            33.. => Err("newbits exceeds the limit of 32".to_owned()),
+            newbits => network
+                .extended_prefix(newbits)
+                .ok_or_else(|| format!("the extended prefix would be longer than {bits} bits")),
         }
-        if new_bits > MAX_NEW_BITS {
-            let message = format!("newbits exceeds the limit of {MAX_NEW_BITS}");
-            return Err(FuncError::argument(index, message));
-        }
-        let prefix = network.prefix + new_bits as u32;
-        if prefix > network.bits {
-            let bits = network.bits;
-            return Err(FuncError::argument(
-                index,
-                format!("the extended prefix would be longer than {bits} bits"),
-            ));
-        }
-        let next = free.and_then(|free| {
-            let subnet = Network {
-                address: free,
-                prefix,
-                ..network
-            };
-            let rounded = free.checked_add(subnet.host_mask())?;
-            Some(
-                Network {
-                    address: rounded,
-                    ..subnet
-                }
-                .masked(),
-            )
-        });
-        let next = next.filter(|next| {
-            next.address <= low_bits(network.bits) && next.address & !network.host_mask() == network.address
-        });
-        let Some(next) = next else {
-            return Err(FuncError::argument(
-                index,
+        .map_err(FuncError::call)?;
+        let size = 1 << (bits - prefix);
+        let offset = free.start.next_multiple_of(size);
+        if !free.contains(&offset) {
+            return Err(FuncError::call(
                 "the network has no address space left for this subnet",
             ));
-        };
-        free = next
-            .address
-            .checked_add(next.host_mask())
-            .and_then(|last| last.checked_add(1));
-        subnets.push(Value::string(next.to_cidr()));
-    }
-    Ok(Value::list(Type::String, subnets))
+        }
+        free.start = offset + size;
+        let address = network.address + offset;
+        Ok(Value::string(
+            Network {
+                address,
+                bits,
+                prefix,
+            }
+            .to_cidr(),
+        ))
+    };
+    let subnets = (1..args.len()).map(|index| allocate(index).map_err(|error| error.at(index)));
+    Ok(Value::list(Type::String, subnets.collect::<Result<_, _>>()?))
 }
 
 #[cfg(test)]

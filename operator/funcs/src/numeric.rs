@@ -7,18 +7,12 @@ mod float;
 use std::cmp::Ordering;
 
 use ashlar_value::{Marks, Number, Type, Value, convert, describe, ops};
-use dashu_int::{IBig, UBig};
+use dashu_int::IBig;
 
 use crate::{
     Args, Builtin, Code, FuncError, Ty, TypeRule,
     builtin::{PURE, any, number},
 };
-
-/// Limits the input of `parseint`, and therefore its running time.
-const MAX_DIGITS: usize = 100_000;
-
-/// The maximum length of the result of `range`.
-const MAX_RANGE_LENGTH: usize = 1024;
 
 pub(crate) const TABLE: &[Builtin] = &[
     Builtin {
@@ -122,6 +116,10 @@ pub(crate) const TABLE: &[Builtin] = &[
     },
 ];
 
+/// Limits the time that `parseint` takes, which is quadratic.
+const MAX_DIGITS: usize = 100_000;
+const MAX_RANGE_LENGTH: usize = 1024;
+
 const RETURNS_NUMBER: Builtin = Builtin {
     result: TypeRule::Is(Ty::Number),
     ..PURE
@@ -149,138 +147,114 @@ fn extremum(args: &Args<'_>, direction: Ordering) -> Result<Value, FuncError> {
 }
 
 fn parse_int(args: &Args<'_>) -> Result<Value, FuncError> {
-    let (text, base) = (args.get(0), args.get(1));
-    let marks = text.marks().union(base.marks());
-    if text.ty() != Type::String {
-        let ty = text.ty().friendly_name();
-        return Err(FuncError::argument(0, format!("a string is required, not {ty}")));
+    let ty = args.get(0).ty();
+    if ty != Type::String {
+        return Err(FuncError::argument(
+            0,
+            format!("a string is required, not {}", ty.friendly_name()),
+        ));
     }
-    if !text.is_known() || !base.is_known() {
-        return Ok(Value::unknown(Type::Number).with_marks(marks));
-    }
-    let text = args.text(0)?;
-    let base = args.int(1).map_err(|error| error.at(1))?;
-    let base = u32::try_from(base).ok().filter(|base| (2..=62).contains(base));
-    let base = base.ok_or_else(|| FuncError::argument(1, "only bases 2 to 62 are supported"))?;
-    match parse_digits(text, base) {
-        Some(number) => Ok(Value::number(Number::from_big(number)).with_marks(marks)),
-        None => {
-            let message = format!(
-                "{} is not a whole number in base {}",
-                args.quote(0, text),
-                args.redact(1, base)
-            );
-            Err(FuncError::argument(0, message))
-        }
-    }
+    let (Some(text), true) = (args.get(0).as_str(), args.get(1).is_known()) else {
+        return Ok(Value::unknown(Type::Number));
+    };
+    let base @ 2..=62 = args.int(1).map_err(|error| error.at(1))? else {
+        return Err(FuncError::argument(1, "only bases 2 to 62 are supported"));
+    };
+    parse_in_base(text, base)
+        .map(|whole| Value::number(Number::from_big(whole)))
+        .ok_or_else(|| {
+            let (text, base) = (args.quote(0, text), args.redact(1, base));
+            FuncError::argument(0, format!("{text} is not a whole number in base {base}"))
+        })
 }
 
-/// Parses a signed integer. In bases above 36, lowercase letters precede uppercase ones. Other bases ignore case.
-fn parse_digits(text: &str, base: u32) -> Option<IBig> {
-    let (negative, digits) = match text.strip_prefix(['+', '-']) {
-        Some(digits) => (text.starts_with('-'), digits),
-        None => (false, text),
-    };
-    if digits.is_empty() || digits.len() > MAX_DIGITS {
+fn parse_in_base(text: &str, base: i64) -> Option<IBig> {
+    let digits = text.strip_prefix(['+', '-']).unwrap_or(text).as_bytes();
+    if !(1..=MAX_DIGITS).contains(&digits.len()) {
         return None;
     }
-    let mut value = UBig::ZERO;
-    // Accumulate digits in a machine word to reduce the number of big integer operations.
-    let (mut word, mut scale) = (0, 1);
-    for byte in digits.bytes() {
-        let digit = match byte {
-            b'0'..=b'9' => byte - b'0',
-            b'a'..=b'z' => byte - b'a' + 10,
-            b'A'..=b'Z' if base <= 36 => byte - b'A' + 10,
-            b'A'..=b'Z' => byte - b'A' + 36,
-            _ => return None,
+    let digit = |byte: u8| {
+        let case_offset = if base > 36 && byte.is_ascii_uppercase() {
+            26
+        } else {
+            0
         };
-        if u32::from(digit) >= base {
-            return None;
-        }
-        word = word * u64::from(base) + u64::from(digit);
-        scale *= u64::from(base);
-        if scale > u64::from(u32::MAX) {
-            value = value * scale + word;
-            (word, scale) = (0, 1);
-        }
-    }
-    let value = IBig::from(value * scale + word);
-    Some(if negative { -value } else { value })
+        Some(i64::from(char::from(byte).to_digit(36)?) + case_offset).filter(|digit| *digit < base)
+    };
+    // Ten digits of any supported base fit in an `i64`.
+    let magnitude = digits.chunks(10).try_fold(IBig::ZERO, |high, chunk| {
+        let low = chunk
+            .iter()
+            .try_fold(0, |low, byte| Some(low * base + digit(*byte)?))?;
+        Some(high * base.pow(chunk.len() as u32) + low)
+    })?;
+    Some(if text.starts_with('-') {
+        -magnitude
+    } else {
+        magnitude
+    })
 }
 
-/// As in Terraform, a step of zero has no error of its own. It exceeds the length limit unless the range is empty.
+fn add(a: &Number, b: &Number) -> Result<Number, FuncError> {
+    a.add(b)
+        .ok_or_else(|| FuncError::call("cannot add positive and negative infinity"))
+}
+
 fn range(args: &Args<'_>) -> Result<Value, FuncError> {
     let (start, end) = match args.len() {
         1 => (Number::from(0), args.number(0)?),
         2 | 3 => (args.number(0)?.clone(), args.number(1)?),
         _ => return Err(FuncError::call("one, two or three arguments are required")),
     };
-    let step = match args.len() {
-        3 => args.number(2)?.clone(),
-        _ => Number::from(if end.compare(&start).is_lt() { -1 } else { 1 }),
-    };
-    let descends = step.sign() < 0;
-    if descends && end.compare(&start).is_gt() {
-        return Err(FuncError::argument(
+    let side = start.compare(end);
+    let unit = Number::from(if side.is_gt() { -1 } else { 1 });
+    let step = args.rest(0).get(2).and_then(Value::as_number).unwrap_or(&unit);
+    let terms: Vec<Value> = match (side, step.sign()) {
+        (Ordering::Equal, _) => Ok(Vec::new()),
+        (Ordering::Less, ..0) => Err(FuncError::argument(
             1,
             "a negative step cannot reach an end above the start",
-        ));
-    }
-    if !descends && end.compare(&start).is_lt() {
-        return Err(FuncError::argument(
+        )),
+        (Ordering::Greater, 0..) => Err(FuncError::argument(
             1,
             "a positive step cannot reach an end below the start",
-        ));
+        )),
+        _ => std::iter::successors(Some(Ok(start)), |term| Some(add(term.as_ref().ok()?, step)))
+            .take_while(|term| !term.as_ref().is_ok_and(|term| term.compare(end) != side))
+            .take(MAX_RANGE_LENGTH + 1)
+            .map(|term| term.map(Value::number))
+            .collect(),
+    }?;
+    if terms.len() > MAX_RANGE_LENGTH {
+        return Err(FuncError::call(format!(
+            "the list would have more than {MAX_RANGE_LENGTH} elements"
+        )));
     }
-    let mut items = Vec::new();
-    let mut next = start;
-    let before_end = if descends {
-        Ordering::Greater
-    } else {
-        Ordering::Less
-    };
-    while next.compare(end) == before_end {
-        if items.len() >= MAX_RANGE_LENGTH {
-            return Err(FuncError::call(format!(
-                "the list would have more than {MAX_RANGE_LENGTH} elements"
-            )));
-        }
-        items.push(Value::number(next.clone()));
-        next = next
-            .add(&step)
-            .ok_or_else(|| FuncError::call("cannot add positive and negative infinity"))?;
-    }
-    Ok(Value::list(Type::Number, items))
+    Ok(Value::list(Type::Number, terms))
 }
 
 fn sum(args: &Args<'_>) -> Result<Value, FuncError> {
-    let list = args.get(0);
-    let type_error = || FuncError::argument(0, "a list, set or tuple of numbers is required");
-    let items = list.as_items().ok_or_else(type_error)?;
-    if items.is_empty() {
-        return Err(FuncError::argument(0, "the collection must not be empty"));
-    }
-    if !list.is_wholly_known() {
+    let items = args
+        .get(0)
+        .as_items()
+        .ok_or_else(|| FuncError::argument(0, "a list, set or tuple of numbers is required"))?;
+    if !args.get(0).is_wholly_known() {
         return Ok(Value::unknown(Type::Number));
     }
-    let mut total: Option<Number> = None;
-    for (index, item) in items.iter().enumerate() {
-        let type_error = || {
-            let description = args.redact(0, describe::value(item, Marks::NONE));
-            FuncError::argument(
-                0,
-                format!("element {index} must be a number, but is {description}"),
-            )
-        };
-        let item = convert(item, &Type::Number).map_err(|_| type_error())?;
-        let number = item.as_number().ok_or_else(type_error)?;
-        total = Some(match total {
-            None => number.clone(),
-            Some(total) => total
-                .add(number)
-                .ok_or_else(|| FuncError::call("cannot add positive and negative infinity"))?,
-        });
-    }
-    Ok(Value::number(total.unwrap_or_else(|| Number::from(0))))
+    let mut terms = items.iter().enumerate().map(|(index, item)| {
+        convert(item, &Type::Number)
+            .ok()
+            .and_then(|term| term.as_number().cloned())
+            .ok_or_else(|| {
+                let actual = args.redact(0, describe::value(item, Marks::NONE));
+                FuncError::argument(0, format!("element {index} must be a number, but is {actual}"))
+            })
+    });
+    // Starting from zero would change the precision and lose a negative zero.
+    let first = terms
+        .next()
+        .ok_or_else(|| FuncError::argument(0, "the collection must not be empty"))?;
+    terms
+        .try_fold(first?, |total, term| add(&total, &term?))
+        .map(Value::number)
 }

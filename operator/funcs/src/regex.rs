@@ -3,6 +3,7 @@
 //! Patterns use Go's RE2 syntax. [`translate`] converts them for the `regex` crate, which finds the same leftmost-first
 //! matches in linear time. Every user-supplied pattern must go through [`compile`].
 
+mod class;
 mod translate;
 
 use std::{cell::RefCell, rc::Rc};
@@ -13,6 +14,7 @@ use crate::{
     Args, Builtin, Code, FuncError, TypeRule,
     args::ELEMENT_BYTES,
     builtin::{PURE, text},
+    scan::Scanner,
 };
 
 pub(crate) const TABLE: &[Builtin] = &[
@@ -173,82 +175,67 @@ fn regexall(args: &Args<'_>) -> Result<Value, FuncError> {
 }
 
 impl Pattern {
-    /// Replaces every match. In `template`, `$1`, `$name` and `${name}` refer to groups, and `$$` is a dollar sign.
-    /// `reserve` is called with the size of each replacement before it is appended.
+    /// Replaces each match with the expanded template. Calls `reserve` before the output grows.
     pub(crate) fn replace_all(
         &self,
         text: &str,
         template: &str,
         reserve: &dyn Fn(usize) -> Result<(), FuncError>,
     ) -> Result<String, FuncError> {
-        let mut out = String::new();
-        let mut end = 0;
+        let mut output = String::with_capacity(text.len());
+        let mut copied = 0;
         for captures in self.regex.captures_iter(text) {
-            let Some(whole) = captures.get(0) else { continue };
-            out.push_str(&text[end..whole.start()]);
-            self.expand(template, &captures, &mut out, reserve)?;
-            end = whole.end();
-        }
-        out.push_str(&text[end..]);
-        Ok(out)
-    }
-
-    fn expand(
-        &self,
-        template: &str,
-        captures: &::regex::Captures<'_>,
-        out: &mut String,
-        reserve: &dyn Fn(usize) -> Result<(), FuncError>,
-    ) -> Result<(), FuncError> {
-        reserve(template.len())?;
-        let mut rest = template;
-        while let Some(at) = rest.find('$') {
-            out.push_str(&rest[..at]);
-            rest = &rest[at + 1..];
-            if let Some(after) = rest.strip_prefix('$') {
-                out.push('$');
-                rest = after;
-            } else if let Some((name, after)) = group_name(rest) {
-                let group = self.group(name, captures).unwrap_or_default();
-                reserve(group.len())?;
-                out.push_str(group);
-                rest = after;
-            } else {
-                out.push('$');
+            let matched = captures.get_match();
+            reserve(template.len())?;
+            output.push_str(&text[copied..matched.start()]);
+            copied = matched.end();
+            for segment in segments(template) {
+                let group = match segment {
+                    Segment::Literal(literal) => {
+                        output.push_str(literal);
+                        continue;
+                    }
+                    Segment::Numbered(number) => captures.get(number),
+                    Segment::Named(name) => (1..)
+                        .zip(&self.groups)
+                        .filter(|(_, group)| group.as_deref() == Some(name))
+                        .find_map(|(number, _)| captures.get(number)),
+                };
+                let inserted = group.map_or("", |group| group.as_str());
+                reserve(inserted.len())?;
+                output.push_str(inserted);
             }
         }
-        out.push_str(rest);
-        Ok(())
-    }
-
-    /// Returns the text captured by a group. A decimal name without leading zeros is a group number. If several groups
-    /// share a name, the first that matched is used.
-    fn group<'t>(&self, name: &str, captures: &::regex::Captures<'t>) -> Option<&'t str> {
-        let capture = |index: usize| captures.get(index).map(|group| group.as_str());
-        if name.bytes().all(|byte| byte.is_ascii_digit()) && (name.len() == 1 || !name.starts_with('0')) {
-            return capture(name.parse().ok()?);
-        }
-        let named = self
-            .groups
-            .iter()
-            .enumerate()
-            .filter(|(_, group)| group.as_deref() == Some(name));
-        named.map(|(index, _)| index + 1).find_map(capture)
+        Ok(output + &text[copied..])
     }
 }
 
-/// Splits the group name off the text after a dollar sign.
-fn group_name(text: &str) -> Option<(&str, &str)> {
-    let (braced, inner) = match text.strip_prefix('{') {
-        Some(inner) => (true, inner),
-        None => (false, text),
-    };
-    let end = inner
-        .find(|c: char| !(c.is_alphanumeric() || c == '_'))
-        .unwrap_or(inner.len());
-    let (name, after) = inner.split_at(end);
-    let after = if braced { after.strip_prefix('}')? } else { after };
-    (!name.is_empty()).then_some((name, after))
+/// A part of a replacement template: literal text, or a reference to a capture group.
+enum Segment<'a> {
+    Literal(&'a str),
+    Numbered(usize),
+    Named(&'a str),
+}
+
+/// Splits a template lazily, because a list of its segments could be much larger than the memory charged for it.
+fn segments(template: &str) -> impl Iterator<Item = Segment<'_>> {
+    let mut input = Scanner(template);
+    std::iter::from_fn(move || match input.take_while(|c| c != '$') {
+        "" if input.skip("$$") => Some(Segment::Literal("$")),
+        "" => input
+            .skip("$")
+            .then(|| input.attempt(reference).unwrap_or(Segment::Literal("$"))),
+        literal => Some(Segment::Literal(literal)),
+    })
+}
+
+/// Reads `name` or `{name}`.
+fn reference<'a>(input: &mut Scanner<'a>) -> Option<Segment<'a>> {
+    let closer = if input.skip("{") { "}" } else { "" };
+    let name = input.take_while(|c| c == '_' || c.is_alphanumeric());
+    let mut digits = Scanner(name);
+    let number = digits.unpadded_number().filter(|_| digits.0.is_empty());
+    (!name.is_empty() && input.skip(closer)).then(|| number.map_or(Segment::Named(name), Segment::Numbered))
 }
 
 #[cfg(test)]

@@ -2,11 +2,13 @@
 
 use std::collections::HashSet;
 
-use ashlar_value::{Data, Marks, Number, Type, Value, ops, unify};
+use ashlar_value::{Data, Marks, Number, Type, Value, ops};
 
 use crate::{
     Args, Builtin, Code, FuncError, Ty, TypeRule,
+    args::is_dynamic,
     builtin::{PURE, any, number, param},
+    shape::{self, Shape},
 };
 
 const ANY_LIST: Ty = Ty::List(&Ty::Any);
@@ -38,7 +40,7 @@ pub(crate) const TABLE: &[Builtin] = &[
         name: "concat",
         doc: "Concatenates lists or tuples.",
         variadic: Some(any("seqs").marked()),
-        result: TypeRule::By(concat_type),
+        result: TypeRule::By(|args| Ok(concat(args)?.ty())),
         examples: &[r#"concat(["sleep"], [], [30]) == ["sleep", 30]"#],
         code: Code::Run(concat),
         ..PURE
@@ -56,7 +58,7 @@ pub(crate) const TABLE: &[Builtin] = &[
         name: "flatten",
         doc: "Recursively replaces nested lists, sets and tuples with their elements.",
         params: &[any("list").marked()],
-        result: TypeRule::By(flatten_type),
+        result: TypeRule::Is(Ty::Any),
         examples: &["flatten([22, [80, [443, 8443]]]) == [22, 80, 443, 8443]"],
         code: Code::Run(flatten),
         ..PURE
@@ -74,7 +76,7 @@ pub(crate) const TABLE: &[Builtin] = &[
         name: "slice",
         doc: "Returns the elements from a start index up to, but not including, an end index.",
         params: &[any("list").marked(), number("start_index"), number("end_index")],
-        result: TypeRule::By(slice_type),
+        result: TypeRule::By(|args| Ok(slice(args)?.ty())),
         examples: &["slice([22, 53, 80, 443, 8443], 2, 4) == [80, 443]"],
         code: Code::Run(slice),
         ..PURE
@@ -109,78 +111,41 @@ fn compact(args: &Args<'_>) -> Result<Value, FuncError> {
     Ok(Value::list(Type::String, non_empty))
 }
 
-/// The result is a list if all arguments are lists whose types unify, and otherwise a tuple.
-fn concat_type(args: &Args<'_>) -> Result<Type, FuncError> {
-    let values = args.rest(0);
-    let Some(first) = values.first() else {
-        return Err(FuncError::call(
-            "the call has no arguments; pass one or more lists",
-        ));
-    };
-    if let Some(common) = common_list(first, values) {
-        return Ok(common);
-    }
-    let mut types = Vec::new();
-    for (index, value) in values.iter().enumerate() {
-        match (value.ty(), value.data()) {
-            (Type::Tuple(items), _) => types.extend(items.iter().cloned()),
-            (Type::List(element), Data::List(_, items)) => {
-                types.extend(items.iter().map(|_| Type::clone(&element)));
-            }
-            (Type::List(_), _) => return Ok(Type::Dynamic),
-            (other, _) => return Err(concat_type_error(index, &other)),
-        }
-    }
-    Ok(Type::tuple(types))
-}
-
-/// The one list type all arguments can be converted to, if all are lists.
-fn common_list(first: &Value, values: &[Value]) -> Option<Type> {
-    if !is_list(first) || !values.iter().all(is_list) {
-        return None;
-    }
-    let types: Vec<Type> = values.iter().map(Value::ty).collect();
-    unify(&types)
-}
-
-fn is_list(value: &Value) -> bool {
-    matches!(
-        value.data(),
-        Data::List(..) | Data::Unknown(Type::List(_), _) | Data::Null(Type::List(_))
-    )
-}
-
 fn concat(args: &Args<'_>) -> Result<Value, FuncError> {
     let values = args.rest(0);
-    let marks = args.shallow_marks();
-    let Some(first) = values.first() else {
+    if values.is_empty() {
         return Err(FuncError::call(
             "the call has no arguments; pass one or more lists",
         ));
-    };
-    let mut joined = Vec::new();
-    if let Some(Type::List(element)) = common_list(first, values) {
-        let ty = Type::List(element.clone());
-        for index in 0..values.len() {
-            let value = args.convert(index, &ty)?;
-            joined.extend(value.as_items().unwrap_or_default().iter().cloned());
-        }
-        return Ok(Value::list(Type::clone(&element), joined).with_marks(marks));
     }
+    let only_lists = values
+        .iter()
+        .all(|value| matches!(Shape::of(value), Shape::List(_)));
+    let list_type = only_lists.then(|| shape::common_type(values)).flatten();
+    if let Some(ty) = &list_type
+        && !values.iter().all(Value::is_known)
+    {
+        return Ok(Value::unknown(ty.clone()));
+    }
+    let mut joined = Vec::with_capacity(values.iter().filter_map(Value::as_items).map(<[_]>::len).sum());
     for (index, value) in values.iter().enumerate() {
-        match value.data() {
-            Data::List(_, items) | Data::Tuple(items) => joined.extend(items.iter().cloned()),
-            _ => return Err(concat_type_error(index, &value.ty())),
+        match (&list_type, shape::items(value)) {
+            (Some(ty), _) => {
+                joined.extend_from_slice(args.convert(index, ty)?.as_items().unwrap_or_default())
+            }
+            _ if !Shape::of(value).is_sequence() => {
+                let message = format!("expected a list or tuple, found {}", value.ty().friendly_name());
+                return Err(FuncError::argument(index, message));
+            }
+            (None, Some(items)) => joined.extend_from_slice(&items),
+            (None, None) => return Ok(Value::dynamic()),
         }
     }
-    Ok(Value::tuple(joined).with_marks(marks))
-}
-
-fn concat_type_error(index: usize, ty: &Type) -> FuncError {
-    FuncError::argument(
-        index,
-        format!("expected a list or tuple, found {}", ty.friendly_name()),
-    )
+    let result = match list_type.as_ref().and_then(Type::element) {
+        Some(element) => Value::list(element.clone(), joined),
+        None => Value::tuple(joined),
+    };
+    Ok(result.with_marks(args.shallow_marks()))
 }
 
 fn distinct(args: &Args<'_>) -> Result<Value, FuncError> {
@@ -207,60 +172,33 @@ fn distinct(args: &Args<'_>) -> Result<Value, FuncError> {
     Ok(Value::list(element.clone(), unique))
 }
 
-fn flatten_type(args: &Args<'_>) -> Result<Type, FuncError> {
-    if !args.get(0).is_wholly_known() {
-        return Ok(Type::Dynamic);
-    }
-    flatten(args).map(|value| value.ty())
-}
-
 fn flatten(args: &Args<'_>) -> Result<Value, FuncError> {
-    let list = args.get(0);
-    // The argument's type is checked only if it is wholly known, so a partly unknown map or object is flattened too.
-    let is_partly_unknown_map =
-        matches!(list.data(), Data::Map(..) | Data::Object(_)) && !list.is_wholly_known();
-    if list.as_items().is_none() && !is_partly_unknown_map {
-        return Err(FuncError::call("expected a list, set or tuple"));
-    }
-    let mut flat = Flattened {
-        items: Vec::new(),
-        marks: Marks::NONE,
-        known: true,
+    let root = args.get(0);
+    let mut stack = match root.as_entries() {
+        // Terraform does not check the type of an argument that contains unknown values.
+        Some(entries) if !root.is_wholly_known() => entries.values().rev().collect(),
+        _ if root.as_items().is_some() => vec![root],
+        _ => return Err(FuncError::call("expected a list, set or tuple")),
     };
-    flat.add(list);
-    let result = if flat.known {
-        Value::tuple(flat.items)
-    } else {
-        Value::dynamic()
-    };
-    Ok(result.with_marks(flat.marks))
-}
-
-struct Flattened {
-    items: Vec<Value>,
-    marks: Marks,
-    known: bool,
-}
-
-impl Flattened {
-    fn add(&mut self, list: &Value) {
-        self.marks = self.marks.union(list.marks());
-        if !ops::length(list).is_known() {
-            self.known = false;
-            return;
-        }
-        for (_, item) in ops::elements(list) {
-            match item.data() {
-                Data::List(..) | Data::Set(..) | Data::Tuple(_) => self.add(&item),
-                Data::Unknown(Type::List(_) | Type::Set(_) | Type::Tuple(_), _) => {
-                    self.known = false;
-                    self.marks = self.marks.union(item.marks());
-                }
-                Data::Unknown(Type::Dynamic, _) if item.marks().is_empty() => self.known = false,
-                _ => self.items.push(item),
+    let (mut leaves, mut marks) = (Vec::new(), root.marks());
+    while let Some(node) = stack.pop() {
+        match node.as_items() {
+            Some(children) if !shape::is_opaque(node) => {
+                marks = marks.union(node.marks());
+                stack.extend(children.iter().rev());
             }
+            _ => leaves.push(node.clone()),
         }
     }
+    if !root.is_wholly_known() {
+        let expandable = leaves.iter().filter(|leaf| {
+            shape::is_opaque(leaf) || is_dynamic(leaf) && !leaf.is_known() && leaf.marks().is_empty()
+        });
+        if let Some(leaf_marks) = expandable.map(Value::marks).reduce(Marks::union) {
+            return Ok(Value::dynamic().with_marks(marks.union(leaf_marks)));
+        }
+    }
+    Ok(Value::tuple(leaves).with_marks(marks))
 }
 
 fn reverse_type(args: &Args<'_>) -> Result<Type, FuncError> {
@@ -287,70 +225,38 @@ fn reverse(args: &Args<'_>) -> Result<Value, FuncError> {
     Ok(result.with_marks(list.marks()))
 }
 
-fn slice_type(args: &Args<'_>) -> Result<Type, FuncError> {
-    let ty = args.get(0).ty();
-    if !matches!(ty, Type::List(_) | Type::Tuple(_)) {
-        return Err(slice_type_error(&ty));
-    }
-    let bounds = slice_bounds(args)?;
-    Ok(match (ty, bounds) {
-        (Type::Tuple(types), Some((start, end))) => Type::tuple(types[start..end].iter().cloned()),
-        (Type::Tuple(_), None) => Type::Dynamic,
-        (ty, _) => ty,
-    })
-}
-
-fn slice_type_error(ty: &Type) -> FuncError {
-    let message = match ty {
-        Type::Set(_) => "sets are unordered and cannot be sliced; convert the set with tolist first",
-        _ => "a list or tuple is required",
-    };
-    FuncError::argument(0, message)
-}
-
-/// Validates the known indexes. Returns the start and end, or `None` if either is unknown.
-fn slice_bounds(args: &Args<'_>) -> Result<Option<(usize, usize)>, FuncError> {
-    let length = ops::length(args.get(0));
-    let length = length.as_number().and_then(Number::to_i64);
-    let bound = |index: usize, name: &str| -> Result<Option<i64>, FuncError> {
-        if !args.get(index).is_known() {
-            return Ok(None);
-        }
-        let bound = args.int(index).map_err(|error| error.at(index))?;
-        if bound < 0 {
-            return Err(FuncError::argument(
-                index,
-                format!("the {name} index must not be negative"),
-            ));
-        }
-        if length.is_some_and(|length| bound > length) {
-            return Err(FuncError::argument(
-                index,
-                format!("the {name} index is past the last element"),
-            ));
-        }
-        Ok(Some(bound))
-    };
-    let (start, end) = (bound(1, "start")?, bound(2, "end")?);
-    let (Some(start), Some(end)) = (start, end) else {
-        return Ok(None);
-    };
-    if start > end {
-        return Err(FuncError::argument(1, "the slice ends before it starts"));
-    }
-    Ok(Some((start as usize, end as usize)))
-}
-
 fn slice(args: &Args<'_>) -> Result<Value, FuncError> {
     let list = args.get(0);
-    let part = |items: &[Value]| -> Result<Vec<Value>, FuncError> {
-        let (start, end) = slice_bounds(args)?.unwrap_or_default();
-        Ok(items[start..end].to_vec())
+    let element = match Shape::of(list) {
+        Shape::List(element) => Ok(Some(element.clone())),
+        Shape::Tuple => Ok(None),
+        Shape::Set(_) => Err("sets are unordered and cannot be sliced; convert the set with tolist first"),
+        _ => Err("a list or tuple is required"),
+    }
+    .map_err(|message| FuncError::argument(0, message))?;
+    let limit = ops::length(list)
+        .as_number()
+        .and_then(Number::to_i64)
+        .unwrap_or(i64::MAX);
+    let bound = |index, name| {
+        let problem = match args.int_if_known(index).map_err(|error| error.at(index))? {
+            Some(..0) => "must not be negative",
+            Some(position) if position > limit => "is past the last element",
+            position => return Ok(position.map(|position| position as usize)),
+        };
+        Err(FuncError::argument(index, format!("the {name} index {problem}")))
     };
-    let result = match list.data() {
-        Data::Tuple(items) => Value::tuple(part(items)?),
-        Data::List(element, items) => Value::list(element.clone(), part(items)?),
-        _ => return Err(slice_type_error(&list.ty())),
+    let result = match (
+        bound(1, "start")?.zip(bound(2, "end")?),
+        shape::items(list),
+        element,
+    ) {
+        (Some((start, end)), ..) if end < start => {
+            return Err(FuncError::argument(1, "the slice ends before it starts"));
+        }
+        (Some((start, end)), Some(items), Some(element)) => Value::list(element, items[start..end].to_vec()),
+        (Some((start, end)), Some(items), None) => Value::tuple(items[start..end].to_vec()),
+        (.., element) => Value::unknown(element.map_or(Type::Dynamic, Type::list)),
     };
     Ok(result.with_marks(list.marks()))
 }

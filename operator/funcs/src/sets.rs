@@ -6,13 +6,8 @@ use crate::{
     Args, Builtin, Code, FuncError, Ty, TypeRule,
     args::ELEMENT_BYTES,
     builtin::{PURE, Param, any, param},
+    shape::{self, Shape},
 };
-
-/// As in go-cty, an unknown product has no length bounds if a factor can exceed this length.
-const MAX_BOUNDED_FACTOR: u64 = 1024;
-
-/// As in go-cty, an unknown product has no length bounds if it can exceed this length.
-const MAX_BOUNDED_PRODUCT: u64 = 2048;
 
 pub(crate) const TABLE: &[Builtin] = &[
     Builtin {
@@ -22,14 +17,14 @@ pub(crate) const TABLE: &[Builtin] = &[
         variadic: Some(set("other_sets")),
         result: TypeRule::By(set_type),
         examples: &["setintersection([22, 80, 443], [443, 8443]) == toset([443])"],
-        code: Code::Run(|args| filter_first(args, |item, rest| rest.iter().all(|set| contains(set, item)))),
+        code: Code::Run(|args| filter_by_membership(args, true)),
         ..PURE
     },
     Builtin {
         name: "setproduct",
         doc: "Returns the Cartesian product of lists or sets, with each combination as a tuple.",
         variadic: Some(any("sets").unknown().marked()),
-        result: TypeRule::By(product_type),
+        result: TypeRule::Is(Ty::Any),
         examples: &[
             r#"setproduct(["tcp", "udp"], [53, 853])[1] == ["tcp", 853]"#,
             r#"length(setproduct(["tcp"], [])) == 0"#,
@@ -43,7 +38,7 @@ pub(crate) const TABLE: &[Builtin] = &[
         params: &[set("a"), set("b")],
         result: TypeRule::By(set_type),
         examples: &["setsubtract([22, 80, 443], [22, 23]) == toset([80, 443])"],
-        code: Code::Run(|args| filter_first(args, |item, rest| !rest.iter().any(|set| contains(set, item)))),
+        code: Code::Run(|args| filter_by_membership(args, false)),
         ..PURE
     },
     Builtin {
@@ -62,191 +57,155 @@ const fn set(name: &'static str) -> Param {
     param(name, Ty::Set(&Ty::Any)).dynamic()
 }
 
-/// The set type that all arguments can be converted to. Empty sets with a dynamic element type are ignored.
 fn set_type(args: &Args<'_>) -> Result<Type, FuncError> {
-    let mut types = Vec::new();
-    for value in args.rest(0) {
-        let Type::Set(element) = value.ty() else {
-            return Ok(Type::Dynamic);
-        };
-        if *element != Type::Dynamic || !value.as_items().is_some_and(<[Value]>::is_empty) {
-            types.push(Type::clone(&element));
-        }
-    }
-    if types.is_empty() {
-        return Ok(Type::set(Type::Dynamic));
-    }
-    match unify(&types) {
-        Some(element) => Ok(Type::set(element)),
-        None => Err(FuncError::call(
-            "the elements of the sets cannot be converted to a common type",
-        )),
+    let elements: Option<Vec<Type>> = args
+        .rest(0)
+        .iter()
+        .filter(|set| !matches!(set.data(), Data::Set(Type::Dynamic, items) if items.is_empty()))
+        .map(|set| match Shape::of(set) {
+            Shape::Set(element) => Some(element.clone()),
+            _ => None,
+        })
+        .collect();
+    match elements.as_deref() {
+        None => Ok(Type::Dynamic),
+        Some([]) => Ok(Type::set(Type::Dynamic)),
+        Some(types) => unify(types)
+            .map(Type::set)
+            .ok_or_else(|| FuncError::call("the elements of the sets cannot be converted to a common type")),
     }
 }
 
-/// How a set operation treats unknown elements.
-#[derive(PartialEq)]
-enum Unknowns {
-    /// Includes them in the result.
-    Keep,
-    /// Makes the whole result unknown.
-    Propagate,
-}
-
-/// Returns the common type and the sets converted to it. The sets are `None` if the result is unknown.
-fn convert_sets(args: &Args<'_>, unknowns: &Unknowns) -> Result<(Type, Option<Vec<Value>>), FuncError> {
+/// Converts the arguments to one type and builds a set of the members that `select` picks from them. The result is
+/// unknown unless every argument is `ready`.
+fn combine(
+    args: &Args<'_>,
+    ready: fn(&Value) -> bool,
+    select: impl Fn(&[Value]) -> Vec<Value>,
+) -> Result<Value, FuncError> {
     let ty = set_type(args)?;
-    let mut sets = Vec::with_capacity(args.len());
+    let mut sets: Vec<Value> = Vec::with_capacity(args.len());
     for index in 0..args.len() {
-        let set = args.convert(index, &ty)?;
-        if *unknowns == Unknowns::Propagate && !set.is_wholly_known() || set.as_items().is_none() {
-            return Ok((ty, None));
+        match args.convert(index, &ty)? {
+            set if !ready(&set) => return Ok(Value::unknown(ty)),
+            set if sets
+                .first()
+                .is_none_or(|first| Shape::of(first) == Shape::of(&set)) =>
+            {
+                sets.push(set)
+            }
+            _ => {
+                return Err(FuncError::call(
+                    "the common element type of the sets is not known yet",
+                ));
+            }
         }
-        if sets.first().is_some_and(|first: &Value| first.ty() != set.ty()) {
-            return Err(FuncError::call(
-                "the common element type of the sets is not known yet",
-            ));
-        }
-        sets.push(set);
     }
-    Ok((ty, Some(sets)))
+    Ok(match sets.first().map(Shape::of) {
+        Some(Shape::Set(element)) => Value::set(element.clone(), select(&sets)),
+        _ => Value::unknown(ty),
+    })
 }
 
-/// Filters the first set. `keep` receives each element and the other sets.
-fn filter_first(args: &Args<'_>, keep: fn(&Value, &[Value]) -> bool) -> Result<Value, FuncError> {
-    let (ty, sets) = convert_sets(args, &Unknowns::Propagate)?;
-    let Some((first, rest)) = sets.as_deref().and_then(<[Value]>::split_first) else {
-        return Ok(Value::unknown(ty));
-    };
-    let items = first.as_items().unwrap_or_default().iter();
-    Ok(build_set(
-        &ty,
-        items.filter(|item| keep(item, rest)).cloned().collect(),
-    ))
+fn members(sets: &[Value]) -> impl Iterator<Item = &Value> {
+    sets.iter().filter_map(Value::as_items).flatten()
 }
 
 fn union(args: &Args<'_>) -> Result<Value, FuncError> {
-    let (ty, sets) = convert_sets(args, &Unknowns::Keep)?;
-    let Some(sets) = sets else {
-        return Ok(Value::unknown(ty));
+    combine(args, Value::is_known, |sets| members(sets).cloned().collect())
+}
+
+/// Selects the members of the first set that are `present` in every other set, or else absent from every other set.
+fn filter_by_membership(args: &Args<'_>, present: bool) -> Result<Value, FuncError> {
+    let contains = |set: &Value, member: &Value| {
+        ops::has_element(set, member).is_ok_and(|answer| answer.as_bool() == Some(true))
     };
-    Ok(build_set(
-        &ty,
-        sets.iter()
-            .filter_map(Value::as_items)
-            .flatten()
+    combine(args, Value::is_wholly_known, |sets| {
+        let (first, others) = sets.split_at(1);
+        members(first)
+            .filter(|member| others.iter().all(|set| contains(set, member) == present))
             .cloned()
-            .collect(),
-    ))
-}
-
-fn build_set(ty: &Type, items: Vec<Value>) -> Value {
-    Value::set(ty.element().cloned().unwrap_or(Type::Dynamic), items)
-}
-
-fn contains(set: &Value, item: &Value) -> bool {
-    ops::has_element(set, item).is_ok_and(|result| result.as_bool() == Some(true))
-}
-
-/// A list of tuples if all arguments are lists or tuples, else a set of tuples.
-fn product_type(args: &Args<'_>) -> Result<Type, FuncError> {
-    if args.len() < 2 {
-        return Err(FuncError::call("a product needs two or more collections"));
-    }
-    let mut types = Vec::with_capacity(args.len());
-    let mut ordered = true;
-    for (index, value) in args.rest(0).iter().enumerate() {
-        types.push(match value.ty() {
-            Type::Set(element) => {
-                ordered = false;
-                Type::clone(&element)
-            }
-            Type::List(element) => Type::clone(&element),
-            Type::Tuple(items) if items.is_empty() => Type::Dynamic,
-            Type::Tuple(items) => unify(&items).ok_or_else(|| {
-                FuncError::argument(index, "the elements cannot be converted to a common type")
-            })?,
-            _ => return Err(FuncError::argument(index, "expected a list, set or tuple")),
-        });
-    }
-    let tuple = Type::tuple(types);
-    Ok(if ordered {
-        Type::list(tuple)
-    } else {
-        Type::set(tuple)
+            .collect()
     })
 }
 
 fn product(args: &Args<'_>) -> Result<Value, FuncError> {
-    let ty = product_type(args)?;
-    let marks = args.shallow_marks();
-    let element = ty.element().cloned().unwrap_or(Type::Dynamic);
-    let Type::Tuple(types) = &element else {
-        return Ok(Value::unknown(ty));
+    let factors = args.rest(0);
+    if factors.len() < 2 {
+        return Err(FuncError::call("a product needs two or more collections"));
+    }
+    let types: Vec<Type> = factors
+        .iter()
+        .enumerate()
+        .map(|(index, factor)| component_type(factor).map_err(|message| FuncError::argument(index, message)))
+        .collect::<Result<_, _>>()?;
+    let axes: Vec<Vec<Value>> = factors
+        .iter()
+        .take_while(|factor| !shape::is_opaque(factor))
+        .filter_map(Value::as_items)
+        .zip(&types)
+        .map(|(items, ty)| items.iter().map(|item| convert(item, ty)).collect())
+        .collect::<Result<_, _>>()?;
+    let row = Type::tuple(types);
+    let unordered = factors
+        .iter()
+        .any(|factor| matches!(Shape::of(factor), Shape::Set(_)));
+    let result = match (axes.len() == factors.len(), unordered) {
+        (true, true) => Value::set(row, combinations(args, &axes)?),
+        (true, false) => Value::list(row, combinations(args, &axes)?),
+        (false, true) => unknown_product(Type::set(row), factors),
+        (false, false) => unknown_product(Type::list(row), factors),
     };
-    let mut factors = Vec::with_capacity(args.len());
-    let mut total: usize = 1;
-    for (value, item_type) in args.rest(0).iter().zip(types.iter()) {
-        if !value.is_known() || !ops::length(value).is_known() {
-            return Ok(unknown_product(args, ty.clone()).with_marks(marks));
-        }
-        let items: Vec<Value> = value
-            .as_items()
-            .unwrap_or_default()
-            .iter()
-            .map(|item| convert(item, item_type))
-            .collect::<Result<_, _>>()?;
-        total = total.saturating_mul(items.len());
-        factors.push(items);
-    }
-    // An allocation cannot exceed `isize::MAX` bytes.
-    let bytes = total
-        .checked_mul(ELEMENT_BYTES * (factors.len() + 1))
-        .filter(|bytes| isize::try_from(*bytes).is_ok())
-        .ok_or_else(|| FuncError::call("the product would have too many elements"))?;
-    args.reserve(bytes)?;
-    let mut rows: Vec<Vec<Value>> = if total == 0 { Vec::new() } else { vec![Vec::new()] };
-    if total > 0 {
-        for factor in &factors {
-            rows = rows
-                .iter()
-                .flat_map(|row| {
-                    factor
-                        .iter()
-                        .map(|item| row.iter().cloned().chain([item.clone()]).collect())
-                })
-                .collect();
-        }
-    }
-    let tuples: Vec<Value> = rows.into_iter().map(Value::tuple).collect();
-    Ok(match &ty {
-        Type::List(_) => Value::list(element.clone(), tuples),
-        _ => Value::set(element.clone(), tuples),
-    }
-    .with_marks(marks))
+    Ok(result.with_marks(args.shallow_marks()))
 }
 
-/// Returns an unknown product with length bounds derived from its factors.
-fn unknown_product(args: &Args<'_>, ty: Type) -> Value {
-    let mut max_length: u64 = 1;
-    for value in args.rest(0) {
-        let longest = match value.data() {
-            Data::Tuple(items) => Some(items.len() as u64),
-            Data::Unknown(Type::Tuple(types), _) => Some(types.len() as u64),
-            _ => ops::range(value).length_max,
-        };
-        match longest {
-            Some(longest) if longest <= MAX_BOUNDED_FACTOR => max_length *= longest,
-            _ => return Value::unknown(ty),
+fn component_type(factor: &Value) -> Result<Type, &'static str> {
+    match (Shape::of(factor), shape::items(factor)) {
+        (Shape::List(element) | Shape::Set(element), _) => Ok(element.clone()),
+        (_, Some(items)) => {
+            shape::common_type(items.iter()).ok_or("the elements cannot be converted to a common type")
         }
-        if max_length > MAX_BOUNDED_PRODUCT {
-            return Value::unknown(ty);
-        }
+        (_, None) => Err("expected a list, set or tuple"),
     }
-    let refinement = Refinement {
-        length_min: Some(max_length.min(1)),
-        length_max: Some(max_length),
-        ..Refinement::not_null()
+}
+
+/// Builds a tuple for each combination. Read in mixed radix, a row's number gives its position on each axis.
+fn combinations(args: &Args<'_>, axes: &[Vec<Value>]) -> Result<Vec<Value>, FuncError> {
+    let rows = axes.iter().map(Vec::len).fold(1, usize::saturating_mul);
+    let bytes = rows.saturating_mul(ELEMENT_BYTES * (axes.len() + 1));
+    if isize::try_from(bytes).is_err() {
+        return Err(FuncError::call("the product would have too many elements"));
+    }
+    args.reserve(bytes)?;
+    let combination = |row: usize| {
+        let mut stride = rows;
+        let components = axes.iter().map(|axis| {
+            stride /= axis.len();
+            axis[row / stride % axis.len()].clone()
+        });
+        Value::tuple(components.collect())
     };
-    ops::unknown_refined(ty, refinement)
+    Ok((0..rows).map(combination).collect())
+}
+
+/// As in Terraform, only a small product has bounds on its length.
+fn unknown_product(ty: Type, factors: &[Value]) -> Value {
+    let length_max = factors.iter().try_fold(1, |rows: u64, factor| {
+        let bound = match factor.ty() {
+            Type::Tuple(types) => types.len() as u64,
+            _ => ops::range(factor).length_max?,
+        };
+        (bound <= 1024 && rows * bound <= 2048).then(|| rows * bound)
+    });
+    match length_max {
+        Some(rows) => ops::unknown_refined(
+            ty,
+            Refinement {
+                length_min: Some(rows.min(1)),
+                length_max,
+                ..Refinement::not_null()
+            },
+        ),
+        None => Value::unknown(ty),
+    }
 }

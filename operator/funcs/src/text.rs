@@ -240,33 +240,42 @@ fn indent(args: &Args<'_>) -> Result<Value, FuncError> {
     Ok(Value::string(text.replace('\n', &newline)))
 }
 
+fn reject_nulls(list: &Value) -> Result<(), FuncError> {
+    match list
+        .as_items()
+        .unwrap_or_default()
+        .iter()
+        .position(Value::is_null)
+    {
+        Some(index) => Err(FuncError::call(format!(
+            "element {index} is null; remove null elements first, for example with compact"
+        ))),
+        None => Ok(()),
+    }
+}
+
 fn join(args: &Args<'_>) -> Result<Value, FuncError> {
-    let separator = args.text(0)?;
-    let lists = args.rest(1);
+    let (separator, lists) = (args.text(0)?, args.rest(1));
     if lists.is_empty() {
         return Err(FuncError::call("pass one or more lists after the separator"));
     }
-    if lists.iter().any(|list| !list.is_wholly_known()) {
+    if !lists.iter().all(Value::is_wholly_known) {
         return Ok(Value::unknown(Type::String));
     }
-    let mut parts = Vec::new();
-    for (list_index, list) in lists.iter().enumerate() {
-        for (index, item) in list.as_items().unwrap_or_default().iter().enumerate() {
-            let Some(text) = item.as_str() else {
-                let message =
-                    format!("element {index} is null; remove null elements first, for example with compact");
-                return Err(FuncError::argument(list_index + 1, message));
-            };
-            parts.push(&**text);
-        }
-    }
-    let separators = separator.len().saturating_mul(parts.len());
+    (1..)
+        .zip(lists)
+        .try_for_each(|(index, list)| reject_nulls(list).map_err(|error| error.at(index)))?;
+    let parts: Vec<&str> = lists
+        .iter()
+        .filter_map(Value::as_items)
+        .flatten()
+        .map(|item| item.as_str().map_or("", |text| text))
+        .collect();
     args.reserve(
         parts
             .iter()
-            .map(|part| part.len())
-            .sum::<usize>()
-            .saturating_add(separators),
+            .map(|part| part.len() + separator.len())
+            .fold(0, usize::saturating_add),
     )?;
     Ok(Value::string(parts.join(separator)))
 }
@@ -292,39 +301,21 @@ fn replace(args: &Args<'_>) -> Result<Value, FuncError> {
 
 fn sort(args: &Args<'_>) -> Result<Value, FuncError> {
     let list = args.get(0);
-    let items = match list.as_items() {
-        Some(items) if list.is_wholly_known() => items,
-        _ => return Ok(sorted_unknown(list)),
-    };
-    let mut texts = Vec::with_capacity(items.len());
-    for (index, item) in items.iter().enumerate() {
-        let Some(text) = item.as_str() else {
-            return Err(FuncError::call(format!(
-                "element {index} is null; remove null elements first, for example with compact"
-            )));
+    if !list.is_wholly_known() {
+        let refinement = Refinement {
+            not_null: true,
+            ..ops::range(list)
         };
-        texts.push(text);
+        return Ok(ops::unknown_refined(STRINGS.to_type(), refinement));
     }
-    texts.sort();
+    reject_nulls(list)?;
+    let items = list.as_items().unwrap_or_default();
+    let mut texts: Vec<_> = items.iter().filter_map(Value::as_str).collect();
+    texts.sort_unstable();
     Ok(Value::list(
         Type::String,
         texts.into_iter().map(Value::string).collect(),
     ))
-}
-
-/// Returns an unknown list with the same length bounds as `list`.
-fn sorted_unknown(list: &Value) -> Value {
-    let Refinement {
-        length_min,
-        length_max,
-        ..
-    } = ops::range(list);
-    let refinement = Refinement {
-        length_min,
-        length_max,
-        ..Refinement::not_null()
-    };
-    ops::unknown_refined(Type::list(Type::String), refinement)
 }
 
 fn split(args: &Args<'_>) -> Result<Value, FuncError> {
@@ -346,63 +337,41 @@ fn split(args: &Args<'_>) -> Result<Value, FuncError> {
 }
 
 fn starts_with(args: &Args<'_>) -> Result<Value, FuncError> {
-    let prefix = args.text(1)?;
-    let value = args.get(0);
-    if value.is_known() {
-        return Ok(Value::bool(args.text(0)?.starts_with(prefix)));
-    }
-    let known_prefix = value
-        .refinement()
-        .and_then(|refinement| refinement.prefix.as_deref())
-        .unwrap_or_default();
-    Ok(if known_prefix.starts_with(prefix) {
-        Value::bool(true)
-    } else if !known_prefix.is_empty() && known_prefix.len() >= prefix.len() {
-        Value::bool(false)
+    let (value, wanted) = (args.get(0), args.text(1)?);
+    let known: &str = value
+        .as_str()
+        .or_else(|| value.refinement()?.prefix.as_ref())
+        .map_or("", |text| text);
+    Ok(if value.is_known() || known.len() >= wanted.len() {
+        Value::bool(known.starts_with(wanted))
     } else {
         Value::unknown(Type::Bool)
     })
 }
 
-/// As in Terraform, a length of 0 with a negative offset selects the rest of the string.
 fn substr(args: &Args<'_>) -> Result<Value, FuncError> {
-    let (text, mut offset, length) = (args.text(0)?, args.int(1)?, args.int(2)?);
-    if offset < 0 {
-        offset = offset.saturating_add(text.graphemes(true).count() as i64);
-    } else if length == 0 {
-        return Ok(Value::string(""));
-    }
-    let start = nth_boundary(text, usize::try_from(offset).unwrap_or(0));
-    let rest = &text[start..];
-    let end = match usize::try_from(length) {
-        Ok(0) | Err(_) => rest.len(),
-        Ok(length) => nth_boundary(rest, length),
+    let (text, offset, length) = (args.text(0)?, args.int(1)?, args.int(2)?);
+    let distance = offset.unsigned_abs() as usize;
+    let skipped = match offset {
+        0.. => distance,
+        _ => text.graphemes(true).count().saturating_sub(distance),
     };
-    Ok(Value::string(&rest[..end]))
+    let limit = match (offset, length) {
+        // As in Terraform, a zero length is unlimited if the offset is negative.
+        (_, ..0) | (..0, 0) => usize::MAX,
+        _ => length as usize,
+    };
+    Ok(Value::string(
+        text.graphemes(true).skip(skipped).take(limit).collect::<String>(),
+    ))
 }
 
-/// The byte offset of the grapheme cluster at `index`, or the length of the text if there is none.
-fn nth_boundary(text: &str, index: usize) -> usize {
-    text.grapheme_indices(true)
-        .nth(index)
-        .map_or(text.len(), |(offset, _)| offset)
-}
-
-/// Capitalizes each word. A word starts after whitespace or any ASCII character other than a letter, digit or
-/// underscore.
 fn title(text: &str) -> String {
-    let mut previous = ' ';
-    text.chars()
-        .map(|c| {
-            let starts_word = if previous.is_ascii() {
-                !(previous.is_ascii_alphanumeric() || previous == '_')
-            } else {
-                previous.is_whitespace()
-            };
-            previous = c;
-            if starts_word { to_title(c) } else { c }
-        })
-        .collect()
+    text.split_inclusive(|c: char| {
+        c.is_whitespace() || c.is_ascii() && !c.is_ascii_alphanumeric() && c != '_'
+    })
+    .flat_map(|word| word.chars().take(1).map(to_title).chain(word.chars().skip(1)))
+    .collect()
 }
 
 /// Applies Unicode's simple (one-to-one) uppercase mapping, as Go does.

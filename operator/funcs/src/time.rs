@@ -1,10 +1,9 @@
 //! Functions on RFC 3339 timestamps. The current time comes only from [`crate::FunctionContext`].
 
-mod duration;
 mod format;
 pub(crate) mod rfc3339;
 
-use ashlar_value::{Type, Value};
+use ashlar_value::{Type, Value, parse_duration};
 
 use crate::{
     Args, Builtin, Code, FuncError, Purity, Ty, TypeRule,
@@ -51,7 +50,8 @@ pub(crate) const TABLE: &[Builtin] = &[
         code: Code::Run(|args| {
             let time = Time::parse(args.text(0)?, Strictness::Exact).map_err(FuncError::call)?;
             let duration = args.text(1)?;
-            let nanoseconds = duration::parse(duration).ok_or_else(|| {
+            let nanoseconds = parse_duration(duration).and_then(|total| i64::try_from(total).ok());
+            let nanoseconds = nanoseconds.ok_or_else(|| {
                 FuncError::call(format!(
                     "{} is not a valid duration; use the units h, m, s, ms, us or ns, as in 1h30m",
                     args.quote(1, duration)

@@ -126,35 +126,10 @@ fn port(block: &Value, name: &str) -> Result<Option<u16>, String> {
     }
 }
 
-/// Go's durations: `1h30m`, `1.5s`, `300ms`; none if the text is no such.
+/// Parses a non-negative duration of at most `i64::MAX` nanoseconds, such as `1h30m`, `1.5s` or `300ms`.
 fn duration(text: &str) -> Option<Duration> {
-    let mut rest = text.strip_prefix('+').unwrap_or(text);
-    if rest == "0" {
-        return Some(Duration::ZERO);
-    }
-    let mut seconds = 0.0;
-    while !rest.is_empty() || seconds == 0.0 {
-        let digits = rest.find(|letter: char| !letter.is_ascii_digit() && letter != '.')?;
-        let (number, tail) = rest.split_at(digits);
-        let units = [
-            ("ns", 1e-9),
-            ("us", 1e-6),
-            ("µs", 1e-6),
-            ("ms", 1e-3),
-            ("s", 1.0),
-            ("m", 60.0),
-            ("h", 3600.0),
-        ];
-        let (unit, worth) = units.into_iter().find(|(unit, _)| tail.starts_with(unit))?;
-        seconds += number.parse::<f64>().ok()? * worth;
-        rest = tail.get(unit.len()..)?;
-        if rest.is_empty() {
-            break;
-        }
-    }
-    // What Go counts nanoseconds in holds 292 years.
-    let time = Duration::try_from_secs_f64(seconds).ok()?;
-    (time.as_nanos() <= i64::MAX.unsigned_abs().into()).then_some(time)
+    let nanoseconds = i64::try_from(ashlar_value::parse_duration(text)?).ok()?;
+    (!text.contains(['-', '\u{3bc}'])).then(|| Duration::from_nanos(nanoseconds.unsigned_abs()))
 }
 
 #[cfg(test)]

@@ -11,7 +11,8 @@
 //! - [`describe`] formats values for error messages.
 //! - `walk` and `path` visit and address the parts of a value.
 //! - [`ops`] implements operators, indexing and equality.
-//! - `value` defines the representation, using `refinement`, `number`, `ty` and `marks`. `dialect` is independent.
+//! - `value` defines the representation, using `refinement`, `number`, `ty` and `marks`.
+//! - `dialect` and `duration` are independent.
 //!
 //! # Invariants
 //!
@@ -25,6 +26,7 @@ pub mod convert;
 mod decode_budget;
 pub mod describe;
 mod dialect;
+mod duration;
 pub mod json;
 mod lazy_map;
 mod marks;
@@ -40,6 +42,7 @@ mod walk;
 
 pub use convert::{convert, unify, unify_safe};
 pub use dialect::{Dialect, UnknownDialect};
+pub use duration::parse_duration;
 pub use marks::{Mark, Marks};
 pub use number::{Digits, Number};
 pub use path::{Path, PathStep};

@@ -125,32 +125,13 @@ pub(crate) struct LanguageArgs {
     pub(crate) dialect: ashlar_value::Dialect,
 }
 
-/// A time span as Go writes it: numbers with units, the larger first or not.
+/// Parses `0`, or whole numbers with the units `h`, `m`, `s` and `ms` in any order.
 fn duration(text: &str) -> Result<Duration, &'static str> {
-    const FAULT: &str = "expected a duration such as 30s or 5m";
-    if text == "0" {
-        return Ok(Duration::ZERO);
-    }
-    let mut whole = Duration::ZERO;
-    let mut rest = text;
-    while !rest.is_empty() {
-        let digits = rest.find(|c: char| !c.is_ascii_digit()).ok_or(FAULT)?;
-        let (number, more) = rest.split_at(digits);
-        let unit = more.find(|c: char| c.is_ascii_digit()).unwrap_or(more.len());
-        let (unit, more) = more.split_at(unit);
-        let number: u64 = number.parse().map_err(|_| FAULT)?;
-        let factor = match unit {
-            "ms" => 1,
-            "s" => 1_000,
-            "m" => 60_000,
-            "h" => 3_600_000,
-            _ => return Err(FAULT),
-        };
-        let part = Duration::from_millis(number.checked_mul(factor).ok_or(FAULT)?);
-        whole = whole.checked_add(part).ok_or(FAULT)?;
-        rest = more;
-    }
-    if text.is_empty() { Err(FAULT) } else { Ok(whole) }
+    ashlar_value::parse_duration(text)
+        .filter(|_| text.chars().all(|c| matches!(c, '0'..='9' | 'h' | 'm' | 's')))
+        .and_then(|nanoseconds| u64::try_from(nanoseconds / 1_000_000).ok())
+        .map(Duration::from_millis)
+        .ok_or("expected a duration such as 30s or 5m")
 }
 
 /// Parses a Boolean in any spelling that Terraform's options accept.
@@ -167,7 +148,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn time_spans_are_read_as_go_writes_them() {
+    fn parses_valid_durations_and_rejects_others() {
         let check = |text: &str, expected: Option<u64>| {
             let read = duration(text).ok().map(|span| span.as_secs());
             assert_eq!(read, expected, "{text}");
@@ -176,8 +157,8 @@ mod tests {
         check("0s", Some(0));
         check("5m", Some(300));
         check("1h1m1s", Some(3661));
-        for refused in ["", "5", "m", "5x", "-1s", "99999999999999999999s"] {
-            check(refused, None);
+        for invalid in ["", "5", "m", "5x", "-1s", "99999999999999999999s"] {
+            check(invalid, None);
         }
     }
 }

@@ -21,6 +21,8 @@ pub(super) enum GlobError {
     BadPattern,
     /// Access to a path was denied, for the given reason.
     Denied(String),
+    /// The given path matches, but is a broken symbolic link.
+    BrokenLink(String),
     /// The directory listings exceed the memory budget.
     Memory,
 }
@@ -32,7 +34,8 @@ enum Step<'a> {
     Select(Wildcard, usize),
 }
 
-/// Returns the paths that match a normalized pattern. They include broken links, unless the pattern ends with `**`.
+/// Returns the regular files that match a normalized pattern. A matching broken link is an error, unless the pattern
+/// ends with `**`.
 pub(super) fn matches(context: &dyn FunctionContext, pattern: &str) -> Result<Vec<String>, GlobError> {
     let steps = compile(pattern)?;
     let root = if pattern.starts_with('/') { "/" } else { "." };
@@ -44,15 +47,23 @@ pub(super) fn matches(context: &dyn FunctionContext, pattern: &str) -> Result<Ve
         };
     }
     let listed = matches!(steps.last(), Some(Step::Select(..)));
-    let keeps_broken_links = !pattern.ends_with("/**") && pattern != "**";
-    let mut matches = Vec::new();
-    for path in paths {
-        let exists = fail_if_denied(context.file_kind(&path))?.is_some();
-        if exists || keeps_broken_links && (listed || is_listed(context, &path)) {
-            matches.push(path);
-        }
-    }
-    Ok(matches)
+    let skips_broken_links = pattern.ends_with("/**") || pattern == "**";
+    // All kinds are read first, because a denied path takes precedence over a broken link.
+    let kinds: Vec<_> = paths
+        .iter()
+        .map(|path| fail_if_denied(context.file_kind(path)))
+        .collect::<Result<_, _>>()?;
+    paths
+        .into_iter()
+        .zip(kinds)
+        .filter_map(|(path, kind)| match kind {
+            Some(FileKind::Regular) => Some(Ok(path)),
+            None if !skips_broken_links && (listed || is_listed(context, &path)) => {
+                Some(Err(GlobError::BrokenLink(path)))
+            }
+            _ => None,
+        })
+        .collect()
 }
 
 /// Whether the parent directory has an entry for `path`, which is true of a broken link.

@@ -2,28 +2,26 @@
 
 use super::rfc3339::{CivilTime, Time};
 
-const MONTHS: [&str; 12] = [
-    "January",
-    "February",
-    "March",
-    "April",
-    "May",
-    "June",
-    "July",
-    "August",
-    "September",
-    "October",
-    "November",
-    "December",
-];
-const DAYS: [&str; 7] = [
-    "Sunday",
-    "Monday",
-    "Tuesday",
-    "Wednesday",
-    "Thursday",
-    "Friday",
-    "Saturday",
+/// The verbs that have a `strftime` equivalent.
+const DIRECTIVES: &[(&str, &str)] = &[
+    ("AA", "%p"),
+    ("D", "%-d"),
+    ("DD", "%d"),
+    ("EEE", "%a"),
+    ("EEEE", "%A"),
+    ("H", "%-I"),
+    ("HH", "%I"),
+    ("M", "%-m"),
+    ("MM", "%m"),
+    ("MMM", "%b"),
+    ("MMMM", "%B"),
+    ("aa", "%P"),
+    ("h", "%-H"),
+    ("hh", "%H"),
+    ("m", "%-M"),
+    ("mm", "%M"),
+    ("s", "%-S"),
+    ("ss", "%S"),
 ];
 
 pub(super) fn format(layout: &str, time: &Time) -> Result<String, String> {
@@ -70,45 +68,16 @@ fn copy_quoted<'a>(text: &'a str, out: &mut String) -> Option<&'a str> {
 }
 
 fn format_verb(verb: &str, time: &Time, civil: &CivilTime) -> Option<String> {
-    let month = usize::try_from(civil.month - 1)
-        .ok()
-        .and_then(|index| MONTHS.get(index))?;
-    let day = usize::try_from(civil.weekday)
-        .ok()
-        .and_then(|index| DAYS.get(index))?;
-    let hour = if civil.hour % 12 == 0 { 12 } else { civil.hour % 12 };
-    let meridiem = if civil.hour < 12 { "am" } else { "pm" };
-    Some(match verb {
-        "YY" => format!("{:02}", civil.year % 100),
-        "YYYY" => format!("{:04}", civil.year),
-        "M" => civil.month.to_string(),
-        "MM" => format!("{:02}", civil.month),
-        "MMM" => month[..3].to_owned(),
-        "MMMM" => (*month).to_owned(),
-        "D" => civil.day.to_string(),
-        "DD" => format!("{:02}", civil.day),
-        "EEE" => day[..3].to_owned(),
-        "EEEE" => (*day).to_owned(),
-        "h" => civil.hour.to_string(),
-        "hh" => format!("{:02}", civil.hour),
-        "H" => hour.to_string(),
-        "HH" => format!("{hour:02}"),
-        "AA" => meridiem.to_uppercase(),
-        "aa" => meridiem.to_owned(),
-        "m" => civil.minute.to_string(),
-        "mm" => format!("{:02}", civil.minute),
-        "s" => civil.second.to_string(),
-        "ss" => format!("{:02}", civil.second),
-        "Z" if time.offset == 0 => "Z".to_owned(),
-        "ZZZ" if time.offset == 0 => "UTC".to_owned(),
-        "Z" | "ZZZZZ" => offset(time.offset, ":"),
-        "ZZZ" | "ZZZZ" => offset(time.offset, ""),
-        _ => return None,
+    Some(match (verb, time.offset) {
+        ("Z", 0) => "Z".to_owned(),
+        ("ZZZ", 0) => "UTC".to_owned(),
+        ("Z" | "ZZZZZ", _) => time.format_offset(":"),
+        ("ZZZ" | "ZZZZ", _) => time.format_offset(""),
+        ("YY", _) => format!("{:02}", civil.year % 100),
+        ("YYYY", _) => format!("{:04}", civil.year),
+        _ => {
+            let (_, directive) = DIRECTIVES.iter().find(|(name, _)| *name == verb)?;
+            civil.within_year.strftime(directive).to_string()
+        }
     })
-}
-
-fn offset(seconds: i64, colon: &str) -> String {
-    let minutes = seconds.abs() / 60;
-    let sign = if seconds < 0 { '-' } else { '+' };
-    format!("{sign}{:02}{colon}{:02}", minutes / 60, minutes % 60)
 }

@@ -2,7 +2,16 @@
 
 use std::fmt;
 
-const SECONDS_PER_DAY: i64 = 86_400;
+use jiff::{
+    SignedDuration,
+    civil::{self, Date, DateTime},
+};
+
+const EPOCH: DateTime = civil::datetime(1970, 1, 1, 0, 0, 0, 0);
+/// Dates and weekdays repeat after this period. Results can pass jiff's last year, 9999, so jiff handles only the
+/// position within a cycle.
+const CYCLE_YEARS: i64 = 400;
+const CYCLE_SECONDS: i64 = 146_097 * 86_400;
 
 /// How strictly a timestamp must follow RFC 3339.
 #[derive(Clone, Copy, PartialEq)]
@@ -26,13 +35,8 @@ pub(crate) struct Time {
 /// The calendar date and time of day at a timestamp's UTC offset.
 pub(crate) struct CivilTime {
     pub(crate) year: i64,
-    pub(crate) month: i64,
-    pub(crate) day: i64,
-    pub(crate) hour: i64,
-    pub(crate) minute: i64,
-    pub(crate) second: i64,
-    /// Days since Sunday.
-    pub(crate) weekday: i64,
+    /// The same date and time in a year with an identical calendar.
+    pub(crate) within_year: DateTime,
 }
 
 impl Time {
@@ -46,7 +50,11 @@ impl Time {
 
     pub(crate) fn from_civil(civil: [i64; 6], nanoseconds: i64, offset: i64) -> Self {
         let [year, month, day, hour, minute, second] = civil;
-        let seconds = days(year, month, day) * SECONDS_PER_DAY + hour * 3600 + minute * 60 + second - offset;
+        let month_start = DateTime::from(first_of_month(year, month))
+            .duration_since(EPOCH)
+            .as_secs();
+        let within_month = (((day - 1) * 24 + hour) * 60 + minute) * 60 + second;
+        let seconds = year.div_euclid(CYCLE_YEARS) * CYCLE_SECONDS + month_start + within_month - offset;
         Self {
             seconds,
             nanoseconds,
@@ -70,80 +78,45 @@ impl Time {
 
     pub(crate) fn civil(&self) -> CivilTime {
         let local = self.seconds + self.offset;
-        let (days, time) = (
-            local.div_euclid(SECONDS_PER_DAY),
-            local.rem_euclid(SECONDS_PER_DAY),
-        );
-        let (year, month, day) = date(days);
-        CivilTime {
-            year,
-            month,
-            day,
-            hour: time / 3600,
-            minute: time / 60 % 60,
-            second: time % 60,
-            weekday: (days + 4).rem_euclid(7),
-        }
+        let within_year = EPOCH.saturating_add(SignedDuration::from_secs(local.rem_euclid(CYCLE_SECONDS)));
+        let year = i64::from(within_year.year()) + local.div_euclid(CYCLE_SECONDS) * CYCLE_YEARS;
+        CivilTime { year, within_year }
+    }
+
+    /// Formats the offset as a sign, hours, `separator` and minutes.
+    pub(crate) fn format_offset(&self, separator: &str) -> String {
+        let sign = if self.offset < 0 { '-' } else { '+' };
+        let minutes = self.offset.abs() / 60;
+        format!("{sign}{:02}{separator}{:02}", minutes / 60, minutes % 60)
     }
 }
 
 /// Formats as RFC 3339, omitting fractions of a second.
 impl fmt::Display for Time {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let CivilTime {
-            year,
-            month,
-            day,
-            hour,
-            minute,
-            second,
-            weekday: _,
-        } = self.civil();
+        let CivilTime { year, within_year } = self.civil();
         let sign = if year < 0 { "-" } else { "" };
+        let zone = if self.offset == 0 {
+            "Z"
+        } else {
+            &self.format_offset(":")
+        };
         write!(
             f,
-            "{sign}{:04}-{month:02}-{day:02}T{hour:02}:{minute:02}:{second:02}",
-            year.abs()
-        )?;
-        if self.offset == 0 {
-            return f.write_str("Z");
-        }
-        let sign = if self.offset < 0 { '-' } else { '+' };
-        let minutes = self.offset.abs() / 60;
-        write!(f, "{sign}{:02}:{:02}", minutes / 60, minutes % 60)
+            "{sign}{:04}-{}{zone}",
+            year.abs(),
+            within_year.strftime("%m-%dT%H:%M:%S")
+        )
     }
-}
-
-/// Days since 1970-01-01 in the proleptic Gregorian calendar.
-fn days(year: i64, month: i64, day: i64) -> i64 {
-    // Years begin in March, so that the leap day is the last one.
-    let year = if month <= 2 { year - 1 } else { year };
-    let era = year.div_euclid(400);
-    let year_of_era = year.rem_euclid(400);
-    let day_of_year = (153 * ((month + 9) % 12) + 2) / 5 + day - 1;
-    era * 146_097 + year_of_era * 365 + year_of_era / 4 - year_of_era / 100 + day_of_year - 719_468
-}
-
-/// Converts days since 1970-01-01 to a year, month and day.
-fn date(days: i64) -> (i64, i64, i64) {
-    let days = days + 719_468;
-    let era = days.div_euclid(146_097);
-    let day_of_era = days.rem_euclid(146_097);
-    let year_of_era = (day_of_era - day_of_era / 1460 + day_of_era / 36_524 - day_of_era / 146_096) / 365;
-    let day_of_year = day_of_era - (365 * year_of_era + year_of_era / 4 - year_of_era / 100);
-    let shifted = (5 * day_of_year + 2) / 153;
-    let day = day_of_year - (153 * shifted + 2) / 5 + 1;
-    let month = if shifted < 10 { shifted + 3 } else { shifted - 9 };
-    (year_of_era + era * 400 + i64::from(month <= 2), month, day)
 }
 
 pub(crate) fn days_in_month(year: i64, month: i64) -> i64 {
-    match month {
-        4 | 6 | 9 | 11 => 30,
-        2 if year % 4 == 0 && (year % 100 != 0 || year % 400 == 0) => 29,
-        2 => 28,
-        _ => 31,
-    }
+    first_of_month(year, month).days_in_month().into()
+}
+
+/// The first day of a month from 1 to 12, moved to the cycle that starts in year 0.
+fn first_of_month(year: i64, month: i64) -> Date {
+    Date::new(year.rem_euclid(CYCLE_YEARS) as i16, month as i8, 1).unwrap_or_default()
 }
 
 /// A cursor for parsing the fields of a timestamp.

@@ -7,45 +7,186 @@
 use std::{borrow::Cow, collections::HashMap, sync::Arc};
 
 use ashlar_value::{Type, Value, convert};
-use saphyr_parser::{Event, Parser, ScalarStyle, Tag};
+use saphyr_parser::{Event, Marker, Parser, ScalarStyle, Span, Tag};
 
 use super::scalar::{self, Scalar};
 
-/// The maximum nesting of collections.
 const MAX_DEPTH: usize = 512;
-
-/// The maximum number of values in a document after expanding aliases.
-const MAX_VALUES: usize = 4_000_000;
+const MAX_NODES: usize = 4_000_000;
+/// The parser's anchor ID for a node without an anchor.
+const NO_ANCHOR: usize = 0;
 
 pub(super) fn decode(text: &str) -> Result<Value, String> {
     let text = prepare(text)?;
-    let mut decoder = Decoder {
-        parser: Parser::new_from_str(&text),
-        unterminated_length: (!text.ends_with(['\n', '\r'])).then(|| text.chars().count()),
-        end: 0,
-        anchors: HashMap::new(),
-        values: 0,
-        position: (1, 0),
+    let mut builder = Builder {
+        text: &text,
+        unterminated_end: (!text.ends_with(['\r', '\n'])).then(|| text.chars().count()),
+        ..Builder::default()
     };
-    document(&mut decoder, &text).map_err(|reason| {
-        let (line, column) = decoder.position;
-        format!("line {line}, column {}: {reason}", column + 1)
-    })
+    let mut end = Marker::default();
+    for event in Parser::new_from_str(&text) {
+        let (event, span) = event.map_err(|error| locate(*error.marker(), error.info()))?;
+        if let Some(value) = builder
+            .accept(event, span)
+            .map_err(|reason| locate(span.start, &reason))?
+        {
+            builder.attach(value)?;
+        }
+        end = span.start;
+    }
+    builder
+        .root
+        .ok_or_else(|| locate(end, "the input contains no document"))
 }
 
-fn document(decoder: &mut Decoder<'_>, text: &str) -> Result<Value, String> {
-    match (decoder.next()?, decoder.next()?) {
-        (Event::StreamStart, Event::DocumentStart(_)) => {}
-        _ => return Err("the input contains no document".to_owned()),
+fn locate(marker: Marker, reason: &str) -> String {
+    format!("line {}, column {}: {reason}", marker.line(), marker.col() + 1)
+}
+
+/// Assembles a value from parser events without recursion.
+#[derive(Default)]
+struct Builder<'a> {
+    text: &'a str,
+    /// The length of the input in characters, if it has no final line break.
+    unterminated_end: Option<usize>,
+    /// The unfinished collections, outermost first.
+    open: Vec<Collection>,
+    /// The value and expanded node count of each finished anchor.
+    anchors: HashMap<usize, (Value, usize)>,
+    /// The number of nodes so far, with aliases expanded and without keys.
+    nodes: usize,
+    root: Option<Value>,
+}
+
+struct Collection {
+    anchor: usize,
+    nodes_before: usize,
+    contents: Contents,
+}
+
+enum Contents {
+    Sequence(Vec<Value>),
+    /// The finished entries, and the key whose value is being read.
+    Mapping(Vec<(Arc<str>, Value)>, Option<(Scalar, Marker)>),
+}
+
+impl Builder<'_> {
+    /// Processes an event, and returns the value that it completes, if any.
+    fn accept(&mut self, event: Event<'_>, span: Span) -> Result<Option<Value>, String> {
+        match (event, self.open.last_mut().map(|parent| &mut parent.contents)) {
+            (Event::SequenceEnd | Event::MappingEnd, _) => return Ok(self.close()),
+            (Event::Scalar(text, style, _, tag), Some(Contents::Mapping(_, key @ None))) => {
+                *key = Some((resolve(tag.as_deref(), &text, style)?, span.start))
+            }
+            (_, Some(Contents::Mapping(_, None))) => return Err("mapping keys must be scalars".to_owned()),
+            (Event::Scalar(_, style, ..), None) if is_block(style) && !block_is_indented(self.text) => {
+                return Err("the lines of a block scalar must be indented".to_owned());
+            }
+            (Event::Scalar(text, style, anchor, tag), _) => {
+                self.count(1, 0)?;
+                // The parser adds a line feed to a block scalar at the end of unterminated input.
+                let extended =
+                    is_block(style) && self.unterminated_end.is_some_and(|end| span.end.index() >= end);
+                let text = text.strip_suffix('\n').filter(|_| extended).unwrap_or(&text);
+                let value = match resolve(tag.as_deref(), text, style)? {
+                    Scalar::Value(value) => value,
+                    Scalar::Merge => Value::string("<<"),
+                };
+                return Ok(Some(self.define(anchor, value, 1)));
+            }
+            (Event::Alias(anchor), _) => return self.expand(anchor).map(Some),
+            (Event::SequenceStart(anchor, tag), _) => {
+                self.start(anchor, Contents::Sequence(Vec::new()))?;
+                check_tag(tag.as_deref(), "!!seq")?;
+            }
+            (Event::MappingStart(anchor, tag), _) => {
+                self.start(anchor, Contents::Mapping(Vec::new(), None))?;
+                check_tag(tag.as_deref(), "!!map")?;
+            }
+            (Event::DocumentStart(_), _) if self.root.is_some() => {
+                return Err("only one document is allowed; split the input at its --- lines".to_owned());
+            }
+            _ => {}
+        }
+        Ok(None)
     }
-    let first = decoder.next()?;
-    if matches!(&first, Event::Scalar(_, style, ..) if is_block(*style)) && !block_is_indented(text) {
-        return Err("the lines of a block scalar must be indented".to_owned());
+
+    /// Applies the limits to new nodes that extend `depth` levels below the current position.
+    fn count(&mut self, nodes: usize, depth: usize) -> Result<(), &'static str> {
+        self.nodes += nodes;
+        if self.open.len() + depth > MAX_DEPTH {
+            Err("the document is too deeply nested")
+        } else if self.nodes > MAX_NODES {
+            Err("the document contains too many values after expanding aliases")
+        } else {
+            Ok(())
+        }
     }
-    let value = decoder.node(first, 0)?.0;
-    match (decoder.next()?, decoder.next()?) {
-        (Event::DocumentEnd, Event::StreamEnd) => Ok(value),
-        _ => Err("only one document is allowed; split the input at its --- lines".to_owned()),
+
+    fn start(&mut self, anchor: usize, contents: Contents) -> Result<(), String> {
+        let nodes_before = self.nodes;
+        self.count(1, 0)?;
+        self.open.push(Collection {
+            anchor,
+            nodes_before,
+            contents,
+        });
+        Ok(())
+    }
+
+    fn close(&mut self) -> Option<Value> {
+        let collection = self.open.pop()?;
+        let value = match collection.contents {
+            Contents::Sequence(items) => Value::tuple(items),
+            Contents::Mapping(entries, _) => Value::object_of(entries.into_iter().collect()),
+        };
+        Some(self.define(collection.anchor, value, self.nodes - collection.nodes_before))
+    }
+
+    fn define(&mut self, anchor: usize, value: Value, nodes: usize) -> Value {
+        if anchor != NO_ANCHOR {
+            self.anchors.insert(anchor, (value.clone(), nodes));
+        }
+        value
+    }
+
+    fn expand(&mut self, anchor: usize) -> Result<Value, String> {
+        match self.anchors.get(&anchor).cloned() {
+            Some((value, nodes)) => {
+                // Chained aliases could otherwise build a value so deep that dropping it overflows the stack.
+                self.count(nodes, value.depth().saturating_sub(1) as usize)?;
+                Ok(value)
+            }
+            None if self.open.iter().any(|parent| parent.anchor == anchor) => {
+                Err("an alias cannot refer to a value that contains it".to_owned())
+            }
+            None => Err("an alias refers to an undefined anchor".to_owned()),
+        }
+    }
+
+    /// Adds a finished value to its parent. An error has the position of the value's key.
+    fn attach(&mut self, value: Value) -> Result<(), String> {
+        match self.open.last_mut().map(|parent| &mut parent.contents) {
+            None => self.root = Some(value),
+            Some(Contents::Sequence(items)) => items.push(value),
+            Some(Contents::Mapping(entries, key)) => match key.take() {
+                Some((Scalar::Value(key), marker)) => {
+                    let name = convert(&key, &Type::String)
+                        .ok()
+                        .and_then(|key| key.as_str().cloned())
+                        .ok_or_else(|| locate(marker, "mapping keys must not be null"))?;
+                    entries.push((name, value));
+                }
+                Some((Scalar::Merge, marker)) => {
+                    let merged = value
+                        .as_entries()
+                        .ok_or_else(|| locate(marker, "the value of a merge key (<<) must be a mapping"))?;
+                    entries.extend(merged.clone());
+                }
+                None => {}
+            },
+        }
+        Ok(())
     }
 }
 
@@ -93,146 +234,6 @@ fn block_is_indented(text: &str) -> bool {
     lines
         .find(|line| !line.trim().is_empty())
         .is_none_or(|line| line.starts_with(' '))
-}
-
-struct Decoder<'a> {
-    parser: Parser<'a, saphyr_parser::StrInput<'a>>,
-    /// The length of the input in characters, or `None` if it ends with a line break.
-    unterminated_length: Option<usize>,
-    /// The character offset of the end of the last event.
-    end: usize,
-    /// The value and size of each anchor. `None` while that value is still being decoded.
-    anchors: HashMap<usize, Option<(Value, usize)>>,
-    values: usize,
-    /// The line (from 1) and column (from 0) of the last event or syntax error.
-    position: (usize, usize),
-}
-
-impl<'a> Decoder<'a> {
-    fn next(&mut self) -> Result<Event<'a>, String> {
-        match self.parser.next_event() {
-            Some(Ok((event, span))) => {
-                self.end = span.end.index();
-                self.position = (span.start.line(), span.start.col());
-                Ok(event)
-            }
-            Some(Err(error)) => {
-                let mark = error.marker();
-                self.position = (mark.line(), mark.col());
-                Err(error.info().to_string())
-            }
-            None => Err("unexpected end of input".to_owned()),
-        }
-    }
-
-    fn add_values(&mut self, values: usize) -> Result<usize, String> {
-        self.values = self.values.saturating_add(values);
-        if self.values > MAX_VALUES {
-            Err("the document contains too many values after expanding aliases".to_owned())
-        } else {
-            Ok(values)
-        }
-    }
-
-    /// Decodes the node that starts with `event`. Also returns the number of values in it.
-    fn node(&mut self, event: Event<'a>, depth: usize) -> Result<(Value, usize), String> {
-        if depth > MAX_DEPTH {
-            return Err("the document is too deeply nested".to_owned());
-        }
-        match event {
-            Event::Scalar(text, style, anchor, tag) => {
-                let text = self.without_added_break(&text, style);
-                let value = match resolve(tag.as_deref(), text, style)? {
-                    Scalar::Value(value) => value,
-                    Scalar::Merge => Value::string("<<"),
-                };
-                let size = self.add_values(1)?;
-                self.record_anchor(anchor, &value, size);
-                Ok((value, size))
-            }
-            Event::Alias(anchor) => match self.anchors.get(&anchor).cloned() {
-                Some(Some((value, size))) => {
-                    self.add_values(size)?;
-                    Ok((value, size))
-                }
-                Some(None) => Err("an alias cannot refer to a value that contains it".to_owned()),
-                None => Err("an alias refers to an undefined anchor".to_owned()),
-            },
-            Event::SequenceStart(anchor, tag) => {
-                check_tag(tag.as_deref(), "!!seq")?;
-                self.anchors.insert(anchor, None);
-                let (mut items, mut size) = (Vec::new(), self.add_values(1)?);
-                loop {
-                    match self.next()? {
-                        Event::SequenceEnd => break,
-                        event => {
-                            let (item, child_size) = self.node(event, depth + 1)?;
-                            size += child_size;
-                            items.push(item);
-                        }
-                    }
-                }
-                let value = Value::tuple(items);
-                self.record_anchor(anchor, &value, size);
-                Ok((value, size))
-            }
-            Event::MappingStart(anchor, tag) => {
-                check_tag(tag.as_deref(), "!!map")?;
-                self.anchors.insert(anchor, None);
-                let (value, size) = self.mapping(depth)?;
-                self.record_anchor(anchor, &value, size);
-                Ok((value, size))
-            }
-            _ => Err("a value is missing".to_owned()),
-        }
-    }
-
-    /// Removes the line break that the parser adds to a block scalar at the end of unterminated input.
-    fn without_added_break<'t>(&self, text: &'t str, style: ScalarStyle) -> &'t str {
-        match text.strip_suffix('\n') {
-            Some(rest) if is_block(style) && self.unterminated_length.is_some_and(|end| self.end >= end) => {
-                rest
-            }
-            _ => text,
-        }
-    }
-
-    fn record_anchor(&mut self, anchor: usize, value: &Value, size: usize) {
-        if anchor > 0 {
-            self.anchors.insert(anchor, Some((value.clone(), size)));
-        }
-    }
-
-    fn mapping(&mut self, depth: usize) -> Result<(Value, usize), String> {
-        let mut size = self.add_values(1)?;
-        let mut entries: Vec<(Arc<str>, Value)> = Vec::new();
-        loop {
-            let (text, style, tag) = match self.next()? {
-                Event::MappingEnd => return Ok((Value::object(entries), size)),
-                Event::Scalar(text, style, _, tag) => (text, style, tag),
-                _ => return Err("mapping keys must be scalars".to_owned()),
-            };
-            let key_position = self.position;
-            let key = resolve(tag.as_deref(), &text, style)?;
-            let event = self.next()?;
-            let (value, child_size) = self.node(event, depth + 1)?;
-            size += child_size;
-            self.position = key_position;
-            match key {
-                Scalar::Merge => {
-                    let merged = value
-                        .as_entries()
-                        .ok_or("the value of a merge key (<<) must be a mapping")?;
-                    entries.extend(merged.iter().map(|(key, value)| (key.clone(), value.clone())));
-                }
-                Scalar::Value(key) => {
-                    let key = convert(&key, &Type::String).map_err(|error| error.message)?;
-                    let key = key.as_str().ok_or("mapping keys must not be null")?;
-                    entries.push((key.clone(), value));
-                }
-            }
-        }
-    }
 }
 
 fn resolve(tag: Option<&Tag>, text: &str, style: ScalarStyle) -> Result<Scalar, String> {
@@ -326,5 +327,12 @@ mod tests {
             .chain((1..12).map(|i| format!("a{i}: &a{i} [{}]\n", vec![format!("*a{}", i - 1); 9].join(","))))
             .collect();
         assert!(decode(&bomb).is_err());
+    }
+
+    #[test]
+    fn aliases_count_toward_the_depth_limit() {
+        let nested = "- ".repeat(300);
+        let error = decode(&format!("a: &a\n {nested}x\nb:\n {nested}*a")).unwrap_err();
+        assert!(error.ends_with("too deeply nested"), "{error}");
     }
 }

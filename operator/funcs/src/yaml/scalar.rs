@@ -75,20 +75,22 @@ fn implicit_tag(text: &str) -> Option<&'static str> {
     }
 }
 
-/// Resolves the keywords for bools, null and infinity.
+/// Resolves a reserved word that is in lowercase, in uppercase or capitalized.
 fn keyword(text: &str) -> Option<Value> {
-    Some(match text {
-        "y" | "Y" | "yes" | "Yes" | "YES" | "true" | "True" | "TRUE" | "on" | "On" | "ON" => {
-            Value::bool(true)
-        }
-        "n" | "N" | "no" | "No" | "NO" | "false" | "False" | "FALSE" | "off" | "Off" | "OFF" => {
-            Value::bool(false)
-        }
-        "" | "~" | "null" | "Null" | "NULL" => Value::null(Type::Dynamic),
-        ".inf" | ".Inf" | ".INF" | "+.inf" | "+.Inf" | "+.INF" => Value::number(Number::infinity(false)),
-        "-.inf" | "-.Inf" | "-.INF" => Value::number(Number::infinity(true)),
-        _ => return None,
-    })
+    let is_one_of = |words: &[&str]| words.iter().any(|word| word.eq_ignore_ascii_case(text));
+    let value = if is_one_of(&["false", "n", "no", "off"]) {
+        Value::bool(false)
+    } else if is_one_of(&["on", "true", "y", "yes"]) {
+        Value::bool(true)
+    } else if is_one_of(&["", "null", "~"]) {
+        Value::null(Type::Dynamic)
+    } else if strip_sign(text).eq_ignore_ascii_case(".inf") {
+        Value::number(Number::infinity(text.starts_with('-')))
+    } else {
+        return None;
+    };
+    let letters = || text.chars().filter(char::is_ascii_alphabetic);
+    (letters().skip(1).all(char::is_lowercase) || letters().all(char::is_uppercase)).then_some(value)
 }
 
 fn strip_sign(text: &str) -> &str {
@@ -130,33 +132,21 @@ fn is_float(text: &str) -> bool {
     }
 }
 
-/// Parses a decimal number or one with a radix prefix such as `0x`. Underscores are ignored.
 fn number(text: &str) -> Option<Number> {
-    let plain = text.replace('_', "");
-    if let Some(number) = Number::parse(&plain) {
-        return Some(number);
-    }
-    let digits = strip_sign(&plain);
-    let (prefix, digits) = digits.split_at_checked(2)?;
-    let radix = match prefix {
-        "0x" | "0X" => 16,
-        "0o" | "0O" => 8,
-        "0b" | "0B" => 2,
-        _ => return None,
+    let text = text.replace('_', "");
+    let (radix, digits) = match strip_sign(&text).split_at_checked(2) {
+        Some(("0b" | "0B", digits)) => (2, digits),
+        Some(("0o" | "0O", digits)) => (8, digits),
+        Some(("0x" | "0X", digits)) => (16, digits),
+        _ => return Number::parse(&text),
     };
-    if digits.starts_with(['+', '-']) {
-        return None;
-    }
-    let magnitude = i128::from(u64::from_str_radix(digits, radix).ok()?);
-    let value = if plain.starts_with('-') {
-        -magnitude
+    let magnitude = u64::from_str_radix(digits, radix)
+        .ok()
+        .filter(|_| !digits.starts_with('+'))?;
+    if text.starts_with('-') {
+        0_i64.checked_sub_unsigned(magnitude).map(Number::from)
     } else {
-        magnitude
-    };
-    match (i64::try_from(value), u64::try_from(value)) {
-        (Ok(small), _) => Some(Number::from(small)),
-        (_, Ok(large)) => Some(Number::from(large)),
-        _ => None,
+        Some(magnitude.into())
     }
 }
 

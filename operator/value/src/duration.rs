@@ -1,0 +1,93 @@
+//! Parses durations such as `1h30m`, `-1.5s` and `100ms`.
+
+/// Nanoseconds per unit.
+const UNITS: [(&str, i64); 8] = [
+    ("h", 3_600_000_000_000),
+    ("m", 60_000_000_000),
+    ("s", 1_000_000_000),
+    ("ms", 1_000_000),
+    ("us", 1_000),
+    ("\u{b5}s", 1_000),
+    ("\u{3bc}s", 1_000),
+    ("ns", 1),
+];
+
+/// Parses a duration as nanoseconds, in linear time. Returns `None` for invalid text or on overflow.
+///
+/// An optional sign is followed by `0`, or by decimal numbers that each have a unit: `h`, `m`, `s`, `ms`, `us`, `µs` or
+/// `ns`. Units can repeat, in any order.
+pub fn parse_duration(text: &str) -> Option<i128> {
+    let unsigned = text.strip_prefix(['+', '-']).unwrap_or(text);
+    if unsigned == "0" {
+        return Some(0);
+    }
+    let is_numeric = |c: char| c.is_ascii_digit() || c == '.';
+    if !unsigned.starts_with(is_numeric) || unsigned.ends_with(is_numeric) {
+        return None;
+    }
+    // Numbers and units alternate, so each kind separates the other.
+    let numbers = unsigned.split(|c| !is_numeric(c)).filter(|run| !run.is_empty());
+    let units = unsigned.split(is_numeric).filter(|run| !run.is_empty());
+    let total = numbers.zip(units).try_fold(0_i128, |total, (number, unit)| {
+        total.checked_add(term(number, unit)?)
+    })?;
+    Some(if text.starts_with('-') { -total } else { total })
+}
+
+/// Converts one term to nanoseconds. `number` contains only digits and dots.
+fn term(number: &str, unit: &str) -> Option<i128> {
+    let (_, unit) = UNITS.into_iter().find(|(name, _)| *name == unit)?;
+    let (whole, fraction) = number.split_once('.').unwrap_or((number, ""));
+    if number == "." || fraction.contains('.') {
+        return None;
+    }
+    let whole: i128 = if whole.is_empty() { 0 } else { whole.parse().ok()? };
+    // To round as Terraform does, use the digits that fit in an `i64`, and scale them in floating point.
+    let significant = fraction.trim_start_matches('0');
+    let (length, numerator) = (1..=significant.len())
+        .map_while(|length| Some((length, significant[..length].parse::<i64>().ok()?)))
+        .last()
+        .unwrap_or_default();
+    let denominator: f64 = std::iter::repeat_n(10.0, fraction.len() - significant.len() + length).product();
+    let partial = numerator as f64 * (unit as f64 / denominator);
+    whole.checked_mul(unit.into())?.checked_add(partial as i128)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn overflow_is_rejected() {
+        assert_eq!(parse_duration(&format!("{}ns", i128::MAX)), Some(i128::MAX));
+        for suffix in ["0ns", "us", "ns1ns"] {
+            assert_eq!(parse_duration(&format!("{}{suffix}", i128::MAX)), None);
+        }
+    }
+
+    #[test]
+    fn parses_durations_in_the_64_bit_range() {
+        let parse = |text: &str| i64::try_from(parse_duration(text)?).ok();
+        let check = |text: &str, expected: Option<i64>| assert_eq!(parse(text), expected, "{text:?}");
+        check("0", Some(0));
+        check("1h30m", Some(5_400_000_000_000));
+        check("-1.5s", Some(-1_500_000_000));
+        check("+.5ms", Some(500_000));
+        check("1.s", Some(1_000_000_000));
+        check("9223372036854775807ns", Some(i64::MAX));
+        check("-9223372036854775808ns", Some(i64::MIN));
+        for wrong in [
+            "",
+            "-",
+            "1",
+            "1x",
+            ".s",
+            "1h ",
+            "9223372036854775808ns",
+            "2562048h",
+            "1d",
+        ] {
+            check(wrong, None);
+        }
+    }
+}
