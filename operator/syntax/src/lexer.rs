@@ -192,7 +192,9 @@ fn heredoc(before: &str, text: &str, delimiter: &str) -> Lexeme {
         return (Kind::Invalid, text.len());
     };
     match text[..length].strip_suffix('\n') {
-        Some(line) if line.trim() == delimiter && before.trim_end_matches(is_invalid_byte).ends_with('\n') => {
+        Some(line)
+            if line.trim() == delimiter && before.trim_end_matches(is_invalid_byte).ends_with('\n') =>
+        {
             (Kind::CloseHeredoc, line.trim_end_matches('\r').len())
         }
         _ => (kind, length),

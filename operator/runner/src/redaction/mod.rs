@@ -234,7 +234,12 @@ mod tests {
     #[test]
     fn additional_secrets_are_redacted_before_and_after_normalization() {
         let secrets = ["cafe\u{301}-token".to_owned()];
-        let redaction = redactor([], &State::default(), &[], Extensions::default().with_secrets(&secrets));
+        let redaction = redactor(
+            [],
+            &State::default(),
+            &[],
+            Extensions::default().with_secrets(&secrets),
+        );
         assert!(!(redaction.redact)("cafe\u{301}-token caf\u{e9}-token").contains("token"));
     }
 
