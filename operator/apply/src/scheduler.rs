@@ -4,7 +4,7 @@ use std::sync::atomic::Ordering;
 
 use ashlar_diag::{Diag, Diags};
 use ashlar_graph::{Graph, ReadyNode};
-use ashlar_plan::{FinalValues, Hooks, NoHooks, Op, Plan, StepId};
+use ashlar_plan::{FinalValues, Hooks, Mode, NoHooks, Op, Plan, StepId};
 use ashlar_port::Activity;
 use futures::future::{Fuse, FusedFuture, join};
 use futures::{FutureExt, StreamExt, select_biased, stream::FuturesUnordered};
@@ -39,7 +39,11 @@ pub async fn apply_with_hooks(inputs: Inputs<'_>, hooks: &dyn Hooks) -> ApplyRes
     let steps = run_steps(&context, inputs.patience, &mut diags);
     let interrupted = context.engine.with_renewals(steps).await;
     context.engine.close().await;
-    let checks = check_results(&context.checks.lock());
+    let checks = match plan.options.mode {
+        // The refresh took place during planning, so the planned results describe the state that is stored.
+        Mode::RefreshOnly => check_results(&plan.checks),
+        Mode::Normal | Mode::Destroy => check_results(&context.checks.lock()),
+    };
     if context.state_writer.read(|state| state.check_results != checks) {
         context.state_writer.update(|state| state.check_results = checks);
     }

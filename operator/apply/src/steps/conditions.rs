@@ -7,7 +7,7 @@ use ashlar_diag::Diags;
 use ashlar_plan::instance::conditions::{
     check_postconditions, check_postconditions_of_absent, check_preconditions, is_absent,
 };
-use ashlar_plan::{Change, Check, CheckStatus, asserts, instance::Instance, objchange::mark_sensitive};
+use ashlar_plan::{Change, Check, CheckStatus, Mode, asserts, instance::Instance, objchange::mark_sensitive};
 use ashlar_value::Value;
 
 use super::context::{ApplyContext, StepResult, step_result};
@@ -20,10 +20,23 @@ impl ApplyContext<'_> {
             let data = self.checks.lock().get(&address).cloned();
             let failed = data.filter(|check| check.status == CheckStatus::Fail);
             let (check, check_diags) = asserts::decide(instance, name, failed.as_ref());
-            self.checks.lock().insert(address, check);
-            diags.extend(check_diags);
+            if !self.is_based_on_failed_read(&address, &check) {
+                self.checks.lock().insert(address, check);
+                diags.extend(check_diags);
+            }
         }
         diags
+    }
+
+    /// Whether the assertions saw the null attributes of a data source that a refresh-only plan could not read.
+    ///
+    /// Such an apply does not repeat the read, and the stored plan does not record why a check failed. Failed assertions
+    /// fail again on the same state, so a planned failure that `result` lacks came from the read.
+    fn is_based_on_failed_read(&self, address: &str, result: &Check) -> bool {
+        let is_missing = |problem: &String| !result.problems.contains(problem);
+        let planned = self.plan.checks.get(address);
+        self.plan.options.mode == Mode::RefreshOnly
+            && planned.is_some_and(|planned| planned.problems.iter().any(is_missing))
     }
 
     /// Evaluates all conditions of an unchanged instance again, because the values that they refer to may have changed.

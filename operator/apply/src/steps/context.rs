@@ -11,7 +11,6 @@ use ashlar_funcs::Budget;
 use ashlar_plan::{
     Action, Check, CheckStatus, Engine, Expansion, FinalValues, Hooks, Mode, Order, Plan, Values, known_part,
     node::{Sight, build, build_whole},
-    show::declaration,
 };
 use ashlar_port::{Provisioners, StopFlag};
 use ashlar_state::{OutputState, State};
@@ -164,16 +163,11 @@ fn has_preconditions(tree: &Tree, name: &str) -> bool {
     output.is_some_and(|output| !output.preconditions.is_empty())
 }
 
-/// Resets each check result to unknown until a step evaluates it. A refresh-only apply resets only `check` blocks, and
-/// retains the planned results of other conditions.
+/// Resets each check result to unknown until a step evaluates it.
 fn initial_checks(plan: &Plan) -> BTreeMap<String, Check> {
     let mut checks = plan.checks.clone();
-    let is_refresh_only = plan.options.mode == Mode::RefreshOnly;
-    for (address, check) in checks.iter_mut().filter(|(_, check)| !check.vacant) {
-        let is_check_block = matches!(declaration(address), Some((_, "check", _)));
-        if is_check_block || !is_refresh_only {
-            *check = Check::of(CheckStatus::Unknown);
-        }
+    for check in checks.values_mut().filter(|check| !check.vacant) {
+        *check = Check::of(CheckStatus::Unknown);
     }
     checks
 }

@@ -10,8 +10,7 @@ use ashlar_value::Value;
 
 use super::{PlanWalk, replace_triggers, resources::ResourceContext, results::Record, upstream::Upstream};
 use crate::{
-    graph::Node,
-    model::{Action, Change, Check, CheckStatus, Mode},
+    model::{Action, Change, Mode},
     runtime::{
         DecodedObject, Expansion, Instance, ModuleValues, check_blocks,
         instance::{conditions, managed::Outcome, stored::to_object},
@@ -138,14 +137,9 @@ impl<'a> PlanWalk<'_, 'a> {
         if let Some(check) = outcome.check {
             records.push(Record::Check(address.to_string(), check));
         }
-        if let Some(name) = &instance.config.check {
-            let node = Node::Check(address.resource.module.config(), name.clone());
-            // If targeting selects the data source but omits its check, the check is reported as unknown.
-            let unknown = (!self.graph.contains(&node)).then(|| Check::of(CheckStatus::Unknown));
-            if let Some(check) = outcome.failed.or(unknown) {
-                let address = check_blocks::address(&instance.module, name);
-                records.push(Record::Check(address, check));
-            }
+        if let (Some(check), Some(name)) = (outcome.failed, &instance.config.check) {
+            let address = check_blocks::address(&instance.module, name);
+            records.push(Record::Check(address, check));
         }
         records.extend(outcome.change.map(Box::new).map(Record::Change));
         Ok((outcome.value, into_result(outcome.diags)?))

@@ -16,7 +16,8 @@ use super::{
     upstream::Upstream,
 };
 use crate::{
-    model::{Mode, resource_schema},
+    graph::Node,
+    model::{Mode, check_address, resource_schema},
     planner::imports::{self, ImportTargets},
     runtime::{
         Expansion, ModuleValues, combine, expand_resource, merge_results, merge_with_state, stored_value,
@@ -109,11 +110,8 @@ impl<'a> PlanWalk<'_, 'a> {
         let mut keys = expansion.keys();
         let unmatched = self.unmatched_replace(address, &keys);
         let is_selected = |key: &InstanceKey| selection.includes(&address.instance(key.clone()));
+        self.expect_resource_checks(address, config, &keys, records);
         keys.retain(is_selected);
-        if config.has_conditions() {
-            let addresses = keys.iter().map(|key| address.instance(key.clone()).to_string());
-            records.extend(addresses.map(Record::ExpectedCheck));
-        }
         let visits = keys.iter().map(|key| async {
             let (address, mut records) = (address.instance(key.clone()), Vec::new());
             let visit = self.visit_instance(module, address, context, &expansion, &mut records);
@@ -141,6 +139,32 @@ impl<'a> PlanWalk<'_, 'a> {
         };
         module.set_resource(&address.resource, value);
         Ok(diags)
+    }
+
+    /// Lists the checks of all configured instances, so that those that a target excludes are reported as unknown.
+    fn expect_resource_checks(
+        &self,
+        address: &AbsResource,
+        config: &ResourceConfig,
+        keys: &[InstanceKey],
+        records: &mut Vec<Record>,
+    ) {
+        if config.has_conditions() {
+            let addresses = keys.iter().map(|key| address.instance(key.clone()).to_string());
+            records.extend(addresses.map(Record::ExpectedCheck));
+        }
+        // A target can select the data source of a `check` block without its assertions.
+        if let Some(name) = &config.check
+            && !self
+                .graph
+                .contains(&Node::Check(address.module.config(), name.clone()))
+        {
+            records.push(Record::ExpectedCheck(check_address(
+                &address.module,
+                "check",
+                name,
+            )));
+        }
     }
 
     /// The value of a resource in a refresh-only run: its stored objects, with the updates in `records`.
