@@ -10,14 +10,12 @@ use crate::{
     rsa,
 };
 
-const DEFAULT_COST: i64 = 10;
-
 pub(crate) const TABLE: &[Builtin] = &[
     Builtin {
         name: "base64sha256",
         doc: "Returns the SHA-256 digest of a string, base64-encoded.",
         params: STR,
-        examples: &[r#"base64sha256("hello") == "LPJNul+wow4m6DsqxbninhsWHlwfp0JecwQzYpOLmCQ=""#],
+        examples: &[r#"base64sha256("ashlar") == "PTDjnxk4FnhKiCHwbhCao1AvzvHyb2HYHcYcrPh/K0I=""#],
         code: Code::Run(|args| Ok(Value::string(base64(&sha256(args.text(0)?.as_bytes()))))),
         ..RETURNS_STRING
     },
@@ -25,7 +23,7 @@ pub(crate) const TABLE: &[Builtin] = &[
         name: "base64sha512",
         doc: "Returns the SHA-512 digest of a string, base64-encoded.",
         params: STR,
-        examples: &[r#"length(base64sha512("hello")) == 88"#],
+        examples: &[r#"length(base64sha512("ashlar")) == 88"#],
         code: Code::Run(|args| Ok(Value::string(base64(&sha512(args.text(0)?.as_bytes()))))),
         ..RETURNS_STRING
     },
@@ -43,7 +41,7 @@ pub(crate) const TABLE: &[Builtin] = &[
         name: "md5",
         doc: "Returns the MD5 digest of a string, in hexadecimal.",
         params: STR,
-        examples: &[r#"md5("hello world") == "5eb63bbbe01eeed093cb22bb8f5acdc3""#],
+        examples: &[r#"md5("ashlar") == "781861c086291cb06af205862a11de38""#],
         code: Code::Run(|args| Ok(Value::string(hex::encode(md5(args.text(0)?.as_bytes()))))),
         ..RETURNS_STRING
     },
@@ -59,7 +57,7 @@ pub(crate) const TABLE: &[Builtin] = &[
         name: "sha1",
         doc: "Returns the SHA-1 digest of a string, in hexadecimal.",
         params: STR,
-        examples: &[r#"sha1("hello") == "aaf4c61ddcc5e8a2dabede0f3b482cd9aea9434d""#],
+        examples: &[r#"sha1("ashlar") == "930a4bac51a847d2d93616e04cb147c4265788b3""#],
         code: Code::Run(|args| Ok(Value::string(hex::encode(sha1(args.text(0)?.as_bytes()))))),
         ..RETURNS_STRING
     },
@@ -68,7 +66,7 @@ pub(crate) const TABLE: &[Builtin] = &[
         doc: "Returns the SHA-256 digest of a string, in hexadecimal.",
         params: STR,
         examples: &[
-            r#"sha256("hello") == "2cf24dba5fb0a30e26e83b2ac5b9e29e1b161e5c1fa7425e73043362938b9824""#,
+            r#"sha256("ashlar") == "3d30e39f193816784a8821f06e109aa3502fcef1f26f61d81dc61cacf87f2b42""#,
         ],
         code: Code::Run(|args| Ok(Value::string(hex::encode(sha256(args.text(0)?.as_bytes()))))),
         ..RETURNS_STRING
@@ -77,7 +75,7 @@ pub(crate) const TABLE: &[Builtin] = &[
         name: "sha512",
         doc: "Returns the SHA-512 digest of a string, in hexadecimal.",
         params: STR,
-        examples: &[r#"substr(sha512(""), 0, 8) == "cf83e135""#],
+        examples: &[r#"substr(sha512("ashlar"), 0, 8) == "d70aab5c""#],
         code: Code::Run(|args| Ok(Value::string(hex::encode(sha512(args.text(0)?.as_bytes()))))),
         ..RETURNS_STRING
     },
@@ -98,7 +96,9 @@ pub(crate) const TABLE: &[Builtin] = &[
         name: "uuidv5",
         doc: "Returns the version 5 UUID of a name. The namespace is `dns`, `url`, `oid`, `x500` or a UUID.",
         params: &[text("namespace"), text("name")],
-        examples: &[r#"uuidv5("dns", "www.terraform.io") == "a5008fae-b28c-5ba5-96cd-82b4c53552d6""#],
+        examples: &[
+            r#"uuidv5("url", "https://example.org/billing") == "523cf817-b9c6-5838-a7fa-e0439fd65305""#,
+        ],
         code: Code::Run(uuid_v5),
         ..RETURNS_STRING
     },
@@ -122,31 +122,24 @@ pub(crate) fn sha512(bytes: &[u8]) -> Vec<u8> {
     sha2::Sha512::digest(bytes).to_vec()
 }
 
-/// As in Terraform, a cost below 4 selects the default.
 fn bcrypt_hash(args: &Args<'_>) -> Result<Value, FuncError> {
     let Some(salt) = args.context().random() else {
         return Ok(Value::unknown(Ty::String.to_type()));
     };
-    let cost = if args.len() > 1 {
-        args.int(1)?
-    } else {
-        DEFAULT_COST
-    };
-    if args.len() > 2 {
-        return Err(FuncError::call("one or two arguments are required"));
+    let password = args.text(0)?;
+    let cost = match (args.len() > 1).then(|| args.int(1)).transpose()? {
+        _ if args.len() > 2 => Err("one or two arguments are required"),
+        Some(32..) => Err("the cost must not be greater than 31"),
+        _ if password.len() > 72 => Err("the string must not be longer than 72 bytes"),
+        Some(cost @ 4..) => Ok(cost as u32),
+        _ => Ok(10),
     }
-    let cost = if cost < 4 { DEFAULT_COST } else { cost };
-    let cost = u32::try_from(cost).ok().filter(|cost| *cost <= 31);
-    let cost = cost.ok_or_else(|| FuncError::call("the cost must not be greater than 31"))?;
-    let text = args.text(0)?;
-    if text.len() > 72 {
-        return Err(FuncError::call("the string must not be longer than 72 bytes"));
-    }
-    // Hashing cannot be interrupted. Each of its rounds takes about 60 microseconds.
+    .map_err(FuncError::call)?;
+    // Hashing cannot be interrupted, so its estimated duration must fit in the remaining time.
     args.check_time(std::time::Duration::from_micros(60 << cost))?;
-    let hash = bcrypt::hash_with_salt(text, cost, salt)
-        .map_err(|_| FuncError::call("the string cannot be hashed"))?;
-    Ok(Value::string(hash.format_for_version(bcrypt::Version::TwoA)))
+    bcrypt::hash_with_salt(password, cost, salt)
+        .map(|hash| Value::string(hash.format_for_version(bcrypt::Version::TwoA)))
+        .map_err(|_| FuncError::call("the string cannot be hashed"))
 }
 
 fn rsa_decrypt(args: &Args<'_>) -> Result<Value, FuncError> {

@@ -1,6 +1,6 @@
 //! Functions that add, remove or test the sensitive and ephemeral marks.
 
-use ashlar_value::{Dialect, Mark, Marks, Type, Value, ops::OpError};
+use ashlar_value::{Dialect, Mark, Marks, Type, Value};
 
 use crate::{
     Args, Builtin, Code, FuncError, Ty, TypeRule,
@@ -21,7 +21,10 @@ pub(crate) const TABLE: &[Builtin] = &[
             values are not checked.",
         only: Some(Dialect::Terraform),
         result: TypeRule::Is(Ty::Bool),
-        examples: &["issensitive(sensitive(1))", "!issensitive([sensitive(1)])"],
+        examples: &[
+            r#"issensitive(sensitive("token"))"#,
+            r#"!issensitive([sensitive("token")])"#,
+        ],
         code: Code::Run(|args| {
             let value = args.get(0);
             Ok(if value.marks().contains(Mark::Sensitive) {
@@ -40,7 +43,10 @@ pub(crate) const TABLE: &[Builtin] = &[
         only: Some(Dialect::OpenTofu),
         result: TypeRule::Is(Ty::Bool),
         not_null: true,
-        examples: &["issensitive(sensitive(1))", "!issensitive([sensitive(1)])"],
+        examples: &[
+            r#"issensitive(sensitive("token"))"#,
+            r#"!issensitive([sensitive("token")])"#,
+        ],
         code: Code::Run(|args| {
             let value = args.get(0);
             Ok(if value.is_known() {
@@ -54,7 +60,7 @@ pub(crate) const TABLE: &[Builtin] = &[
     Builtin {
         name: "nonsensitive",
         doc: "Removes the sensitive mark from a value. Nested sensitive values remain sensitive.",
-        examples: &["!issensitive(nonsensitive(sensitive(1)))"],
+        examples: &[r#"!issensitive(nonsensitive(sensitive("token")))"#],
         code: Code::Run(|args| {
             let (value, marks) = args.get(0).clone().unmark();
             Ok(value.with_marks(marks.without(Mark::Sensitive)))
@@ -64,7 +70,7 @@ pub(crate) const TABLE: &[Builtin] = &[
     Builtin {
         name: "sensitive",
         doc: "Marks a value as sensitive, which hides it in plans and messages.",
-        examples: &["issensitive(sensitive(1))"],
+        examples: &["issensitive(sensitive(4711))"],
         code: Code::Run(|args| Ok(args.get(0).clone().with_marks(Marks::SENSITIVE))),
         ..MARK_FUNCTION
     },
@@ -79,24 +85,18 @@ const MARK_FUNCTION: Builtin = Builtin {
     ..PURE
 };
 
-/// An unknown ephemeral value stays unknown, because its final type may be more specific than its current one.
 fn ephemeral_as_null(args: &Args<'_>) -> Result<Value, FuncError> {
     let value = args.get(0);
     if !value.marks_deep().contains(Mark::Ephemeral) {
         return Ok(value.clone());
     }
-    let result = value.transform(&mut |_, part| {
-        if !part.marks().contains(Mark::Ephemeral) {
-            return Ok::<_, OpError>(part);
-        }
-        let marks = part.marks().without(Mark::Ephemeral);
-        let ty = part.ty();
-        let replaced = if part.is_known() {
-            Value::null(ty)
-        } else {
-            Value::unknown(ty)
+    value.transform(&mut |_, part| {
+        let marks = part.marks();
+        let storable = match (marks.contains(Mark::Ephemeral), part.is_known()) {
+            (true, true) => Value::null(part.ty()),
+            (true, false) => Value::unknown(part.ty()),
+            (false, _) => part,
         };
-        Ok(replaced.with_marks(marks))
-    })?;
-    Ok(result)
+        Ok(storable.with_marks(marks.without(Mark::Ephemeral)))
+    })
 }

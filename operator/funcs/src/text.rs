@@ -15,7 +15,7 @@ const STRINGS: Ty = Ty::List(&Ty::String);
 pub(crate) const TABLE: &[Builtin] = &[
     Builtin {
         name: "chomp",
-        doc: "Removes all newlines at the end of a string.",
+        doc: "Strips trailing line feeds and carriage returns.",
         params: &[text("str")],
         examples: &[
             r#"chomp("a\n\n") == "a""#,
@@ -27,7 +27,7 @@ pub(crate) const TABLE: &[Builtin] = &[
     },
     Builtin {
         name: "endswith",
-        doc: "Returns true if a string ends with the given suffix.",
+        doc: "Tests for a suffix. The comparison is case-sensitive.",
         params: &[text("str"), text("suffix")],
         examples: &[r#"endswith("main.tf", ".tf")"#, r#"!endswith("main.tf", "x")"#],
         code: Code::Run(|args| Ok(Value::bool(args.text(0)?.ends_with(args.text(1)?)))),
@@ -55,9 +55,9 @@ pub(crate) const TABLE: &[Builtin] = &[
     },
     Builtin {
         name: "lower",
-        doc: "Converts all letters to lowercase.",
+        doc: "Lowercases a string, using Unicode's one-to-one case mappings.",
         params: &[STR],
-        examples: &[r#"lower("HELLO") == "hello""#, r#"lower("İ") == "i""#],
+        examples: &[r#"lower("EU-North") == "eu-north""#, r#"lower("İ") == "i""#],
         code: Code::Run(|args| {
             Ok(Value::string(
                 args.text(0)?.chars().map(to_lower).collect::<String>(),
@@ -70,8 +70,8 @@ pub(crate) const TABLE: &[Builtin] = &[
         doc: "Replaces every occurrence of a substring. A substring enclosed in slashes is a regular expression.",
         params: &[text("str"), text("substr"), text("replace")],
         examples: &[
-            r#"replace("1 + 2 + 3", "+", "-") == "1 - 2 - 3""#,
-            r#"replace("hello world", "/w.*d/", "all") == "hello all""#,
+            r#"replace("v3.8.1", ".", "_") == "v3_8_1""#,
+            r#"replace("node-17", "/\\d+$/", "N") == "node-N""#,
             r#"replace("ab", "/(a)(b)/", "$2$${1}") == "ba""#,
         ],
         code: Code::Run(replace),
@@ -83,7 +83,7 @@ pub(crate) const TABLE: &[Builtin] = &[
         params: &[param("list", STRINGS).unknown()],
         result: TypeRule::Is(STRINGS),
         examples: &[
-            r#"sort(["e", "a", "x"]) == tolist(["a", "e", "x"])"#,
+            r#"sort(["web", "api", "DB"]) == tolist(["DB", "api", "web"])"#,
             r#"sort([10, 9]) == tolist(["10", "9"])"#,
         ],
         code: Code::Run(sort),
@@ -95,16 +95,16 @@ pub(crate) const TABLE: &[Builtin] = &[
         params: &[text("separator"), text("str")],
         result: TypeRule::Is(STRINGS),
         examples: &[
-            r#"split(",", "a,b,") == tolist(["a", "b", ""])"#,
-            r#"split(",", "") == tolist([""])"#,
-            r#"split("", "ab") == tolist(["a", "b"])"#,
+            r#"split(":", "/bin:/sbin:") == tolist(["/bin", "/sbin", ""])"#,
+            r#"split(":", "") == tolist([""])"#,
+            r#"split("", "rw") == tolist(["r", "w"])"#,
         ],
         code: Code::Run(split),
         ..PURE
     },
     Builtin {
         name: "startswith",
-        doc: "Returns true if a string starts with the given prefix.",
+        doc: "Tests for a prefix. The comparison is case-sensitive.",
         params: &[text("str").unknown(), text("prefix")],
         examples: &[r#"startswith("vpc-1", "vpc")"#, r#"!startswith("", "x")"#],
         code: Code::Run(starts_with),
@@ -112,18 +112,21 @@ pub(crate) const TABLE: &[Builtin] = &[
     },
     Builtin {
         name: "strcontains",
-        doc: "Returns true if a string contains the given substring.",
+        doc: "Tests for a substring at any position. The comparison is case-sensitive.",
         params: &[text("str"), text("substr")],
         not_null: false,
-        examples: &[r#"strcontains("hello", "ell")"#, r#"!strcontains("hello", "x")"#],
+        examples: &[
+            r#"strcontains("eu-north-1", "north")"#,
+            r#"!strcontains("eu-north-1", "North")"#,
+        ],
         code: Code::Run(|args| Ok(Value::bool(args.text(0)?.contains(args.text(1)?)))),
         ..RETURNS_BOOL
     },
     Builtin {
         name: "strrev",
-        doc: "Reverses the characters of a string.",
+        doc: "Writes a string backward, keeping each grapheme cluster intact.",
         params: &[STR],
-        examples: &[r#"strrev("hello") == "olleh""#],
+        examples: &[r#"strrev("drawer") == "reward""#],
         code: Code::Run(|args| {
             Ok(Value::string(
                 args.text(0)?.graphemes(true).rev().collect::<String>(),
@@ -136,19 +139,19 @@ pub(crate) const TABLE: &[Builtin] = &[
         doc: "Extracts a substring. A negative offset counts from the end, and a length of -1 selects the rest.",
         params: &[STR, number("offset").dynamic(), number("length").dynamic()],
         examples: &[
-            r#"substr("hello world", 1, 4) == "ello""#,
-            r#"substr("hello", -3, 2) == "ll""#,
-            r#"substr("hello", 2, -1) == "llo""#,
+            r#"substr("eu-north-1", 3, 5) == "north""#,
+            r#"substr("eu-north-1", -7, 2) == "no""#,
+            r#"substr("eu-north-1", 3, -1) == "north-1""#,
         ],
         code: Code::Run(substr),
         ..RETURNS_STRING
     },
     Builtin {
         name: "title",
-        doc: "Capitalizes the first letter of each word.",
+        doc: "Capitalizes words. White space and ASCII punctuation other than `_` separate them.",
         params: &[text("str")],
         examples: &[
-            r#"title("hello world") == "Hello World""#,
+            r#"title("cost center") == "Cost Center""#,
             r#"title("a-b_c") == "A-B_c""#,
         ],
         code: Code::Run(|args| Ok(Value::string(title(args.text(0)?)))),
@@ -156,9 +159,9 @@ pub(crate) const TABLE: &[Builtin] = &[
     },
     Builtin {
         name: "trim",
-        doc: "Removes the given characters from both ends of a string.",
+        doc: "Strips leading and trailing characters that occur in `cutset`.",
         params: &[text("str"), text("cutset")],
-        examples: &[r#"trim("?!hello?!", "!?") == "hello""#],
+        examples: &[r#"trim("./charts/web/", "/.") == "charts/web""#],
         code: Code::Run(|args| {
             let cutset = args.text(1)?;
             Ok(Value::string(args.text(0)?.trim_matches(|c| cutset.contains(c))))
@@ -170,8 +173,8 @@ pub(crate) const TABLE: &[Builtin] = &[
         doc: "Removes a prefix from a string once, if present.",
         params: &[text("str"), text("prefix")],
         examples: &[
-            r#"trimprefix("helloworld", "hello") == "world""#,
-            r#"trimprefix("aab", "a") == "ab""#,
+            r#"trimprefix("refs/heads/main", "refs/heads/") == "main""#,
+            r#"trimprefix("007", "0") == "07""#,
         ],
         code: Code::Run(|args| {
             let text = args.text(0)?;
@@ -183,7 +186,7 @@ pub(crate) const TABLE: &[Builtin] = &[
         name: "trimspace",
         doc: "Removes white space from both ends of a string.",
         params: &[text("str")],
-        examples: &[r#"trimspace("  hello\n") == "hello""#],
+        examples: &[r#"trimspace("\tcost center ") == "cost center""#],
         code: Code::Run(|args| Ok(Value::string(args.text(0)?.trim()))),
         ..RETURNS_STRING
     },
@@ -191,7 +194,7 @@ pub(crate) const TABLE: &[Builtin] = &[
         name: "trimsuffix",
         doc: "Removes a suffix from a string once, if present.",
         params: &[text("str"), text("suffix")],
-        examples: &[r#"trimsuffix("helloworld", "world") == "hello""#],
+        examples: &[r#"trimsuffix("example.org.", ".") == "example.org""#],
         code: Code::Run(|args| {
             let text = args.text(0)?;
             Ok(Value::string(text.strip_suffix(args.text(1)?).unwrap_or(text)))
@@ -200,9 +203,9 @@ pub(crate) const TABLE: &[Builtin] = &[
     },
     Builtin {
         name: "upper",
-        doc: "Converts all letters to uppercase.",
+        doc: "Uppercases a string, using Unicode's one-to-one case mappings.",
         params: &[STR],
-        examples: &[r#"upper("hello") == "HELLO""#, r#"upper("ß") == "ß""#],
+        examples: &[r#"upper("eu-north") == "EU-NORTH""#, r#"upper("ß") == "ß""#],
         code: Code::Run(|args| {
             Ok(Value::string(
                 args.text(0)?.chars().map(to_upper).collect::<String>(),
@@ -237,33 +240,42 @@ fn indent(args: &Args<'_>) -> Result<Value, FuncError> {
     Ok(Value::string(text.replace('\n', &newline)))
 }
 
-fn join(args: &Args<'_>) -> Result<Value, FuncError> {
-    let separator = args.text(0)?;
-    let lists = args.rest(1);
-    if lists.is_empty() {
-        return Err(FuncError::call("at least one list is required"));
+fn reject_nulls(list: &Value) -> Result<(), FuncError> {
+    match list
+        .as_items()
+        .unwrap_or_default()
+        .iter()
+        .position(Value::is_null)
+    {
+        Some(index) => Err(FuncError::call(format!(
+            "element {index} is null; remove null elements first, for example with compact"
+        ))),
+        None => Ok(()),
     }
-    if lists.iter().any(|list| !list.is_wholly_known()) {
+}
+
+fn join(args: &Args<'_>) -> Result<Value, FuncError> {
+    let (separator, lists) = (args.text(0)?, args.rest(1));
+    if lists.is_empty() {
+        return Err(FuncError::call("pass one or more lists after the separator"));
+    }
+    if !lists.iter().all(Value::is_wholly_known) {
         return Ok(Value::unknown(Type::String));
     }
-    let mut parts = Vec::new();
-    for (list_index, list) in lists.iter().enumerate() {
-        for (index, item) in list.as_items().unwrap_or_default().iter().enumerate() {
-            let Some(text) = item.as_str() else {
-                let message =
-                    format!("element {index} is null; remove null elements first, for example with compact");
-                return Err(FuncError::argument(list_index + 1, message));
-            };
-            parts.push(&**text);
-        }
-    }
-    let separators = separator.len().saturating_mul(parts.len());
+    (1..)
+        .zip(lists)
+        .try_for_each(|(index, list)| reject_nulls(list).map_err(|error| error.at(index)))?;
+    let parts: Vec<&str> = lists
+        .iter()
+        .filter_map(Value::as_items)
+        .flatten()
+        .map(|item| item.as_str().map_or("", |text| text))
+        .collect();
     args.reserve(
         parts
             .iter()
-            .map(|part| part.len())
-            .sum::<usize>()
-            .saturating_add(separators),
+            .map(|part| part.len() + separator.len())
+            .fold(0, usize::saturating_add),
     )?;
     Ok(Value::string(parts.join(separator)))
 }
@@ -289,39 +301,21 @@ fn replace(args: &Args<'_>) -> Result<Value, FuncError> {
 
 fn sort(args: &Args<'_>) -> Result<Value, FuncError> {
     let list = args.get(0);
-    let items = match list.as_items() {
-        Some(items) if list.is_wholly_known() => items,
-        _ => return Ok(sorted_unknown(list)),
-    };
-    let mut texts = Vec::with_capacity(items.len());
-    for (index, item) in items.iter().enumerate() {
-        let Some(text) = item.as_str() else {
-            return Err(FuncError::call(format!(
-                "element {index} is null; remove null elements first, for example with compact"
-            )));
+    if !list.is_wholly_known() {
+        let refinement = Refinement {
+            not_null: true,
+            ..ops::range(list)
         };
-        texts.push(text);
+        return Ok(ops::unknown_refined(STRINGS.to_type(), refinement));
     }
-    texts.sort();
+    reject_nulls(list)?;
+    let items = list.as_items().unwrap_or_default();
+    let mut texts: Vec<_> = items.iter().filter_map(Value::as_str).collect();
+    texts.sort_unstable();
     Ok(Value::list(
         Type::String,
         texts.into_iter().map(Value::string).collect(),
     ))
-}
-
-/// Returns an unknown list with the same length bounds as `list`.
-fn sorted_unknown(list: &Value) -> Value {
-    let Refinement {
-        length_min,
-        length_max,
-        ..
-    } = ops::range(list);
-    let refinement = Refinement {
-        length_min,
-        length_max,
-        ..Refinement::not_null()
-    };
-    ops::unknown_refined(Type::list(Type::String), refinement)
 }
 
 fn split(args: &Args<'_>) -> Result<Value, FuncError> {
@@ -343,63 +337,41 @@ fn split(args: &Args<'_>) -> Result<Value, FuncError> {
 }
 
 fn starts_with(args: &Args<'_>) -> Result<Value, FuncError> {
-    let prefix = args.text(1)?;
-    let value = args.get(0);
-    if value.is_known() {
-        return Ok(Value::bool(args.text(0)?.starts_with(prefix)));
-    }
-    let known_prefix = value
-        .refinement()
-        .and_then(|refinement| refinement.prefix.as_deref())
-        .unwrap_or_default();
-    Ok(if known_prefix.starts_with(prefix) {
-        Value::bool(true)
-    } else if !known_prefix.is_empty() && known_prefix.len() >= prefix.len() {
-        Value::bool(false)
+    let (value, wanted) = (args.get(0), args.text(1)?);
+    let known: &str = value
+        .as_str()
+        .or_else(|| value.refinement()?.prefix.as_ref())
+        .map_or("", |text| text);
+    Ok(if value.is_known() || known.len() >= wanted.len() {
+        Value::bool(known.starts_with(wanted))
     } else {
         Value::unknown(Type::Bool)
     })
 }
 
-/// As in Terraform, a length of 0 with a negative offset selects the rest of the string.
 fn substr(args: &Args<'_>) -> Result<Value, FuncError> {
-    let (text, mut offset, length) = (args.text(0)?, args.int(1)?, args.int(2)?);
-    if offset < 0 {
-        offset = offset.saturating_add(text.graphemes(true).count() as i64);
-    } else if length == 0 {
-        return Ok(Value::string(""));
-    }
-    let start = nth_boundary(text, usize::try_from(offset).unwrap_or(0));
-    let rest = &text[start..];
-    let end = match usize::try_from(length) {
-        Ok(0) | Err(_) => rest.len(),
-        Ok(length) => nth_boundary(rest, length),
+    let (text, offset, length) = (args.text(0)?, args.int(1)?, args.int(2)?);
+    let distance = offset.unsigned_abs() as usize;
+    let skipped = match offset {
+        0.. => distance,
+        _ => text.graphemes(true).count().saturating_sub(distance),
     };
-    Ok(Value::string(&rest[..end]))
+    let limit = match (offset, length) {
+        // As in Terraform, a zero length is unlimited if the offset is negative.
+        (_, ..0) | (..0, 0) => usize::MAX,
+        _ => length as usize,
+    };
+    Ok(Value::string(
+        text.graphemes(true).skip(skipped).take(limit).collect::<String>(),
+    ))
 }
 
-/// The byte offset of the grapheme cluster at `index`, or the length of the text if there is none.
-fn nth_boundary(text: &str, index: usize) -> usize {
-    text.grapheme_indices(true)
-        .nth(index)
-        .map_or(text.len(), |(offset, _)| offset)
-}
-
-/// Capitalizes each word. A word starts after whitespace or any ASCII character other than a letter, digit or
-/// underscore.
 fn title(text: &str) -> String {
-    let mut previous = ' ';
-    text.chars()
-        .map(|c| {
-            let starts_word = if previous.is_ascii() {
-                !(previous.is_ascii_alphanumeric() || previous == '_')
-            } else {
-                previous.is_whitespace()
-            };
-            previous = c;
-            if starts_word { to_title(c) } else { c }
-        })
-        .collect()
+    text.split_inclusive(|c: char| {
+        c.is_whitespace() || c.is_ascii() && !c.is_ascii_alphanumeric() && c != '_'
+    })
+    .flat_map(|word| word.chars().take(1).map(to_title).chain(word.chars().skip(1)))
+    .collect()
 }
 
 /// Applies Unicode's simple (one-to-one) uppercase mapping, as Go does.

@@ -5,13 +5,15 @@
 //!
 //! Imports point downward in this list of modules.
 //!
-//! - [`msgpack`] encodes values for providers, and [`json`] encodes them for the state. `decode_budget` limits both.
+//! - [`msgpack`] encodes values for providers, and [`json`] encodes them for the state.
+//! - `decode` has the decoding rules of both formats, and `decode_budget` limits their memory use.
 //! - [`schema`] describes providers and resources, which `lazy_map` loads on demand.
 //! - [`mod@convert`] converts values and finds common types.
 //! - [`describe`] formats values for error messages.
 //! - `walk` and `path` visit and address the parts of a value.
 //! - [`ops`] implements operators, indexing and equality.
-//! - `value` defines the representation, using `refinement`, `number`, `ty` and `marks`. `dialect` is independent.
+//! - `value` defines the representation, using `refinement`, `number`, `ty` and `marks`.
+//! - `dialect` and `duration` are independent.
 //!
 //! # Invariants
 //!
@@ -22,9 +24,11 @@
 
 mod compat;
 pub mod convert;
+mod decode;
 mod decode_budget;
 pub mod describe;
 mod dialect;
+mod duration;
 pub mod json;
 mod lazy_map;
 mod marks;
@@ -40,6 +44,7 @@ mod walk;
 
 pub use convert::{convert, unify, unify_safe};
 pub use dialect::{Dialect, UnknownDialect};
+pub use duration::parse_duration;
 pub use marks::{Mark, Marks};
 pub use number::{Digits, Number};
 pub use path::{Path, PathStep};

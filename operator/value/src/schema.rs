@@ -202,16 +202,20 @@ impl Block {
     /// Returns the attribute at a path. Returns `None` if the path ends at a block or element, or inside a plain
     /// attribute.
     pub fn attribute_at(&self, path: &[PathStep]) -> Option<&Attribute> {
-        let mut block = self;
-        for (index, step) in path.iter().enumerate() {
-            let PathStep::Attr(name) = step else { continue };
-            if let Some(attribute) = block.attributes.get(name) {
-                return attribute.descendant(path.get(index + 1..).unwrap_or_default());
-            }
-            block = &block.blocks.get(name)?.block;
+        let (name, rest) = names(path).next()?;
+        match self.attributes.get(name) {
+            Some(attribute) => attribute.descendant(rest),
+            None => self.blocks.get(name)?.block.attribute_at(rest),
         }
-        None
     }
+}
+
+/// The attribute names in a path, each with the steps that follow it.
+fn names(path: &[PathStep]) -> impl Iterator<Item = (&str, &[PathStep])> {
+    path.iter().enumerate().filter_map(|(index, step)| match step {
+        PathStep::Attr(name) => Some((&**name, &path[index + 1..])),
+        PathStep::Index(_) => None,
+    })
 }
 
 impl Attribute {
@@ -220,22 +224,15 @@ impl Attribute {
         attributes: &'s BTreeMap<Arc<str>, Attribute>,
         path: &[PathStep],
     ) -> Option<&'s Attribute> {
-        let lookup = |step: &PathStep| match step {
-            PathStep::Attr(name) => attributes.get(name),
-            PathStep::Index(_) => None,
-        };
-        let (index, attribute) = path
-            .iter()
-            .enumerate()
-            .find_map(|(index, step)| Some((index, lookup(step)?)))?;
-        attribute.descendant(path.get(index + 1..).unwrap_or_default())
+        let (attribute, rest) = names(path).find_map(|(name, rest)| Some((attributes.get(name)?, rest)))?;
+        attribute.descendant(rest)
     }
 
-    fn descendant(&self, rest: &[PathStep]) -> Option<&Attribute> {
-        match &self.ty {
-            _ if rest.is_empty() => Some(self),
-            AttributeType::Nested { attributes, .. } => Self::nested_at(attributes, rest),
-            AttributeType::Plain(_) => None,
+    fn descendant(&self, path: &[PathStep]) -> Option<&Attribute> {
+        match (path, &self.ty) {
+            ([], _) => Some(self),
+            (_, AttributeType::Nested { attributes, .. }) => Self::nested_at(attributes, path),
+            (_, AttributeType::Plain(_)) => None,
         }
     }
 
@@ -287,6 +284,65 @@ impl Nesting {
             Nesting::List => Type::list(object),
             Nesting::Set => Type::set(object),
             Nesting::Map => Type::map(object),
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn paths_select_attributes_but_not_blocks_or_elements() {
+        let attribute = |name: &str, ty| {
+            let attribute = Attribute {
+                ty,
+                required: false,
+                optional: true,
+                computed: false,
+                sensitive: false,
+                write_only: false,
+                deprecated: Some(name.to_owned()),
+            };
+            BTreeMap::from([(Arc::from(name), attribute)])
+        };
+        let (nesting, attributes) = (
+            Nesting::List,
+            attribute("port", AttributeType::Plain(Type::Dynamic)),
+        );
+        let block = Block {
+            attributes: attribute("peers", AttributeType::Nested { nesting, attributes }),
+            ..Block::default()
+        };
+        let mut root = Block::default();
+        root.blocks.insert(
+            "rule".into(),
+            NestedBlock {
+                nesting,
+                block,
+                min_items: 0,
+                max_items: 0,
+            },
+        );
+        for (path, expected) in [
+            ("rule", None),
+            ("rule 0 peers", Some("peers")),
+            ("rule peers 0", None),
+            ("rule peers 0 port", Some("port")),
+            ("rule peers other port", Some("port")),
+            ("rule other peers", None),
+            ("rule peers port 0", None),
+        ] {
+            let step = |text: &str| {
+                text.parse::<i64>()
+                    .map_or(PathStep::Attr(text.into()), PathStep::from)
+            };
+            let found = root.attribute_at(&path.split(' ').map(step).collect::<Vec<_>>());
+            assert_eq!(
+                found.and_then(|found| found.deprecated.as_deref()),
+                expected,
+                "{path}"
+            );
         }
     }
 }

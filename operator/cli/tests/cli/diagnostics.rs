@@ -75,6 +75,14 @@ fn no_color_removes_the_frame_in_every_command() {
 }
 
 #[test]
+fn usage_errors_have_the_same_prefix_as_diagnostics() {
+    assert_unframed(
+        &run_err(project("").path(), &["plan", "-no-color", "-typo"]),
+        "Error: unexpected argument",
+    );
+}
+
+#[test]
 fn no_color_removes_the_frame_from_the_warnings_of_a_saved_plan() {
     let temp = project(
         "locals { ok = false }\ncheck \"c\" {\nassert {\ncondition = local.ok\nerror_message = \"No.\"\n}\n}",
@@ -119,7 +127,7 @@ fn an_error_shows_its_block_and_non_sensitive_values() {
     .unwrap();
     let stderr = run_err(dir, &["plan"]);
     assert!(
-        stderr.contains("│ terraform_data.a.id is a string, known only after apply\n"),
+        stderr.contains("│ terraform_data.a.id is a string that is unknown until apply\n"),
         "{stderr}"
     );
     std::fs::write(dir.join("main.tf"), "locals {\n  a = {}\n  b = 1 + \"x\"\n}\n").unwrap();
