@@ -137,3 +137,11 @@ fn other_warnings_of_the_plan_are_still_printed() {
         "{output}"
     );
 }
+
+#[test]
+fn a_refresh_ignores_assertions_about_a_failed_read() {
+    for attribute in ["workspace", "outputs.name"] {
+        let config = FAILING_READ.replace("s.backend", &format!("s.{attribute}"));
+        check(&[("main.tf", &config)], &[("TOOL refresh", [0, 0, 1])]);
+    }
+}
