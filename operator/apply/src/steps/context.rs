@@ -11,7 +11,7 @@ use ashlar_funcs::Budget;
 use ashlar_plan::{
     Action, Check, CheckStatus, DependencyOrder, Engine, Expansion, FinalValues, Hooks, Mode, Plan, Values,
     graph::{GraphInputs, build, build_untargeted},
-    parse_check_address, unknown_as_null,
+    unknown_as_null,
 };
 use ashlar_port::{Provisioners, StopFlag};
 use ashlar_state::{OutputState, State};
@@ -164,16 +164,11 @@ fn has_preconditions(tree: &Tree, name: &str) -> bool {
     output.is_some_and(|output| !output.preconditions.is_empty())
 }
 
-/// Resets each check result to unknown until a step evaluates it. A refresh-only apply resets only `check` blocks, and
-/// retains the planned results of other conditions.
+/// Resets each check result to unknown until a step evaluates it.
 fn initial_checks(plan: &Plan) -> BTreeMap<String, Check> {
     let mut checks = plan.checks.clone();
-    let is_refresh_only = plan.options.mode == Mode::RefreshOnly;
-    for (address, check) in checks.iter_mut().filter(|(_, check)| !check.vacant) {
-        let is_check_block = matches!(parse_check_address(address), Some((_, "check", _)));
-        if is_check_block || !is_refresh_only {
-            *check = Check::of(CheckStatus::Unknown);
-        }
+    for check in checks.values_mut().filter(|check| !check.vacant) {
+        *check = Check::of(CheckStatus::Unknown);
     }
     checks
 }
