@@ -60,29 +60,21 @@ pub enum SourceError {
 impl ModuleSource {
     /// Parses a source. If the call has a version constraint (`versioned`), only a registry address is valid.
     pub fn parse(text: &str, versioned: bool) -> Result<Self, SourceError> {
-        let is_local = ["./", "../", ".\\", "..\\"]
-            .iter()
-            .any(|start| text.starts_with(start));
-        if versioned {
-            let error = SourceError::Malformed;
-            if is_local {
-                return Err(error("the source is a local directory".to_owned()));
+        let is_local = matches!(text.split_once(['/', '\\']), Some(("." | "..", _)));
+        match (is_local, versioned) {
+            (true, true) => Err(SourceError::Malformed(
+                "the source is a local directory".to_owned(),
+            )),
+            (true, false) => {
+                let path = clean(&text.replace('\\', "/"));
+                let prefix = if leaves_directory(&path) { "" } else { "./" };
+                Ok(Self::Local([prefix, &path].concat().into()))
             }
-            return registry(text).map(Self::Registry).map_err(error);
+            (false, true) => registry(text).map(Self::Registry).map_err(SourceError::Malformed),
+            (false, false) => registry(text)
+                .map(Self::Registry)
+                .or_else(|_| remote(text).map(Self::Remote)),
         }
-        if is_local {
-            let path = clean(&text.replace('\\', "/"));
-            let path = if path.starts_with("../") || path == ".." {
-                path
-            } else {
-                format!("./{path}")
-            };
-            return Ok(Self::Local(path.into()));
-        }
-        if let Ok(module) = registry(text) {
-            return Ok(Self::Registry(module));
-        }
-        remote(text).map(Self::Remote)
     }
 }
 
@@ -117,67 +109,52 @@ impl fmt::Display for ModuleSource {
     }
 }
 
-/// Splits `PACKAGE//SUBDIRECTORY`, ignoring the `//` of a URL scheme. A query string belongs to the package.
+/// Splits `PACKAGE//SUBDIRECTORY?QUERY` into `PACKAGE?QUERY` and the normalized subdirectory.
 fn split_subdirectory(text: &str) -> (String, String) {
-    let (path, query) = match text.split_once('?') {
-        Some((path, query)) => (path, Some(query)),
-        None => (text, None),
+    let (location, query) = text.split_at(text.find('?').unwrap_or(text.len()));
+    let (scheme, delimiter, path) = match location.split_once("://") {
+        Some((scheme, path)) => (scheme, "://", path),
+        None => ("", "", location),
     };
-    let after_scheme = path.find("://").map_or(0, |index| index + 3);
-    let Some(index) = path[after_scheme..].find("//").map(|index| index + after_scheme) else {
-        return (text.to_owned(), String::new());
-    };
-    let package = match query {
-        Some(query) => format!("{}?{query}", &path[..index]),
-        None => path[..index].to_owned(),
-    };
-    (package, clean(&path[index + 2..]))
+    match path.split_once("//") {
+        Some((package, inside)) => ([scheme, delimiter, package, query].concat(), clean(inside)),
+        None => (text.to_owned(), String::new()),
+    }
 }
 
+/// Whether a normalized path leads out of the directory that it is relative to.
+fn leaves_directory(path: &str) -> bool {
+    path.split('/').next() == Some("..")
+}
+
+/// Parses a registry address. The error is the reason that the text is not one.
 fn registry(text: &str) -> Result<RegistryModule, String> {
     let (package, subdirectory) = split_subdirectory(text);
-    if subdirectory.starts_with("../") || subdirectory == ".." {
-        return Err("the subdirectory is outside the module package".to_owned());
-    }
-    let mut parts: Vec<&str> = package.split('/').collect();
-    let host = match parts.len() {
-        3 => "registry.terraform.io".to_owned(),
-        4 => {
-            let host = parts.remove(0);
-            if !is_host(host) {
-                return Err(format!("{host:?} is not a valid hostname"));
-            }
-            if GIT_HOSTS.contains(&host) {
-                return Err(format!("{host} is a Git host, not a module registry"));
-            }
-            host.to_lowercase()
-        }
-        _ => return Err("the address does not have the form [HOST/]NAMESPACE/NAME/SYSTEM".to_owned()),
-    };
-    let [namespace, name, system] = &*parts else {
-        return Err("the address does not have the form [HOST/]NAMESPACE/NAME/SYSTEM".to_owned());
-    };
-    for part in [namespace, name] {
-        if !is_registry_name(part) {
-            return Err(format!("{part:?} is not a valid namespace or module name"));
-        }
-    }
+    let (host, names, system) = match Vec::from_iter(package.split('/'))[..] {
+        _ if leaves_directory(&subdirectory) => Err("the subdirectory is outside the module package"),
+        [namespace, name, system] => Ok(("registry.terraform.io", [namespace, name], system)),
+        [host, namespace, name, system] => Ok((host, [namespace, name], system)),
+        _ => Err("the address does not have the form [HOST/]NAMESPACE/NAME/SYSTEM"),
+    }?;
     let is_system = (1..=64).contains(&system.len())
         && system
-            .chars()
-            .all(|c| c.is_ascii_lowercase() || c.is_ascii_digit());
-    if !is_system {
-        return Err(format!(
+            .bytes()
+            .all(|byte| matches!(byte, b'a'..=b'z' | b'0'..=b'9'));
+    match names.iter().find(|part| !is_registry_name(part)) {
+        _ if GIT_HOSTS.contains(&host) => Err(format!("{host} is a Git host, not a module registry")),
+        _ if !is_host(host) => Err(format!("{host:?} is not a valid hostname")),
+        Some(part) => Err(format!("{part:?} is not a valid namespace or module name")),
+        None if !is_system => Err(format!(
             "{system:?} is not a valid target system (use lowercase letters and digits)"
-        ));
+        )),
+        None => Ok(RegistryModule {
+            host: host.to_lowercase().into(),
+            namespace: names[0].into(),
+            name: names[1].into(),
+            system: system.into(),
+            folder: subdirectory.into(),
+        }),
     }
-    Ok(RegistryModule {
-        host: host.into(),
-        namespace: (*namespace).into(),
-        name: (*name).into(),
-        system: (*system).into(),
-        folder: subdirectory.into(),
-    })
 }
 
 fn is_host(text: &str) -> bool {
@@ -211,7 +188,7 @@ fn remote(text: &str) -> Result<RemotePackage, SourceError> {
     let (path, query) = location.split_at(location.find('?').unwrap_or(location.len()));
     let segments: Vec<&str> = path.split('/').collect();
     let (implied, address) = match segments[..] {
-        _ if subdirectory.split('/').next() == Some("..") => {
+        _ if leaves_directory(&subdirectory) => {
             return malformed("the subdirectory is outside the module package");
         }
         _ if location.is_empty() => return malformed("it is empty"),

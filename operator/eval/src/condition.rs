@@ -2,14 +2,13 @@
 //!
 //! The condition and the message are classified independently; their combination determines the diagnostics.
 
+use std::sync::LazyLock;
+
 use ashlar_diag::{Diag, Diags, Span};
 use ashlar_syntax::{Block, Expr};
-use ashlar_value::{Dialect, Mark, Type, Value, convert};
+use ashlar_value::{Dialect, Mark, Type, Value, convert, schema};
 
-use crate::body::{
-    content::{interpret_static, match_static_body},
-    shape::Shape,
-};
+use crate::body::{content::match_static_body, shape::Shape};
 use crate::expr::{
     check_references,
     describe::{ErrorCause, describe_references},
@@ -39,19 +38,19 @@ pub struct CheckRule {
 impl CheckRule {
     /// Reads a block of `condition` and `error_message`; `None` if one of them is missing.
     pub fn read(block: &Block) -> (Option<Self>, Diags) {
+        static SCHEMA: LazyLock<schema::Block> = LazyLock::new(|| CONDITION_SHAPE.schema());
         let mut diags = Diags::new();
-        let schema = CONDITION_SHAPE.schema();
-        let body = interpret_static(&block.body, &schema);
-        match_static_body(body, &schema, block.open, &mut diags);
-        let condition = body.attribute("condition").map(|attribute| &attribute.expr);
-        if let Some(condition) = condition.filter(|condition| traversals(condition).is_empty()) {
-            let detail = "The condition contains no references, so its result never changes. Refer to \
-                the value that it should check.";
-            let summary = format!("Invalid {} expression", block.kind.name);
-            diags.push(Diag::error(summary, detail).at(condition.span));
+        let arguments = match_static_body(&block.body, &SCHEMA, block.open, &mut diags).attributes;
+        let [condition, message] =
+            ["condition", "error_message"].map(|name| Some(&arguments.get(name)?.expr));
+        if let Some(constant) = condition.filter(|expr| traversals(expr).is_empty()) {
+            let detail = "The condition contains no references, so its result never changes. Refer to the \
+                value that it should check.";
+            diags.push(
+                Diag::error(format!("Invalid {} expression", block.kind.name), detail).at(constant.span),
+            );
         }
-        let message = body.attribute("error_message").map(|attribute| &attribute.expr);
-        let rule = condition.zip(message).map(|(condition, message)| CheckRule {
+        let rule = condition.zip(message).map(|(condition, message)| Self {
             condition: condition.clone(),
             error_message: message.clone(),
             declared: block.header(),

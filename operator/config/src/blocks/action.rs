@@ -2,16 +2,14 @@
 //!
 //! Behavior reference: Terraform `configs/action.go`.
 
-use ashlar_addr::LocalProvider;
+use std::collections::btree_map::Entry;
+
+use ashlar_addr::{Mode, Resource};
 use ashlar_diag::{Diag, Diags};
 use ashlar_eval::{Shape, Subject};
-use ashlar_syntax::{Block, Body, Expr};
-use ashlar_value::Dialect;
+use ashlar_syntax::Expr;
 
-use super::ModuleBuilder;
-use super::common::{
-    check_name, conflicting_repetition, declared_twice, provider_reference, unresolved_provider,
-};
+use super::{common::unresolved_provider, reader::Reader, references};
 use crate::model::{ActionConfig, ActionTrigger, TriggerEvent};
 use crate::parse::{reference_list::ReferenceList, static_expr};
 
@@ -26,118 +24,6 @@ pub(crate) const TRIGGER: Shape = Shape {
     optional: &["condition"],
     blocks: &[],
 };
-
-impl ModuleBuilder {
-    pub(crate) fn action_block(&mut self, block: Block) {
-        let header = block.header();
-        let [kind, name] = &*block.labels else { return };
-        let diags = &mut self.diags;
-        check_name(kind, "Invalid action type name", diags);
-        check_name(name, "Invalid action name", diags);
-        let mut content = SHAPE.content(block.body, Some(block.open), diags);
-        let (count, for_each) = (content.take("count"), content.take("for_each"));
-        let repetition = [count.as_ref(), for_each.as_ref(), None];
-        diags.extend(conflicting_repetition(repetition, Dialect::Terraform));
-        let count = count.map(|attribute| attribute.expr);
-        let explicit = content
-            .take("provider")
-            .and_then(|attribute| provider_reference(&attribute.expr, Dialect::Terraform, diags));
-        let mut configs = content.blocks.into_iter();
-        let config = configs.next();
-        if let Some(duplicate) = configs.next() {
-            let detail = "An action can have only one config block. Merge the blocks.";
-            diags.push(Diag::error("Duplicate config block", detail).at(duplicate.header()));
-            return;
-        }
-        let is_provider_named = explicit.is_some();
-        let local_provider = explicit.map_or_else(
-            || LocalProvider {
-                name: kind.name.split('_').next().unwrap_or(&kind.name).into(),
-                alias: None,
-            },
-            |explicit| explicit.local,
-        );
-        let key = (kind.name.clone(), name.name.clone());
-        let action = ActionConfig {
-            count,
-            for_each: for_each.map(|attribute| attribute.expr),
-            provider_config: unresolved_provider(&local_provider),
-            local_provider,
-            is_provider_named,
-            open: config.as_ref().map(|block| block.open),
-            body: config.map_or_else(Body::default, |block| block.body),
-            kind: kind.span,
-            header,
-        };
-        if self.overriding {
-            return self.override_action(key, action);
-        }
-        if self.module.actions.contains_key(&key) {
-            let detail = declared_twice(format_args!("action.{}.{}", key.0, key.1));
-            let summary = format!("Duplicate action \"{}\" configuration", key.0);
-            return self.error(summary, detail, header);
-        }
-        self.module.actions.insert(key, action);
-    }
-}
-
-impl ActionTrigger {
-    pub(crate) fn read(block: Block, diags: &mut Diags) -> Self {
-        let header = block.header();
-        let mut content = TRIGGER.content(block.body, Some(block.open), diags);
-        let events = content
-            .take("events")
-            .map(|attribute| events(&attribute.expr, diags))
-            .unwrap_or_default();
-        let actions = content
-            .take("actions")
-            .map(|attribute| ACTIONS.read(&attribute.expr, diags))
-            .unwrap_or_default();
-        for (missing, summary, noun) in [
-            (actions.is_empty(), "No actions specified", "action"),
-            (events.is_empty(), "No events specified", "event"),
-        ] {
-            if missing {
-                let detail = format!("An action_trigger block must list at least one {noun}.");
-                diags.push(Diag::error(summary, detail).at(header));
-            }
-        }
-        ActionTrigger {
-            events,
-            condition: content.take_expr("condition"),
-            actions,
-            header,
-        }
-    }
-}
-
-fn events(expr: &Expr, diags: &mut Diags) -> Vec<TriggerEvent> {
-    let items = static_expr::list_items(expr, diags);
-    let mut events: Vec<TriggerEvent> = Vec::new();
-    for item in items {
-        let keyword = item.keyword().unwrap_or_default();
-        let event = TriggerEvent::ALL
-            .into_iter()
-            .find(|event| event.keyword() == keyword);
-        let (summary, detail) = match event {
-            None => {
-                let all = TriggerEvent::ALL.map(TriggerEvent::keyword);
-                let detail = format!("The event must be one of: {}.", all.join(", "));
-                (format!("Invalid \"event\" value {keyword}"), detail)
-            }
-            Some(event) if events.contains(&event) => (
-                format!("Duplicate \"{keyword}\" event"),
-                "This event is already in the list. Remove the duplicate.".to_owned(),
-            ),
-            Some(event) => {
-                events.push(event);
-                continue;
-            }
-        };
-        diags.push(Diag::error(summary, detail).at(item.span));
-    }
-    events
-}
 
 const ACTION_REQUIRED: &str =
     "Each entry must refer to an action in this module, in the form action.TYPE.NAME.";
@@ -159,3 +45,81 @@ const ACTIONS: ReferenceList = ReferenceList {
         "Each entry must refer to exactly one action. Use a separate entry for each action.",
     ),
 };
+
+pub(super) fn decode(block: &mut Reader<'_>) {
+    let [kind, name] = block.names(["action type name", "action name"]);
+    // The type of an action implies a provider in the same way as that of a resource.
+    let address = Resource::new(Mode::Managed, kind.clone(), name.clone());
+    let (local_provider, named) = references::provider(block, &address);
+    let [count, for_each] = block.repetition(None);
+    let mut configs = block.blocks("config").into_iter();
+    let (body, open) = configs.next().map(|config| (config.body, config.open)).unzip();
+    let action = ActionConfig {
+        count,
+        for_each,
+        provider_config: unresolved_provider(&local_provider),
+        local_provider,
+        is_provider_named: named.is_some(),
+        body: body.unwrap_or_default(),
+        open,
+        kind: block.label(0).span,
+        header: block.header,
+    };
+    let (key, builder) = ((kind, name), &mut *block.builder);
+    if let Some(second) = configs.next() {
+        let detail = "An action can have only one config block. Merge the blocks.";
+        builder.error("Duplicate config block", detail, second.header());
+    } else if builder.overriding {
+        builder.override_action(key, action);
+    } else if let Entry::Vacant(entry) = builder.module.actions.entry(key.clone()) {
+        entry.insert(action);
+    } else {
+        block.duplicate(
+            format!("action \"{}\" configuration", address.kind),
+            format!("action.{}.{}", key.0, key.1),
+        );
+    }
+}
+
+pub(super) fn trigger(mut block: Reader<'_>) -> ActionTrigger {
+    ActionTrigger {
+        events: non_empty(&mut block, "events", events),
+        actions: non_empty(&mut block, "actions", |list, diags| ACTIONS.read(list, diags)),
+        condition: block.expr("condition"),
+        header: block.header,
+    }
+}
+
+/// Reads a list argument that needs at least one valid entry.
+fn non_empty<T>(block: &mut Reader<'_>, name: &str, read: fn(&Expr, &mut Diags) -> Vec<T>) -> Vec<T> {
+    let entries = block.expr(name).map(|list| read(&list, block.diags()));
+    entries.filter(|entries| !entries.is_empty()).unwrap_or_else(|| {
+        let noun = name.trim_end_matches('s');
+        let detail = format!("An action_trigger block must list at least one {noun}.");
+        block.error(format!("No {name} specified"), detail);
+        Vec::new()
+    })
+}
+
+fn events(list: &Expr, diags: &mut Diags) -> Vec<TriggerEvent> {
+    let mut events = Vec::new();
+    for entry in static_expr::list_items(list, diags) {
+        let word = entry.keyword().unwrap_or_default();
+        match TriggerEvent::ALL
+            .into_iter()
+            .find(|event| event.keyword() == word)
+        {
+            Some(event) if !events.contains(&event) => events.push(event),
+            Some(_) => {
+                let detail = "This event is already in the list. Remove the duplicate.";
+                diags.push(Diag::error(format!("Duplicate \"{word}\" event"), detail).at(entry.span));
+            }
+            None => {
+                let keywords = TriggerEvent::ALL.map(TriggerEvent::keyword).join(", ");
+                let detail = format!("The event must be one of: {keywords}.");
+                diags.push(Diag::error(format!("Invalid \"event\" value {word}"), detail).at(entry.span));
+            }
+        }
+    }
+    events
+}

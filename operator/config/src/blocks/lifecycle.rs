@@ -4,16 +4,15 @@
 
 use ashlar_addr::{Mode, Resource};
 use ashlar_diag::{Diag, Diags};
-use ashlar_eval::{CheckRule, Shape, Subject, evaluate_constant, references};
-use ashlar_syntax::{Attribute, Block, Expr, Literal, Step, Traversal};
+use ashlar_eval::{CONDITION_SHAPE, Shape, Subject, evaluate_constant, references};
+use ashlar_syntax::{Block, Expr, Literal, Step, Traversal};
 use ashlar_value::{Dialect, Number, Path, PathStep, Type, Value, convert};
 
-use super::{common::constant_bool, overrides::override_not_allowed};
-use crate::model::{ActionTrigger, IgnoreChanges, Lifecycle};
-use crate::parse::{
-    reference_list::{Message, ReferenceList},
-    static_expr,
-};
+use super::{action, common::constant_bool, reader::Reader};
+use crate::model::{IgnoreChanges, Lifecycle};
+use crate::parse::reference_list::{Message, ReferenceList};
+use crate::parse::static_expr;
+use crate::rules::reference::first_reference_to;
 
 pub(crate) const SHAPE: Shape = Shape {
     required: &[],
@@ -43,88 +42,109 @@ pub(crate) const OPENTOFU_SHAPE: Shape = Shape {
     blocks: &[("postcondition", &[]), ("precondition", &[])],
 };
 
-impl Lifecycle {
-    /// Decodes the `lifecycle` block of a resource.
-    pub(crate) fn read(
-        block: Block,
-        resource: &Resource,
-        overriding: bool,
-        dialect: Dialect,
-        diags: &mut Diags,
-    ) -> Self {
-        let header = block.header();
-        let shape = match dialect {
-            Dialect::Terraform => SHAPE,
-            Dialect::OpenTofu => OPENTOFU_SHAPE,
-        };
-        let mut content = shape.content(block.body, Some(block.open), diags);
-        let mut lifecycle = Lifecycle {
-            enabled: content.take("enabled"),
-            ..Lifecycle::default()
-        };
-        if resource.mode == Mode::Managed {
-            let mut flag = |name| constant_bool(&content.take_expr(name)?, diags);
-            lifecycle.create_before_destroy = flag("create_before_destroy");
-            if dialect == Dialect::Terraform {
-                lifecycle.prevent_destroy = flag("prevent_destroy");
-            } else if let Some(attribute) = content.take("prevent_destroy") {
-                lifecycle.set_prevent_destroy(attribute.expr);
+pub(super) fn shape(parent: &Reader<'_>) -> &'static Shape {
+    parent.builder.by_dialect(&SHAPE, &OPENTOFU_SHAPE)
+}
+
+pub(super) fn decode(mut block: Reader<'_>, resource: &Resource) -> Lifecycle {
+    let inspect = |rule: &Block, diags: &mut Diags| check_self_references(rule, resource, diags);
+    let mut lifecycle = Lifecycle {
+        enabled: block.content.take("enabled"),
+        preconditions: block.conditions("precondition", inspect),
+        postconditions: block.conditions("postcondition", inspect),
+        ..Lifecycle::default()
+    };
+    if resource.mode != Mode::Managed {
+        reject_remaining(block, resource.mode);
+        return lifecycle;
+    }
+    for argument in block.content.attributes {
+        let (expr, diags) = (argument.expr, &mut block.builder.diags);
+        match (&*argument.name.name, block.dialect) {
+            ("create_before_destroy", _) => lifecycle.create_before_destroy = constant_bool(&expr, diags),
+            ("destroy", _) => lifecycle.destroy = Some(expr),
+            ("ignore_changes", _) if expr.keyword() == Some("all") => {
+                lifecycle.ignore_changes = IgnoreChanges::All
             }
-            lifecycle.destroy = content.take_expr("destroy");
-            if let Some(attribute) = content.take("replace_triggered_by") {
-                lifecycle.replace_triggered_by = TRIGGERS.read(&attribute.expr, diags);
-                lifecycle
-                    .replace_triggered_by
-                    .retain(|entry| !references(entry).1.has_errors());
+            ("ignore_changes", _) => lifecycle.set_ignored(&expr, diags),
+            ("prevent_destroy", Dialect::OpenTofu) => lifecycle.set_prevent_destroy(expr),
+            ("prevent_destroy", Dialect::Terraform) => {
+                lifecycle.prevent_destroy = constant_bool(&expr, diags)
             }
-            if let Some(attribute) = content.take("ignore_changes") {
-                lifecycle.set_ignore_changes(&attribute, diags);
-            }
+            ("replace_triggered_by", _) => lifecycle.replace_triggered_by = TRIGGERS.read(&expr, diags),
+            _ => {}
+        }
+    }
+    lifecycle
+        .replace_triggered_by
+        .retain(|entry| !references(entry).1.has_errors());
+    let trigger = |inner| action::trigger(Reader::new(block.builder, inner, &action::TRIGGER));
+    lifecycle
+        .action_triggers
+        .extend(block.content.blocks.into_iter().map(trigger));
+    lifecycle
+}
+
+/// Reports the unread items, which only a managed resource can have.
+fn reject_remaining(mut block: Reader<'_>, mode: Mode) {
+    let invalid = |item| format!("Invalid {} resource lifecycle {item}", mode.as_str());
+    let (summary, detail) = (
+        invalid("nested block"),
+        "Actions can be triggered only by managed resources.",
+    );
+    block.forbid("action_trigger", |inner| inner.kind.span, &summary, detail);
+    for argument in std::mem::take(&mut block.content.attributes) {
+        let name = &argument.name.name;
+        let detail = format!("The lifecycle argument {name:?} is only valid for managed resources.");
+        if (mode, block.dialect) == (Mode::Ephemeral, Dialect::OpenTofu) {
+            block.error("Invalid lifecycle configuration for ephemeral resource", detail);
         } else {
-            for attribute in &content.attributes {
-                let detail = format!(
-                    "The lifecycle argument {:?} is only valid for managed resources.",
-                    &*attribute.name.name
-                );
-                diags.push(match (resource.mode, dialect) {
-                    (Mode::Ephemeral, Dialect::OpenTofu) => {
-                        Diag::error("Invalid lifecycle configuration for ephemeral resource", detail)
-                            .at(header)
-                    }
-                    _ => {
-                        let summary = format!("Invalid {} lifecycle argument", mode_name(resource.mode));
-                        Diag::error(summary, detail).at(attribute.name.span)
-                    }
-                });
-            }
+            block
+                .builder
+                .error(invalid("argument"), detail, argument.name.span);
         }
-        for inner in &content.blocks {
-            match (&*inner.kind.name, resource.mode) {
-                ("action_trigger", Mode::Managed) => {
-                    lifecycle
-                        .action_triggers
-                        .push(ActionTrigger::read(inner.clone(), diags));
-                }
-                ("action_trigger", mode) => {
-                    let detail = "Actions can be triggered only by managed resources.";
-                    let summary = format!("Invalid {} lifecycle nested block", mode_name(mode));
-                    diags.push(Diag::error(summary, detail).at(inner.kind.span));
-                }
-                _ if overriding => diags.push(override_not_allowed(inner)),
-                (kind, _) => {
-                    let (rule, errors) = CheckRule::read(inner);
-                    diags.extend(errors);
-                    diags.extend(self_references(inner, resource));
-                    let rules = if kind == "precondition" {
-                        &mut lifecycle.preconditions
-                    } else {
-                        &mut lifecycle.postconditions
-                    };
-                    rules.extend(rule);
-                }
-            }
+    }
+}
+
+fn check_self_references(rule: &Block, resource: &Resource, diags: &mut Diags) {
+    for name in CONDITION_SHAPE.required {
+        if let Some(argument) = rule.body.decoded().attribute(name)
+            && first_reference_to(resource, &argument.expr).is_some()
+        {
+            let summary = format!("Invalid reference in {}", rule.kind.name);
+            let detail = format!("{resource} cannot refer to itself by name. In a postcondition, use self.");
+            diags.push(Diag::error(summary, detail).at(argument.expr.span));
         }
-        lifecycle
+    }
+}
+
+impl Lifecycle {
+    fn set_ignored(&mut self, list: &Expr, diags: &mut Diags) {
+        let (wildcards, entries): (Vec<_>, Vec<_>) = static_expr::list_items(list, diags)
+            .iter()
+            .partition(|entry| static_expr::text(entry).as_deref() == Some("*"));
+        let detail = "Write ignore_changes = all to ignore every change.";
+        diags.extend(
+            wildcards
+                .iter()
+                .map(|_| Diag::error("Invalid ignore_changes wildcard", detail).at(list.span)),
+        );
+        self.ignored.extend(
+            entries
+                .iter()
+                .filter_map(|entry| static_expr::reference(entry, diags)),
+        );
+        if self.ignored.is_empty() {
+            return;
+        }
+        let paths = self.ignored.iter().map(|entry| (path(entry), entry.span()));
+        self.ignore_changes = IgnoreChanges::Paths(paths.collect());
+        if let Some(wildcard) = wildcards.last() {
+            let detail = "The wildcard cannot be combined with attribute names. Use ignore_changes = all, \
+                or list only attributes.";
+            let error = Diag::error("Invalid ignore_changes ruleset", detail);
+            diags.push(error.at(wildcard.span).with_context(list.span));
+        }
     }
 
     /// In OpenTofu, `prevent_destroy` can be any expression. A constant is evaluated immediately.
@@ -135,55 +155,10 @@ impl Lifecycle {
             _ => self.prevent_destroy_when = Some(expr),
         }
     }
-
-    fn set_ignore_changes(&mut self, attribute: &Attribute, diags: &mut Diags) {
-        let expr = &attribute.expr;
-        if expr.keyword() == Some("all") {
-            self.ignore_changes = IgnoreChanges::All;
-            return;
-        }
-        let items = static_expr::list_items(expr, diags);
-        let mut wildcard = None;
-        let mut paths = Vec::new();
-        for item in items {
-            let (value, errors) = evaluate_constant(item);
-            if !errors.has_errors() && value.as_str().is_some_and(|text| &**text == "*") {
-                wildcard = Some(item.span);
-                let detail = "Write ignore_changes = all to ignore every change.";
-                diags.push(Diag::error("Invalid ignore_changes wildcard", detail).at(expr.span));
-                continue;
-            }
-            if let Some(traversal) = static_expr::reference(item, diags) {
-                paths.push((path(&traversal), traversal.span()));
-                self.ignored.push(traversal);
-            }
-        }
-        if let Some(wildcard) = wildcard.filter(|_| !paths.is_empty()) {
-            let detail = "The wildcard cannot be combined with attribute names. Use ignore_changes = all, \
-                or list only attributes.";
-            diags.push(
-                Diag::error("Invalid ignore_changes ruleset", detail)
-                    .at(wildcard)
-                    .within(expr.span),
-            );
-        }
-        if !paths.is_empty() {
-            self.ignore_changes = IgnoreChanges::Paths(paths);
-        }
-    }
-}
-
-fn mode_name(mode: Mode) -> &'static str {
-    match mode {
-        Mode::Managed => "resource",
-        Mode::Data => "data resource",
-        Mode::Ephemeral => "ephemeral resource",
-        Mode::List => "list resource",
-    }
 }
 
 /// The path of a relative reference.
-fn path(traversal: &Traversal) -> Path {
+pub(crate) fn path(traversal: &Traversal) -> Path {
     let step = |step: &Step| match step {
         Step::Attr { name, .. } => PathStep::Attr(name.clone()),
         Step::Index { key, .. } => PathStep::Index(match key {
@@ -194,28 +169,6 @@ fn path(traversal: &Traversal) -> Path {
     };
     std::iter::once(PathStep::Attr(traversal.root.name.clone()))
         .chain(traversal.steps.iter().map(step))
-        .collect()
-}
-
-/// A condition can refer to its own resource only through `self`.
-fn self_references(block: &Block, resource: &Resource) -> Diags {
-    let body = block.body.as_read();
-    let refers_to_resource = |expr: &&Expr| {
-        let (references, _) = references(expr);
-        references
-            .iter()
-            .any(|reference| matches!(&reference.subject, Subject::Resource(other) if other == resource))
-    };
-    let error = |expr: &Expr| {
-        let detail = format!("{resource} cannot refer to itself by name. In a postcondition, use self.");
-        Diag::error(format!("Invalid reference in {}", block.kind.name), detail).at(expr.span)
-    };
-    ["condition", "error_message"]
-        .into_iter()
-        .filter_map(|name| body.attribute(name))
-        .map(|attribute| &attribute.expr)
-        .filter(refers_to_resource)
-        .map(error)
         .collect()
 }
 

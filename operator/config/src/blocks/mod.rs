@@ -6,26 +6,29 @@ mod call;
 pub(crate) mod catalog;
 mod check;
 mod common;
-mod lifecycle;
+pub(crate) mod lifecycle;
 mod opentofu;
 mod output;
 mod overrides;
 mod provider;
 mod provisioner;
 pub(crate) mod query;
+mod reader;
 mod refactor;
+mod references;
 mod required_provider;
 mod resource;
 pub(crate) mod terraform;
 
 use std::{borrow::Cow, collections::BTreeSet};
 
-use ashlar_addr::Mode;
+use ashlar_addr::{Mode, ResourceInstance};
 use ashlar_diag::{Diag, Diags, Span};
 use ashlar_eval::{Shape, Variable};
 use ashlar_syntax::Block;
+use ashlar_value::Dialect;
 
-use self::{common::declared_twice, overrides::override_not_allowed};
+use self::{common::declared_twice, overrides::override_not_allowed, reader::Reader};
 use crate::model::Module;
 
 pub(crate) const FILE: Shape = Shape {
@@ -84,7 +87,7 @@ pub(crate) struct ModuleBuilder {
     pub(crate) overriding: bool,
     pub(crate) overridden: OverriddenSettings,
     /// The constant import targets seen so far, for detecting duplicates.
-    pub(crate) imported: BTreeSet<String>,
+    pub(crate) imported: BTreeSet<ResourceInstance>,
 }
 
 /// The settings that the current override file has already replaced.
@@ -101,28 +104,64 @@ impl ModuleBuilder {
         self.diags.push(Diag::error(summary, detail).at(span));
     }
 
+    /// Decodes a top-level block whose type and labels match the shape of its file.
     pub(crate) fn add_block(&mut self, block: Block) {
-        match &*block.kind.name {
-            "terraform" => self.terraform_block(block),
+        let earlier = std::mem::take(&mut self.diags);
+        self.decode(block);
+        let mut added = Vec::from_iter(std::mem::replace(&mut self.diags, earlier));
+        // Decoders read items by name, so their diagnostics are not in source order.
+        added.sort_by_key(|diag| diag.subject.map(|span| span.start));
+        self.diags.extend(added);
+    }
+
+    /// Selects the alternative for the module's dialect.
+    fn by_dialect<T>(&self, terraform: T, opentofu: T) -> T {
+        match self.module.dialect {
+            Dialect::Terraform => terraform,
+            Dialect::OpenTofu => opentofu,
+        }
+    }
+
+    fn decode(&mut self, block: Block) {
+        let (decode, shape): (fn(&mut Reader<'_>), _) = match &*block.kind.name {
+            "check" if self.overriding => return self.diags.push(override_not_allowed(&block)),
+            "language" if self.overriding => {
+                let detail = "An override file cannot contain a language block. Move it to a regular \
+                    configuration file.";
+                return self.error("Language selections in override file", detail, block.header());
+            }
             "required_providers" => {
                 let detail = "Move the required_providers block into a terraform block.";
-                self.error("Invalid required_providers block", detail, block.kind.span);
+                return self.error("Invalid required_providers block", detail, block.kind.span);
             }
-            "provider" => self.provider_block(block),
-            "variable" => self.variable_block(&block),
-            "locals" => self.locals_block(block),
-            "output" => self.output_block(block),
-            "module" => self.module_block(block),
-            "resource" => self.resource_block(block, Mode::Managed),
-            "data" => self.resource_block(block, Mode::Data),
-            "ephemeral" => self.resource_block(block, Mode::Ephemeral),
-            "action" => self.action_block(block),
-            "language" => self.language_block(block),
-            "moved" => self.moved_block(block),
-            "removed" => self.removed_block(block),
-            "import" => self.import_block(block),
-            _ => self.check_block(block),
-        }
+            "locals" => return output::locals(self, block),
+            "terraform" => return self.terraform_block(block),
+            "variable" => return self.variable_block(&block),
+            "action" => (action::decode, action::SHAPE),
+            "check" => (check::decode, check::SHAPE),
+            "data" => (|block| resource::decode(block, Mode::Data), resource::DATA),
+            "ephemeral" => (
+                |block| resource::decode(block, Mode::Ephemeral),
+                self.by_dialect(resource::DATA, resource::RESOURCE),
+            ),
+            "import" => (refactor::import, refactor::IMPORT),
+            "language" => (opentofu::language, opentofu::LANGUAGE),
+            "list" => (query::list, query::LIST),
+            "module" => (call::decode, self.by_dialect(call::SHAPE, call::OPENTOFU_SHAPE)),
+            "moved" => (refactor::moved, refactor::MOVED),
+            "output" => (
+                output::decode,
+                self.by_dialect(output::OUTPUT, output::OPENTOFU_SHAPE),
+            ),
+            "provider" => (provider::decode, provider::SHAPE),
+            "removed" => (
+                refactor::removed,
+                self.by_dialect(refactor::REMOVED, refactor::REMOVED_OPENTOFU),
+            ),
+            "resource" => (|block| resource::decode(block, Mode::Managed), resource::RESOURCE),
+            _ => return,
+        };
+        decode(&mut Reader::new(self, block, &shape));
     }
 
     pub(crate) fn variable_block(&mut self, block: &Block) {

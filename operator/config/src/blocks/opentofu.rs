@@ -4,12 +4,11 @@
 //!
 //! Behavior reference: OpenTofu `configs/language.go`, `encryption/config`.
 
-use ashlar_addr::Version;
 use ashlar_diag::{Diag, Diags};
 use ashlar_eval::Shape;
 use ashlar_syntax::{Block, Expr};
 
-use super::{ModuleBuilder, common::check_edition};
+use super::{ModuleBuilder, common::check_edition, reader::Reader};
 use crate::parse::static_expr;
 
 pub(crate) const LANGUAGE: Shape = Shape {
@@ -41,51 +40,55 @@ pub(crate) const ENCRYPTION: Shape = Shape {
 const FIRST_SUPPORTED: &str = "1.12.0";
 const LAST_UNSUPPORTED: &str = "1.11.0";
 
-impl ModuleBuilder {
-    pub(crate) fn language_block(&mut self, block: Block) {
-        let header = block.header();
-        if self.overriding {
-            let detail =
-                "An override file cannot contain a language block. Move it to a regular configuration file.";
-            return self.error("Language selections in override file", detail, header);
-        }
-        let mut content = LANGUAGE.content(block.body, Some(block.open), &mut self.diags);
-        if let Some(attribute) = content.take("edition") {
-            self.diags.extend(check_edition(&attribute.expr, "tofu2024"));
-        }
-        if let Some(attribute) = content.take("experiments") {
-            self.diags.extend(check_experiments(&attribute.expr));
-        }
-        let mut seen = false;
-        for inner in content.blocks {
-            if seen {
-                let detail = "A language block can have only one compatible_with block.";
-                self.error("Duplicate compatible_with block", detail, header);
-                continue;
-            }
-            let mut content = COMPATIBLE_WITH.split(inner.body, Some(inner.open), &mut self.diags);
-            let Some(attribute) = content.take("opentofu") else {
-                continue;
-            };
-            let Some((_, constraints)) = self.version_constraint(&attribute) else {
-                continue;
-            };
-            seen = true;
-            if LAST_UNSUPPORTED
-                .parse::<Version>()
-                .is_ok_and(|version| constraints.allow(&version))
-            {
-                let detail = format!(
-                    "OpenTofu versions before {FIRST_SUPPORTED} cannot read this block, but the constraint \
-                     allows them. Add \">= {FIRST_SUPPORTED}\", or use required_version in a .tofu file."
-                );
-                let diag = Diag::warning("Ineffective version constraint", detail);
-                self.diags.push(diag.at(attribute.span));
-            }
-            self.module.core_versions.push((constraints, attribute.span));
-        }
+pub(super) fn language(block: &mut Reader<'_>) {
+    if let Some(edition) = block.expr("edition") {
+        block.diags().extend(check_edition(&edition, "tofu2024"));
     }
+    if let Some(list) = block.expr("experiments") {
+        let entries = static_expr::list_items(&list, block.diags());
+        block.diags().extend(entries.iter().map(experiment_error));
+    }
+    let mut candidates = block.blocks("compatible_with").into_iter();
+    let required = candidates.find_map(|inner| {
+        let mut content = COMPATIBLE_WITH.split(inner.body, Some(inner.open), block.diags());
+        let argument = content.take("opentofu")?;
+        Some((block.builder.version_constraint(&argument)?.1, argument.span))
+    });
+    for _ in candidates {
+        let detail = "A language block can have only one compatible_with block.";
+        block.error("Duplicate compatible_with block", detail);
+    }
+    if let Some((constraints, span)) = &required
+        && LAST_UNSUPPORTED
+            .parse()
+            .is_ok_and(|version| constraints.allow(&version))
+    {
+        let detail = format!(
+            "OpenTofu versions before {FIRST_SUPPORTED} cannot read this block, but the constraint allows \
+             them. Add \">= {FIRST_SUPPORTED}\", or use required_version in a .tofu file."
+        );
+        block
+            .diags()
+            .push(Diag::warning("Ineffective version constraint", detail).at(*span));
+    }
+    block.builder.module.core_versions.extend(required);
+}
 
+fn experiment_error(entry: &Expr) -> Diag {
+    let error = match entry.keyword() {
+        Some(keyword) => Diag::error(
+            "Unknown experiment keyword",
+            format!("Experiment {keyword:?} does not exist. Remove it from the list."),
+        ),
+        None => Diag::error(
+            "Invalid experiment keyword",
+            "An experiment name must be an unquoted keyword.",
+        ),
+    };
+    error.at(entry.span)
+}
+
+impl ModuleBuilder {
     /// Checks only the structure of the block, because Ashlar stores state and plans itself.
     pub(crate) fn encryption_block(&mut self, block: Block) {
         let header = block.header();
@@ -118,25 +121,4 @@ impl ModuleBuilder {
         }
         self.module.encryption = Some(header);
     }
-}
-
-fn check_experiments(expr: &Expr) -> Diags {
-    let items = match static_expr::list(expr) {
-        Ok(items) => items,
-        Err(diag) => return diag.into(),
-    };
-    let error = |item: &Expr| {
-        let (summary, detail) = match item.keyword() {
-            Some(keyword) => (
-                "Unknown experiment keyword",
-                format!("Experiment {keyword:?} does not exist. Remove it from the list."),
-            ),
-            None => (
-                "Invalid experiment keyword",
-                "An experiment name must be an unquoted keyword.".to_owned(),
-            ),
-        };
-        Diag::error(summary, detail).at(item.span)
-    };
-    items.iter().map(error).collect()
 }

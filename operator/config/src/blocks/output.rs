@@ -2,14 +2,12 @@
 //!
 //! Behavior reference: Terraform `configs/named_values.go`.
 
-use ashlar_diag::Diag;
-use ashlar_eval::{CheckRule, Shape, only_arguments, type_constraint};
-use ashlar_syntax::{Block, Expr, ExprKind};
-use ashlar_value::{Dialect, Type};
+use ashlar_eval::{Shape, only_arguments, type_constraint};
+use ashlar_syntax::{Attribute, Block, Expr, ExprKind};
+use ashlar_value::Type;
 
-use super::ModuleBuilder;
-use super::common::{check_name, constant_bool, constant_string, declared_twice, depends_on};
-use super::overrides::override_not_allowed;
+use super::common::{check_name, constant_string, declared_twice};
+use super::{ModuleBuilder, reader::Reader, references};
 use crate::model::{Local, Output};
 
 pub(crate) const OUTPUT: Shape = Shape {
@@ -37,101 +35,60 @@ pub(crate) const OPENTOFU_SHAPE: Shape = Shape {
     blocks: OUTPUT.blocks,
 };
 
-impl ModuleBuilder {
-    pub(crate) fn output_block(&mut self, block: Block) {
-        let header = block.header();
-        let required = !self.overriding;
-        let shape = match self.module.dialect {
-            Dialect::Terraform => OUTPUT,
-            Dialect::OpenTofu => OPENTOFU_SHAPE,
-        };
-        let mut content =
-            shape.content_with_required(block.body, Some(block.open), required, &mut self.diags);
-        let set_arguments = content.names();
-        let Some(label) = block.labels.first() else { return };
-        let diags = &mut self.diags;
-        check_name(label, "Invalid output name", diags);
-        let description = content
-            .take_expr("description")
-            .and_then(|expr| Some(constant_string(&expr, diags)?.to_string()));
-        let (ty, defaults) = content
-            .take_expr("type")
-            .and_then(|expr| diags.take(type_constraint(&expr)))
-            .unwrap_or((Type::Dynamic, None));
-        let mut flag = |name| constant_bool(&content.take_expr(name)?, diags);
-        let sensitive = flag("sensitive").unwrap_or(false);
-        let ephemeral = flag("ephemeral").unwrap_or(false);
-        let deprecated = content.take("deprecated").map(|attribute| {
-            let text = constant_string(&attribute.expr, diags);
-            (text.unwrap_or_default(), attribute.span)
-        });
-        let (depends_on, depends_on_faults) = content
-            .take("depends_on")
-            .map(|list| depends_on(&list, diags))
-            .unwrap_or_default();
-        let mut preconditions = Vec::new();
-        for inner in &content.blocks {
-            if &*inner.kind.name == "postcondition" {
-                let detail = "Outputs do not support postcondition blocks. Use a precondition block instead.";
-                diags.push(Diag::error("Postconditions are not allowed", detail).at(inner.kind.span));
-                continue;
-            }
-            if self.overriding {
-                diags.push(override_not_allowed(inner));
-                continue;
-            }
-            let (rule, errors) = CheckRule::read(inner);
-            diags.extend(errors);
-            preconditions.extend(rule);
-        }
-        // A missing value has already been reported. The output is still declared, so that its name is in use.
-        let value = content.take_expr("value");
-        let value = value.unwrap_or(Expr {
+pub(super) fn decode(block: &mut Reader<'_>) {
+    let [name] = block.names(["output name"]);
+    let overridden = block.builder.overriding.then(|| block.content.names());
+    block.forbid(
+        "postcondition",
+        |inner| inner.kind.span,
+        "Postconditions are not allowed",
+        "Outputs do not support postcondition blocks. Use a precondition block instead.",
+    );
+    let (depends_on, depends_on_faults) = references::depends_on(block);
+    let (ty, defaults) = block
+        .parse("type", type_constraint)
+        .unwrap_or((Type::Dynamic, None));
+    let output = Output {
+        value: block.expr("value").unwrap_or(Expr {
             kind: ExprKind::Broken,
-            span: header,
-        });
-        let output = Output {
-            value,
-            ty,
-            defaults,
-            sensitive,
-            ephemeral,
-            deprecated,
-            description,
-            depends_on,
-            depends_on_faults,
-            preconditions,
-            header,
-        };
-        if self.overriding {
-            return self.override_output(&label.name, output, &set_arguments);
-        }
-        if self.module.outputs.contains_key(&label.name) {
-            let detail = declared_twice(format_args!("Output {:?}", label.name));
-            diags.push(Diag::error("Duplicate output definition", detail).at(header));
-        }
-        self.module.outputs.insert(label.name.clone(), output);
+            span: block.header,
+        }),
+        ty,
+        defaults,
+        sensitive: block.bool("sensitive") == Some(true),
+        ephemeral: block.bool("ephemeral") == Some(true),
+        deprecated: block.content.take("deprecated").map(|argument| {
+            let message = constant_string(&argument.expr, block.diags());
+            (message.unwrap_or_default(), argument.span)
+        }),
+        description: block
+            .read("description", constant_string)
+            .map(|text| String::from(&*text)),
+        depends_on: depends_on.unwrap_or_default(),
+        depends_on_faults,
+        preconditions: block.conditions("precondition", |_, _| {}),
+        header: block.header,
+    };
+    let builder = &mut *block.builder;
+    if let Some(arguments) = overridden {
+        builder.override_output(&name, output, &arguments);
+    } else if builder.module.outputs.insert(name.clone(), output).is_some() {
+        block.duplicate("output definition", format!("Output {name:?}"));
     }
+}
 
-    pub(crate) fn locals_block(&mut self, block: Block) {
-        let (attributes, errors) = only_arguments(block.body);
-        self.diags.extend(errors);
-        for attribute in attributes {
-            let name = attribute.name;
-            check_name(&name, "Invalid local value name", &mut self.diags);
-            let local = Local {
-                expr: attribute.expr,
-                declared: name.span,
-            };
-            if self.overriding {
-                self.override_local(&name.name, local, attribute.span);
-                continue;
-            }
-            if self.module.locals.contains_key(&name.name) {
-                let detail = declared_twice(format_args!("Local value {:?}", name.name));
-                self.error("Duplicate local value definition", detail, attribute.span);
-            }
-            self.module.locals.insert(name.name, local);
+pub(super) fn locals(builder: &mut ModuleBuilder, block: Block) {
+    let (arguments, errors) = only_arguments(block.body);
+    builder.diags.extend(errors);
+    for Attribute { name, expr, span, .. } in arguments {
+        check_name(&name, "local value name", &mut builder.diags);
+        let (name, declared) = (name.name, name.span);
+        let local = Local { expr, declared };
+        if builder.overriding {
+            builder.override_local(&name, local, span);
+        } else if builder.module.locals.insert(name.clone(), local).is_some() {
+            let detail = declared_twice(format_args!("Local value {name:?}"));
+            builder.error("Duplicate local value definition", detail, span);
         }
     }
 }

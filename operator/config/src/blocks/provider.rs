@@ -2,15 +2,17 @@
 //!
 //! Behavior reference: Terraform `configs/provider.go`.
 
+use std::{collections::btree_map::Entry, sync::Arc};
+
 use ashlar_addr::LocalProvider;
-use ashlar_diag::Diag;
+use ashlar_diag::{Diag, Diags, Span};
 use ashlar_eval::Shape;
-use ashlar_syntax::{Block, is_identifier};
+use ashlar_syntax::{Expr, Ident, is_identifier};
 use ashlar_value::Dialect;
 
-use super::ModuleBuilder;
-use super::common::{NAME_RULES, constant_string, merge_special_blocks};
-use crate::{model::ProviderBlock, parse::provider_name};
+use super::common::{NAME_RULES, constant_string};
+use super::reader::Reader;
+use crate::{model::ProviderBlock, parse::provider_name::check_local_name};
 
 pub(crate) const SHAPE: Shape = Shape {
     required: &[],
@@ -18,73 +20,63 @@ pub(crate) const SHAPE: Shape = Shape {
     blocks: &[("_", &[]), ("lifecycle", &[]), ("locals", &[])],
 };
 
-impl ModuleBuilder {
-    pub(crate) fn provider_block(&mut self, block: Block) {
-        let header = block.header();
-        let mut content = SHAPE.split(block.body, Some(block.open), &mut self.diags);
-        let Some(label) = block.labels.first() else { return };
-        if let Some(diag) = provider_name::check_local_name(&label.name, header) {
-            return self.diags.push(diag);
-        }
-        let alias = content.take("alias").and_then(|attribute| {
-            let alias = constant_string(&attribute.expr, &mut self.diags);
-            if !alias.as_deref().is_some_and(is_identifier) {
-                self.diags
-                    .push(Diag::error("Invalid provider configuration alias", NAME_RULES));
-            }
-            alias
-        });
-        let version = content.take("version").and_then(|attribute| {
-            let span = attribute.expr.span;
-            let detail = "Move the constraint to the provider's entry in required_providers.";
-            let summary = "Version constraints inside provider configuration blocks are deprecated";
-            self.diags.push(Diag::warning(summary, detail).at(span));
-            self.version_constraint(&attribute).map(|(text, _)| (text, span))
-        });
-        let mut for_each = None;
-        if self.module.dialect == Dialect::OpenTofu {
-            for_each = content.take_expr("for_each");
-            if let (Some(expr), None) = (&for_each, &alias) {
-                let detail = "A provider block that uses for_each must also set alias.";
-                self.error("Alias required when using \"for_each\"", detail, expr.span);
-            }
-        }
-        for attribute in &content.attributes {
-            let name = &attribute.name;
-            let detail = format!(
-                "The argument name {:?} is reserved and cannot be used in a provider block.",
-                &*name.name
-            );
-            self.error("Reserved argument name in provider block", detail, name.span);
-        }
-        let body = merge_special_blocks(content.rest, content.blocks, "provider", &mut self.diags);
-        let local = LocalProvider {
-            name: label.name.clone(),
-            alias,
-        };
-        let block = ProviderBlock {
-            body,
-            version,
-            for_each,
-            instances: None,
-            header,
-        };
-        if self.overriding {
-            return self.override_provider(local, block);
-        }
-        if self.module.providers.contains_key(&local) {
-            let detail = match &local.alias {
-                None => format!(
-                    "The provider {:?} is configured twice. Give one of the blocks an alias.",
-                    &*local.name
-                ),
-                Some(alias) => format!(
-                    "The provider {:?} has two configurations with the alias {alias:?}.",
-                    &*local.name
-                ),
-            };
-            return self.error("Duplicate provider configuration", detail, header);
-        }
-        self.module.providers.insert(local, block);
+pub(super) fn decode(block: &mut Reader<'_>) {
+    let name = block.label(0).name.clone();
+    if let Some(error) = check_local_name(&name, block.header) {
+        return block.diags().push(error);
     }
+    let local = LocalProvider {
+        name,
+        alias: block.read("alias", alias),
+    };
+    let provider = ProviderBlock {
+        body: block.body(),
+        version: version(block),
+        for_each: match block.dialect {
+            Dialect::Terraform => None,
+            Dialect::OpenTofu => block.expr("for_each"),
+        },
+        instances: None,
+        header: block.header,
+    };
+    let builder = &mut *block.builder;
+    for Ident { name, span } in block.content.attributes.iter().map(|unread| &unread.name) {
+        let detail =
+            format!("The argument name {name:?} is reserved and cannot be used in a provider block.");
+        builder.error("Reserved argument name in provider block", detail, *span);
+    }
+    if let (Some(for_each), None) = (&provider.for_each, &local.alias) {
+        let detail = "A provider block that uses for_each must also set alias.";
+        builder.error("Alias required when using \"for_each\"", detail, for_each.span);
+    }
+    if builder.overriding {
+        builder.override_provider(local, provider);
+    } else if let Entry::Vacant(entry) = builder.module.providers.entry(local.clone()) {
+        entry.insert(provider);
+    } else {
+        let name = &local.name;
+        let detail = match &local.alias {
+            Some(alias) => format!("The provider {name:?} has two configurations with the alias {alias:?}."),
+            None => format!("The provider {name:?} is configured twice. Give one of the blocks an alias."),
+        };
+        block.error("Duplicate provider configuration", detail);
+    }
+}
+
+fn alias(expr: &Expr, diags: &mut Diags) -> Option<Arc<str>> {
+    let alias = constant_string(expr, diags);
+    if !alias.as_deref().is_some_and(is_identifier) {
+        diags.push(Diag::error("Invalid provider configuration alias", NAME_RULES));
+    }
+    alias
+}
+
+fn version(block: &mut Reader<'_>) -> Option<(Arc<str>, Span)> {
+    let argument = block.content.take("version")?;
+    let warning = Diag::warning(
+        "Version constraints inside provider configuration blocks are deprecated",
+        "Move the constraint to the provider's entry in required_providers.",
+    );
+    block.diags().push(warning.at(argument.expr.span));
+    Some((block.builder.version_constraint(&argument)?.0, argument.expr.span))
 }

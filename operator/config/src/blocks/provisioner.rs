@@ -6,9 +6,9 @@ use std::iter::repeat;
 
 use ashlar_diag::{Diag, Diags};
 use ashlar_eval::{Shape, only_arguments, traversals};
-use ashlar_syntax::{Block, Body, Step, Traversal};
+use ashlar_syntax::{Body, Step, Traversal};
 
-use super::common::merge_escaped;
+use super::reader::Reader;
 use crate::{model::Provisioner, parse::static_expr};
 
 pub(crate) const SHAPE: Shape = Shape {
@@ -20,79 +20,56 @@ pub(crate) const SHAPE: Shape = Shape {
 /// The provisioners that Terraform no longer includes.
 const REMOVED_TYPES: &[&str] = &["chef", "habitat", "puppet", "salt-masterless"];
 
-impl Provisioner {
-    pub(crate) fn read(block: Block, diags: &mut Diags) -> Option<Self> {
-        let header = block.header();
-        let label = block.labels.into_iter().next()?;
-        let mut content = SHAPE.split(block.body, Some(block.open), diags);
-        if REMOVED_TYPES.contains(&&*label.name) {
-            let summary = format!("The \"{}\" provisioner has been removed", label.name);
-            let detail = "This provisioner is no longer part of the Terraform language. Run the tool with \
-                local-exec or remote-exec instead.";
-            diags.push(Diag::error(summary, detail).at(label.span));
-            return None;
-        }
-        let mut keyword = |name, allowed: [&str; 2], summary: &'static str| {
-            let attribute = content.take(name)?;
-            let actual = static_expr::keyword(&attribute.expr, diags);
-            let position = actual.and_then(|actual| allowed.iter().position(|word| *word == actual));
-            if position.is_none() {
-                let detail = format!(
-                    "The {name} argument must be the keyword {} or {}.",
-                    allowed[0], allowed[1]
-                );
-                diags.push(Diag::error(summary, detail).at(attribute.expr.span));
-            }
-            position
-        };
-        let when = keyword("when", ["create", "destroy"], "Invalid \"when\" keyword");
-        let on_failure = keyword(
-            "on_failure",
-            ["fail", "continue"],
-            "Invalid \"on_failure\" keyword",
-        );
-        let on_destroy = when == Some(1);
-        if on_destroy {
-            diags.extend(check_destroy_references(&content.rest));
-        }
-        let mut connection = None;
-        let mut escaped = Vec::new();
-        for inner in content.blocks {
-            match &*inner.kind.name {
-                "_" => escaped.push(inner),
-                "connection" => {
-                    if on_destroy && connection.is_none() {
-                        diags.extend(check_destroy_references(&inner.body));
-                    }
-                    set_connection(&mut connection, inner, "provisioner", diags);
-                }
-                reserved => {
-                    let detail = format!("The block type {reserved:?} is reserved and cannot be used here.");
-                    let summary = "Reserved block type name in provisioner block";
-                    diags.push(Diag::error(summary, detail).at(inner.kind.span));
-                }
-            }
-        }
-        Some(Provisioner {
-            kind: label.name,
-            on_destroy,
-            tolerated: on_failure == Some(1),
-            body: merge_escaped(content.rest, escaped, diags),
-            connection,
-            open: block.open,
-            kind_span: label.span,
-            header,
-        })
-    }
+pub(super) fn decode_all(parent: &mut Reader<'_>) -> Vec<Provisioner> {
+    let blocks = parent.blocks("provisioner").into_iter();
+    blocks
+        .filter_map(|block| decode(&mut parent.enter(block, &SHAPE)))
+        .collect()
 }
 
-/// Stores the first `connection` block, and reports any other.
-pub(crate) fn set_connection(connection: &mut Option<Body>, block: Block, parent: &str, diags: &mut Diags) {
-    if connection.is_some() {
-        let detail = format!("This {parent} already has a connection block. Merge the blocks.");
-        return diags.push(Diag::error("Duplicate connection block", detail).at(block.header()));
+fn decode(block: &mut Reader<'_>) -> Option<Provisioner> {
+    let kind = block.label(0).clone();
+    if REMOVED_TYPES.contains(&&*kind.name) {
+        let summary = format!("The \"{}\" provisioner has been removed", kind.name);
+        let detail = "This provisioner is no longer part of the Terraform language. Run the tool with \
+            local-exec or remote-exec instead.";
+        block.builder.error(summary, detail, kind.span);
+        return None;
     }
-    *connection = Some(block.body);
+    let connection = block.connection("provisioner");
+    let on_destroy = switch(block, "when", ["create", "destroy"]);
+    if on_destroy {
+        let bodies = connection.iter().chain([&block.content.rest]);
+        block
+            .builder
+            .diags
+            .extend(bodies.flat_map(check_destroy_references));
+    }
+    Some(Provisioner {
+        kind: kind.name,
+        on_destroy,
+        tolerated: switch(block, "on_failure", ["fail", "continue"]),
+        body: block.body(),
+        connection,
+        open: block.open,
+        kind_span: kind.span,
+        header: block.header,
+    })
+}
+
+/// Reads an argument that is one of two keywords, and returns whether it is the second.
+fn switch(block: &mut Reader<'_>, name: &str, [off, on]: [&str; 2]) -> bool {
+    let Some(expr) = block.expr(name) else {
+        return false;
+    };
+    let word = static_expr::keyword(&expr, block.diags()).unwrap_or_default();
+    if word != off && word != on {
+        let detail = format!("The {name} argument must be the keyword {off} or {on}.");
+        block
+            .builder
+            .error(format!("Invalid \"{name}\" keyword"), detail, expr.span);
+    }
+    word == on
 }
 
 /// The objects that remain available during a destroy, each with its only allowed attribute if it is restricted.

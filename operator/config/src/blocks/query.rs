@@ -6,14 +6,12 @@
 //! Behavior reference: Terraform `configs/query_file.go`.
 
 use ashlar_addr::{Mode, Resource};
-use ashlar_diag::{Diag, Diags};
 use ashlar_eval::Shape;
-use ashlar_syntax::{Block, Body, is_identifier};
+use ashlar_syntax::is_identifier;
 use ashlar_value::Dialect;
 
-use super::ModuleBuilder;
-use super::common::{NAME_RULES, conflicting_repetition, provider_reference, unresolved_provider};
-use crate::model::{Lifecycle, ListArguments, ResourceConfig};
+use super::{common::NAME_RULES, reader::Reader, resource};
+use crate::model::{ListArguments, ResourceConfig};
 
 pub(crate) const FILE: Shape = Shape {
     required: &[],
@@ -32,84 +30,38 @@ pub(crate) const LIST: Shape = Shape {
     blocks: &[("config", &[])],
 };
 
-impl ModuleBuilder {
-    /// Decodes one top-level block of a query file.
-    pub(crate) fn query_block(&mut self, block: Block) {
-        match &*block.kind.name {
-            "provider" => self.provider_block(block),
-            "variable" => self.variable_block(&block),
-            "locals" => self.locals_block(block),
-            _ => self.list_block(block),
-        }
+pub(super) fn list(block: &mut Reader<'_>) {
+    // OpenTofu has no rules of its own for this block.
+    block.dialect = Dialect::Terraform;
+    let [kind, name] = [0, 1].map(|index| block.label(index).name.clone());
+    let resource = Resource::new(Mode::List, kind, name);
+    if !is_identifier(&resource.name) {
+        block.error("Invalid list block name", NAME_RULES);
     }
-
-    fn list_block(&mut self, block: Block) {
-        let (header, open) = (block.header(), block.open);
-        let [kind, name] = &*block.labels else { return };
-        let diag_count = self.diags.len();
-        let diags = &mut self.diags;
-        let mut content = LIST.content(block.body, Some(open), diags);
-        if !is_identifier(&name.name) {
-            diags.push(Diag::error("Invalid list block name", NAME_RULES).at(header));
-        }
-        let (count, for_each) = (content.take("count"), content.take("for_each"));
-        diags.extend(conflicting_repetition(
-            [count.as_ref(), for_each.as_ref(), None],
-            Dialect::Terraform,
-        ));
-        let provider = match content.take("provider") {
-            Some(attribute) => provider_reference(&attribute.expr, Dialect::Terraform, diags),
-            None => {
-                let detail = "A list block must specify its provider. Add provider = NAME.";
-                diags.push(Diag::error("Missing \"provider\" attribute", detail).at(header));
-                None
-            }
-        };
-        let (limit, include_resource) = (content.take("limit"), content.take("include_resource"));
-        let mut configs = content.blocks.into_iter();
-        let config = configs.next();
-        for duplicate in configs {
-            let detail = "A list block can have only one config block. Merge the blocks.";
-            diags.push(Diag::error("Duplicate config block", detail).at(duplicate.header()));
-        }
-        let is_valid = !self.diags.iter().skip(diag_count).any(Diag::is_error);
-        let resource = Resource::new(Mode::List, kind.name.clone(), name.name.clone());
-        let is_in_same_file = |earlier: &ResourceConfig| earlier.header.file == header.file;
-        if self.module.resources.get(&resource).is_some_and(is_in_same_file) {
-            let detail =
-                format!("{resource} is declared twice in this file. Rename or remove one of the blocks.");
-            self.error("Duplicate \"list\" block names", detail, header);
-        }
-        let Some(provider) = provider.filter(|_| is_valid) else {
-            return;
-        };
-        let list = ListArguments {
-            limit: limit.map(|attribute| attribute.expr),
-            include_resource: include_resource.map(|attribute| attribute.expr),
-            has_config: config.is_some(),
-            open,
-        };
-        let config = ResourceConfig {
-            count: count.map(|attribute| attribute.expr),
-            for_each: for_each.map(|attribute| attribute.expr),
-            provider_config: unresolved_provider(&provider.local),
-            passed_key: None,
-            is_provider_named: true,
-            provider_span: Some(provider.span),
-            provider_key: provider.key,
-            local_provider: provider.local,
-            depends_on: Vec::new(),
-            depends_on_faults: Diags::new(),
-            lifecycle: Lifecycle::default(),
-            connection: None,
-            provisioners: Vec::new(),
-            check: None,
-            list: Some(list),
-            body: config.map_or_else(Body::default, |config| config.body),
-            kind: kind.span,
-            header,
-        };
-        self.declare_resource(resource, config);
+    if !block.content.names().contains("provider") {
+        let detail = "A list block must specify its provider. Add provider = NAME.";
+        block.error("Missing \"provider\" attribute", detail);
+    }
+    let inner = block.single("config", "A list block can have only one config block");
+    let config = ResourceConfig {
+        list: Some(ListArguments {
+            limit: block.expr("limit"),
+            include_resource: block.expr("include_resource"),
+            has_config: inner.is_some(),
+            open: block.open,
+        }),
+        body: inner.map(|inner| inner.body).unwrap_or_default(),
+        ..resource::config(block, &resource)
+    };
+    let is_valid = !block.has_errors();
+    let earlier = block.builder.module.resources.get(&resource);
+    if earlier.is_some_and(|earlier| earlier.header.file == block.header.file) {
+        let detail =
+            format!("{resource} is declared twice in this file. Rename or remove one of the blocks.");
+        block.error("Duplicate \"list\" block names", detail);
+    }
+    if is_valid {
+        resource::register(block, resource, config);
     }
 }
 

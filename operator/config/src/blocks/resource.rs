@@ -5,19 +5,12 @@
 
 use std::collections::btree_map::Entry;
 
-use ashlar_addr::{LocalProvider, Mode, Resource};
-use ashlar_diag::Diag;
+use ashlar_addr::{Mode, Resource};
 use ashlar_eval::Shape;
 use ashlar_syntax::Block;
-use ashlar_value::Dialect;
 
-use super::ModuleBuilder;
-use super::common::{
-    check_name, conflicting_repetition, declared_twice, depends_on, duplicate_lifecycle,
-    merge_special_blocks, provider_reference, unresolved_provider,
-};
-use super::provisioner::{check_destroy_references, set_connection};
-use crate::model::{Lifecycle, Provisioner, ResourceConfig};
+use super::{common::unresolved_provider, lifecycle, provisioner, reader::Reader, references};
+use crate::model::ResourceConfig;
 
 const META_ARGUMENTS: &[&str] = &["count", "depends_on", "for_each", "provider"];
 
@@ -39,179 +32,85 @@ pub(crate) const DATA: Shape = Shape {
     blocks: &[("_", &[]), ("lifecycle", &[]), ("locals", &[])],
 };
 
-/// The keyword, shape and error summaries for a resource mode.
-struct ModeSyntax {
-    keyword: &'static str,
-    shape: Shape,
-    invalid_type: &'static str,
-    invalid_name: &'static str,
-}
-
-impl ModeSyntax {
-    fn of(mode: Mode, dialect: Dialect) -> Self {
-        match mode {
-            Mode::Managed => ModeSyntax {
-                keyword: "resource",
-                shape: RESOURCE,
-                invalid_type: "Invalid resource type name",
-                invalid_name: "Invalid resource name",
-            },
-            Mode::Data => ModeSyntax {
-                keyword: "data",
-                shape: DATA,
-                invalid_type: "Invalid data source name",
-                invalid_name: "Invalid data resource name",
-            },
-            Mode::Ephemeral => ModeSyntax {
-                keyword: "ephemeral",
-                shape: match dialect {
-                    Dialect::Terraform => DATA,
-                    Dialect::OpenTofu => RESOURCE,
-                },
-                invalid_type: "Invalid ephemeral resource type",
-                invalid_name: "Invalid ephemeral resource name",
-            },
-            // `list` blocks are decoded in `query`.
-            Mode::List => ModeSyntax {
-                keyword: "list",
-                shape: DATA,
-                invalid_type: "Invalid list resource type",
-                invalid_name: "Invalid list block name",
-            },
+pub(super) fn decode(block: &mut Reader<'_>, mode: Mode) {
+    let resource = address(block, mode);
+    if mode == Mode::Ephemeral {
+        for kind in ["connection", "provisioner"] {
+            let summary = "Invalid configuration block for ephemeral resource";
+            let detail = format!("Only managed resources can have {kind} blocks.");
+            block.forbid(kind, Block::header, summary, &detail);
         }
+    }
+    let config = config(block, &resource);
+    if block.builder.overriding {
+        block.builder.override_resource(resource, config);
+    } else {
+        register(block, resource, config);
     }
 }
 
-impl ModuleBuilder {
-    pub(crate) fn resource_block(&mut self, block: Block, mode: Mode) {
-        if let Some((resource, config)) = self.read_resource(block, mode, false) {
-            if self.overriding {
-                self.override_resource(resource, config);
-            } else {
-                self.declare_resource(resource, config);
-            }
-        }
-    }
+pub(super) fn address(block: &mut Reader<'_>, mode: Mode) -> Resource {
+    let [kind, name] = block.names(match mode {
+        Mode::Data => ["data source name", "data resource name"],
+        Mode::Ephemeral => ["ephemeral resource type", "ephemeral resource name"],
+        Mode::List | Mode::Managed => ["resource type name", "resource name"],
+    });
+    Resource { mode, kind, name }
+}
 
-    /// Adds a resource to the module. Reports an error and returns `false` if it is a duplicate.
-    pub(crate) fn declare_resource(&mut self, resource: Resource, config: ResourceConfig) -> bool {
-        let resource = match self.module.resources.entry(resource) {
-            Entry::Vacant(entry) => {
-                entry.insert(config);
-                return true;
-            }
-            Entry::Occupied(entry) => entry.key().clone(),
-        };
-        let keyword = match (resource.mode, self.module.dialect) {
-            (Mode::Ephemeral, Dialect::OpenTofu) => "ephemeral resource",
-            (mode, dialect) => ModeSyntax::of(mode, dialect).keyword,
-        };
-        let detail = declared_twice(&resource);
-        let summary = format!("Duplicate {keyword} \"{}\" configuration", resource.kind);
-        self.error(summary, detail, config.header);
-        false
+/// Reads a resource of any mode. The caller must first remove the items that its mode does not allow.
+pub(super) fn config(block: &mut Reader<'_>, resource: &Resource) -> ResourceConfig {
+    let lifecycle = block
+        .lifecycle(lifecycle::shape(block))
+        .map(|inner| lifecycle::decode(inner, resource))
+        .unwrap_or_default();
+    let [count, for_each] = block.repetition(lifecycle.enabled.as_ref());
+    let (local_provider, named) = references::provider(block, resource);
+    let (depends_on, depends_on_faults) = references::depends_on(block);
+    let (connection, provisioners) = (block.connection("resource"), provisioner::decode_all(block));
+    if let Some(connection) = &connection
+        && provisioners.iter().any(|provisioner| provisioner.on_destroy)
+    {
+        block
+            .diags()
+            .extend(provisioner::check_destroy_references(connection));
     }
+    ResourceConfig {
+        count,
+        for_each,
+        provider_config: unresolved_provider(&local_provider),
+        local_provider,
+        is_provider_named: named.is_some(),
+        provider_span: named.as_ref().map(|named| named.span),
+        provider_key: named.and_then(|named| named.key),
+        passed_key: None,
+        depends_on: depends_on.unwrap_or_default(),
+        depends_on_faults,
+        lifecycle,
+        connection,
+        provisioners,
+        check: None,
+        list: None,
+        body: block.body(),
+        kind: block.label(0).span,
+        header: block.header,
+    }
+}
 
-    /// Decodes a resource block. `in_check` marks a data source in a `check` block, which accepts fewer meta-arguments.
-    pub(crate) fn read_resource(
-        &mut self,
-        block: Block,
-        mode: Mode,
-        in_check: bool,
-    ) -> Option<(Resource, ResourceConfig)> {
-        let header = block.header();
-        let [kind, name] = &*block.labels else { return None };
-        let syntax = ModeSyntax::of(mode, self.module.dialect);
-        let diag_count = self.diags.len();
-        let (overriding, dialect) = (self.overriding, self.module.dialect);
-        let diags = &mut self.diags;
-        let mut content = syntax.shape.split(block.body, Some(block.open), diags);
-        check_name(kind, syntax.invalid_type, diags);
-        check_name(name, syntax.invalid_name, diags);
-        let resource = Resource::new(mode, kind.name.clone(), name.name.clone());
-        let mut is_allowed = |name: &str, span| {
-            if in_check {
-                let summary = format!("Invalid \"{name}\" attribute");
-                let detail = format!("A data block inside a check block cannot use {name}.");
-                diags.push(Diag::error(summary, detail).at(span));
-            }
-            !in_check
-        };
-        let count = content
-            .take("count")
-            .filter(|count| is_allowed("count", count.name.span));
-        let for_each = content
-            .take("for_each")
-            .filter(|for_each| is_allowed("for_each", for_each.name.span));
-        let explicit = content
-            .take("provider")
-            .and_then(|attribute| provider_reference(&attribute.expr, dialect, diags));
-        let local_provider = explicit.as_ref().map_or_else(
-            || LocalProvider {
-                name: resource.implied_provider().into(),
-                alias: None,
-            },
-            |explicit| explicit.local.clone(),
-        );
-        let (depends_on, depends_on_faults) = content
-            .take("depends_on")
-            .map(|list| depends_on(&list, diags))
-            .unwrap_or_default();
-        let mut lifecycle = None;
-        let mut connection = None;
-        let mut provisioners = Vec::new();
-        let mut others = Vec::new();
-        for inner in content.blocks {
-            match &*inner.kind.name {
-                "lifecycle" if in_check => {
-                    let detail = "A data block inside a check block cannot have a lifecycle block.";
-                    diags.push(Diag::error("Invalid lifecycle block", detail).at(inner.header()));
-                    // Terraform also reports the errors inside the block.
-                    Lifecycle::read(inner, &resource, overriding, dialect, diags);
-                }
-                "lifecycle" if lifecycle.is_some() => diags.push(duplicate_lifecycle(&inner)),
-                "lifecycle" => {
-                    lifecycle = Some(Lifecycle::read(inner, &resource, overriding, dialect, diags));
-                }
-                kind @ ("connection" | "provisioner") if mode == Mode::Ephemeral => {
-                    let detail = format!("Only managed resources can have {kind} blocks.");
-                    let summary = "Invalid configuration block for ephemeral resource";
-                    diags.push(Diag::error(summary, detail).at(inner.header()));
-                }
-                "connection" => set_connection(&mut connection, inner, "resource", diags),
-                "provisioner" => provisioners.extend(Provisioner::read(inner, diags)),
-                _ => others.push(inner),
-            }
+/// Adds a resource to the module, or reports that it is already declared.
+pub(super) fn register(block: &mut Reader<'_>, resource: Resource, config: ResourceConfig) {
+    let resource = match block.builder.module.resources.entry(resource) {
+        Entry::Vacant(entry) => {
+            entry.insert(config);
+            return;
         }
-        if let Some(connection) = &connection
-            && provisioners.iter().any(|provisioner| provisioner.on_destroy)
-        {
-            diags.extend(check_destroy_references(connection));
-        }
-        let lifecycle = lifecycle.unwrap_or_default();
-        let repetition = [count.as_ref(), for_each.as_ref(), lifecycle.enabled.as_ref()];
-        diags.extend(conflicting_repetition(repetition, dialect));
-        let config = ResourceConfig {
-            count: count.map(|attribute| attribute.expr),
-            for_each: for_each.map(|attribute| attribute.expr),
-            provider_config: unresolved_provider(&local_provider),
-            passed_key: None,
-            is_provider_named: explicit.is_some(),
-            provider_span: explicit.as_ref().map(|explicit| explicit.span),
-            provider_key: explicit.and_then(|explicit| explicit.key),
-            local_provider,
-            depends_on,
-            depends_on_faults,
-            lifecycle,
-            connection,
-            provisioners,
-            check: None,
-            list: None,
-            body: merge_special_blocks(content.rest, others, syntax.keyword, diags),
-            kind: kind.span,
-            header,
-        };
-        let is_valid = !self.diags.iter().skip(diag_count).any(Diag::is_error);
-        (!in_check || is_valid).then_some((resource, config))
-    }
+        Entry::Occupied(entry) => entry.key().clone(),
+    };
+    let keyword = match resource.mode {
+        Mode::Data => "data",
+        Mode::Ephemeral => block.builder.by_dialect("ephemeral", "ephemeral resource"),
+        Mode::List => "list",
+        Mode::Managed => "resource",
+    };
+    block.duplicate(format!("{keyword} \"{}\" configuration", resource.kind), resource);
 }

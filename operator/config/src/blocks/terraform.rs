@@ -4,7 +4,7 @@
 
 use std::sync::Arc;
 
-use ashlar_addr::{Constraints, Version};
+use ashlar_addr::Constraints;
 use ashlar_diag::{Diag, Diags, Span};
 use ashlar_eval::{Shape, evaluate_constant, only_arguments};
 use ashlar_syntax::{Attribute, Block};
@@ -12,7 +12,7 @@ use ashlar_value::{Dialect, Type, convert};
 
 use super::{ModuleBuilder, common::check_edition};
 use crate::model::{Module, ProviderMeta};
-use crate::parse::provider_name;
+use crate::parse::provider_name::check_local_name;
 
 pub(crate) const SHAPE: Shape = Shape {
     required: &[],
@@ -41,10 +41,7 @@ pub(crate) const INVALID_CONSTRAINT: &str = "Invalid version constraint";
 
 impl ModuleBuilder {
     pub(crate) fn terraform_block(&mut self, block: Block) {
-        let shape = match self.module.dialect {
-            Dialect::Terraform => SHAPE,
-            Dialect::OpenTofu => OPENTOFU_SHAPE,
-        };
+        let shape = self.by_dialect(SHAPE, OPENTOFU_SHAPE);
         let mut content = shape.content(block.body, Some(block.open), &mut self.diags);
         let required = content.take("required_version");
         let experiments = content.take("experiments");
@@ -73,41 +70,35 @@ impl ModuleBuilder {
     }
 
     /// Reports the diagnostics of a result, and returns its value unless there are errors.
-    fn accept<T>(&mut self, (value, diags): (T, Diags)) -> Option<T> {
+    pub(super) fn accept<T>(&mut self, (value, diags): (T, Diags)) -> Option<T> {
         let is_valid = !diags.has_errors();
         self.diags.extend(diags);
         is_valid.then_some(value)
     }
 
     fn provider_meta(&mut self, block: Block) {
-        let header = block.header();
-        let Some(label) = block.labels.first() else { return };
-        let Some(attributes) = self.accept(only_arguments(block.body.clone())) else {
+        let (Some(arguments), [label]) = (self.accept(only_arguments(block.body.clone())), &*block.labels)
+        else {
             return;
         };
-        for attribute in &attributes {
-            self.diags.extend(evaluate_constant(&attribute.expr).1);
-        }
-        if let Some(diag) = provider_name::check_local_name(&label.name, header) {
-            return self.diags.push(diag);
-        }
-        if self.overriding {
-            // Terraform ignores `provider_meta` blocks in override files.
-            return;
-        }
-        if self.module.provider_metas.contains_key(&label.name) {
-            let detail = format!(
-                "This module already has a provider_meta block for {:?}. Merge the blocks.",
-                &*label.name
-            );
-            self.error("Duplicate provider_meta block", detail, header);
-        }
+        self.diags.extend(
+            arguments
+                .iter()
+                .flat_map(|argument| evaluate_constant(&argument.expr).1),
+        );
+        let (name, header) = (&label.name, block.header());
         let meta = ProviderMeta {
             body: block.body,
             provider: label.span,
             header,
         };
-        self.module.provider_metas.insert(label.name.clone(), meta);
+        if let Some(error) = check_local_name(name, header) {
+            self.diags.push(error);
+        } else if !self.overriding && self.module.provider_metas.insert(name.clone(), meta).is_some() {
+            let detail =
+                format!("This module already has a provider_meta block for {name:?}. Merge the blocks.");
+            self.error("Duplicate provider_meta block", detail, header);
+        }
     }
 
     fn required_version(&mut self, attribute: &Attribute) {
@@ -121,20 +112,16 @@ impl ModuleBuilder {
         self.module.core_versions.push((constraints, attribute.span));
     }
 
-    /// Decodes a constant version constraint. Returns `None` if it is null or invalid.
+    /// Returns the text and the meaning of a constraint, or `None` if it is null or invalid.
     pub(crate) fn version_constraint(&mut self, attribute: &Attribute) -> Option<(Arc<str>, Constraints)> {
-        let value = self.accept(evaluate_constant(&attribute.expr))?;
-        match convert(&value, &Type::String) {
-            Ok(value) => {
-                let parsed = parse_constraints(value.as_str()?, attribute.expr.span);
-                self.diags.take(parsed.map_err(Diags::from))
-            }
+        let Attribute { name, expr, .. } = attribute;
+        let result = match convert(&self.accept(evaluate_constant(expr))?, &Type::String) {
+            Ok(text) => parse_constraints(text.as_str()?, expr.span),
             Err(_) => {
-                let detail = format!("{} must be a string.", attribute.name.name);
-                self.error(INVALID_CONSTRAINT, detail, attribute.expr.span);
-                None
+                Err(Diag::error(INVALID_CONSTRAINT, format!("{} must be a string.", name.name)).at(expr.span))
             }
-        }
+        };
+        result.map_err(|error| self.diags.push(error)).ok()
     }
 
     fn required_providers(&mut self, block: Block) {
@@ -166,30 +153,24 @@ pub(crate) fn parse_constraints(text: &Arc<str>, span: Span) -> Result<(Arc<str>
     Ok((text.clone(), constraints))
 }
 
-/// Checks the module's constraints against the Terraform or OpenTofu version that Ashlar is compatible with.
 pub(crate) fn check_core_version(module: &Module) -> Diags {
-    let emulated = module.dialect.version();
-    let version = emulated.parse::<Version>();
+    let (dialect, emulated) = (module.dialect, module.dialect.version());
+    let excluded = match dialect {
+        Dialect::Terraform => "Unsupported Terraform Core version",
+        Dialect::OpenTofu => "Incompatible module",
+    };
     let error = |(constraints, span): &(Constraints, Span)| {
-        let supported = version.as_ref().is_ok_and(|version| constraints.allow(version));
-        let diag = if constraints.has_prerelease() {
+        if constraints.has_prerelease() {
             let detail = "required_version cannot specify a pre-release. Remove the pre-release suffix.";
-            Diag::error("Invalid required_version constraint", detail)
-        } else if !supported {
+            return Some(Diag::error("Invalid required_version constraint", detail).at(*span));
+        }
+        (!constraints.allow(&emulated.parse().ok()?)).then(|| {
             let detail = format!(
-                "Ashlar is compatible with {} {emulated}, which this constraint excludes. Update the \
-                 constraint if the configuration works with that version.",
-                module.dialect
+                "Ashlar is compatible with {dialect} {emulated}, which this constraint excludes. Update the \
+                 constraint if the configuration works with that version."
             );
-            let summary = match module.dialect {
-                Dialect::Terraform => "Unsupported Terraform Core version",
-                Dialect::OpenTofu => "Incompatible module",
-            };
-            Diag::error(summary, detail)
-        } else {
-            return None;
-        };
-        Some(diag.at(*span))
+            Diag::error(excluded, detail).at(*span)
+        })
     };
     module.core_versions.iter().filter_map(error).collect()
 }

@@ -8,7 +8,7 @@ use std::{collections::BTreeMap, sync::Arc};
 
 use ashlar_diag::{Diag, Diags, Sources, Span};
 use ashlar_eval::{Shape, Variable, VariableInput, evaluate_constant, only_arguments};
-use ashlar_syntax::parse_file;
+use ashlar_syntax::{Body, parse_file};
 use ashlar_value::{Dialect, Value};
 
 use crate::model::Module;
@@ -81,37 +81,45 @@ pub fn parse_values_file(
     text: impl Into<Arc<str>>,
     sources: &mut Sources,
 ) -> (BTreeMap<Arc<str>, Input>, Diags) {
-    let name: Arc<str> = name.into();
+    let name = name.into();
     let file = sources.add(name.clone(), text);
     let (body, mut diags) = parse_file(sources, file);
-    let mut inputs = BTreeMap::new();
-    let declarations = Shape {
+    let (arguments, errors) = match misplaced_declaration(&body) {
+        Some(error) => (Vec::new(), error.into()),
+        None => only_arguments(body),
+    };
+    diags.extend(errors);
+    let is_well_formed = !diags.has_errors();
+    let inputs = arguments.into_iter().map(|argument| {
+        let (value, errors) = evaluate_constant(&argument.expr);
+        if is_well_formed {
+            diags.extend(errors);
+        }
+        let input = Input {
+            value: InputValue::Value(value, Some(argument.expr.span)),
+            origin: Origin::File(name.clone()),
+        };
+        (argument.name.name, input)
+    });
+    (inputs.collect(), diags)
+}
+
+/// The error for the first `variable` block in a variable file.
+fn misplaced_declaration(body: &Body) -> Option<Diag> {
+    const DECLARATIONS: Shape = Shape {
         required: &[],
         optional: &[],
         blocks: &[("variable", &["name"])],
     };
-    // `only_arguments` reports any other errors below.
-    let content = declarations.split(body.clone(), None, &mut Diags::new());
-    if let Some(block) = content.blocks.first() {
-        let detail = "A .tfvars file can only assign values, in the form NAME = VALUE. Move variable \
-            blocks to a .tf file.";
-        diags.push(Diag::error("Variable declaration in .tfvars file", detail).at(block.kind.span));
-        return (inputs, diags);
-    }
-    let (attributes, errors) = only_arguments(body);
-    diags.extend(errors);
-    let is_valid = !diags.has_errors();
-    for attribute in attributes {
-        let (value, errors) = evaluate_constant(&attribute.expr);
-        // Terraform does not check the values in a file that has other errors.
-        if is_valid {
-            diags.extend(errors);
-        }
-        let value = InputValue::Value(value, Some(attribute.expr.span));
-        let origin = Origin::File(name.clone());
-        inputs.insert(attribute.name.name, Input { value, origin });
-    }
-    (inputs, diags)
+    let candidates = Body {
+        blocks: body.blocks.clone(),
+        unread: body.unread.clone(),
+        ..Body::default()
+    };
+    let blocks = DECLARATIONS.split(candidates, None, &mut Diags::new()).blocks;
+    let detail = "A .tfvars file can only assign values, in the form NAME = VALUE. Move variable blocks to a .tf file.";
+    let keyword = blocks.first()?.kind.span;
+    Some(Diag::error("Variable declaration in .tfvars file", detail).at(keyword))
 }
 
 /// Values of the root module's variables.

@@ -78,7 +78,7 @@ pub(crate) fn read_module(
         let (body, errors) = parse_file(sources, file);
         builder.diags.extend(errors);
         for block in query::FILE.content(body, None, &mut builder.diags).blocks {
-            builder.query_block(block);
+            builder.add_block(block);
         }
     }
     builder.diags.extend(check_backend_conflict(&builder.module));
@@ -107,18 +107,18 @@ pub fn read_root(files: &Files, dialect: Dialect, sources: &mut Sources) -> (Mod
 /// Whether a file with this name is a configuration file. Any directory in the name is ignored.
 pub fn is_config(name: &str, dialect: Dialect) -> bool {
     let name = name.rsplit('/').next().unwrap_or(name);
-    let stem = name.strip_suffix(".json").unwrap_or(name);
-    !is_ignored(name) && (stem.ends_with(".tf") || dialect == Dialect::OpenTofu && stem.ends_with(".tofu"))
+    has_suffix(name, [".tf", ".tf.json"])
+        || (dialect == Dialect::OpenTofu && has_suffix(name, [".tofu", ".tofu.json"]))
 }
 
 /// Whether a file with this name in the root directory is a query file.
 pub fn is_query(name: &str) -> bool {
-    !is_ignored(name) && (name.ends_with(".tfquery.hcl") || name.ends_with(".tfquery.json"))
+    has_suffix(name, [".tfquery.hcl", ".tfquery.json"])
 }
 
-/// Whether this is a hidden file or an editor's temporary file.
-fn is_ignored(name: &str) -> bool {
-    name.starts_with('.') || name.ends_with('~') || (name.starts_with('#') && name.ends_with('#'))
+/// Hidden files never match.
+fn has_suffix(name: &str, suffixes: [&str; 2]) -> bool {
+    !name.starts_with('.') && suffixes.iter().any(|suffix| name.ends_with(suffix))
 }
 
 /// The name of the `.tf` file that a `.tofu` file replaces.

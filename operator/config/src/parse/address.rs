@@ -9,6 +9,7 @@ use ashlar_diag::{Diag, Diags, Span};
 use ashlar_syntax::{Literal, Step, Traversal};
 use ashlar_value::Number;
 
+use self::Token::{InvalidKey, Key, Word};
 use crate::model::Endpoint;
 
 const INVALID: &str = "Invalid address";
@@ -29,222 +30,159 @@ const RESERVED_WORDS: &[&str] = &[
     "var",
 ];
 
-/// One name or key of an address.
-struct Segment<'t> {
-    name: Option<&'t Arc<str>>,
-    key: Option<&'t Literal>,
-    span: Span,
-}
-
-fn segments(traversal: &Traversal) -> Vec<Segment<'_>> {
-    let root = Segment {
-        name: Some(&traversal.root.name),
-        key: None,
-        span: traversal.root.span,
-    };
-    let steps = traversal.steps.iter().map(|step| match step {
-        Step::Attr { name, span } => Segment {
-            name: Some(name),
-            key: None,
-            span: *span,
-        },
-        Step::Index { key, span } => Segment {
-            name: None,
-            key: Some(key),
-            span: *span,
-        },
-    });
-    std::iter::once(root).chain(steps).collect()
-}
-
-fn error_at(summary: &'static str, detail: &str, span: Span) -> Diag {
-    Diag::error(summary, detail).at(span)
-}
-
-/// The source range of the remaining segments, or `whole` if there are none.
-fn remaining_span(rest: &[Segment<'_>], whole: Span) -> Span {
-    match (rest.first(), rest.last()) {
-        (Some(first), Some(last)) => first.span.to(last.span),
-        _ => whole,
-    }
-}
-
-fn key(literal: &Literal) -> Option<InstanceKey> {
-    match literal {
-        Literal::String(text) => Some(InstanceKey::String(text.clone())),
-        Literal::Number(text) => Number::parse(text)?.to_i64().map(InstanceKey::Int),
-        Literal::Bool(_) | Literal::Null => None,
-    }
-}
-
 /// A path of module calls, each with its instance key.
 pub type ModuleSteps = Vec<(Arc<str>, InstanceKey)>;
 
-/// Consumes the leading `module.NAME` and `module.NAME[KEY]` steps.
-fn module_steps<'p, 't>(mut rest: &'p [Segment<'t>]) -> Result<(ModuleSteps, &'p [Segment<'t>]), Diag> {
-    const NAME: &str = "Expected a module name after \"module\", in the form module.NAME.";
-    let mut steps = ModuleSteps::new();
-    loop {
-        let (name, instance, tail) = match rest {
-            [Segment { name: None, span, .. }, ..] => {
-                let detail = "Expected a dot and a name after the module address.";
-                return Err(error_at(OPERATOR, detail, *span));
-            }
-            [] => return Ok((steps, rest)),
-            [Segment { name: Some(word), .. }, ..] if &***word != "module" => return Ok((steps, rest)),
-            [bad] | [_, bad @ Segment { name: None, .. }, ..] => {
-                return Err(error_at(OPERATOR, NAME, bad.span));
-            }
-            [
-                _,
-                Segment { name: Some(name), .. },
-                Segment {
-                    key: Some(literal),
-                    span,
-                    ..
-                },
-                tail @ ..,
-            ] => {
-                let detail = "A module instance key must be a string or a whole number.";
-                let key = key(literal).ok_or_else(|| error_at(OPERATOR, detail, *span))?;
-                (name, key, tail)
-            }
-            [_, Segment { name: Some(name), .. }, tail @ ..] => (name, InstanceKey::None, tail),
-        };
-        steps.push((Arc::clone(name), instance));
-        rest = tail;
-    }
-}
-
-/// Consumes the type and name of a resource.
-fn type_and_name<'p, 't>(
-    rest: &'p [Segment<'t>],
-    mode: Mode,
-    whole: Span,
-) -> Result<(Resource, &'p [Segment<'t>]), Diag> {
-    let [kind, name, tail @ ..] = rest else {
-        let detail = "Expected a resource address in the form TYPE.NAME.";
-        return Err(error_at(INVALID, detail, remaining_span(rest, whole)));
-    };
-    let kind = kind
-        .name
-        .ok_or_else(|| error_at(INVALID, "Expected a resource type.", kind.span))?;
-    let name = name
-        .name
-        .ok_or_else(|| error_at(INVALID, "Expected a resource name.", name.span))?;
-    Ok((Resource::new(mode, kind.clone(), name.clone()), tail))
-}
-
-/// Parses the address of a resource or a resource instance.
-fn instance(rest: &[Segment<'_>], whole: Span) -> Result<(Resource, InstanceKey), Diag> {
-    let word = rest
-        .first()
-        .and_then(|segment| segment.name)
-        .map_or("", |word| &**word);
-    let (mode, prefixed) = match word {
-        "data" => (Mode::Data, true),
-        "ephemeral" => (Mode::Ephemeral, true),
-        "resource" => (Mode::Managed, true),
-        reserved if RESERVED_WORDS.contains(&reserved) => {
-            let detail = format!(
-                "A resource address cannot start with the reserved word {reserved:?}. If this is a \
-                 resource type, add the prefix \"resource.\"."
-            );
-            return Err(error_at(INVALID, &detail, remaining_span(rest, whole)));
-        }
-        _ => (Mode::Managed, false),
-    };
-    let (resource, tail) = type_and_name(if prefixed { &rest[1..] } else { rest }, mode, whole)?;
-    let (segment, detail) = match tail {
-        [] => return Ok((resource, InstanceKey::None)),
-        [last] => match last.key.map(key) {
-            Some(Some(key)) => return Ok((resource, key)),
-            Some(None) => (last, "An instance key must be a string or a whole number."),
-            None => (
-                last,
-                "Only an instance key in brackets can follow the resource name.",
-            ),
-        },
-        [_, extra, ..] => (
-            extra,
-            "The address must end with the resource name or instance key. Remove the remaining steps.",
-        ),
-    };
-    Err(error_at(INVALID, detail, segment.span))
-}
-
 /// Parses the target of an import to its module path, resource and instance key.
 pub fn import_address(traversal: &Traversal) -> Result<(ModuleSteps, Resource, InstanceKey), Diags> {
-    let endpoint = endpoint(traversal)?;
-    let Some((resource, key)) = endpoint.resource else {
-        let detail = "The import target is a module. Specify a resource instance instead.";
-        return Err(error_at("Invalid import 'to' expression", detail, endpoint.span).into());
-    };
-    Ok((endpoint.module, resource, key))
+    let Endpoint {
+        module,
+        resource,
+        span,
+    } = endpoint(traversal)?;
+    let detail = "The import target is a module. Specify a resource instance instead.";
+    let (resource, key) =
+        resource.ok_or_else(|| Diag::error("Invalid import 'to' expression", detail).at(span))?;
+    Ok((module, resource, key))
 }
 
 /// Parses the address of a module, a resource, or an instance of either.
 pub(crate) fn endpoint(traversal: &Traversal) -> Result<Endpoint, Diag> {
-    let segments = segments(traversal);
-    let span = traversal.span();
-    let (module, rest) = module_steps(&segments)?;
-    let resource = if rest.is_empty() {
-        None
-    } else {
-        Some(instance(rest, span)?)
+    let (parts, span) = (tokenize(traversal), traversal.span());
+    let (module, rest) = split_calls(&parts)?;
+    let (mode, rest) = match rest {
+        [] => {
+            return Ok(Endpoint {
+                module,
+                resource: None,
+                span,
+            });
+        }
+        [(Word("data"), _), rest @ ..] => (Mode::Data, rest),
+        [(Word("ephemeral"), _), rest @ ..] => (Mode::Ephemeral, rest),
+        [(Word("resource"), _), rest @ ..] => (Mode::Managed, rest),
+        [(Word(word), start), ..] if RESERVED_WORDS.contains(word) => {
+            let detail = format!(
+                "A resource address cannot start with the reserved word {word:?}. If this is a resource \
+                 type, add the prefix \"resource.\"."
+            );
+            return invalid(&detail, start.to(span.end_point()));
+        }
+        rest => (Mode::Managed, rest),
+    };
+    let (resource, rest) = split_resource(mode, rest, span)?;
+    let key = match rest {
+        [] => Ok(InstanceKey::None),
+        [(Key(key), _)] => Ok(key.clone()),
+        [(InvalidKey, span)] => invalid("An instance key must be a string or a whole number.", *span),
+        [(Word(_), span)] => invalid(
+            "Only an instance key in brackets can follow the resource name.",
+            *span,
+        ),
+        [_, (_, span), ..] => invalid(
+            "The address must end with the resource name or instance key. Remove the remaining steps.",
+            *span,
+        ),
     };
     Ok(Endpoint {
         module,
-        resource,
+        resource: Some((resource, key?)),
         span,
     })
 }
 
-/// Parses the `from` address of a `removed` block. Without a resource, it refers to a whole module.
+/// Parses the `from` argument of a `removed` block: a module or a managed resource, without instance keys.
 pub(crate) fn removed(traversal: &Traversal) -> Result<(ModuleAddr, Option<Resource>), Diag> {
-    let segments = segments(traversal);
-    let span = traversal.span();
-    let (calls, rest) = module_steps(&segments)?;
-    let module_length = segments.len() - rest.len();
-    let keyed = segments
-        .iter()
-        .take(module_length)
-        .find(|segment| segment.key.is_some());
-    if let Some(segment) = keyed {
-        let detail = "A removed block applies to every instance of a module. Remove the instance key.";
-        return Err(error_at("Module instance keys not allowed", detail, segment.span));
-    }
+    let (parts, span) = (tokenize(traversal), traversal.span());
+    let (calls, rest) = split_calls(&parts)?;
     let module = ModuleAddr(calls.into_iter().map(|(name, _)| name).collect());
-    if rest.is_empty() {
-        return Ok((module, None));
-    }
-    let is_data = rest
-        .first()
-        .and_then(|segment| segment.name)
-        .is_some_and(|word| &**word == "data");
-    let mode = if is_data { Mode::Data } else { Mode::Managed };
-    let (resource, tail) = type_and_name(if is_data { &rest[1..] } else { rest }, mode, span)?;
-    if let Some(extra) = tail.first() {
-        let detail = "A removed block applies to every instance of a resource. Remove the instance key.";
-        return Err(error_at("Resource instance keys not allowed", detail, extra.span));
-    }
-    if is_data {
-        let detail = "A removed block cannot refer to a data source. Delete the data block instead.";
-        return Err(error_at("Data source address not allowed", detail, span));
-    }
-    Ok((module, Some(resource)))
-}
-
-/// Parses the target of an import, ignoring its instance keys.
-pub(crate) fn target(traversal: &Traversal) -> Result<(ModuleAddr, Resource), Diag> {
-    let endpoint = endpoint(traversal)?;
-    let module = ModuleAddr(endpoint.module.iter().map(|(name, _)| name.clone()).collect());
-    match endpoint.resource {
-        Some((resource, _)) => Ok((module, resource)),
-        None => {
-            let detail =
-                "Expected the address of a resource instance, such as TYPE.NAME or module.NAME.TYPE.NAME.";
-            Err(error_at(INVALID, detail, endpoint.span))
+    let keyed = |noun: &str, (_, span): &Part<'_>| {
+        let detail = format!(
+            "A removed block applies to every instance of a {}. Remove the instance key.",
+            noun.to_lowercase()
+        );
+        Err(Diag::error(format!("{noun} instance keys not allowed"), detail).at(*span))
+    };
+    let mut prefix = parts.iter().take(parts.len() - rest.len());
+    let (mode, rest) = match (prefix.find(|part| matches!(part, (Key(_), _))), rest) {
+        (Some(key), _) => return keyed("Module", key),
+        (None, []) => return Ok((module, None)),
+        (None, [(Word("data"), _), rest @ ..]) => (Mode::Data, rest),
+        (None, rest) => (Mode::Managed, rest),
+    };
+    match split_resource(mode, rest, span)? {
+        (_, [extra, ..]) => keyed("Resource", extra),
+        (resource, []) if mode == Mode::Managed => Ok((module, Some(resource))),
+        _ => {
+            let detail = "A removed block cannot refer to a data source. Delete the data block instead.";
+            Err(Diag::error("Data source address not allowed", detail).at(span))
         }
     }
+}
+
+/// The root or a step of a traversal, in a form that patterns can match.
+enum Token<'t> {
+    Word(&'t str),
+    Key(InstanceKey),
+    InvalidKey,
+}
+
+type Part<'t> = (Token<'t>, Span);
+
+fn tokenize(Traversal { root, steps }: &Traversal) -> Vec<Part<'_>> {
+    let key = |literal: &Literal| match literal {
+        Literal::String(text) => Some(InstanceKey::String(text.clone())),
+        Literal::Number(text) => Number::parse(text)?.to_i64().map(InstanceKey::Int),
+        Literal::Bool(_) | Literal::Null => None,
+    };
+    let steps = steps.iter().map(|step| match step {
+        Step::Attr { name, span } => (Word(name), *span),
+        Step::Index { key: literal, span } => (key(literal).map_or(InvalidKey, Key), *span),
+    });
+    [(Word(&root.name), root.span)].into_iter().chain(steps).collect()
+}
+
+/// Returns the leading module calls, and the parts after them.
+fn split_calls<'p>(mut parts: &'p [Part<'p>]) -> Result<(ModuleSteps, &'p [Part<'p>]), Diag> {
+    let mut calls = ModuleSteps::new();
+    while let [(Word("module"), _), (Word(name), _), rest @ ..] = parts {
+        let key;
+        (key, parts) = match rest {
+            [(Key(key), _), rest @ ..] => (key.clone(), rest),
+            _ => (InstanceKey::None, rest),
+        };
+        calls.push((Arc::from(*name), key));
+    }
+    let (detail, span) = match (calls.last(), parts) {
+        (_, [(Word("module"), span)] | [(Word("module"), _), (_, span), ..]) => (
+            "Expected a module name after \"module\", in the form module.NAME.",
+            span,
+        ),
+        (_, [] | [(Word(_), _), ..]) => return Ok((calls, parts)),
+        (Some((_, InstanceKey::None)), [(_, span), ..]) => {
+            ("A module instance key must be a string or a whole number.", span)
+        }
+        (_, [(_, span), ..]) => ("Expected a dot and a name after the module address.", span),
+    };
+    Err(Diag::error(OPERATOR, detail).at(*span))
+}
+
+/// Returns the leading `TYPE.NAME`, and the parts after it. `whole` is the range of the address.
+fn split_resource<'p>(
+    mode: Mode,
+    parts: &'p [Part<'p>],
+    whole: Span,
+) -> Result<(Resource, &'p [Part<'p>]), Diag> {
+    const INCOMPLETE: &str = "Expected a resource address in the form TYPE.NAME.";
+    match parts {
+        [(Word(kind), _), (Word(name), _), rest @ ..] => Ok((Resource::new(mode, *kind, *name), rest)),
+        [(Word(_), _), (_, span), ..] => invalid("Expected a resource name.", *span),
+        [(_, span), _, ..] => invalid("Expected a resource type.", *span),
+        [(_, span)] => invalid(INCOMPLETE, *span),
+        [] => invalid(INCOMPLETE, whole),
+    }
+}
+
+fn invalid<T>(detail: &str, span: Span) -> Result<T, Diag> {
+    Err(Diag::error(INVALID, detail).at(span))
 }

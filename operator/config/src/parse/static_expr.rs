@@ -2,7 +2,7 @@
 //!
 //! Behavior reference: HCL `ExprList`, `ExprMap`, `AbsTraversalForExpr`; Terraform `configs/compat_shim.go` for references in quotes.
 
-use std::borrow::Cow;
+use std::{borrow::Cow, sync::Arc};
 
 use ashlar_diag::{Diag, Diags, Sources, Span};
 use ashlar_eval::evaluate_constant;
@@ -63,23 +63,58 @@ pub(crate) fn traversal(expr: &Expr) -> Result<Traversal, Diag> {
     })
 }
 
-/// Like [`traversal`], but accepts the legacy quoted form with a warning.
+/// Like [`traversal`], but reports the error, and also accepts the deprecated form in quotes.
 pub(crate) fn reference(expr: &Expr, diags: &mut Diags) -> Option<Traversal> {
-    if let Some(parsed) = quoted(expr, "references", diags) {
-        return parsed;
+    match quoted_text(expr) {
+        Some(text) => parse_quoted(&text, expr.span, "references", diags),
+        None => traversal(expr).map_err(|error| diags.push(error)).ok(),
     }
-    diags.take(traversal(expr).map_err(Diags::from))
 }
 
-/// Parses a keyword, accepting the legacy quoted form with a warning.
+/// Returns a bare word, or a word in quotes, which is deprecated.
 pub(crate) fn keyword<'e>(expr: &'e Expr, diags: &mut Diags) -> Option<Cow<'e, str>> {
-    match quoted(expr, "keywords", diags) {
-        Some(parsed) => {
-            let parsed = parsed.filter(|traversal| traversal.steps.is_empty())?;
-            Some(Cow::Owned(parsed.root.name.to_string()))
-        }
-        None => expr.keyword().map(Cow::Borrowed),
+    let Some(text) = quoted_text(expr) else {
+        return expr.keyword().map(Cow::Borrowed);
+    };
+    let Traversal { root, steps } = parse_quoted(&text, expr.span, "keywords", diags)?;
+    steps.is_empty().then(|| root.name.to_string().into())
+}
+
+/// The value of an expression that is a valid constant string.
+pub(crate) fn text(expr: &Expr) -> Option<Arc<str>> {
+    // A reference is the common case, and evaluating it would only build an error.
+    if matches!(expr.kind, ExprKind::Traversal(_)) {
+        return None;
     }
+    let (value, diags) = evaluate_constant(expr);
+    value.as_str().filter(|_| !diags.has_errors()).cloned()
+}
+
+fn quoted_text(expr: &Expr) -> Option<Arc<str>> {
+    is_quoted(expr).then(|| text(expr))?
+}
+
+/// Parses the text of the string at `quotes`, and moves all ranges into that string.
+fn parse_quoted(text: &str, quotes: Span, noun: &str, diags: &mut Diags) -> Option<Traversal> {
+    let mut sources = Sources::new();
+    let file = sources.add("", text);
+    let (mut traversal, mut errors) = parse_traversal(&sources, file);
+    let in_errors = errors
+        .since(0)
+        .flat_map(|error| error.subject.iter_mut().chain(&mut error.context));
+    let in_traversal = traversal.iter_mut().flat_map(|Traversal { root, steps }| {
+        let steps = steps
+            .iter_mut()
+            .map(|(Step::Attr { span, .. } | Step::Index { span, .. })| span);
+        steps.chain([&mut root.span])
+    });
+    let shift = |offset: u32| quotes.start as usize + 1 + offset as usize;
+    for span in in_errors.chain(in_traversal) {
+        *span = Span::new(quotes.file, shift(span.start), shift(span.end));
+    }
+    diags.push(Diag::warning(format!("Quoted {noun} are deprecated"), "Remove the quotes.").at(quotes));
+    diags.extend(errors);
+    traversal
 }
 
 /// Parses the expression inside a JSON string. An expression in native syntax is returned unchanged.
@@ -95,40 +130,6 @@ pub(crate) fn parse_json_string(expr: &Expr) -> Result<Expr, Diags> {
         Some((inner, errors)) if errors.is_empty() => Ok(inner),
         Some((_, errors)) => Err(errors.into_iter().collect()),
     }
-}
-
-/// Parses a quoted reference. Returns `None` unless this is a constant string, and `Some(None)` if it cannot be parsed.
-fn quoted(expr: &Expr, noun: &str, diags: &mut Diags) -> Option<Option<Traversal>> {
-    if !is_quoted(expr) {
-        return None;
-    }
-    let (value, errors) = evaluate_constant(expr);
-    let text = value.as_str().filter(|_| !errors.has_errors())?;
-    let mut sources = Sources::new();
-    let file = sources.add("", text.clone());
-    let (mut parsed, errors) = parse_traversal(&sources, file);
-    // Positions are relative to the opening quote. As in Terraform, escape sequences make them inexact.
-    let shift = |span: Span| Span {
-        file: expr.span.file,
-        start: span.start + expr.span.start + 1,
-        end: span.end + expr.span.start + 1,
-    };
-    diags.extend(errors.map(|mut diag| {
-        diag.subject = diag.subject.map(shift);
-        diag.context = diag.context.map(shift);
-        diag
-    }));
-    if let Some(traversal) = &mut parsed {
-        traversal.root.span = shift(traversal.root.span);
-        for step in &mut traversal.steps {
-            match step {
-                Step::Attr { span, .. } | Step::Index { span, .. } => *span = shift(*span),
-            }
-        }
-    }
-    let summary = format!("Quoted {noun} are deprecated");
-    diags.push(Diag::warning(summary, "Remove the quotes.").at(expr.span));
-    Some(parsed)
 }
 
 /// Whether this is a quoted string or template, other than a single interpolation.

@@ -6,42 +6,37 @@ use ashlar_addr::{ModuleInstance, ResourceInstance};
 use ashlar_diag::{Diag, Diags};
 use ashlar_eval::{ErrorCause, Scope, describe_references, evaluate, evaluate_with_only};
 use ashlar_syntax::{Expr, ExprKind, Literal, Step, Traversal};
-use ashlar_value::{Dialect, Mark, Value, ops};
+use ashlar_value::{Data, Dialect, Mark, Value, ops};
 
-use super::for_each::EPHEMERAL_REPETITION;
+use super::for_each::{EPHEMERAL_REPETITION, INVALID_FOR_EACH};
 use crate::parse::address::import_address;
 
 /// Returns `each.key` and `each.value` for every element, or `None` if the collection is not known yet.
 ///
 /// Unlike a resource, an import block accepts any collection, because its keys do not become instance keys.
 pub fn import_elements(for_each: &Expr, scope: &dyn Scope) -> Result<Option<Vec<(Value, Value)>>, Diags> {
-    let (value, diags) = evaluate(for_each, scope);
-    if diags.has_errors() {
-        return Err(diags);
-    }
-    // OpenTofu needs only the keys of a map.
-    let has_known_keys = scope.dialect() == Dialect::OpenTofu && value.as_entries().is_some();
-    if !has_known_keys && !value.is_wholly_known() {
-        return Ok(None);
-    }
-    let (collection, marks) = value.unmark();
-    let (detail, cause) = if marks.contains(Mark::Ephemeral) {
-        (EPHEMERAL_REPETITION, ErrorCause::Ephemeral)
-    } else if !collection.is_null() && collection.ty().is_primitive() {
-        (
-            "The value must be a collection: a list, a set, a map or an object.",
-            ErrorCause::Content,
-        )
-    } else {
-        let elements = ops::elements(&collection);
-        return Ok(Some(
-            elements
-                .map(|(key, value)| (key, value.with_marks(marks)))
-                .collect(),
-        ));
+    let (collection, diags) = evaluate(for_each, scope);
+    let reject = |cause, detail| {
+        let error = Diag::error(INVALID_FOR_EACH, detail).at(for_each.span);
+        Err(error
+            .with_values(describe_references(for_each, scope, cause))
+            .into())
     };
-    let error = Diag::error("Invalid for_each argument", detail).at(for_each.span);
-    Err(error.naming(describe_references(for_each, scope, cause)).into())
+    let keys_suffice = scope.dialect() == Dialect::OpenTofu && collection.as_entries().is_some();
+    let marks = collection.marks();
+    match collection.data() {
+        _ if diags.has_errors() => Err(diags),
+        _ if !collection.is_wholly_known() && !keys_suffice => Ok(None),
+        _ if marks.contains(Mark::Ephemeral) => reject(ErrorCause::Ephemeral, EPHEMERAL_REPETITION),
+        Data::Bool(_) | Data::Number(_) | Data::String(_) => reject(
+            ErrorCause::Content,
+            "The value must be a collection: a list, a set, a map or an object.",
+        ),
+        _ => {
+            let elements = ops::elements(&collection).map(|(key, value)| (key, value.with_marks(marks)));
+            Ok(Some(elements.collect()))
+        }
+    }
 }
 
 /// Returns the instance that `to` names. In Terraform its keys can refer only to `each`; in OpenTofu, to all of `scope`.
@@ -107,7 +102,7 @@ pub fn resolve_traversal(
 }
 
 /// The expression to the left of an attribute or index suffix.
-fn operand(expr: &Expr) -> Option<&Expr> {
+pub(crate) fn operand(expr: &Expr) -> Option<&Expr> {
     match &expr.kind {
         ExprKind::Relative { source, .. } => Some(source),
         ExprKind::Index { collection, .. } => Some(collection),

@@ -3,12 +3,13 @@
 //! Behavior reference: Terraform `terraform/evaluate_valid.go`, `validate_selfref.go`.
 
 use ashlar_addr::{Mode, Resource};
-use ashlar_diag::{Diag, Diags};
+use ashlar_diag::{Diag, Diags, Span};
 use ashlar_eval::{
     Reference, Subject, block_references,
     reference_errors::{self, Repetition},
     references,
 };
+use ashlar_syntax::Expr;
 use ashlar_value::schema::{ProviderSchema, Schema};
 
 use crate::model::{Module, ResourceConfig};
@@ -105,4 +106,12 @@ fn self_reference_errors(resource: &Resource, references: Vec<Reference<'_>>) ->
         .filter(is_self_reference)
         .map(error)
         .collect()
+}
+
+/// The range of the first reference to `resource` in an expression.
+pub(crate) fn first_reference_to(resource: &Resource, expr: &Expr) -> Option<Span> {
+    self_reference_errors(resource, references(expr).0)
+        .iter()
+        .next()?
+        .subject
 }

@@ -4,18 +4,14 @@
 
 use std::sync::Arc;
 
-use ashlar_addr::Module as ModuleAddr;
+use ashlar_addr::{Module as ModuleAddr, Provider};
 use ashlar_diag::{Diag, Diags};
-use ashlar_eval::{Subject, decode_block, references, suggest};
+use ashlar_eval::{Subject, references, suggest};
+use ashlar_value::schema::Block;
 
-use super::Outcome;
-use super::ValidationRequest;
-use super::ValidationTarget;
-use super::Validator;
-use super::missing_schema;
-use super::repetition::check_repetition;
-use super::resource::check_ephemeral_values;
 use super::scope::{Repetition, StaticScope};
+use super::{Outcome, ValidationRequest, ValidationTarget, Validator, missing_schema};
+use super::{repetition::check_repetition, resource::check_ephemeral_values};
 use crate::model::{Lifecycle, LoadedModule, Module};
 
 impl<'t> Validator<'t> {
@@ -28,45 +24,42 @@ impl<'t> Validator<'t> {
         let Some(action) = member.module.actions.get(key) else {
             return Outcome::default();
         };
+        let ((kind, name), provider, body) = (key, &action.provider_config, &action.body);
         let scope = StaticScope::new(self, path, member);
         let mut diags = check_repetition(action.count.as_ref(), action.for_each.as_ref(), &scope);
-        let provider = &action.provider_config.provider;
-        let Some(schemas) = self.schemas.get(provider) else {
-            diags.push(missing_schema(provider).at(action.kind));
-            return diags.into();
-        };
-        let Some(schema) = schemas.actions.get(&key.0) else {
-            let suggestion = suggest(&key.0, schemas.actions.keys().map(|name| &**name));
-            let hint =
-                suggestion.map_or_else(String::new, |suggestion| format!(" Did you mean {suggestion:?}?"));
-            let detail = format!(
-                "Provider {} does not support the action type {:?}.{hint}",
-                provider.for_display(),
-                &*key.0
-            );
-            diags.push(Diag::error("Invalid action type", detail).at(action.kind));
-            return diags.into();
-        };
         let scope = scope.with_repetition(Repetition::of(action.count.is_some(), action.for_each.is_some()));
-        let (value, errors) = decode_block(&action.body, schema, &scope);
-        let failed = errors.has_errors();
-        diags.extend(errors);
-        let value = scope.warn_deprecated_in_block(value, &action.body, schema, &mut diags);
-        let address = format!("action.{}.{}", key.0, key.1);
-        if !failed {
-            diags.extend(check_ephemeral_values(&value, schema, &address, &action.body));
-        }
-        let request = (!diags.has_errors()).then(|| ValidationRequest {
-            provider: &action.provider_config,
-            about: ValidationTarget::Action(&key.0, address),
-            body: &action.body,
-            config: value.unmark_deep().0,
+        let schema = self
+            .action_schema(&provider.provider, kind)
+            .map_err(|error| error.at(action.kind).into());
+        let request = diags.take(schema).and_then(|schema| {
+            let value = scope.decode(body, schema, &mut diags)?;
+            let address = format!("action.{kind}.{name}");
+            diags.extend(check_ephemeral_values(&value, schema, &address, body));
+            Some(ValidationRequest {
+                provider,
+                about: ValidationTarget::Action(kind, address),
+                body,
+                config: value.unmark_deep().0,
+            })
         });
         Outcome {
-            diags,
             request,
-            value: None,
+            ..diags.into()
         }
+    }
+
+    fn action_schema(&self, provider: &Provider, kind: &Arc<str>) -> Result<&Block, Diag> {
+        let schemas = self
+            .schemas
+            .get(provider)
+            .ok_or_else(|| missing_schema(provider))?;
+        schemas.actions.get(kind).ok_or_else(|| {
+            let hint = suggest(kind, schemas.actions.keys().map(|name| &**name))
+                .map_or_else(String::new, |suggestion| format!(" Did you mean {suggestion:?}?"));
+            let provider = provider.for_display();
+            let detail = format!("Provider {provider} does not support the action type {kind:?}.{hint}");
+            Diag::error("Invalid action type", detail)
+        })
     }
 }
 

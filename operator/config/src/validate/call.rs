@@ -37,47 +37,47 @@ impl<'t> Validator<'t> {
         Some((parent, caller, arguments.get(name).copied()?))
     }
 
-    /// Evaluates and converts the argument for a child module's variable. Root variables are set by the run instead.
     pub(super) fn variable(
         &self,
         path: &'t ModuleAddr,
         member: &'t LoadedModule,
         name: &Arc<str>,
     ) -> Outcome<'t> {
-        let mut diags = Diags::new();
         let Some(variable) = member.module.variables.get(name).filter(|_| !path.is_root()) else {
             return Outcome::default();
         };
+        let mut diags = Diags::new();
         let input = self
             .argument_expr(path, member, name)
             .map(|(parent, caller, expr)| {
                 let scope = StaticScope::new(self, parent, caller).with_repetition(Repetition::Unknown);
                 let (value, errors) = evaluate(expr, &scope);
                 diags.extend(errors);
-                let value = scope.warn_deprecated(value, expr, &mut diags);
                 VariableInput {
-                    value,
+                    value: scope.warn_deprecated(value, expr, &mut diags),
                     place: Some(expr.span),
                 }
             });
         if diags.has_errors() {
             return diags.into();
         }
-        let (value, errors) = variable.value(input.as_ref());
-        diags.extend(errors);
         if let (Some(message), Some(input)) = (&variable.deprecated, &input)
-            && let (false, Some(span)) = (input.value.is_null(), input.place)
+            && !input.value.is_null()
         {
             let summary = match member.module.dialect {
                 Dialect::Terraform => "Deprecated variable got a value",
                 Dialect::OpenTofu => "Variable marked as deprecated by the module author",
             };
-            diags.push(Diag::warning(summary, message.clone()).at(span));
+            diags.push(Diag {
+                subject: input.place,
+                ..Diag::warning(summary, message)
+            });
         }
+        let (value, errors) = variable.value(input.as_ref());
+        diags.extend(errors);
         Outcome {
-            diags,
             value: Some(variable.marked(value)),
-            request: None,
+            ..diags.into()
         }
     }
 }

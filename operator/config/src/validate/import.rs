@@ -4,7 +4,7 @@
 
 use ashlar_addr::{InstanceKey, Module as ModuleAddr, Resource};
 use ashlar_diag::{Diag, Diags};
-use ashlar_eval::{Scope, Subject, evaluate_as, references};
+use ashlar_eval::{Scope, evaluate_as};
 use ashlar_syntax::Expr;
 use ashlar_value::{Dialect, Type, schema::IdentitySchema};
 
@@ -12,6 +12,7 @@ use super::{Validator, scope::StaticScope};
 use crate::model::{Import, ResourceConfig, Tree};
 use crate::parse::{address, static_expr};
 use crate::rules::import_target::{import_elements, import_target};
+use crate::rules::{for_each::INVALID_FOR_EACH, reference::first_reference_to};
 
 /// Reports imports into undeclared modules, and `provider` arguments that conflict with the target resource.
 pub(super) fn check_import_targets(tree: &Tree) -> Diags {
@@ -47,168 +48,105 @@ fn undeclared_target(import: &Import) -> Diag {
 }
 
 impl<'t> Validator<'t> {
-    /// Validates the imports into one resource. As in Terraform, it stops at the first import with an error.
+    /// Returns the errors of the first invalid import into a resource.
     pub(super) fn imports(&self, path: &ModuleAddr, resource: &Resource) -> Diags {
-        let Some((root, member)) = self.tree.members.get_key_value(&ModuleAddr::root()) else {
-            return Diags::new();
-        };
-        let is_target = |import: &&Import| import.resource.0 == *path && import.resource.1 == *resource;
-        for import in member.module.imports.iter().filter(is_target) {
-            let scope = StaticScope::new(self, root, member);
-            let diags = self.import(import, scope);
-            if diags.has_errors() {
-                return diags;
-            }
-        }
-        Diags::new()
+        self.tree
+            .root()
+            .imports
+            .iter()
+            .filter(|import| import.resource.1 == *resource && import.resource.0 == *path)
+            .find_map(|import| self.check_import(import).err())
+            .unwrap_or_default()
     }
 
-    /// Validates an import into an undeclared resource. Configuration can be generated only for a single-instance
-    /// resource in the root module.
+    /// Validates an import whose target is not declared. Configuration can be generated only for a single resource in
+    /// the root module.
     pub(super) fn import_without_target(&self, import: &Import) -> Diags {
-        let (path, _) = &import.resource;
-        let endpoint = import
-            .to
-            .as_traversal()
-            .and_then(|to| address::endpoint(&to).ok());
-        let keyed = endpoint
-            .and_then(|endpoint| endpoint.resource)
-            .is_some_and(|(_, key)| key != InstanceKey::None);
-        if !path.is_root() || keyed || import.for_each.is_some() {
+        let has_key = constant_key(&import.to).is_ok_and(|key| key != InstanceKey::None);
+        if has_key || import.for_each.is_some() || !import.resource.0.is_root() {
             return undeclared_target(import).into();
         }
+        self.check_import(import).err().unwrap_or_default()
+    }
+
+    fn check_import(&self, import: &Import) -> Result<(), Diags> {
         let Some((root, member)) = self.tree.members.get_key_value(&ModuleAddr::root()) else {
-            return Diags::new();
+            return Ok(());
         };
-        self.import(import, StaticScope::new(self, root, member))
-    }
-
-    fn import(&self, import: &Import, scope: StaticScope<'_, 't>) -> Diags {
-        let (_, resource) = &import.resource;
-        let self_reference = |expr: &Expr, summary: &'static str| {
-            let is_target =
-                |subject: &Subject| matches!(subject, Subject::Resource(other) if other == resource);
-            let (references, _) = references(expr);
-            let reference = references
-                .iter()
-                .find(|reference| is_target(&reference.subject))?;
-            let detail = format!("An import block cannot refer to its own target, {resource}.");
-            Some(Diag::error(summary, detail).at(reference.span))
-        };
-        let id_error = import
-            .id
-            .as_ref()
-            .and_then(|id| self_reference(id, "Invalid import id argument"));
-        if let Some(diag) = id_error {
-            return diag.into();
+        let (scope, resource) = (StaticScope::new(self, root, member), &import.resource.1);
+        for (expr, summary) in [
+            (&import.id, "Invalid import id argument"),
+            (&import.for_each, INVALID_FOR_EACH),
+        ] {
+            if let Some(span) = expr.as_ref().and_then(|expr| first_reference_to(resource, expr)) {
+                let detail = format!("An import block cannot refer to its own target, {resource}.");
+                return Err(Diag::error(summary, detail).at(span).into());
+            }
         }
-        match &import.for_each {
-            None => {
-                // Without `for_each`, the target must have constant keys.
-                let parsed = static_expr::traversal(&import.to).and_then(|to| address::endpoint(&to));
-                let endpoint = match parsed {
-                    Ok(endpoint) => endpoint,
-                    Err(diag) => return diag.into(),
+        let Some(for_each) = &import.for_each else {
+            return check_instance(import, Some(constant_key(&import.to)?), &scope);
+        };
+        import_elements(for_each, &scope)?
+            .iter()
+            .flatten()
+            .try_for_each(|each| {
+                let scope = scope.clone().with_each(each.clone());
+                let key = match scope.dialect() {
+                    Dialect::Terraform => Some(import_target(&import.to, Some(each), &scope)?.key),
+                    Dialect::OpenTofu => None,
                 };
-                let key = endpoint.resource.map(|(_, key)| key).unwrap_or_default();
-                let diags = self.check_instance_key(import, &key);
-                if diags.has_errors() {
-                    return diags;
-                }
-                self.check_identifier(import, &scope)
-            }
-            Some(for_each) => {
-                if let Some(diag) = self_reference(for_each, "Invalid for_each argument") {
-                    return diag.into();
-                }
-                // Planning reports an unknown collection.
-                let elements = match import_elements(for_each, &scope) {
-                    Ok(elements) => elements.unwrap_or_default(),
-                    Err(diags) => return diags,
-                };
-                let mut results = elements.into_iter().map(|each| {
-                    let scope = scope.clone().with_each(each.clone());
-                    // OpenTofu's keys can refer to values that only a plan knows.
-                    let diags = match scope.dialect() {
-                        Dialect::Terraform => match import_target(&import.to, Some(&each), &scope) {
-                            Ok(target) => self.check_instance_key(import, &target.key),
-                            Err(diags) => diags,
-                        },
-                        Dialect::OpenTofu => Diags::new(),
-                    };
-                    if diags.has_errors() {
-                        diags
-                    } else {
-                        self.check_identifier(import, &scope)
-                    }
-                });
-                results.find(Diags::has_errors).unwrap_or_default()
-            }
-        }
-    }
-
-    fn target_config(&self, import: &Import) -> Option<&ResourceConfig> {
-        let (path, resource) = &import.resource;
-        self.tree.members.get(path)?.module.resources.get(resource)
-    }
-
-    /// Validates the `id` or `identity` argument.
-    fn check_identifier(&self, import: &Import, scope: &StaticScope<'_, 't>) -> Diags {
-        if let Some(id) = &import.id {
-            return check_id(id, scope);
-        }
-        let (Some(identity), Some(config)) = (&import.identity, self.target_config(import)) else {
-            return Diags::new();
-        };
-        let schema = self
-            .schema(&import.resource.1, config)
-            .and_then(|schema| schema.identity.as_ref());
-        let ty = schema.map_or(Type::Dynamic, IdentitySchema::import_type);
-        let (value, mut diags) = evaluate_as(identity, &ty, scope);
-        if !diags.has_errors() && value.is_null() {
-            let detail = "The import identity is null. Set it to the identity of an existing object.";
-            diags.push(Diag::error("Invalid import identity argument", detail).at(identity.span));
-        }
-        diags
-    }
-
-    /// Checks that the target's key matches the resource's use of `count` or `for_each`.
-    fn check_instance_key(&self, import: &Import, key: &InstanceKey) -> Diags {
-        let Some(config) = self.target_config(import) else {
-            return Diags::new();
-        };
-        let (_, resource) = &import.resource;
-        let detail = match key {
-            InstanceKey::String(_) if config.for_each.is_none() => {
-                "does not use for_each. Remove the string key from the import target"
-            }
-            InstanceKey::Int(_) if config.count.is_none() => {
-                "does not use count. Remove the index from the import target"
-            }
-            InstanceKey::None if config.for_each.is_some() => {
-                "uses for_each. Add an instance key to the import target"
-            }
-            InstanceKey::None if config.count.is_some() => "uses count. Add an index to the import target",
-            _ => return Diags::new(),
-        };
-        Diag::error("Invalid import 'to' expression", format!("{resource} {detail}."))
-            .at(import.to.span)
-            .into()
+                check_instance(import, key, &scope)
+            })
     }
 }
 
-fn check_id(id: &Expr, scope: &StaticScope<'_, '_>) -> Diags {
-    let (value, mut diags) = evaluate_as(id, &Type::String, scope);
-    if diags.has_errors() {
-        return diags;
+fn constant_key(to: &Expr) -> Result<InstanceKey, Diag> {
+    let target = address::endpoint(&static_expr::traversal(to)?)?;
+    Ok(target.resource.map_or(InstanceKey::None, |(_, key)| key))
+}
+
+/// Checks one instance of an import. `key` is the key of its target, or `None` if only planning evaluates it.
+fn check_instance(
+    import: &Import,
+    key: Option<InstanceKey>,
+    scope: &StaticScope<'_, '_>,
+) -> Result<(), Diags> {
+    let ((path, resource), validator) = (&import.resource, scope.validator);
+    let target = validator.tree.resource(&resource.within_config(path.clone()));
+    if let Some(problem) = key.and_then(|key| key_mismatch(&key, target?)) {
+        let error = Diag::error("Invalid import 'to' expression", format!("{resource} {problem}."));
+        return Err(error.at(import.to.span).into());
     }
-    let detail = if value.is_null() {
-        "The import id is null. Set it to the ID of an existing object."
-    } else if value.as_str().is_some_and(|text| text.is_empty()) {
-        "The import id is empty. Set it to the ID of an existing object."
-    } else {
-        return diags;
+    let (name, noun, expr, ty) = match (&import.id, &import.identity, target) {
+        (Some(id), ..) => ("id", "ID", id, Type::String),
+        (None, Some(identity), Some(config)) => {
+            let schema = validator
+                .schema(resource, config)
+                .and_then(|schema| schema.identity.as_ref());
+            let ty = schema.map_or(Type::Dynamic, IdentitySchema::import_type);
+            ("identity", "identity", identity, ty)
+        }
+        _ => return Ok(()),
     };
-    diags.push(Diag::error("Invalid import id argument", detail).at(id.span));
-    diags
+    let problem = match evaluate_as(expr, &ty, scope) {
+        (_, diags) if diags.has_errors() => return Err(diags),
+        (value, _) if value.is_null() => "null",
+        (value, _) if import.id.is_some() && value.as_str().is_some_and(|id| id.is_empty()) => "empty",
+        _ => return Ok(()),
+    };
+    let detail = format!("The import {name} is {problem}. Set it to the {noun} of an existing object.");
+    let error = Diag::error(format!("Invalid import {name} argument"), detail);
+    Err(error.at(expr.span).into())
+}
+
+fn key_mismatch(key: &InstanceKey, target: &ResourceConfig) -> Option<&'static str> {
+    Some(match (key, &target.count, &target.for_each) {
+        (InstanceKey::Int(_), None, _) => "does not use count. Remove the index from the import target",
+        (InstanceKey::String(_), _, None) => {
+            "does not use for_each. Remove the string key from the import target"
+        }
+        (InstanceKey::None, Some(_), _) => "uses count. Add an index to the import target",
+        (InstanceKey::None, _, Some(_)) => "uses for_each. Add an instance key to the import target",
+        _ => return None,
+    })
 }

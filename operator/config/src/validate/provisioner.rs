@@ -3,15 +3,12 @@
 //! Behavior reference: Terraform `node_resource_validate.go` (`validateProvisioner`), `builtin/provisioners`.
 
 use ashlar_diag::{Diag, Diags};
-use ashlar_eval::decode_block;
 use ashlar_syntax::Body;
 use ashlar_value::Value;
 
 use super::scope::StaticScope;
-use crate::model::{
-    Provisioner,
-    provisioner::{connection_schema, provisioner_schema},
-};
+use crate::model::Provisioner;
+use crate::model::provisioner::{connection_schema, provisioner_schema};
 
 /// Reports an unsupported provisioner type. This check runs before any evaluation.
 pub(super) fn check_provisioner_type(provisioner: &Provisioner) -> Option<Diag> {
@@ -25,47 +22,38 @@ pub(super) fn check_provisioner_type(provisioner: &Provisioner) -> Option<Diag> 
     Some(Diag::error("Missing required provisioner plugin", detail))
 }
 
-/// Validates a provisioner and its connection. `scope` must define `self`.
+/// Validates a provisioner and its connection. `outer` is the `connection` block of the resource.
 pub(super) fn check_provisioner(
     provisioner: &Provisioner,
-    resource_connection: Option<&Body>,
+    outer: Option<&Body>,
     scope: &StaticScope<'_, '_>,
-) -> Diags {
-    let Some(schema) = provisioner_schema(&provisioner.kind) else {
-        return Diags::new();
-    };
-    let (value, mut diags) = decode_block(&provisioner.body, schema, scope);
-    let value = scope.warn_deprecated_in_block(value, &provisioner.body, schema, &mut diags);
-    let is_set = |name: &str| {
-        value
-            .attr(name)
-            .is_some_and(|value: Value| !(value.is_known() && value.is_null()))
-    };
-    let count = |names: &[&str]| names.iter().filter(|name| is_set(name)).count();
-    if !diags.has_errors() {
-        let error = match &*provisioner.kind {
-            "remote-exec" if count(&["inline", "script", "scripts"]) != 1 => Some((
-                "Invalid remote-exec provisioner configuration",
-                "Exactly one of inline, script and scripts must be set.",
-            )),
-            "file" if count(&["source", "content"]) == 2 => Some((
-                "Cannot set both 'source' and 'content'",
-                "Exactly one of source and content must be set.",
-            )),
-            "file" if count(&["source", "content"]) == 0 => Some((
-                "Must provide one of 'source' or 'content'",
-                "Exactly one of source and content must be set.",
-            )),
-            _ => None,
-        };
-        if let Some((summary, detail)) = error {
-            diags.push(Diag::error(summary, detail));
-        }
+    diags: &mut Diags,
+) {
+    let config = provisioner_schema(&provisioner.kind)
+        .and_then(|schema| scope.decode(&provisioner.body, schema, diags));
+    diags.extend(config.and_then(|config| check_alternatives(&provisioner.kind, &config)));
+    if let Some(connection) = provisioner.effective_connection(outer) {
+        scope.decode(&connection, connection_schema(), diags);
     }
-    if let Some(connection) = provisioner.effective_connection(resource_connection) {
-        let (value, errors) = decode_block(&connection, connection_schema(), scope);
-        diags.extend(errors);
-        scope.warn_deprecated_in_block(value, &connection, connection_schema(), &mut diags);
+}
+
+/// Checks the arguments of which exactly one must be set.
+fn check_alternatives(kind: &str, config: &Value) -> Option<Diag> {
+    const ONE_ORIGIN: &str = "Exactly one of source and content must be set.";
+    // Each provisioner type has only its own alternatives.
+    let alternatives = ["content", "inline", "script", "scripts", "source"]
+        .into_iter()
+        .filter_map(|name| config.attr(name));
+    match (kind, alternatives.filter(|value| !value.is_null()).count()) {
+        ("file", 0) => Some(Diag::error(
+            "Must provide one of 'source' or 'content'",
+            ONE_ORIGIN,
+        )),
+        ("file", 2..) => Some(Diag::error("Cannot set both 'source' and 'content'", ONE_ORIGIN)),
+        ("remote-exec", 0 | 2..) => Some(Diag::error(
+            "Invalid remote-exec provisioner configuration",
+            "Exactly one of inline, script and scripts must be set.",
+        )),
+        _ => None,
     }
-    diags
 }

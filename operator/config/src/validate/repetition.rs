@@ -5,7 +5,7 @@
 use ashlar_diag::{Diag, Diags};
 use ashlar_eval::{Scope, evaluate, evaluate_as};
 use ashlar_syntax::Expr;
-use ashlar_value::{Data, Mark, Type};
+use ashlar_value::{Mark, Number, Type, Value};
 
 use super::scope::StaticScope;
 use crate::rules::for_each::{EPHEMERAL_REPETITION, check_for_each_value};
@@ -15,41 +15,32 @@ pub(super) fn check_repetition(
     for_each: Option<&Expr>,
     scope: &StaticScope<'_, '_>,
 ) -> Diags {
-    match (count, for_each) {
-        (Some(count), _) => check_count(count, scope),
-        (None, Some(for_each)) => check_for_each(for_each, scope),
-        (None, None) => Diags::new(),
-    }
-}
-
-fn check_count(expr: &Expr, scope: &StaticScope<'_, '_>) -> Diags {
-    let (value, mut diags) = evaluate_as(expr, &Type::Number, scope);
-    if diags.has_errors() {
-        return diags;
-    }
-    let value = scope.warn_deprecated(value, expr, &mut diags);
-    let mut fail = |detail: &str| diags.push(Diag::error("Invalid count argument", detail).at(expr.span));
-    if value.marks().contains(Mark::Ephemeral) {
-        fail(EPHEMERAL_REPETITION);
-    }
-    match value.data() {
-        Data::Null(_) => fail("The count value must be a whole number, but it is null."),
-        Data::Number(number) => match number.to_i64() {
-            None => fail("The count value must be a whole number within the supported range."),
-            Some(count) if count < 0 => fail("The count value must not be negative."),
-            Some(_) => {}
-        },
-        _ => {}
+    let (expr, (value, mut diags)) = match (count, for_each) {
+        (Some(expr), _) => (expr, evaluate_as(expr, &Type::Number, scope)),
+        (None, Some(expr)) => (expr, evaluate(expr, scope)),
+        (None, None) => return Diags::new(),
+    };
+    if !diags.has_errors() {
+        let value = scope.warn_deprecated(value, expr, &mut diags);
+        diags.extend(match count {
+            Some(_) => check_count_value(&value, expr),
+            None => check_for_each_value(&value, expr, scope.dialect()),
+        });
     }
     diags
 }
 
-fn check_for_each(expr: &Expr, scope: &StaticScope<'_, '_>) -> Diags {
-    let (value, mut diags) = evaluate(expr, scope);
-    if diags.has_errors() {
-        return diags;
-    }
-    let value = scope.warn_deprecated(value, expr, &mut diags);
-    diags.extend(check_for_each_value(&value, expr, scope.dialect()));
-    diags
+fn check_count_value(value: &Value, expr: &Expr) -> Diags {
+    let range = match value.as_number().map(Number::to_i64) {
+        Some(Some(..0)) => Some("The count value must not be negative."),
+        Some(None) => Some("The count value must be a whole number within the supported range."),
+        None if value.is_null() => Some("The count value must be a whole number, but it is null."),
+        _ => None,
+    };
+    let ephemeral = value
+        .marks()
+        .contains(Mark::Ephemeral)
+        .then_some(EPHEMERAL_REPETITION);
+    let error = |detail| Diag::error("Invalid count argument", detail).at(expr.span);
+    ephemeral.into_iter().chain(range).map(error).collect()
 }

@@ -5,22 +5,17 @@
 use ashlar_addr::{Mode, Module as ModuleAddr, Resource};
 use ashlar_diag::{Diag, Diags};
 use ashlar_eval::{decode_block, evaluate, evaluate_constant, locate, reference_errors, suggest};
-use ashlar_syntax::{Body, Expr, Step, Traversal};
+use ashlar_syntax::{Body, Expr, Ident, Step};
 use ashlar_value::{
-    Mark, Path, PathStep, Type, Value, convert,
+    Mark, Path, Type, Value, convert,
     schema::{Block, ProviderSchema},
 };
 
-use super::Outcome;
-use super::ValidationRequest;
-use super::ValidationTarget;
-use super::Validator;
-use super::missing_schema;
-use super::provisioner::check_provisioner;
-use super::repetition::check_repetition;
 use super::scope::{Repetition, StaticScope};
+use super::{Outcome, ValidationRequest, ValidationTarget, Validator, missing_schema};
+use super::{provisioner::check_provisioner, repetition::check_repetition};
 use crate::model::{LoadedModule, ResourceConfig};
-use crate::rules::reference::schema_of;
+use crate::{blocks::lifecycle, rules::reference::schema_of};
 
 impl<'t> Validator<'t> {
     pub(super) fn resource(
@@ -32,94 +27,106 @@ impl<'t> Validator<'t> {
         let Some(config) = member.module.resources.get(resource) else {
             return Outcome::default();
         };
-        let mut diags = self.imports(path, resource);
-        let mut outcome = self.arguments(path, member, resource, config);
-        diags.extend(std::mem::take(&mut outcome.diags));
-        let repetition = Repetition::of(config.count.is_some(), config.for_each.is_some());
-        let scope = StaticScope::new(self, path, member).with_repetition(repetition);
-        let self_scope = scope.clone().with_self(resource);
-        if let Some(expr) = &config.lifecycle.prevent_destroy_when {
-            diags.extend(check_prevent_destroy(expr));
-        }
-        for rule in &config.lifecycle.preconditions {
-            diags.extend(rule.validate_for_resource(&scope));
-        }
-        for rule in &config.lifecycle.postconditions {
-            diags.extend(rule.validate_for_resource(&self_scope));
-        }
-        for provisioner in &config.provisioners {
-            let connection = config.connection.as_ref();
-            diags.extend(check_provisioner(provisioner, connection, &self_scope));
-            if diags.has_errors() {
-                break;
-            }
-        }
-        outcome.diags = diags;
-        outcome
-    }
+        let ResourceConfig {
+            count,
+            for_each,
+            lifecycle,
+            ..
+        } = config;
+        let plain = StaticScope::new(self, path, member);
+        let instance = plain
+            .clone()
+            .with_repetition(Repetition::of(count.is_some(), for_each.is_some()));
+        let with_self = instance.clone().with_self(resource);
 
-    fn arguments(
-        &self,
-        path: &'t ModuleAddr,
-        member: &'t LoadedModule,
-        resource: &'t Resource,
-        config: &'t ResourceConfig,
-    ) -> Outcome<'t> {
-        let scope = StaticScope::new(self, path, member);
-        let mut diags = check_repetition(config.count.as_ref(), config.for_each.as_ref(), &scope);
-        let list = config.list.iter();
-        for expr in list.flat_map(|list| list.limit.iter().chain(&list.include_resource)) {
-            diags.extend(evaluate(expr, &scope).1);
+        let mut diags = check_repetition(count.as_ref(), for_each.as_ref(), &plain);
+        diags.extend(plain.depends_on(&config.depends_on, &config.depends_on_faults));
+        if let Some(list) = &config.list {
+            let arguments = list.limit.iter().chain(&list.include_resource);
+            diags.extend(arguments.flat_map(|expr| evaluate(expr, &plain).1));
         }
-        diags.extend(scope.depends_on(&config.depends_on, &config.depends_on_faults));
-        let provider = &config.provider_config.provider;
-        let Some(schemas) = self.schemas.get(provider) else {
-            diags.push(missing_schema(provider).at(config.kind));
-            return diags.into();
-        };
-        let Some(schema) = schema_of(schemas, resource) else {
-            diags.push(unknown_type(schemas, resource, config));
-            return diags.into();
-        };
-        if config
-            .list
-            .as_ref()
-            .is_some_and(|list| list.lacks_required_config(&schema.block))
-        {
-            let detail = "This list resource has required arguments. Add a config block that sets them.";
-            diags.push(Diag::error("Insufficient config blocks", detail).at(config.header));
-            return diags.into();
-        }
-        let scope = scope.with_repetition(Repetition::of(config.count.is_some(), config.for_each.is_some()));
-        let (value, errors) = decode_block(&config.body, &schema.block, &scope);
-        let failed = errors.has_errors();
-        diags.extend(errors);
-        if failed {
-            return diags.into();
-        }
-        let value = scope.warn_deprecated_in_block(value, &config.body, &schema.block, &mut diags);
-        let address = resource.within_config(path.clone()).to_string();
-        if !matches!(resource.mode, Mode::Ephemeral | Mode::List) {
-            diags.extend(check_ephemeral_values(
-                &value,
-                &schema.block,
-                &address,
-                &config.body,
-            ));
-        }
-        for traversal in &config.lifecycle.ignored {
-            check_ignored_path(traversal, &schema.block, config, &mut diags);
-        }
-        let request = ValidationRequest {
+        let body = check_body(resource, config, &instance, &mut diags);
+        let request = diags.take(body).map(|value| ValidationRequest {
             provider: &config.provider_config,
             about: ValidationTarget::Resource(resource, path),
             body: &config.body,
             config: value.unmark_deep().0,
-        };
+        });
+        for (rules, scope) in [
+            (&lifecycle.preconditions, &instance),
+            (&lifecycle.postconditions, &with_self),
+        ] {
+            diags.extend(rules.iter().flat_map(|rule| rule.validate_for_resource(scope)));
+        }
+        diags.extend(
+            lifecycle
+                .prevent_destroy_when
+                .as_ref()
+                .and_then(check_prevent_destroy),
+        );
+        diags.extend(self.imports(path, resource));
+        for provisioner in &config.provisioners {
+            check_provisioner(provisioner, config.connection.as_ref(), &with_self, &mut diags);
+            if diags.has_errors() {
+                break;
+            }
+        }
         Outcome {
-            diags,
-            request: Some(request),
-            value: None,
+            request,
+            ..diags.into()
+        }
+    }
+}
+
+/// Returns the value of the body, or the errors that prevent decoding it. Other diagnostics go to `diags`.
+fn check_body(
+    resource: &Resource,
+    config: &ResourceConfig,
+    scope: &StaticScope<'_, '_>,
+    diags: &mut Diags,
+) -> Result<Value, Diags> {
+    let provider = &config.provider_config.provider;
+    let schemas = scope
+        .validator
+        .schemas
+        .get(provider)
+        .ok_or_else(|| missing_schema(provider).at(config.kind))?;
+    let schema = match (schema_of(schemas, resource), &config.list) {
+        (None, _) => Err(unknown_type(schemas, resource, config)),
+        (Some(schema), Some(list)) if list.lacks_required_config(&schema.block) => {
+            let detail = "This list resource has required arguments. Add a config block that sets them.";
+            Err(Diag::error("Insufficient config blocks", detail).at(config.header))
+        }
+        (Some(schema), _) => Ok(&schema.block),
+    }?;
+    let (value, decoding) = decode_block(&config.body, schema, scope);
+    if decoding.has_errors() {
+        return Err(decoding);
+    }
+    diags.extend(decoding);
+    let value = scope.warn_deprecated_in_block(value, &config.body, schema, diags);
+    if matches!(resource.mode, Mode::Managed | Mode::Data) && value.marks_deep().contains(Mark::Ephemeral) {
+        let address = resource.within_config(scope.path.clone()).to_string();
+        diags.extend(check_ephemeral_values(&value, schema, &address, &config.body));
+    }
+    check_ignored(config, schema, diags);
+    Ok(value)
+}
+
+/// Checks the entries of `ignore_changes`. Any error in `diags` suppresses further warnings.
+fn check_ignored(config: &ResourceConfig, schema: &Block, diags: &mut Diags) {
+    for entry in &config.lifecycle.ignored {
+        let Ident { name, span } = entry.root.clone();
+        let steps = [&[Step::Attr { name, span }], &*entry.steps].concat();
+        diags.extend(reference_errors::steps(&steps, schema));
+        let attribute = schema.attribute_at(&lifecycle::path(entry).0);
+        if attribute.is_some_and(|attribute| attribute.computed && !attribute.optional) && !diags.has_errors()
+        {
+            let detail = format!(
+                "Attribute {:?} is read-only, so ignoring it has no effect. Remove it from ignore_changes.",
+                entry.root.name
+            );
+            diags.push(Diag::warning("Redundant ignore_changes element", detail).at(config.kind));
         }
     }
 }
@@ -191,39 +198,6 @@ pub fn check_ephemeral_values(value: &Value, schema: &Block, address: &str, body
         stores_ephemeral
     });
     diags
-}
-
-/// Checks that an `ignore_changes` entry exists in the schema, and warns if the attribute is read-only.
-fn check_ignored_path(traversal: &Traversal, schema: &Block, config: &ResourceConfig, diags: &mut Diags) {
-    let root = Step::Attr {
-        name: traversal.root.name.clone(),
-        span: traversal.root.span,
-    };
-    let steps: Vec<Step> = std::iter::once(root)
-        .chain(traversal.steps.iter().cloned())
-        .collect();
-    diags.extend(reference_errors::steps(&steps, schema));
-    if diags.has_errors() {
-        return;
-    }
-    let names: Vec<PathStep> = steps
-        .iter()
-        .map(|step| match step {
-            Step::Attr { name, .. } => PathStep::Attr(name.clone()),
-            // The schema lookup ignores the value of an index.
-            Step::Index { .. } => PathStep::from(0),
-        })
-        .collect();
-    if schema
-        .attribute_at(&names)
-        .is_some_and(|attribute| attribute.computed && !attribute.optional)
-    {
-        let detail = format!(
-            "Attribute {:?} is read-only, so ignoring it has no effect. Remove it from ignore_changes.",
-            &*traversal.root.name
-        );
-        diags.push(Diag::warning("Redundant ignore_changes element", detail).at(config.kind));
-    }
 }
 
 /// Reports a constant `prevent_destroy` that is not a bool. Other expressions are checked during planning.

@@ -6,9 +6,13 @@ use std::sync::Arc;
 
 use ashlar_addr::{Mode, Module as ModuleAddr, Provider, Resource};
 use ashlar_diag::{Diag, Diags};
-use ashlar_eval::{Reference, Scope, Subject, reference_errors};
+use ashlar_eval::{Reference, Scope, Subject, decode_block, reference_errors};
 use ashlar_funcs::Caps;
-use ashlar_value::{Dialect, Marks, ObjectAttr, ObjectType, Type, Value, schema::ProviderSchema};
+use ashlar_syntax::Body;
+use ashlar_value::{
+    Dialect, Marks, Type, Value,
+    schema::{Block, ProviderSchema},
+};
 
 use super::{Validator, deprecation::mark_deprecated};
 use crate::model::{DependsOn, LoadedModule};
@@ -144,34 +148,26 @@ impl<'c, 't> StaticScope<'c, 't> {
 
     /// The placeholder value of a module call.
     fn module_value(&self, name: &Arc<str>) -> Value {
-        let module = &self.member.module;
-        let child = self.path.child(name.clone());
-        let (Some(call), Some(child)) = (module.calls.get(name), self.validator.tree.members.get(&child))
-        else {
+        let child = self.validator.tree.members.get(&self.path.child(name.clone()));
+        let Some((call, child)) = self.member.module.calls.get(name).zip(child) else {
             return Value::dynamic();
         };
         let outputs = &child.module.outputs;
-        // As in Terraform, a repeated call is untyped if it declares some output types but not all of them exactly.
-        let is_typed = outputs.values().any(|output| output.ty != Type::Dynamic);
-        let is_exact = outputs.values().all(|output| !output.ty.has_dynamic());
-        let attrs = outputs.iter().map(|(name, output)| ObjectAttr {
-            name: name.clone(),
-            ty: output.ty.without_optional(),
-            optional: false,
-        });
-        let ty = || Type::Object(ObjectType::new(attrs.clone()).into());
-        match (&call.count, &call.for_each) {
-            (None, None) => {
-                let values = outputs.iter().map(|(name, output)| {
-                    let value = Value::unknown(output.ty.without_optional());
-                    let is_deprecated = output.deprecated.is_some() && self.dialect() == Dialect::Terraform;
-                    (name.clone(), mark_deprecated(value, is_deprecated))
-                });
-                Value::object(values.collect::<Vec<_>>())
+        let instance = Value::shared_object(outputs.iter().map(|(name, output)| {
+            let is_deprecated = output.deprecated.is_some() && self.dialect() == Dialect::Terraform;
+            let value = Value::unknown(output.ty.without_optional());
+            (name, mark_deprecated(value, is_deprecated))
+        }));
+        let collection = match (&call.count, &call.for_each) {
+            (None, None) => return instance,
+            (Some(_), _) => Type::list,
+            (None, Some(_)) => Type::map,
+        };
+        match instance.ty() {
+            ty if ty.has_dynamic() && outputs.values().any(|output| output.ty != Type::Dynamic) => {
+                Value::dynamic()
             }
-            _ if is_typed && !is_exact => Value::dynamic(),
-            (Some(_), _) => Value::unknown(Type::list(ty())),
-            (None, Some(_)) => Value::unknown(Type::map(ty())),
+            ty => Value::unknown(collection(ty)),
         }
     }
 
@@ -194,39 +190,48 @@ impl<'c, 't> StaticScope<'c, 't> {
         }
     }
 
-    /// Validates a `depends_on` list. As in Terraform, entries after the first error are not resolved.
+    /// Checks the entries of `depends_on`. `errors` are those of its malformed entries. After the first error, only
+    /// the form of an entry is checked.
     pub(super) fn depends_on(&self, list: &[DependsOn], errors: &Diags) -> Diags {
+        let references = list
+            .iter()
+            .filter_map(|entry| Reference::parse(&entry.traversal).ok()?);
+        let (whole, partial): (Vec<_>, Vec<_>) =
+            references.partition(|reference| reference.remaining.is_empty());
+        let partial = partial.iter().filter_map(|reference| {
+            let span = reference
+                .remaining
+                .first()?
+                .span()
+                .to(reference.remaining.last()?.span());
+            let detail =
+                "A depends_on entry must refer to a whole object. Remove the attribute from the reference.";
+            Some(Diag::error("Invalid depends_on reference", detail).at(span))
+        });
+        let mut malformed: Vec<_> = partial.chain(errors.iter().cloned()).collect();
+        malformed.sort_by_key(|error| error.subject);
+        let limit = malformed.first().and_then(|error| error.subject);
         let mut diags = Diags::new();
-        let mut errors = errors.iter().peekable();
-        for entry in list {
-            // Keep the errors of malformed entries in source order.
-            let before = |error: &&Diag| error.subject.is_some_and(|span| span.start < entry.span.start);
-            while let Some(error) = errors.next_if(before) {
-                diags.push(error.clone());
+        for reference in whole {
+            if diags.has_errors() || limit.is_some_and(|limit| limit < reference.span) {
+                break;
             }
-            let reference = match Reference::parse(&entry.traversal) {
-                Ok(Some(reference)) => reference,
-                Ok(None) => continue,
-                Err(diag) => {
-                    diags.push(diag);
-                    continue;
-                }
-            };
-            if let (Some(first), Some(last)) = (reference.remaining.first(), reference.remaining.last()) {
-                let detail = "A depends_on entry must refer to a whole object. Remove the attribute from \
-                    the reference.";
-                let span = first.span().to(last.span());
-                diags.push(Diag::error("Invalid depends_on reference", detail).at(span));
-            }
+            diags.extend(self.check(&reference));
             if !diags.has_errors() {
-                diags.extend(Scope::check(self, &reference));
-            }
-            if !diags.has_errors() {
-                diags.extend(self.lookup(&reference).err().unwrap_or_default());
+                diags.take(self.lookup(&reference));
             }
         }
-        diags.extend(errors.cloned());
+        diags.extend(malformed);
         diags
+    }
+
+    /// Decodes a body and warns about deprecated values in it. Returns `None` if it has errors.
+    pub(super) fn decode(&self, body: &Body, schema: &Block, diags: &mut Diags) -> Option<Value> {
+        let (value, errors) = decode_block(body, schema, self);
+        let is_valid = !errors.has_errors();
+        diags.extend(errors);
+        let value = self.warn_deprecated_in_block(value, body, schema, diags);
+        is_valid.then_some(value)
     }
 }
 

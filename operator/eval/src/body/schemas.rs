@@ -35,25 +35,21 @@ pub(crate) fn allows_block_syntax(schema: &schema::Block, name: &str) -> bool {
     matches!(ty, Some(AttributeType::Plain(ty)) if has_object_elements(ty)) && !rules_out_legacy_sdk(schema)
 }
 
-/// Whether the schema uses a feature that the legacy plugin SDK lacks.
-///
-/// Behavior reference: Terraform `lang/blocktoattr/fixup.go`.
+/// Whether any attribute, at any depth, has a type that the legacy plugin SDK cannot declare.
 pub(crate) fn rules_out_legacy_sdk(schema: &schema::Block) -> bool {
-    let is_non_legacy = |ty: &Type| match ty {
-        Type::Tuple(_) | Type::Object(_) => true,
-        Type::Map(element) if matches!(&**element, Type::Object(_)) => true,
-        Type::List(element) | Type::Set(element) | Type::Map(element) => {
-            element.element().is_some_and(|inner| !inner.is_primitive())
-        }
-        _ => false,
-    };
-    schema.attributes.values().any(|attribute| match &attribute.ty {
-        AttributeType::Plain(ty) => is_non_legacy(ty),
-        AttributeType::Nested { .. } => true,
-    }) || schema
-        .blocks
-        .values()
-        .any(|nested| rules_out_legacy_sdk(&nested.block))
+    let mut attributes = schema.attributes.values();
+    !attributes.all(|attribute| matches!(&attribute.ty, AttributeType::Plain(ty) if is_legacy_type(ty)))
+        || schema
+            .blocks
+            .values()
+            .any(|nested| rules_out_legacy_sdk(&nested.block))
+}
+
+fn is_legacy_type(ty: &Type) -> bool {
+    match (ty, ty.element()) {
+        (Type::Tuple(_) | Type::Object(_), _) | (Type::Map(_), Some(Type::Object(_))) => false,
+        (_, element) => element.and_then(Type::element).is_none_or(Type::is_primitive),
+    }
 }
 
 /// Builds a schema from the name and type of each argument, and whether it is required.

@@ -52,6 +52,7 @@ impl Decoder<'_> {
         BodyContext { locals, ..*context }
     }
 
+    /// Adds one block for each element of `for_each`, or a single placeholder if it is unknown.
     fn expand<'b>(
         &self,
         dynamic: &DynamicBlock<'b>,
@@ -59,88 +60,70 @@ impl Decoder<'_> {
         blocks: &mut Vec<ChildBlock<'b>>,
         diags: &mut Diags,
     ) {
-        if !check_label_count(dynamic, diags) {
+        if let Some(error) = label_count_error(dynamic) {
+            return diags.push(error);
+        }
+        let Some((collection, marks)) = self
+            .collection(dynamic.for_each, context, diags)
+            .map(Value::unmark)
+        else {
             return;
-        }
-        let each = match &self.eval {
-            Some(eval) => eval.try_expr(dynamic.for_each, &Frame::with_locals(&context.locals), diags),
-            None => Some(Value::dynamic()),
         };
-        let Some(each) = each else { return };
-        let (each, marks) = each.unmark();
-        let _redaction = self.eval.as_ref().map(|eval| eval.redact(marks));
-        let invalid =
-            |reason: String| Diag::error("Invalid dynamic for_each value", reason).at(dynamic.for_each.span);
-        let ty = each.ty();
-        if ty.is_primitive() {
-            let detail = format!(
-                "The for_each value must be a collection, not a {}.",
-                ty.friendly_name()
-            );
-            return diags.push(invalid(detail));
-        }
-        if each.is_null() {
-            let detail =
-                "A dynamic block cannot iterate over null. Use an empty collection to generate no blocks.";
-            return diags.push(invalid(detail.to_owned()));
-        }
-        let count = each
-            .as_items()
-            .map(<[Value]>::len)
-            .or(each.as_entries().map(BTreeMap::len));
-        let bytes = count.unwrap_or(1) as u64 * GENERATED_BLOCK_BYTES;
-        if let Some(eval) = &self.eval
-            && !eval.grow_block(bytes, dynamic.for_each.span, diags)
-        {
-            return;
-        }
-        let unknown = !each.is_known();
-        let elements: Vec<(Value, Value)> = if unknown {
-            vec![(Value::dynamic(), Value::dynamic())]
-        } else {
-            ops::elements(&each).collect()
-        };
-        for (key, value) in elements {
-            let mut locals = context.locals.clone();
-            locals.push((
+        let has_unknown_count = !collection.is_known();
+        let placeholder = has_unknown_count.then(|| (Value::dynamic(), Value::dynamic()));
+        let names = ["key", "value"].map(Arc::from);
+        let child = |(key, value)| {
+            let iterator = (
                 dynamic.iterator.clone(),
-                Value::object([("key", key), ("value", value)]),
-            ));
-            let label = match dynamic.labels.unwrap_or_default().first() {
-                Some(expr) => match self.evaluate_label(expr, &locals, diags) {
-                    Some(label) => Some(label),
-                    None => continue,
-                },
-                None => None,
+                Value::shared_object(names.iter().zip([key, value])),
+            );
+            let context = BodyContext {
+                body: dynamic.content,
+                missing_span: dynamic.content.missing_item(),
+                locals: context.locals.iter().cloned().chain([iterator]).collect(),
+                marks,
+                unknown: context.unknown || has_unknown_count,
             };
-            blocks.push(ChildBlock {
-                context: BodyContext {
-                    body: dynamic.content,
-                    missing_span: dynamic.content.missing_item(),
-                    locals,
-                    marks,
-                    unknown: unknown || context.unknown,
-                },
+            let label = match dynamic.labels {
+                Some([label]) => Some(self.label(label, &context, diags)?),
+                _ => None,
+            };
+            Some(ChildBlock {
+                context,
                 header: dynamic.block.header(),
                 label,
-                has_unknown_count: unknown,
-            });
+                has_unknown_count,
+            })
+        };
+        blocks.extend(ops::elements(&collection).chain(placeholder).filter_map(child));
+    }
+
+    /// Evaluates `for_each`, and charges the budget for its blocks before they are allocated.
+    fn collection(&self, for_each: &Expr, context: &BodyContext<'_>, diags: &mut Diags) -> Option<Value> {
+        let Some(eval) = &self.eval else {
+            return Some(Value::dynamic());
+        };
+        let value = eval.try_expr(for_each, &Frame::with_locals(&context.locals), diags)?;
+        match block_count(&value) {
+            Ok(count) => {
+                let bytes = GENERATED_BLOCK_BYTES.saturating_mul(count as u64);
+                eval.grow_block(bytes, for_each.span, diags).then_some(value)
+            }
+            Err(detail) => {
+                diags.push(Diag::error("Invalid dynamic for_each value", detail).at(for_each.span));
+                None
+            }
         }
     }
 
-    fn evaluate_label(
-        &self,
-        expr: &Expr,
-        locals: &[(Arc<str>, Value)],
-        diags: &mut Diags,
-    ) -> Option<Arc<str>> {
+    fn label(&self, expr: &Expr, context: &BodyContext<'_>, diags: &mut Diags) -> Option<Arc<str>> {
         let Some(eval) = &self.eval else {
             return Some("".into());
         };
-        let value = eval.try_expr(expr, &Frame::with_locals(locals), diags)?;
-        let invalid = |reason| Diag::error("Invalid dynamic block label", reason).at(expr.span);
+        let _redaction = eval.redact(context.marks);
+        let value = eval.try_expr(expr, &Frame::with_locals(&context.locals), diags)?;
         label_text(&value)
-            .map_err(|reason| diags.push(invalid(reason)))
+            .map_err(|detail| diags.push(Diag::error("Invalid dynamic block label", detail).at(expr.span)))
             .ok()
     }
 }
@@ -160,23 +143,6 @@ fn static_child<'b>(block: &'b Block, context: &BodyContext<'_>) -> ChildBlock<'
     }
 }
 
-/// Checks that the `labels` argument, if it is set, has exactly one element.
-fn check_label_count(dynamic: &DynamicBlock<'_>, diags: &mut Diags) -> bool {
-    let (Some(labels), Some(expr)) = (dynamic.labels, dynamic.labels_expr) else {
-        return true;
-    };
-    let detail = format!(
-        "Blocks of type {:?} require exactly one label.",
-        &*dynamic.kind.name
-    );
-    diags.push(match labels {
-        [_] => return true,
-        [_, extra, ..] => Diag::error("Extraneous dynamic block label", detail).at(extra.span),
-        [] => Diag::error("Insufficient dynamic block labels", detail).at(expr.span),
-    });
-    false
-}
-
 fn label_text(value: &Value) -> Result<Arc<str>, String> {
     match StringConversion::of(value) {
         StringConversion::Known(name) if value.marks().is_empty() => Ok(name),
@@ -187,4 +153,33 @@ fn label_text(value: &Value) -> Result<Arc<str>, String> {
         StringConversion::Null => Err("A label cannot be null.".to_owned()),
         StringConversion::Invalid(reason) => Err(format!("A block label must be a string: {reason}.")),
     }
+}
+
+/// The number of blocks that a `for_each` value generates, or the reason that it is invalid.
+fn block_count(value: &Value) -> Result<usize, String> {
+    const NULL: &str =
+        "A dynamic block cannot iterate over null. Use an empty collection to generate no blocks.";
+    match (value.as_items(), value.as_entries()) {
+        (Some(items), _) => Ok(items.len()),
+        (_, Some(entries)) => Ok(entries.len()),
+        _ if value.ty().is_primitive() => Err(format!(
+            "The for_each value must be a collection, not a {}.",
+            value.ty()
+        )),
+        _ if value.is_null() => Err(NULL.to_owned()),
+        _ => Ok(1),
+    }
+}
+
+fn label_count_error(dynamic: &DynamicBlock<'_>) -> Option<Diag> {
+    let (summary, subject) = match dynamic.labels? {
+        [] => ("Insufficient dynamic block labels", dynamic.labels_expr?),
+        [_] => return None,
+        [_, second, ..] => ("Extraneous dynamic block label", second),
+    };
+    let detail = format!(
+        "Blocks of type {:?} require exactly one label.",
+        dynamic.kind.name
+    );
+    Some(Diag::error(summary, detail).at(subject.span))
 }

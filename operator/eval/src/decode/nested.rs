@@ -1,17 +1,17 @@
 //! Combines the nested blocks of one type into a value, according to their nesting mode.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, btree_map::Entry};
 
 use ashlar_diag::{Diag, Diags, Span};
 use ashlar_syntax::Body;
 use ashlar_value::{
-    Value, convert,
+    Marks, Value, convert, describe, ops,
     schema::{self, NestedBlock, Nesting},
 };
 
 use super::{BodyContext, ChildBlock, Decoder};
 use crate::body::{content::BodyContent, schemas::nested_schema};
-use crate::types::defaults::unify_items;
+use crate::types::defaults::unified;
 
 impl Decoder<'_> {
     pub(super) fn decode_nested(
@@ -22,93 +22,73 @@ impl Decoder<'_> {
         content: &BodyContent<'_>,
         diags: &mut Diags,
     ) -> Value {
-        if nested.nesting.is_one() {
-            diags.extend(count_error(name, blocks, nested, content.missing_span));
-        }
-        match (nested.nesting, blocks) {
-            (Nesting::Single | Nesting::Group, [block, ..]) => {
-                self.decode_body(&block.context, &nested.block, diags)
+        let check_count = |diags: &mut Diags| {
+            if let Some(error) = count_error(name, blocks, nested, content.missing_span) {
+                diags.push(error);
             }
-            (Nesting::Single, []) => Value::null(nested.block.ty()),
-            // An omitted group is decoded like an empty block, except that nothing in it is required.
-            (Nesting::Group, []) => self.decode_body(
-                &BodyContext::top_level(&Body::default()),
-                &nested.block,
-                &mut Diags::new(),
-            ),
-            (Nesting::Map, _) => self.decode_map(name, blocks, nested, diags),
-            (Nesting::List | Nesting::Set, _) => self.decode_sequence(name, blocks, nested, content, diags),
-        }
-    }
-
-    fn decode_sequence(
-        &self,
-        name: &str,
-        blocks: &[ChildBlock<'_>],
-        nested: &NestedBlock,
-        content: &BodyContent<'_>,
-        diags: &mut Diags,
-    ) -> Value {
-        let mut items = Vec::with_capacity(blocks.len());
-        for block in blocks {
-            items.push(self.decode_body(&block.context, &nested.block, diags));
-            if block.has_unknown_count {
-                return Value::unknown(nested.ty());
-            }
-        }
-        diags.extend(count_error(name, blocks, nested, content.missing_span));
-        let element = nested.block.ty();
+        };
+        let decode =
+            |context: &BodyContext<'_>, diags: &mut Diags| self.decode_body(context, &nested.block, diags);
         match nested.nesting {
-            Nesting::List if element.has_dynamic() => Value::tuple(items),
-            Nesting::List => Value::list(element, items),
-            _ if element.has_dynamic() && !items.is_empty() => match unify_items(&items) {
-                Some((element, items)) => Value::set(element, items),
-                None => {
-                    let detail = format!(
-                        "The {name} blocks form a set, so each argument must have the same type in every block."
-                    );
-                    let diag = Diag::error(format!("Unconsistent argument types in {name} blocks"), detail);
-                    let subject = blocks.first().and_then(|block| block.context.missing_span);
-                    diags.push(Diag { subject, ..diag });
-                    Value::dynamic()
+            Nesting::Map => self.decode_labeled(name, blocks, nested, diags),
+            Nesting::Single | Nesting::Group => {
+                check_count(diags);
+                match (blocks, nested.nesting) {
+                    ([first, ..], _) => decode(&first.context, diags),
+                    ([], Nesting::Group) => {
+                        decode(&BodyContext::top_level(&Body::default()), &mut Diags::new())
+                    }
+                    ([], _) => Value::null(nested.block.ty()),
                 }
-            },
-            _ => Value::set(element, items),
+            }
+            Nesting::List | Nesting::Set => {
+                let placeholder = blocks.iter().position(|block| block.has_unknown_count);
+                let decoded = blocks
+                    .iter()
+                    .take(placeholder.map_or(blocks.len(), |index| index + 1));
+                let items = decoded.map(|block| decode(&block.context, diags)).collect();
+                if placeholder.is_some() {
+                    return Value::unknown(nested.ty());
+                }
+                check_count(diags);
+                sequence(items, nested).unwrap_or_else(|| {
+                    diags.push(mixed_types_error(name, blocks));
+                    Value::dynamic()
+                })
+            }
         }
     }
 
-    fn decode_map(
+    fn decode_labeled(
         &self,
         name: &str,
         blocks: &[ChildBlock<'_>],
         nested: &NestedBlock,
         diags: &mut Diags,
     ) -> Value {
+        // A repeated label equals that of another block, which can come from a sensitive `for_each`.
+        let marks = blocks
+            .iter()
+            .map(|block| block.context.marks)
+            .fold(self.inherited_marks(), Marks::union);
         let mut entries = BTreeMap::new();
-        for block in blocks {
-            if block.has_unknown_count {
-                return Value::unknown(nested.ty());
-            }
+        for block in blocks.iter().take_while(|block| !block.has_unknown_count) {
             let value = self.decode_body(&block.context, &nested.block, diags);
-            let key = block.label.clone().unwrap_or_else(|| "".into());
-            if entries.contains_key(&key) {
-                let inherited = self.inherited_marks();
-                let marks = blocks
-                    .iter()
-                    .fold(inherited, |marks, block| marks.union(block.context.marks));
-                let key = ashlar_value::describe::string(&key, marks);
-                let detail =
-                    format!("A {name} block with the label {key} is already defined. Use a unique label.");
-                diags.push(Diag::error(format!("Duplicate {name} block"), detail).at(block.header));
-                continue;
+            match entries.entry(block.label.as_deref().unwrap_or_default()) {
+                Entry::Vacant(entry) => _ = entry.insert(value),
+                Entry::Occupied(entry) => {
+                    let key = describe::string(entry.key(), marks);
+                    let detail = format!(
+                        "A {name} block with the label {key} is already defined. Use a unique label."
+                    );
+                    diags.push(Diag::error(format!("Duplicate {name} block"), detail).at(block.header));
+                }
             }
-            entries.insert(key, value);
         }
-        let element = nested.block.ty();
-        if element.has_dynamic() {
-            Value::object_of(entries)
-        } else {
-            Value::map_of(element, entries)
+        match nested.block.ty() {
+            _ if blocks.iter().any(|block| block.has_unknown_count) => Value::unknown(nested.ty()),
+            ty if ty.has_dynamic() => Value::object(entries),
+            ty => Value::map(ty, entries),
         }
     }
 
@@ -136,6 +116,26 @@ impl Decoder<'_> {
             .collect();
         let items = Value::list(inner.ty(), items);
         convert(&items, &attribute.ty()).unwrap_or_else(|_| Value::unknown(attribute.ty()))
+    }
+}
+
+/// Combines the values of list or set blocks. Returns `None` for a set whose elements have no common type.
+fn sequence(items: Vec<Value>, nested: &NestedBlock) -> Option<Value> {
+    let ty = nested.block.ty();
+    match nested.nesting {
+        Nesting::Set if items.is_empty() || !ty.has_dynamic() => Some(Value::set(ty, items)),
+        Nesting::Set => ops::set_of(unified(items.iter())?),
+        _ if ty.has_dynamic() => Some(Value::tuple(items)),
+        _ => Some(Value::list(ty, items)),
+    }
+}
+
+fn mixed_types_error(name: &str, blocks: &[ChildBlock<'_>]) -> Diag {
+    let detail =
+        format!("The {name} blocks form a set, so each argument must have the same type in every block.");
+    Diag {
+        subject: blocks.first().and_then(|block| block.context.missing_span),
+        ..Diag::error(format!("Unconsistent argument types in {name} blocks"), detail)
     }
 }
 

@@ -93,35 +93,31 @@ fn heredoc(text: &str, indented: bool) -> String {
 
 /// Quotes a string and escapes its unprintable characters, in the format of Go's `strconv.Quote`.
 pub fn quote(text: &str) -> String {
-    let mut out = String::with_capacity(text.len() + 2);
-    out.push('"');
-    let is_plain = |byte: &u8| matches!(byte, b' '..=b'~') && !matches!(byte, b'"' | b'\\');
-    let (plain, rest) = text.split_at(text.bytes().take_while(is_plain).count());
-    out.push_str(plain);
-    for c in rest.chars() {
-        match c {
-            '"' => out.push_str("\\\""),
-            '\\' => out.push_str("\\\\"),
-            '\u{7}' => out.push_str("\\a"),
-            '\u{8}' => out.push_str("\\b"),
-            '\u{c}' => out.push_str("\\f"),
-            '\n' => out.push_str("\\n"),
-            '\r' => out.push_str("\\r"),
-            '\t' => out.push_str("\\t"),
-            '\u{b}' => out.push_str("\\v"),
-            c if c.is_ascii_graphic() || is_printable(c) => out.push(c),
-            c => {
-                let code = u32::from(c);
-                let _ = match code {
-                    0..0x80 => write!(out, "\\x{code:02x}"),
-                    0x80..0x1_0000 => write!(out, "\\u{code:04x}"),
-                    _ => write!(out, "\\U{code:08x}"),
-                };
-            }
+    const CONTROL_LETTERS: [char; 7] = ['a', 'b', 't', 'n', 'v', 'f', 'r'];
+    let is_plain = |byte: u8| matches!(byte, b' '..=b'~') && !matches!(byte, b'"' | b'\\');
+    let mut quoted = String::with_capacity(text.len() + 2) + "\"";
+    let mut unread = text.chars();
+    loop {
+        let rest = unread.as_str();
+        let (plain, rest) = rest.split_at(
+            rest.bytes()
+                .position(|byte| !is_plain(byte))
+                .unwrap_or(rest.len()),
+        );
+        quoted.push_str(plain);
+        unread = rest.chars();
+        let Some(c) = unread.next() else {
+            return quoted + "\"";
+        };
+        match c as usize {
+            code @ 7..=13 => quoted.extend(['\\', CONTROL_LETTERS[code - 7]]),
+            _ if matches!(c, '"' | '\\') => quoted.extend(['\\', c]),
+            _ if is_printable(c) => quoted.push(c),
+            code @ ..=0x7f => _ = write!(quoted, "\\x{code:02x}"),
+            code @ 0x80..=0xffff => _ = write!(quoted, "\\u{code:04x}"),
+            code => _ = write!(quoted, "\\U{code:08x}"),
         }
     }
-    out.push('"');
-    out
 }
 
 /// Approximates Go's `unicode.IsPrint` with the characters that Rust does not escape. A space is the only printable

@@ -5,8 +5,6 @@
 //!
 //! Behavior reference: Terraform `internal/command/views/json/diagnostic.go`, `internal/tfdiags/format.go`.
 
-use std::collections::BTreeMap;
-
 use ashlar_diag::{Diag, Diags, Named};
 use ashlar_syntax::{Expr, ExprKind, Step, Traversal};
 use ashlar_value::{Data, Marks, Type, Value};
@@ -49,39 +47,34 @@ impl Evaluator<'_> {
         }
     }
 
-    /// Describes the values of the traversals, sorted by name.
+    /// Describes the longest prefix of each traversal that resolves. The result is sorted by name.
     pub(crate) fn describe_traversals(
         &self,
         traversals: &[&Traversal],
         frame: &Frame<'_>,
         cause: ErrorCause,
     ) -> Vec<Named> {
-        let mut descriptions = BTreeMap::new();
-        for traversal in traversals {
-            // An iterator lacks the marks of its collection, so describing it could disclose a sensitive value.
-            if frame.lookup(&traversal.root.name).is_some() {
-                continue;
+        let describe = |traversal: &&Traversal| {
+            let (mut value, mut length) = self.root_value(traversal, frame)?;
+            while let Some(Ok(part)) = traversal.steps.get(length).map(|step| access::step(&value, step)) {
+                (value, length) = (part, length + 1);
             }
-            // Use the longest prefix that has a value. A root name alone adds no information.
-            let prefixes = (1..=traversal.steps.len()).rev();
-            let mut prefixes =
-                prefixes.filter_map(|count| Some((count, self.prefix_value(traversal, count, frame)?)));
-            if let Some((count, value)) = prefixes.next()
-                && let Some(is) = describe_value(&value, cause)
-            {
-                descriptions.insert(format_prefix(traversal, count), is);
-            }
-        }
-        descriptions
-            .into_iter()
-            .map(|(name, is)| Named { name, is })
-            .collect()
-    }
-
-    /// Evaluates the first `count` steps of a traversal.
-    fn prefix_value(&self, traversal: &Traversal, count: usize, frame: &Frame<'_>) -> Option<Value> {
-        let (value, consumed) = self.root_value(traversal, frame)?;
-        access::follow(value, traversal.steps.get(consumed..count)?).ok()
+            let steps = traversal.steps.get(..length).filter(|steps| !steps.is_empty())?;
+            Some(Named {
+                is: describe_value(&value, cause)?,
+                name: steps
+                    .iter()
+                    .try_fold(String::from(&*traversal.root.name), append_step)?,
+            })
+        };
+        // An iterator lacks the marks of its collection, so its value must not be shown.
+        let unbound = traversals
+            .iter()
+            .filter(|traversal| frame.lookup(&traversal.root.name).is_none());
+        let mut values: Vec<_> = unbound.filter_map(describe).collect();
+        values.sort();
+        values.dedup_by(|a, b| a.name == b.name);
+        values
     }
 }
 
@@ -111,20 +104,6 @@ fn relevant_traversals<'a>(expr: &'a Expr, diag: &Diag) -> Vec<&'a Traversal> {
     relevant
 }
 
-/// Formats the root and the first `count` steps of a traversal.
-fn format_prefix(traversal: &Traversal, count: usize) -> String {
-    let mut text = traversal.root.name.to_string();
-    for step in traversal.steps.iter().take(count) {
-        match step {
-            Step::Attr { name, .. } => text.push_str(&format!(".{name}")),
-            Step::Index { key, span } => {
-                text.extend(access::literal(key, *span).map(|key| format!("[{}]", summarize_value(&key))));
-            }
-        }
-    }
-    text
-}
-
 /// Describes a value. Combinations that are not listed would mislead or disclose a secret, and have no description.
 fn describe_value(value: &Value, cause: ErrorCause) -> Option<String> {
     let unknown_type = (!value.is_known()).then(|| value.ty());
@@ -141,30 +120,32 @@ fn describe_value(value: &Value, cause: ErrorCause) -> Option<String> {
     })
 }
 
-/// Summarizes a value in one line. Elements are only counted, because they can be sensitive when their container is
-/// not.
+/// Summarizes a known value. It never shows elements, because they can be sensitive.
 fn summarize_value(value: &Value) -> String {
-    let count = |type_name: String, count: usize| format!("a {type_name} (length {count})");
+    let with_length = |length: usize| format!("a {} (length {length})", value.ty().friendly_name());
     match value.data() {
         Data::Null(_) => "null".to_owned(),
         Data::Unknown(..) => "unknown".to_owned(),
-        Data::Bool(value) => value.to_string(),
+        Data::Bool(truth) => truth.to_string(),
         Data::Number(number) => number.to_string(),
         Data::String(text) => quote(text),
-        Data::Object(attributes) => match attributes.len() {
-            0 => "an empty object".to_owned(),
-            1 => {
-                let name = attributes.keys().next().map_or("", |name| &**name);
-                format!("an object whose only attribute is {}", quote(name))
-            }
-            number => format!("an object ({number} attributes)"),
+        Data::List(_, items) | Data::Set(_, items) | Data::Tuple(items) => with_length(items.len()),
+        Data::Map(_, entries) => with_length(entries.len()),
+        Data::Object(attributes) => match (attributes.keys().next(), attributes.len()) {
+            (None, _) => "an empty object".to_owned(),
+            (Some(name), 1) => format!("an object whose only attribute is {}", quote(name)),
+            (_, count) => format!("an object ({count} attributes)"),
         },
-        Data::Map(_, entries) => count(value.ty().friendly_name(), entries.len()),
-        Data::List(..) | Data::Set(..) | Data::Tuple(_) => count(
-            value.ty().friendly_name(),
-            value.as_items().map_or(0, <[Value]>::len),
-        ),
     }
+}
+
+fn append_step(prefix: String, step: &Step) -> Option<String> {
+    Some(match step {
+        Step::Attr { name, .. } => prefix + "." + name,
+        Step::Index { key, span } => {
+            prefix + "[" + &summarize_value(&access::literal(key, *span).ok()?) + "]"
+        }
+    })
 }
 
 #[cfg(test)]

@@ -18,39 +18,37 @@ use super::string_conversion::StringConversion;
 impl Evaluator<'_> {
     pub(crate) fn object(&self, items: &[ObjectItem], frame: &Frame<'_>, diags: &mut Diags) -> Value {
         let mut marks = Marks::NONE;
-        let fields = items.iter().map(|item| {
-            let mut key_diags = Diags::new();
-            let (key, key_marks) = self.object_key(&item.key, frame, &mut key_diags).unmark();
-            marks = marks.union(key_marks);
-            let key = if key_diags.has_errors() {
-                StringConversion::Unknown
-            } else {
-                StringConversion::of_nullable(&key)
-            };
-            diags.extend(key_diags);
+        let field = |item: &ObjectItem| {
+            let key = self
+                .object_key(&item.key, frame, diags)
+                .map_or(StringConversion::Unknown, |key| {
+                    let (key, key_marks) = key.unmark();
+                    marks = marks.union(key_marks);
+                    StringConversion::of_nullable(&key)
+                });
             let value = self.expr(&item.value, frame, diags);
-            diags.extend(key_error(&key, item));
+            if let Some(error) = key_error(&key, item) {
+                diags.push(error);
+            }
             (key, value)
-        });
-        let fields: Vec<_> = fields.collect();
+        };
+        let fields: Vec<_> = items.iter().map(field).collect();
         object_from(fields, marks)
     }
 
-    fn object_key(&self, key: &ObjectKey, frame: &Frame<'_>, diags: &mut Diags) -> Value {
-        if !key.forced {
-            if let ExprKind::Traversal(traversal) = &key.expr.kind
-                && !traversal.steps.is_empty()
-            {
-                let detail = "To use a reference as a key, enclose it in parentheses. To use a literal \
-                    key that contains periods, enclose it in quotes.";
+    /// Returns `None` if the key has errors.
+    fn object_key(&self, key: &ObjectKey, frame: &Frame<'_>, diags: &mut Diags) -> Option<Value> {
+        match (&key.expr.kind, key.keyword()) {
+            (ExprKind::Traversal(word), Some(_)) => Some(Value::shared_string(&word.root.name)),
+            (_, Some(literal)) => Some(Value::string(literal)),
+            (ExprKind::Traversal(_), None) if !key.forced => {
+                let detail = "To use a reference as a key, enclose it in parentheses. To use a literal key \
+                    that contains periods, enclose it in quotes.";
                 diags.push(Diag::error("Ambiguous attribute key", detail).at(key.expr.span));
-                return Value::dynamic();
+                None
             }
-            if let Some(word) = key.keyword() {
-                return Value::string(word);
-            }
+            _ => self.try_expr(&key.expr, frame, diags),
         }
-        self.expr(&key.expr, frame, diags)
     }
 }
 

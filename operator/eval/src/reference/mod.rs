@@ -9,7 +9,7 @@ use std::sync::Arc;
 
 use ashlar_addr::{InstanceKey, Mode, Resource};
 use ashlar_diag::{Diag, Span};
-use ashlar_syntax::{Literal, Step, Traversal};
+use ashlar_syntax::{Ident, Literal, Step, Traversal};
 use ashlar_value::Number;
 
 /// The object that a reference refers to.
@@ -56,6 +56,19 @@ pub enum Subject {
     },
 }
 
+impl Subject {
+    /// The term for one instance in messages, or `None` if the subject takes no instance key.
+    fn instance_noun(&self) -> Option<&'static str> {
+        match self {
+            Self::Action { .. } => Some("action"),
+            Self::List { .. } => Some("list resource"),
+            Self::Module { .. } => Some("module instance"),
+            Self::Resource(_) => Some("resource instance"),
+            _ => None,
+        }
+    }
+}
+
 /// A traversal that refers to an object.
 #[derive(Clone, Debug)]
 pub struct Reference<'a> {
@@ -79,181 +92,97 @@ impl<'a> Reference<'a> {
     /// Parses a traversal. Returns `None` for a bare type keyword such as `string`, which is neither a reference nor an
     /// error.
     pub fn parse(traversal: &'a Traversal) -> Result<Option<Self>, Diag> {
-        let root = &traversal.root;
-        let single = |subject: fn(Arc<str>) -> Subject| {
-            let (name, span) = single_attr(traversal)?;
-            Ok(Some(Self::new(subject(name), span, traversal, 1)))
+        let Traversal { root, steps } = traversal;
+        let resource = |mode, kind, name| Subject::Resource(Resource { mode, kind, name });
+        let name = || match steps.first() {
+            Some(Step::Attr { name, .. }) => Ok(name.clone()),
+            _ => Err(malformed(traversal, &["NAME"])),
         };
-        match &*root.name {
-            "var" => single(Subject::Var),
-            "local" => single(Subject::Local),
-            "path" => single(Subject::Path),
-            "terraform" => single(Subject::Terraform),
-            "each" => single(Subject::Each),
-            "count" => single(Subject::Count),
-            "self" => Ok(Some(Self::new(Subject::SelfRef, root.span, traversal, 0))),
-            "caller" => Ok(Some(Self::new(Subject::Caller, root.span, traversal, 0))),
-            "module" => Self::module(traversal).map(Some),
-            "data" => Self::prefixed(Mode::Data, "data source", traversal).map(Some),
-            "resource" => Self::prefixed(Mode::Managed, "resource", traversal).map(Some),
-            "ephemeral" => Self::prefixed(Mode::Ephemeral, "ephemeral resource", traversal).map(Some),
-            "list" => Self::type_and_name(traversal, "list resource", |kind, name| Subject::List {
-                kind,
-                name,
-            })
-            .map(Some),
-            "action" => Self::type_and_name(traversal, "action", |kind, name| Subject::Action { kind, name })
-                .map(Some),
-            name @ ("template" | "lazy" | "arg") => Err(Diag::error(
-                "Reserved symbol name",
-                format!(
-                    "The name {name:?} is reserved for future use. To refer to a resource type with this \
-                     name, add the prefix \"resource.\"."
-                ),
-            )
-            .at(root.span)),
-            "string" | "number" | "bool" | "any" if traversal.steps.is_empty() => Ok(None),
-            _ => Self::resource(Mode::Managed, root.name.clone(), 0, traversal).map(Some),
+        let typed = |subject: &dyn Fn(Arc<str>, Arc<str>) -> Subject| match &**steps {
+            [Step::Attr { name: kind, .. }, Step::Attr { name, .. }, ..] => {
+                Ok(subject(kind.clone(), name.clone()))
+            }
+            _ => Err(malformed(traversal, &["TYPE", "NAME"])),
+        };
+        let (consumed, mut subject) = match &*root.name {
+            "any" | "bool" | "number" | "string" if steps.is_empty() => return Ok(None),
+            "arg" | "lazy" | "template" => return Err(reserved(root)),
+            "caller" => (0, Subject::Caller),
+            "self" => (0, Subject::SelfRef),
+            "count" => (1, Subject::Count(name()?)),
+            "each" => (1, Subject::Each(name()?)),
+            "local" => (1, Subject::Local(name()?)),
+            "module" => (1, name().map(|call| Subject::Module { call, output: None })?),
+            "path" => (1, Subject::Path(name()?)),
+            "terraform" => (1, Subject::Terraform(name()?)),
+            "var" => (1, Subject::Var(name()?)),
+            "action" => (2, typed(&|kind, name| Subject::Action { kind, name })?),
+            "data" => (2, typed(&|kind, name| resource(Mode::Data, kind, name))?),
+            "ephemeral" => (2, typed(&|kind, name| resource(Mode::Ephemeral, kind, name))?),
+            "list" => (2, typed(&|kind, name| Subject::List { kind, name })?),
+            "resource" => (2, typed(&|kind, name| resource(Mode::Managed, kind, name))?),
+            _ => (1, resource(Mode::Managed, root.name.clone(), name()?)),
+        };
+        let (key, mut remaining) = match steps.get(consumed..).unwrap_or_default() {
+            [Step::Index { key, span }, rest @ ..] if let Some(noun) = subject.instance_noun() => {
+                (instance_key(key, noun, *span)?, rest)
+            }
+            rest => (InstanceKey::None, rest),
+        };
+        if let Subject::Module { output, .. } = &mut subject {
+            *output = remaining.split_off_first().map(output_name).transpose()?;
         }
-    }
-
-    fn new(subject: Subject, span: Span, traversal: &'a Traversal, consumed: usize) -> Self {
-        let remaining = traversal.steps.get(consumed..).unwrap_or_default();
-        Self {
+        let last = steps.iter().nth_back(remaining.len());
+        let span = last.map_or(root.span, |step| root.span.to(step.span()));
+        Ok(Some(Self {
             subject,
-            key: InstanceKey::None,
+            key,
             consumed,
             remaining,
             span,
             traversal,
-        }
-    }
-
-    /// Consumes the next step if it is an instance key.
-    fn take_key(&mut self, noun: &str) -> Result<(), Diag> {
-        if let Some((Step::Index { key, span }, rest)) = self.remaining.split_first() {
-            self.key = instance_key(key, *span, noun)?;
-            self.span = self.span.to(*span);
-            self.remaining = rest;
-        }
-        Ok(())
-    }
-
-    fn resource(
-        mode: Mode,
-        kind: Arc<str>,
-        name_index: usize,
-        traversal: &'a Traversal,
-    ) -> Result<Self, Diag> {
-        let noun = match mode {
-            Mode::Data => "a data source",
-            Mode::Ephemeral => "an ephemeral resource type",
-            _ => "a resource type",
-        };
-        let missing_name = |span| {
-            let detail = format!("A reference to {noun} must include the resource name, as in TYPE.NAME.");
-            Diag::error(INVALID, detail).at(span)
-        };
-        let step = traversal.steps.get(name_index);
-        let Some(step @ Step::Attr { name, .. }) = step else {
-            return Err(missing_name(step.map_or(traversal.span(), Step::span)));
-        };
-        let subject = Subject::Resource(Resource::new(mode, kind, name.clone()));
-        let span = traversal.root.span.to(step.span());
-        let mut reference = Self::new(subject, span, traversal, name_index + 1);
-        reference.take_key("resource instance")?;
-        Ok(reference)
-    }
-
-    fn prefixed(mode: Mode, noun: &str, traversal: &'a Traversal) -> Result<Self, Diag> {
-        if traversal.steps.len() < 2 {
-            return Err(missing_type_and_name(traversal, noun).at(traversal.span()));
-        }
-        let (kind, _) = single_attr(traversal)?;
-        Self::resource(mode, kind, 1, traversal)
-    }
-
-    fn type_and_name(
-        traversal: &'a Traversal,
-        noun: &str,
-        subject: fn(Arc<str>, Arc<str>) -> Subject,
-    ) -> Result<Self, Diag> {
-        let malformed = |span| missing_type_and_name(traversal, noun).at(span);
-        let (kind, name, end) = match &*traversal.steps {
-            [Step::Attr { name: kind, .. }, Step::Attr { name, span }, ..] => (kind, name, *span),
-            [Step::Attr { .. }, index, ..] | [index, _, ..] => return Err(malformed(index.span())),
-            _ => return Err(malformed(traversal.span())),
-        };
-        let span = traversal.root.span.to(end);
-        let mut reference = Self::new(subject(kind.clone(), name.clone()), span, traversal, 2);
-        reference.take_key(noun)?;
-        Ok(reference)
-    }
-
-    fn module(traversal: &'a Traversal) -> Result<Self, Diag> {
-        let (call, span) = single_attr(traversal)?;
-        let subject = Subject::Module {
-            call: call.clone(),
-            output: None,
-        };
-        let mut reference = Self::new(subject, span, traversal, 1);
-        reference.take_key("module instance")?;
-        match reference.remaining.split_first() {
-            None => Ok(reference),
-            Some((
-                Step::Attr {
-                    name,
-                    span: output_span,
-                },
-                rest,
-            )) => {
-                reference.subject = Subject::Module {
-                    call,
-                    output: Some(name.clone()),
-                };
-                reference.span = span.to(*output_span);
-                reference.remaining = rest;
-                Ok(reference)
-            }
-            Some((step, _)) => {
-                let detail = "A module instance cannot be indexed. Use a period followed by an output name.";
-                Err(Diag::error(INVALID, detail).at(step.span()))
-            }
-        }
+        }))
     }
 }
 
-fn missing_type_and_name(traversal: &Traversal, noun: &str) -> Diag {
-    let root = &*traversal.root.name;
-    let detail = format!("{root:?} must be followed by the {noun} type and name, separated by periods.");
-    Diag::error(INVALID, detail)
-}
-
-fn single_attr(traversal: &Traversal) -> Result<(Arc<str>, Span), Diag> {
-    let root = &traversal.root;
-    let (problem, span) = match traversal.steps.first() {
-        Some(Step::Attr { name, span }) => return Ok((name.clone(), root.span.to(*span))),
-        Some(step) => ("cannot be indexed. Use", step.span()),
-        None => ("cannot be used on its own. Add", root.span),
-    };
-    let detail = format!(
-        "{:?} {problem} a period followed by an attribute name.",
-        root.name
-    );
-    Err(Diag::error(INVALID, detail).at(span))
-}
-
-fn instance_key(key: &Literal, span: Span, noun: &str) -> Result<InstanceKey, Diag> {
-    let invalid_key =
-        |reason: &str| Diag::error("Invalid index key", format!("The key of a {noun} {reason}.")).at(span);
-    match key {
-        Literal::String(text) => Ok(InstanceKey::String(text.clone())),
+fn instance_key(key: &Literal, noun: &str, span: Span) -> Result<InstanceKey, Diag> {
+    let expected = match key {
+        Literal::String(text) => return Ok(InstanceKey::String(text.clone())),
         Literal::Number(text) => match Number::parse(text).and_then(|number| number.to_i64()) {
-            Some(index) => Ok(InstanceKey::Int(index)),
-            None => Err(invalid_key("must be a whole number")),
+            Some(index) => return Ok(InstanceKey::Int(index)),
+            None => "a whole number",
         },
-        Literal::Null | Literal::Bool(_) => Err(invalid_key("must be a string or a whole number")),
+        Literal::Bool(_) | Literal::Null => "a string or a whole number",
+    };
+    let detail = format!("The key of a {noun} must be {expected}.");
+    Err(Diag::error("Invalid index key", detail).at(span))
+}
+
+fn output_name(step: &Step) -> Result<Arc<str>, Diag> {
+    let detail = "A module instance cannot be indexed. Use a period followed by an output name.";
+    match step {
+        Step::Attr { name, .. } => Ok(name.clone()),
+        Step::Index { span, .. } => Err(Diag::error(INVALID, detail).at(*span)),
     }
+}
+
+/// The error for a root that is not followed by one name for each of `placeholders`.
+#[cold]
+fn malformed(traversal: &Traversal, placeholders: &[&str]) -> Diag {
+    let steps = traversal.steps.get(..placeholders.len()).unwrap_or_default();
+    let index = steps.iter().find(|step| matches!(step, Step::Index { .. }));
+    let (root, names) = (&traversal.root.name, placeholders.join("."));
+    let detail = format!("Expected a reference of the form {root}.{names}.");
+    Diag::error(INVALID, detail).at(index.map_or(traversal.span(), Step::span))
+}
+
+#[cold]
+fn reserved(Ident { name, span }: &Ident) -> Diag {
+    let detail = format!(
+        "The name {name:?} is reserved for future use. To refer to a resource type with this name, add the \
+         prefix \"resource.\"."
+    );
+    Diag::error("Reserved symbol name", detail).at(*span)
 }
 
 #[cfg(test)]

@@ -6,7 +6,7 @@
 
 use std::{collections::BTreeMap, sync::Arc};
 
-use ashlar_value::{Data, Type, Value, convert, ops};
+use ashlar_value::{Data, Value, convert, ops, unify};
 
 /// The defaults of the optional attributes in a type, at any depth.
 #[derive(Clone, Debug, PartialEq)]
@@ -41,20 +41,40 @@ impl Defaults {
     /// The value with defaults filled in. It may not have its final type yet; convert it afterwards.
     #[must_use]
     pub fn apply(&self, value: &Value) -> Value {
-        let completed = if let Some(items) = value.as_items() {
-            let mut items = items.to_vec();
-            self.complete_items(&mut items);
-            Value::tuple(items)
-        } else if let Some(entries) = value.as_entries() {
-            let mut entries = entries.clone();
-            self.complete_entries(&mut entries);
-            Value::object_of(entries)
-        } else {
-            return value.clone();
+        let mut items = value.as_items().unwrap_or_default().to_vec();
+        let mut entries = value.as_entries().cloned();
+        let descend = |defaults: &Self, member: Option<&mut Value>| {
+            if let Some(member) = member {
+                *member = defaults.apply(member);
+            }
         };
-        collection_like(value, &completed)
-            .unwrap_or(completed)
-            .with_marks(value.marks())
+        match (&*self.0, &mut entries) {
+            (Kind::Elements(nested), entries) => {
+                let members = entries
+                    .iter_mut()
+                    .flat_map(BTreeMap::values_mut)
+                    .chain(&mut items);
+                members.for_each(|member| descend(nested, Some(member)));
+            }
+            (Kind::Tuple(nested), _) => {
+                for (index, nested) in nested {
+                    descend(nested, items.get_mut(*index));
+                }
+            }
+            (Kind::Object(defaults, nested), Some(entries)) => {
+                for (name, default) in defaults {
+                    entries
+                        .entry(name.clone())
+                        .and_modify(|member| fall_back(member, default))
+                        .or_insert_with(|| default.clone());
+                }
+                for (name, nested) in nested {
+                    descend(nested, entries.get_mut(name));
+                }
+            }
+            (Kind::Object(..), None) => {}
+        }
+        rebuild(value, items, entries.unwrap_or_default()).with_marks(value.marks())
     }
 
     /// Every default with its location, innermost step first. A step is an attribute name, or `None` for an element.
@@ -82,76 +102,38 @@ impl Defaults {
             }
         }
     }
+}
 
-    fn update<'v>(&self, slots: impl IntoIterator<Item = &'v mut Value>) {
-        for slot in slots {
-            *slot = self.apply(slot);
-        }
-    }
-
-    fn complete_items(&self, items: &mut [Value]) {
-        match &*self.0 {
-            Kind::Elements(nested) => nested.update(items),
-            Kind::Tuple(nested) => nested
-                .iter()
-                .for_each(|(index, nested)| nested.update(items.get_mut(*index))),
-            Kind::Object(..) => {}
-        }
-    }
-
-    /// Works top down, so that an inserted default is completed like any other attribute.
-    fn complete_entries(&self, entries: &mut BTreeMap<Arc<str>, Value>) {
-        match &*self.0 {
-            Kind::Elements(nested) => nested.update(entries.values_mut()),
-            Kind::Object(defaults, nested) => {
-                for (name, default) in defaults {
-                    let value = or_default(entries.remove(name), default);
-                    entries.insert(name.clone(), value);
-                }
-                nested
-                    .iter()
-                    .for_each(|(name, nested)| nested.update(entries.get_mut(name)));
-            }
-            Kind::Tuple(_) => {}
-        }
+/// Replaces a null with the default. An unknown value therefore cannot end up null, unless the default can.
+fn fall_back(member: &mut Value, default: &Value) {
+    match member.data() {
+        Data::Null(_) => *member = default.clone(),
+        Data::Unknown(..) if default.is_not_null() => *member = ops::refine_not_null(member.clone()),
+        _ => {}
     }
 }
 
-/// An unknown attribute with a non-null default cannot be null, whatever its final value is.
-fn or_default(input: Option<Value>, default: &Value) -> Value {
-    let value = input
-        .filter(|input| !input.is_null())
-        .unwrap_or_else(|| default.clone());
-    match value.data() {
-        Data::Unknown(ty, _) if *ty != Type::Dynamic && default.is_not_null() => {
-            let (value, marks) = value.unmark();
-            ops::refine_not_null(value).with_marks(marks)
+/// Builds a container of the same kind as `original`, or a tuple or object if the members have no common type.
+fn rebuild(original: &Value, items: Vec<Value>, entries: BTreeMap<Arc<str>, Value>) -> Value {
+    let members = || unified(items.iter().chain(entries.values()));
+    let collection = match original.data() {
+        _ if items.is_empty() && entries.is_empty() => Some(original.clone()),
+        Data::List(..) => members().and_then(ops::list_of),
+        Data::Set(..) => members().and_then(ops::set_of),
+        Data::Map(..) => {
+            members().and_then(|members| ops::map_of(entries.keys().cloned().zip(members).collect()))
         }
-        _ => value,
+        _ => None,
+    };
+    match collection {
+        Some(collection) => collection,
+        None if entries.is_empty() => Value::tuple(items),
+        None => Value::object_of(entries),
     }
-}
-
-/// Turns a tuple or object back into the kind of collection that `original` is, if its elements share a type.
-fn collection_like(original: &Value, completed: &Value) -> Option<Value> {
-    if matches!(original.data(), Data::Tuple(_) | Data::Object(_)) {
-        return None;
-    }
-    let items: Vec<Value> = ops::elements(completed).map(|(_, item)| item).collect();
-    if items.is_empty() {
-        return Some(original.clone());
-    }
-    let (ty, items) = unify_items(&items)?;
-    Some(match (original.data(), completed.as_entries()) {
-        (_, Some(entries)) => Value::map_of(ty, entries.keys().cloned().zip(items).collect()),
-        (Data::Set(..), _) => Value::set(ty, items),
-        _ => Value::list(ty, items),
-    })
 }
 
 /// Converts values to their common type, if they have one.
-pub(crate) fn unify_items(items: &[Value]) -> Option<(Type, Vec<Value>)> {
-    let types: Vec<Type> = items.iter().map(Value::ty).collect();
-    let ty = ashlar_value::unify(&types)?;
-    let items: Option<Vec<Value>> = items.iter().map(|item| convert(item, &ty).ok()).collect();
-    Some((ty, items?))
+pub(crate) fn unified<'v>(values: impl Iterator<Item = &'v Value> + Clone) -> Option<Vec<Value>> {
+    let ty = unify(&Vec::from_iter(values.clone().map(Value::ty)))?;
+    values.map(|value| convert(value, &ty).ok()).collect()
 }

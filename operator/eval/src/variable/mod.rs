@@ -167,38 +167,28 @@ impl Variable {
 
     /// Parses a value from a command-line argument or an environment variable.
     pub fn parse_text(&self, text: &str, sources: &mut Sources) -> (Value, Diags) {
-        let (value, diags) = self.parse_unredacted(text, sources);
-        if !self.sensitive && !self.ephemeral {
-            return (value, diags);
+        if self.parse == ParseMode::Literal {
+            return (Value::string(text), Diags::new());
         }
-        // The source snippet and the detail would show the value.
-        let detail = format!(
-            "The value for var.{} is invalid. It is sensitive, so it is not shown.",
-            self.name
-        );
-        (
-            value,
-            diags.map(|diag| Diag {
-                severity: diag.severity,
-                ..Diag::error(diag.summary, &detail).at(self.declared)
-            }),
-        )
-    }
-
-    fn parse_unredacted(&self, text: &str, sources: &mut Sources) -> (Value, Diags) {
-        match self.parse {
-            ParseMode::Literal => (Value::string(text), Diags::new()),
-            ParseMode::Expression => {
-                let file = sources.add(format!("<value for var.{}>", self.name), text);
-                let (expr, mut diags) = parse_expression(sources, file);
-                if diags.has_errors() {
-                    return (Value::dynamic(), diags);
-                }
-                let (value, errors) = evaluate_constant(&expr);
-                diags.extend(errors);
-                (value, diags)
+        let name = &self.name;
+        let file = sources.add(format!("<value for var.{name}>"), text);
+        let (expr, syntax) = parse_expression(sources, file);
+        let (value, evaluation) = match syntax.has_errors() {
+            true => (Value::dynamic(), Diags::new()),
+            false => evaluate_constant(&expr),
+        };
+        // The detail, the source snippet and the referenced values can each disclose a secret.
+        let redact = |diag: Diag| {
+            if !self.sensitive && !self.ephemeral {
+                return diag;
             }
-        }
+            let detail = format!("The value for var.{name} is invalid. It is sensitive, so it is not shown.");
+            Diag {
+                severity: diag.severity,
+                ..Diag::error(diag.summary, detail).at(self.declared)
+            }
+        };
+        (value, syntax.into_iter().chain(evaluation).map(redact).collect())
     }
 }
 

@@ -117,49 +117,48 @@ impl EarlyScope<'_> {
         }
     }
 
-    /// Evaluates the `version` argument of a module call. Null means no constraint.
     pub(crate) fn version(&self, expr: &Expr) -> Result<Constraints, Diags> {
-        self.check_references(expr, "version", false)?;
-        let value = self.known_string(expr, "Unknown module version")?;
-        let Some(text) = value.as_str() else {
-            return Ok(Constraints::default());
-        };
-        Ok(parse_constraints(text, expr.span)?.1)
+        self.check_call_references(expr, "version")?;
+        Ok(
+            match self.known_string(expr, "Unknown module version")?.as_str() {
+                Some(text) => parse_constraints(text, expr.span)?.1,
+                None => Constraints::default(),
+            },
+        )
     }
 
-    /// Evaluates and parses the `source` argument of a module call.
     pub(crate) fn source(&self, expr: &Expr, versioned: bool) -> Result<ModuleSource, Diags> {
-        self.check_references(expr, "source", true)?;
+        self.check_call_references(expr, "source")?;
         let value = self.known_string(expr, "Unknown module source")?;
-        if self.dialect() == Dialect::OpenTofu && value.is_null() {
-            return Err(not_a_string(expr).into());
+        let text = match (value.as_str(), self.dialect()) {
+            (Some(text), _) => &**text,
+            (None, Dialect::Terraform) => "",
+            (None, Dialect::OpenTofu) => return Err(not_a_string(expr).into()),
+        };
+        parse_source(text, versioned).map_err(|error| error.at(expr.span).into())
+    }
+
+    /// Rejects the references that the `source` or `version` argument of a module call cannot use.
+    fn check_call_references(&self, expr: &Expr, argument: &str) -> Result<(), Diags> {
+        let (references, diags) = match self.dialect() {
+            Dialect::Terraform => references(expr),
+            Dialect::OpenTofu => (Vec::new(), self.check_static_references(expr)),
+        };
+        if diags.has_errors() {
+            return Err(diags);
         }
-        let text = value.as_str().map_or("", |text| &**text);
-        if text.len() > MAX_SOURCE_BYTES {
-            let detail = format!("The module source exceeds the limit of {MAX_SOURCE_BYTES} bytes.");
-            return Err(Diag::error("Invalid module source address", detail)
-                .at(expr.span)
-                .into());
-        }
-        ModuleSource::parse(text, versioned).map_err(|error| {
-            let (summary, detail) = match error {
-                SourceError::NoKind => (
-                    "Invalid module source address",
-                    format!(
-                        "{text:?} is not a recognized module source. For a local directory, use \"./{text}\"."
-                    ),
-                ),
-                SourceError::Malformed(reason) if versioned => (
-                    "Invalid registry module source address",
-                    format!("The version argument requires a registry module source, but {reason}."),
-                ),
-                SourceError::Malformed(reason) => (
-                    "Invalid module source address",
-                    format!("{text:?} is not a valid module source: {reason}."),
-                ),
-            };
-            Diag::error(summary, detail).at(expr.span).into()
-        })
+        references
+            .iter()
+            .try_for_each(|reference| match (&reference.subject, argument) {
+                (Subject::Local(_) | Subject::Var(_), _) | (Subject::Path(_), "source") => Ok(()),
+                _ => {
+                    let detail = format!(
+                        "A module {argument} can only use literals, const variables and local values."
+                    );
+                    let error = Diag::error(format!("Invalid module {argument}"), detail);
+                    Err(error.at(reference.span).into())
+                }
+            })
     }
 
     /// Evaluates the argument that a call passes to a constant variable.
@@ -240,33 +239,29 @@ impl EarlyScope<'_> {
         }
         Ok(value)
     }
-
-    fn check_references(&self, expr: &Expr, argument: &'static str, allows_path: bool) -> Result<(), Diags> {
-        if self.dialect() == Dialect::OpenTofu {
-            let errors = self.check_static_references(expr);
-            return if errors.has_errors() { Err(errors) } else { Ok(()) };
-        }
-        let (references, errors) = references(expr);
-        if errors.has_errors() {
-            return Err(errors);
-        }
-        for reference in &references {
-            let allowed = match &reference.subject {
-                Subject::Var(_) | Subject::Local(_) => true,
-                Subject::Path(_) => allows_path,
-                _ => false,
-            };
-            if !allowed {
-                let detail =
-                    format!("A module {argument} can only use literals, const variables and local values.");
-                let diag = Diag::error(format!("Invalid module {argument}"), detail);
-                return Err(diag.at(reference.span).into());
-            }
-        }
-        Ok(())
-    }
 }
 
 fn not_a_string(expr: &Expr) -> Diag {
     Diag::error("Unsuitable value type", "Expected a string.").at(expr.start())
+}
+
+fn parse_source(text: &str, versioned: bool) -> Result<ModuleSource, Diag> {
+    let invalid = |detail: String| Diag::error("Invalid module source address", detail);
+    if text.len() > MAX_SOURCE_BYTES {
+        return Err(invalid(format!(
+            "The module source exceeds the limit of {MAX_SOURCE_BYTES} bytes."
+        )));
+    }
+    ModuleSource::parse(text, versioned).map_err(|error| match error {
+        SourceError::Malformed(reason) if versioned => Diag::error(
+            "Invalid registry module source address",
+            format!("The version argument requires a registry module source, but {reason}."),
+        ),
+        SourceError::Malformed(reason) => {
+            invalid(format!("{text:?} is not a valid module source: {reason}."))
+        }
+        SourceError::NoKind => invalid(format!(
+            "{text:?} is not a recognized module source. For a local directory, use \"./{text}\"."
+        )),
+    })
 }

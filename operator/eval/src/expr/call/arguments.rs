@@ -3,7 +3,7 @@
 use ashlar_diag::{Diag, Diags, Span};
 use ashlar_funcs::{Builtin, Fault};
 use ashlar_syntax::{Call, Expr};
-use ashlar_value::{Type, Value, describe, ops};
+use ashlar_value::{Data, Type, Value, describe};
 
 use crate::expr::{evaluator::Evaluator, resolve::Frame};
 
@@ -17,7 +17,7 @@ pub(crate) struct Arg {
 }
 
 impl Evaluator<'_> {
-    /// Checks the number of arguments and evaluates them. Returns `None` if the call cannot proceed.
+    /// Evaluates the arguments from left to right, continuing after errors.
     pub(crate) fn evaluate_arguments(
         &self,
         expr: &Expr,
@@ -26,20 +26,21 @@ impl Evaluator<'_> {
         frame: &Frame<'_>,
         diags: &mut Diags,
     ) -> Option<Vec<Arg>> {
-        let (positional, mut expanded) = self.split_arguments(expr, call, names, frame, diags)?;
-        let mut args: Vec<Arg> = positional
-            .iter()
-            .map(|arg| Arg {
-                value: self.expr(arg, frame, diags),
-                start: arg.start(),
-                diag_count: diags.iter().count(),
-            })
-            .collect();
-        args.append(&mut expanded);
+        let (ordinary, expanded) = self.split_arguments(expr, call, names, frame, diags)?;
+        let mut args = Vec::with_capacity(ordinary.len() + expanded.len());
+        args.extend(ordinary.iter().map(|arg| Arg {
+            value: self.expr(arg, frame, diags),
+            start: arg.start(),
+            diag_count: diags.len(),
+        }));
+        if !expanded.is_empty() {
+            args.extend(expanded);
+        }
         Some(args)
     }
 
-    /// Checks the number of arguments. Returns the ordinary ones unevaluated, and the elements of a final `list...`.
+    /// Returns the ordinary arguments, unevaluated, and the elements of a final `list...` argument. Returns `None` if
+    /// their number is wrong or unknown.
     pub(super) fn split_arguments<'c>(
         &self,
         expr: &Expr,
@@ -48,47 +49,57 @@ impl Evaluator<'_> {
         frame: &Frame<'_>,
         diags: &mut Diags,
     ) -> Option<(&'c [Expr], Vec<Arg>)> {
-        let (positional, expanded) = match call.args.split_last().filter(|_| call.expand_last) {
-            Some((last, before)) => (before, self.expand(expr, last, frame, diags)?),
-            None => (&*call.args, Vec::new()),
+        let (ordinary, expanded) = match &*call.args {
+            [ordinary @ .., last] if call.expand_last => (ordinary, self.spread(last, expr, frame, diags)?),
+            ordinary => (ordinary, Vec::new()),
         };
-        if let Some(error) = names.count_error(expr, call, positional, &expanded) {
-            // As in HCL, a wrong number of arguments hides the diagnostics of the expanded argument.
-            *diags = error.within(expr.span).into();
-            return None;
-        }
-        Some((positional, expanded))
+        let (name, actual, expected) = (
+            &call.name.name,
+            ordinary.len() + expanded.len(),
+            names.names.len(),
+        );
+        let error = match names.names.get(actual) {
+            None if actual == expected || names.variadic.is_some() => return Some((ordinary, expanded)),
+            None => {
+                let mut starts = ordinary
+                    .iter()
+                    .map(Expr::start)
+                    .chain(expanded.iter().map(|arg| arg.start));
+                let detail =
+                    format!("The call to {name} has too many arguments: {actual} instead of {expected}.");
+                Diag::error(Fault::TooMany.summary(), detail).at(starts.nth(expected).unwrap_or(expr.span))
+            }
+            Some(missing) => {
+                let detail = format!("The call to {name} is missing its {missing:?} argument.");
+                Diag::error(Fault::TooFew.summary(), detail).at(call.close)
+            }
+        };
+        *diags = error.with_context(expr.span).into();
+        None
     }
 
-    /// Expands `last...` to its elements. Returns `None` if the value is unknown or invalid.
-    fn expand(&self, expr: &Expr, last: &Expr, frame: &Frame<'_>, diags: &mut Diags) -> Option<Vec<Arg>> {
-        let value = self.try_expr(last, frame, diags)?;
-        let ty = value.ty();
-        let (value, marks) = value.unmark();
-        let reason = match (&ty, value.is_null()) {
-            (Type::Tuple(_) | Type::List(_) | Type::Set(_) | Type::Dynamic, false) => {
-                if !value.is_known() {
-                    return None;
-                }
-                let args = ops::elements(&value);
-                return Some(
-                    args.map(|(_, item)| Arg {
-                        value: item.with_marks(marks),
-                        start: last.span,
-                        diag_count: 0,
-                    })
-                    .collect(),
-                );
-            }
-            _ => describe::value(&value, marks.union(self.inherited.get())),
+    /// Evaluates the argument before `...` to one argument for each element.
+    fn spread(&self, list: &Expr, call: &Expr, frame: &Frame<'_>, diags: &mut Diags) -> Option<Vec<Arg>> {
+        let value = self.try_expr(list, frame, diags)?;
+        let argument = |item: &Value| Arg {
+            value: item.clone().with_marks(value.marks()),
+            start: list.span,
+            diag_count: 0,
         };
-        let detail = format!("The argument before ... must be a list, a set or a tuple, but is {reason}.");
-        diags.push(
-            Diag::error("Invalid expanding argument value", detail)
-                .at(last.span)
-                .within(expr.span),
-        );
-        None
+        match value.data() {
+            Data::List(_, items) | Data::Set(_, items) | Data::Tuple(items) => {
+                Some(items.iter().map(argument).collect())
+            }
+            Data::Unknown(Type::Dynamic | Type::List(_) | Type::Set(_) | Type::Tuple(_), _) => None,
+            _ => {
+                let actual = describe::value(&value, self.inherited.get());
+                let detail =
+                    format!("The argument before ... must be a list, a set or a tuple, but is {actual}.");
+                let error = Diag::error("Invalid expanding argument value", detail);
+                diags.push(error.at(list.span).with_context(call.span));
+                None
+            }
+        }
     }
 }
 
@@ -112,28 +123,6 @@ impl<'n> Parameters<'n> {
             .copied()
             .or(self.variadic)
             .unwrap_or_default()
-    }
-
-    /// Returns the error for too few or too many arguments.
-    fn count_error(&self, expr: &Expr, call: &Call, positional: &[Expr], expanded: &[Arg]) -> Option<Diag> {
-        let name = &*call.name.name;
-        let actual = positional.len() + expanded.len();
-        let expected = self.names.len();
-        if let Some(missing) = self.names.get(actual) {
-            let detail = format!("The call to {name} is missing its {missing:?} argument.");
-            return Some(Diag::error(Fault::TooFew.summary(), detail).at(call.close));
-        }
-        if self.variadic.is_none() && actual > expected {
-            let span = positional
-                .get(expected)
-                .map(Expr::start)
-                .or(expanded.first().map(|arg| arg.start))
-                .unwrap_or(expr.span);
-            let detail =
-                format!("The call to {name} has too many arguments: {actual} instead of {expected}.");
-            return Some(Diag::error(Fault::TooMany.summary(), detail).at(span));
-        }
-        None
     }
 }
 

@@ -6,7 +6,6 @@ use ashlar_syntax::{Call, Expr};
 
 use super::arguments::{Arg, Parameters};
 
-/// Converts a function's error to a diagnostic that points at the responsible argument, or else at the call.
 pub(crate) fn call_diagnostic(
     error: &FuncError,
     expr: &Expr,
@@ -14,22 +13,16 @@ pub(crate) fn call_diagnostic(
     names: &Parameters<'_>,
     args: &[Arg],
 ) -> Diag {
-    match (error.fault, error.arg) {
-        (Fault::Argument, Some(index)) => {
-            let start = args.get(index).map_or(expr.span, |arg| arg.start);
-            argument_diagnostic(expr, call, names.name_at(index), &error.message, start)
-        }
-        (Fault::Argument, None) => {
-            let name = names.variadic.unwrap_or_default();
-            argument_diagnostic(expr, call, name, &error.message, expr.span)
-        }
-        (kind, _) => {
-            let detail = format!("Function {:?} failed: {}.", &*call.name.name, error.message);
-            Diag::error(kind.summary(), detail)
-                .at(expr.start())
-                .within(expr.span)
-        }
+    if error.fault != Fault::Argument {
+        let detail = format!("Function {:?} failed: {}.", call.name.name, error.message);
+        return Diag::error(error.fault.summary(), detail)
+            .at(expr.start())
+            .with_context(expr.span);
     }
+    // An error without an index belongs to no argument and to no fixed parameter.
+    let index = error.arg.unwrap_or(usize::MAX);
+    let span = args.get(index).map_or(expr.span, |arg| arg.start);
+    argument_diagnostic(expr, call, names.name_at(index), &error.message, span)
 }
 
 pub(crate) fn argument_diagnostic(expr: &Expr, call: &Call, param: &str, reason: &str, span: Span) -> Diag {

@@ -38,50 +38,56 @@ impl Template {
         }
     }
 
-    /// Renders a template with the variables of a known, unmarked map or object.
-    pub(crate) fn render(
+    /// Evaluates the template. The caller must add the marks of the text and of `vars` to the result.
+    pub(super) fn render(
         &self,
-        vars: &Value,
-        vars_marks: Marks,
-        caller: &Evaluator<'_>,
+        eval: &Evaluator<'_>,
+        vars: Value,
         functions: FunctionSet,
     ) -> Result<Value, FuncError> {
-        let _redaction = caller.redact(vars_marks.union(self.marks));
+        let (vars, marks) = vars.unmark_deep();
+        let _redaction = eval.redact(marks.union(self.marks));
         let names = self
-            .bind(vars, caller.inherited.get())
-            .map_err(|reason| arg_error(1, reason))?;
-        let (eval, mut diags) = (caller.for_template(names, functions), Diags::new());
-        let value = eval.expr(&self.expr, &Frame::EMPTY, &mut diags);
-        match (diags.iter().find(|diag| diag.is_error()), caller.dialect()) {
-            (Some(diag), _) => Err(call_error(format_error(diag, &self.sources, self.marks))),
-            (None, Dialect::Terraform) if value.is_null() => {
+            .bindings(&vars, eval.inherited.get())
+            .map_err(|message| arg_error(1, message))?;
+        let mut diags = Diags::new();
+        let result = eval
+            .for_template(names, functions)
+            .expr(&self.expr, &Frame::EMPTY, &mut diags);
+        match (diags.iter().find(|diag| diag.is_error()), eval.dialect()) {
+            (Some(error), _) => Err(call_error(format_error(error, &self.sources, self.marks))),
+            (None, Dialect::Terraform) if result.is_null() => {
                 Err(call_error("the template result must not be null"))
             }
-            (None, _) => Ok(value),
+            (None, _) => Ok(result),
         }
     }
 
-    /// Returns the variables by name, or the first reason that they do not fit this template.
-    fn bind<'v>(&self, vars: &'v Value, marks: Marks) -> Result<&'v BTreeMap<Arc<str>, Value>, String> {
+    /// Returns the variables by name, or the reason that they do not suit this template.
+    fn bindings<'v>(
+        &self,
+        vars: &'v Value,
+        key_marks: Marks,
+    ) -> Result<&'v BTreeMap<Arc<str>, Value>, String> {
         let names = vars
             .as_entries()
             .ok_or("the template variables must be a map or an object")?;
-        let invalid = names.keys().filter(|name| !is_identifier(name)).map(|name| {
-            let reason = "it is not an identifier";
-            format!(
-                "a template cannot refer to the key {}: {reason}",
-                describe::string(name, marks)
-            )
-        });
-        let used = traversals(&self.expr)
+        let unusable = names.keys().find(|key| !is_identifier(key));
+        let mut roots = traversals(&self.expr)
             .into_iter()
             .map(|traversal| &traversal.root);
-        let unset = used.filter(|root| !names.contains_key(&root.name)).map(|root| {
-            let name = describe::string(&root.name, self.marks);
-            let location = format_location(root.span, &self.sources);
-            format!("the template uses the variable {name}, which is not set{location}")
-        });
-        invalid.chain(unset).next().map_or(Ok(names), Err)
+        match (unusable, roots.find(|root| !names.contains_key(&root.name))) {
+            (None, None) => Ok(names),
+            (Some(key), _) => Err(format!(
+                "a template cannot refer to the key {}: it is not an identifier",
+                describe::string(key, key_marks)
+            )),
+            (None, Some(unset)) => Err(format!(
+                "the template uses the variable {}, which is not set{}",
+                describe::string(&unset.name, self.marks),
+                format_location(unset.span, &self.sources)
+            )),
+        }
     }
 }
 

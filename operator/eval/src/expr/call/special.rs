@@ -8,7 +8,7 @@
 use ashlar_diag::{Diag, Diags, Span};
 use ashlar_funcs::{Builtin, FuncError};
 use ashlar_syntax::{Call, Expr};
-use ashlar_value::{Dialect, Type, Value};
+use ashlar_value::{Type, Value};
 
 use super::arguments::{Arg, Parameters};
 use super::errors::{arg_error, call_diagnostic, call_error};
@@ -56,11 +56,7 @@ impl Evaluator<'_> {
             "try" => form.try_form(diags),
             "can" => form.can_form(diags),
             "convert" => form.convert_form(diags),
-            "templatefile" => form.templatefile(diags),
-            "templatestring" => match self.dialect() {
-                Dialect::Terraform => form.templatestring(diags),
-                Dialect::OpenTofu => form.opentofu_templatestring(diags),
-            },
+            "templatefile" | "templatestring" => form.template_form(diags),
             _ => Ok(form.type_form(diags)),
         };
         match result {
@@ -117,36 +113,33 @@ impl FormCall<'_> {
         }
     }
 
-    /// Returns the first argument that has no errors. A partly unknown argument can still fail, so the result is then
-    /// unknown.
-    fn try_form(&self, diags: &mut Diags) -> Result<Value, FormError> {
-        if self.args.is_empty() {
-            return Err(call_error("the call has no expressions to try").into());
-        }
-        let mut failures = Diags::new();
-        for (index, arg) in self.args.iter().enumerate() {
+    /// Evaluates the arguments up to the first that has no errors.
+    fn first_success(&self, diags: &mut Diags) -> Result<Attempts<'_>, FormError> {
+        let (mut untried, mut failures) = (self.args, Diags::new());
+        while let Some(arg) = untried.split_off_first() {
             match self.attempt(arg, diags)? {
-                Ok(value) if value.is_wholly_known() => return Ok(value),
-                Ok(_) => {
-                    for fallback in self.args.iter().skip(index + 1) {
-                        if let LazyArg::Unevaluated(skipped) = fallback {
-                            self.eval.read_early(skipped, self.frame);
-                        }
-                    }
-                    return Ok(Value::dynamic());
-                }
+                Ok(value) if value.is_wholly_known() => return Ok(Attempts::Succeeded(value)),
+                Ok(_) => return Ok(Attempts::Undecided { untried }),
+                Err(errors) if failures.is_empty() => failures = errors,
                 Err(errors) => failures.extend(errors),
             }
         }
-        let mut message = "every expression failed:".to_owned();
-        for error in &failures {
-            message.extend(["\n- ", &error.summary]);
-            if !error.detail.is_empty() {
-                message.extend(["\n  ", &error.detail]);
+        Ok(Attempts::Failed(failures))
+    }
+
+    fn try_form(&self, diags: &mut Diags) -> Result<Value, FormError> {
+        match self.first_success(diags)? {
+            Attempts::Succeeded(value) => Ok(value),
+            Attempts::Undecided { untried } => {
+                for arg in untried {
+                    if let LazyArg::Unevaluated(expr) = arg {
+                        self.eval.read_early(expr, self.frame);
+                    }
+                }
+                Ok(Value::dynamic())
             }
+            Attempts::Failed(errors) => Err(try_error(&errors).into()),
         }
-        message.push_str("\n\nFix one of the expressions, or add a fallback value as the last argument");
-        Err(call_error(message).into())
     }
 
     fn type_form(&self, diags: &mut Diags) -> Value {
@@ -156,13 +149,10 @@ impl FormCall<'_> {
     }
 
     fn can_form(&self, diags: &mut Diags) -> Result<Value, FormError> {
-        let Some(arg) = self.args.first() else {
-            return Ok(Value::bool(false));
-        };
-        Ok(match self.attempt(arg, diags)? {
-            Err(_) => Value::bool(false),
-            Ok(value) if value.is_wholly_known() => Value::bool(true),
-            Ok(_) => Value::unknown(Type::Bool),
+        Ok(match self.first_success(diags)? {
+            Attempts::Succeeded(_) => Value::bool(true),
+            Attempts::Undecided { .. } => Value::unknown(Type::Bool),
+            Attempts::Failed(_) => Value::bool(false),
         })
     }
 
@@ -197,6 +187,31 @@ impl FormCall<'_> {
         }
         Ok(value.with_marks(marks))
     }
+}
+
+/// The outcome of evaluating the arguments of `try` or `can`.
+enum Attempts<'c> {
+    Succeeded(Value),
+    /// An argument has unknown parts, so it can still fail during apply.
+    Undecided {
+        untried: &'c [LazyArg<'c>],
+    },
+    Failed(Diags),
+}
+
+fn try_error(errors: &Diags) -> FuncError {
+    if errors.is_empty() {
+        return call_error("the call has no expressions to try");
+    }
+    let bullets = errors.iter().flat_map(|error| {
+        let separator = if error.detail.is_empty() { "" } else { "\n  " };
+        ["\n- ", &error.summary, separator, &error.detail]
+    });
+    let advice = "Fix one of the expressions, or add a fallback value as the last argument";
+    call_error(format!(
+        "every expression failed:{}\n\n{advice}",
+        String::from_iter(bullets)
+    ))
 }
 
 /// An argument of a special form.

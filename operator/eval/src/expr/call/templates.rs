@@ -2,160 +2,181 @@
 //!
 //! Behavior reference: Terraform `lang/funcs`.
 
+use std::{
+    iter::successors,
+    ops::ControlFlow::{self, Break, Continue},
+};
+
 use ashlar_diag::Diags;
 use ashlar_funcs::FuncError;
 use ashlar_syntax::ExprKind;
-use ashlar_value::{Dialect, Marks, Type, Value, convert, ops};
+use ashlar_value::{Data, Dialect, Type, Value, convert, ops};
 
 use super::errors::{arg_error, call_error, null_argument};
 use super::render::Template;
 use super::special::{FormCall, FormError, LazyArg};
-use crate::access::is_dynamic_unknown;
 use crate::expr::evaluator::FunctionSet;
 
+/// The meaning of the first argument.
+#[derive(Clone, Copy, PartialEq)]
+enum Source {
+    /// The path of a file, in `templatefile`.
+    File,
+    /// A reference to the text, in Terraform's `templatestring`.
+    Reference,
+    /// The text itself, in OpenTofu's `templatestring`.
+    Text,
+}
+
+/// The values of both arguments, or the result of the call if one of them is unknown.
+type Inputs = ControlFlow<Value, [Value; 2]>;
+
 impl FormCall<'_> {
-    /// Evaluates the two arguments of a template function, and converts the first to a string.
-    fn string_and_variables(&self, diags: &mut Diags) -> Result<(Value, Value), FormError> {
-        let [text, vars] = self.args else {
-            return Err(FormError::Reported);
+    pub(super) fn template_form(&self, diags: &mut Diags) -> Result<Value, FormError> {
+        let (source, functions) = match (self.builtin.name, self.eval.dialect()) {
+            ("templatefile", Dialect::Terraform) => (Source::File, FunctionSet::TemplateFile),
+            ("templatefile", Dialect::OpenTofu) => (Source::File, FunctionSet::All),
+            (_, Dialect::Terraform) => (Source::Reference, FunctionSet::TemplateString),
+            (_, Dialect::OpenTofu) => (Source::Text, FunctionSet::All),
         };
-        let text = self.evaluate_arg(text, diags);
-        let text = convert(&text, &Type::String).map_err(|error| arg_error(0, error.message))?;
+        let inputs = match (source, self.args) {
+            (Source::Reference, [first, vars]) => self.reference_inputs(first, vars, diags),
+            (_, [first, vars]) => self.value_inputs(source, first, vars, diags),
+            _ => Err(FormError::Reported),
+        };
+        let [first, vars] = match inputs? {
+            Continue(values) => values,
+            Break(unknown) => return Ok(unknown),
+        };
+        let text = match source {
+            Source::File => self.eval.read_template(&first, !vars.is_wholly_known())?,
+            Source::Reference | Source::Text => first.clone(),
+        };
+        let marks = text.marks().union(vars.marks_deep());
+        let result = match text.as_str() {
+            Some(text) => self
+                .parse(source, &first, text)?
+                .render(self.eval, vars, functions)?,
+            None => Value::dynamic(),
+        };
+        Ok(source.convert_result(result)?.with_marks(marks))
+    }
+
+    fn value_inputs(
+        &self,
+        source: Source,
+        first: &LazyArg<'_>,
+        vars: &LazyArg<'_>,
+        diags: &mut Diags,
+    ) -> Result<Inputs, FormError> {
+        let first = convert(&self.evaluate_arg(first, diags), &Type::String)
+            .map_err(|error| arg_error(0, error.message))?;
         let vars = self.evaluate_arg(vars, diags);
-        if diags.has_errors() {
-            return Err(FormError::Reported);
+        let is_file = source == Source::File;
+        let unknown = match (first.data(), vars.data()) {
+            _ if diags.has_errors() => return Err(FormError::Reported),
+            (Data::Null(_), _) => return Err(null_argument(0).into()),
+            (_, Data::Null(_)) => return Err(null_argument(1).into()),
+            (_, Data::Unknown(Type::Dynamic, _)) if is_file => Value::dynamic(),
+            _ if is_file && let Some(error) = self.eval.template_restriction(self.builtin) => {
+                return Err(error.into());
+            }
+            (Data::Unknown(..), _) | (_, Data::Unknown(..)) => {
+                Value::dynamic().with_marks(first.marks().union(vars.marks_deep()))
+            }
+            _ => return Ok(Continue([first, vars])),
+        };
+        if is_file {
+            self.eval.read_template_early(&first);
         }
-        Ok((text, vars))
+        Ok(Break(unknown))
     }
 
-    pub(super) fn templatefile(&self, diags: &mut Diags) -> Result<Value, FormError> {
-        let (path, vars) = self.string_and_variables(diags)?;
-        for (index, value) in [&path, &vars].into_iter().enumerate() {
-            if value.is_null() {
-                return Err(null_argument(index).into());
-            }
-            if is_dynamic_unknown(value) {
-                self.eval.read_template_early(&path);
-                return Ok(Value::dynamic());
-            }
-        }
-        if let Some(error) = self.eval.template_restriction(self.builtin) {
-            return Err(error.into());
-        }
-        let path_marks = path.marks();
-        let (vars, vars_marks) = vars.unmark_deep();
-        if !path.is_known() || !vars.is_known() {
-            self.eval.read_template_early(&path);
-            return Ok(Value::dynamic().with_marks(path_marks.union(vars_marks)));
-        }
-        let text = self.eval.read_template(&path, !vars.is_wholly_known())?;
-        let (text, text_marks) = text.unmark();
-        let source_marks = path_marks.union(self.eval.inherited.get());
-        let name = path.as_str().map_or("", |path| &**path);
-        let name = if source_marks.is_empty() {
-            name
-        } else {
-            "(sensitive path)"
-        };
-        let source = text.as_str().map_or("", |text| &**text);
-        let template = Template::parse(name, source, source_marks)
-            .map_err(|reason| call_error(format!("invalid template {name}: {reason}")))?;
-        let functions = match self.eval.dialect() {
-            Dialect::Terraform => FunctionSet::TemplateFile,
-            Dialect::OpenTofu => FunctionSet::All,
-        };
-        let value = template.render(&vars, vars_marks, self.eval, functions)?;
-        Ok(value.with_marks(text_marks.union(vars_marks)))
-    }
-
-    /// In OpenTofu, the template can be any string expression, call any function, and return a value of any type.
-    pub(super) fn opentofu_templatestring(&self, diags: &mut Diags) -> Result<Value, FormError> {
-        let (text, vars) = self.string_and_variables(diags)?;
-        for (index, value) in [&text, &vars].into_iter().enumerate() {
-            if value.is_null() {
-                return Err(null_argument(index).into());
-            }
-        }
-        let (text, text_marks) = text.unmark();
-        let (vars, vars_marks) = vars.unmark_deep();
-        let marks: Marks = text_marks.union(vars_marks);
-        let Some(text) = text.as_str().filter(|_| vars.is_known()) else {
-            return Ok(Value::dynamic().with_marks(marks));
-        };
-        let source_marks = text_marks.union(self.eval.inherited.get());
-        let template = Template::parse("<template>", text, source_marks)
-            .map_err(|reason| call_error(format!("invalid template: {reason}")))?;
-        let value = template.render(&vars, vars_marks, self.eval, FunctionSet::All)?;
-        Ok(value.with_marks(marks))
-    }
-
-    pub(super) fn templatestring(&self, diags: &mut Diags) -> Result<Value, FormError> {
-        let [reference, vars] = self.args else {
-            return Err(FormError::Reported);
-        };
+    fn reference_inputs(
+        &self,
+        first: &LazyArg<'_>,
+        vars: &LazyArg<'_>,
+        diags: &mut Diags,
+    ) -> Result<Inputs, FormError> {
         let vars = self.evaluate_arg(vars, diags);
-        if diags.has_errors() {
-            return Err(FormError::Reported);
-        }
-        if vars.is_null() {
-            return Err(null_argument(1).into());
-        }
-        if let Some(error) = self.eval.template_restriction(self.builtin) {
-            return Err(error.into());
-        }
-        let (vars, vars_marks) = vars.unmark_deep();
-        if is_dynamic_unknown(&vars) {
-            return Ok(Value::dynamic().with_marks(vars_marks));
-        }
-        let unknown = || ops::refine_not_null(Value::unknown(Type::String));
-        if !vars.is_known() {
-            return Ok(unknown().with_marks(vars_marks));
-        }
-        check_template_reference(reference)?;
-        let mut errors = Diags::new();
-        let template = self.evaluate_arg(reference, &mut errors);
-        if let Some(error) = errors.iter().find(|error| error.is_error()) {
-            return Err(arg_error(0, format!("cannot evaluate the template reference: {error}")).into());
-        }
-        let (template, template_marks) = template.unmark();
-        if !template.is_known() {
-            return Ok(unknown().with_marks(vars_marks));
-        }
-        let Some(text) = template.as_str() else {
-            return Err(arg_error(0, "the template must be a string").into());
+        let unknown_type = match (vars.data(), self.eval.template_restriction(self.builtin)) {
+            _ if diags.has_errors() => return Err(FormError::Reported),
+            (Data::Null(_), _) => return Err(null_argument(1).into()),
+            (_, Some(error)) => return Err(error.into()),
+            (Data::Unknown(Type::Dynamic, _), _) => Type::Dynamic,
+            (Data::Unknown(..), _) => Type::String,
+            _ => match self.dereference(first).map_err(|message| arg_error(0, message))? {
+                Some(text) => return Ok(Continue([text, vars])),
+                None => Type::String,
+            },
         };
-        let source_marks = template_marks.union(self.eval.inherited.get());
-        let template = Template::parse("<template>", text, source_marks)
-            .map_err(|reason| arg_error(0, format!("invalid template: {reason}")))?;
-        let value = template.render(&vars, vars_marks, self.eval, FunctionSet::TemplateString)?;
-        let value = convert(&value, &Type::String).map_err(|error| {
-            call_error(format!("the template result must be a string: {}", error.message))
-        })?;
-        Ok(ops::refine_not_null(value).with_marks(template_marks.union(vars_marks)))
+        let unknown = ops::refine_not_null(Value::unknown(unknown_type));
+        Ok(Break(unknown.with_marks(vars.marks_deep())))
+    }
+
+    /// Returns the string that an argument refers to, or `None` if it is unknown.
+    fn dereference(&self, arg: &LazyArg<'_>) -> Result<Option<Value>, String> {
+        if let Some(hint) = reference_hint(arg) {
+            return Err(format!("expected a reference, such as local.template; {hint}"));
+        }
+        let mut diags = Diags::new();
+        let value = self.evaluate_arg(arg, &mut diags);
+        match (diags.iter().find(|diag| diag.is_error()), value.data()) {
+            (Some(error), _) => Err(format!("cannot evaluate the template reference: {error}")),
+            (None, Data::String(_)) => Ok(Some(value)),
+            (None, Data::Unknown(..)) => Ok(None),
+            (None, _) => Err("the template must be a string".to_owned()),
+        }
+    }
+
+    /// The template is boxed to keep the stack frames of recursive templates small.
+    fn parse(&self, source: Source, first: &Value, text: &str) -> Result<Box<Template>, FuncError> {
+        let marks = first.marks().union(self.eval.inherited.get());
+        let name = match (source, first.as_str()) {
+            (Source::File, Some(path)) if marks.is_empty() => path,
+            (Source::File, _) => "(sensitive path)",
+            _ => "<template>",
+        };
+        Template::parse(name, text, marks)
+            .map(Box::new)
+            .map_err(|reason| match source {
+                Source::File => call_error(format!("invalid template {name}: {reason}")),
+                Source::Reference => arg_error(0, format!("invalid template: {reason}")),
+                Source::Text => call_error(format!("invalid template: {reason}")),
+            })
     }
 }
 
-/// Requires the first argument of `templatestring` to be a reference. An inline template is almost always a mistake.
-fn check_template_reference(arg: &LazyArg<'_>) -> Result<(), FuncError> {
-    let mut inner = match arg {
-        LazyArg::Unevaluated(expr) => Some(*expr),
+impl Source {
+    fn convert_result(self, result: Value) -> Result<Value, FuncError> {
+        match self {
+            Self::File | Self::Text => Ok(result),
+            Self::Reference => convert(&result, &Type::String)
+                .map(ops::refine_not_null)
+                .map_err(|error| {
+                    call_error(format!("the template result must be a string: {}", error.message))
+                }),
+        }
+    }
+}
+
+/// Explains how to turn an argument into a reference, unless it already is one.
+fn reference_hint(arg: &LazyArg<'_>) -> Option<&'static str> {
+    let outermost = match arg {
+        LazyArg::Unevaluated(expr) => Some(&expr.kind),
         LazyArg::Expanded(..) => None,
     };
-    let hint = match inner.map(|expr| &expr.kind) {
-        Some(ExprKind::Wrap(_)) => "remove the quotes and ${ } around the reference",
-        Some(ExprKind::Template(_)) => "an inline template is rendered without calling templatestring",
-        _ => "assign the expression to a local value and refer to that",
-    };
-    while let Some(expr) = inner {
-        inner = match &expr.kind {
-            ExprKind::Traversal(_) => return Ok(()),
-            ExprKind::Relative { source, .. } | ExprKind::Splat { source, .. } => Some(source),
-            ExprKind::Index { collection, .. } => Some(collection),
-            _ => None,
-        };
+    let operands = successors(outermost, |kind| match kind {
+        ExprKind::Relative { source, .. } | ExprKind::Splat { source, .. } => Some(&source.kind),
+        ExprKind::Index { collection, .. } => Some(&collection.kind),
+        _ => None,
+    });
+    match (outermost, operands.last()) {
+        (_, Some(ExprKind::Traversal(_))) => None,
+        (Some(ExprKind::Wrap(_)), _) => Some("remove the quotes and ${ } around the reference"),
+        (Some(ExprKind::Template(_)), _) => {
+            Some("an inline template is rendered without calling templatestring")
+        }
+        _ => Some("assign the expression to a local value and refer to that"),
     }
-    Err(arg_error(
-        0,
-        format!("expected a reference, such as local.template; {hint}"),
-    ))
 }
