@@ -26,9 +26,6 @@ pub(crate) fn compact(text: &str) -> Option<Vec<u8>> {
 pub(crate) struct Writer {
     pub(crate) out: Vec<u8>,
     is_indented: bool,
-    depth: usize,
-    /// A line break is pending after an opening bracket, unless the closing one follows immediately.
-    opened: bool,
     in_string: bool,
     after_backslash: bool,
 }
@@ -44,48 +41,7 @@ impl Writer {
 
     /// Returns `None` if the JSON nests too deeply.
     fn push(&mut self, mut json: &[u8]) -> Option<()> {
-        while let Some((&byte, rest)) = json.split_first() {
-            if self.in_string {
-                json = self.copy_string(json);
-                continue;
-            }
-            json = rest;
-            match byte {
-                b' ' | b'\t' | b'\n' | b'\r' => {}
-                b'}' | b']' => {
-                    self.depth = self.depth.saturating_sub(1);
-                    if !std::mem::take(&mut self.opened) {
-                        self.break_line();
-                    }
-                    self.out.push(byte);
-                }
-                b',' => {
-                    self.out.push(byte);
-                    self.break_line();
-                }
-                b':' if self.is_indented => self.out.extend_from_slice(b": "),
-                _ => {
-                    if self.opened {
-                        self.break_line();
-                    }
-                    self.out.push(byte);
-                    self.in_string = byte == b'"';
-                    self.opened = matches!(byte, b'{' | b'[');
-                    self.depth += usize::from(self.opened);
-                    if self.depth > MAX_DEPTH {
-                        return None;
-                    }
-                }
-            }
-        }
-        Some(())
-    }
-
-    fn break_line(&mut self) {
-        if self.is_indented {
-            self.out.push(b'\n');
-            self.out.resize(self.out.len() + 2 * self.depth, b' ');
-        }
+        todo!()
     }
 
     /// Copies part of a string, through its next special character. Returns the rest.

@@ -60,27 +60,7 @@ fn stored_value_subgraph(graph: &Graph<Node>, mut stack: Vec<Node>) -> Graph<Nod
 
 /// The requests with their dependencies, and the root outputs that depend on no other resources.
 pub(crate) fn invoke_subgraph(graph: &Graph<Node>) -> Graph<Node> {
-    let is_request = |node: &&Node| matches!(node, Node::Request(_));
-    let mut retained = BTreeSet::from_iter(graph.needed_by(graph.nodes().filter(is_request)));
-    let is_resource = |node: &&Node| matches!(node, Node::Resource(_));
-    for output in graph
-        .nodes()
-        .filter(|node| matches!(node, Node::Output(module, _) if module.is_root()))
-    {
-        let needed = graph.needed_by([output]);
-        let mut resources = needed.iter().copied().filter(is_resource).peekable();
-        if resources.peek().is_some() && resources.all(|resource| retained.contains(resource)) {
-            retained.extend(needed);
-        }
-    }
-    let mut subgraph = Graph::new();
-    for node in retained {
-        subgraph.add(node.clone());
-        for dependency in graph.dependencies(node) {
-            subgraph.depend(node.clone(), dependency.clone());
-        }
-    }
-    subgraph
+    todo!()
 }
 
 /// The `list` blocks and their dependencies.

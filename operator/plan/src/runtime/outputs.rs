@@ -139,28 +139,7 @@ fn without_negative_zero(value: Value) -> Value {
 
 /// The change from the stored value of a root output to its planned value.
 pub(crate) fn compare(before: Option<&OutputState>, after: Value, sensitive: bool) -> OutputChange {
-    let was_sensitive = before.is_some_and(|before| before.sensitive);
-    let action = match before {
-        // The state does not store a null output, even a sensitive one.
-        _ if after.is_null() && before.is_none_or(|before| before.value.is_null()) => Action::NoOp,
-        None => Action::Create,
-        Some(before) => {
-            let same = after.is_wholly_known()
-                && matches!(ops::equal(&before.value, &after).data(), Data::Bool(true));
-            if same && was_sensitive == sensitive {
-                Action::NoOp
-            } else {
-                Action::Update
-            }
-        }
-    };
-    let before = before.map_or_else(|| Value::null(Type::Dynamic), |before| before.value.clone());
-    OutputChange {
-        action,
-        before,
-        after,
-        sensitive: (was_sensitive, sensitive),
-    }
+    todo!()
 }
 
 /// The change that deletes a root output.

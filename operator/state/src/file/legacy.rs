@@ -144,27 +144,7 @@ fn upgrade_object(mut old: Object, index: Option<i64>, deposed: &str, version: u
 /// Before format 3, the length of a map had the key `#` like that of a list, instead of `%`. An empty collection could
 /// be either, so its length is removed.
 fn mark_maps(attributes: &mut BTreeMap<String, String>) {
-    let lengths: Vec<String> = attributes
-        .keys()
-        .filter(|key| key.ends_with(".#"))
-        .cloned()
-        .collect();
-    for key in lengths {
-        let Some(length) = attributes.remove(&key) else {
-            continue;
-        };
-        let prefix = key.trim_end_matches('#');
-        let members = crate::flat::members(attributes, prefix);
-        let is_list = members.iter().all(|member| {
-            member
-                .split('.')
-                .next()
-                .is_some_and(|step| step.parse::<i64>().is_ok())
-        });
-        if !members.is_empty() {
-            attributes.insert(format!("{prefix}{}", if is_list { '#' } else { '%' }), length);
-        }
-    }
+    todo!()
 }
 
 /// Format 1 stores only the value of an output. No old format stores its exact type.

@@ -22,68 +22,6 @@ use crate::{
     },
 };
 
-/// Converts objects, starting each target provider on first use.
-pub(super) struct Converter<'p> {
-    schemas: &'p Schemas,
-    providers: &'p dyn Providers,
-    started: BTreeMap<ProviderAddr, Arc<dyn Provider>>,
-}
-
-impl<'p> Converter<'p> {
-    pub(super) fn new(schemas: &'p Schemas, providers: &'p dyn Providers) -> Self {
-        Self {
-            schemas,
-            providers,
-            started: BTreeMap::new(),
-        }
-    }
-
-    pub(super) async fn close(self) {
-        for provider in self.started.into_values() {
-            provider.close().await;
-        }
-    }
-
-    async fn provider(&mut self, address: &ProviderAddr) -> Result<Arc<dyn Provider>, Diags> {
-        if let Some(started) = self.started.get(address) {
-            return Ok(started.clone());
-        }
-        let provider = self.providers.start(address).await?;
-        self.started.insert(address.clone(), provider.clone());
-        Ok(provider)
-    }
-
-    /// Calls `MoveResourceState` and returns the object to store at the new address.
-    pub(super) async fn convert(&mut self, conversion: Conversion<'_>) -> Result<Arc<Object>, Diags> {
-        let Conversion { from, to, object, .. } = conversion;
-        let schema = conversion.target_schema(self.schemas)?;
-        if object.is_flat {
-            let detail = format!(
-                "{from} is stored in the format of Terraform 0.11, which providers cannot move to another \
-                 type. Apply once without the moved block to upgrade it."
-            );
-            return Err(ashlar_diag::Diag::error("Unsupported state for a move", detail).into());
-        }
-        let request = MoveRequest {
-            source_provider: &conversion.source.to_string(),
-            source_kind: &from.resource.resource.kind,
-            version: object.schema_version,
-            json: &object.attributes,
-            private: &object.private,
-            identity: object
-                .identity
-                .as_ref()
-                .map(|identity| (identity.version, &*identity.json)),
-            kind: &to.resource.resource.kind,
-        };
-        let response = self.provider(conversion.target).await?.move_state(request).await;
-        if response.has_errors() {
-            return Err(locate_optional(response.diags, None, from));
-        }
-        conversion.encode(response.value, schema).map(Arc::new)
-    }
-}
-
 const REJECTED_DEFECTS: &[ObjectDefect] = &[ObjectDefect::WriteOnly("a value"), ObjectDefect::Unknown];
 
 /// A move that changes the resource type or the provider of a current object.

@@ -18,7 +18,7 @@ use ashlar_syntax::{Body, Expr, Step};
 use ashlar_value::schema::{Block, Nesting};
 use serde_json::{Value as Json, json};
 
-use super::{configuration::call_schema, find_schema};
+use super::find_schema;
 use crate::{Action, Plan, Schemas};
 
 /// Lists the attributes, sorted by address and path. Terraform's order is unspecified.
@@ -80,11 +80,7 @@ fn definitions(tree: &Tree) -> Definitions<'_> {
     for (path, member) in &tree.members {
         let module = &member.module;
         let mut define = |symbol, expr| index.entry((path.clone(), symbol)).or_default().push(expr);
-        if let Some((_, call)) = tree.call(path) {
-            for argument in written(&call.body, &call_schema(module)).0 {
-                define(Symbol::Variable(argument.name.name.clone()), &argument.expr);
-            }
-        }
+        todo!("define the variables");
         for (name, local) in &module.locals {
             define(Symbol::Local(name.clone()), &local.expr);
         }

@@ -1,6 +1,6 @@
 //! Converts a value to three parallel JSON trees: its known content, its unknown parts and its sensitive parts.
 //!
-//! Nothing is redacted. Behavior reference: Terraform `omitUnknowns`, `unknownAsBool`, `SensitiveAsBool`.
+//! Nothing is redacted. Behavior reference: Terraform `internal/command/jsonplan`.
 
 use std::collections::BTreeMap;
 
@@ -10,23 +10,7 @@ use serde_json::{Map, Value as Json};
 /// The known content, or `None` for an unknown value. Unknown attributes are omitted, and unknown elements are null.
 /// Numbers keep every digit; an infinite one, which JSON cannot hold, is null.
 pub(super) fn known(value: &Value) -> Option<Json> {
-    Some(match value.data() {
-        Data::Unknown(..) => return None,
-        Data::Null(_) => Json::Null,
-        Data::Bool(value) => Json::Bool(*value),
-        Data::Number(value) => number(value),
-        Data::String(text) => Json::String(text.to_string()),
-        Data::List(_, items) | Data::Set(_, items) | Data::Tuple(items) => items
-            .iter()
-            .map(|item| known(item).unwrap_or(Json::Null))
-            .collect(),
-        Data::Map(_, entries) | Data::Object(entries) => {
-            let entries = entries
-                .iter()
-                .filter_map(|(name, item)| Some((name.to_string(), known(item)?)));
-            Json::Object(entries.collect())
-        }
-    })
+    todo!()
 }
 
 /// The known attributes of an object, or `None` if it has none.
@@ -41,37 +25,12 @@ fn number(number: &Number) -> Json {
 
 /// A tree with `true` for each unknown value and `false` for each known primitive. Objects omit `false` members.
 pub(super) fn unknown(value: &Value) -> Json {
-    match value.data() {
-        Data::Unknown(..) => Json::Bool(true),
-        Data::Null(_) | Data::Bool(_) | Data::Number(_) | Data::String(_) => Json::Bool(false),
-        Data::List(_, items) | Data::Set(_, items) | Data::Tuple(items) => {
-            items.iter().map(unknown).collect()
-        }
-        Data::Map(_, entries) | Data::Object(entries) => without_false(entries, unknown),
-    }
+    todo!()
 }
 
 /// Like [`unknown`], with `true` for each sensitive value. An unknown collection has the shape of an empty one.
 pub(super) fn sensitive(value: &Value) -> Json {
-    if value.marks().contains(Mark::Sensitive) {
-        return Json::Bool(true);
-    }
-    match value.data() {
-        Data::Unknown(Type::List(_) | Type::Set(_) | Type::Tuple(_), _) => Json::Array(Vec::new()),
-        Data::Unknown(Type::Map(_) | Type::Object(_), _) => Json::Object(Map::new()),
-        Data::Unknown(..) | Data::Null(_) | Data::Bool(_) | Data::Number(_) | Data::String(_) => {
-            Json::Bool(false)
-        }
-        Data::List(_, items) | Data::Set(_, items) | Data::Tuple(items) => {
-            items.iter().map(sensitive).collect()
-        }
-        Data::Map(_, entries) | Data::Object(entries) => without_false(entries, sensitive),
-    }
-}
-
-fn without_false(entries: &BTreeMap<std::sync::Arc<str>, Value>, tree: fn(&Value) -> Json) -> Json {
-    let entries = entries.iter().map(|(name, item)| (name.to_string(), tree(item)));
-    Json::Object(entries.filter(|(_, item)| *item != Json::Bool(false)).collect())
+    todo!()
 }
 
 /// The steps of a path: names and keys as strings, positions as numbers.

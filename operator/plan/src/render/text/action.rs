@@ -2,7 +2,7 @@
 
 use std::fmt::Write as _;
 
-use super::{differ::Differ, draw::draw_value, painter::Painter};
+use super::painter::Painter;
 use crate::{Change, Invocation, Plan, Schemas, objchange::mark_sensitive, render::show::action_schema_of};
 
 /// Writes the actions that a change triggers, in one group before the change and one after it.
@@ -61,8 +61,7 @@ fn write_block(invocation: &Invocation, schemas: &Schemas, painter: Painter, out
         Some(_) if config.is_null() => {}
         Some(schema) => {
             let config = mark_sensitive(schema, config.clone());
-            let diff = Differ::for_object(schema, Vec::new()).diff_block(schema, None, Some(&config));
-            let _ = writeln!(out, "        config {}", draw_value(&diff, 2, painter));
+            let _ = writeln!(out, "        config {}", todo!("plain display"));
         }
     }
     out.push_str("    }\n");

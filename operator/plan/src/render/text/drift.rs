@@ -11,13 +11,7 @@ use std::{
 use ashlar_config::Tree;
 use serde_json::Value as Json;
 
-use super::{
-    diff::{Body, Diff},
-    diff_change,
-    heading::Origin,
-    painter::{Painter, Sign},
-    write_object,
-};
+use super::painter::Painter;
 use crate::{
     Action, Change, Mode, Plan, Schemas,
     model::schema_of,
@@ -47,7 +41,7 @@ pub(super) fn write(
     out.push_str("\nThe following objects have drifted since the last apply, which may affect this plan:\n");
     for (change, diff) in drift {
         out.push('\n');
-        write_object(change, Origin::Drift, diff, painter, out);
+        todo!("A6, as drift");
     }
     out.push_str(if refresh_only {
         "\nThis refresh-only plan does not modify infrastructure. Apply it to record these changes in the state.\n"
@@ -86,7 +80,7 @@ fn select<'p>(
         .map(|change| (&change.address, change.deposed))
         .collect();
     let shown = |change: &'p Change| {
-        let mut diff = schema_of(change, schemas).map(|schema| diff_change(change, schema));
+        let mut diff = schema_of(change, schemas).map(|schema| todo!("compare"));
         let is_shown = match change.action {
             action if plan.options.mode == Mode::RefreshOnly => {
                 action != Action::NoOp || change.previous_address.is_some()
@@ -102,56 +96,12 @@ fn select<'p>(
                     .filter_map(Json::as_array)
                     .map(Vec::as_slice)
                     .collect();
-                diff.as_mut()
-                    .is_none_or(|diff| prune(diff, &paths) && diff.sign != Sign::Same)
+                diff.as_mut().is_none_or(|diff| todo!("A5"))
             }
         };
         is_shown.then_some((change, diff))
     };
     plan.drift.iter().filter_map(shown).collect()
-}
-
-/// Removes the changes outside `paths`. Returns false if `diff` has changes and all of them are outside.
-/// Indexes in lists and repeated blocks select every element, because drift can shift positions.
-fn prune(diff: &mut Diff, paths: &[&[Json]]) -> bool {
-    if diff.sign == Sign::Same || paths.iter().any(|path| path.is_empty()) {
-        return true;
-    }
-    if paths.is_empty() {
-        return false;
-    }
-    let mut changed = false;
-    let mut retain = |part: &mut Diff, paths: &[&[Json]]| {
-        let retained = prune(part, paths);
-        changed |= retained && part.sign != Sign::Same;
-        retained
-    };
-    match &mut diff.body {
-        Body::Mapping { entries, .. } => {
-            entries.retain_mut(|(name, part)| retain(part, &descend(paths, name)))
-        }
-        Body::Block { attributes, blocks } => {
-            attributes.retain_mut(|(name, part)| retain(part, &descend(paths, name)));
-            blocks.retain_mut(|block| {
-                let mut paths = descend(paths, &block.kind);
-                if let Some(label) = &block.label {
-                    paths = descend(&paths, label);
-                }
-                retain(&mut block.diff, &paths)
-            });
-        }
-        _ => return true,
-    }
-    changed
-}
-
-/// Returns the rest of each path that covers `name`, without a leading index.
-fn descend<'p>(paths: &[&'p [Json]], name: &str) -> Vec<&'p [Json]> {
-    let rest = |path: &&'p [Json]| match *path {
-        [] => Some(*path),
-        [first, Json::Number(_), rest @ ..] | [first, rest @ ..] => (first == name).then_some(rest),
-    };
-    paths.iter().filter_map(rest).collect()
 }
 
 #[cfg(test)]

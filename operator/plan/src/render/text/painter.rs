@@ -16,17 +16,6 @@ pub(super) enum Sign {
     Remove,
 }
 
-impl Sign {
-    /// Returns a container's sign after including a child. Behavior reference: Terraform `CompareActions`.
-    pub(super) fn combine(self, child: Sign) -> Sign {
-        match child {
-            Sign::Same => self,
-            child if child == self => self,
-            _ => Sign::Change,
-        }
-    }
-}
-
 /// Colors text if the style allows it.
 #[derive(Clone, Copy)]
 pub(super) struct Painter(pub(super) Style);

@@ -7,7 +7,7 @@ use ashlar_diag::{Diag, Diags, Style};
 use ashlar_state::{Object, State, Status, decode_object};
 use ashlar_value::Marks;
 
-use super::{differ::Differ, draw::draw_value, heading::block_header, painter::Painter};
+use super::painter::Painter;
 use crate::{Schemas, model::find_schema, objchange::mark_sensitive};
 
 /// Renders the current object of an instance, with a trailing newline. Fails if it is missing or does not match its
@@ -26,7 +26,7 @@ pub fn stored_object(
     Ok(format!(
         "{}\n{} {body}\n",
         heading(address, None, object),
-        block_header(address)
+        todo!("keyword, type and name")
     ))
 }
 
@@ -41,7 +41,7 @@ pub fn stored_state(state: &State, schemas: &Schemas, style: Style) -> String {
         if !out.is_empty() {
             out.push('\n');
         }
-        let block_header = block_header(&address);
+        let block_header = todo!("keyword, type and name");
         let _ = writeln!(out, "{}", heading(&address, deposed, object));
         let _ = match body(state, &address, object, schemas, style) {
             Ok(body) => writeln!(out, "{block_header} {body}"),
@@ -61,8 +61,7 @@ pub fn stored_state(state: &State, schemas: &Schemas, style: Style) -> String {
             Marks::NONE
         };
         let value = output.value.clone().with_marks(marks);
-        let diff = Differ::without_schema(0).diff_value(Some(&value), Some(&value));
-        let _ = writeln!(out, "{name} = {}", draw_value(&diff, 0, Painter(style)));
+        let _ = writeln!(out, "{name} = {}", todo!("plain display"));
     }
     out
 }
@@ -99,7 +98,5 @@ fn body(
         &schema.block,
         decode_object(object, schema).map_err(|errors| errors.map(|error| error.about(address)))?,
     );
-    let diff =
-        Differ::for_object(&schema.block, Vec::new()).diff_block(&schema.block, Some(&value), Some(&value));
-    Ok(draw_value(&diff, 0, Painter(style)))
+    Ok(todo!("plain display"))
 }

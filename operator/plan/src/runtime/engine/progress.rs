@@ -104,29 +104,7 @@ pub fn display_id(schema: &Block, object: &Value) -> Option<KnownBy> {
 /// Formats an identity as comma-separated `key=value` pairs.
 /// Behavior reference: Terraform `internal/tfdiags/object.go`.
 pub fn identity_text(identity: &Value) -> String {
-    let Some(entries) = identity.as_entries() else {
-        return "<null>".to_owned();
-    };
-    if entries.is_empty() {
-        return "<empty>".to_owned();
-    }
-    let parts = entries
-        .iter()
-        .map(|(key, value)| format!("{key}={}", part_text(value)));
-    parts.collect::<Vec<_>>().join(",")
-}
-
-fn part_text(value: &Value) -> String {
-    if value.is_null() {
-        return "<null>".to_owned();
-    }
-    if let Some(items) = value.as_items() {
-        let items: Vec<String> = items.iter().map(part_text).collect();
-        return format!("[{}]", items.join(","));
-    }
-    let text = convert(value, &Type::String).ok();
-    let text = text.as_ref().and_then(Value::as_str);
-    text.map_or_else(|| "<unknown>".to_owned(), |text| text.to_string())
+    todo!()
 }
 
 impl Importing {

@@ -81,37 +81,7 @@ const MAX_INDEX: i64 = 1_000_000;
 /// Builds a tuple for `count`, an object for `for_each`, or else the single instance. A missing single instance has an
 /// unknown type, so that its absence causes no error in a valid configuration.
 fn assemble(config: &ResourceConfig, mut instances: BTreeMap<InstanceKey, Value>, ty: &Type) -> Value {
-    if config.count.is_some() {
-        let last = instances.keys().filter_map(index).max();
-        if last.is_some_and(|last| last > MAX_INDEX) {
-            // A crafted key in the state must not cause a huge allocation.
-            return Value::dynamic();
-        }
-        let values = (0..=last.unwrap_or(-1)).map(|index| instances.remove(&InstanceKey::Int(index)));
-        let values = values.map(|value| value.unwrap_or_else(|| Value::unknown(ty.clone())));
-        return Value::tuple(values.collect());
-    }
-    if config.for_each.is_some() {
-        let named = instances.into_iter().filter_map(|(key, value)| match key {
-            InstanceKey::String(name) => Some((name, value)),
-            _ => None,
-        });
-        return Value::object(named.collect::<Vec<(Arc<str>, Value)>>());
-    }
-    let single = instances.remove(&InstanceKey::None);
-    // A disabled resource is null. Any other missing resource is unknown.
-    let absent = || match config.lifecycle.enabled {
-        Some(_) => Value::null(ty.clone()),
-        None => Value::dynamic(),
-    };
-    single.unwrap_or_else(absent)
-}
-
-fn index(key: &InstanceKey) -> Option<i64> {
-    match key {
-        InstanceKey::Int(index) => Some(*index),
-        _ => None,
-    }
+    todo!()
 }
 
 /// Replaces the unknown parts of a value with null.
