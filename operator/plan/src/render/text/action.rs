@@ -2,8 +2,12 @@
 
 use std::fmt::Write as _;
 
-use super::painter::Painter;
-use crate::{Change, Invocation, Plan, Schemas, objchange::mark_sensitive, render::show::action_schema_of};
+use super::{
+    compare,
+    layout::{self, View},
+    painter::Painter,
+};
+use crate::{Change, Invocation, Plan, Schemas, render::show::action_schema_of};
 
 /// Writes the actions that a change triggers, in one group before the change and one after it.
 pub(super) fn write_triggered(
@@ -60,8 +64,12 @@ fn write_block(invocation: &Invocation, schemas: &Schemas, painter: Painter, out
         }
         Some(_) if config.is_null() => {}
         Some(schema) => {
-            let config = mark_sensitive(schema, config.clone());
-            let _ = writeln!(out, "        config {}", todo!("plain display"));
+            let config = compare::objects([None, Some(config)], schema, &[]);
+            let _ = writeln!(
+                out,
+                "        config {}",
+                layout::print(&config, View::Plain(2), painter)
+            );
         }
     }
     out.push_str("    }\n");

@@ -11,7 +11,12 @@ use std::{
 use ashlar_config::Tree;
 use serde_json::Value as Json;
 
-use super::painter::Painter;
+use super::{
+    compare,
+    node::Node,
+    painter::Painter,
+    resource::{self, Origin},
+};
 use crate::{
     Action, Change, Mode, Plan, Schemas,
     model::schema_of,
@@ -40,14 +45,13 @@ pub(super) fn write(
     );
     out.push_str("\nThe following objects have drifted since the last apply, which may affect this plan:\n");
     for (change, diff) in drift {
-        out.push('\n');
-        todo!("A6, as drift");
+        out.push_str(&resource::render(change, diff.as_ref(), Origin::Drift, painter));
     }
     out.push_str(if refresh_only {
         "\nThis refresh-only plan does not modify infrastructure. Apply it to record these changes in the state.\n"
     } else if plan_is_empty {
-"\nApplying this plan removes these objects from the state.\n"
-} else {
+        "\nApplying this plan removes these objects from the state.\n"
+    } else {
         "\nThe plan below may revert these changes. To keep them, update the configuration or add the \
          attributes to ignore_changes.\n"
     });
@@ -62,7 +66,7 @@ fn select<'p>(
     config: Option<&Tree>,
     schemas: &Schemas,
     plan_is_empty: bool,
-) -> Vec<(&'p Change, Option<Diff>)> {
+) -> Vec<(&'p Change, Option<Node>)> {
     if plan.drift.is_empty() {
         return Vec::new();
     }
@@ -80,7 +84,7 @@ fn select<'p>(
         .map(|change| (&change.address, change.deposed))
         .collect();
     let shown = |change: &'p Change| {
-        let mut diff = schema_of(change, schemas).map(|schema| todo!("compare"));
+        let mut diff = schema_of(change, schemas).map(|schema| compare::change(change, &schema.block));
         let is_shown = match change.action {
             action if plan.options.mode == Mode::RefreshOnly => {
                 action != Action::NoOp || change.previous_address.is_some()
@@ -96,7 +100,7 @@ fn select<'p>(
                     .filter_map(Json::as_array)
                     .map(Vec::as_slice)
                     .collect();
-                diff.as_mut().is_none_or(|diff| todo!("A5"))
+                diff.as_mut().is_none_or(|diff| diff.restrict(&paths))
             }
         };
         is_shown.then_some((change, diff))
@@ -106,10 +110,8 @@ fn select<'p>(
 
 #[cfg(test)]
 mod tests {
-    use std::collections::BTreeSet;
-
     use super::*;
-    use crate::render::text::{changed, sample};
+    use crate::render::text::sample;
 
     #[test]
     fn paths_select_nested_changes() {
@@ -127,11 +129,9 @@ mod tests {
             (r#"["zone", "z", "via"]"#, ""),
         ] {
             let path: Vec<Json> = serde_json::from_str(path).unwrap();
-            let mut diff = diff_change(&change, schema_of(&change, &schemas).unwrap());
-            assert_eq!(prune(&mut diff, &[&path]), !expected.is_empty(), "{path:?}");
-            let mut names = BTreeSet::new();
-            changed::collect(&diff, "", &mut names);
-            assert_eq!(Vec::from_iter(names).join(" "), expected);
+            let mut diff = compare::change(&change, &schema_of(&change, &schemas).unwrap().block);
+            assert_eq!(diff.restrict(&[&path]), !expected.is_empty(), "{path:?}");
+            assert_eq!(Vec::from_iter(diff.changed_names()).join(" "), expected);
         }
     }
 }

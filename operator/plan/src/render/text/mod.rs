@@ -1,18 +1,19 @@
 //! Renders a plan as text for the CLI and the Plan object: a diff for each object, the counts, and the outputs.
 //!
-//! Sensitive values never appear,
+//! `compare` turns two values into a tree of `node`s, which `layout` prints. Sensitive values never appear,
 //! and control characters are escaped. Behavior reference, for the layout: Terraform `internal/command/jsonformat`.
 
 mod action;
+mod compare;
 mod drift;
+mod layout;
+mod node;
 mod painter;
+mod pairing;
+mod resource;
 mod stored;
 
-use std::{
-    collections::{BTreeMap, BTreeSet},
-    fmt::Write as _,
-    sync::Arc,
-};
+use std::{collections::BTreeSet, fmt::Write as _};
 
 pub use self::stored::{stored_object, stored_state};
 use ashlar_config::Tree;
@@ -21,11 +22,10 @@ use ashlar_eval::show;
 use ashlar_state::State;
 use ashlar_value::{Marks, Value, schema::Schema};
 
-use self::painter::Painter;
+use self::{layout::View, painter::Painter, resource::Origin};
 use crate::{
     Action, Change, Mode, OutputChange, Plan, Schemas,
     model::schema_of,
-    objchange::mark_sensitive,
     render::show::{Counts, is_visible},
 };
 
@@ -49,7 +49,104 @@ pub fn render(plan: &Plan, schemas: &Schemas, style: Style) -> String {
 
 /// Like [`render`], but uses the plan's configuration, if given, to omit drift that no planned change refers to.
 pub fn render_with_config(plan: &Plan, config: Option<&Tree>, schemas: &Schemas, style: Style) -> String {
-    todo!()
+    let painter = Painter(style);
+    let changes: Vec<_> = plan.changes.iter().filter(|change| is_visible(change)).collect();
+    let legend: String = LEGEND
+        .iter()
+        .filter(|(action, _)| changes.iter().any(|change| change.action == *action))
+        .map(|(action, text)| format!("{} {text}\n", painter.action(*action)))
+        .collect();
+    let outputs = output_changes(plan, painter);
+    let has_work = !changes.is_empty() || !plan.invocations.is_empty();
+    let is_empty = !has_work && outputs.is_empty();
+
+    let mut out = String::new();
+    let shows_drift = drift::write(plan, config, schemas, is_empty, painter, &mut out);
+    if is_empty && let Some(text) = explain_empty(plan, shows_drift, painter) {
+        let _ = writeln!(out, "\n{text}");
+    }
+    if !legend.is_empty() {
+        out.extend(["\nThis plan uses the following symbols:\n", &legend]);
+    }
+    if has_work {
+        out.push_str(match plan.errored {
+            true => "\nPlanning stopped at an error. The partial plan has these actions:\n",
+            false => "\nAshlar will perform the following actions:\n",
+        });
+        for change in changes {
+            let content = schema_of(change, schemas).map(|schema| compare::change(change, &schema.block));
+            out.push_str(&resource::render(change, content.as_ref(), Origin::Plan, painter));
+            action::write_triggered(plan, change, schemas, painter, &mut out);
+        }
+        out.push_str(&action::render_direct(plan, schemas, painter));
+        let _ = writeln!(out, "\n{} {}", painter.bold("Plan:"), Counts::of(plan));
+    }
+    if !outputs.is_empty() {
+        out.extend(["\nChanges to Outputs:\n", &outputs]);
+        if legend.is_empty() && !plan.errored {
+            out.push_str("\nApplying this plan saves the new output values in the state ");
+            out.push_str("and does not modify infrastructure.\n");
+        }
+    }
+    write_deferred(plan, painter, &mut out);
+    out
+}
+
+/// Says why a plan has no changes, unless the drift section does.
+fn explain_empty(plan: &Plan, shows_drift: bool, painter: Painter) -> Option<String> {
+    let (headline, detail) = match plan.options.mode {
+        _ if plan.errored => {
+            return Some(painter.markup("!Planning failed.! *See the errors for the cause.*"));
+        }
+        Mode::RefreshOnly if shows_drift => return None,
+        _ if !plan.deferred.is_empty() => return Some(painter.bold("No changes can be made yet.")),
+        Mode::Destroy => (
+            "No objects need to be destroyed.",
+            "The selected part of the state has no managed objects.",
+        ),
+        Mode::Normal => (
+            "Your infrastructure matches the configuration.",
+            "Ashlar found no differences between the configuration and the managed resources.",
+        ),
+        Mode::RefreshOnly => (
+            "Your infrastructure still matches the configuration.",
+            "No drift was detected since the last apply.",
+        ),
+    };
+    let title = painter.bold_green("No changes.");
+    Some(format!("{title} {}\n\n{detail}", painter.bold(headline)))
+}
+
+/// The lines of the changed outputs.
+fn output_changes(plan: &Plan, painter: Painter) -> String {
+    let width = layout::width(plan.outputs.keys().map(|name| layout::name(name)));
+    let line = |name: &str, change: &OutputChange| {
+        let old = output_value(&change.before, change.sensitive.0);
+        let new = output_value(&change.after, change.sensitive.1);
+        let node = compare::values(match change.action {
+            Action::NoOp => return None,
+            Action::Create => [None, Some(&new)],
+            Action::Delete => [Some(&old), None],
+            _ => [Some(&old), Some(&new)],
+        });
+        node.is_changed().then(|| {
+            let (sign, value) = (
+                painter.sign(node.sign),
+                layout::print(&node, View::Output, painter),
+            );
+            format!("{sign} {:width$} = {value}\n", layout::name(name))
+        })
+    };
+    plan.outputs
+        .iter()
+        .filter_map(|(name, change)| line(name, change))
+        .collect()
+}
+
+/// Restores the mark of an output, which plans and states store separately.
+fn output_value(value: &Value, sensitive: bool) -> Value {
+    let marks = if sensitive { Marks::SENSITIVE } else { Marks::NONE };
+    value.clone().with_marks(marks)
 }
 
 /// Lists deferred changes, one per line. A diff would suggest that approving this plan approves them too.
@@ -87,7 +184,7 @@ pub fn outputs(state: &State, style: Style) -> String {
 
 /// The dotted names of the changed attributes, without values, indexes or keys.
 pub(crate) fn changed_attributes(change: &Change, schema: &Schema) -> BTreeSet<String> {
-    todo!()
+    compare::change(change, &schema.block).changed_names()
 }
 
 #[cfg(test)]

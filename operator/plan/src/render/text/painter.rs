@@ -16,6 +16,18 @@ pub(super) enum Sign {
     Remove,
 }
 
+impl Sign {
+    /// The sign for an old and a new side, either of which can be absent.
+    pub(super) fn of<T: Copy>(sides: [Option<T>; 2], equal: impl Fn(T, T) -> bool) -> Self {
+        match sides {
+            [None, Some(_)] => Self::Add,
+            [Some(_), None] => Self::Remove,
+            [Some(old), Some(new)] if !equal(old, new) => Self::Change,
+            _ => Self::Same,
+        }
+    }
+}
+
 /// Colors text if the style allows it.
 #[derive(Clone, Copy)]
 pub(super) struct Painter(pub(super) Style);
@@ -26,6 +38,16 @@ impl Painter {
             Style::Plain => text.to_owned(),
             Style::Colour => format!("\u{1b}[{code}m{text}\u{1b}[0m"),
         }
+    }
+
+    /// Makes `*text*` bold and `!text!` bold red.
+    pub(super) fn markup(self, text: &'static str) -> String {
+        let paint = |(index, span): (usize, &str)| match (index % 2, span.trim_end_matches(['*', '!'])) {
+            (0, text) => text.to_owned(),
+            (_, text) if span.ends_with('!') => self.bold_red(text),
+            (_, text) => self.bold(text),
+        };
+        text.split_inclusive(['*', '!']).enumerate().map(paint).collect()
     }
 
     pub(super) fn bold(self, text: &str) -> String {

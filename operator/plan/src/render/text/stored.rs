@@ -5,10 +5,15 @@ use std::fmt::Write as _;
 use ashlar_addr::{DeposedKey, ResourceInstance};
 use ashlar_diag::{Diag, Diags, Style};
 use ashlar_state::{Object, State, Status, decode_object};
-use ashlar_value::Marks;
 
-use super::painter::Painter;
-use crate::{Schemas, model::find_schema, objchange::mark_sensitive};
+use super::{
+    compare,
+    layout::{self, View},
+    output_value,
+    painter::Painter,
+    resource::header,
+};
+use crate::{Schemas, model::find_schema};
 
 /// Renders the current object of an instance, with a trailing newline. Fails if it is missing or does not match its
 /// schema.
@@ -26,7 +31,7 @@ pub fn stored_object(
     Ok(format!(
         "{}\n{} {body}\n",
         heading(address, None, object),
-        todo!("keyword, type and name")
+        header(address)
     ))
 }
 
@@ -41,7 +46,7 @@ pub fn stored_state(state: &State, schemas: &Schemas, style: Style) -> String {
         if !out.is_empty() {
             out.push('\n');
         }
-        let block_header = todo!("keyword, type and name");
+        let block_header = header(&address);
         let _ = writeln!(out, "{}", heading(&address, deposed, object));
         let _ = match body(state, &address, object, schemas, style) {
             Ok(body) => writeln!(out, "{block_header} {body}"),
@@ -55,13 +60,13 @@ pub fn stored_state(state: &State, schemas: &Schemas, style: Style) -> String {
         out.push_str("\n\nOutputs:\n\n");
     }
     for (name, output) in &state.outputs {
-        let marks = if output.sensitive {
-            Marks::SENSITIVE
-        } else {
-            Marks::NONE
-        };
-        let value = output.value.clone().with_marks(marks);
-        let _ = writeln!(out, "{name} = {}", todo!("plain display"));
+        let value = output_value(&output.value, output.sensitive);
+        let text = layout::print(
+            &compare::values([Some(&value); 2]),
+            View::Plain(0),
+            Painter(style),
+        );
+        let _ = writeln!(out, "{name} = {text}");
     }
     out
 }
@@ -94,9 +99,7 @@ fn body(
         );
         return Err(Diag::error("Failed to read state", detail).about(address).into());
     };
-    let value = mark_sensitive(
-        &schema.block,
-        decode_object(object, schema).map_err(|errors| errors.map(|error| error.about(address)))?,
-    );
-    Ok(todo!("plain display"))
+    let value = decode_object(object, schema).map_err(|errors| errors.map(|error| error.about(address)))?;
+    let node = compare::objects([Some(&value); 2], &schema.block, &[]);
+    Ok(layout::print(&node, View::Plain(0), Painter(style)))
 }

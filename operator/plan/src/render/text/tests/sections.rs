@@ -1,5 +1,7 @@
 //! Tests of outputs, drift, empty plans, actions and colors.
 
+use std::sync::Arc;
+
 use ashlar_config::TriggerEvent;
 use ashlar_state::OutputState;
 use ashlar_value::{Type, json};

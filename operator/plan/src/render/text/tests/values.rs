@@ -5,9 +5,9 @@ use super::*;
 #[test]
 fn a_value_that_is_absent_on_both_sides_is_null() {
     assert_eq!(
-        draw(
-            &Differ::without_schema(0).diff_value(None, None),
-            false,
+        layout::print(
+            &compare::values([None, None]),
+            View::Change,
             Painter(Style::Plain)
         ),
         "null"
@@ -25,9 +25,8 @@ fn heredocs_show_line_endings_without_control_characters() {
         (None, "a\nb\r", r#""a\nb\r""#),
         (Some("a\\r\n"), "a\r\n", r#""a\\r\n" -> "a\r\n""#),
     ] {
-        let diff = Differ::without_schema(0)
-            .diff_value(before.map(Value::string).as_ref(), Some(&Value::string(after)));
-        let text = draw(&diff, false, Painter(Style::Plain));
+        let diff = compare::values([before.map(Value::string).as_ref(), Some(&Value::string(after))]);
+        let text = layout::print(&diff, View::Change, Painter(Style::Plain));
         assert!(!text.contains('\r'), "{text:?}");
         assert_eq!(
             text.lines().map(str::trim).collect::<Vec<_>>().join("|"),

@@ -1,0 +1,137 @@
+//! Renders the change of one object, below comments that explain it.
+
+use ashlar_addr::{InstanceKey, Mode, Resource, ResourceInstance};
+use ashlar_eval::quote;
+
+use super::{
+    layout::{self, View},
+    node::Node,
+    painter::Painter,
+};
+use crate::{Action, Change, Importing, Reason};
+
+/// Whether a change is planned or has happened outside of Ashlar.
+#[derive(Clone, Copy)]
+pub(super) enum Origin {
+    Plan,
+    Drift,
+}
+
+/// Renders a change, with a leading and a trailing newline. `content` is `None` if there is no schema.
+pub(super) fn render(change: &Change, content: Option<&Node>, origin: Origin, painter: Painter) -> String {
+    let view = if change.importing.is_some() {
+        View::Import
+    } else {
+        View::Change
+    };
+    let value = match content {
+        Some(node) => layout::print(node, view, painter),
+        None => {
+            "{\n    # (the provider's schema is unavailable, so the content is not shown)\n    }".to_owned()
+        }
+    };
+    let headings = headings(change, origin, painter).join("\n  # ");
+    let symbol = painter.action(change.action);
+    format!("\n  # {headings}\n{symbol} {} {value}\n", header(&change.address))
+}
+
+/// The keyword and the labels of the block that declares an instance.
+pub(super) fn header(address: &ResourceInstance) -> String {
+    let Resource { mode, kind, name } = &address.resource.resource;
+    let keyword = if *mode == Mode::Managed {
+        "resource"
+    } else {
+        mode.as_str()
+    };
+    format!("{keyword} {} {}", quote(kind), quote(name))
+}
+
+fn headings(change: &Change, origin: Origin, painter: Painter) -> Vec<String> {
+    let (action, moved_from) = (change.action, change.previous_address.as_ref());
+    let address = painter.bold(&match change.deposed {
+        Some(key) => format!("{} (deposed object {key})", change.address),
+        None => change.address.to_string(),
+    });
+    if let (Action::NoOp, Some(from)) = (action, moved_from) {
+        return vec![format!(
+            "{} has moved to {address}",
+            painter.bold(&from.to_string())
+        )];
+    }
+    let forgetting = match change.reason {
+        Some(Reason::ForgotBecauseLifecycleDestroyInState) => {
+            "(the last applied configuration set destroy = false)"
+        }
+        _ => "(the configuration sets destroy = false)",
+    };
+    let lines = [
+        Some(format!("{address} {}", painter.markup(outcome(change, origin)))),
+        matches!(action, Action::Forget | Action::ForgetThenCreate).then(|| forgetting.to_owned()),
+    ];
+    let details = [
+        cause(change).map(|cause| format!("({cause})")),
+        (action == Action::Delete && change.deposed.is_some())
+            .then(|| "(deposed by an earlier replacement that did not complete)".to_owned()),
+        change.importing.as_ref().map(|importing| match importing {
+            Importing::Id(id) if id.marks().is_empty() => {
+                format!("(imported from {:?})", id.as_str().map_or("", |id| id))
+            }
+            _ => "(imported)".to_owned(),
+        }),
+        (action.is_replace() && change.importing.is_some())
+            .then(|| painter.bold_red("Warning: the imported object will be destroyed")),
+        moved_from.map(|from| format!("(moved from {from})")),
+    ];
+    let details = details.into_iter().filter(|_| action != Action::Forget);
+    lines.into_iter().chain(details).flatten().collect()
+}
+
+/// What happens to the object, in the notation of [`Painter::markup`].
+fn outcome(change: &Change, origin: Origin) -> &'static str {
+    match (change.action, origin) {
+        (Action::Create, _) => "will be created",
+        (Action::CreateThenDelete | Action::DeleteThenCreate, _) => match change.reason {
+            Some(Reason::ReplaceByRequest) => "will be !replaced!, as requested",
+            Some(Reason::ReplaceByTriggers) => "will be !replaced! due to changes in replace_triggered_by",
+            Some(Reason::ReplaceBecauseTainted) => "is tainted, so must be !replaced!",
+            _ => "must be !replaced!",
+        },
+        (Action::Delete, Origin::Drift) => "has been deleted",
+        (Action::Delete, Origin::Plan) => "will be !destroyed!",
+        (Action::Forget, _) => "will no longer be managed, but will *not* be destroyed",
+        (Action::ForgetThenCreate, _) => {
+            "must be !replaced!; the existing object will no longer be managed, but will *not* be destroyed"
+        }
+        (Action::NoOp, _) if change.importing.is_some() => "will be *imported*",
+        (Action::NoOp, _) => "is unchanged",
+        (Action::Read, _) => "will be read during apply",
+        (Action::Update, Origin::Drift) => "has changed",
+        (Action::Update, Origin::Plan) => "will be updated in-place",
+    }
+}
+
+fn cause(change: &Change) -> Option<String> {
+    let address @ ResourceInstance { resource, key } = &change.address;
+    Some(match change.reason? {
+        Reason::DeleteBecauseCountIndex => format!("because count no longer includes {key}"),
+        Reason::DeleteBecauseEachKey => format!("because for_each no longer includes {key}"),
+        Reason::DeleteBecauseEnabledFalse => "because enabled is false".into(),
+        Reason::DeleteBecauseNoModule => format!("because {} is no longer declared", resource.module),
+        Reason::DeleteBecauseNoMoveTarget => {
+            let previous = change.previous_address.as_ref().unwrap_or(address);
+            format!("because {previous} moves to the undeclared address {address}")
+        }
+        Reason::DeleteBecauseNoResourceConfig => {
+            format!("because {} is no longer declared", resource.resource)
+        }
+        Reason::DeleteBecauseWrongRepetition => match key {
+            InstanceKey::Int(_) => "because count was removed".into(),
+            InstanceKey::String(_) => "because for_each was removed".into(),
+            _ => "because count or for_each was added".into(),
+        },
+        Reason::ReadBecauseCheckNested => "its check block reads it again after the changes".into(),
+        Reason::ReadBecauseConfigUnknown => "some arguments are unknown until apply".into(),
+        Reason::ReadBecauseDependencyPending => "its dependencies must be applied first".into(),
+        _ => return None,
+    })
+}
