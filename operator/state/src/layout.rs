@@ -26,6 +26,7 @@ pub(crate) fn compact(text: &str) -> Option<Vec<u8>> {
 pub(crate) struct Writer {
     pub(crate) out: Vec<u8>,
     is_indented: bool,
+    depth: usize,
     in_string: bool,
     after_backslash: bool,
 }
@@ -41,7 +42,40 @@ impl Writer {
 
     /// Returns `None` if the JSON nests too deeply.
     fn push(&mut self, mut json: &[u8]) -> Option<()> {
-        todo!()
+        while let [byte, rest @ ..] = json {
+            if self.in_string {
+                json = self.copy_string(json);
+                continue;
+            }
+            json = rest;
+            let before = self.depth;
+            match byte {
+                b' ' | b'\t' | b'\n' | b'\r' => continue,
+                b'[' | b'{' if before == MAX_DEPTH => return None,
+                b'[' | b'{' => self.depth += 1,
+                b']' | b'}' => self.depth = before.saturating_sub(1),
+                b'"' => self.in_string = true,
+                _ => {}
+            }
+            if self.is_indented {
+                self.separate(*byte, before.min(self.depth));
+            }
+            self.out.push(*byte);
+        }
+        Some(())
+    }
+
+    /// Writes the whitespace between the last token and the byte `next`, which is inside `level` brackets.
+    fn separate(&mut self, next: u8, level: usize) {
+        match (self.out.last(), next) {
+            (Some(b'[' | b'{'), b']' | b'}') => {}
+            (Some(b'[' | b'{' | b','), _) | (_, b']' | b'}') => {
+                self.out.push(b'\n');
+                self.out.resize(self.out.len() + 2 * level, b' ');
+            }
+            (Some(b':'), _) => self.out.push(b' '),
+            _ => {}
+        }
     }
 
     /// Copies part of a string, through its next special character. Returns the rest.

@@ -7,7 +7,7 @@ use ashlar_config::Tree;
 use ashlar_graph::Graph;
 use ashlar_state::State;
 
-use super::{Node, condition_nodes, is_ephemeral};
+use super::{Node, condition_nodes, is_ephemeral, targeting::with_outputs};
 
 /// The nodes needed to configure the providers of the removed resources and to evaluate their `prevent_destroy`.
 pub(crate) fn destroy_subgraph(
@@ -60,7 +60,17 @@ fn stored_value_subgraph(graph: &Graph<Node>, mut stack: Vec<Node>) -> Graph<Nod
 
 /// The requests with their dependencies, and the root outputs that depend on no other resources.
 pub(crate) fn invoke_subgraph(graph: &Graph<Node>) -> Graph<Node> {
-    todo!()
+    let needed = graph.needed_by(graph.nodes().filter(|node| matches!(node, Node::Request(_))));
+    let retained = with_outputs(graph, needed, |node| matches!(node, Node::Resource(_)));
+    // Plan digests depend on the order of insertion, which differs from that of `Graph::subgraph`.
+    let mut subgraph = Graph::new();
+    for node in BTreeSet::from_iter(retained) {
+        subgraph.add(node.clone());
+        for dependency in graph.dependencies(node) {
+            subgraph.depend(node.clone(), dependency.clone());
+        }
+    }
+    subgraph
 }
 
 /// The `list` blocks and their dependencies.

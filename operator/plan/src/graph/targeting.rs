@@ -31,17 +31,25 @@ pub(crate) fn select(graph: &mut Graph<Node>, inputs: &GraphInputs<'_>) {
         }
         retained.extend(graph.needed_by(triggers));
     }
-    // An output is up to date if it is downstream of a selected resource and of no omitted one.
-    let resources = graph.nodes().filter(|node| is_targetable(node));
+    let retained = with_outputs(graph, retained, is_targetable);
+    *graph = graph.part(|node| retained.contains(node));
+}
+
+/// Adds the root outputs that depend on a retained resource and on no omitted one, with their dependencies.
+pub(super) fn with_outputs<'g>(
+    graph: &'g Graph<Node>,
+    mut retained: HashSet<&'g Node>,
+    is_resource: fn(&Node) -> bool,
+) -> HashSet<&'g Node> {
+    let resources = graph.nodes().filter(|node| is_resource(node));
     let (selected, omitted): (Vec<&Node>, Vec<&Node>) = resources.partition(|node| retained.contains(*node));
     let stale = graph.needing(omitted);
     let outputs = graph
         .needing(selected)
         .into_iter()
         .filter(|node| matches!(node, Node::Output(module, _) if module.is_root()) && !stale.contains(*node));
-    let with_outputs = graph.needed_by(outputs);
-    let part = graph.part(|node| retained.contains(node) || with_outputs.contains(node));
-    *graph = part;
+    retained.extend(graph.needed_by(outputs));
+    retained
 }
 
 fn is_targetable(node: &Node) -> bool {

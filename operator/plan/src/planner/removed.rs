@@ -4,26 +4,52 @@
 
 use std::collections::BTreeMap;
 
-use ashlar_addr::{AbsResource, ConfigResource, Module as ModuleAddr};
+use ashlar_addr::{AbsResource, Module as ModuleAddr, Resource};
 use ashlar_config::Tree;
 use ashlar_diag::{Diag, Diags};
 
 /// The `destroy` setting for each address in a `removed` block.
 #[derive(Debug, Default)]
-pub(crate) struct RemovedBlocks {}
+pub(crate) struct RemovedBlocks(BTreeMap<(ModuleAddr, Option<Resource>), bool>);
 
 impl RemovedBlocks {
     pub(crate) fn of(tree: &Tree) -> Self {
-        todo!()
+        let mut settings = BTreeMap::new();
+        for (path, member) in &tree.members {
+            for block in &member.module.removed {
+                let module = ModuleAddr([&*path.0, &*block.module.0].concat().into());
+                settings
+                    .entry((module, block.resource.clone()))
+                    .or_insert(block.destroy);
+            }
+        }
+        Self(settings)
     }
 
     /// Reports removed resources and modules that are still declared.
     pub(crate) fn validate(&self, tree: &Tree) -> Diags {
-        todo!()
+        let errors = self.0.keys().filter_map(|(module, resource)| {
+    let resource = resource.as_ref().map(|name| name.within_config(module.clone()));
+    let (kind, header, subject) = match resource {
+        Some(resource) => ("resource", tree.resource(&resource)?.header, resource.to_string()),
+        None => ("module", tree.call(module)?.1.header, module.to_string()),
+    };
+    let detail = format!(
+                "A removed block refers to {subject}, which is still declared. Delete either the {kind} block \
+                 or the removed block."
+    );
+    Some(Diag::error(format!("Removed {kind} still exists"), detail).at(header))
+});
+        errors.collect()
     }
 
     /// Whether to destroy the objects of an orphaned resource, or `None` if no block applies to it.
     pub(crate) fn destroys(&self, resource: &AbsResource) -> Option<bool> {
-        todo!()
+        let module = resource.module.config();
+        std::iter::successors(Some(module.clone()), ModuleAddr::parent)
+            .map(|enclosing| (enclosing, None))
+            .chain([(module, Some(resource.resource.clone()))])
+            .filter_map(|subject| self.0.get(&subject).copied())
+            .reduce(|a, b| a && b)
     }
 }

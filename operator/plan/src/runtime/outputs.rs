@@ -7,7 +7,7 @@ use std::sync::Arc;
 use ashlar_diag::{Diag, Diags, Severity};
 use ashlar_eval::evaluate;
 use ashlar_state::OutputState;
-use ashlar_value::{Data, Mark, Number, Type, Value, convert, ops};
+use ashlar_value::{Mark, Number, Type, Value, convert, ops};
 
 use super::{BlockRef, ModuleValues, instance::conditions, into_result, module_nodes::mark_output};
 use crate::model::{Action, Check, OutputChange};
@@ -139,7 +139,20 @@ fn without_negative_zero(value: Value) -> Value {
 
 /// The change from the stored value of a root output to its planned value.
 pub(crate) fn compare(before: Option<&OutputState>, after: Value, sensitive: bool) -> OutputChange {
-    todo!()
+    let old = before.map_or_else(|| Value::null(Type::Dynamic), |stored| stored.value.clone());
+    let was_sensitive = before.map(|stored| stored.sensitive);
+    let action = match was_sensitive {
+        _ if old.is_null() && after.is_null() => Action::NoOp,
+        Some(flag) if flag == sensitive && ops::equal(&old, &after).as_bool() == Some(true) => Action::NoOp,
+        Some(_) => Action::Update,
+        None => Action::Create,
+    };
+    OutputChange {
+        action,
+        before: old,
+        after,
+        sensitive: (was_sensitive.unwrap_or(false), sensitive),
+    }
 }
 
 /// The change that deletes a root output.

@@ -144,7 +144,26 @@ fn upgrade_object(mut old: Object, index: Option<i64>, deposed: &str, version: u
 /// Before format 3, the length of a map had the key `#` like that of a list, instead of `%`. An empty collection could
 /// be either, so its length is removed.
 fn mark_maps(attributes: &mut BTreeMap<String, String>) {
-    todo!()
+    let is_index = |rest: &str| {
+        rest.split('.')
+            .next()
+            .is_some_and(|first| first.parse::<i64>().is_ok())
+    };
+    // The length keys that change, each with its replacement, if any.
+    let edits = Vec::from_iter(attributes.keys().filter_map(|key| {
+        let prefix = key.strip_suffix('#').filter(|prefix| prefix.ends_with('.'))?;
+        let mut contents = attributes
+            .range(prefix.to_owned()..)
+            .map_while(|(other, _)| other.strip_prefix(prefix))
+            .filter(|rest| !matches!(*rest, "#" | "%"))
+            .peekable();
+        let replacement = contents.peek().map(|_| format!("{prefix}%"));
+        (replacement.is_none() || !contents.all(is_index)).then(|| (key.clone(), replacement))
+    }));
+    for (key, replacement) in edits {
+        let length = attributes.remove(&key);
+        attributes.extend(replacement.zip(length));
+    }
 }
 
 /// Format 1 stores only the value of an output. No old format stores its exact type.

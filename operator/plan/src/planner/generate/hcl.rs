@@ -1,6 +1,8 @@
 //! Formats an imported object as the body of a resource block, without read-only attributes or sensitive values.
 //!
-//! Behavior reference: Terraform `internal/genconfig`.
+//! The text enters plan digests, so its layout must not change.
+
+use std::{collections::BTreeMap, fmt::Write as _, sync::Arc};
 
 use ashlar_value::{
     Data, Type, Value, json, ops,
@@ -10,14 +12,134 @@ use ashlar_value::{
 /// Formats the arguments and nested blocks of `value`, indented by two spaces. With `is_state`, the value is a state
 /// object rather than a configuration, so read-only attributes are omitted. `provider` adds a `provider` argument.
 pub(crate) fn body(block: &Block, value: &Value, is_state: bool, provider: Option<&str>) -> String {
-    todo!()
+    let mut writer = Writer {
+        is_state,
+        lines: Vec::new(),
+    };
+    if let Some(provider) = provider {
+        writer.assignment(1, "provider", provider, false);
+    }
+    writer.body(1, block, value);
+    let first_cell = |line: &Line| "  ".repeat(line.level) + line.key.as_ref().unwrap_or(&line.text);
+    let mut rows: Vec<_> = writer.lines.iter().map(|line| (first_cell(line), line)).collect();
+    append_column(&mut rows, " = ", |line| line.key.is_some().then_some(&line.text));
+    append_column(&mut rows, " # ", |line| line.is_masked.then_some("sensitive"));
+    rows.into_iter().map(|(row, _)| row + "\n").collect()
+}
+
+struct Line {
+    level: usize,
+    /// The left side of a single-line assignment.
+    key: Option<String>,
+    text: String,
+    is_masked: bool,
+}
+
+/// Appends a column to the rows that have a cell in it. The cells of adjacent rows are aligned.
+fn append_column(rows: &mut [(String, &Line)], separator: &str, cell: impl Fn(&Line) -> Option<&str>) {
+    for run in rows.chunk_by_mut(|(_, a), (_, b)| cell(a).and(cell(b)).is_some()) {
+        let width = run.iter().map(|(row, _)| row.chars().count()).max().unwrap_or(0);
+        for (row, line) in run {
+            if let Some(cell) = cell(line) {
+                row.extend([&" ".repeat(width - row.chars().count()), separator, cell]);
+            }
+        }
+    }
 }
 
 struct Writer {
     is_state: bool,
+    lines: Vec<Line>,
 }
 
 impl Writer {
+    fn line(&mut self, level: usize, text: String) {
+        self.lines.push(Line {
+            level,
+            key: None,
+            text,
+            is_masked: false,
+        });
+    }
+
+    fn assignment(&mut self, level: usize, key: &str, text: &str, is_masked: bool) {
+        self.lines.push(Line {
+            level,
+            key: Some(key.to_owned()),
+            text: text.to_owned(),
+            is_masked,
+        });
+    }
+
+    fn body(&mut self, level: usize, block: &Block, object: &Value) {
+        for (name, attribute) in &block.attributes {
+            let value = member(object, name);
+            match self.rendering(attribute, &value, level == 1 && &**name == "id") {
+                Rendering::Omitted => {}
+                Rendering::Masked(text) => self.assignment(level, name, text, true),
+                Rendering::Null => self.assignment(level, name, "null", false),
+                Rendering::Expression => match embedded_json(&value) {
+                    Some(json) => self.expression(level, name, &Outline::of("jsonencode(", &json, ")")),
+                    None => self.expression(level, name, &Outline::of("", &value, "")),
+                },
+                Rendering::Objects(Nesting::Single | Nesting::Group, schema) => {
+                    self.braced(level, &format!("{name} = "), &schema, &value, "");
+                }
+                Rendering::Objects(nesting, schema) => {
+                    let [open, comma, close] = match nesting {
+                        Nesting::Map => ["{", "", "}"],
+                        _ => ["[", ",", "]"],
+                    };
+                    self.line(level, format!("{name} = {open}"));
+                    for (key, element) in objects(nesting, value) {
+                        let prefix = key.map(|key| object_key(&key) + " = ").unwrap_or_default();
+                        self.braced(level + 1, &prefix, &schema, &element, comma);
+                    }
+                    self.line(level, close.to_owned());
+                }
+            }
+        }
+        for (name, nested) in &block.blocks {
+            let value = member(object, name);
+            if value.is_null() || self.is_state && nested.block.deprecated.is_some() {
+                continue;
+            }
+            for (key, element) in objects(nested.nesting, value) {
+                let label = key.map(|key| quote(&key) + " ").unwrap_or_default();
+                self.braced(level, &format!("{name} {label}"), &nested.block, &element, "");
+            }
+        }
+    }
+
+    fn braced(&mut self, level: usize, prefix: &str, block: &Block, object: &Value, suffix: &str) {
+        self.line(level, format!("{prefix}{{"));
+        self.body(level + 1, block, object);
+        self.line(level, format!("}}{suffix}"));
+    }
+
+    fn expression(&mut self, level: usize, key: &str, outline: &Outline<'_>) {
+        let Some(first) = outline.objects.first() else {
+            return self.assignment(level, key, &outline.tail, false);
+        };
+        self.line(level, format!("{key} = {}", first.lead));
+        self.members(level + 1, first);
+        // An object is indented once more for each earlier one that is shallower than all since.
+        let mut shallower = Vec::new();
+        for (previous, object) in outline.objects.iter().zip(&outline.objects[1..]) {
+            shallower.retain(|depth| *depth < object.depth);
+            self.line(level + 1 + shallower.len(), object.lead.clone());
+            shallower.extend((previous.depth < object.depth).then_some(previous.depth));
+            self.members(level + 1 + shallower.len(), object);
+        }
+        self.line(level, outline.tail.clone());
+    }
+
+    fn members(&mut self, level: usize, object: &OutlinedObject<'_>) {
+        for (key, value) in object.members {
+            self.expression(level, &object_key(key), &Outline::of("", value, ""));
+        }
+    }
+
     /// Decides how to write an attribute. Legacy providers store `""` for an unset string and add a top-level `id`.
     fn rendering(&self, attribute: &Attribute, value: &Value, is_id: bool) -> Rendering {
         let is_blank = attribute.optional && value.as_str().is_some_and(|text| text.is_empty());
@@ -31,8 +153,8 @@ impl Writer {
                 Nesting::List | Nesting::Set => Rendering::Masked("[]"),
                 Nesting::Single | Nesting::Group | Nesting::Map => Rendering::Masked("{}"),
             },
-            (_, false) if is_unset => Rendering::Expression("null".to_owned()),
-            (AttributeType::Plain(_), false) => Rendering::Expression(expression(value)),
+            (_, false) if is_unset => Rendering::Null,
+            (AttributeType::Plain(_), false) => Rendering::Expression,
             (AttributeType::Nested { nesting, attributes }, false) => {
                 let attributes = attributes.clone();
                 Rendering::Objects(
@@ -52,9 +174,95 @@ enum Rendering {
     Omitted,
     /// A placeholder for a sensitive value.
     Masked(&'static str),
-    Expression(String),
+    Null,
+    Expression,
     /// Nested objects with this schema.
     Objects(Nesting, Block),
+}
+
+/// The text of an expression, split at its outermost non-empty objects, whose members need lines of their own.
+struct Outline<'v> {
+    objects: Vec<OutlinedObject<'v>>,
+    /// The text after the last member.
+    tail: String,
+}
+
+struct OutlinedObject<'v> {
+    /// The text between the previous object's members and these.
+    lead: String,
+    /// The number of enclosing lists.
+    depth: usize,
+    members: &'v BTreeMap<Arc<str>, Value>,
+}
+
+impl<'v> Outline<'v> {
+    fn of(prefix: &str, value: &'v Value, suffix: &str) -> Self {
+        let mut outline = Self {
+            objects: Vec::new(),
+            tail: prefix.to_owned(),
+        };
+        outline.append(value, 0);
+        outline.tail += suffix;
+        outline
+    }
+
+    fn append(&mut self, value: &'v Value, depth: usize) {
+        match value.data() {
+            Data::Null(_) | Data::Unknown(..) => self.tail += "null",
+            Data::Bool(value) => self.tail += &value.to_string(),
+            Data::Number(number) => self.tail += &number.to_string(),
+            Data::String(text) => self.tail += &quote(text),
+            Data::Map(_, members) | Data::Object(members) if members.is_empty() => self.tail += "{}",
+            Data::Map(_, members) | Data::Object(members) => {
+                let lead = std::mem::replace(&mut self.tail, "}".to_owned()) + "{";
+                self.objects.push(OutlinedObject { lead, depth, members });
+            }
+            Data::List(_, items) | Data::Set(_, items) | Data::Tuple(items) => {
+                self.tail += "[";
+                for (index, item) in items.iter().enumerate() {
+                    self.tail += if index == 0 { "" } else { ", " };
+                    self.append(item, depth + 1);
+                }
+                self.tail += "]";
+            }
+        }
+    }
+}
+
+/// The array or object that a string encodes.
+fn embedded_json(value: &Value) -> Option<Value> {
+    let decoded = json::decode_implied(value.as_str()?.as_bytes()).ok()?;
+    matches!(decoded.data(), Data::Tuple(_) | Data::Object(_)).then_some(decoded)
+}
+
+/// The objects of a nested attribute or block type, with their keys if they form a map.
+fn objects(nesting: Nesting, value: Value) -> Vec<(Option<Arc<str>>, Value)> {
+    match nesting {
+        Nesting::Single | Nesting::Group => vec![(None, value)],
+        _ => ops::elements(&value)
+            .map(|(key, element)| (key.as_str().cloned(), element))
+            .collect(),
+    }
+}
+
+fn object_key(key: &str) -> String {
+    if ashlar_syntax::is_identifier(key) {
+        key.to_owned()
+    } else {
+        quote(key)
+    }
+}
+
+fn quote(text: &str) -> String {
+    let mut escaped = String::new();
+    for c in text.replace("${", "$${").replace("%{", "%%{").chars() {
+        match c {
+            '"' | '\\' | '\n' | '\r' | '\t' => escaped.extend(c.escape_default()),
+            _ if c.is_control() => _ = write!(escaped, "\\u{:04x}", u32::from(c)),
+            _ => escaped.push(c),
+        }
+    }
+    format!("\"{escaped}\"")
 }
 
 /// A member of an object; null where there is none.

@@ -2,7 +2,10 @@
 //!
 //! Behavior reference: Terraform `internal/refactoring/cross_provider_move.go`.
 
-use std::{collections::BTreeMap, sync::Arc};
+use std::{
+    collections::{BTreeMap, btree_map::Entry},
+    sync::Arc,
+};
 
 use ashlar_addr::{Provider as ProviderAddr, ResourceInstance};
 use ashlar_diag::{Diag, Diags, Span};
@@ -18,7 +21,7 @@ use crate::{
             refresh::unknown_identity,
             response::{ObjectDefect, accept_identity, accept_object},
         },
-        locate_optional,
+        into_result, locate_optional,
     },
 };
 
@@ -95,5 +98,56 @@ impl<'s> Conversion<'s> {
             skip_destroy: object.skip_destroy,
         };
         encode_object(&value, schema, parts)
+    }
+}
+
+/// Performs conversions, starting each target provider when it is first needed.
+pub(super) struct Converter<'a> {
+    schemas: &'a Schemas,
+    providers: &'a dyn Providers,
+    started: BTreeMap<ProviderAddr, Arc<dyn Provider>>,
+}
+
+impl<'a> Converter<'a> {
+    pub(super) fn new(schemas: &'a Schemas, providers: &'a dyn Providers) -> Self {
+        Self {
+            schemas,
+            providers,
+            started: BTreeMap::new(),
+        }
+    }
+
+    pub(super) async fn convert(&mut self, conversion: Conversion<'_>) -> Result<Object, Diags> {
+        let Conversion { from, to, object, .. } = conversion;
+        let schema = conversion.target_schema(self.schemas)?;
+        if object.is_flat {
+            let detail = format!(
+                "{from} is stored in the format of Terraform 0.11, which providers cannot move to another \
+                 type. Apply once without the moved block to upgrade it."
+            );
+            return Err(Diag::error("Unsupported state for a move", detail).into());
+        }
+        let provider = match self.started.entry(conversion.target.clone()) {
+            Entry::Occupied(entry) => entry.into_mut(),
+            Entry::Vacant(entry) => entry.insert(self.providers.start(conversion.target).await?),
+        };
+        let request = MoveRequest {
+            source_provider: &conversion.source.to_string(),
+            source_kind: &from.resource.resource.kind,
+            version: object.schema_version,
+            json: &object.attributes,
+            private: &object.private,
+            identity: object.identity.as_ref().map(|id| (id.version, &*id.json)),
+            kind: &to.resource.resource.kind,
+        };
+        let response = provider.move_state(request).await;
+        into_result(locate_optional(response.diags, None, from))?;
+        conversion.encode(response.value, schema)
+    }
+
+    pub(super) async fn close(self) {
+        for provider in self.started.into_values() {
+            provider.close().await;
+        }
     }
 }

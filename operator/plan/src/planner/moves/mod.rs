@@ -14,6 +14,7 @@ use std::{
     borrow::Cow,
     cmp::Ordering,
     collections::{BTreeMap, BTreeSet},
+    sync::Arc,
 };
 
 use ashlar_addr::{AbsResource, InstanceKey, Mode, ProviderConfig, Resource, ResourceInstance};
@@ -21,13 +22,13 @@ use ashlar_config::Tree;
 use ashlar_diag::{Diag, Diags, Span};
 use ashlar_graph::Graph;
 use ashlar_port::Providers;
-use ashlar_state::State;
+use ashlar_state::{ResourceState, State};
 
 use self::{
     convert::{Conversion, Converter},
     pattern::{MoveAddress, MovePattern},
 };
-use crate::model::Schemas;
+use crate::{model::Schemas, runtime::into_result};
 
 /// An explicit or implied move.
 #[derive(Clone, Debug)]
@@ -59,10 +60,145 @@ pub(crate) async fn apply(
     schemas: &Schemas,
     providers: &dyn Providers,
 ) -> Result<Moves, Diags> {
-    todo!()
+    let mut statements: Vec<_> = declared_statements(tree).collect();
+    let ends = || statements.iter().flat_map(|block| [&block.from, &block.to]);
+    let automatic = Vec::from_iter(state.resources.iter().filter_map(|(address, stored)| {
+        automatic_statement(tree, address, stored).filter(|_| !ends().any(|end| end.selects(address)))
+    }));
+    statements.extend(automatic);
+
+    let mut moves = Moves::default();
+    let mut errors = Diags::new();
+    let mut converter = Converter::new(schemas, providers);
+    // Validation reports cycles.
+    for index in graph(&statements).order().unwrap_or_default() {
+        let statement = &statements[index];
+        for transfer in moves.transfers(statement, state) {
+            errors.extend(
+                moves
+                    .perform(transfer, statement, state.to_mut(), &mut converter)
+                    .await,
+            );
+        }
+    }
+    converter.close().await;
+    into_result(errors).map(|_| Moves { statements, ..moves })
+}
+
+/// The `moved` blocks of all modules.
+fn declared_statements(tree: &Tree) -> impl Iterator<Item = Statement> {
+    tree.members.iter().flat_map(move |(path, member)| {
+        member.module.moved.iter().map(move |block| {
+            let (from, to) = MovePattern::pair(path, &block.from, &block.to);
+            let calls = block.to.module.iter();
+            let module = calls.fold(path.clone(), |module, (name, _)| module.child(name.clone()));
+            let destination = block.to.resource.as_ref();
+            let config = destination.and_then(|(resource, _)| tree.resource(&resource.within_config(module)));
+            Statement {
+                from,
+                to,
+                provider: config.map(|config| config.provider_config.clone()),
+                span: block.header,
+            }
+        })
+    })
+}
+
+/// The move that preserves an object when `count` is added to or removed from its resource.
+fn automatic_statement(tree: &Tree, address: &AbsResource, stored: &ResourceState) -> Option<Statement> {
+    let config = tree.resource(&address.config())?;
+    let (from, to, span) = match (&config.count, &config.for_each) {
+        (Some(count), _) => (InstanceKey::None, InstanceKey::Int(0), count.span),
+        (None, None) => (InstanceKey::Int(0), InstanceKey::None, config.header),
+        (None, Some(_)) => return None,
+    };
+    stored.instances.contains_key(&from).then(|| Statement {
+        from: MovePattern::of(&address.instance(from)),
+        to: MovePattern::of(&address.instance(to)),
+        provider: Some(config.provider_config.clone()),
+        span,
+    })
+}
+
+/// One change of the state, with its source and destination.
+enum Transfer {
+    Instance(ResourceInstance, ResourceInstance),
+    Resource(AbsResource, AbsResource),
+}
+
+impl Transfer {
+    /// The old and new address of each affected instance.
+    fn instances(&self, state: &State) -> Vec<(ResourceInstance, ResourceInstance)> {
+        match self {
+            Self::Instance(from, to) => vec![(from.clone(), to.clone())],
+            Self::Resource(from, to) => {
+                let pair = |key: InstanceKey| (from.instance(key.clone()), to.instance(key));
+                keys(state, from).into_iter().map(pair).collect()
+            }
+        }
+    }
 }
 
 impl Moves {
+    /// Decides what a statement moves, and records what it cannot move.
+    fn transfers(&mut self, statement: &Statement, state: &State) -> Vec<Transfer> {
+        let mut in_use = occupied(statement, state);
+        let route = |source: &MoveAddress| {
+            statement
+                .from
+                .rewrite(&statement.to, source)
+                .map(|target| (source.clone(), target))
+        };
+        let routes: Vec<_> = in_use.iter().filter_map(route).collect();
+        let mut transfers = Vec::new();
+        for (source, target) in routes {
+            if !in_use.insert(target.clone()) {
+                self.blocked
+                    .push((source.to_string(), target.to_string(), statement.span));
+                continue;
+            }
+            in_use.remove(&source);
+            let resources = resource_pairs(state, &source, &target).into_iter();
+            transfers.extend(resources.map(|(from, to)| Transfer::Resource(from, to)));
+            if let (MoveAddress::Instance(from), MoveAddress::Instance(to)) = (source, target) {
+                transfers.push(Transfer::Instance(from, to));
+            }
+        }
+        transfers
+    }
+
+    /// Performs and records a transfer. An object whose conversion fails moves unchanged.
+    async fn perform(
+        &mut self,
+        transfer: Transfer,
+        statement: &Statement,
+        state: &mut State,
+        converter: &mut Converter<'_>,
+    ) -> Diags {
+        let mut errors = Diags::new();
+        let mut replacements = Vec::new();
+        for (from, to) in transfer.instances(state) {
+            if let Some(conversion) = Conversion::required(statement, &from, &to, state)
+                && let Some(provider) = &statement.provider
+                && let Some(object) = errors.take(converter.convert(conversion).await)
+            {
+                replacements.push((to.clone(), provider, Arc::new(object)));
+            }
+            self.spans
+                .extend([&from, &to].map(|end| (end.resource.clone(), statement.span)));
+            let initial = self.from.remove(&from).unwrap_or(from);
+            self.from.insert(to, initial);
+        }
+        match transfer {
+            Transfer::Instance(from, to) => state.move_instance(&from, &to),
+            Transfer::Resource(from, to) => state.move_resource(&from, to),
+        }
+        for (address, provider, object) in replacements {
+            state.set(&address, None, provider, Some(object));
+        }
+        errors.map(|error| error.within(statement.span))
+    }
+
     /// The last block that moved an object from or to a resource.
     pub(crate) fn span_of(&self, resource: &AbsResource) -> Option<Span> {
         self.spans.get(resource).copied()
@@ -137,7 +273,14 @@ fn keys(state: &State, resource: &AbsResource) -> Vec<InstanceKey> {
 
 /// The execution order of chained and nested statements, by index.
 fn graph(statements: &[Statement]) -> Graph<usize> {
-    todo!()
+    let mut graph = Graph::new();
+    for (index, statement) in statements.iter().enumerate() {
+        graph.add(index);
+        for earlier in (0..statements.len()).filter(|other| comes_after(statement, &statements[*other])) {
+            graph.depend(index, earlier);
+        }
+    }
+    graph
 }
 
 /// Returns whether `one` must run after `other`. The order must match that of Terraform's `move_execute.go`.

@@ -3,15 +3,14 @@
 //! Behavior reference: Terraform `node_action_invoke.go`, `transform_action_invoke_plan.go`.
 
 use ashlar_addr::{ActionInstance, InstanceKey};
-use ashlar_config::{ActionConfig, Tree};
+use ashlar_config::Tree;
 use ashlar_diag::{Diag, Diags};
-use ashlar_value::Value;
 
-use super::results::Record;
-use crate::{
-    model::{Invocation, unmarked},
-    runtime::{Engine, actions::without_ephemeral, into_result, locate_all},
+use super::{
+    invocations::{Origin, missing_instance, plan_invocation},
+    results::Record,
 };
+use crate::runtime::{Engine, merge_results};
 
 /// Reports requested actions that are not declared.
 pub(crate) fn undeclared_actions(tree: &Tree, requested: &[ActionInstance]) -> Diags {
@@ -32,5 +31,25 @@ pub(super) async fn plan_request(
     requested: &ActionInstance,
     records: &mut Vec<Record>,
 ) -> Result<Diags, Diags> {
-    todo!()
+    let selects_all = requested.key == InstanceKey::None;
+    let module = engine.values.instance(&requested.module);
+    let instances = module
+        .as_ref()
+        .and_then(|module| module.action(&requested.kind, &requested.name));
+    let mut results = Vec::new();
+    for (key, value) in instances.into_iter().flatten() {
+        if selects_all || *key == requested.key {
+            let action = ActionInstance {
+                key: key.clone(),
+                ..requested.clone()
+            };
+            results.push(plan_invocation(engine, &action, value, Origin::Requested, records).await);
+        }
+    }
+    match engine.tree.action(&requested.config()) {
+        Some(config) if results.is_empty() && !selects_all => {
+            Err(missing_instance("Invalid action", requested, config.header))
+        }
+        _ => merge_results(results),
+    }
 }

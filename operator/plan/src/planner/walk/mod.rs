@@ -8,6 +8,7 @@ mod action_triggers;
 mod collector;
 mod concurrent;
 mod instances;
+mod invocations;
 pub(crate) mod lists;
 mod observed;
 mod placeholder;

@@ -80,7 +80,9 @@ fn definitions(tree: &Tree) -> Definitions<'_> {
     for (path, member) in &tree.members {
         let module = &member.module;
         let mut define = |symbol, expr| index.entry((path.clone(), symbol)).or_default().push(expr);
-        todo!("define the variables");
+        for (name, expr) in tree.arguments(path) {
+            define(Symbol::Variable(name), expr);
+        }
         for (name, local) in &module.locals {
             define(Symbol::Local(name.clone()), &local.expr);
         }

@@ -2,15 +2,54 @@
 //!
 //! Nothing is redacted. Behavior reference: Terraform `internal/command/jsonplan`.
 
-use std::collections::BTreeMap;
-
 use ashlar_value::{Data, Mark, Number, Path, PathStep, Type, Value};
-use serde_json::{Map, Value as Json};
+use serde_json::{Value as Json, json};
+
+#[derive(Clone, Copy, PartialEq)]
+enum View {
+    Known,
+    Unknown,
+    Sensitive,
+}
+
+impl View {
+    /// Returns `None` for a value that an object omits.
+    fn member(self, value: &Value) -> Option<Json> {
+        Some(match (self, value.data()) {
+            (Self::Sensitive, _) if value.marks().contains(Mark::Sensitive) => true.into(),
+            (Self::Sensitive, Data::Unknown(Type::List(_) | Type::Set(_) | Type::Tuple(_), _)) => json!([]),
+            (Self::Sensitive, Data::Unknown(Type::Map(_) | Type::Object(_), _)) => json!({}),
+            (Self::Unknown, Data::Unknown(..)) => true.into(),
+            (Self::Known, Data::Null(_)) => Json::Null,
+            (Self::Known, Data::Bool(value)) => (*value).into(),
+            (Self::Known, Data::Number(value)) => number(value),
+            (Self::Known, Data::String(text)) => Json::from(&**text),
+            (_, Data::List(_, items) | Data::Set(_, items) | Data::Tuple(items)) => {
+                items.iter().map(|item| self.element(item)).collect()
+            }
+            (_, Data::Map(_, entries) | Data::Object(entries)) => entries
+                .iter()
+                .filter_map(|(name, value)| Some((&**name, self.member(value)?)))
+                .collect(),
+            _ => return None,
+        })
+    }
+
+    /// Converts a value that cannot be omitted.
+    fn element(self, value: &Value) -> Json {
+        let filler = if self == Self::Known {
+            Json::Null
+        } else {
+            false.into()
+        };
+        self.member(value).unwrap_or(filler)
+    }
+}
 
 /// The known content, or `None` for an unknown value. Unknown attributes are omitted, and unknown elements are null.
 /// Numbers keep every digit; an infinite one, which JSON cannot hold, is null.
 pub(super) fn known(value: &Value) -> Option<Json> {
-    todo!()
+    View::Known.member(value)
 }
 
 /// The known attributes of an object, or `None` if it has none.
@@ -25,12 +64,12 @@ fn number(number: &Number) -> Json {
 
 /// A tree with `true` for each unknown value and `false` for each known primitive. Objects omit `false` members.
 pub(super) fn unknown(value: &Value) -> Json {
-    todo!()
+    View::Unknown.element(value)
 }
 
 /// Like [`unknown`], with `true` for each sensitive value. An unknown collection has the shape of an empty one.
 pub(super) fn sensitive(value: &Value) -> Json {
-    todo!()
+    View::Sensitive.element(value)
 }
 
 /// The steps of a path: names and keys as strings, positions as numbers.

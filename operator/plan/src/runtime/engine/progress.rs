@@ -4,7 +4,7 @@
 
 use ashlar_addr::{DeposedKey, ResourceInstance};
 use ashlar_port::{Activity, Event, KnownBy, Outside, Progress, Task};
-use ashlar_value::{Mark, Marks, Type, Value, convert, schema::Block};
+use ashlar_value::{Data, Mark, Marks, Type, Value, convert, schema::Block};
 
 use super::Engine;
 use crate::model::Importing;
@@ -104,7 +104,28 @@ pub fn display_id(schema: &Block, object: &Value) -> Option<KnownBy> {
 /// Formats an identity as comma-separated `key=value` pairs.
 /// Behavior reference: Terraform `internal/tfdiags/object.go`.
 pub fn identity_text(identity: &Value) -> String {
-    todo!()
+    let pair = |(name, value)| format!("{name}={}", member_text(value));
+    match identity.as_entries() {
+        None => "<null>".to_owned(),
+        Some(members) if members.is_empty() => "<empty>".to_owned(),
+        Some(members) => members.iter().map(pair).collect::<Vec<_>>().join(","),
+    }
+}
+
+fn member_text(value: &Value) -> String {
+    match value.data() {
+        Data::Null(_) => "<null>".to_owned(),
+        Data::List(_, items) | Data::Set(_, items) | Data::Tuple(items) => {
+            format!(
+                "[{}]",
+                items.iter().map(member_text).collect::<Vec<_>>().join(",")
+            )
+        }
+        _ => match convert(value, &Type::String).as_ref().map(Value::as_str) {
+            Ok(Some(text)) => text.to_string(),
+            _ => "<unknown>".to_owned(),
+        },
+    }
 }
 
 impl Importing {

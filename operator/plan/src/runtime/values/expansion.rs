@@ -95,10 +95,24 @@ pub fn combine(expansion: &Expansion, mut instances: BTreeMap<InstanceKey, Value
         Expansion::Switched(false) => Value::null(Type::Dynamic),
         Expansion::Unknown => Value::dynamic(),
         Expansion::Single | Expansion::Switched(true) => take(InstanceKey::None),
-        Expansion::Count(count) => Value::tuple((0..*count).map(InstanceKey::Int).map(take).collect()),
+        Expansion::Count(count) => by_index(instances, *count, &Value::dynamic()),
         Expansion::ForEach(each) => {
             let keys = each.keys();
             Value::shared_object(keys.map(|key| (key, take(InstanceKey::String(key.clone())))))
         }
     }
+}
+
+/// A tuple of the first `count` instances, with `missing` in the gaps.
+pub(super) fn by_index(mut instances: BTreeMap<InstanceKey, Value>, count: i64, missing: &Value) -> Value {
+    let take = |key| instances.remove(&key).unwrap_or_else(|| missing.clone());
+    Value::tuple((0..count).map(InstanceKey::Int).map(take).collect())
+}
+
+/// An object of the instances that have string keys.
+pub(super) fn by_name(instances: &BTreeMap<InstanceKey, Value>) -> Value {
+    Value::shared_object(instances.iter().filter_map(|(key, value)| match key {
+        InstanceKey::String(key) => Some((key, value.clone())),
+        _ => None,
+    }))
 }

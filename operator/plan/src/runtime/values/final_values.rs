@@ -6,7 +6,7 @@ use ashlar_addr::{AbsResource, InstanceKey, ResourceInstance};
 use ashlar_value::Value;
 use parking_lot::Mutex;
 
-use super::{Expansion, combine};
+use super::{Expansion, combine, expansion::by_name};
 
 /// The final values of instances during apply. A reference with a key reads them without waiting for the rest of the
 /// resource.
@@ -59,12 +59,7 @@ impl FinalValues {
             instances.combined = Some(match last {
                 InstanceKey::None | InstanceKey::Wildcard => values.get(last)?.clone(),
                 InstanceKey::Int(last) => combine(&Expansion::Count(last.saturating_add(1)), values.clone()),
-                InstanceKey::String(_) => {
-                    Value::shared_object(values.iter().filter_map(|(key, value)| match key {
-                        InstanceKey::String(key) => Some((key, value.clone())),
-                        _ => None,
-                    }))
-                }
+                InstanceKey::String(_) => by_name(values),
             });
         }
         instances.combined.clone()

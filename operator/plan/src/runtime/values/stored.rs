@@ -3,7 +3,7 @@
 //! Refresh-only, targeted and destroy runs use this, as does the console. Behavior reference: Terraform
 //! `internal/terraform/evaluate.go`.
 
-use std::{collections::BTreeMap, sync::Arc};
+use std::collections::BTreeMap;
 
 use ashlar_addr::{AbsResource, InstanceKey};
 use ashlar_config::ResourceConfig;
@@ -11,6 +11,7 @@ use ashlar_diag::Diags;
 use ashlar_state::State;
 use ashlar_value::{Type, Value, ops, schema::Schema};
 
+use super::expansion::{by_index, by_name};
 use crate::{
     model::{Mode, Schemas, resource_schema},
     objchange::mark_sensitive,
@@ -76,12 +77,26 @@ fn decode_instances(
         .collect()
 }
 
+/// Limits the size of a tuple, because states are untrusted.
 const MAX_INDEX: i64 = 1_000_000;
 
 /// Builds a tuple for `count`, an object for `for_each`, or else the single instance. A missing single instance has an
 /// unknown type, so that its absence causes no error in a valid configuration.
 fn assemble(config: &ResourceConfig, mut instances: BTreeMap<InstanceKey, Value>, ty: &Type) -> Value {
-    todo!()
+    match (&config.count, &config.for_each, &config.lifecycle.enabled) {
+        (Some(_), ..) => match instances.keys().rfind(|key| matches!(key, InstanceKey::Int(_))) {
+            Some(&InstanceKey::Int(last)) if last > MAX_INDEX => Value::dynamic(),
+            Some(&InstanceKey::Int(last)) => by_index(instances, last + 1, &Value::unknown(ty.clone())),
+            _ => Value::tuple(Vec::new()),
+        },
+        (_, Some(_), _) => by_name(&instances),
+        (.., enabled) => instances
+            .remove(&InstanceKey::None)
+            .unwrap_or_else(|| match enabled {
+                Some(_) => Value::null(ty.clone()),
+                None => Value::dynamic(),
+            }),
+    }
 }
 
 /// Replaces the unknown parts of a value with null.
