@@ -27,8 +27,6 @@ pub(crate) struct Writer {
     pub(crate) out: Vec<u8>,
     is_indented: bool,
     depth: usize,
-    /// A line break is pending after an opening bracket, unless the closing one follows immediately.
-    opened: bool,
     in_string: bool,
     after_backslash: bool,
 }
@@ -44,47 +42,39 @@ impl Writer {
 
     /// Returns `None` if the JSON nests too deeply.
     fn push(&mut self, mut json: &[u8]) -> Option<()> {
-        while let Some((&byte, rest)) = json.split_first() {
+        while let [byte, rest @ ..] = json {
             if self.in_string {
                 json = self.copy_string(json);
                 continue;
             }
             json = rest;
+            let before = self.depth;
             match byte {
-                b' ' | b'\t' | b'\n' | b'\r' => {}
-                b'}' | b']' => {
-                    self.depth = self.depth.saturating_sub(1);
-                    if !std::mem::take(&mut self.opened) {
-                        self.break_line();
-                    }
-                    self.out.push(byte);
-                }
-                b',' => {
-                    self.out.push(byte);
-                    self.break_line();
-                }
-                b':' if self.is_indented => self.out.extend_from_slice(b": "),
-                _ => {
-                    if self.opened {
-                        self.break_line();
-                    }
-                    self.out.push(byte);
-                    self.in_string = byte == b'"';
-                    self.opened = matches!(byte, b'{' | b'[');
-                    self.depth += usize::from(self.opened);
-                    if self.depth > MAX_DEPTH {
-                        return None;
-                    }
-                }
+                b' ' | b'\t' | b'\n' | b'\r' => continue,
+                b'[' | b'{' if before == MAX_DEPTH => return None,
+                b'[' | b'{' => self.depth += 1,
+                b']' | b'}' => self.depth = before.saturating_sub(1),
+                b'"' => self.in_string = true,
+                _ => {}
             }
+            if self.is_indented {
+                self.separate(*byte, before.min(self.depth));
+            }
+            self.out.push(*byte);
         }
         Some(())
     }
 
-    fn break_line(&mut self) {
-        if self.is_indented {
-            self.out.push(b'\n');
-            self.out.resize(self.out.len() + 2 * self.depth, b' ');
+    /// Writes the whitespace between the last token and the byte `next`, which is inside `level` brackets.
+    fn separate(&mut self, next: u8, level: usize) {
+        match (self.out.last(), next) {
+            (Some(b'[' | b'{'), b']' | b'}') => {}
+            (Some(b'[' | b'{' | b','), _) | (_, b']' | b'}') => {
+                self.out.push(b'\n');
+                self.out.resize(self.out.len() + 2 * level, b' ');
+            }
+            (Some(b':'), _) => self.out.push(b' '),
+            _ => {}
         }
     }
 

@@ -7,7 +7,7 @@ use ashlar_config::Tree;
 use ashlar_graph::Graph;
 use ashlar_state::State;
 
-use super::{Node, condition_nodes, is_ephemeral};
+use super::{Node, condition_nodes, is_ephemeral, targeting::with_outputs};
 
 /// The nodes needed to configure the providers of the removed resources and to evaluate their `prevent_destroy`.
 pub(crate) fn destroy_subgraph(
@@ -60,21 +60,11 @@ fn stored_value_subgraph(graph: &Graph<Node>, mut stack: Vec<Node>) -> Graph<Nod
 
 /// The requests with their dependencies, and the root outputs that depend on no other resources.
 pub(crate) fn invoke_subgraph(graph: &Graph<Node>) -> Graph<Node> {
-    let is_request = |node: &&Node| matches!(node, Node::Request(_));
-    let mut retained = BTreeSet::from_iter(graph.transitive_dependencies(graph.nodes().filter(is_request)));
-    let is_resource = |node: &&Node| matches!(node, Node::Resource(_));
-    for output in graph
-        .nodes()
-        .filter(|node| matches!(node, Node::Output(module, _) if module.is_root()))
-    {
-        let needed = graph.transitive_dependencies([output]);
-        let mut resources = needed.iter().copied().filter(is_resource).peekable();
-        if resources.peek().is_some() && resources.all(|resource| retained.contains(resource)) {
-            retained.extend(needed);
-        }
-    }
+    let needed = graph.needed_by(graph.nodes().filter(|node| matches!(node, Node::Request(_))));
+    let retained = with_outputs(graph, needed, |node| matches!(node, Node::Resource(_)));
+    // Plan digests depend on the order of insertion, which differs from that of `Graph::subgraph`.
     let mut subgraph = Graph::new();
-    for node in retained {
+    for node in BTreeSet::from_iter(retained) {
         subgraph.add(node.clone());
         for dependency in graph.dependencies(node) {
             subgraph.depend(node.clone(), dependency.clone());
@@ -88,8 +78,8 @@ pub(crate) fn query_subgraph(graph: &Graph<Node>) -> Graph<Node> {
     let lists = graph
         .nodes()
         .filter(|node| matches!(node, Node::Resource(resource) if is_list(resource)));
-    let retained = graph.transitive_dependencies(lists);
-    graph.subgraph(|node| retained.contains(node))
+    let retained = graph.needed_by(lists);
+    graph.part(|node| retained.contains(node))
 }
 
 pub(crate) fn is_list(resource: &ConfigResource) -> bool {

@@ -1,6 +1,8 @@
 //! Formats an imported object as the body of a resource block, without read-only attributes or sensitive values.
 //!
-//! Behavior reference: Terraform `internal/genconfig`.
+//! The text enters plan digests, so its layout must not change.
+
+use std::{collections::BTreeMap, fmt::Write as _, sync::Arc};
 
 use ashlar_value::{
     Data, Type, Value, json, ops,
@@ -11,76 +13,130 @@ use ashlar_value::{
 /// object rather than a configuration, so read-only attributes are omitted. `provider` adds a `provider` argument.
 pub(crate) fn body(block: &Block, value: &Value, is_state: bool, provider: Option<&str>) -> String {
     let mut writer = Writer {
-        lines: Vec::new(),
         is_state,
+        lines: Vec::new(),
     };
     if let Some(provider) = provider {
-        writer.assign("provider", provider, None);
+        writer.assignment(1, "provider", provider, false);
     }
-    writer.block(block, value, true);
-    layout(&writer.lines)
+    writer.body(1, block, value);
+    let first_cell = |line: &Line| "  ".repeat(line.level) + line.key.as_ref().unwrap_or(&line.text);
+    let mut rows: Vec<_> = writer.lines.iter().map(|line| (first_cell(line), line)).collect();
+    append_column(&mut rows, " = ", |line| line.key.is_some().then_some(&line.text));
+    append_column(&mut rows, " # ", |line| line.is_masked.then_some("sensitive"));
+    rows.into_iter().map(|(row, _)| row + "\n").collect()
 }
 
-/// A line, split into the columns that are aligned with adjacent lines.
 struct Line {
-    lead: String,
-    assign: Option<String>,
-    comment: Option<&'static str>,
+    level: usize,
+    /// The left side of a single-line assignment.
+    key: Option<String>,
+    text: String,
+    is_masked: bool,
 }
 
-struct Writer {
-    lines: Vec<Line>,
-    is_state: bool,
-}
-
-impl Writer {
-    fn line(&mut self, lead: impl Into<String>) {
-        self.lines.push(Line {
-            lead: lead.into(),
-            assign: None,
-            comment: None,
-        });
-    }
-
-    /// Writes `NAME = TEXT`. A multiline value is not aligned with its neighbors.
-    fn assign(&mut self, name: &str, text: &str, comment: Option<&'static str>) {
-        let mut lines = text.split('\n');
-        let first = lines.next().unwrap_or_default();
-        let (lead, assign) = if bracket_balance(first) == 0 {
-            (name.to_owned(), Some(format!("= {first}")))
-        } else {
-            (format!("{name} = {first}"), None)
-        };
-        self.lines.push(Line {
-            lead,
-            assign,
-            comment,
-        });
-        for line in lines {
-            match split_assignment(line) {
-                Some((name, rest)) => self.assign(name, rest, None),
-                None => self.line(line),
+/// Appends a column to the rows that have a cell in it. The cells of adjacent rows are aligned.
+fn append_column(rows: &mut [(String, &Line)], separator: &str, cell: impl Fn(&Line) -> Option<&str>) {
+    for run in rows.chunk_by_mut(|(_, a), (_, b)| cell(a).and(cell(b)).is_some()) {
+        let width = run.iter().map(|(row, _)| row.chars().count()).max().unwrap_or(0);
+        for (row, line) in run {
+            if let Some(cell) = cell(line) {
+                row.extend([&" ".repeat(width - row.chars().count()), separator, cell]);
             }
         }
     }
+}
 
-    fn block(&mut self, block: &Block, value: &Value, is_outermost: bool) {
+struct Writer {
+    is_state: bool,
+    lines: Vec<Line>,
+}
+
+impl Writer {
+    fn line(&mut self, level: usize, text: String) {
+        self.lines.push(Line {
+            level,
+            key: None,
+            text,
+            is_masked: false,
+        });
+    }
+
+    fn assignment(&mut self, level: usize, key: &str, text: &str, is_masked: bool) {
+        self.lines.push(Line {
+            level,
+            key: Some(key.to_owned()),
+            text: text.to_owned(),
+            is_masked,
+        });
+    }
+
+    fn body(&mut self, level: usize, block: &Block, object: &Value) {
         for (name, attribute) in &block.attributes {
-            let value = member(value, name);
-            match self.rendering(attribute, &value, is_outermost && &**name == "id") {
+            let value = member(object, name);
+            match self.rendering(attribute, &value, level == 1 && &**name == "id") {
                 Rendering::Omitted => {}
-                Rendering::Masked(text) => self.assign(name, text, Some("# sensitive")),
-                Rendering::Expression(text) => self.assign(name, &text, None),
+                Rendering::Masked(text) => self.assignment(level, name, text, true),
+                Rendering::Null => self.assignment(level, name, "null", false),
+                Rendering::Expression => match embedded_json(&value) {
+                    Some(json) => self.expression(level, name, &Outline::of("jsonencode(", &json, ")")),
+                    None => self.expression(level, name, &Outline::of("", &value, "")),
+                },
+                Rendering::Objects(Nesting::Single | Nesting::Group, schema) => {
+                    self.braced(level, &format!("{name} = "), &schema, &value, "");
+                }
                 Rendering::Objects(nesting, schema) => {
-                    self.objects(name, (Syntax::Attribute, nesting), &schema, &value)
+                    let [open, comma, close] = match nesting {
+                        Nesting::Map => ["{", "", "}"],
+                        _ => ["[", ",", "]"],
+                    };
+                    self.line(level, format!("{name} = {open}"));
+                    for (key, element) in objects(nesting, value) {
+                        let prefix = key.map(|key| object_key(&key) + " = ").unwrap_or_default();
+                        self.braced(level + 1, &prefix, &schema, &element, comma);
+                    }
+                    self.line(level, close.to_owned());
                 }
             }
         }
         for (name, nested) in &block.blocks {
-            let value = member(value, name);
-            if !(value.is_null() || self.is_state && nested.block.deprecated.is_some()) {
-                self.objects(name, (Syntax::Block, nested.nesting), &nested.block, &value);
+            let value = member(object, name);
+            if value.is_null() || self.is_state && nested.block.deprecated.is_some() {
+                continue;
             }
+            for (key, element) in objects(nested.nesting, value) {
+                let label = key.map(|key| quote(&key) + " ").unwrap_or_default();
+                self.braced(level, &format!("{name} {label}"), &nested.block, &element, "");
+            }
+        }
+    }
+
+    fn braced(&mut self, level: usize, prefix: &str, block: &Block, object: &Value, suffix: &str) {
+        self.line(level, format!("{prefix}{{"));
+        self.body(level + 1, block, object);
+        self.line(level, format!("}}{suffix}"));
+    }
+
+    fn expression(&mut self, level: usize, key: &str, outline: &Outline<'_>) {
+        let Some(first) = outline.objects.first() else {
+            return self.assignment(level, key, &outline.tail, false);
+        };
+        self.line(level, format!("{key} = {}", first.lead));
+        self.members(level + 1, first);
+        // An object is indented once more for each earlier one that is shallower than all since.
+        let mut shallower = Vec::new();
+        for (previous, object) in outline.objects.iter().zip(&outline.objects[1..]) {
+            shallower.retain(|depth| *depth < object.depth);
+            self.line(level + 1 + shallower.len(), object.lead.clone());
+            shallower.extend((previous.depth < object.depth).then_some(previous.depth));
+            self.members(level + 1 + shallower.len(), object);
+        }
+        self.line(level, outline.tail.clone());
+    }
+
+    fn members(&mut self, level: usize, object: &OutlinedObject<'_>) {
+        for (key, value) in object.members {
+            self.expression(level, &object_key(key), &Outline::of("", value, ""));
         }
     }
 
@@ -97,8 +153,8 @@ impl Writer {
                 Nesting::List | Nesting::Set => Rendering::Masked("[]"),
                 Nesting::Single | Nesting::Group | Nesting::Map => Rendering::Masked("{}"),
             },
-            (_, false) if is_unset => Rendering::Expression("null".to_owned()),
-            (AttributeType::Plain(_), false) => Rendering::Expression(expression(value)),
+            (_, false) if is_unset => Rendering::Null,
+            (AttributeType::Plain(_), false) => Rendering::Expression,
             (AttributeType::Nested { nesting, attributes }, false) => {
                 let attributes = attributes.clone();
                 Rendering::Objects(
@@ -111,38 +167,6 @@ impl Writer {
             }
         }
     }
-
-    /// Writes each object of a nested attribute or block type between the delimiters of its form.
-    fn objects(&mut self, name: &str, form: (Syntax, Nesting), schema: &Block, value: &Value) {
-        let enclosure = match form {
-            (Syntax::Attribute, Nesting::List | Nesting::Set) => Some(("[", "]")),
-            (Syntax::Attribute, Nesting::Map) => Some(("{", "}")),
-            _ => None,
-        };
-        let delimiters = |key: &str| match form {
-            (Syntax::Attribute, Nesting::Single | Nesting::Group) => (format!("{name} = {{"), "}"),
-            (Syntax::Attribute, Nesting::List | Nesting::Set) => ("{".to_owned(), "},"),
-            (Syntax::Attribute, Nesting::Map) => (format!("{} = {{", key_text(key)), "}"),
-            (Syntax::Block, Nesting::Map) => (format!("{name} {} {{", quoted(key)), "}"),
-            (Syntax::Block, _) => (format!("{name} {{"), "}"),
-        };
-        let objects = match form {
-            (_, Nesting::Single | Nesting::Group) => vec![(Value::null(Type::String), value.clone())],
-            _ => ops::elements(value).collect(),
-        };
-        if let Some((open, _)) = enclosure {
-            self.line(format!("{name} = {open}"));
-        }
-        for (key, object) in objects {
-            let (open, close) = delimiters(key.as_str().map_or("", |key| key));
-            self.line(open);
-            self.block(schema, &object, false);
-            self.line(close);
-        }
-        if let Some((_, close)) = enclosure {
-            self.line(close);
-        }
-    }
 }
 
 /// How an attribute appears in the generated configuration.
@@ -150,16 +174,95 @@ enum Rendering {
     Omitted,
     /// A placeholder for a sensitive value.
     Masked(&'static str),
-    Expression(String),
+    Null,
+    Expression,
     /// Nested objects with this schema.
     Objects(Nesting, Block),
 }
 
-/// The syntax in which nested objects are written.
-#[derive(Clone, Copy)]
-enum Syntax {
-    Attribute,
-    Block,
+/// The text of an expression, split at its outermost non-empty objects, whose members need lines of their own.
+struct Outline<'v> {
+    objects: Vec<OutlinedObject<'v>>,
+    /// The text after the last member.
+    tail: String,
+}
+
+struct OutlinedObject<'v> {
+    /// The text between the previous object's members and these.
+    lead: String,
+    /// The number of enclosing lists.
+    depth: usize,
+    members: &'v BTreeMap<Arc<str>, Value>,
+}
+
+impl<'v> Outline<'v> {
+    fn of(prefix: &str, value: &'v Value, suffix: &str) -> Self {
+        let mut outline = Self {
+            objects: Vec::new(),
+            tail: prefix.to_owned(),
+        };
+        outline.append(value, 0);
+        outline.tail += suffix;
+        outline
+    }
+
+    fn append(&mut self, value: &'v Value, depth: usize) {
+        match value.data() {
+            Data::Null(_) | Data::Unknown(..) => self.tail += "null",
+            Data::Bool(value) => self.tail += &value.to_string(),
+            Data::Number(number) => self.tail += &number.to_string(),
+            Data::String(text) => self.tail += &quote(text),
+            Data::Map(_, members) | Data::Object(members) if members.is_empty() => self.tail += "{}",
+            Data::Map(_, members) | Data::Object(members) => {
+                let lead = std::mem::replace(&mut self.tail, "}".to_owned()) + "{";
+                self.objects.push(OutlinedObject { lead, depth, members });
+            }
+            Data::List(_, items) | Data::Set(_, items) | Data::Tuple(items) => {
+                self.tail += "[";
+                for (index, item) in items.iter().enumerate() {
+                    self.tail += if index == 0 { "" } else { ", " };
+                    self.append(item, depth + 1);
+                }
+                self.tail += "]";
+            }
+        }
+    }
+}
+
+/// The array or object that a string encodes.
+fn embedded_json(value: &Value) -> Option<Value> {
+    let decoded = json::decode_implied(value.as_str()?.as_bytes()).ok()?;
+    matches!(decoded.data(), Data::Tuple(_) | Data::Object(_)).then_some(decoded)
+}
+
+/// The objects of a nested attribute or block type, with their keys if they form a map.
+fn objects(nesting: Nesting, value: Value) -> Vec<(Option<Arc<str>>, Value)> {
+    match nesting {
+        Nesting::Single | Nesting::Group => vec![(None, value)],
+        _ => ops::elements(&value)
+            .map(|(key, element)| (key.as_str().cloned(), element))
+            .collect(),
+    }
+}
+
+fn object_key(key: &str) -> String {
+    if ashlar_syntax::is_identifier(key) {
+        key.to_owned()
+    } else {
+        quote(key)
+    }
+}
+
+fn quote(text: &str) -> String {
+    let mut escaped = String::new();
+    for c in text.replace("${", "$${").replace("%{", "%%{").chars() {
+        match c {
+            '"' | '\\' | '\n' | '\r' | '\t' => escaped.extend(c.escape_default()),
+            _ if c.is_control() => _ = write!(escaped, "\\u{:04x}", u32::from(c)),
+            _ => escaped.push(c),
+        }
+    }
+    format!("\"{escaped}\"")
 }
 
 /// A member of an object; null where there is none.
@@ -168,169 +271,6 @@ fn member(value: &Value, name: &str) -> Value {
         return Value::null(Type::Dynamic);
     }
     ops::get_attr(value, name).unwrap_or_else(|_| Value::null(Type::Dynamic))
-}
-
-/// Formats a value as an expression. A string with a JSON object or array becomes a `jsonencode` call.
-fn expression(value: &Value) -> String {
-    let decoded = value
-        .as_str()
-        .and_then(|text| json::decode_implied(text.as_bytes()).ok())
-        .filter(|decoded| !decoded.is_null() && !decoded.ty().is_primitive());
-    match decoded {
-        Some(decoded) => format!("jsonencode({})", literal(&decoded)),
-        None => literal(value),
-    }
-}
-
-fn literal(value: &Value) -> String {
-    match value.data() {
-        Data::Bool(flag) => flag.to_string(),
-        Data::Number(number) => number.to_string(),
-        Data::String(text) => quoted(text),
-        Data::List(..) | Data::Set(..) | Data::Tuple(_) => {
-            let items: Vec<String> = ops::elements(value).map(|(_, item)| literal(&item)).collect();
-            format!("[{}]", items.join(", "))
-        }
-        Data::Map(..) | Data::Object(_) => {
-            let members: Vec<String> = ops::elements(value)
-                .map(|(key, item)| {
-                    let key = key_text(key.as_str().map_or("", |key| key));
-                    format!("{key} = {}\n", literal(&item))
-                })
-                .collect();
-            if members.is_empty() {
-                return "{}".to_owned();
-            }
-            format!("{{\n{}}}", members.concat())
-        }
-        Data::Null(_) | Data::Unknown(..) => "null".to_owned(),
-    }
-}
-
-/// Quotes a key unless it is an identifier.
-fn key_text(key: &str) -> String {
-    if ashlar_syntax::is_identifier(key) {
-        key.to_owned()
-    } else {
-        quoted(key)
-    }
-}
-
-fn quoted(text: &str) -> String {
-    let mut out = String::from("\"");
-    let mut rest = text;
-    while let Some(c) = rest.chars().next() {
-        rest = &rest[c.len_utf8()..];
-        match c {
-            '"' => out.push_str("\\\""),
-            '\\' => out.push_str("\\\\"),
-            '\n' => out.push_str("\\n"),
-            '\r' => out.push_str("\\r"),
-            '\t' => out.push_str("\\t"),
-            '$' | '%' if rest.starts_with('{') => {
-                out.push(c);
-                out.push(c);
-            }
-            c if c.is_control() => {
-                let code = u32::from(c);
-                out.push_str(&format!("\\u{code:04x}"));
-            }
-            c => out.push(c),
-        }
-    }
-    out.push('"');
-    out
-}
-
-/// Splits a line of the form `KEY = TEXT`.
-fn split_assignment(line: &str) -> Option<(&str, &str)> {
-    let (mut is_quoted, mut is_escaped) = (false, false);
-    for (index, c) in line.char_indices() {
-        match c {
-            _ if is_escaped => is_escaped = false,
-            '\\' if is_quoted => is_escaped = true,
-            '"' => is_quoted = !is_quoted,
-            ' ' if !is_quoted => return Some((&line[..index], line[index..].strip_prefix(" = ")?)),
-            _ => {}
-        }
-    }
-    None
-}
-
-/// The number of opening brackets minus closing brackets, outside quotes.
-fn bracket_balance(text: &str) -> i32 {
-    let (mut net, mut is_quoted, mut is_escaped) = (0, false, false);
-    for c in text.chars() {
-        match c {
-            _ if is_escaped => is_escaped = false,
-            '\\' if is_quoted => is_escaped = true,
-            '"' => is_quoted = !is_quoted,
-            '(' | '[' | '{' if !is_quoted => net += 1,
-            ')' | ']' | '}' if !is_quoted => net -= 1,
-            _ => {}
-        }
-    }
-    net
-}
-
-/// Joins the lines, indenting by bracket depth and aligning adjacent equals signs and comments.
-fn layout(lines: &[Line]) -> String {
-    let assigned = widths(lines, |line| {
-        line.assign.as_ref().map(|_| line.lead.chars().count())
-    });
-    let code_width = |index: usize, line: &Line| {
-        let assign = line.assign.as_ref().map_or(0, |text| text.chars().count());
-        let lead = match assigned.get(index) {
-            Some(Some(width)) => width + 1,
-            _ => line.lead.chars().count(),
-        };
-        lead + assign
-    };
-    let mut index = 0;
-    let commented = widths(lines, |line| {
-        let width = line.comment.map(|_| code_width(index, line));
-        index += 1;
-        width
-    });
-    let mut out = String::new();
-    let mut open: Vec<i32> = Vec::new();
-    for (index, line) in lines.iter().enumerate() {
-        let assign = line.assign.as_deref().unwrap_or_default();
-        let net = bracket_balance(&line.lead) + bracket_balance(assign);
-        let mut closed = (-net).max(0);
-        while let Some(last) = open.last_mut().filter(|_| closed > 0) {
-            let taken = closed.min(*last);
-            *last -= taken;
-            closed -= taken;
-            if *last == 0 {
-                open.pop();
-            }
-        }
-        let mut text = line.lead.clone();
-        if let (Some(Some(width)), false) = (assigned.get(index), assign.is_empty()) {
-            text = format!("{text:<0$}{assign}", width + 1);
-        }
-        if let (Some(Some(width)), Some(comment)) = (commented.get(index), line.comment) {
-            text = format!("{text:<0$}{comment}", width + 1);
-        }
-        out.push_str(&"  ".repeat(open.len() + 1));
-        out.push_str(&text);
-        out.push('\n');
-        if net > 0 {
-            open.push(net);
-        }
-    }
-    out
-}
-
-/// For each line with a width, the maximum width in its run of such lines.
-fn widths(lines: &[Line], width: impl FnMut(&Line) -> Option<usize>) -> Vec<Option<usize>> {
-    let mut all: Vec<Option<usize>> = lines.iter().map(width).collect();
-    for group in all.chunk_by_mut(|a, b| a.is_some() == b.is_some()) {
-        let widest = group.iter().flatten().max().copied();
-        group.fill(widest);
-    }
-    all
 }
 
 #[cfg(test)]

@@ -3,15 +3,14 @@
 //! Behavior reference: Terraform `node_action_invoke.go`, `transform_action_invoke_plan.go`.
 
 use ashlar_addr::{ActionInstance, InstanceKey};
-use ashlar_config::{ActionConfig, Tree};
+use ashlar_config::Tree;
 use ashlar_diag::{Diag, Diags};
-use ashlar_value::Value;
 
-use super::results::Record;
-use crate::{
-    model::{Invocation, unmarked},
-    runtime::{Engine, actions::without_ephemeral, into_result, locate_all},
+use super::{
+    invocations::{Origin, missing_instance, plan_invocation},
+    results::Record,
 };
+use crate::runtime::{Engine, merge_results};
 
 /// Reports requested actions that are not declared.
 pub(crate) fn undeclared_actions(tree: &Tree, requested: &[ActionInstance]) -> Diags {
@@ -32,71 +31,25 @@ pub(super) async fn plan_request(
     requested: &ActionInstance,
     records: &mut Vec<Record>,
 ) -> Result<Diags, Diags> {
-    let Some(config) = engine.tree.action(&requested.config()) else {
-        return Ok(Diags::new());
-    };
+    let selects_all = requested.key == InstanceKey::None;
     let module = engine.values.instance(&requested.module);
     let instances = module
         .as_ref()
         .and_then(|module| module.action(&requested.kind, &requested.name));
-    let mut selected: Vec<(&InstanceKey, &Value)> = instances.into_iter().flatten().collect();
-    if requested.key != InstanceKey::None {
-        selected.retain(|(key, _)| **key == requested.key);
-        if selected.is_empty() {
-            let detail = format!("Action instance {requested} does not exist. Check the instance key.");
-            return Err(Diag::error("Invalid action", detail).at(config.header).into());
+    let mut results = Vec::new();
+    for (key, value) in instances.into_iter().flatten() {
+        if selects_all || *key == requested.key {
+            let action = ActionInstance {
+                key: key.clone(),
+                ..requested.clone()
+            };
+            results.push(plan_invocation(engine, &action, value, Origin::Requested, records).await);
         }
     }
-    let mut diags = Diags::new();
-    for (key, value) in selected {
-        let action = ActionInstance {
-            key: key.clone(),
-            ..requested.clone()
-        };
-        diags.extend(plan_invocation(engine, action, config, value, records).await);
+    match engine.tree.action(&requested.config()) {
+        Some(config) if results.is_empty() && !selects_all => {
+            Err(missing_instance("Invalid action", requested, config.header))
+        }
+        _ => merge_results(results),
     }
-    into_result(diags)
-}
-
-async fn plan_invocation(
-    engine: &Engine<'_>,
-    action: ActionInstance,
-    config: &ActionConfig,
-    value: &Value,
-    records: &mut Vec<Record>,
-) -> Diags {
-    let fail =
-        |summary: &'static str, detail: String| Diags::from(Diag::error(summary, detail).at(config.header));
-    let provider = match engine.provider(&config.provider_config) {
-        Ok(provider) => provider,
-        Err(diags) => return diags,
-    };
-    let plain = unmarked(value);
-    if !plain.is_wholly_known() {
-        let detail = format!(
-            "The configuration of {action} depends on resources that have not been created. Apply the \
-             configuration before invoking the action."
-        );
-        return fail("Partially applied configuration", detail);
-    }
-    let response = engine
-        .with_permit(provider.plan_action(&action.kind, &plain))
-        .await;
-    let mut diags = locate_all(response.diags, &config.body, &action.config());
-    if response.value.is_some() {
-        let detail = format!(
-            "The provider deferred {action}, possibly because a resource it needs does not exist yet. \
-             Apply the configuration before invoking the action."
-        );
-        diags.extend(fail("Provider deferred an action", detail));
-        return diags;
-    }
-    // A failed invocation is still displayed. The errors prevent the plan from being applied.
-    records.push(Record::Invocation(Box::new(Invocation {
-        action,
-        trigger: None,
-        provider: config.provider_config.clone(),
-        config: without_ephemeral(value),
-    })));
-    diags
 }

@@ -2,30 +2,24 @@
 //!
 //! Behavior reference: Terraform `node_action_trigger_plan.go`, `node_action_trigger_instance_plan.go`.
 
-use std::sync::Arc;
-
 use ashlar_addr::{ActionInstance, ConfigResource, ResourceInstance};
 use ashlar_config::{ActionTrigger, TriggerEvent};
-use ashlar_diag::{Diag, Diags};
+use ashlar_diag::{Diag, Diags, Span};
 use ashlar_eval::{Reference, Subject};
 use ashlar_syntax::Expr;
+use ashlar_value::Value;
 use futures::future::join_all;
 
 use super::{
+    invocations::{Origin, missing_instance, plan_invocation},
     results::{Record, Visit, merge_visits},
     static_traversal::static_traversal,
     upstream::Upstream,
 };
 use crate::{
     graph::{Node, condition_nodes},
-    model::{Action, Invocation, Mode, Trigger, unmarked},
-    runtime::{
-        Engine, ModuleValues, Repetition,
-        actions::{condition_holds, merge_diagnostics, without_ephemeral},
-        fail_on_errors,
-        instance::refresh::unexpected_deferral,
-        into_result,
-    },
+    model::{Action, Mode, Trigger},
+    runtime::{Engine, Expansion, ModuleValues, Repetition, actions::condition_holds, into_result},
 };
 
 /// Plans one entry of an `action_trigger` block for all instances of the resource.
@@ -36,48 +30,119 @@ pub(super) async fn plan_trigger(
     upstream: &Upstream,
     records: &mut Vec<Record>,
 ) -> Result<Diags, Diags> {
-    // Only a normal plan creates or updates objects.
-    if engine.mode != Mode::Normal {
-        return Ok(Diags::new());
-    }
-    let config = engine.tree.resource(resource);
-    let triggers = config.map(|config| &config.lifecycle.action_triggers);
-    let Some(trigger) = triggers.and_then(|triggers| triggers.get(block)) else {
+    let entry = engine.tree.resource(resource).and_then(|resource| {
+        let config = resource.lifecycle.action_triggers.get(block)?;
+        Some((config, config.actions.get(at)?))
+    });
+    let (Mode::Normal, Some((config, expr))) = (engine.mode, entry) else {
         return Ok(Diags::new());
     };
-    let Some(expr) = trigger.actions.get(at) else {
-        return Ok(Diags::new());
-    };
-    let mut entries = Vec::new();
-    let mut diags = Diags::new();
-    for (module, address) in engine.values.resource_addresses(resource) {
-        let Some(expansion) = upstream.expansion(&address) else {
+    let addresses = engine.values.resource_addresses(resource);
+    let (mut candidates, mut errors) = (Vec::new(), Diags::new());
+    for (module, address) in &addresses {
+        let Some(expansion) = upstream.expansion(address) else {
             continue;
         };
-        for key in expansion.keys() {
-            // A later plan contains the deferred change and triggers its actions.
-            if engine.is_deferred(&address.instance(key.clone())) {
-                continue;
-            }
-            let entry = resolve_action(expr, &module, &Repetition::of_key(&key)).map(|action| TriggerEntry {
-                module: module.clone(),
-                resource: address.instance(key.clone()),
-                repetition: expansion.repetition(&key),
-                action,
-                trigger,
-                expr,
+        let instances = expansion.keys().into_iter().map(|key| address.instance(key));
+        let instances = instances.filter(|instance| !engine.is_deferred(instance));
+        candidates.extend(instances.filter_map(|instance| {
+            let action = errors.take(resolve_action(expr, module, &Repetition::of_key(&instance.key)))?;
+            let (change, ..) = upstream.changes(address)?.current.get(&instance.key)?;
+            let events = config.events.iter().filter(|event| causes(*change, **event));
+            let triggers = events.map(|&event| Trigger {
+                resource: instance.clone(),
                 block,
                 at,
+                event,
             });
-            entries.extend(diags.take(entry));
-        }
+            Some(Candidate {
+                triggers: triggers.collect(),
+                module,
+                expansion,
+                instance,
+                action,
+            })
+        }));
     }
-    fail_on_errors(&mut diags)?;
-    let visits = entries.iter().map(|entry| async {
+    into_result(errors)?;
+    let visits = candidates.into_iter().map(|candidate| async move {
         let mut records = Vec::new();
-        Visit::new(entry.plan(engine, upstream, &mut records).await, records)
+        let result = match candidate.select(engine, config, expr.span) {
+            Ok(Some(value)) => {
+                let origin = Origin::Triggered(expr.span, candidate.triggers);
+                plan_invocation(engine, &candidate.action, value, origin, &mut records).await
+            }
+            unselected => unselected.map(|_| Diags::new()),
+        };
+        Visit::new(result, records)
     });
     merge_visits(join_all(visits).await, records)
+}
+
+/// A resource instance, with the action instance that the entry names for it.
+struct Candidate<'c, 'a> {
+    module: &'c ModuleValues<'a>,
+    expansion: &'c Expansion,
+    instance: ResourceInstance,
+    action: ActionInstance,
+    /// One for each event that matches the change of the instance.
+    triggers: Vec<Trigger>,
+}
+
+impl<'c> Candidate<'c, '_> {
+    /// Returns the configuration of the action if it must be invoked.
+    fn select(
+        &self,
+        engine: &Engine<'_>,
+        block: &ActionTrigger,
+        span: Span,
+    ) -> Result<Option<&'c Value>, Diags> {
+        let Self { instance, action, .. } = self;
+        let instances = self.module.action(&action.kind, &action.name);
+        let value = instances.and_then(|instances| instances.get(&action.key));
+        let is_blocked = is_blocked(engine, action, block);
+        match (is_blocked, value, &block.condition) {
+            (false, None, _) => Err(missing_instance(
+                "Reference to non-existent action instance",
+                action,
+                span,
+            )),
+            _ if self.triggers.is_empty() => Ok(None),
+            (false, _, None) => Ok(value),
+            (false, Some(value), Some(condition)) => {
+                let repetition = self.expansion.repetition(&instance.key);
+                Ok(condition_holds(condition, &block.events, self.module, repetition)?.then_some(value))
+            }
+            (true, ..) => {
+                let detail = format!(
+                    "{action} must be deferred, but the resource that triggers it, {instance}, is not deferred. \
+                     Apply the dependencies of the action and its condition first, with --target or \
+                     spec.plan.targets."
+                );
+                Err(Diag::error("Invalid action deferral", detail).at(span).into())
+            }
+        }
+    }
+}
+
+/// Whether the action, or anything that the block's condition refers to, is deferred.
+fn is_blocked(engine: &Engine<'_>, action: &ActionInstance, block: &ActionTrigger) -> bool {
+    let (action, deferrals) = (action.config(), engine.deferrals.lock());
+    let mut inputs = block
+        .condition
+        .iter()
+        .flat_map(|condition| condition_nodes(&action.module, condition));
+    !deferrals.is_empty()
+        && (inputs.any(|node| deferrals.affects(&node)) || deferrals.covers(&Node::Action(action.clone())))
+}
+
+fn causes(change: Action, event: TriggerEvent) -> bool {
+    match event {
+        TriggerEvent::BeforeCreate | TriggerEvent::AfterCreate => {
+            change == Action::Create || change.is_replace()
+        }
+        TriggerEvent::BeforeUpdate | TriggerEvent::AfterUpdate => change == Action::Update,
+    }
 }
 
 /// Resolves an entry of the `actions` list to an action instance.
@@ -109,122 +174,4 @@ fn syntax_error(expr: &Expr) -> Diags {
     Diag::error("Invalid action expression", detail)
         .at(expr.span)
         .into()
-}
-
-/// An entry of the `actions` list, for one instance of the resource.
-struct TriggerEntry<'t, 'a> {
-    module: Arc<ModuleValues<'a>>,
-    resource: ResourceInstance,
-    repetition: Repetition,
-    action: ActionInstance,
-    trigger: &'t ActionTrigger,
-    expr: &'t Expr,
-    block: usize,
-    at: usize,
-}
-
-impl TriggerEntry<'_, '_> {
-    async fn plan(
-        &self,
-        engine: &Engine<'_>,
-        upstream: &Upstream,
-        records: &mut Vec<Record>,
-    ) -> Result<Diags, Diags> {
-        let changes = upstream.changes(&self.resource.resource);
-        let Some(&(change, ..)) = changes.and_then(|changes| changes.current.get(&self.resource.key)) else {
-            return Ok(Diags::new());
-        };
-        let mut events = self.trigger.events.to_vec();
-        events.retain(|event| is_triggered(*event, change));
-        if self.depends_on_deferred(engine) {
-            let error = (!events.is_empty()).then(|| self.deferral_error());
-            return into_result(error.into_iter().collect());
-        }
-        let instances = self.module.action(&self.action.kind, &self.action.name);
-        let Some(config) = instances.and_then(|instances| instances.get(&self.action.key)) else {
-            let detail = format!(
-                "Action instance {} does not exist. Check the instance key.",
-                self.action
-            );
-            return Err(Diag::error("Reference to non-existent action instance", detail)
-                .at(self.expr.span)
-                .into());
-        };
-
-        if events.is_empty() {
-            return Ok(Diags::new());
-        }
-        if let Some(condition) = &self.trigger.condition
-            && !condition_holds(
-                condition,
-                &self.trigger.events,
-                &self.module,
-                self.repetition.clone(),
-            )?
-        {
-            return Ok(Diags::new());
-        }
-        let Some(declared) = engine.tree.action(&self.action.config()) else {
-            return Ok(Diags::new());
-        };
-        let provider = engine.provider(&declared.provider_config)?;
-        let response = engine
-            .with_permit(provider.plan_action(&self.action.kind, &unmarked(config)))
-            .await;
-        let diag = merge_diagnostics(
-            &response.diags,
-            "Failed to plan action",
-            "Warnings when planning action",
-        );
-        let mut diags: Diags = diag.map(|diag| diag.at(self.expr.span)).into_iter().collect();
-        if response.value.is_some() {
-            diags.extend(unexpected_deferral(&self.action));
-        }
-        fail_on_errors(&mut diags)?;
-        let planned = events.into_iter().map(|event| Invocation {
-            action: self.action.clone(),
-            trigger: Some(Trigger {
-                resource: self.resource.clone(),
-                block: self.block,
-                at: self.at,
-                event,
-            }),
-            provider: declared.provider_config.clone(),
-            config: without_ephemeral(config),
-        });
-        records.extend(planned.map(Box::new).map(Record::Invocation));
-        Ok(diags)
-    }
-
-    /// Whether the action or the condition depends on a deferred change.
-    fn depends_on_deferred(&self, engine: &Engine<'_>) -> bool {
-        let deferrals = engine.deferrals.lock();
-        if deferrals.is_empty() {
-            return false;
-        }
-        let action = self.action.config();
-        let conditions = self.trigger.condition.iter();
-        let mut referenced = conditions.flat_map(|condition| condition_nodes(&action.module, condition));
-        referenced.any(|node| deferrals.affects(&node)) || deferrals.covers(&Node::Action(action.clone()))
-    }
-
-    /// A change must not trigger a deferred action, because no later plan would invoke it.
-    fn deferral_error(&self) -> Diag {
-        let detail = format!(
-            "{} must be deferred, but the resource that triggers it, {}, is not deferred. Apply the \
-             dependencies of the action and its condition first, with --target or spec.plan.targets.",
-            self.action, self.resource
-        );
-        Diag::error("Invalid action deferral", detail).at(self.expr.span)
-    }
-}
-
-/// Whether a change causes the event. A replacement counts as a creation.
-fn is_triggered(event: TriggerEvent, change: Action) -> bool {
-    match event {
-        TriggerEvent::BeforeCreate | TriggerEvent::AfterCreate => {
-            change == Action::Create || change.is_replace()
-        }
-        TriggerEvent::BeforeUpdate | TriggerEvent::AfterUpdate => change == Action::Update,
-    }
 }

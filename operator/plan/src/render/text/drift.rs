@@ -12,11 +12,10 @@ use ashlar_config::Tree;
 use serde_json::Value as Json;
 
 use super::{
-    diff::{Body, Diff},
-    diff_change,
-    heading::Origin,
-    painter::{Painter, Sign},
-    write_object,
+    compare,
+    node::Node,
+    painter::Painter,
+    resource::{self, Origin},
 };
 use crate::{
     Action, Change, Mode, Plan, Schemas,
@@ -46,14 +45,13 @@ pub(super) fn write(
     );
     out.push_str("\nThe following objects have drifted since the last apply, which may affect this plan:\n");
     for (change, diff) in drift {
-        out.push('\n');
-        write_object(change, Origin::Drift, diff, painter, out);
+        out.push_str(&resource::render(change, diff.as_ref(), Origin::Drift, painter));
     }
     out.push_str(if refresh_only {
         "\nThis refresh-only plan does not modify infrastructure. Apply it to record these changes in the state.\n"
     } else if plan_is_empty {
-"\nApplying this plan removes these objects from the state.\n"
-} else {
+        "\nApplying this plan removes these objects from the state.\n"
+    } else {
         "\nThe plan below may revert these changes. To keep them, update the configuration or add the \
          attributes to ignore_changes.\n"
     });
@@ -68,7 +66,7 @@ fn select<'p>(
     config: Option<&Tree>,
     schemas: &Schemas,
     plan_is_empty: bool,
-) -> Vec<(&'p Change, Option<Diff>)> {
+) -> Vec<(&'p Change, Option<Node>)> {
     if plan.drift.is_empty() {
         return Vec::new();
     }
@@ -86,7 +84,7 @@ fn select<'p>(
         .map(|change| (&change.address, change.deposed))
         .collect();
     let shown = |change: &'p Change| {
-        let mut diff = schema_of(change, schemas).map(|schema| diff_change(change, schema));
+        let mut diff = schema_of(change, schemas).map(|schema| compare::change(change, &schema.block));
         let is_shown = match change.action {
             action if plan.options.mode == Mode::RefreshOnly => {
                 action != Action::NoOp || change.previous_address.is_some()
@@ -102,8 +100,7 @@ fn select<'p>(
                     .filter_map(Json::as_array)
                     .map(Vec::as_slice)
                     .collect();
-                diff.as_mut()
-                    .is_none_or(|diff| prune(diff, &paths) && diff.sign != Sign::Same)
+                diff.as_mut().is_none_or(|diff| diff.restrict(&paths))
             }
         };
         is_shown.then_some((change, diff))
@@ -111,55 +108,10 @@ fn select<'p>(
     plan.drift.iter().filter_map(shown).collect()
 }
 
-/// Removes the changes outside `paths`. Returns false if `diff` has changes and all of them are outside.
-/// Indexes in lists and repeated blocks select every element, because drift can shift positions.
-fn prune(diff: &mut Diff, paths: &[&[Json]]) -> bool {
-    if diff.sign == Sign::Same || paths.iter().any(|path| path.is_empty()) {
-        return true;
-    }
-    if paths.is_empty() {
-        return false;
-    }
-    let mut changed = false;
-    let mut retain = |part: &mut Diff, paths: &[&[Json]]| {
-        let retained = prune(part, paths);
-        changed |= retained && part.sign != Sign::Same;
-        retained
-    };
-    match &mut diff.body {
-        Body::Mapping { entries, .. } => {
-            entries.retain_mut(|(name, part)| retain(part, &descend(paths, name)))
-        }
-        Body::Block { attributes, blocks } => {
-            attributes.retain_mut(|(name, part)| retain(part, &descend(paths, name)));
-            blocks.retain_mut(|block| {
-                let mut paths = descend(paths, &block.kind);
-                if let Some(label) = &block.label {
-                    paths = descend(&paths, label);
-                }
-                retain(&mut block.diff, &paths)
-            });
-        }
-        _ => return true,
-    }
-    changed
-}
-
-/// Returns the rest of each path that covers `name`, without a leading index.
-fn descend<'p>(paths: &[&'p [Json]], name: &str) -> Vec<&'p [Json]> {
-    let rest = |path: &&'p [Json]| match *path {
-        [] => Some(*path),
-        [first, Json::Number(_), rest @ ..] | [first, rest @ ..] => (first == name).then_some(rest),
-    };
-    paths.iter().filter_map(rest).collect()
-}
-
 #[cfg(test)]
 mod tests {
-    use std::collections::BTreeSet;
-
     use super::*;
-    use crate::render::text::{changed, sample};
+    use crate::render::text::sample;
 
     #[test]
     fn paths_select_nested_changes() {
@@ -177,11 +129,9 @@ mod tests {
             (r#"["zone", "z", "via"]"#, ""),
         ] {
             let path: Vec<Json> = serde_json::from_str(path).unwrap();
-            let mut diff = diff_change(&change, schema_of(&change, &schemas).unwrap());
-            assert_eq!(prune(&mut diff, &[&path]), !expected.is_empty(), "{path:?}");
-            let mut names = BTreeSet::new();
-            changed::collect(&diff, "", &mut names);
-            assert_eq!(Vec::from_iter(names).join(" "), expected);
+            let mut diff = compare::change(&change, &schema_of(&change, &schemas).unwrap().block);
+            assert_eq!(diff.restrict(&[&path]), !expected.is_empty(), "{path:?}");
+            assert_eq!(Vec::from_iter(diff.changed_names()).join(" "), expected);
         }
     }
 }

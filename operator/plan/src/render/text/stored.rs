@@ -5,10 +5,15 @@ use std::fmt::Write as _;
 use ashlar_addr::{DeposedKey, ResourceInstance};
 use ashlar_diag::{Diag, Diags, Style};
 use ashlar_state::{Object, State, Status, decode_object};
-use ashlar_value::Marks;
 
-use super::{differ::Differ, draw::draw_value, heading::block_header, painter::Painter};
-use crate::{Schemas, model::find_schema, objchange::mark_sensitive};
+use super::{
+    compare,
+    layout::{self, View},
+    output_value,
+    painter::Painter,
+    resource::header,
+};
+use crate::{Schemas, model::find_schema};
 
 /// Renders the current object of an instance, with a trailing newline. Fails if it is missing or does not match its
 /// schema.
@@ -20,15 +25,13 @@ pub fn stored_object(
 ) -> Result<String, Diags> {
     let Some(object) = state.current(address) else {
         let detail = format!("{address} is not in the state.");
-        return Err(Diag::error("Failed to read state", detail)
-            .or_address(address)
-            .into());
+        return Err(Diag::error("Failed to read state", detail).about(address).into());
     };
     let body = body(state, address, object, schemas, style)?;
     Ok(format!(
         "{}\n{} {body}\n",
         heading(address, None, object),
-        block_header(address)
+        header(address)
     ))
 }
 
@@ -43,7 +46,7 @@ pub fn stored_state(state: &State, schemas: &Schemas, style: Style) -> String {
         if !out.is_empty() {
             out.push('\n');
         }
-        let block_header = block_header(&address);
+        let block_header = header(&address);
         let _ = writeln!(out, "{}", heading(&address, deposed, object));
         let _ = match body(state, &address, object, schemas, style) {
             Ok(body) => writeln!(out, "{block_header} {body}"),
@@ -57,14 +60,13 @@ pub fn stored_state(state: &State, schemas: &Schemas, style: Style) -> String {
         out.push_str("\n\nOutputs:\n\n");
     }
     for (name, output) in &state.outputs {
-        let marks = if output.sensitive {
-            Marks::SENSITIVE
-        } else {
-            Marks::NONE
-        };
-        let value = output.value.clone().with_marks(marks);
-        let diff = Differ::without_schema(0).diff_value(Some(&value), Some(&value));
-        let _ = writeln!(out, "{name} = {}", draw_value(&diff, 0, Painter(style)));
+        let value = output_value(&output.value, output.sensitive);
+        let text = layout::print(
+            &compare::values([Some(&value); 2]),
+            View::Plain(0),
+            Painter(style),
+        );
+        let _ = writeln!(out, "{name} = {text}");
     }
     out
 }
@@ -95,15 +97,9 @@ fn body(
             "Schema version {} is not available to decode {address}. Apply a refresh-only plan to upgrade the state.",
             object.schema_version
         );
-        return Err(Diag::error("Failed to read state", detail)
-            .or_address(address)
-            .into());
+        return Err(Diag::error("Failed to read state", detail).about(address).into());
     };
-    let value = mark_sensitive(
-        &schema.block,
-        decode_object(object, schema).map_err(|errors| errors.map(|error| error.or_address(address)))?,
-    );
-    let diff =
-        Differ::for_object(&schema.block, Vec::new()).diff_block(&schema.block, Some(&value), Some(&value));
-    Ok(draw_value(&diff, 0, Painter(style)))
+    let value = decode_object(object, schema).map_err(|errors| errors.map(|error| error.about(address)))?;
+    let node = compare::objects([Some(&value); 2], &schema.block, &[]);
+    Ok(layout::print(&node, View::Plain(0), Painter(style)))
 }

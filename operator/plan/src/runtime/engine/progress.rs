@@ -4,7 +4,7 @@
 
 use ashlar_addr::{DeposedKey, ResourceInstance};
 use ashlar_port::{Activity, DisplayId, Event, HostServices, Progress, Task};
-use ashlar_value::{Mark, Marks, Type, Value, convert, schema::Block};
+use ashlar_value::{Data, Mark, Marks, Type, Value, convert, schema::Block};
 
 use super::Engine;
 use crate::model::Importing;
@@ -104,29 +104,28 @@ pub fn display_id(schema: &Block, object: &Value) -> Option<DisplayId> {
 /// Formats an identity as comma-separated `key=value` pairs.
 /// Behavior reference: Terraform `internal/tfdiags/object.go`.
 pub fn identity_text(identity: &Value) -> String {
-    let Some(entries) = identity.as_entries() else {
-        return "<null>".to_owned();
-    };
-    if entries.is_empty() {
-        return "<empty>".to_owned();
+    let pair = |(name, value)| format!("{name}={}", member_text(value));
+    match identity.as_entries() {
+        None => "<null>".to_owned(),
+        Some(members) if members.is_empty() => "<empty>".to_owned(),
+        Some(members) => members.iter().map(pair).collect::<Vec<_>>().join(","),
     }
-    let parts = entries
-        .iter()
-        .map(|(key, value)| format!("{key}={}", part_text(value)));
-    parts.collect::<Vec<_>>().join(",")
 }
 
-fn part_text(value: &Value) -> String {
-    if value.is_null() {
-        return "<null>".to_owned();
+fn member_text(value: &Value) -> String {
+    match value.data() {
+        Data::Null(_) => "<null>".to_owned(),
+        Data::List(_, items) | Data::Set(_, items) | Data::Tuple(items) => {
+            format!(
+                "[{}]",
+                items.iter().map(member_text).collect::<Vec<_>>().join(",")
+            )
+        }
+        _ => match convert(value, &Type::String).as_ref().map(Value::as_str) {
+            Ok(Some(text)) => text.to_string(),
+            _ => "<unknown>".to_owned(),
+        },
     }
-    if let Some(items) = value.as_items() {
-        let items: Vec<String> = items.iter().map(part_text).collect();
-        return format!("[{}]", items.join(","));
-    }
-    let text = convert(value, &Type::String).ok();
-    let text = text.as_ref().and_then(Value::as_str);
-    text.map_or_else(|| "<unknown>".to_owned(), |text| text.to_string())
 }
 
 impl Importing {

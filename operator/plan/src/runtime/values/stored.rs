@@ -3,7 +3,7 @@
 //! Refresh-only, targeted and destroy runs use this, as does the console. Behavior reference: Terraform
 //! `internal/terraform/evaluate.go`.
 
-use std::{collections::BTreeMap, sync::Arc};
+use std::collections::BTreeMap;
 
 use ashlar_addr::{AbsResource, InstanceKey};
 use ashlar_config::ResourceConfig;
@@ -11,6 +11,7 @@ use ashlar_diag::Diags;
 use ashlar_state::State;
 use ashlar_value::{Type, Value, ops, schema::Schema};
 
+use super::expansion::{by_index, by_name};
 use crate::{
     model::{Mode, Schemas, resource_schema},
     objchange::mark_sensitive,
@@ -77,41 +78,25 @@ fn decode_instances(
         .collect()
 }
 
+/// Limits the size of a tuple, because states are untrusted.
 const MAX_INDEX: i64 = 1_000_000;
 
 /// Builds a tuple for `count`, an object for `for_each`, or else the single instance. A missing single instance has an
 /// unknown type, so that its absence causes no error in a valid configuration.
 fn assemble(config: &ResourceConfig, mut instances: BTreeMap<InstanceKey, Value>, ty: &Type) -> Value {
-    if config.count.is_some() {
-        let last = instances.keys().filter_map(index).max();
-        if last.is_some_and(|last| last > MAX_INDEX) {
-            // A crafted key in the state must not cause a huge allocation.
-            return Value::dynamic();
-        }
-        let values = (0..=last.unwrap_or(-1)).map(|index| instances.remove(&InstanceKey::Int(index)));
-        let values = values.map(|value| value.unwrap_or_else(|| Value::unknown(ty.clone())));
-        return Value::tuple(values.collect());
-    }
-    if config.for_each.is_some() {
-        let named = instances.into_iter().filter_map(|(key, value)| match key {
-            InstanceKey::String(name) => Some((name, value)),
-            _ => None,
-        });
-        return Value::object(named.collect::<Vec<(Arc<str>, Value)>>());
-    }
-    let single = instances.remove(&InstanceKey::None);
-    // A disabled resource is null. Any other missing resource is unknown.
-    let absent = || match config.lifecycle.enabled {
-        Some(_) => Value::null(ty.clone()),
-        None => Value::dynamic(),
-    };
-    single.unwrap_or_else(absent)
-}
-
-fn index(key: &InstanceKey) -> Option<i64> {
-    match key {
-        InstanceKey::Int(index) => Some(*index),
-        _ => None,
+    match (&config.count, &config.for_each, &config.lifecycle.enabled) {
+        (Some(_), ..) => match instances.keys().rfind(|key| matches!(key, InstanceKey::Int(_))) {
+            Some(&InstanceKey::Int(last)) if last > MAX_INDEX => Value::dynamic(),
+            Some(&InstanceKey::Int(last)) => by_index(instances, last + 1, &Value::unknown(ty.clone())),
+            _ => Value::tuple(Vec::new()),
+        },
+        (_, Some(_), _) => by_name(&instances),
+        (.., enabled) => instances
+            .remove(&InstanceKey::None)
+            .unwrap_or_else(|| match enabled {
+                Some(_) => Value::null(ty.clone()),
+                None => Value::dynamic(),
+            }),
     }
 }
 
