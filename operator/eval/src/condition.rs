@@ -4,7 +4,7 @@
 
 use std::sync::LazyLock;
 
-use ashlar_diag::{Diag, Diags, Span};
+use ashlar_diag::{Diag, DiagKind, Diags, Span};
 use ashlar_syntax::{Block, Expr};
 use ashlar_value::{Dialect, Mark, Type, Value, convert, schema};
 
@@ -96,7 +96,7 @@ impl CheckRule {
             Ok(false) => None,
             Ok(true) => {
                 let text = message.text.unwrap_or_else(|| UNAVAILABLE.to_owned());
-                let error = Diag::error("Module output value precondition failed", text);
+                let error = Diag::error(DiagKind::OutputPreconditionFailed, text);
                 Some(error.at(self.condition.span).with_values(describe_references(
                     &self.condition,
                     scope,
@@ -113,7 +113,7 @@ impl CheckRule {
     }
 
     /// The summary of the error for a value that fails a variable's validation.
-    pub const INVALID_VALUE: &str = "Invalid value for variable";
+    pub const INVALID_VALUE: &str = DiagKind::VariableValidationFailed.summary();
 
     /// Checks a variable's value against this rule. A failed condition is reported at `span`.
     pub fn validate_variable(&self, scope: &dyn Scope, span: Span) -> Diags {

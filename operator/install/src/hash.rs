@@ -39,7 +39,7 @@ pub(crate) fn dir_h1(dir: &Path, mut digest: impl FnMut(&Path) -> io::Result<Str
 
 /// Computes the `h1:` hash of a zip archive without unpacking it to disk.
 pub(crate) fn archive_h1(archive: &File) -> io::Result<String> {
-    let mut zip = zip::ZipArchive::new(archive)?;
+    let mut zip = zip::ZipArchive::new(io::BufReader::new(archive))?;
     h1((0..zip.len()).map(|index| match zip.by_index(index)? {
         entry if entry.is_file() => Ok(Some((entry.name().to_owned(), sha256(entry)?))),
         _ => Ok(None),

@@ -2,14 +2,14 @@
 //!
 //! Behavior reference: Terraform `eval_for_each.go`.
 
-use ashlar_diag::{Diag, Diags};
+use ashlar_diag::{Diag, DiagKind, Diags};
 use ashlar_syntax::Expr;
 use ashlar_value::{Data, Dialect, Mark, Type, Value};
 
 pub(crate) const EPHEMERAL_REPETITION: &str =
     "The value is ephemeral and could change between plan and apply. Use a non-ephemeral value.";
 
-pub(crate) const INVALID_FOR_EACH: &str = "Invalid for_each argument";
+pub(crate) const INVALID_FOR_EACH: &str = DiagKind::InvalidForEach.summary();
 
 const SENSITIVE_KEYS: &str = "The for_each value is sensitive, and instance addresses would reveal its \
     keys. Use a map with non-sensitive keys; its values can be sensitive.";

@@ -3,7 +3,7 @@
 //! Behavior reference: Terraform `node_resource_validate.go` (`validateImportTargets`), `eval_import.go`.
 
 use ashlar_addr::{InstanceKey, Module as ModuleAddr, Resource};
-use ashlar_diag::{Diag, Diags};
+use ashlar_diag::{Diag, DiagKind, Diags};
 use ashlar_eval::{Scope, evaluate_as};
 use ashlar_syntax::Expr;
 use ashlar_value::{Dialect, Type, schema::IdentitySchema};
@@ -43,7 +43,7 @@ fn undeclared_target(import: &Import) -> Diag {
         "The import target {} is not declared. Add a resource block for it.",
         import.resource.1
     );
-    let summary = "Configuration for import target does not exist";
+    let summary = DiagKind::UndeclaredImportTarget.summary();
     Diag::error(summary, detail).at(import.to.span)
 }
 

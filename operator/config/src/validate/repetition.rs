@@ -2,7 +2,7 @@
 //!
 //! Behavior reference: Terraform `eval_count.go`, `eval_for_each.go` (`ValidateResourceValue`).
 
-use ashlar_diag::{Diag, Diags};
+use ashlar_diag::{Diag, DiagKind, Diags};
 use ashlar_eval::{Scope, evaluate, evaluate_as};
 use ashlar_syntax::Expr;
 use ashlar_value::{Mark, Number, Type, Value};
@@ -41,6 +41,6 @@ fn check_count_value(value: &Value, expr: &Expr) -> Diags {
         .marks()
         .contains(Mark::Ephemeral)
         .then_some(EPHEMERAL_REPETITION);
-    let error = |detail| Diag::error("Invalid count argument", detail).at(expr.span);
+    let error = |detail| Diag::error(DiagKind::InvalidCount, detail).at(expr.span);
     ephemeral.into_iter().chain(range).map(error).collect()
 }

@@ -18,7 +18,7 @@ pub(crate) fn add_releases<N: Clone + Eq + Hash + Ord>(
 ) {
     let is_sink = |node: &N| !is_barrier(node) && graph.dependents(node).all(&is_barrier);
     let awaited = |resource: &N| -> BTreeSet<N> {
-        let users = graph.needing([resource]);
+        let users = graph.transitive_dependents([resource]);
         let others = users.into_iter().filter(|user| *user != resource);
         let ends = others.flat_map(|user| [is_sink(user).then(|| user.clone()), release(user)]);
         ends.flatten().chain([resource.clone()]).collect()

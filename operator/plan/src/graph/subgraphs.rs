@@ -60,7 +60,7 @@ fn stored_value_subgraph(graph: &Graph<Node>, mut stack: Vec<Node>) -> Graph<Nod
 
 /// The requests with their dependencies, and the root outputs that depend on no other resources.
 pub(crate) fn invoke_subgraph(graph: &Graph<Node>) -> Graph<Node> {
-    let needed = graph.needed_by(graph.nodes().filter(|node| matches!(node, Node::Request(_))));
+    let needed = graph.transitive_dependencies(graph.nodes().filter(|node| matches!(node, Node::Request(_))));
     let retained = with_outputs(graph, needed, |node| matches!(node, Node::Resource(_)));
     // Plan digests depend on the order of insertion, which differs from that of `Graph::subgraph`.
     let mut subgraph = Graph::new();
@@ -78,8 +78,8 @@ pub(crate) fn query_subgraph(graph: &Graph<Node>) -> Graph<Node> {
     let lists = graph
         .nodes()
         .filter(|node| matches!(node, Node::Resource(resource) if is_list(resource)));
-    let retained = graph.needed_by(lists);
-    graph.part(|node| retained.contains(node))
+    let retained = graph.transitive_dependencies(lists);
+    graph.subgraph(|node| retained.contains(node))
 }
 
 pub(crate) fn is_list(resource: &ConfigResource) -> bool {

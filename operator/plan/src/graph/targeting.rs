@@ -16,7 +16,7 @@ pub(crate) fn select(graph: &mut Graph<Node>, inputs: &GraphInputs<'_>) {
     if inputs.selection.is_whole() {
         return;
     }
-    let mut retained = graph.needed_by(selected_resources(graph, inputs));
+    let mut retained = graph.transitive_dependencies(selected_resources(graph, inputs));
     // A resource includes its action triggers, which may depend on further resources.
     loop {
         let is_missing_trigger = |node: &&Node| match node {
@@ -29,10 +29,10 @@ pub(crate) fn select(graph: &mut Graph<Node>, inputs: &GraphInputs<'_>) {
         if triggers.is_empty() {
             break;
         }
-        retained.extend(graph.needed_by(triggers));
+        retained.extend(graph.transitive_dependencies(triggers));
     }
     let retained = with_outputs(graph, retained, is_targetable);
-    *graph = graph.part(|node| retained.contains(node));
+    *graph = graph.subgraph(|node| retained.contains(node));
 }
 
 /// Adds the root outputs that depend on a retained resource and on no omitted one, with their dependencies.
@@ -43,12 +43,12 @@ pub(super) fn with_outputs<'g>(
 ) -> HashSet<&'g Node> {
     let resources = graph.nodes().filter(|node| is_resource(node));
     let (selected, omitted): (Vec<&Node>, Vec<&Node>) = resources.partition(|node| retained.contains(*node));
-    let stale = graph.needing(omitted);
+    let stale = graph.transitive_dependents(omitted);
     let outputs = graph
-        .needing(selected)
+        .transitive_dependents(selected)
         .into_iter()
         .filter(|node| matches!(node, Node::Output(module, _) if module.is_root()) && !stale.contains(*node));
-    retained.extend(graph.needed_by(outputs));
+    retained.extend(graph.transitive_dependencies(outputs));
     retained
 }
 
@@ -73,7 +73,7 @@ fn selected_resources<'g>(graph: &'g Graph<Node>, inputs: &GraphInputs<'_>) -> V
     if !targets.is_empty() {
         return nodes()
             .filter(|node| match node {
-                Node::Resource(resource) => targets.iter().any(|target| target.concerns(resource)),
+                Node::Resource(resource) => targets.iter().any(|target| target.overlaps(resource)),
                 Node::Orphan(resource) => is_selected(resource).any(|selected| selected),
                 _ => false,
             })
@@ -83,7 +83,7 @@ fn selected_resources<'g>(graph: &'g Graph<Node>, inputs: &GraphInputs<'_>) -> V
     for node in nodes() {
         let (any_excluded, all_excluded) = match node {
             Node::Resource(resource) => (
-                excludes.iter().any(|target| target.concerns(resource)),
+                excludes.iter().any(|target| target.overlaps(resource)),
                 excludes.iter().any(|target| target.contains_all(resource)),
             ),
             Node::Orphan(resource) => (
@@ -96,7 +96,7 @@ fn selected_resources<'g>(graph: &'g Graph<Node>, inputs: &GraphInputs<'_>) -> V
             excluded.insert(node);
         }
         if any_excluded {
-            let dependents = graph.needing([node]);
+            let dependents = graph.transitive_dependents([node]);
             excluded.extend(
                 dependents
                     .into_iter()

@@ -4,7 +4,7 @@
 
 use std::sync::Arc;
 
-use ashlar_diag::{Diag, Diags, Severity};
+use ashlar_diag::{Diag, DiagKind, Diags, Severity};
 use ashlar_eval::evaluate;
 use ashlar_state::OutputState;
 use ashlar_value::{Mark, Number, Type, Value, convert, ops};
@@ -38,7 +38,7 @@ pub fn evaluate_output(
     let mut check = None;
     let mut diags = Diags::new();
     if !output.preconditions.is_empty() {
-        let summary = "Module output value precondition failed";
+        let summary = DiagKind::OutputPreconditionFailed.summary();
         let (result, new_diags) =
             conditions::check(&output.preconditions, &module.scope(), summary, severity);
         check = Some(result);

@@ -141,7 +141,11 @@ fn meta_location(page: &str) -> Option<String> {
     // Each element is parsed separately, so malformed markup elsewhere cannot hide it.
     page.split("<meta").skip(1).find_map(|rest| {
         let rest = rest.strip_prefix(char::is_whitespace)?;
-        let tag = rest.get(..ElementParser::default().feed(rest.as_bytes())?)?;
+        // An apostrophe in an unquoted value looks like an open quotation to the XML parser.
+        let end = ElementParser::default()
+            .feed(rest.as_bytes())
+            .or_else(|| rest.find('>'))?;
+        let tag = rest.get(..end)?;
         let attribute = |name: &str| {
             let mut all = Attributes::html(tag.strip_suffix('/').unwrap_or(tag), 0);
             all.with_checks(false)
@@ -156,6 +160,12 @@ fn meta_location(page: &str) -> Option<String> {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn an_unquoted_location_can_contain_an_apostrophe() {
+        let page = "<meta name=terraform-get content=it's.zip>";
+        assert_eq!(meta_location(page).as_deref(), Some("it's.zip"));
+    }
 
     #[test]
     fn a_meta_element_gives_the_package_location() {

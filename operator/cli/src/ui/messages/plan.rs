@@ -86,7 +86,7 @@ fn change(change: &Change, plan: &Plan) -> Json {
         (Action::NoOp, None, Some(_)) => "import",
         (other, ..) => action(other),
     };
-    let importing = change.importing.as_ref().map(|source| match source.known_by() {
+    let importing = change.importing.as_ref().map(|source| match source.display_id() {
         Some(known) if known.key == "id" => json!({ "id": &*known.value }),
         _ => json!({}),
     });

@@ -1,6 +1,6 @@
 //! Expands, counts and evaluates the arguments of a call.
 
-use ashlar_diag::{Diag, Diags, Span};
+use ashlar_diag::{Diag, DiagKind, Diags, Span};
 use ashlar_funcs::{Builtin, FuncErrorKind};
 use ashlar_syntax::{Call, Expr};
 use ashlar_value::{Data, Type, Value, describe};
@@ -96,7 +96,7 @@ impl Evaluator<'_> {
                 let actual = describe::value(&value, self.inherited.get());
                 let detail =
                     format!("The argument before ... must be a list, a set or a tuple, but is {actual}.");
-                let error = Diag::error("Invalid expanding argument value", detail);
+                let error = Diag::error(DiagKind::InvalidExpandingArgument, detail);
                 diags.push(error.at(list.span).with_context(call.span));
                 None
             }

@@ -32,7 +32,7 @@ pub(crate) fn argument_diagnostic(expr: &Expr, call: &Call, param: &str, reason:
     );
     Diag::error(FuncErrorKind::Argument.summary(), detail)
         .at(span)
-        .within(expr.span)
+        .with_context(expr.span)
 }
 
 /// Creates an error for the call as a whole.

@@ -196,7 +196,7 @@ impl Moves {
         for (address, provider, object) in replacements {
             state.set(&address, None, provider, Some(object));
         }
-        errors.map(|error| error.within(statement.span))
+        errors.map(|error| error.with_context(statement.span))
     }
 
     /// The last block that moved an object from or to a resource.
@@ -218,7 +218,7 @@ impl Moves {
                  conflict with `ashlar state mv` before applying.",
                 lines.concat()
             );
-            Diag::warning("Unresolved resource instance address changes", detail).within(*span)
+            Diag::warning("Unresolved resource instance address changes", detail).with_context(*span)
         })
     }
 }

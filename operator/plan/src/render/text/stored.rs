@@ -25,7 +25,9 @@ pub fn stored_object(
 ) -> Result<String, Diags> {
     let Some(object) = state.current(address) else {
         let detail = format!("{address} is not in the state.");
-        return Err(Diag::error("Failed to read state", detail).about(address).into());
+        return Err(Diag::error("Failed to read state", detail)
+            .or_address(address)
+            .into());
     };
     let body = body(state, address, object, schemas, style)?;
     Ok(format!(
@@ -97,9 +99,12 @@ fn body(
             "Schema version {} is not available to decode {address}. Apply a refresh-only plan to upgrade the state.",
             object.schema_version
         );
-        return Err(Diag::error("Failed to read state", detail).about(address).into());
+        return Err(Diag::error("Failed to read state", detail)
+            .or_address(address)
+            .into());
     };
-    let value = decode_object(object, schema).map_err(|errors| errors.map(|error| error.about(address)))?;
+    let value =
+        decode_object(object, schema).map_err(|errors| errors.map(|error| error.or_address(address)))?;
     let node = compare::objects([Some(&value); 2], &schema.block, &[]);
     Ok(layout::print(&node, View::Plain(0), Painter(style)))
 }
