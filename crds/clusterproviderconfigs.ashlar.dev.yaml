@@ -31,8 +31,8 @@ spec:
         properties:
           spec:
             description: >-
-              The provider, the environment and files that only it receives, and the
-              namespaces that may use them.
+              A provider, its environment variables and files, and the namespaces that may
+              use them.
             properties:
               allowJobs:
                 description: >-
@@ -127,8 +127,8 @@ spec:
                               type: string
                             namespace:
                               description: >-
-                                Its namespace. Defaults to this one. A Workspace in another namespace must list
-                                this one in `spec.outputs.shareWith`.
+                                Namespace of the dependency, if it is not your own. Its
+                                `spec.outputs.shareWith` must list your namespace.
                               maxLength: 63
                               minLength: 1
                               pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
@@ -258,8 +258,8 @@ spec:
                               type: string
                             namespace:
                               description: >-
-                                Its namespace. Defaults to this one. A Workspace in another namespace must list
-                                this one in `spec.outputs.shareWith`.
+                                Namespace of the dependency, if it is not your own. Its
+                                `spec.outputs.shareWith` must list your namespace.
                               maxLength: 63
                               minLength: 1
                               pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$

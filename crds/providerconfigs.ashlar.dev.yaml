@@ -30,7 +30,9 @@ spec:
           its namespace can use.
         properties:
           spec:
-            description: The provider, and the environment and files that only it receives.
+            description: >-
+              A provider, with the environment variables and files that are passed only to
+              that provider.
             properties:
               credentialFiles:
                 description: Files for this provider. Tokens are those of the Workspace's ServiceAccount.
@@ -119,8 +121,8 @@ spec:
                               type: string
                             namespace:
                               description: >-
-                                Its namespace. Defaults to this one. A Workspace in another namespace must list
-                                this one in `spec.outputs.shareWith`.
+                                Namespace of the dependency, if it is not your own. Its
+                                `spec.outputs.shareWith` must list your namespace.
                               maxLength: 63
                               minLength: 1
                               pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
@@ -250,8 +252,8 @@ spec:
                               type: string
                             namespace:
                               description: >-
-                                Its namespace. Defaults to this one. A Workspace in another namespace must list
-                                this one in `spec.outputs.shareWith`.
+                                Namespace of the dependency, if it is not your own. Its
+                                `spec.outputs.shareWith` must list your namespace.
                               maxLength: 63
                               minLength: 1
                               pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$

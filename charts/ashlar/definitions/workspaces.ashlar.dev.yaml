@@ -285,8 +285,8 @@ spec:
                               type: string
                             namespace:
                               description: >-
-                                Its namespace. Defaults to this one. A Workspace in another namespace must list
-                                this one in `spec.outputs.shareWith`.
+                                Namespace of the dependency, if it is not your own. Its
+                                `spec.outputs.shareWith` must list your namespace.
                               maxLength: 63
                               minLength: 1
                               pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
@@ -382,8 +382,8 @@ spec:
                       type: string
                     namespace:
                       description: >-
-                        Its namespace. Defaults to this one. A Workspace in another namespace must list
-                        this one in `spec.outputs.shareWith`.
+                        Namespace of the dependency, if it is not your own. Its
+                        `spec.outputs.shareWith` must list your namespace.
                       maxLength: 63
                       minLength: 1
                       pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
@@ -523,8 +523,8 @@ spec:
                               type: string
                             namespace:
                               description: >-
-                                Its namespace. Defaults to this one. A Workspace in another namespace must list
-                                this one in `spec.outputs.shareWith`.
+                                Namespace of the dependency, if it is not your own. Its
+                                `spec.outputs.shareWith` must list your namespace.
                               maxLength: 63
                               minLength: 1
                               pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
@@ -1495,8 +1495,8 @@ spec:
                               type: string
                             namespace:
                               description: >-
-                                Its namespace. Defaults to this one. A Workspace in another namespace must list
-                                this one in `spec.outputs.shareWith`.
+                                Namespace of the dependency, if it is not your own. Its
+                                `spec.outputs.shareWith` must list your namespace.
                               maxLength: 63
                               minLength: 1
                               pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
@@ -1737,7 +1737,7 @@ spec:
                       changed, or the annotation was added after a change.
                     type: boolean
                   inputs:
-                    description: First input digest of that spec. For internal use.
+                    description: First input digest of the spec that `specHash` identifies. For internal use.
                     type: string
                   specHash:
                     description: Keyed hash of the spec that the last author wrote. For internal use.
@@ -1869,8 +1869,8 @@ spec:
                 type: integer
               fallbackPlan:
                 description: >-
-                  Digest of a stored plan that was not completely applied. Until an apply
-                  succeeds, a destroy uses it if its inputs are gone.
+                  Digest of the stored plan that a destroy uses if the inputs are gone and no
+                  apply has succeeded yet.
                 type: string
               holds:
                 description: >-
@@ -1912,8 +1912,8 @@ spec:
                 type: array
               holdsVersion:
                 description: >-
-                  Number of changes to `holds`, which shows whether the copy in the state is
-                  newer. For internal use.
+                  Version number of `holds`, which is compared with that of the copy in the
+                  state. For internal use.
                 format: int32
                 type: integer
               inputs:
@@ -2032,8 +2032,8 @@ spec:
                 type: integer
               otherHandledReconcileAt:
                 description: >-
-                  Value that the other of those two annotations had at that time, if both were
-                  set.
+                  If both `requestedAt` annotations were set, the handled value that is not in
+                  `lastHandledReconcileAt`.
                 type: string
               outputs:
                 description: First 200 outputs of the root module.
@@ -2231,7 +2231,7 @@ spec:
                         description: "Hash of `spec.driftDetection.ignore`. For internal use: if it does not match, the operator plans again."
                         type: string
                       resources:
-                        description: First 50 of them.
+                        description: First 50 resource instances with drift that is not ignored.
                         items:
                           description: A resource instance that changed outside Ashlar.
                           properties:
@@ -2716,8 +2716,8 @@ spec:
                 type: array
               syncedEdits:
                 description: >-
-                  Hash of the source and variables at that time, without the outputs of other
-                  Workspaces.
+                  Hash of the source and variables behind `syncedInputs`, without the outputs of
+                  other Workspaces.
                 type: string
               syncedInputs:
                 description: Value of `inputs.digest` when the infrastructure was last up to date.
