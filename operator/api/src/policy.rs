@@ -53,7 +53,7 @@ pub struct PlanPolicySpec {
 
 /// A condition on a plan, and its consequence.
 #[derive(KubeSchema, Clone, Debug, Default, Deserialize, Serialize, PartialEq)]
-#[x_kube(validation = rules::require_needs_its_effect())]
+#[x_kube(validation = rules::require_only_with_approval_effect())]
 #[serde(rename_all = "camelCase")]
 pub struct PolicyRule {
     /// Name of the rule, which is unique in the policy.

@@ -156,7 +156,7 @@ pub(crate) fn auto_when_needs_expressions() -> Rule {
     )
 }
 
-pub(crate) fn require_needs_its_effect() -> Rule {
+pub(crate) fn require_only_with_approval_effect() -> Rule {
     rule(
         "!has(self.require) || self.effect == 'RequireApproval'",
         "require is allowed only with the effect RequireApproval",

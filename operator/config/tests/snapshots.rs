@@ -132,3 +132,11 @@ fn results_match_the_snapshots() {
         assert_eq!(run(input).join("\n"), expected, "{input}");
     }
 }
+
+#[test]
+fn a_module_source_can_depend_on_a_long_chain_of_locals() {
+    let chain = Vec::from_iter((0..5000).map(|index| format!("l{index} = local.l{}", index + 1))).join("; ");
+    let text = format!(r#"locals {{ {chain}; l5000 = "./m" }}; module "m" {{ source = local.l0 }}"#);
+    let (tree, diags) = load(&text, Dialect::OpenTofu, &mut Sources::new());
+    assert_eq!((tree.members.len(), diags), (2, Diags::new()));
+}

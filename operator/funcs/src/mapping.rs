@@ -175,31 +175,29 @@ fn merge_type(args: &Args<'_>) -> Result<Type, FuncError> {
     if !unchecked_merge_arguments(values)?.is_empty() {
         return Ok(Type::Dynamic);
     }
-    let types: Vec<Type> = values.iter().map(Value::ty).collect();
-    if let [first, rest @ ..] = types.as_slice()
-        && rest.iter().all(|ty| ty == first)
+    // The types are not collected, because many arguments can share one large object.
+    let mut types = values.iter().map(Value::ty);
+    if let Some(first) = types.next()
+        && types.all(|ty| ty == first)
     {
-        return Ok(first.clone());
+        return Ok(first);
     }
-    let attributes: Option<Vec<Vec<_>>> = values
-        .iter()
-        .zip(&types)
-        .filter(|(value, _)| !value.is_null())
-        .map(|(value, ty)| match (value.data(), ty) {
+    let mut attributes = BTreeMap::new();
+    for value in values.iter().filter(|value| !value.is_null()) {
+        match (value.data(), &value.ty()) {
             (Data::Map(element, entries), _) => {
-                Some(entries.keys().map(|key| (key.clone(), element.clone())).collect())
+                attributes.extend(entries.keys().map(|key| (key.clone(), element.clone())))
             }
-            (_, Type::Object(object)) => Some(
+            (_, Type::Object(object)) => attributes.extend(
                 object
                     .attrs()
                     .iter()
-                    .map(|attr| (attr.name.clone(), attr.ty.clone()))
-                    .collect(),
+                    .map(|attr| (attr.name.clone(), attr.ty.clone())),
             ),
-            _ => None,
-        })
-        .collect();
-    Ok(attributes.map_or(Type::Dynamic, |attributes| Type::object(attributes.concat())))
+            _ => return Ok(Type::Dynamic),
+        }
+    }
+    Ok(Type::object(attributes))
 }
 
 fn merge(args: &Args<'_>) -> Result<Value, FuncError> {

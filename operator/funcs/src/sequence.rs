@@ -127,19 +127,24 @@ fn concat(args: &Args<'_>) -> Result<Value, FuncError> {
     {
         return Ok(Value::unknown(ty.clone()));
     }
-    let mut joined = Vec::with_capacity(values.iter().filter_map(Value::as_items).map(<[_]>::len).sum());
+    let mut length = 0_usize;
     for (index, value) in values.iter().enumerate() {
-        match (&list_type, shape::items(value)) {
-            (Some(ty), _) => {
-                joined.extend_from_slice(args.convert(index, ty)?.as_items().unwrap_or_default())
-            }
-            _ if !Shape::of(value).is_sequence() => {
-                let message = format!("expected a list or tuple, found {}", value.ty().friendly_name());
-                return Err(FuncError::argument(index, message));
-            }
-            (None, Some(items)) => joined.extend_from_slice(&items),
-            (None, None) => return Ok(Value::dynamic()),
+        if !Shape::of(value).is_sequence() {
+            let message = format!("expected a list or tuple, found {}", value.ty().friendly_name());
+            return Err(FuncError::argument(index, message));
         }
+        length = length.saturating_add(match value.data() {
+            Data::Unknown(Type::Tuple(types), _) => types.len(),
+            Data::Unknown(..) => return Ok(Value::dynamic()),
+            _ => value.as_items().map_or(0, <[_]>::len),
+        });
+    }
+    // The arguments can all share one large list, so the result is charged before it is allocated.
+    args.reserve(length.saturating_mul(size_of::<Value>()))?;
+    let mut joined = Vec::with_capacity(length);
+    for (index, value) in values.iter().enumerate() {
+        let converted = list_type.as_ref().map(|ty| args.convert(index, ty)).transpose()?;
+        joined.extend_from_slice(&shape::items(converted.as_ref().unwrap_or(value)).unwrap_or_default());
     }
     let result = match list_type.as_ref().and_then(Type::element) {
         Some(element) => Value::list(element.clone(), joined),

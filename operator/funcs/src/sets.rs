@@ -115,7 +115,7 @@ fn union(args: &Args<'_>) -> Result<Value, FuncError> {
     combine(args, Value::is_known, |sets| members(sets).cloned().collect())
 }
 
-/// Selects the members of the first set that are `present` in every other set, or else absent from every other set.
+/// Selects the members of the first set that are in all other sets or, if `present` is false, in none of them.
 fn filter_by_membership(args: &Args<'_>, present: bool) -> Result<Value, FuncError> {
     let contains = |set: &Value, member: &Value| {
         ops::has_element(set, member).is_ok_and(|answer| answer.as_bool() == Some(true))

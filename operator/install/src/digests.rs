@@ -24,7 +24,7 @@ const MIN_PERSISTED_FILE_BYTES: u64 = if cfg!(test) { 1 } else { 1 << 20 };
 #[derive(Default)]
 pub struct Digests {
     entries: Mutex<HashMap<PathBuf, CachedDigest>>,
-    /// Contains one record for each large file.
+    /// The directory that stores the digests of large files.
     dir: Option<PathBuf>,
 }
 

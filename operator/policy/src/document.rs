@@ -66,7 +66,7 @@ impl Document {
     pub(crate) fn new(plan: &Json, namespace: &str, name: &str) -> Self {
         let resources = items(&plan["resource_changes"]).filter_map(Change::of_resource);
         let changes: Vec<_> = resources
-            .chain(dropped_objects(plan).map(Change::of_dropped))
+            .chain(dropped_objects(plan).map(Change::from_dropped_object))
             .chain(items(&plan["action_invocations"]).map(Change::of_action))
             .collect();
         let counts = COUNTS.map(|(field, action)| {
@@ -142,7 +142,7 @@ impl Change {
         (!actions.is_empty()).then(|| Self::new(resource, &resource["mode"], actions, values))
     }
 
-    fn of_dropped(drift: &Json) -> Self {
+    fn from_dropped_object(drift: &Json) -> Self {
         let (mut resource, change) = (drift.clone(), &drift["change"]);
         resource["cause"] = json!("Missing");
         let sensitive = [&change["before_sensitive"]; 2];

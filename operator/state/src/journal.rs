@@ -124,7 +124,7 @@ fn pending_intents(records: &[Record]) -> Vec<Intent> {
 /// The numbered records since the last save, preceded by the intents that were pending at that save.
 #[derive(Default)]
 pub struct Journal {
-    /// The sequence number before that of the first record.
+    /// The first record's sequence number minus one.
     offset: u64,
     records: Vec<Record>,
     /// The digest and last covered record of the initial state, and then of each state whose save was started.

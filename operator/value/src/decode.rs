@@ -112,12 +112,15 @@ pub(crate) trait Format<'b> {
     fn missing_attribute(ty: &Type) -> Decoded;
 
     fn string(&mut self, text: &str) -> Decoded {
-        self.budget().text(text)?;
-        Ok(Value::string(text))
+        // Normalization can make the text longer.
+        let value = Value::string(text);
+        self.budget()
+            .text(value.as_str().map_or(text, |normalized| normalized))?;
+        Ok(value)
     }
 
     /// Reads the members of a list, set or tuple. The first `capacity` are charged and allocated in advance.
-    fn positional(&mut self, ty: &Type, end: Self::End, capacity: usize, depth: usize) -> Decoded {
+    fn read_sequence(&mut self, ty: &Type, end: Self::End, capacity: usize, depth: usize) -> Decoded {
         self.budget().container()?;
         self.budget().elements(capacity)?;
         let mut items = Vec::with_capacity(capacity);
@@ -183,8 +186,9 @@ pub(crate) trait Format<'b> {
     fn member_name<'t>(&mut self, ty: &'t Type, index: usize) -> Decoded<(Arc<str>, &'t Type)> {
         let key = self.key()?;
         let Type::Object(object) = ty else {
+            let key = nfc(&key);
             self.budget().entry(index, &key)?;
-            return Ok((nfc(&key), ty.element().unwrap_or(ty)));
+            return Ok((key, ty.element().unwrap_or(ty)));
         };
         match object.get_at(index, &key) {
             Some(attr) => Ok((attr.name.clone(), &attr.ty)),

@@ -5,6 +5,8 @@
 //!
 //! Behavior reference: Terraform `internal/command/views/json/diagnostic.go`, `internal/tfdiags/format.go`.
 
+use std::collections::BTreeMap;
+
 use ashlar_diag::{Diag, Diags, ReferencedValue};
 use ashlar_syntax::{Expr, ExprKind, Step, Traversal};
 use ashlar_value::{Data, Marks, Type, Value};
@@ -54,27 +56,25 @@ impl Evaluator<'_> {
         frame: &Frame<'_>,
         cause: ErrorCause,
     ) -> Vec<ReferencedValue> {
-        let describe = |traversal: &&Traversal| {
+        let resolve = |traversal: &&Traversal| {
             let (mut value, mut length) = self.root_value(traversal, frame)?;
             while let Some(Ok(part)) = traversal.steps.get(length).map(|step| access::step(&value, step)) {
                 (value, length) = (part, length + 1);
             }
             let steps = traversal.steps.get(..length).filter(|steps| !steps.is_empty())?;
-            Some(ReferencedValue {
-                is: describe_value(&value, cause)?,
-                name: steps
-                    .iter()
-                    .try_fold(String::from(&*traversal.root.name), append_step)?,
-            })
+            let name = steps
+                .iter()
+                .try_fold(String::from(&*traversal.root.name), append_step)?;
+            Some((name, value))
         };
         // An iterator lacks the marks of its collection, so its value must not be shown.
         let unbound = traversals
             .iter()
             .filter(|traversal| frame.lookup(&traversal.root.name).is_none());
-        let mut values: Vec<_> = unbound.filter_map(describe).collect();
-        values.sort();
-        values.dedup_by(|a, b| a.name == b.name);
-        values
+        // A description copies its string, so repeated references are merged first.
+        let values: BTreeMap<_, _> = unbound.filter_map(resolve).collect();
+        let describe = |(name, value)| describe_value(&value, cause).map(|is| ReferencedValue { name, is });
+        values.into_iter().filter_map(describe).collect()
     }
 }
 

@@ -239,6 +239,20 @@ mod tests {
     }
 
     #[test]
+    fn concat_allocates_nothing_for_an_unknown_result() {
+        let numbers = ashlar_value::Type::Number;
+        let list = Value::list(numbers.clone(), vec![Value::null(numbers); 200_000]);
+        let unknown = Value::unknown(list.ty());
+        let scope = MapScope::with_caps(
+            [("var", Value::object([("list", list), ("unknown", unknown)]))],
+            ConstantContext,
+        );
+        let text = format!("concat(var.unknown, []{})", ", var.list".repeat(20_000));
+        let (value, diags) = evaluate(&fixture::expr(&text), &scope);
+        assert_eq!((value.is_known(), diags), (false, Diags::new()));
+    }
+
+    #[test]
     fn long_computations_stop_at_the_limit_and_on_cancellation() {
         for text in [
             "[for a in range(1000) : a if [for b in range(1000) : a if false] == []]",

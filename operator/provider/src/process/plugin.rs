@@ -288,7 +288,7 @@ fn describe_exit(
     );
     match panic {
         Some(panic) => format!("{status}\n\n{panic}"),
-        // If the provider exceeded its own cgroup limit, the supervisor reports that limit as a panic.
+        // The provider's own cgroup limit is not the cause here: the supervisor reports that as a panic message.
         None if was_killed_externally => format!("{status}. {OUT_OF_MEMORY_HINT}"),
         None => status,
     }

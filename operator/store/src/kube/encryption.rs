@@ -95,7 +95,7 @@ impl Keyring {
         }
     }
 
-    /// The keyring that continues to encrypt with the referenced key, if `data` contains it under any name.
+    /// Builds a keyring whose active key is the referenced one. Returns `None` if no entry of `data` has that key.
     pub(super) fn for_reference(reference: &KeyReference, data: &BTreeMap<String, Vec<u8>>) -> Option<Self> {
         let keyring = Self::of_entries(&reference.secret, data);
         let mut keys = keyring.keys.iter();

@@ -150,7 +150,7 @@ async fn try_acquire(
                 continue;
             }
             Step::Observe(holder) | Step::Yield(holder) => return Ok(LockAttempt::Busy(holder)),
-            // No run of the operator was lost, so this is not reported as `Lock::previous_holder`.
+            // `Lock::previous_holder` reports only interrupted operator runs, so a CLI holder is omitted.
             Step::Take(Some(holder)) if holder.replica.is_none() => {
                 tracing::info!(holder = %holder.info, "taking over the expired state lock of a CLI command");
                 None

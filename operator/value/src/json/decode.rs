@@ -83,7 +83,7 @@ impl<'t> Format<'t> for Decoder<'t> {
     fn value(&mut self, ty: &Type, depth: usize) -> Decoded {
         match (self.reader.peek_kind()?, ty) {
             (ValueKind::Array, Type::List(_) | Type::Set(_) | Type::Tuple(_)) => {
-                self.positional(ty, b']', 0, depth)
+                self.read_sequence(ty, b']', 0, depth)
             }
             (ValueKind::Object, Type::Map(_) | Type::Object(_)) => self.keyed(ty, b'}', depth),
             (ValueKind::Object, Type::Dynamic) => {

@@ -67,7 +67,7 @@ impl<'b> Format<'b> for Decoder<'b> {
                         Err(format!("expected a tuple of length {}", types.len()).into())
                     }
                     // Every element takes at least one byte, which limits what a false length can allocate.
-                    (length, _) => self.positional(ty, length, length.min(self.rest.len()), depth),
+                    (length, _) => self.read_sequence(ty, length, length.min(self.rest.len()), depth),
                 }
             }
             (_, Type::Map(_) | Type::Object(_)) => match (self.map_length(kind_name(ty))?, ty) {

@@ -167,7 +167,10 @@ mod tests {
             assert_eq!(signature(builtin), want);
         };
         check("join", "join(separator string, lists list(string)...) -> string");
-        check("flatten", "flatten(list any) -> (depends on the arguments)");
+        check(
+            "element",
+            "element(list any, index number) -> (depends on the arguments)",
+        );
         check("timestamp", "timestamp() -> string");
     }
 }

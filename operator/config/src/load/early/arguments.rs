@@ -6,7 +6,7 @@ use std::{
 };
 
 use ashlar_addr::Constraints;
-use ashlar_diag::{Diag, Diags, Span};
+use ashlar_diag::{Diag, Diags};
 use ashlar_eval::{Scope, Subject, Variable, VariableInput, evaluate, evaluate_as, references};
 use ashlar_syntax::Expr;
 use ashlar_value::{Data, Dialect, Mark, Type, Value, convert};
@@ -50,33 +50,36 @@ impl EarlyScope<'_> {
     /// Reports references that cannot be resolved during loading, with OpenTofu's summaries.
     pub(crate) fn check_static_references(&self, expr: &Expr) -> Diags {
         let mut diags = Diags::new();
-        self.find_dynamic(expr, expr.span, &mut BTreeSet::new(), &mut diags);
-        diags
-    }
-
-    /// Follows locals recursively. `top_span` is the range of the original expression, and `seen` has the visited
-    /// locals.
-    fn find_dynamic(&self, expr: &Expr, top_span: Span, seen: &mut BTreeSet<Arc<str>>, diags: &mut Diags) {
-        let (references, errors) = references(expr);
-        diags.extend(errors);
-        for reference in &references {
+        let mut seen = BTreeSet::new();
+        // A frame has the local that is being checked, its remaining references, and whether it has an error.
+        // Recursion would overflow the stack on a long chain of locals.
+        let enter = |local: Option<Arc<str>>, expr, diags: &mut Diags| {
+            let (references, errors) = references(expr);
+            let failed = errors.has_errors();
+            diags.extend(errors);
+            (local, references.into_iter(), failed)
+        };
+        let mut stack = vec![enter(None, expr, &mut diags)];
+        while let Some((_, remaining, failed)) = stack.last_mut() {
+            let Some(reference) = remaining.next() else {
+                if let (Some((Some(name), _, true)), Some((_, _, parent_failed))) =
+                    (stack.pop(), stack.last_mut())
+                {
+                    let detail = format!(
+                        "This expression depends on local.{name}, which cannot \
+                        be evaluated while the configuration is loading."
+                    );
+                    diags.push(Diag::error("Unable to compute static value", detail).at(expr.span));
+                    *parent_failed = true;
+                }
+                continue;
+            };
             let module = self.module;
             let (summary, detail) = match &reference.subject {
                 Subject::Local(name) => match module.locals.get(name) {
                     Some(local) => {
-                        if !seen.insert(name.clone()) {
-                            continue;
-                        }
-                        let mut inner = Diags::new();
-                        self.find_dynamic(&local.expr, top_span, seen, &mut inner);
-                        let failed = inner.has_errors();
-                        diags.extend(inner);
-                        if failed {
-                            let detail = format!(
-                                "This expression depends on local.{name}, which cannot \
-                                be evaluated while the configuration is loading."
-                            );
-                            diags.push(Diag::error("Unable to compute static value", detail).at(top_span));
+                        if seen.insert(name.clone()) {
+                            stack.push(enter(Some(name.clone()), &local.expr, &mut diags));
                         }
                         continue;
                     }
@@ -114,7 +117,9 @@ impl EarlyScope<'_> {
                 ),
             };
             diags.push(Diag::error(summary, detail).at(reference.span));
+            *failed = true;
         }
+        diags
     }
 
     pub(crate) fn version(&self, expr: &Expr) -> Result<Constraints, Diags> {

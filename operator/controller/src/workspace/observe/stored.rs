@@ -139,7 +139,7 @@ pub(super) fn merge(
 
 /// Whether the state records earlier runs of which the status knows nothing, as after a restore.
 fn has_lost_history(status: &WorkspaceStatus, stored: &Recovered) -> bool {
-    // After an interrupted first apply, the status also lacks a state, but it has not been lost.
+    // An interrupted first apply also leaves `status.state` unset. That does not mean that the status was lost.
     let plan = status.plan.as_ref();
     let is_own_apply = plan.is_some_and(|plan| Some(&plan.digest) == stored.begun.as_ref());
     // Before the first apply, the Secret can only have holds.

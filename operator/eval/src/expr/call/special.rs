@@ -53,8 +53,8 @@ impl Evaluator<'_> {
             frame,
         };
         let result = match builtin.name {
-            "try" => form.try_form(diags),
-            "can" => form.can_form(diags),
+            "try" => form.evaluate_try(diags),
+            "can" => form.evaluate_can(diags),
             "convert" => form.convert_form(diags),
             "templatefile" | "templatestring" => form.template_form(diags),
             _ => Ok(form.type_form(diags)),
@@ -127,7 +127,7 @@ impl FormCall<'_> {
         Ok(Attempts::Failed(failures))
     }
 
-    fn try_form(&self, diags: &mut Diags) -> Result<Value, FormError> {
+    fn evaluate_try(&self, diags: &mut Diags) -> Result<Value, FormError> {
         match self.first_success(diags)? {
             Attempts::Succeeded(value) => Ok(value),
             Attempts::Undecided { untried } => {
@@ -148,7 +148,7 @@ impl FormCall<'_> {
             .map_or_else(Value::dynamic, |arg| type_of(&self.evaluate_arg(arg, diags)))
     }
 
-    fn can_form(&self, diags: &mut Diags) -> Result<Value, FormError> {
+    fn evaluate_can(&self, diags: &mut Diags) -> Result<Value, FormError> {
         Ok(match self.first_success(diags)? {
             Attempts::Succeeded(_) => Value::bool(true),
             Attempts::Undecided { .. } => Value::unknown(Type::Bool),

@@ -47,9 +47,9 @@ impl<'w, 'a> Collector<'w, 'a> {
         }
     }
 
-    pub(super) fn merge(&mut self, node: &Node, visit: Visit) {
+    pub(super) fn merge(&mut self, node: &Node, upstream: &Upstream, visit: Visit) {
         let start = self.results.changes.len();
-        self.add(visit.records);
+        self.add(upstream, visit.records);
         let range = start..self.results.changes.len();
         if !range.is_empty()
             && let Some(index) = self.walk.graph.index_of(node)
@@ -63,7 +63,7 @@ impl<'w, 'a> Collector<'w, 'a> {
         self.results.diags.extend(diags);
     }
 
-    pub(super) fn add(&mut self, records: impl IntoIterator<Item = Record>) {
+    pub(super) fn add(&mut self, upstream: &Upstream, records: impl IntoIterator<Item = Record>) {
         let results = &mut self.results;
         for record in records {
             match record {
@@ -73,7 +73,7 @@ impl<'w, 'a> Collector<'w, 'a> {
                 Record::Expansion(resource, expansion) => _ = results.expansions.insert(resource, expansion),
                 Record::TriggerValue(entry) => self.trigger_values.extend([*entry]),
                 Record::Pending(resource) => _ = self.pending.insert(resource),
-                Record::Awaited(resources) => results.awaited.extend(resources),
+                Record::Waiting(data) => results.awaited.extend(upstream.pending_for(&data)),
                 Record::Check(address, check) => _ = results.checks.insert(address, check),
                 Record::ExpectedCheck(address) => {
                     let unknown = Check::of(CheckStatus::Unknown);

@@ -120,8 +120,8 @@ impl<'a> PlanWalk<'_, 'a> {
         records: &mut Vec<Record>,
     ) -> Result<(Value, Diags), Diags> {
         let address = &instance.address;
-        let pending = upstream.pending_for(&address.resource);
-        let outcome = instance.read_data(!pending.is_empty()).await?;
+        let must_wait = upstream.pending_for(&address.resource).next().is_some();
+        let outcome = instance.read_data(must_wait).await?;
         let object = outcome
             .read
             .map(|decoded| to_object(&decoded, instance.schema))
@@ -129,8 +129,8 @@ impl<'a> PlanWalk<'_, 'a> {
         let read_failed = outcome.diags.has_errors() && object.is_none() && outcome.change.is_none();
         if !read_failed && !self.engine.is_deferred(address) {
             // No resource can depend on the data source of a check.
-            if instance.config.check.is_none() {
-                records.push(Record::Awaited(pending));
+            if must_wait && instance.config.check.is_none() {
+                records.push(Record::Waiting(address.resource.clone()));
             }
             records.push(Record::state(address, None, &instance.provider, object));
         }

@@ -91,19 +91,19 @@ impl PlanWalk<'_, '_> {
                         running.push(async move {
                             let mut records = Vec::new();
                             let result = self.visit(&node, &upstream, &mut records).await;
-                            (node, Visit::new(result, records))
+                            (node, upstream, Visit::new(result, records))
                         });
                     }
                 }
             }
-            let Some((node, visit)) = running.next().await else {
+            let Some((node, upstream, visit)) = running.next().await else {
                 break;
             };
             walk.done(&node, visit.result.is_ok());
-            collector.merge(&node, visit);
+            collector.merge(&node, &upstream, visit);
         }
         if !matches!(self.scope, PlanScope::Nothing) && collector.results.diags.has_errors() {
-            collector.add(self.skipped_checks());
+            collector.add(&Upstream::default(), self.skipped_checks());
         }
         collector.results
     }

@@ -52,7 +52,8 @@ pub(super) enum Record {
     TriggerValue(Box<(ResourceInstance, Value)>),
     /// A resource that data sources must wait for, although it has no change.
     Pending(AbsResource),
-    Awaited(BTreeSet<ConfigResource>),
+    /// A data source that waits for the pending changes of its dependencies.
+    Waiting(AbsResource),
     Check(String, Check),
     /// A check whose status is unknown unless another record has its result.
     ExpectedCheck(String),

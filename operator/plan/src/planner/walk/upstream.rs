@@ -1,7 +1,7 @@
 //! The results of completed nodes that a visit receives as input.
 
 use std::{
-    collections::{BTreeMap, BTreeSet, HashMap, HashSet},
+    collections::{BTreeMap, HashMap, HashSet},
     sync::Arc,
 };
 
@@ -50,12 +50,12 @@ impl Upstream {
     }
 
     /// The resources whose changes a data source must wait for. In its own module, only its own module instance counts.
-    pub(super) fn pending_for(&self, data: &AbsResource) -> BTreeSet<ConfigResource> {
+    pub(super) fn pending_for(&self, data: &AbsResource) -> impl Iterator<Item = ConfigResource> {
         let module = data.module.config();
-        let pending = self.resources.iter().filter(|(resource, summary)| {
+        let pending = self.resources.iter().filter(move |(resource, summary)| {
             !summary.pending.is_empty()
                 && (resource.module != module || summary.pending.contains(&data.module))
         });
-        pending.map(|(resource, _)| resource.clone()).collect()
+        pending.map(|(resource, _)| resource.clone())
     }
 }

@@ -66,7 +66,7 @@ pub(super) fn width<'a>(keys: impl Iterator<Item = Cow<'a, str>>) -> usize {
 struct Place<'a> {
     node: &'a Node,
     parent: Option<&'a Place<'a>>,
-    /// Whether this node is a reason to show itself and its descendants in full.
+    /// Whether to show this subtree in full.
     expanded: bool,
 }
 

@@ -12,7 +12,7 @@ use crate::kube::{
     request::StoreResult,
 };
 
-/// Keys that a state's key Secret once had, by the names of their entries.
+/// Previous encryption keys of a state, by the name of their entry in the key Secret.
 pub type SpareKeys = BTreeMap<String, Vec<u8>>;
 
 /// Writes the entries of the key Secret, and the spare keys that it lacks, to [`Slot::moved_keys`].

@@ -159,7 +159,7 @@ async fn load_state(client: &Client, from: &Slot, original: &Secret, value: &[u8
     if is_encrypted(&stored) || state::decode(from, &object, &stored).is_ok() {
         return Ok(stored);
     }
-    // It may be the first of several parts that Terraform wrote.
+    // The data may be only the first chunk of a state that Terraform split across Secrets.
     let joined = state::read_state(client, from, original).await?;
     Ok(compress(&joined.bytes.unwrap_or_default()))
 }

@@ -75,7 +75,7 @@ pub(super) fn subject(reference: &Reference<'_>) -> String {
     subject_segments(reference).concat()
 }
 
-/// Splits the address of the referenced object where the JSON format also lists the prefix. An absent key is empty.
+/// Splits an address after each prefix that the JSON lists in `references`. A missing key becomes an empty segment.
 fn subject_segments(reference: &Reference<'_>) -> Vec<String> {
     let key = reference.key.to_string();
     match &reference.subject {
