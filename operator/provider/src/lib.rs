@@ -20,20 +20,18 @@
 //!
 //! Each module imports only those below it.
 //!
-//! ```text
-//! plugins/      the providers of one run
-//! builtin/      the in-process `terraform` provider
-//! pool/         process reuse between runs
-//! rpc/          the connection to a plugin, and its calls
-//! schema/       schema conversion and caching
-//! sidecar/      sidecar settings, locks and the relay
-//! process/      child processes and their logs
-//! memory/       memory measurements and the admission of starts
-//! launch/       the launcher and the supervisor, which run as child processes
-//! sandbox/      Landlock, seccomp, cgroups and resource limits
-//! diagnostics   the errors of failed calls
-//! proto/        protocol messages, the handshake and value encoding
-//! ```
+//! - `plugins`: the providers of one run
+//! - `builtin`: the in-process `terraform` provider
+//! - `pool`: process reuse between runs
+//! - `rpc`: the connection to a plugin, and its calls
+//! - `schema`: schema conversion and caching
+//! - `sidecar`: sidecar settings, locks and the relay
+//! - `process`: child processes and their logs
+//! - `memory`: memory measurements and the admission of starts
+//! - `launch`: the launcher and the supervisor, which run as child processes
+//! - `sandbox`: Landlock, seccomp, cgroups and resource limits
+//! - `diagnostics`: the errors of failed calls
+//! - `proto`: protocol messages, the handshake and value encoding
 
 mod builtin;
 mod compat;

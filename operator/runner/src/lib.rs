@@ -17,19 +17,17 @@
 //!
 //! Each module imports only those listed below it:
 //!
-//! ```text
-//! commands/            plan, apply, query, validate, evaluate, inspect, lock providers
-//! context              the shared setup: modules -> variables -> providers, in local or confined mode
-//! modules/             child modules on disk, in memory and in remote packages
-//! providers/           version selection, installation, the dependency lock file, validation requests
-//! remote_state/        the backends of `terraform_remote_state`
-//! filesystem/          confined file access; files that changed after planning
-//! redaction/           removes secrets from messages
-//! settings/            the caller's configuration
-//! limits/              evaluation budgets; admission of large plans
-//! provider_functions   calls of provider-defined functions
-//! extensions, host, stop   optional hooks; the system clock; cancellation
-//! ```
+//! - `commands`: plan, apply, query, validate, evaluate, inspect, lock providers
+//! - `context`: the shared setup: modules -> variables -> providers, in local or confined mode
+//! - `modules`: child modules on disk, in memory and in remote packages
+//! - `providers`: version selection, installation, the dependency lock file, validation requests
+//! - `remote_state`: the backends of `terraform_remote_state`
+//! - `filesystem`: confined file access; files that changed after planning
+//! - `redaction`: removes secrets from messages
+//! - `settings`: the caller's configuration
+//! - `limits`: evaluation budgets; admission of large plans
+//! - `provider_functions`: calls of provider-defined functions
+//! - `extensions`, `host`, `stop`: optional hooks; the system clock; cancellation
 
 mod commands;
 mod compat;
