@@ -1,6 +1,6 @@
 //! Functions on sets, and the product of sets or lists.
 
-use ashlar_value::{Data, Refinement, Type, Value, convert, ops, unify};
+use ashlar_value::{Refinement, Type, Value, convert, ops, unify};
 
 use crate::{
     Args, Builtin, Code, FuncError, Ty, TypeRule,
@@ -58,53 +58,45 @@ const fn set(name: &'static str) -> Param {
 }
 
 fn set_type(args: &Args<'_>) -> Result<Type, FuncError> {
-    let elements: Option<Vec<Type>> = args
-        .rest(0)
-        .iter()
-        .filter(|set| !matches!(set.data(), Data::Set(Type::Dynamic, items) if items.is_empty()))
-        .map(|set| match Shape::of(set) {
-            Shape::Set(element) => Some(element.clone()),
-            _ => None,
-        })
-        .collect();
-    match elements.as_deref() {
-        None => Ok(Type::Dynamic),
-        Some([]) => Ok(Type::set(Type::Dynamic)),
-        Some(types) => unify(types)
-            .map(Type::set)
-            .ok_or_else(|| FuncError::call("the elements of the sets cannot be converted to a common type")),
-    }
-}
-
-/// Converts the arguments to one type and builds a set of the members that `select` picks from them. The result is
-/// unknown unless every argument is `ready`.
-fn combine(
-    args: &Args<'_>,
-    ready: fn(&Value) -> bool,
-    select: impl Fn(&[Value]) -> Vec<Value>,
-) -> Result<Value, FuncError> {
-    let ty = set_type(args)?;
-    let mut sets: Vec<Value> = Vec::with_capacity(args.len());
-    for index in 0..args.len() {
-        match args.convert(index, &ty)? {
-            set if !ready(&set) => return Ok(Value::unknown(ty)),
-            set if sets
-                .first()
-                .is_none_or(|first| Shape::of(first) == Shape::of(&set)) =>
-            {
-                sets.push(set)
-            }
-            _ => {
-                return Err(FuncError::call(
-                    "the common element type of the sets is not known yet",
-                ));
-            }
+    let mut constraints = Vec::new();
+    for arg in args.rest(0) {
+        match (Shape::of(arg), arg.as_items()) {
+            (Shape::Set(Type::Dynamic), Some([])) => {}
+            (Shape::Set(element), _) => constraints.push(element.clone()),
+            _ => return Ok(Type::Dynamic),
         }
     }
-    Ok(match sets.first().map(Shape::of) {
-        Some(Shape::Set(element)) => Value::set(element.clone(), select(&sets)),
-        _ => Value::unknown(ty),
-    })
+    if constraints.is_empty() {
+        return Ok(Type::set(Type::Dynamic));
+    }
+    unify(&constraints)
+        .map(Type::set)
+        .ok_or_else(|| FuncError::call("the elements of the sets cannot be converted to a common type"))
+}
+
+/// Converts the arguments to one set type, and builds a set of the members that `select` returns for these operands.
+/// The result is unknown if an operand does not satisfy `is_ready`.
+fn combine(
+    args: &Args<'_>,
+    is_ready: fn(&Value) -> bool,
+    select: impl FnOnce(&[Value]) -> Vec<Value>,
+) -> Result<Value, FuncError> {
+    let ty = set_type(args)?;
+    let mut common: Option<Type> = None;
+    let mut operands = Vec::with_capacity(args.len());
+    for index in 0..args.len() {
+        let operand = args.convert(index, &ty)?;
+        let (Shape::Set(element), true) = (Shape::of(&operand), is_ready(&operand)) else {
+            return Ok(Value::unknown(ty));
+        };
+        if *common.get_or_insert_with(|| element.clone()) != *element {
+            return Err(FuncError::call(
+                "the common element type of the sets is not known yet",
+            ));
+        }
+        operands.push(operand);
+    }
+    Ok(Value::set(common.unwrap_or(Type::Dynamic), select(&operands)))
 }
 
 fn members(sets: &[Value]) -> impl Iterator<Item = &Value> {
@@ -118,7 +110,7 @@ fn union(args: &Args<'_>) -> Result<Value, FuncError> {
 /// Selects the members of the first set that are in all other sets or, if `present` is false, in none of them.
 fn filter_by_membership(args: &Args<'_>, present: bool) -> Result<Value, FuncError> {
     let contains = |set: &Value, member: &Value| {
-        ops::has_element(set, member).is_ok_and(|answer| answer.as_bool() == Some(true))
+        ops::has_element(set, member).is_ok_and(|found| found.as_bool() == Some(true))
     };
     combine(args, Value::is_wholly_known, |sets| {
         let (first, others) = sets.split_at(1);
@@ -207,5 +199,31 @@ fn unknown_product(ty: Type, factors: &[Value]) -> Value {
             },
         ),
         None => Value::unknown(ty),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::EmptyContext;
+    use ashlar_value::Marks;
+
+    #[test]
+    fn sets_need_a_common_element_type() {
+        for (items, message) in [
+            (
+                [Value::bool(true), Value::number(1)],
+                "the elements of the sets cannot be converted to a common type",
+            ),
+            (
+                [Value::null(Type::Dynamic), Value::tuple(vec![Value::bool(true)])],
+                "the common element type of the sets is not known yet",
+            ),
+        ] {
+            let sets = items.map(|item| Value::set(item.ty(), vec![item]));
+            let args = Args::new(&sets, &[Marks::NONE; 2], &EmptyContext);
+            assert_eq!(union(&args), Err(FuncError::call(message)));
+            assert_eq!(filter_by_membership(&args, true), Err(FuncError::call(message)));
+        }
     }
 }

@@ -69,30 +69,24 @@ impl Evaluator<'_> {
 
     /// Concatenates the results of a `for` directive. An unknown result has only the marks of the tuple itself.
     pub(crate) fn join(&self, expr: &Expr, inner: &Expr, frame: &Frame<'_>, diags: &mut Diags) -> Value {
-        let (tuple, marks) = self.expr(inner, frame, diags).unmark();
-        let Data::Tuple(items) = tuple.data() else {
+        let tuple = self.expr(inner, frame, diags);
+        let (Data::Tuple(_), Some(items)) = (tuple.data(), tuple.as_items()) else {
             return Value::unknown(Type::String);
         };
-        let joined = items
+        let chunks: Option<Vec<&str>> = items
             .iter()
-            .try_fold((String::new(), marks), |(text, marks), item| {
-                let produced = match StringConversion::of_nullable(item) {
-                    StringConversion::Known(chunk) if self.charge(chunk.len(), expr.span, diags) => {
-                        return Some((text + &chunk, marks.union(item.marks())));
-                    }
-                    StringConversion::Known(_) | StringConversion::Unknown => return None,
-                    StringConversion::Null => "null, which cannot be interpolated into a string".to_owned(),
-                    StringConversion::Invalid(reason) => {
-                        format!("a value that cannot be interpolated: {reason}")
-                    }
-                };
-                let detail = format!("An iteration of the for directive produced {produced}.");
-                diags.push(Diag::error(INVALID, detail).at(expr.span));
-                Some((text, marks))
-            });
-        match joined {
-            Some((text, marks)) => Value::string(text).with_marks(marks),
-            None => Value::unknown(Type::String).with_marks(marks),
+            .map(|item| item.as_str().map(|text| &**text))
+            .collect();
+        let affordable = chunks.filter(|chunks| {
+            let bytes = chunks
+                .iter()
+                .map(|chunk| chunk.len())
+                .fold(0, usize::saturating_add);
+            self.charge(bytes, expr.span, diags)
+        });
+        match affordable {
+            Some(chunks) => Value::string(chunks.concat()).with_marks(tuple.marks_deep()),
+            None => Value::unknown(Type::String).with_marks(tuple.marks()),
         }
     }
 }

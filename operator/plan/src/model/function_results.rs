@@ -50,10 +50,10 @@ impl FunctionResults {
         if !result.is_known() {
             return true;
         }
-        let function = [provider.to_string().into_bytes(), name.into()];
+        let function = [provider.to_string().into_bytes(), name.as_bytes().to_vec()];
         let call = hash_parts(function.into_iter().chain(args.iter().map(fingerprint_bytes)));
-        let result = Sha256::digest(fingerprint_bytes(result)).into();
-        *self.hashes.entry(call).or_insert(result) == result
+        let digest: Hash = Sha256::digest(fingerprint_bytes(result)).into();
+        *self.hashes.entry(call).or_insert(digest) == digest
     }
 
     /// Records the result of a filesystem function. `call` identifies the call, and `None` means that it failed.
@@ -120,6 +120,23 @@ fn hash_file_result(result: Option<&Value>) -> Hash {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn stored_call_has_a_stable_layout() {
+        let provider: Provider = "x.test/b/c".parse().unwrap();
+        let (arg, result) = (Value::string("x"), Value::bool(true));
+        let fingerprint = fingerprint_bytes(&arg);
+        let mut call = b"\0\0\0\0\0\0\0\x0ax.test/b/c\0\0\0\0\0\0\0\x01f".to_vec();
+        call.extend((fingerprint.len() as u64).to_be_bytes());
+        call.extend(fingerprint);
+        let expected: [Hash; 2] = [
+            Sha256::digest(call).into(),
+            Sha256::digest(fingerprint_bytes(&result)).into(),
+        ];
+        let mut results = FunctionResults::default();
+        assert!(results.record_call(&provider, "f", &[arg], &result));
+        assert_eq!(results.to_bytes(), expected.concat());
+    }
 
     #[test]
     fn only_a_shared_call_can_contradict() {

@@ -2,6 +2,8 @@
 
 use crate::{Marks, Type, describe};
 
+use super::is_possible;
+
 /// Explains why type `from` cannot be converted to `to`, naming the first incompatible part.
 pub fn mismatch(from: &Type, to: &Type) -> String {
     explain(Marks::NONE, from, to)
@@ -9,71 +11,137 @@ pub fn mismatch(from: &Type, to: &Type) -> String {
 
 /// Like [`mismatch`], for a value whose keys have the marks `keys`.
 pub(super) fn explain(keys: Marks, from: &Type, to: &Type) -> String {
+    let mut location = String::new();
+    let mut types = (from, to);
+    while let Some((label, source, target)) = find_part(keys, types.0, types.1) {
+        location.extend([label.as_str(), ": "]);
+        types = (source, target);
+    }
+    location + reason(types.0, types.1).as_str()
+}
+
+/// The label, source type and target type of the part to report, or `None` if the location ends here.
+fn find_part<'t>(keys: Marks, from: &'t Type, to: &'t Type) -> Option<(String, &'t Type, &'t Type)> {
+    use Type::{List, Map, Object, Set, Tuple};
+    let element = |index: usize, source: &'t Type, target: &'t Type| {
+        (!is_possible(source, target)).then(|| (format!("element {index}"), source, target))
+    };
     match (from, to) {
-        (Type::Object(from), Type::Object(to)) => {
-            for expected in to.attrs() {
-                match from.get(&expected.name) {
-                    None if expected.optional => {}
-                    None => return format!("the object lacks the attribute {:?}", expected.name),
-                    Some(actual)
-                        if actual.ty != expected.ty && !super::is_possible(&actual.ty, &expected.ty) =>
-                    {
-                        return format!(
-                            "attribute {:?}: {}",
-                            expected.name,
-                            explain(keys, &actual.ty, &expected.ty)
-                        );
-                    }
-                    Some(_) => {}
-                }
-            }
-            generic_message(&Type::Object(from.clone()), &Type::Object(to.clone()))
+        (Map(source), Map(target)) | (List(source) | Set(source), List(target) | Set(target)) => {
+            Some(("in each element".to_owned(), source.as_ref(), target.as_ref()))
         }
-        (Type::Tuple(from), Type::Tuple(to)) if from.len() != to.len() => {
-            format!(
-                "a tuple of {} elements is required, but this one has {}",
-                to.len(),
-                from.len()
-            )
+        (Tuple(sources), List(target) | Set(target)) => {
+            (0..sources.len()).find_map(|index| element(index, &sources[index], target.as_ref()))
         }
-        (Type::Tuple(from), Type::Tuple(to)) => element_mismatch(keys, from.iter().zip(to.iter()))
-            .unwrap_or_else(|| "the tuple element types do not match".to_owned()),
-        (Type::Tuple(from), Type::List(to) | Type::Set(to)) => {
-            element_mismatch(keys, from.iter().map(|from| (from, &**to)))
-                .unwrap_or_else(|| "the elements have no common type".to_owned())
+        (Tuple(sources), Tuple(targets)) if sources.len() == targets.len() => {
+            (0..sources.len()).find_map(|index| element(index, &sources[index], &targets[index]))
         }
-        (Type::Object(from), Type::Map(to)) => from
-            .attrs()
-            .iter()
-            .find(|attr| !super::is_possible(&attr.ty, to))
-            .map_or_else(
-                || "the elements have no common type".to_owned(),
-                |attr| {
-                    format!(
-                        "element {}: {}",
-                        describe::string(&attr.name, keys),
-                        explain(keys, &attr.ty, to)
-                    )
-                },
-            ),
-        (Type::List(from) | Type::Set(from), Type::List(to) | Type::Set(to))
-        | (Type::Map(from), Type::Map(to)) => {
-            format!("in each element: {}", explain(keys, from, to))
+        (Object(source), Map(target)) => {
+            let attr = source
+                .attrs()
+                .iter()
+                .find(|attr| !is_possible(&attr.ty, target))?;
+            let key = describe::string(&attr.name, keys);
+            Some((format!("element {key}"), &attr.ty, target.as_ref()))
         }
-        _ => generic_message(from, to),
+        (Object(source), Object(target)) => {
+            let wanted = target.attrs().iter().find(|attr| match source.get(&attr.name) {
+                Some(found) => !is_possible(&found.ty, &attr.ty),
+                None => !attr.optional,
+            })?;
+            let found = source.get(&wanted.name)?;
+            Some((format!("attribute {:?}", wanted.name), &found.ty, &wanted.ty))
+        }
+        _ => None,
     }
 }
 
-fn element_mismatch<'a>(keys: Marks, pairs: impl Iterator<Item = (&'a Type, &'a Type)>) -> Option<String> {
-    pairs
-        .enumerate()
-        .find(|(_, (from, to))| !super::is_possible(from, to))
-        .map(|(index, (from, to))| format!("element {index}: {}", explain(keys, from, to)))
+/// Describes the two types at the end of the location.
+fn reason(from: &Type, to: &Type) -> String {
+    use Type::{Bool, List, Map, Number, Object, Set, Tuple};
+    let general = || format!("expected {}, found {}", to.friendly_name(), from.friendly_name());
+    match (from, to) {
+        (_, Bool | Number) if from.is_primitive() => format!("expected a {}", to.friendly_name()),
+        (Tuple(_), List(_) | Set(_)) | (Object(_), Map(_)) => "the elements have no common type".to_owned(),
+        (Tuple(sources), Tuple(targets)) if sources.len() != targets.len() => format!(
+            "a tuple of {} elements is required, but this one has {}",
+            targets.len(),
+            sources.len()
+        ),
+        (Tuple(_), Tuple(_)) => "the tuple element types do not match".to_owned(),
+        (Object(source), Object(target)) => target
+            .attrs()
+            .iter()
+            .find(|attr| !attr.optional && source.get(&attr.name).is_none())
+            .map_or_else(general, |attr| {
+                format!("the object lacks the attribute {:?}", attr.name)
+            }),
+        _ => general(),
+    }
 }
 
-fn generic_message(from: &Type, to: &Type) -> String {
-    match to {
-        Type::Bool | Type::Number if from.is_primitive() => format!("expected a {}", to.friendly_name()),
-        _ => format!("expected {}, found {}", to.friendly_name(), from.friendly_name()),
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::Type::{Bool, Dynamic, Number};
+
+    #[test]
+    fn message_has_a_location_and_a_reason() {
+        let one = |name: &str, ty: Type| Type::object([(name, ty)]);
+        let two = |a: Type, b: Type| Type::object([("a", a), ("b", b)]);
+        let pair = || Type::tuple([Bool, Number]);
+        for (from, to, expected) in [
+            (
+                Type::list(one("a", Bool)),
+                Type::set(two(Number, Bool)),
+                r#"in each element: attribute "a": expected a number"#,
+            ),
+            (
+                one("b", Bool),
+                two(Bool, Number),
+                r#"the object lacks the attribute "a""#,
+            ),
+            (
+                two(Bool, Number),
+                Type::map(Bool),
+                r#"element "b": expected a bool"#,
+            ),
+            (pair(), Type::list(Dynamic), "the elements have no common type"),
+            (pair(), Type::set(Bool), "element 1: expected a bool"),
+            (
+                pair(),
+                Type::tuple([Number, Bool]),
+                "element 0: expected a number",
+            ),
+            (pair(), pair(), "the tuple element types do not match"),
+            (
+                pair(),
+                Type::tuple([Number]),
+                "a tuple of 1 elements is required, but this one has 2",
+            ),
+            (
+                Type::map(Bool),
+                one("a", Number),
+                "expected object, found map of bool",
+            ),
+            (
+                Type::list(Type::String),
+                Type::list(Type::String),
+                "in each element: expected string, found string",
+            ),
+        ] {
+            assert_eq!(mismatch(&from, &to), expected);
+        }
+    }
+
+    #[test]
+    fn only_source_keys_are_redacted() {
+        let from = Type::object([("a", Type::object([("secret", Bool)]))]);
+        let to = Type::object([("a", Type::map(Number))]);
+        let key = describe::placeholder(Marks::SENSITIVE).unwrap();
+        assert_eq!(
+            explain(Marks::SENSITIVE, &from, &to),
+            format!(r#"attribute "a": element {key}: expected a number"#)
+        );
     }
 }

@@ -13,6 +13,8 @@ use unicode_normalization::{
 };
 use unicode_segmentation::UnicodeSegmentation;
 
+use crate::value::nfc;
+
 /// Characters that go-cty assumes never combine with the next character, so a prefix may end with one.
 const DELIMITERS: &str = "\t !\"#$%&'()*+,-./:;?@[\\]^_{|}~";
 
@@ -67,14 +69,17 @@ const COMPOSING_CHARS: &[RangeInclusive<u32>] = &[
 /// If the last character takes part in normalization, its combining sequence is removed. Otherwise, the text is cut at
 /// the first lone CR or LF, or before its last grapheme cluster unless that is a delimiter.
 pub fn safe_prefix(text: &str) -> String {
-    let mut text: String = if text.is_ascii() {
-        text.to_owned()
-    } else {
-        text.nfc().collect()
-    };
-    let length = last_boundary(&text).unwrap_or_else(|| complete_clusters_length(&text));
-    text.truncate(length);
-    text
+    let text = nfc(text);
+    let length = last_boundary(&text).unwrap_or_else(|| {
+        text.grapheme_indices(true)
+            .find(|&(offset, cluster)| match cluster.as_bytes() {
+                [b'\r' | b'\n'] => true,
+                [byte] if DELIMITERS.as_bytes().contains(byte) => false,
+                _ => offset + cluster.len() == text.len(),
+            })
+            .map_or(text.len(), |(offset, _)| offset)
+    });
+    text[..length].to_owned()
 }
 
 /// The offset of the last combining sequence, or `None` if the last character takes no part in normalization.
@@ -105,24 +110,6 @@ fn is_inert(c: char) -> bool {
         && !composing.any(|second| compose(c, second).is_some())
 }
 
-/// The length of the text up to the end of the last cluster that is certainly complete.
-fn complete_clusters_length(text: &str) -> usize {
-    let mut last = (0, "");
-    for (offset, cluster) in text.grapheme_indices(true) {
-        // The scanner that cty uses waits for more text here.
-        if matches!(cluster, "\r" | "\n") {
-            return offset;
-        }
-        last = (offset, cluster);
-    }
-    let (offset, cluster) = last;
-    let mut chars = cluster.chars();
-    match (chars.next(), chars.next()) {
-        (Some(c), None) if DELIMITERS.contains(c) => text.len(),
-        _ => offset,
-    }
-}
-
 /// Truncates a prefix to at most `max_bytes`, with the same result as go-cty's MessagePack encoder.
 ///
 /// A cut between characters is followed by [`safe_prefix`]. A cut inside a character keeps the preceding text, except
@@ -137,4 +124,23 @@ pub(crate) fn shorten_prefix(prefix: &str, max_bytes: usize) -> String {
     }
     cut.truncate(last_boundary(&cut).unwrap_or(cut.len()));
     cut
+}
+
+#[cfg(test)]
+mod tests {
+    use super::safe_prefix;
+
+    #[test]
+    fn prefix_consists_of_whole_normalized_clusters() {
+        for (text, expected) in [
+            ("", ""),
+            ("a\r\n", "a"),
+            ("a\rb-", "a"),
+            ("a\r\nb-", "a\r\nb-"),
+            ("\u{600}-", ""),
+            ("e\u{301}-", "\u{e9}-"),
+        ] {
+            assert_eq!(safe_prefix(text), expected, "{text:?}");
+        }
+    }
 }
