@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use ashlar_addr::{Mode as ResourceMode, ResourceInstance};
-use ashlar_value::{Data, Value};
+use ashlar_value::{Data, Value, schema::Block};
 
 use crate::{
     Action, Change, Mode, Plan, Schemas,
@@ -38,8 +38,7 @@ impl Plan {
                     attributes: BTreeSet::new(),
                 });
             }
-            let mut attributes = drift.changed_paths(schemas);
-            attributes.retain(|path| values_at(&drift.before, path) != values_at(&drift.after, path));
+            let mut attributes = drift.drifted_paths(schemas);
             if self.options.mode != Mode::RefreshOnly {
                 let change = planned
                     .get(&address)
@@ -73,7 +72,7 @@ impl Plan {
                     .dependencies
                     .iter()
                     .any(|resource| resources.contains(resource));
-            let paths = schema_of(change, schemas).map(|schema| changed_attributes(change, schema));
+            let paths = schema_of(change, schemas).map(|_| change.changed_paths(schemas));
             is_affected
                 && paths.is_some_and(|paths| {
                     paths
@@ -98,9 +97,70 @@ impl Plan {
 
 impl Change {
     /// The dotted paths of the attributes that differ between `before` and `after`, without keys or indexes.
+    /// They include the [swapped blocks](Self::swapped_blocks).
     pub fn changed_paths(&self, schemas: &Schemas) -> BTreeSet<String> {
         let schema = schema_of(self, schemas);
-        schema.map_or_else(BTreeSet::new, |schema| changed_attributes(self, schema))
+        let mut paths = schema.map_or_else(BTreeSet::new, |schema| changed_attributes(self, schema));
+        paths.extend(self.swapped_blocks(schemas));
+        paths
+    }
+
+    /// The changed paths that a provider's normalization of null, empty and zero values does not explain.
+    pub fn drifted_paths(&self, schemas: &Schemas) -> BTreeSet<String> {
+        let swapped = self.swapped_blocks(schemas);
+        let mut paths = self.changed_paths(schemas);
+        paths.retain(|path| {
+            swapped.contains(path) || values_at(&self.before, path) != values_at(&self.after, path)
+        });
+        paths
+    }
+
+    /// The dotted paths of empty blocks that replace each other, as when `action { allow {} }` becomes
+    /// `action { block {} }`. Sensitive blocks are left out, because the paths would reveal their content.
+    ///
+    /// An empty block that only appears or only disappears is not a swap. The legacy SDK causes both without a remote change.
+    pub fn swapped_blocks(&self, schemas: &Schemas) -> BTreeSet<String> {
+        let mut paths = BTreeSet::new();
+        if let Some(schema) = schema_of(self, schemas) {
+            collect_swaps(&schema.block, &self.before, &self.after, "", &mut paths);
+        }
+        paths
+    }
+}
+
+/// Pairs the elements of a set by position, as [`values_at`] does.
+fn collect_swaps(schema: &Block, before: &Value, after: &Value, prefix: &str, paths: &mut BTreeSet<String>) {
+    let (mut added, mut removed) = (Vec::new(), Vec::new());
+    for (name, nested) in &schema.blocks {
+        let (Some(old), Some(new)) = (before.attr(name), after.attr(name)) else {
+            continue;
+        };
+        if old == new || !old.marks().is_empty() || !new.marks().is_empty() {
+            continue;
+        }
+        let path = format!("{prefix}{name}");
+        let [old_blocks, new_blocks] = [&old, &new].map(|value| blocks_in(value, nested.nesting.is_one()));
+        for (old, new) in old_blocks.iter().zip(&new_blocks) {
+            collect_swaps(&nested.block, old, new, &format!("{path}."), paths);
+        }
+        match (old_blocks.is_empty(), new_blocks.is_empty()) {
+            (true, false) if values_at(&new, "").is_empty() => added.push(path),
+            (false, true) if values_at(&old, "").is_empty() => removed.push(path),
+            _ => {}
+        }
+    }
+    if !added.is_empty() && !removed.is_empty() {
+        paths.extend(added.into_iter().chain(removed));
+    }
+}
+
+/// The blocks in the value of a block type. An unknown collection counts as one block.
+fn blocks_in(value: &Value, is_single: bool) -> Vec<&Value> {
+    match (value.as_items(), value.as_entries()) {
+        _ if value.is_null() => Vec::new(),
+        (Some(items), _) => items.iter().collect(),
+        (_, Some(entries)) if !is_single => entries.values().collect(),
+        _ => vec![value],
     }
 }
 
@@ -242,5 +302,18 @@ mod tests {
             .as_deref(),
             Some("size")
         );
+    }
+
+    #[test]
+    fn empty_blocks_are_drift_only_if_they_are_swapped() {
+        let (rule, seal) = (r#"{"rule": [{}]}"#, r#"{"seal": [{}]}"#);
+        for mode in [Mode::Normal, Mode::RefreshOnly] {
+            assert_eq!(drift(mode, rule, seal, rule).as_deref(), Some("rule seal"));
+            for normalized in [rule, seal, r#"{"rule": [{"port": 0, "via": ""}], "seal": [{}]}"#] {
+                assert_eq!(drift(mode, "{}", normalized, "{}"), None);
+                assert_eq!(drift(mode, normalized, "{}", normalized), None);
+            }
+        }
+        assert_eq!(drift(Mode::Normal, rule, seal, seal), None);
     }
 }

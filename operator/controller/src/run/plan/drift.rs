@@ -161,14 +161,14 @@ fn unmatched_rule(rule: &DriftIgnore, objects: &[(String, Candidate<'_>)], scope
 }
 
 #[cfg(test)]
-mod tests {
+pub(super) mod tests {
     use ashlar_plan::{Options, Selection};
     use ashlar_state::State;
     use serde_json::json;
 
     use super::*;
 
-    fn plan_without_changes(options: Options, state: State) -> Plan {
+    pub(crate) fn plan_without_changes(options: Options, state: State) -> Plan {
         Plan {
             options,
             config: Vec::new(),
