@@ -12,7 +12,7 @@ use ashlar_plan::{
     provider_diags::locate_optional,
     unmarked,
 };
-use ashlar_port::{Activity, AppliedObject, ApplyRequest};
+use ashlar_port::{Activity, AppliedObject, ApplyRequest, is_outcome_known};
 use ashlar_state::{Object, Status};
 use ashlar_value::{Value, schema::Schema};
 
@@ -83,7 +83,13 @@ impl ApplyContext<'_> {
         let display_id = display_id(&schema.block, &decoded.value);
         let call = self.call_apply(&*provider, change, Activity::Delete, display_id, request);
         let (response, progress) = call.await?;
+        let outcome_known = is_outcome_known(&response.diags);
         diags.extend(locate_optional(response.diags, None, &change.subject()));
+        if !outcome_known && diags.has_errors() && response.value.state.as_ref().is_none_or(Value::is_null) {
+            // Crash safety: the object stays in the state. No outcome is recorded, so recovery reports the deletion as
+            // uncertain.
+            return Err(diags);
+        }
         let remaining = remaining_object(change, schema, &decoded, &object, response.value, &mut diags)?;
         let has_effects = provider.has_effects();
         let is_deleted = remaining.is_none();

@@ -589,6 +589,27 @@ fn only_an_unanswered_call_is_uncertain() {
 }
 
 #[test]
+fn only_an_unanswered_delete_is_uncertain() {
+    for (how, uncertain) in [("is not sent", 0), ("is not answered", 1), ("fails", 0)] {
+        let mut state = run_from_empty_state(&BOX.replace("ephemeral.f_key.k.token", "null")).state;
+        // Set `how` only in the state, because it would also fail the creation.
+        let resource = state.resources.values_mut().next().unwrap();
+        let instance = resource.instances.values_mut().next().unwrap();
+        let object = Arc::make_mut(instance.current.as_mut().unwrap());
+        let attributes = String::from_utf8_lossy(&object.attributes).replace("HOW", how);
+        object.attributes = attributes.into_bytes().into();
+        let result = run("", state, Mode::Normal);
+        assert_eq!(
+            (result.summaries.len(), result.uncertain),
+            (1, uncertain),
+            "{how}: {:?}",
+            result.summaries
+        );
+        assert_eq!(result.state.objects().count(), 1, "{how}");
+    }
+}
+
+#[test]
 fn resources_are_closed_after_a_stop() {
     let after = "resource \"f_box\" \"c\" {\n  name = f_box.b.name\n  secret = ephemeral.f_key.k.token\n}\n";
     let result = run_from_empty_state(&format!("{}{}{after}", key("renews"), with_box("is stopped")));
