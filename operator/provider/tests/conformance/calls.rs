@@ -19,6 +19,7 @@ cases![
     values_round_trip,
     json_values_and_unknown_fields_are_accepted,
     objects_are_imported_moved_and_upgraded,
+    secrets_of_existing_objects_are_reported,
     ephemeral_resources_are_opened_renewed_and_closed,
     actions_report_progress,
     objects_are_listed,
@@ -147,6 +148,41 @@ async fn objects_are_imported_moved_and_upgraded() {
         };
         let identity = expect_value(provider.upgrade_identity(request).await).unwrap();
         assert_eq!(identity.attr("name"), Some(text("a")));
+        provider.close().await;
+    }
+}
+
+async fn secrets_of_existing_objects_are_reported() {
+    for protocol in PROTOCOLS {
+        let fixture = Fixture::mock(Script::healthy(protocol));
+        let provider = fixture.started().await;
+        let request = UpgradeRequest {
+            is_flat: false,
+            kind: THING,
+            version: 0,
+            json: br#"{"name":"a","secret":"upgraded"}"#,
+        };
+        assert_no_diags(provider.upgrade_state(request).await.diags);
+        let request = MoveRequest {
+            source_provider: "forge.test/model/elsewhere",
+            source_kind: "elsewhere_thing",
+            version: 0,
+            json: br#"{"name":"a","secret":"moved"}"#,
+            private: b"p",
+            identity: None,
+            kind: THING,
+        };
+        assert_no_diags(provider.move_state(request).await.diags);
+        let request = ImportRequest {
+            kind: THING,
+            of: ImportKey::Id("a"),
+            deferral_allowed: false,
+        };
+        assert_no_diags(provider.import(request).await.diags);
+        assert_eq!(
+            *fixture.secrets_seen.lock().unwrap(),
+            ["upgraded", "moved", "hush"].map(text)
+        );
         provider.close().await;
     }
 }

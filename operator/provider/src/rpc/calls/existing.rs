@@ -33,7 +33,7 @@ fn flatmap_state(json: &[u8]) -> RawState {
 impl Plugin {
     pub(crate) async fn try_upgrade_state(&self, input: &UpgradeRequest<'_>) -> ValueResult<Option<Value>> {
         let mut call = Call::new(self, "UpgradeResourceState");
-        let (_, types) = call.resource_types(input.kind).await?;
+        let (loaded, types) = call.resource_types(input.kind).await?;
         let request = tfplugin::upgrade_resource_state::Request {
             type_name: input.kind.to_owned(),
             version: input.version,
@@ -46,7 +46,7 @@ impl Plugin {
         let response = call.check(self.client.upgrade_state(request).await)?;
         call.diags = wire::diags(response.diagnostics);
         let value = call.decode(response.upgraded_state, &types.object);
-        call.finish(value)
+        call.finish(self.report_secrets(loaded.resource_block(input.kind), value))
     }
 
     pub(crate) async fn try_upgrade_identity(
@@ -68,7 +68,7 @@ impl Plugin {
 
     pub(crate) async fn try_move(&self, input: &MoveRequest<'_>) -> ValueResult<MovedObject> {
         let mut call = Call::new(self, "MoveResourceState");
-        let (_, types) = call.resource_types(input.kind).await?;
+        let (loaded, types) = call.resource_types(input.kind).await?;
         let request = tfplugin::move_resource_state::Request {
             source_provider_address: input.source_provider.to_owned(),
             source_type_name: input.source_kind.to_owned(),
@@ -81,8 +81,9 @@ impl Plugin {
         };
         let response = call.check(self.client.move_state(request).await)?;
         call.diags = wire::diags(response.diagnostics);
+        let moved = call.decode(response.target_state, &types.object);
         let value = MovedObject {
-            state: call.decode(response.target_state, &types.object),
+            state: self.report_secrets(loaded.resource_block(input.kind), moved),
             private: response.target_private,
             identity: call.decode_identity(response.target_identity, &types),
         };
@@ -116,9 +117,11 @@ impl Plugin {
                     object.type_name
                 )));
             };
+            let imported = call.decode(object.state, &types.object);
+            let state = self.report_secrets(loaded.resource_block(&object.type_name), imported);
             objects.push(ImportedObject {
                 kind: object.type_name,
-                state: call.decode(object.state, &types.object),
+                state,
                 private: object.private,
                 identity: call.decode_identity(object.identity, &types),
             });

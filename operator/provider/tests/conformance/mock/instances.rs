@@ -60,8 +60,10 @@ impl Mock<'_> {
                         .unwrap(),
                     None => text(&input.id),
                 };
-                let state =
-                    with_attributes(&self.empty_object(), &[("id", text("imported")), ("name", name)]);
+                let state = with_attributes(
+                    &self.empty_object(),
+                    &[("id", text("imported")), ("name", name), ("secret", text("hush"))],
+                );
                 let type_name = if self.fault == "foreign" {
                     "model_elsewhere".to_owned()
                 } else {
