@@ -140,7 +140,15 @@ impl Cache {
         if !dir.is_dir() {
             return Ok(None);
         }
+        self.lock_and_verify(dir, digest, revision)
+    }
+
+    fn lock_and_verify(&self, dir: PathBuf, digest: &str, revision: &str) -> Result<Option<Content>> {
         let in_use = self.store.lock(&dir).map_err(|error| self.access_error(&error))?;
+        // A cleanup may have evicted the entry before it was locked.
+        if !dir.is_dir() {
+            return Ok(None);
+        }
         let is_verified = self.verified.lock().contains(digest);
         if !is_verified && !digest_of_files(&dir).is_ok_and(|actual| actual == digest) {
             return Ok(None);

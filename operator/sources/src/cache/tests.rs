@@ -160,3 +160,13 @@ fn concurrent_inserts_leave_valid_content() {
         }
     });
 }
+
+#[test]
+fn a_verified_entry_that_is_evicted_before_the_lock_is_missing() {
+    let root = tempfile::tempdir().unwrap();
+    let cache = cache(root.path(), u64::MAX);
+    let digest = insert(&cache, "x").digest;
+    let dir = cache.find(&digest, "x").unwrap().unwrap().folder;
+    fs::remove_dir_all(&dir).unwrap();
+    assert!(cache.lock_and_verify(dir, &digest, "x").unwrap().is_none());
+}
