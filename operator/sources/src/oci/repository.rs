@@ -254,6 +254,12 @@ impl<'a> Repository<'a> {
             }
             next = next_page(response.header(header::LINK));
         }
+        if next.is_some() {
+            return Err(FetchError::refused(format!(
+                "The tag list of {} exceeds the limit of {MAX_TAG_PAGES} pages. Remove unused tags.",
+                self.base
+            )));
+        }
         Ok(tags)
     }
 

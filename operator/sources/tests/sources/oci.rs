@@ -252,3 +252,18 @@ async fn layers_are_limited_by_received_size_and_by_count() {
         );
     }
 }
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_tag_list_with_too_many_pages_is_rejected() {
+    let server = Server::start(|_| {
+        let page = answer(200, r#"{"tags":["v1.0.0"]}"#);
+        with(page, "link", "</v2/team/app/tags/list?last=v1.0.0>; rel=\"next\"")
+    })
+    .await;
+    let reference = OciReference::Semver("1.x".to_owned());
+    let error = fetch(&fixture(), &server, reference, &Credentials::default())
+        .await
+        .unwrap_err();
+    assert_eq!(error.kind, FetchErrorKind::Refused, "{error}");
+    assert!(error.text.contains("limit of 100 pages"), "{error}");
+}
