@@ -112,11 +112,10 @@ pub(crate) trait Format<'b> {
     fn missing_attribute(ty: &Type) -> Decoded;
 
     fn string(&mut self, text: &str) -> Decoded {
-        // Normalization can make the text longer.
-        let value = Value::string(text);
-        self.budget()
-            .text(value.as_str().map_or(text, |normalized| normalized))?;
-        Ok(value)
+        self.budget().text(text)?;
+        let normalized = nfc(text);
+        self.budget().resize(text.len(), normalized.len())?;
+        Ok(Data::String(normalized).into())
     }
 
     /// Reads the members of a list, set or tuple. The first `capacity` are charged and allocated in advance.
@@ -186,9 +185,10 @@ pub(crate) trait Format<'b> {
     fn member_name<'t>(&mut self, ty: &'t Type, index: usize) -> Decoded<(Arc<str>, &'t Type)> {
         let key = self.key()?;
         let Type::Object(object) = ty else {
-            let key = nfc(&key);
             self.budget().entry(index, &key)?;
-            return Ok((key, ty.element().unwrap_or(ty)));
+            let normalized = nfc(&key);
+            self.budget().resize(key.len(), normalized.len())?;
+            return Ok((normalized, ty.element().unwrap_or(ty)));
         };
         match object.get_at(index, &key) {
             Some(attr) => Ok((attr.name.clone(), &attr.ty)),

@@ -82,6 +82,12 @@ impl DecodeBudget {
         self.charge(STRING_BYTES + text.len() as u64)
     }
 
+    /// Corrects the charge for text after normalization, which can make it longer or shorter.
+    pub(crate) fn resize(&mut self, charged: usize, actual: usize) -> Result<(), BudgetExceeded> {
+        self.0 += charged as u64;
+        self.charge(actual as u64)
+    }
+
     pub(crate) fn number(&mut self, number: &Number) -> Result<(), BudgetExceeded> {
         self.charge(if number.to_i64().is_some() {
             0
@@ -190,5 +196,25 @@ mod tests {
         let read = |budget| msgpack::decode_with_budget(&many, &ty, DecodeBudget(budget));
         assert!(read(1 << 20).is_ok());
         assert!(read(100 * REFINEMENT_BYTES).is_err());
+    }
+
+    #[test]
+    fn text_must_fit_before_and_after_normalization() {
+        // Each text has three bytes. Normalization shortens the second to two, and extends the third to six.
+        for (text, bytes) in [("abc", 3), ("e\u{301}", 3), ("\u{958}", 6)] {
+            for (encoded, ty, overhead) in [
+                (format!("\"{text}\""), Type::String, 0),
+                (
+                    format!("{{\"{text}\":true}}"),
+                    Type::map(Type::Bool),
+                    CONTAINER_BYTES + NODE_BYTES,
+                ),
+            ] {
+                let read = |budget| json::decode_with_budget(encoded.as_bytes(), &ty, DecodeBudget(budget));
+                let needed = overhead + STRING_BYTES + bytes;
+                assert!(read(needed).is_ok(), "{encoded}");
+                assert!(read(needed - 1).is_err(), "{encoded}");
+            }
+        }
     }
 }
