@@ -157,8 +157,7 @@ pub(super) async fn create(
         if lacks_variables {
             message.insert_str(
                 0,
-                "Some ephemeral variables are missing. If the error below concerns them, restore them or set \
-                 spec.deletionPolicy to Retain.\n",
+                "Some ephemeral variables are missing. If the error below concerns them, restore them.\n",
             );
         }
         // The missing inputs of a deleted Workspace can come back, so its errors are never permanent.

@@ -152,7 +152,7 @@ async fn from_stored_plan(
         .map_err(RunError::with_reason(Reason::PlanFailed))?;
     let Some(StoredPlan { plan, bundle, .. }) = stored else {
         let message = "The resources cannot be destroyed, because both the inputs and the last applied plan are \
-                       missing. Restore the inputs, or set spec.deletionPolicy to Retain.";
+                       missing. Restore the inputs.";
         return Err(RunError::failed(Reason::InvalidConfiguration, message));
     };
     let mut variables = variables::remaining_ephemeral(&plan, &inputs.variables, bundle.auto_tfvars());

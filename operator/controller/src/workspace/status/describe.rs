@@ -167,7 +167,7 @@ fn describe_wait(
         && !observed.state.awaits_move
         && observed.deletion_policy == DeletionPolicy::Destroy;
     let mut report = |reason, message: &str| {
-        let message = &match blocks_destroy && !message.contains("Retain") {
+        let message = &match blocks_destroy {
             true => format!("{}\n{RETAIN_ADVICE}", truncate_to(message, 850)),
             false => message.to_owned(),
         };

@@ -323,3 +323,23 @@ fn source_ready_reports_the_last_fetch() {
         "Ready=False/SourceNotReady Reconciling=True/ProgressingWithRetry Planned=True/NoChanges SourceReady=False/SourceNotReady",
     );
 }
+
+#[test]
+fn a_blocked_destroy_has_the_retain_advice_whatever_the_error_says() {
+    let mut observed = pending();
+    observed.deleting = true;
+    observed.deletion_policy = DeletionPolicy::Destroy;
+    let message = "RetainUntilDate has not passed.";
+    let mut status = failed("ApplyFailed");
+    status.last_failure.as_mut().unwrap().message = message.to_owned();
+    let wait = Wait::Backoff {
+        reason: Reason::ApplyFailed,
+        until: Timestamp::UNIX_EPOCH,
+    };
+    describe(&mut status, &observed, &Decision::Wait(wait), 1);
+    let ready = status
+        .conditions
+        .iter()
+        .find(|condition| condition.type_ == READY);
+    assert!(ready.unwrap().message.ends_with(RETAIN_ADVICE));
+}
