@@ -37,7 +37,7 @@ impl Document {
 
     pub(crate) fn decode<T: DeserializeOwned>(&self, schema: &Json, errors: &mut Vec<String>) -> Option<T> {
         let mut validator = Validator {
-            file: &self.file,
+            file: Some(&self.file),
             errors: Vec::new(),
         };
         let json = validator.convert(&self.node, schema, "");
@@ -128,14 +128,29 @@ pub(crate) fn violations(object: &Json, schema: &Json) -> Vec<String> {
         Node { line: 0, content }
     }
     let mut validator = Validator {
-        file: "",
+        file: None,
         errors: Vec::new(),
     };
     validator.convert(&node(object), schema, "");
-    let without_location = |error: &String| error.trim_start_matches(":0: ").to_owned();
-    validator.errors.iter().map(without_location).collect()
+    validator.errors
 }
 
 pub(crate) fn bullets(items: impl IntoIterator<Item = impl Display>) -> String {
     items.into_iter().map(|item| format!("\n  - {item}")).collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::json;
+
+    use super::*;
+
+    #[test]
+    fn violations_have_no_location() {
+        let schema = json!({"type": "object", "properties": {"mode": {"type": "string", "enum": ["a"]}}});
+        assert_eq!(
+            violations(&json!({"mode": "b"}), &schema),
+            ["mode: expected one of a"]
+        );
+    }
 }

@@ -45,7 +45,8 @@ pub(crate) fn custom<K: CustomResourceExt>() -> Json {
 
 /// Collects the schema violations of one document.
 pub(crate) struct Validator<'a> {
-    pub(crate) file: &'a str,
+    /// Without a file, errors have no location.
+    pub(crate) file: Option<&'a str>,
     pub(crate) errors: Vec<String>,
 }
 
@@ -176,8 +177,10 @@ impl Validator<'_> {
 
     fn report(&mut self, node: &Node, path: &str, problem: &str) {
         let path = path.trim_start_matches('.');
-        self.errors
-            .push(format!("{}:{}: {path}: {problem}", self.file, node.line));
+        self.errors.push(match self.file {
+            Some(file) => format!("{file}:{}: {path}: {problem}", node.line),
+            None => format!("{path}: {problem}"),
+        });
     }
 }
 
