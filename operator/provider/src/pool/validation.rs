@@ -41,8 +41,14 @@ pub(crate) fn request_digest(
     block: BlockType<'_>,
     config: &Value,
 ) -> Option<[u8; 32]> {
-    let (description, name) = block.labels();
-    let kind = description.split(' ').next()?;
+    let (kind, name) = match block {
+        BlockType::Provider => ("provider", ""),
+        BlockType::Resource(name) => ("resource", name),
+        BlockType::Data(name) => ("data", name),
+        BlockType::Ephemeral(name) => ("ephemeral", name),
+        BlockType::List(name) => ("list", name),
+        BlockType::Action(name) => ("action", name),
+    };
     let encoded = wire::encode(config, &loaded.config_type(block)?).ok()??;
     Some(hash_parts([kind.as_bytes(), name.as_bytes(), &encoded.msgpack]))
 }
@@ -74,5 +80,28 @@ impl ValidationCache {
             entries.results.insert(digest, diags.to_vec());
             entries.size = size;
         }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::sync::Arc;
+
+    use ashlar_value::schema::{ProviderSchema, Schema};
+
+    use super::*;
+
+    #[test]
+    fn a_resource_and_a_data_source_of_one_name_have_different_keys() {
+        let schema = ProviderSchema {
+            resources: [(Arc::from("a"), Schema::default())].into(),
+            data_sources: [(Arc::from("a"), Schema::default())].into(),
+            ..ProviderSchema::default()
+        };
+        let loaded = LoadedSchema::new(schema).unwrap();
+        let config = Value::empty(&Schema::default().block.ty());
+        let [resource, data] = [BlockType::Resource("a"), BlockType::Data("a")]
+            .map(|block| request_digest(&loaded, block, &config).unwrap());
+        assert_ne!(resource, data);
     }
 }
