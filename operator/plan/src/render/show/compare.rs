@@ -150,15 +150,17 @@ fn changes(plan: &Json) -> BTreeMap<String, Change<'_>> {
 }
 
 fn change<'a>(change: &'a Json, moved_from: Option<&str>) -> Option<Change<'a>> {
-    let mut summary = Vec::from_iter(elements(&change["actions"]).filter_map(Json::as_str)).join(" and ");
+    let actions = Vec::from_iter(elements(&change["actions"]).filter_map(Json::as_str));
+    let is_import = change["importing"].is_object();
+    let mut summary = actions.join(" and ");
     if let Some(address) = moved_from {
         summary += &format!(" after a move from {address}");
     }
-    if change["importing"].is_object() {
+    if is_import {
         summary += " after an import";
     }
     let (before, after) = (&change["before_sensitive"], &change["after_sensitive"]);
-    (summary != "no-op").then(|| Change {
+    (actions != ["no-op"] || moved_from.is_some() || is_import).then(|| Change {
         summary,
         // The later steps of a path can contain values.
         replace_attributes: elements(&change["replace_paths"])
@@ -430,5 +432,13 @@ mod tests {
             json!({"after": {"l": ["x"]}}),
             &["a.b: after.l: Terraform has (sensitive value), Ashlar has the same value, not sensitive"],
         );
+    }
+
+    #[test]
+    fn a_no_op_is_a_change_only_with_a_move_or_an_import() {
+        let no_op = json!({"actions": ["no-op"]});
+        assert!(change(&no_op, None).is_none());
+        assert!(change(&no_op, Some("a.old")).is_some());
+        assert!(change(&json!({"actions": ["no-op"], "importing": {}}), None).is_some());
     }
 }
