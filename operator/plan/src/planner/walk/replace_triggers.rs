@@ -107,7 +107,7 @@ fn fires(upstream: &Upstream, instance: &Instance<'_, '_>, expr: &Expr) -> Resul
             let diags = reference_errors::steps(reference.remaining, &schema.block);
             into_result(diags).map(|_| differs)
         }
-        (Some(_), None) => Err(no_change_error(&reference)),
+        (Some(_), None) => Err(no_change_error(&resource, &reference.key)),
         (None, _) => {
             let detail =
                 format!("replace_triggered_by refers to {named}, which is not declared in this module.");
@@ -142,16 +142,31 @@ fn syntax_error(expr: &Expr) -> Diags {
     Diag::error(INVALID_SUMMARY, detail).at(expr.span).into()
 }
 
-fn no_change_error(reference: &Reference<'_>) -> Diags {
-    let subject = match &reference.subject {
-        Subject::Resource(resource) => resource.to_string(),
-        _ => String::new(),
+fn no_change_error(address: &AbsResource, key: &InstanceKey) -> Diags {
+    let module = match address.module.is_root() {
+        true => "the root module".to_owned(),
+        false => address.module.to_string(),
     };
     let detail = "replace_triggered_by must refer to a managed resource instance in this plan. Check that \
         the resource has instances and that the instance key exists.";
-    let summary = format!(
-        "no change found for {subject}{} in the root module",
-        reference.key
-    );
+    let summary = format!("no change found for {}{key} in {module}", address.resource);
     Diag::error(summary, detail).into()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_missing_change_names_its_module() {
+        for (address, module) in [
+            ("a.b[7]", "the root module"),
+            ("module.m[0].a.b[7]", "module.m[0]"),
+        ] {
+            let address: ResourceInstance = address.parse().unwrap();
+            let diags = no_change_error(&address.resource, &address.key);
+            let summaries = Vec::from_iter(diags.iter().map(|diag| diag.summary.to_string()));
+            assert_eq!(summaries, [format!("no change found for a.b[7] in {module}")]);
+        }
+    }
 }
