@@ -14,7 +14,7 @@ use ashlar_plan::{
 };
 use ashlar_port::{Event, ProvisionRequest};
 use ashlar_syntax::Body;
-use ashlar_value::{Mark, Value};
+use ashlar_value::{Mark, Marks, Value, schema::Block};
 
 use super::context::ApplyContext;
 
@@ -94,88 +94,101 @@ impl ApplyContext<'_> {
         resource_connection: Option<&Body>,
         scope: &dyn Scope,
     ) -> Diags {
-        let Some(schema) = provisioner_schema(&provisioner.kind) else {
-            let detail = format!(
-                "Provisioner {:?} is not supported. Use local-exec, remote-exec or file.",
-                &*provisioner.kind
-            );
-            let diag = Diag::error("Missing required provisioner plugin", detail);
-            return diag.at(provisioner.kind_span).into();
+        let kind = &provisioner.kind;
+        let Some(schema) = provisioner_schema(kind) else {
+            let detail =
+                format!("Provisioner {kind:?} is not supported. Use local-exec, remote-exec or file.");
+            return Diag::error("Missing required provisioner plugin", detail)
+                .at(provisioner.kind_span)
+                .into();
         };
-        let (config, mut diags) = decode_block(&provisioner.body, schema, scope);
-        self.engine.report_arguments(schema, &config);
-        let mut connection = Value::null(connection_schema().ty());
-        if !diags.has_errors()
-            && let Some(body) = provisioner.effective_connection(resource_connection)
-        {
-            let (value, errors) = decode_block(&body, connection_schema(), scope);
-            self.engine.report_arguments(connection_schema(), &value);
-            connection = value;
-            diags.extend(errors);
-        }
-        if diags.has_errors() {
+        let mut diags = Diags::new();
+        let mut evaluate = |body: &Body, schema: &Block| {
+            let (value, new_diags) = decode_block(body, schema, scope);
+            self.engine.report_arguments(schema, &value);
+            diags.extend(new_diags);
+            (!diags.has_errors()).then_some(value)
+        };
+        let Some(arguments) = evaluate(&provisioner.body, schema) else {
             return diags;
-        }
-        if !config.is_wholly_known() || !connection.is_wholly_known() {
+        };
+        let connection = match provisioner.effective_connection(resource_connection) {
+            Some(body) => evaluate(&body, connection_schema()),
+            None => Some(Value::null(connection_schema().ty())),
+        };
+        let Some(connection) = connection else {
+            return diags;
+        };
+        if arguments.is_wholly_known() && connection.is_wholly_known() {
+            diags.extend(
+                self.run_provisioner(address, provisioner, &arguments, &connection)
+                    .await,
+            );
+        } else {
             let detail = format!(
-                "The {} provisioner of {address} refers to values that are still unknown during apply.",
-                &*provisioner.kind
+                "The {kind} provisioner of {address} refers to values that are still unknown during apply."
             );
             diags.push(Diag::error("Configuration contains unknown value", detail).at(provisioner.header));
-            return diags;
         }
-        let output_placeholder = output_placeholder(&config);
-        let kind = &provisioner.kind;
-        let report = |event| self.engine.progress.tell(event);
+        diags
+    }
+
+    /// Runs a provisioner under a permit and reports its progress. The values must be wholly known and retain their
+    /// marks. A stop request skips only destroy-time provisioners.
+    async fn run_provisioner(
+        &self,
+        address: &ResourceInstance,
+        provisioner: &Provisioner,
+        arguments: &Value,
+        connection: &Value,
+    ) -> Diags {
+        let _permit = self.engine.permit().await;
+        if provisioner.on_destroy && self.stop.is_set() {
+            return Diags::new();
+        }
+        let (kind, progress) = (&provisioner.kind, self.engine.progress);
+        let placeholder = output_placeholder(arguments.marks_deep());
         let report_output = |line: &str| {
-            report(Event::ProvisionerSays {
+            progress.tell(Event::ProvisionerSays {
                 address: address.clone(),
                 provisioner: kind.clone(),
-                line: output_placeholder.unwrap_or(line).to_owned(),
+                line: placeholder.as_deref().unwrap_or(line).to_owned(),
             });
         };
         let request = ProvisionRequest {
             kind,
-            config: &unmarked(&config),
-            connection: &unmarked(&connection),
-            is_secret: output_placeholder.is_some(),
+            config: &unmarked(arguments),
+            connection: &unmarked(connection),
+            is_secret: placeholder.is_some(),
             hearer: &report_output,
         };
-        let provisioner_diags = {
-            let _permit = self.engine.permit().await;
-            // After a stop request the deletion will not start, so its provisioners must not run. Those of a new object
-            // do.
-            if provisioner.on_destroy && self.stop.is_set() {
-                return diags;
-            }
-            report(Event::Provisioning {
-                address: address.clone(),
-                provisioner: kind.clone(),
-            });
-            self.provisioners.provision(request).await
-        };
-        let located = locate_all(provisioner_diags, &provisioner.body, address);
-        let failed = located.has_errors();
-        report(Event::Provisioned {
+        progress.tell(Event::Provisioning {
+            address: address.clone(),
+            provisioner: kind.clone(),
+        });
+        let reported = self.provisioners.provision(request).await;
+        let diags = locate_all(reported, &provisioner.body, address);
+        let failed = diags.has_errors();
+        progress.tell(Event::Provisioned {
             address: address.clone(),
             provisioner: kind.clone(),
             failed,
         });
-        if !(failed && provisioner.tolerated) {
-            diags.extend(located);
+        if failed && provisioner.tolerated {
+            Diags::new()
+        } else {
+            diags
         }
-        diags
     }
 }
 
-/// The text that replaces each output line if an argument is sensitive or ephemeral, since the output may contain it.
-fn output_placeholder(config: &Value) -> Option<&'static str> {
-    let (_, marks) = config.clone().unmark_deep_with_paths();
-    let has = |mark| marks.iter().any(|(_, marks)| marks.contains(mark));
-    match (has(Mark::Sensitive), has(Mark::Ephemeral)) {
-        (true, true) => Some("(output suppressed due to sensitive, ephemeral value in config)"),
-        (true, false) => Some("(output suppressed due to sensitive value in config)"),
-        (false, true) => Some("(output suppressed due to ephemeral value in config)"),
-        (false, false) => None,
-    }
+/// The text that replaces each output line, or `None` if arguments with these marks are not secret.
+fn output_placeholder(marks: Marks) -> Option<String> {
+    let names = match (marks.contains(Mark::Sensitive), marks.contains(Mark::Ephemeral)) {
+        (true, true) => "sensitive, ephemeral",
+        (true, false) => "sensitive",
+        (false, true) => "ephemeral",
+        (false, false) => return None,
+    };
+    Some(format!("(output suppressed due to {names} value in config)"))
 }

@@ -4,7 +4,10 @@
 
 use ashlar_addr::{DeposedKey, ResourceInstance};
 use ashlar_port::{Activity, DisplayId, Event, HostServices, Progress, Task};
-use ashlar_value::{Data, Mark, Marks, Type, Value, convert, schema::Block};
+use ashlar_value::{
+    Data, Mark, Marks, Type, Value, convert,
+    schema::{AttributeType, Block},
+};
 
 use super::Engine;
 use crate::model::Importing;
@@ -74,31 +77,17 @@ impl Drop for ProgressReporter<'_> {
 /// The object's `id` attribute or, without one, its `name`, if that is a known string and not sensitive.
 /// Behavior reference: Terraform `internal/command/format/object_id.go`.
 pub fn display_id(schema: &Block, object: &Value) -> Option<DisplayId> {
-    let entries = object.as_entries()?;
-    let is_text = |key: &&&str| {
-        schema
-            .attributes
-            .get(**key)
-            .is_some_and(|attribute| attribute.ty() == Type::String)
-    };
-    let key = *["id", "name"].iter().find(is_text)?;
-    let value = entries.get(key)?;
-    let hidden = schema
-        .attributes
-        .get(key)
-        .is_some_and(|attribute| attribute.sensitive)
-        || [object, value]
-            .iter()
-            .any(|value| value.marks().contains(Mark::Sensitive) || value.marks().contains(Mark::Ephemeral));
-    if hidden {
+    let (key, attribute) = ["id", "name"].into_iter().find_map(|key| {
+        let attribute = schema.attributes.get(key)?;
+        matches!(attribute.ty, AttributeType::Plain(Type::String)).then_some((key, attribute))
+    })?;
+    let member = object.as_entries()?.get(key)?;
+    let marks = object.marks().union(member.marks());
+    if attribute.sensitive || marks.contains(Mark::Sensitive) || marks.contains(Mark::Ephemeral) {
         return None;
     }
-    let value = value.clone().unmark().0;
-    let text = value.as_str().filter(|text| !text.is_empty())?;
-    Some(DisplayId {
-        key,
-        value: text.clone(),
-    })
+    let value = member.as_str().filter(|text| !text.is_empty())?.clone();
+    Some(DisplayId { key, value })
 }
 
 /// Formats an identity as comma-separated `key=value` pairs.
