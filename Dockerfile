@@ -9,14 +9,14 @@ FROM rust:1.95-slim-bookworm AS build
 ARG TARGETARCH
 WORKDIR /src
 COPY . .
-# The binary is static, so that it can be copied into any image. --target keeps the flag away from procedural macros.
+# The binary is static, so that it can be copied into any image. --target keeps the flags away from procedural macros.
 # The cache mounts retain downloaded and compiled dependencies. Cargo detects changes by modification time, which an
 # older checkout can defeat, so Ashlar's own crates are always rebuilt.
 RUN --mount=type=cache,id=ashlar-registry,target=/usr/local/cargo/registry,sharing=locked \
     --mount=type=cache,id=ashlar-target-$TARGETARCH,target=/src/target,sharing=locked \
     find operator proto tools/xtask -type f -exec touch {} + \
     && target="$(rustc --print host-tuple)" \
-    && RUSTFLAGS='-C target-feature=+crt-static' \
+    && RUSTFLAGS='-C target-feature=+crt-static -C link-arg=-Wl,-z,pack-relative-relocs' \
        cargo build --release --locked --package ashlar-cli --target "$target" \
     && cp "target/$target/release/ashlar" /ashlar \
     && cp LICENSE /LICENSE \

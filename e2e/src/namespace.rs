@@ -84,7 +84,7 @@ impl Namespace {
         let list = |name: &str, path: &Path| format!("{name}={{{}}}", path.display());
         // It looks after its own namespace only: the scenarios run side by side.
         let values = [
-            "crds.install=false,protectNamespaces=false".to_owned(),
+            "crds.install=false,protectNamespaces=false,rbac.aggregate=false".to_owned(),
             format!("watchNamespaces={{{}}}", namespace.name),
             "log.filter=info\\,ashlar_controller=debug".to_owned(),
             // Sources of the tests are served on loopback.
@@ -102,8 +102,14 @@ impl Namespace {
                 &namespace.name,
             )?);
         }
-        process::output(&mut namespace.release().install(&values))
-            .context("the chart cannot be installed")?;
+        // Client-side validation is slow. The node and upgrade tests install the chart with it.
+        process::output(
+            namespace
+                .release()
+                .install(&values)
+                .arg("--disable-openapi-validation"),
+        )
+        .context("the chart cannot be installed")?;
         // The quota comes last, because helm does not retry a conflict when it stores the release.
         namespace.with_quota()
     }

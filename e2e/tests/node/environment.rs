@@ -21,6 +21,7 @@ pub(crate) fn kubectl(line: &str) -> Result<String> {
     process::output(
         Command::new("kubectl")
             .args(line.split_whitespace())
+            .env("GOGC", "400")
             .current_dir(layout::root()),
     )
 }

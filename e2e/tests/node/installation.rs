@@ -121,6 +121,7 @@ pub(crate) fn helm(line: &str, values: &[&str]) -> Result<()> {
     let mut helm = Command::new(variable("ASHLAR_HELM")?);
     helm.args(line.split(' '))
         .arg("--namespace=ashlar-system")
+        .env("GOGC", "400")
         .current_dir(layout::root());
     process::output(helm.args(values.iter().flat_map(|value| ["--set", value]))).map(drop)
 }

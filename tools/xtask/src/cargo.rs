@@ -42,9 +42,11 @@ pub(crate) fn this_program() -> Result<PathBuf> {
 pub(crate) enum Profile {
     /// Unoptimized, for tests.
     Dev,
-    /// Optimized but quick to build, for benchmarks.
+    /// The quickest to build from a clean checkout.
+    Quickstart,
+    /// Optimized, with symbols, for benchmarks.
     Optimized,
-    /// Fully optimized, for releases.
+    /// Optimized, without symbols, for releases.
     Release,
 }
 
@@ -82,6 +84,7 @@ pub(crate) fn build(target: &str, profile: Profile) -> Result<PathBuf> {
     let options = match profile {
         // Selecting a test target enables the features of dev-dependencies, so the build is shared with the tests.
         Profile::Dev => &format!("{WORKSPACE} --test api_reference"),
+        Profile::Quickstart => "--package ashlar-cli --profile quickstart",
         Profile::Optimized => "--workspace --profile optimized",
         // The selection of `cargo install`: development tools must not add features to a release.
         Profile::Release => "--package ashlar-cli --locked --release",

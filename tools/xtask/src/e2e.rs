@@ -164,6 +164,8 @@ impl Bench {
         let mut command = Suite::EndToEnd.command()?;
         set_threads(&mut command);
         if names == ["long"] {
+            // Inside a test, the build would show no progress.
+            tools::build(&[Group::Kustomize])?;
             command.arg("--ignored");
         }
         if self.is_plain {

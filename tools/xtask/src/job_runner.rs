@@ -234,6 +234,10 @@ impl Node {
     }
 
     fn kubectl(&self, arguments: &[&str]) -> Result<String> {
-        process::output(kubectl(&self.kubeconfig, &self.namespace)?.args(arguments))
+        process::output(
+            kubectl(&self.kubeconfig, &self.namespace)?
+                .args(arguments)
+                .env("GOGC", "off"),
+        )
     }
 }

@@ -44,7 +44,7 @@ impl Installation {
     fn prepare(args: &Args, scratch: &Path) -> Result<Self> {
         let Some(archive) = &args.archive else {
             return Ok(Self {
-                ashlar: ashlar_or_build(args.ashlar.as_deref(), Profile::Dev)?,
+                ashlar: ashlar_or_build(args.ashlar.as_deref(), Profile::Quickstart)?,
                 root: layout::root().to_owned(),
                 chart: "charts/ashlar",
             });

@@ -79,13 +79,12 @@ impl Release {
     fn write_kubeconfig(&self, folder: &Path) -> Result<()> {
         let token = self.kubectl(&["create", "token", NAME, "--duration=24h"])?;
         fs::write(folder.join("token"), token.trim())?;
-        let view = |template: &str| self.kubectl(&["config", "view", "--raw", "-o", template]);
-        let server = view("jsonpath={.clusters[0].cluster.server}")?;
-        let authority = view("jsonpath={.clusters[0].cluster.certificate-authority-data}")?;
+        let administrator: Value = serde_json::from_slice(&fs::read(&self.kubeconfig)?)
+            .context("the kubeconfig is not the JSON file that `cargo xtask` wrote")?;
         let config = json!({
             "apiVersion": "v1",
             "kind": "Config",
-            "clusters": [{"name": "c", "cluster": {"server": server, "certificate-authority-data": authority}}],
+            "clusters": [{"name": "c", "cluster": administrator["clusters"][0]["cluster"]}],
             "users": [{"name": "u", "user": {"tokenFile": folder.join("token")}}],
             "contexts": [{"name": "x", "context": {"cluster": "c", "user": "u", "namespace": self.namespace}}],
             "current-context": "x",
@@ -99,6 +98,7 @@ impl Release {
         kubectl
             .args(["--namespace", &self.namespace])
             .args(arguments)
+            .env("GOGC", "off")
             .env("KUBECONFIG", &self.kubeconfig);
         process::output(&mut kubectl)
     }

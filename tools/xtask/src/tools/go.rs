@@ -15,6 +15,11 @@ use crate::{layout, process};
 /// Omits symbols and debug information.
 const LINK_FLAGS: &str = "-s -w";
 
+/// Omits the debug information that the linker would discard.
+const OPTIMIZED: &[&str] = &["-gcflags=all=-dwarf=false"];
+/// For large programs that do little work in tests. The standard library is shared with [`OPTIMIZED`] builds.
+const UNOPTIMIZED: &[&str] = &["-gcflags=all=-N -l -dwarf=false", "-gcflags=std=-dwarf=false"];
+
 /// A Go module and the programs to build from it.
 pub(super) struct Module {
     /// Name of the cache entry.
@@ -23,6 +28,8 @@ pub(super) struct Module {
     pub(super) folder: &'static str,
     /// What the module is, besides its go.mod and go.sum.
     pub(super) sources: Sources,
+    /// Options of `go build`.
+    flags: &'static [&'static str],
     /// What to build.
     pub(super) programs: &'static [Program],
     /// What to copy beside the programs.
@@ -69,6 +76,7 @@ pub(super) const ETCD: Module = Module {
     name: "etcd",
     folder: "tools/etcd",
     sources: Sources::Pins,
+    flags: OPTIMIZED,
     programs: &[plain("etcd", "go.etcd.io/etcd/server/v3")],
     copies: &[],
 };
@@ -79,6 +87,7 @@ pub(super) const FLUX: Module = Module {
     name: "flux",
     folder: "tools/flux",
     sources: Sources::Pins,
+    flags: UNOPTIMIZED,
     programs: &[plain("source-controller", "github.com/fluxcd/source-controller")],
     copies: &[Copied {
         module: "github.com/fluxcd/source-controller",
@@ -92,6 +101,7 @@ pub(super) const KUSTOMIZE: Module = Module {
     name: "kustomize",
     folder: "tools/kustomize",
     sources: Sources::Pins,
+    flags: UNOPTIMIZED,
     programs: &[plain(
         "kustomize-controller",
         "github.com/fluxcd/kustomize-controller",
@@ -109,6 +119,7 @@ pub(super) const GITOPS: Module = Module {
     name: "gitops",
     folder: "tools/gitops",
     sources: Sources::Folder,
+    flags: UNOPTIMIZED,
     programs: &[plain("gitops", ".")],
     copies: &[],
 };
@@ -118,6 +129,7 @@ pub(super) const HOSTS: Module = Module {
     name: "hosts",
     folder: "tools/hosts",
     sources: Sources::Folder,
+    flags: OPTIMIZED,
     programs: &[plain("hosts", ".")],
     copies: &[],
 };
@@ -127,6 +139,7 @@ pub(super) const RECORDER: Module = Module {
     name: "recorder",
     folder: "tools/recorder",
     sources: Sources::Folder,
+    flags: OPTIMIZED,
     programs: &[plain("recorder", ".")],
     copies: &[],
 };
@@ -136,6 +149,7 @@ pub(super) const TEST_PROVIDERS: Module = Module {
     name: "testproviders",
     folder: "tests/providers",
     sources: Sources::Folder,
+    flags: OPTIMIZED,
     programs: &[
         mirror(
             "./cmd/terraform-provider-kiln",
@@ -210,7 +224,7 @@ pub(super) fn platform() -> String {
 /// The cache entry of a module, built when it is not there yet.
 pub(super) fn build(module: &Module) -> Result<PathBuf> {
     let folder = layout::root().join(module.folder);
-    let mut recipe = format!("{} {LINK_FLAGS}", platform());
+    let mut recipe = format!("{} {LINK_FLAGS} {:?}", platform(), module.flags);
     for program in module.programs {
         for file in program.place.files() {
             recipe += &format!("\n{} {}", program.package, file.display());
@@ -278,7 +292,7 @@ fn compile(module: &Module, program: &Program, folder: &Path, draft: &Path) -> R
         LINK_FLAGS,
         "-o",
     ]);
-    command.arg(&target).arg(program.package);
+    command.arg(&target).args(module.flags).arg(program.package);
     process::logged(
         &label,
         &mut command,
