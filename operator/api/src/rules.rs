@@ -39,14 +39,14 @@ pub(crate) fn duration(minimum: &str) -> Rule {
 }
 
 pub(crate) fn exactly_one_of(fields: &[&str]) -> Rule {
-    field_count(fields, "== 1", "exactly one")
+    field_count_rule(fields, "== 1", "exactly one")
 }
 
 pub(crate) fn at_most_one_of(fields: &[&str]) -> Rule {
-    field_count(fields, "<= 1", "at most one")
+    field_count_rule(fields, "<= 1", "at most one")
 }
 
-fn field_count(fields: &[&str], comparison: &str, quantity: &str) -> Rule {
+fn field_count_rule(fields: &[&str], comparison: &str, quantity: &str) -> Rule {
     let terms: Vec<_> = fields
         .iter()
         .map(|field| format!("(has(self.{field}) ? 1 : 0)"))

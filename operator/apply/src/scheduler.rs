@@ -165,7 +165,7 @@ async fn run_steps(context: &ApplyContext<'_>, grace: GracePeriods, diags: &mut 
                 .fuse();
         }
         // A second stop request skips the grace period.
-        if stop.is_ended() && !has_killed {
+        if stop.is_kill_requested() && !has_killed {
             kill_at = Some(0);
         }
         let now = engine.outside.monotonic_ms();

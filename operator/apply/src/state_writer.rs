@@ -8,7 +8,7 @@ use std::sync::Arc;
 
 use ashlar_addr::{DeposedKey, ProviderConfig, ResourceInstance};
 use ashlar_diag::{Diag, Diags};
-use ashlar_port::{HostServices, Moved, Outcome, Record, RunStore, Subject};
+use ashlar_port::{DeposedKeyChange, HostServices, Outcome, Record, RunStore, Subject};
 use ashlar_state::{Object, State};
 use parking_lot::Mutex;
 
@@ -130,7 +130,7 @@ impl<'a> StateWriter<'a> {
         };
         let object = ashlar_state::encode_journal_object(address, from, provider, &object)?;
         self.update(|state| state.relocate(address, from, to));
-        let moved = Moved {
+        let moved = DeposedKeyChange {
             address: address.clone(),
             from,
             to,

@@ -155,7 +155,7 @@ fn is_closed(text: &str, length: usize) -> bool {
     matches!(text.as_bytes().get(..length), Some([.., before, b'"']) if *before != b'\\')
 }
 
-/// Like [`locate`], for an offset from the start of a string's content, which is in column `start`.
+/// Like [`locate`], but `offset` is relative to the string's content. The content begins in column `start`.
 fn locate_in_string(string: &Unquoted, offset: usize, start: usize) -> (usize, usize) {
     // Find the last decoded offset that maps to `offset` or to an earlier byte.
     let mut decoded = 0;

@@ -45,4 +45,4 @@ pub use provider::{OutputSink, Provider, Providers};
 pub use provisioner::{ProvisionRequest, Provisioners};
 pub use remote_state::{ClusterAccess, RemoteStateLocation, RemoteStateReader};
 pub use stop::StopFlag;
-pub use store::{Intent, Moved, Outcome, Record, RunStore, Subject};
+pub use store::{DeposedKeyChange, Intent, Outcome, Record, RunStore, Subject};

@@ -44,7 +44,7 @@ impl StopFlag {
     }
 
     /// Whether [`Self::end`] was called.
-    pub fn is_ended(&self) -> bool {
+    pub fn is_kill_requested(&self) -> bool {
         self.0.load(Ordering::SeqCst) >= KILL
     }
 }

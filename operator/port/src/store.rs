@@ -53,7 +53,7 @@ pub struct Outcome {
 /// Records that an object was deposed or restored. It is a single record, so that a crash neither duplicates nor loses
 /// the object.
 #[derive(Clone, PartialEq, Eq)]
-pub struct Moved {
+pub struct DeposedKeyChange {
     /// The instance.
     pub address: ResourceInstance,
     /// The deposed key before the move, or `None` if the object was current.
@@ -72,7 +72,7 @@ pub enum Record {
     /// Written after a provider call.
     Outcome(Outcome),
     /// Written before any call that depends on the move. The move itself involves no provider.
-    Moved(Moved),
+    Moved(DeposedKeyChange),
 }
 
 /// Durable storage for one run. Only the holder of the state lock may use it.

@@ -25,7 +25,7 @@ const MAX_PARSER_DEPTH: u16 = 32;
 
 static ENV: LazyLock<Arc<Env>> = LazyLock::new(|| {
     let mut env = Env::stdlib();
-    // This fails only for conflicting declarations, and a test calls the extension's functions.
+    // Ignore the error: only conflicting declarations cause it, and a test would detect the missing functions.
     let _ = env.add_extension(cel::extensions::strings);
     Arc::new(env)
 });
@@ -51,7 +51,7 @@ impl Expression {
     }
 }
 
-/// Compares an expression that compiles with the types and possible values of the built-in `variables`.
+/// Checks an expression against the types and allowed values of `variables`. The report is empty if parsing fails.
 pub(crate) fn check(source: &str, variables: &[Variable]) -> Report {
     parse(source)
         .map(|tree| check::check(&tree, variables))

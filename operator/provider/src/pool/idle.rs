@@ -110,7 +110,8 @@ impl WarmPool {
         if self.stopping.load(Ordering::SeqCst) > 0 {
             return true;
         }
-        // The newest process goes first, as in `select_evictions`. The tenant's own go last, because its run may need them.
+        // Evict the newest process first, as in `select_evictions`. Evict this tenant's processes last, because its run
+        // may need them.
         let rank = |entry: &&IdleEntry| (&*entry.process.key.tenant != tenant, entry.process.started);
         let Some(id) = self.entries.lock().iter().max_by_key(rank).map(|entry| entry.id) else {
             return false;

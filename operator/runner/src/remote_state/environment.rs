@@ -36,10 +36,9 @@ fn lookup<'a>(variables: &'a [(OsString, OsString)], name: &str) -> Option<&'a O
 }
 
 impl RunEnvironment {
-    /// The credential directory that may be read for a path from this variable, or from an argument.
-    ///
-    /// The author of a Workspace must not be able to send an arbitrary file of a provider configuration to a server as a
-    /// token. Such a file is therefore available only through the variable that the configuration sets for it.
+    /// Returns the directory from which a credential file may be read. `variable` supplied the path; `None` means that
+    /// an argument did. A provider configuration's files are readable only through its own variables, so a Workspace
+    /// author cannot send them to a server as tokens.
     fn credential_directory(&self, variable: Option<&str>) -> Option<&Path> {
         match (&self.provider, variable) {
             (Some(provider), Some(name)) if lookup(&provider.env, name).is_some() => {

@@ -103,7 +103,7 @@ fn owner(secret: &ObjectMeta) -> Option<StateOwner> {
     serde_json::from_str(annotation(secret, OWNER)?).ok()
 }
 
-/// The state that the labels of a Secret or Lease name, whatever the object's own name is.
+/// Derives the state's location from the labels of a Secret or Lease. Ignores the object's name.
 pub(super) fn labeled_slot(object: &ObjectMeta) -> Option<Slot> {
     Slot::new(
         object.namespace.as_deref()?,

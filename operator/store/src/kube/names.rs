@@ -191,7 +191,8 @@ impl Slot {
         self
     }
 
-    /// Reads and writes only with these keys. Otherwise, an encrypted state is read and written with the key that it names.
+    /// Restricts encryption and decryption to these keys. By default, the store uses the key named in the encrypted
+    /// state.
     #[must_use]
     pub fn with_keyring(mut self, keyring: Keyring) -> Self {
         self.keyring = Some(Arc::new(keyring));

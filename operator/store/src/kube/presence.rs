@@ -18,7 +18,7 @@ use super::{
 
 const SUMMARY: &str = "Failed to register the operator replica";
 const LABEL: &str = "ashlar.dev/presence";
-/// No replica's ID contains a slash.
+/// The prefix of a Job's ID. Replica IDs contain no slash, so the two cannot collide.
 pub(super) const JOB_PREFIX: &str = "job/";
 const PREFIX: &str = "ashlar-replica-";
 /// Expired presences are deleted once per this many renewals.

@@ -18,7 +18,7 @@ const PUBLIC_PREFIXES: [&str; 2] = ["insecure_", "nonsensitive_"];
 const MAX_POSITIONS: usize = 16;
 
 #[derive(Clone)]
-enum Owner {
+enum Origin {
     Resource(String),
     Variable(String),
     Unmarked,
@@ -66,10 +66,10 @@ impl OutputGuard<'_> {
                 .get(&**name)
                 .filter(|_| is_unchanged && !may_be_published);
             let found = sources.and_then(|sources| {
-                let is_relevant = |owner: &Owner| match owner {
-                    Owner::Resource(address) => sources.resources.contains(address),
-                    Owner::Variable(name) => sources.variables.contains(name),
-                    Owner::Unmarked => !sources.calls_nonsensitive,
+                let is_relevant = |origin: &Origin| match origin {
+                    Origin::Resource(address) => sources.resources.contains(address),
+                    Origin::Variable(name) => sources.variables.contains(name),
+                    Origin::Unmarked => !sources.calls_nonsensitive,
                 };
                 positions(&output.value, |value| contains(value, &is_relevant))
             });
@@ -83,19 +83,19 @@ impl OutputGuard<'_> {
         withheld
     }
 
-    fn secrets(&self, exposure: &Exposure, state: &State) -> Secrets<Owner> {
+    fn secrets(&self, exposure: &Exposure, state: &State) -> Secrets<Origin> {
         let sources = exposure.outputs.values();
         let resources = BTreeSet::from_iter(sources.clone().flat_map(|sources| &sources.resources));
         let mut secrets = of_objects(state, |resource| resources.contains(resource));
         for name in BTreeSet::from_iter(sources.clone().flat_map(|sources| &sources.variables)) {
             let values = self.plan.variables.get(&**name).into_iter();
             for secret in values.flat_map(|value| strings(name, value)) {
-                secrets.add_with_fields(&Owner::Variable(name.clone()), &secret);
+                secrets.add_with_fields(&Origin::Variable(name.clone()), &secret);
             }
         }
         if sources.clone().any(|sources| !sources.calls_nonsensitive) {
             for secret in exposure.unmarked.iter().chain(&(self.unmarked)()) {
-                secrets.add(&Owner::Unmarked, secret);
+                secrets.add(&Origin::Unmarked, secret);
             }
         }
         secrets
@@ -138,7 +138,7 @@ fn positions(value: &Value, contains: impl Fn(&Value) -> bool) -> Option<Vec<usi
     })
 }
 
-fn of_objects(state: &State, is_reached: impl Fn(&String) -> bool) -> Secrets<Owner> {
+fn of_objects(state: &State, is_reached: impl Fn(&String) -> bool) -> Secrets<Origin> {
     let mut secrets = Secrets::new();
     for (address, _, object) in state
         .objects()
@@ -146,9 +146,9 @@ fn of_objects(state: &State, is_reached: impl Fn(&String) -> bool) -> Secrets<Ow
     {
         let resource = address.resource.config().to_string();
         if is_reached(&resource) && !publishes_its_value(object) {
-            let owner = Owner::Resource(resource);
+            let origin = Origin::Resource(resource);
             for text in sensitive_texts(object) {
-                secrets.add_with_fields(&owner, &NamedSecret::new("", &text));
+                secrets.add_with_fields(&origin, &NamedSecret::new("", &text));
             }
         }
     }

@@ -15,14 +15,14 @@ const MIN_SUBSTRING_BYTES: usize = 8;
 /// A line of this length identifies a secret of several lines, such as a key.
 const MIN_LINE_BYTES: usize = 32;
 
-/// Secrets, each with the `Owner` that it comes from.
-pub(super) struct Secrets<Owner> {
+/// Secrets, each with the `Origin` that it comes from.
+pub(super) struct Secrets<Origin> {
     texts: Vec<String>,
-    /// The owner of each text, and whether it matches only a whole value.
-    details: Vec<(Owner, bool)>,
+    /// The origin of each text, and whether it matches only a whole value.
+    details: Vec<(Origin, bool)>,
 }
 
-impl<Owner: Clone> Secrets<Owner> {
+impl<Origin: Clone> Secrets<Origin> {
     pub(super) fn new() -> Self {
         Self {
             texts: Vec::new(),
@@ -32,44 +32,44 @@ impl<Owner: Clone> Secrets<Owner> {
 
     /// Adds a secret with its credential fields, encodings and long lines. A setting is part of many identifiers, so it matches
     /// only a whole value.
-    pub(super) fn add(&mut self, owner: &Owner, NamedSecret { name, text }: &NamedSecret) {
+    pub(super) fn add(&mut self, origin: &Origin, NamedSecret { name, text }: &NamedSecret) {
         let is_whole = is_setting(name);
-        self.push(owner, text.trim(), is_whole);
+        self.push(origin, text.trim(), is_whole);
         for form in secret_forms(text) {
-            self.push(owner, &form, false);
+            self.push(origin, &form, false);
         }
         let lines = text.lines().map(str::trim);
         for line in lines.filter(|line| line.len() >= MIN_LINE_BYTES && !line.starts_with("-----")) {
-            self.push(owner, line, is_whole);
+            self.push(origin, line, is_whole);
         }
     }
 
     /// Also adds the fields of a JSON document, because the configuration can select any of them from a copy. They match only a whole
     /// value, because many are settings.
-    pub(super) fn add_with_fields(&mut self, owner: &Owner, secret: &NamedSecret) {
-        self.add(owner, secret);
+    pub(super) fn add_with_fields(&mut self, origin: &Origin, secret: &NamedSecret) {
+        self.add(origin, secret);
         for field in json_fields(&secret.text) {
-            self.push(owner, &field, true);
+            self.push(origin, &field, true);
         }
     }
 
-    fn push(&mut self, owner: &Owner, text: &str, is_whole: bool) {
+    fn push(&mut self, origin: &Origin, text: &str, is_whole: bool) {
         if text.len() >= MIN_SECRET_BYTES {
             self.texts.push(text.to_owned());
-            self.details.push((owner.clone(), is_whole));
+            self.details.push((origin.clone(), is_whole));
         }
     }
 
-    /// Returns a test for whether a value contains a secret whose owner is relevant.
-    pub(super) fn search(&self) -> impl Fn(&Value, &dyn Fn(&Owner) -> bool) -> bool {
+    /// Returns a test for whether a value contains a secret whose origin is relevant.
+    pub(super) fn search(&self) -> impl Fn(&Value, &dyn Fn(&Origin) -> bool) -> bool {
         let automaton = AhoCorasick::new(&self.texts);
         move |value, is_relevant| {
             // Building fails only for an enormous number of secrets.
             let Ok(automaton) = &automaton else { return true };
             texts(value).iter().any(|text| {
                 automaton.find_overlapping_iter(text).any(|found| {
-                    let (owner, is_whole) = &self.details[found.pattern()];
-                    is_relevant(owner) && is_copy(text, found.range(), *is_whole)
+                    let (origin, is_whole) = &self.details[found.pattern()];
+                    is_relevant(origin) && is_copy(text, found.range(), *is_whole)
                 })
             })
         }
@@ -140,7 +140,7 @@ mod tests {
             let contains = secrets.search();
             let value = Value::string(value);
             assert_eq!(contains(&value, &|_| true), expected, "{secret} in {value:?}");
-            assert!(!contains(&value, &|owner| *owner != 1));
+            assert!(!contains(&value, &|origin| *origin != 1));
         }
     }
 }

@@ -95,7 +95,7 @@ impl<'a> Configuration<'a> {
         lines
     }
 
-    /// The names and definitions of what a reference in the module `path` selects, unless it is sensitive.
+    /// Resolves a reference in module `path` to names and definitions. Omits sensitive definitions.
     fn define(
         &self,
         path: &Module,

@@ -99,7 +99,8 @@ fn addresses(plan: &Plan, tree: &Tree) -> Vec<Diag> {
     warnings
 }
 
-/// A declared resource or module may have no instances, but an instance key must match one if `checks_keys` is set.
+/// Whether `target` matches a declaration or an instance. With `checks_keys`, a target that has an instance key must
+/// match an instance.
 fn has_match(target: &Target, tree: &Tree, instances: &[ResourceInstance], checks_keys: bool) -> bool {
     let is_declared = match target {
         Target::Module(module) => tree.members.contains_key(&module.config()),

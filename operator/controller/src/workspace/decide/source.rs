@@ -54,8 +54,8 @@ pub(super) fn is_unavailable(observed: &Observation) -> bool {
     }
 }
 
-/// Whether a destroy plan failed to load the fetched revision. This stays true while the plan that replaces it, whose input digest
-/// is `fallback`, is valid or backs off.
+/// Whether a destroy plan failed to load the fetched revision. Remains true while the fallback plan is valid or awaits a
+/// retry. `fallback` is that plan's input digest.
 pub(super) fn is_lost(observed: &Observation, fallback: &str) -> bool {
     let failed = observed.failure.as_ref().is_some_and(|failure| {
         failure.reason == Reason::SourceFailed

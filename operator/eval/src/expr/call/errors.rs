@@ -19,7 +19,7 @@ pub(crate) fn call_diagnostic(
             .at(expr.start())
             .with_context(expr.span);
     }
-    // An error without an index belongs to no argument and to no fixed parameter.
+    // If the error names no argument, use an out-of-range index, so that the diagnostic covers the whole call.
     let index = error.arg.unwrap_or(usize::MAX);
     let span = args.get(index).map_or(expr.span, |arg| arg.start);
     argument_diagnostic(expr, call, names.name_at(index), &error.message, span)

@@ -134,7 +134,7 @@ impl<'a> Engine<'a> {
         }
     }
 
-    /// Whether a provider rejected a block without references.
+    /// Whether a provider rejected a block that contains no references. If so, planning returns no partial plan.
     pub(crate) fn has_rejection(&self) -> bool {
         self.rejected.load(Ordering::Relaxed)
     }

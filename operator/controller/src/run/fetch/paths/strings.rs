@@ -12,7 +12,7 @@ use super::{
 const MAX_VARIANT_BYTES: usize = 32 << 10;
 /// The placeholders are control characters, which decoders reject. They receive these
 /// private-use characters instead.
-const PRINTABLE: [(char, char); 2] = [(UNKNOWN, '\u{f7a1}'), (TOP_NAME, '\u{f7a2}')];
+const PLACEHOLDER_SUBSTITUTES: [(char, char); 2] = [(UNKNOWN, '\u{f7a1}'), (TOP_NAME, '\u{f7a2}')];
 
 /// The result of a function that does not access files.
 pub(super) fn call(context: &Context<'_>, builtin: &Builtin, args: &[Values]) -> Values {
@@ -116,7 +116,7 @@ fn evaluate_once(context: &Context<'_>, builtin: &Builtin, texts: &[Text]) -> Va
     let args: Vec<Value> = texts
         .iter()
         .map(|text| match is_decoder {
-            true => Value::string(translate(&text.text, PRINTABLE)),
+            true => Value::string(translate(&text.text, PLACEHOLDER_SUBSTITUTES)),
             false => Value::shared_string(&text.text),
         })
         .collect();
@@ -133,7 +133,8 @@ fn evaluate_once(context: &Context<'_>, builtin: &Builtin, texts: &[Text]) -> Va
     }
     let mut values = Values::of_value(&result, texts.iter().any(|text| text.is_from_file));
     if is_decoder {
-        values = values.map_texts(&|text| translate(text, PRINTABLE.map(|(from, to)| (to, from))));
+        values =
+            values.map_texts(&|text| translate(text, PLACEHOLDER_SUBSTITUTES.map(|(from, to)| (to, from))));
     }
     let retains_unknown = result.as_str().is_some() && !values.texts().iter().all(Text::is_known);
     if retains_unknown || texts.iter().all(Text::is_known) {
