@@ -3,7 +3,12 @@
 //! In ascending order of precedence, values come from `TF_VAR_` variables, `terraform.tfvars`, `terraform.tfvars.json`,
 //! `*.auto.tfvars` and `*.auto.tfvars.json` sorted by name, `--var-file`, and `--var`.
 
-use std::{collections::BTreeMap, path::Path, sync::Arc};
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    env, fs,
+    path::{Path, PathBuf},
+    sync::Arc,
+};
 
 use anyhow::{Context, bail};
 use ashlar_config::{Files, Input, InputValue, Origin, parse_values_file};
@@ -11,7 +16,7 @@ use ashlar_diag::{Diags, Sources, decode};
 use ashlar_runner::{load_module, read_config_files};
 use ashlar_value::Dialect;
 
-use crate::args::VariableArgs;
+use crate::args::{VariableArgs, not_unicode};
 
 /// Reads the configuration files of a directory. The result may be empty.
 pub(crate) fn read_config(dir: &Path, dialect: Dialect) -> anyhow::Result<Files> {
@@ -51,59 +56,72 @@ pub(crate) fn collect_variables(
 ) -> anyhow::Result<(BTreeMap<Arc<str>, Input>, Diags)> {
     let mut inputs = BTreeMap::new();
     let mut diags = Diags::new();
-    let mut unreadable = Vec::new();
-    for (name, text) in std::env::vars_os() {
-        let Some(variable) = name.to_str().and_then(|name| name.strip_prefix("TF_VAR_")) else {
-            continue;
-        };
-        let Some(text) = text.to_str() else {
-            unreadable.push(variable.to_owned());
-            continue;
-        };
-        inputs.insert(
-            variable.into(),
-            Input {
-                value: InputValue::Text(text.into()),
-                origin: Origin::Shared,
-            },
-        );
-    }
-    let mut files = vec![dir.join("terraform.tfvars"), dir.join("terraform.tfvars.json")];
-    let mut automatic: Vec<_> = std::fs::read_dir(dir)
-        .with_context(|| format!("Failed to read directory {}", dir.display()))?
-        .filter_map(|entry| entry.ok().map(|entry| entry.path()))
-        .filter(|path| path.to_str().is_some_and(is_auto_tfvars))
-        .collect();
-    automatic.sort();
-    files.extend(automatic);
-    files.retain(|path| path.is_file());
-    files.extend(values.var_files.iter().cloned());
-    for path in files {
-        let bytes = std::fs::read(&path)
-            .with_context(|| format!("Failed to read variable file {}", path.display()))?;
+    for path in implicit_variable_files(dir)?.iter().chain(&values.var_files) {
         let name = path.display().to_string();
+        let bytes = fs::read(path).with_context(|| format!("Failed to read variable file {name}"))?;
         let text = decode(&name, bytes);
-        let (file_values, file_diags) = parse_values_file(name, text, sources);
-        inputs.extend(file_values);
+        let (file_inputs, file_diags) = parse_values_file(name, text, sources);
+        inputs.extend(file_inputs);
         diags.extend(file_diags);
     }
-    for assignment in &values.vars {
-        let Some((name, text)) = assignment.split_once('=') else {
-            bail!("Invalid --var {assignment:?}: expected NAME=VALUE.");
+    for item in &values.vars {
+        let (name, text) = item
+            .split_once('=')
+            .with_context(|| format!("Invalid --var {item:?}: expected NAME=VALUE."))?;
+        inputs.insert(name.trim().into(), text_input(text, Origin::Direct));
+    }
+    Ok((merge_with_environment(dir, inputs)?, diags))
+}
+
+/// Lists the variable files that are read without `--var-file`, in ascending order of precedence.
+fn implicit_variable_files(dir: &Path) -> anyhow::Result<Vec<PathBuf>> {
+    let is_auto = |path: &str| path.ends_with(".auto.tfvars") || path.ends_with(".auto.tfvars.json");
+    let auto_files: BTreeSet<PathBuf> = fs::read_dir(dir)
+        .with_context(|| format!("Failed to read directory {}", dir.display()))?
+        .flatten()
+        .map(|entry| entry.path())
+        .filter(|path| path.to_str().is_some_and(is_auto))
+        .collect();
+    let defaults = ["terraform.tfvars", "terraform.tfvars.json"].map(|name| dir.join(name));
+    Ok(defaults
+        .into_iter()
+        .chain(auto_files)
+        .filter(|path| path.is_file())
+        .collect())
+}
+
+/// Applies `overrides` to the `TF_VAR_` variables. A value that is not UTF-8 is an error only if it would be used.
+fn merge_with_environment(
+    dir: &Path,
+    mut overrides: BTreeMap<Arc<str>, Input>,
+) -> anyhow::Result<BTreeMap<Arc<str>, Input>> {
+    let mut inputs: BTreeMap<Arc<str>, Input> = BTreeMap::new();
+    let mut invalid_names: Vec<Arc<str>> = Vec::new();
+    for (key, value) in env::vars_os() {
+        let Some(name) = key.to_str().and_then(|key| key.strip_prefix("TF_VAR_")) else {
+            continue;
         };
-        inputs.insert(
-            name.trim().into(),
-            Input {
-                value: InputValue::Text(text.into()),
-                origin: Origin::Direct,
-            },
-        );
+        if let Some(text) = value.to_str() {
+            inputs.insert(name.into(), text_input(text, Origin::Shared));
+        } else {
+            invalid_names.push(name.into());
+        }
     }
-    let is_needed = |name: &&String| !inputs.contains_key(name.as_str()) && is_declared(dir, name);
-    if let Some(name) = unreadable.iter().find(is_needed) {
-        bail!("{}", crate::args::not_unicode(&format!("TF_VAR_{name}")));
+    inputs.append(&mut overrides);
+    for name in invalid_names {
+        // `is_declared` comes last because it parses the configuration.
+        if !inputs.contains_key(&name) && is_declared(dir, &name) {
+            bail!(not_unicode(&format!("TF_VAR_{name}")));
+        }
     }
-    Ok((inputs, diags))
+    Ok(inputs)
+}
+
+fn text_input(text: &str, origin: Origin) -> Input {
+    Input {
+        value: InputValue::Text(text.into()),
+        origin,
+    }
 }
 
 /// Whether the root module declares this variable in either dialect.
@@ -113,8 +131,4 @@ fn is_declared(dir: &Path, name: &str) -> bool {
         let (tree, _, _) = load_module(&files, dialect, &BTreeMap::new(), &mut (), &mut Sources::new());
         tree.root().variables.contains_key(name)
     })
-}
-
-fn is_auto_tfvars(name: &str) -> bool {
-    name.ends_with(".auto.tfvars") || name.ends_with(".auto.tfvars.json")
 }

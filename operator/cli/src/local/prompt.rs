@@ -60,16 +60,15 @@ pub(crate) fn ask_for_variables(files: &Files, dialect: Dialect, values: &mut BT
 }
 
 fn ask(variable: &Variable, input: &mut impl BufRead, output: &mut impl Write) -> Option<String> {
-    let ephemeral = if variable.ephemeral { " (ephemeral)" } else { "" };
-    let mut question = format!("var.{}{ephemeral}\n", variable.name);
-    if let Some(description) = variable.description.as_ref().filter(|text| !text.is_empty()) {
-        for line in description.lines() {
-            question.push_str(&format!("  {line}\n"));
-        }
-        question.push('\n');
-    }
-    question.push_str("  Enter a value: ");
-    read_answer(&question, input, output)
+    let suffix = if variable.ephemeral { " (ephemeral)" } else { "" };
+    let lines = variable.description.as_deref().unwrap_or_default().lines();
+    let description: String = lines.flat_map(|line| ["  ", line, "\n"]).collect();
+    let gap = if description.is_empty() { "" } else { "\n" };
+    let prompt = format!(
+        "var.{}{suffix}\n{description}{gap}  Enter a value: ",
+        variable.name
+    );
+    read_answer(&prompt, input, output)
 }
 
 /// Returns whether the user answers exactly `yes`, or `None` if there is no input.

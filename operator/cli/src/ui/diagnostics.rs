@@ -34,23 +34,17 @@ pub(super) fn consolidate(diags: &Diags) -> Vec<(&Diag, usize)> {
 }
 
 pub(super) fn compact_warnings(warnings: &Diags, sources: &Sources) -> String {
-    let mut out = "Warnings:\n\n".to_owned();
-    for (warning, duplicates) in consolidate(warnings) {
-        out.push_str(&format!("- {}\n", warning.summary));
-        if let Some(range) = warning.primary_span().and_then(|span| sources.resolve(span)) {
-            let duplicates = if duplicates == 0 {
-                String::new()
-            } else {
-                format!(" (and {duplicates} more)")
-            };
-            out.push_str(&format!(
-                "  on {} line {}{duplicates}\n",
-                range.file, range.start.line
-            ));
+    let entry = |(diag, count): (&Diag, usize)| {
+        let summary = &diag.summary;
+        let range = diag.primary_span().and_then(|span| sources.resolve(span));
+        match range.map(|range| (range.file, range.start.line)) {
+            None => format!("- {summary}\n"),
+            Some((file, line)) if count == 0 => format!("- {summary}\n  on {file} line {line}\n"),
+            Some((file, line)) => format!("- {summary}\n  on {file} line {line} (and {count} more)\n"),
         }
-    }
-    out.push_str("\nRun without --compact-warnings to see the details.\n");
-    out
+    };
+    let entries: String = consolidate(warnings).into_iter().map(entry).collect();
+    format!("Warnings:\n\n{entries}\nRun without --compact-warnings to see the details.\n")
 }
 
 /// Removes sensitive values from diagnostics, because a provider may quote them.

@@ -26,7 +26,7 @@ use ashlar_value::{
 use async_trait::async_trait;
 
 use self::{
-    common::{attribute, check_resource_type, error, failure, get, schema},
+    common::{attribute, check_resource_type, error, failure, schema},
     data::{DATA_TYPE, apply_data, data_schema, plan_data},
 };
 use crate::proto::empty;
@@ -77,6 +77,15 @@ fn respond<T>(kind: &str, value: T) -> ProviderResponse<T> {
     ProviderResponse { value, diags }
 }
 
+/// Returns an error for each computed attribute of `terraform_data` that `config` sets.
+fn read_only_errors(config: &Value) -> Vec<ProviderDiag> {
+    ["id", "output"]
+        .into_iter()
+        .filter(|name| config.attr(name).is_some_and(|value| !value.is_null()))
+        .map(|name| error(format!("{name:?} attribute is read-only"), ""))
+        .collect()
+}
+
 fn unknown_action(kind: &str) -> ProviderDiag {
     error(format!("unknown action {kind:?}"), "")
 }
@@ -100,14 +109,7 @@ impl Provider for Builtin {
     }
 
     async fn validate_resource(&self, kind: &str, config: &Value) -> Vec<ProviderDiag> {
-        if let Some(diag) = check_resource_type(kind) {
-            return vec![diag];
-        }
-        ["id", "output"]
-            .into_iter()
-            .filter(|name| !config.is_null() && !get(config, name).is_null())
-            .map(|name| error(format!("{name:?} attribute is read-only"), ""))
-            .collect()
+        check_resource_type(kind).map_or_else(|| read_only_errors(config), |diag| vec![diag])
     }
 
     async fn validate_data(&self, _kind: &str, config: &Value) -> Vec<ProviderDiag> {
@@ -221,4 +223,32 @@ impl Provider for Builtin {
     async fn stop(&self) {}
 
     async fn close(&self) {}
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn computed_attributes_are_read_only() {
+        let config = Value::object([("output", Value::dynamic()), ("id", Value::string("a"))]);
+        let errors = read_only_errors(&config);
+        let summaries: Vec<&str> = errors.iter().map(|diag| &*diag.summary).collect();
+        assert_eq!(
+            summaries,
+            [
+                "\"id\" attribute is read-only",
+                "\"output\" attribute is read-only"
+            ]
+        );
+        assert!(errors.iter().all(|diag| diag.detail.is_empty()));
+    }
+
+    #[test]
+    fn unset_computed_attributes_are_valid() {
+        let object = Value::object([("id", Value::null(Type::String)), ("input", Value::string("a"))]);
+        for config in [object, Value::dynamic(), Value::null(Type::Dynamic)] {
+            assert!(read_only_errors(&config).is_empty());
+        }
+    }
 }

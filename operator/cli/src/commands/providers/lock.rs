@@ -2,9 +2,10 @@
 
 use std::process::ExitCode;
 
+use anyhow::ensure;
 use ashlar_diag::Sources;
 use ashlar_install::{Location, Platform};
-use ashlar_runner::{LockChange, lock_providers};
+use ashlar_runner::{LockChange, LockedPackage, lock_providers};
 
 use crate::{
     args::{DownloadArgs, ProvidersLockArgs},
@@ -16,54 +17,48 @@ pub(crate) async fn run(args: &ProvidersLockArgs, printer: &Printer) -> anyhow::
     let dir = workdir::absolute(&args.dir)?;
     let mut sources = Sources::new();
     let download = DownloadArgs { upgrade: false };
-    let tree = super::load(
-        &dir,
-        &args.values,
-        &download,
-        &args.language,
-        &mut sources,
-        printer,
-    )?;
-    let installer = installer::for_location(location(args)?, &dir, printer)?;
-    let platforms = match &*args.platforms {
-        [] => vec![Platform::current()],
-        platforms => platforms.to_vec(),
-    };
-    let locked = lock_providers(&installer, &dir, &tree, &mut sources, &platforms, &args.providers)
+    let (values, language) = (&args.values, &args.language);
+    let tree = super::load(&dir, values, &download, language, &mut sources, printer)?;
+    let installer = installer::for_location(package_location(args)?, &dir, printer)?;
+    let mut platforms = args.platforms.clone();
+    if platforms.is_empty() {
+        platforms.push(Platform::current());
+    }
+    let packages = lock_providers(&installer, &dir, &tree, &mut sources, &platforms, &args.providers)
         .await
         .map_err(|diags| printer.report(&diags, &sources))?;
-    let mut changed = false;
-    for package in locked {
-        let outcome = match package.news {
+    print_changes(&packages, printer);
+    Ok(ExitCode::SUCCESS)
+}
+
+fn package_location(args: &ProvidersLockArgs) -> anyhow::Result<Location> {
+    let Some(url) = &args.net_mirror else {
+        return Ok(args
+            .fs_mirror
+            .clone()
+            .map_or(Location::Direct, Location::Filesystem));
+    };
+    ensure!(
+        url.starts_with("https://"),
+        "Invalid network mirror URL: --net-mirror must start with https://."
+    );
+    Ok(Location::Network(format!("{}/", url.trim_end_matches('/'))))
+}
+
+fn print_changes(packages: &[LockedPackage], printer: &Printer) {
+    for package in packages {
+        let change = match package.news {
             LockChange::Provider => "added the provider and its checksums to the lock file",
             LockChange::Checksums => "added checksums to the lock file",
             LockChange::Nothing => "checksums are already in the lock file",
         };
-        changed |= package.news != LockChange::Nothing;
-        printer.note(&format!(
-            "{} for {}: {outcome}.",
-            package.provider.for_display(),
-            package.platform
-        ));
+        let provider = package.provider.for_display();
+        printer.note(&format!("{provider} for {}: {change}.", package.platform));
     }
-    printer.result(if changed {
-        "\nSuccess! The lock file has been updated. Review the changes and commit them with the \
-         configuration.\n"
+    let status = if packages.iter().all(|package| package.news == LockChange::Nothing) {
+        "is already up to date."
     } else {
-        "\nSuccess! The lock file is already up to date.\n"
-    });
-    Ok(ExitCode::SUCCESS)
-}
-
-fn location(args: &ProvidersLockArgs) -> anyhow::Result<Location> {
-    match (&args.fs_mirror, &args.net_mirror) {
-        (Some(dir), _) => Ok(Location::Filesystem(dir.clone())),
-        (None, Some(url)) if url.starts_with("https://") => {
-            Ok(Location::Network(format!("{}/", url.trim_end_matches('/'))))
-        }
-        (None, Some(_)) => {
-            anyhow::bail!("Invalid network mirror URL: --net-mirror must start with https://.")
-        }
-        (None, None) => Ok(Location::Direct),
-    }
+        "has been updated. Review the changes and commit them with the configuration."
+    };
+    printer.result(&format!("\nSuccess! The lock file {status}\n"));
 }

@@ -34,17 +34,18 @@ pub(crate) fn summary(counts: Counts, destroy: bool, text: &str) -> Message {
 
 /// The outputs of a state. Sensitive values are omitted.
 pub(crate) fn outputs(state: &State) -> Message {
-    let fields = state.outputs.iter().map(|(name, output)| {
+    let entries = state.outputs.iter().map(|(name, output)| {
         let ty = output.value.ty();
         let mut fields = json!({ "sensitive": output.sensitive, "type": json::type_to_json(&ty) });
-        let value = json::encode(&output.value, &ty).ok();
-        let value = value.and_then(|bytes| serde_json::from_slice::<Json>(&bytes).ok());
-        if let Some(value) = value.filter(|_| !output.sensitive) {
+        if !output.sensitive
+            && let Ok(encoded) = json::encode(&output.value, &ty)
+            && let Ok(value) = serde_json::from_slice::<Json>(&encoded)
+        {
             fields["value"] = value;
         }
         (name.to_string(), fields)
     });
-    outputs_message(fields.collect())
+    outputs_message(entries.collect())
 }
 
 fn outputs_message(outputs: Map<String, Json>) -> Message {
