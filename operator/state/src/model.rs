@@ -51,9 +51,25 @@ impl InstanceState {
         let deposed = self.deposed.iter().map(|(key, object)| (Some(*key), object));
         self.current.iter().map(|object| (None, object)).chain(deposed)
     }
+
+    /// Sets or removes the current or a deposed object, and returns the previous one.
+    fn replace(&mut self, deposed: Option<DeposedKey>, object: Option<Arc<Object>>) -> Option<Arc<Object>> {
+        match (deposed, object) {
+            (None, object) => std::mem::replace(&mut self.current, object),
+            (Some(key), Some(object)) => self.deposed.insert(key, object),
+            (Some(key), None) => self.deposed.remove(&key),
+        }
+    }
 }
 
 impl ResourceState {
+    fn new(provider: ProviderConfig) -> Self {
+        Self {
+            provider,
+            instances: BTreeMap::new(),
+        }
+    }
+
     /// The provider configuration that an instance was last managed with.
     pub fn provider_of(&self, key: &InstanceKey) -> ProviderConfig {
         let instance = self.instances.get(key);
@@ -182,36 +198,33 @@ impl State {
         provider: &ProviderConfig,
         object: Option<Arc<Object>>,
     ) {
-        if object.is_none() && self.instance(address).is_none() {
-            return;
-        }
-        let resource = self
-            .resources
-            .entry(address.resource.clone())
-            .or_insert_with(|| ResourceState {
-                provider: provider.without_key(),
-                instances: BTreeMap::new(),
-            });
-        let instance = resource.instances.entry(address.key.clone()).or_default();
         if object.is_some() {
-            resource.provider = provider.without_key();
+            let resource = self
+                .resources
+                .entry(address.resource.clone())
+                .and_modify(|resource| resource.provider = provider.without_key())
+                .or_insert_with(|| ResourceState::new(provider.without_key()));
+            let instance = resource.instances.entry(address.key.clone()).or_default();
             instance.provider_key = provider.key.clone();
-        }
-        match (deposed, object) {
-            (None, object) => instance.current = object,
-            (Some(key), Some(object)) => {
-                instance.deposed.insert(key, object);
-            }
-            (Some(key), None) => {
-                instance.deposed.remove(&key);
+            instance.replace(deposed, object);
+        } else if let Some(instance) = self.instance_mut(address) {
+            instance.replace(deposed, None);
+            if instance.objects().next().is_none() {
+                self.take_instance(address);
             }
         }
-        if instance.current.is_none() && instance.deposed.is_empty() {
-            resource.instances.remove(&address.key);
-        }
-        if resource.instances.is_empty() {
-            self.resources.remove(&address.resource);
-        }
+    }
+
+    /// Removes an instance, and its resource if that becomes empty. Also returns the resource's provider.
+    fn take_instance(&mut self, address: &ResourceInstance) -> Option<(InstanceState, ProviderConfig)> {
+        let resource = self.resources.get_mut(&address.resource)?;
+        let instance = resource.instances.remove(&address.key)?;
+        let provider = if resource.instances.is_empty() {
+            self.resources.remove(&address.resource)?.provider
+        } else {
+            resource.provider.clone()
+        };
+        Some((instance, provider))
     }
 
     /// Deposes the current object, or restores a deposed one if `to` is `None`. Never overwrites an object: does
@@ -253,24 +266,11 @@ impl State {
 
     /// Moves an instance with all its objects, overwriting any instance at the destination.
     pub fn move_instance(&mut self, from: &ResourceInstance, to: &ResourceInstance) {
-        let Some(resource) = self.resources.get_mut(&from.resource) else {
-            return;
-        };
-        let Some(instance) = resource.instances.remove(&from.key) else {
-            return;
-        };
-        let provider = resource.provider.clone();
-        if resource.instances.is_empty() {
-            self.resources.remove(&from.resource);
+        if let Some((instance, provider)) = self.take_instance(from) {
+            let entry = self.resources.entry(to.resource.clone());
+            let resource = entry.or_insert_with(|| ResourceState::new(provider));
+            resource.instances.insert(to.key.clone(), instance);
         }
-        let target = self
-            .resources
-            .entry(to.resource.clone())
-            .or_insert_with(|| ResourceState {
-                provider,
-                instances: BTreeMap::new(),
-            });
-        target.instances.insert(to.key.clone(), instance);
     }
 
     /// Every object with its address, current ones before deposed ones.

@@ -8,7 +8,7 @@ use std::sync::Arc;
 use ashlar_addr::ConfigResource;
 use ashlar_diag::{Diag, Diags};
 use ashlar_value::{
-    Mark, Marks, Path, Value, json,
+    Mark, Marks, Path, Type, Value, json,
     ops::OpError,
     schema::{IdentitySchema, Schema},
 };
@@ -34,44 +34,78 @@ pub struct ObjectMetadata<'a> {
 
 /// Encodes a value of the schema's type. Fails if any part is ephemeral, because such values must never be stored.
 pub fn encode_object(value: &Value, schema: &Schema, parts: ObjectMetadata<'_>) -> Result<Object, Diags> {
-    let (value, marks) = value.clone().unmark_deep_with_paths();
-    if let Some((path, _)) = marks.iter().find(|(_, marks)| marks.contains(Mark::Ephemeral)) {
-        let detail = format!("The value at {path} is ephemeral and cannot be stored in the state.");
-        return Err(encoding_error(detail));
+    if let Some(path) = marked_paths(value, Mark::Ephemeral).first() {
+        return Err(encode_error(format!(
+            "The value at {path} is ephemeral and cannot be stored in the state."
+        )));
     }
-    let mut sensitive: Vec<(String, Path)> = marks
-        .into_iter()
-        .filter(|(_, marks)| marks.contains(Mark::Sensitive))
-        .map(|(path, _)| (path.to_string(), path))
-        .collect();
-    sensitive.sort_by(|(a, _), (b, _)| a.cmp(b));
-    let attributes = encode(&without_unknown(value)?, &schema.block.ty())?;
-    let identity = match (&schema.identity, parts.identity) {
-        (None, _) => None,
-        (Some(schema), Some(identity)) if !identity.is_null() && identity.is_wholly_known() => {
-            Some(Identity {
-                version: schema.version,
-                json: encode(identity, &schema.ty())?,
-            })
-        }
-        (Some(schema), _) if schema.version != 0 => Some(Identity {
-            version: schema.version,
-            json: Arc::default(),
-        }),
-        (Some(_), _) => None,
-    };
+    let mut sensitive = marked_paths(value, Mark::Sensitive);
+    sensitive.sort_by_cached_key(Path::to_string);
     Ok(Object {
         schema_version: schema.version,
-        attributes,
+        attributes: encode(&storable(value)?, &schema.block.ty())?,
         is_flat: false,
-        sensitive: sensitive.into_iter().map(|(_, path)| path).collect(),
+        sensitive,
         private: parts.private,
         status: parts.status,
         dependencies: sorted_dependencies(parts.dependencies.into()),
         create_before_destroy: parts.create_before_destroy,
         skip_destroy: parts.skip_destroy,
-        identity,
+        identity: encode_identity(parts.identity, schema)?,
     })
+}
+
+/// The paths of the parts that have `mark` themselves, parents first.
+fn marked_paths(value: &Value, mark: Mark) -> Vec<Path> {
+    let mut paths = Vec::new();
+    value.walk(&mut |path, part| {
+        if part.marks().contains(mark) {
+            paths.push(path.clone());
+        }
+        part.marks_deep().contains(mark)
+    });
+    paths
+}
+
+/// Removes all marks and replaces unknown values with null.
+fn storable(value: &Value) -> Result<Value, Diags> {
+    let (value, _) = value.clone().unmark_deep();
+    if value.is_wholly_known() {
+        return Ok(value);
+    }
+    value
+        .transform::<OpError>(&mut |_, part| {
+            Ok(if part.is_known() {
+                part
+            } else {
+                Value::null(part.ty())
+            })
+        })
+        .map_err(|_| encode_error("The unknown values in the object could not be replaced with null."))
+}
+
+fn encode_identity(value: Option<&Value>, schema: &Schema) -> Result<Option<Identity>, Diags> {
+    let usable = value.filter(|value| !value.is_null() && value.is_wholly_known());
+    let (version, json) = match (&schema.identity, usable) {
+        (Some(schema), Some(value)) => (schema.version, encode(value, &schema.ty())?),
+        (Some(schema), None) if schema.version != 0 => (schema.version, Arc::default()),
+        _ => return Ok(None),
+    };
+    Ok(Some(Identity { version, json }))
+}
+
+fn encode(value: &Value, ty: &Type) -> Result<Arc<[u8]>, Diags> {
+    let json = json::encode(value, ty)
+        .map_err(|error| encode_error(format!("At {}: {}.", error.path, error.message)))?;
+    // The encoder always produces UTF-8, so only the nesting limit can cause an error.
+    let compact = std::str::from_utf8(&json).ok().and_then(layout::compact);
+    compact
+        .map(Arc::from)
+        .ok_or_else(|| encode_error("The value is nested too deeply to be stored in the state."))
+}
+
+fn encode_error(detail: impl Into<String>) -> Diags {
+    Diag::error("Failed to encode object for state", detail).into()
 }
 
 /// Sorts dependencies as the state stores them, without duplicates. A list that is in order remains shared.
@@ -83,33 +117,6 @@ pub fn sorted_dependencies(dependencies: Arc<[ConfigResource]>) -> Arc<[ConfigRe
     sorted.sort_by(ConfigResource::cmp_printed);
     sorted.dedup();
     sorted.into()
-}
-
-fn encode(value: &Value, ty: &ashlar_value::Type) -> Result<Arc<[u8]>, Diags> {
-    let json = json::encode(value, ty)
-        .map_err(|error| encoding_error(format!("At {}: {}.", error.path, error.message)))?;
-    let json = std::str::from_utf8(&json).ok().and_then(layout::compact);
-    json.map(Arc::from)
-        .ok_or_else(|| encoding_error("The value is nested too deeply to be stored in the state."))
-}
-
-fn without_unknown(value: Value) -> Result<Value, Diags> {
-    if value.is_wholly_known() {
-        return Ok(value);
-    }
-    value
-        .transform(&mut |_, part: Value| {
-            Ok::<_, OpError>(if part.is_known() {
-                part
-            } else {
-                Value::null(part.ty())
-            })
-        })
-        .map_err(|_| encoding_error("The unknown values in the object could not be replaced with null."))
-}
-
-fn encoding_error(detail: impl Into<String>) -> Diags {
-    Diag::error("Failed to encode object for state", detail).into()
 }
 
 /// Decodes an object and restores its sensitive marks. The caller must ensure that the schema version matches.
@@ -133,7 +140,7 @@ pub fn decode_identity(object: &Object, schema: &IdentitySchema) -> Result<Optio
     }
 }
 
-fn decode(json: &[u8], ty: &ashlar_value::Type) -> Result<Value, Diags> {
+fn decode(json: &[u8], ty: &Type) -> Result<Value, Diags> {
     json::decode(json, ty).map_err(|error| {
         let location = if error.path.is_root() {
             String::new()
@@ -155,10 +162,7 @@ fn decode(json: &[u8], ty: &ashlar_value::Type) -> Result<Value, Diags> {
 mod tests {
     use std::collections::BTreeMap;
 
-    use ashlar_value::{
-        Type,
-        schema::{Attribute, AttributeType, Block},
-    };
+    use ashlar_value::schema::{Attribute, AttributeType, Block};
 
     use super::*;
 
@@ -295,5 +299,63 @@ mod tests {
         let mut object = encode_object(&value, &schema(), parts(None)).unwrap();
         object.attributes = Arc::from(*b"{\"list\":{}}");
         assert!(decode_object(&object, &schema()).is_err());
+    }
+
+    /// Encodes an object whose only attribute, `a`, has type `ty`. The identity schema has version 0.
+    fn encode_attribute(value: Value, ty: Type, identity: Option<&Value>) -> Result<Object, Diags> {
+        let mut schema = schema();
+        schema.block.attributes = [(Arc::from("a"), attribute(ty))].into_iter().collect();
+        schema.identity.as_mut().unwrap().version = 0;
+        encode_object(&Value::object([("a", value)]), &schema, parts(identity))
+    }
+
+    #[test]
+    fn identity_version_zero_is_stored_only_with_a_value() {
+        let stored = |identity: Option<&Value>| {
+            encode_attribute(Value::bool(true), Type::Bool, identity)
+                .unwrap()
+                .identity
+        };
+        assert_eq!(stored(None), None);
+        assert_eq!(stored(Some(&Value::null(Type::Dynamic))), None);
+        let identity = stored(Some(&Value::object([("name", Value::string("n"))]))).unwrap();
+        assert_eq!(String::from_utf8_lossy(&identity.json), r#"{"name":"n"}"#);
+    }
+
+    #[test]
+    fn unknown_set_members_become_one_null() {
+        let set = Value::set(Type::String, vec![Value::unknown(Type::String); 2]);
+        let object = encode_attribute(set, Type::set(Type::String), None).unwrap();
+        assert_eq!(String::from_utf8_lossy(&object.attributes), r#"{"a":[null]}"#);
+    }
+
+    #[test]
+    fn nested_sensitive_paths_are_sorted_as_text() {
+        let mut items = vec![Value::bool(true); 11];
+        items[2] = Value::bool(true).with_marks(Marks::SENSITIVE);
+        items[10] = items[2].clone();
+        let list = Value::list(Type::Bool, items).with_marks(Marks::SENSITIVE);
+        let object = encode_attribute(list, Type::Dynamic, None).unwrap();
+        let paths: Vec<String> = object.sensitive.iter().map(ToString::to_string).collect();
+        assert_eq!(paths, [".a", ".a[10]", ".a[2]"]);
+    }
+
+    #[test]
+    fn value_errors_take_precedence_over_an_invalid_identity() {
+        let mixed = Value::list(Type::Bool, vec![Value::bool(true), Value::unknown(Type::String)]);
+        let deep = (0..128).fold(Value::bool(true), |inner, _| Value::tuple(vec![inner]));
+        for (value, ty, want) in [
+            (
+                mixed.clone().with_marks(Marks::EPHEMERAL),
+                Type::Bool,
+                "is ephemeral",
+            ),
+            (mixed, Type::Bool, "could not be replaced with null"),
+            (Value::string("x"), Type::Number, "At .a: "),
+            (deep, Type::Dynamic, "nested too deeply to be stored"),
+        ] {
+            let diags = encode_attribute(value, ty, Some(&Value::bool(true))).unwrap_err();
+            assert!(diags.to_string().contains(want), "{diags}");
+        }
     }
 }

@@ -6,6 +6,7 @@ use std::sync::Arc;
 
 use ashlar_addr::{ResourceInstance, Target};
 use ashlar_diag::{Diag, Diags};
+use serde::Deserialize;
 
 use crate::{Object, State};
 
@@ -56,11 +57,14 @@ fn no_match_error(target: &Target) -> Diag {
 /// The `id` attribute of an object, if it is a string.
 /// Behavior reference: Terraform `internal/states/instance_object.go` (`LegacyInstanceObjectID`).
 pub fn object_id(object: &Arc<Object>) -> Option<String> {
-    #[derive(serde::Deserialize)]
-    struct WithId {
-        id: Option<String>,
+    #[derive(Deserialize)]
+    struct Attributes {
+        id: String,
     }
-    serde_json::from_slice::<WithId>(&object.attributes).ok()?.id
+
+    let text = std::str::from_utf8(&object.attributes).ok()?;
+    let Attributes { id } = serde_json::from_str(text).ok()?;
+    Some(id)
 }
 
 #[cfg(test)]
@@ -100,5 +104,26 @@ mod tests {
             &["a.x", "module.x", "a.c[7]"],
             "Unknown resource, Unknown module, Unknown resource instance",
         );
+    }
+
+    #[test]
+    fn id_must_be_a_unique_top_level_string() {
+        let mut object = Arc::clone(state(&["a.b"]).current(&"a.b".parse().unwrap()).unwrap());
+        let deep = format!(r#"{{"a":{}1e999{},"id":"x"}}"#, "[".repeat(200), "]".repeat(200));
+        for (json, want) in [
+            (deep.as_str(), Some("x")),
+            (r#"{"id":""}"#, Some("")),
+            (r#"{"\u0069d":"a\nb"}"#, Some("a\nb")),
+            (r#"["x"]"#, Some("x")),
+            (r#"["x","y"]"#, None),
+            (r#"{"ID":"x","a":{"id":"x"}}"#, None),
+            (r#"{"id":1}"#, None),
+            (r#"{"id":null}"#, None),
+            (r#"{"id":"x","id":"x"}"#, None),
+            (r#"{"id":"x""#, None),
+        ] {
+            Arc::make_mut(&mut object).attributes = json.as_bytes().into();
+            assert_eq!(object_id(&object).as_deref(), want, "{json}");
+        }
     }
 }

@@ -90,26 +90,27 @@ fn ignores_deprecations(expr: &Expr) -> Result<bool, Diags> {
 }
 
 fn providers(block: &mut Reader<'_>) -> Option<Vec<PassedProvider>> {
-    let map = block.expr("providers")?;
-    let Some(items) = static_expr::items(&map) else {
+    let expr = block.expr("providers")?;
+    let Some(items) = static_expr::items(&expr) else {
         let detail = "The providers argument must be a literal map, such as { aws = aws.west }.";
-        block.builder.error("Invalid expression", detail, map.start());
+        block.builder.error("Invalid expression", detail, expr.start());
         return None;
     };
-    let mut children = BTreeSet::new();
-    let pairs = items.iter().filter_map(|item| {
+    let mut seen = BTreeSet::new();
+    let passed = items.iter().filter_map(|item| {
         let [child, parent] = [item.key, item.value].map(|side| references::provider_ref(block, side));
         let (child, parent) = child.zip(parent)?;
-        let name = &child.local;
-        if children.insert(name.clone()) {
+        if seen.insert(child.local.clone()) {
             return Some(PassedProvider { child, parent });
         }
-        let detail =
-            format!("A provider configuration is already passed as {name}. Remove one of the entries.");
+        let detail = format!(
+            "A provider configuration is already passed as {}. Remove one of the entries.",
+            child.local
+        );
         block
             .builder
             .error("Duplicate provider address", detail, item.value.span);
         None
     });
-    Some(pairs.collect())
+    Some(passed.collect())
 }

@@ -1,7 +1,7 @@
 //! The meta-arguments that refer to other objects: `depends_on` and `provider`.
 
 use ashlar_addr::{LocalProvider, Resource};
-use ashlar_diag::{Diag, Diags};
+use ashlar_diag::{Diag, Diags, Span};
 use ashlar_eval::Reference;
 use ashlar_syntax::{Expr, ExprKind, Step, Traversal};
 use ashlar_value::Dialect;
@@ -57,50 +57,64 @@ const INVALID_PROVIDER: &str = "Invalid provider configuration reference";
 
 /// Parses `NAME`, `NAME.ALIAS` or, in OpenTofu, `NAME.ALIAS[KEY]`.
 pub(super) fn provider_ref(block: &mut Reader<'_>, expr: &Expr) -> Option<ProviderRef> {
-    let (address, max_steps, computed_key) = match (block.dialect, &expr.kind) {
-        (Dialect::Terraform, _) => (expr, 1, None),
-        (Dialect::OpenTofu, ExprKind::Index { collection, key, .. }) => (&**collection, 1, Some(&**key)),
-        (Dialect::OpenTofu, _) => (expr, 2, None),
+    let (base, computed_key, max_steps) = match (block.dialect, &expr.kind) {
+        (Dialect::OpenTofu, ExprKind::Index { collection, key, .. }) => (&**collection, Some(&**key), 1),
+        (Dialect::OpenTofu, _) => (expr, None, 2),
+        (Dialect::Terraform, _) => (expr, None, 1),
     };
     let mut diags = Diags::new();
-    let invalid = |detail| Err(Diag::error(INVALID_PROVIDER, detail).at(address.span));
-    let result = match static_expr::reference(address, &mut diags) {
+    let result = match static_expr::reference(base, &mut diags) {
         Some(traversal) if traversal.steps.len() <= max_steps => {
             block.diags().extend(diags);
-            provider_instance(&traversal, computed_key)
+            provider_from_traversal(&traversal, computed_key)
         }
-        _ if static_expr::is_quoted(address) => invalid("Remove the quotes from the provider reference."),
-        _ => invalid("A provider reference must have the form NAME or NAME.ALIAS."),
+        _ if static_expr::is_quoted(base) => {
+            invalid_provider("Remove the quotes from the provider reference.", base.span)
+        }
+        _ => invalid_provider(
+            "A provider reference must have the form NAME or NAME.ALIAS.",
+            base.span,
+        ),
     };
-    result.map_err(|error| block.diags().push(error)).ok()
+    block.diags().take(result)
 }
 
-fn provider_instance(traversal: &Traversal, computed_key: Option<&Expr>) -> Result<ProviderRef, Diag> {
-    const NO_ALIAS: &str = "A provider instance key requires an alias, in the form NAME.ALIAS[KEY].";
-    const NOT_AN_ALIAS: &str = "Only an alias can follow the provider name, in the form NAME.ALIAS.";
-    const NOT_A_KEY: &str = "Only an instance key can follow the alias, in the form NAME.ALIAS[KEY].";
+/// Interprets a traversal whose length the caller has checked.
+fn provider_from_traversal(traversal: &Traversal, computed_key: Option<&Expr>) -> Result<ProviderRef, Diags> {
     let (root, span) = (&traversal.root, traversal.span());
-    let invalid = |detail, span| Err(Diag::error(INVALID_PROVIDER, detail).at(span));
+    if let Some(error) = check_local_name(&root.name, root.span) {
+        return Err(error.into());
+    }
     let valid = |alias, key| {
+        let name = root.name.clone();
         Ok(ProviderRef {
-            local: LocalProvider {
-                name: root.name.clone(),
-                alias,
-            },
+            local: LocalProvider { name, alias },
             key,
             span: root.span,
         })
     };
-    match &*traversal.steps {
-        _ if let Some(error) = check_local_name(&root.name, root.span) => Err(error),
-        [] if computed_key.is_some() => invalid(NO_ALIAS, span),
-        [] => valid(None, None),
+    match traversal.steps.as_slice() {
+        [] if computed_key.is_none() => valid(None, None),
         [Step::Attr { name, .. }] => valid(Some(name.clone()), computed_key.cloned()),
         [Step::Attr { name, .. }, Step::Index { key, .. }] => {
             let kind = ExprKind::Literal(key.clone());
             valid(Some(name.clone()), Some(Expr { kind, span }))
         }
-        [Step::Attr { .. }, step, ..] => invalid(NOT_A_KEY, step.span()),
-        [step, ..] => invalid(NOT_AN_ALIAS, step.span()),
+        [] => invalid_provider(
+            "A provider instance key requires an alias, in the form NAME.ALIAS[KEY].",
+            span,
+        ),
+        [Step::Index { span, .. }, ..] => invalid_provider(
+            "Only an alias can follow the provider name, in the form NAME.ALIAS.",
+            *span,
+        ),
+        [_, step, ..] => invalid_provider(
+            "Only an instance key can follow the alias, in the form NAME.ALIAS[KEY].",
+            step.span(),
+        ),
     }
+}
+
+fn invalid_provider(detail: &str, span: Span) -> Result<ProviderRef, Diags> {
+    Err(Diag::error(INVALID_PROVIDER, detail).at(span).into())
 }

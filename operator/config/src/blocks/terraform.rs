@@ -77,8 +77,8 @@ impl ModuleBuilder {
     }
 
     fn provider_meta(&mut self, block: Block) {
-        let (Some(arguments), [label]) = (self.accept(only_arguments(block.body.clone())), &*block.labels)
-        else {
+        let arguments = self.accept(only_arguments(block.body.clone()));
+        let Some((arguments, label)) = arguments.zip(block.labels.first()) else {
             return;
         };
         self.diags.extend(

@@ -1,8 +1,8 @@
 //! Warns about values that derive from deprecated attributes, resource types and module outputs.
 
 use ashlar_diag::{Diag, DiagKind, Diags, Span};
-use ashlar_eval::{Reference, Scope, Subject, block_references, locate, references};
-use ashlar_syntax::{Body, Expr, Step};
+use ashlar_eval::{Reference, Scope, Subject, block_references, evaluate_constant, locate, references};
+use ashlar_syntax::{Body, Expr, ExprKind, Step};
 use ashlar_value::{Dialect, Mark, Marks, Path, PathStep, Value, schema::Block};
 
 use super::scope::StaticScope;
@@ -157,33 +157,52 @@ fn deprecated_paths(value: &Value) -> Vec<Path> {
 
 /// Returns the source range of the subexpression at `path`, following literal lists and objects as far as possible.
 fn locate_part(expr: &Expr, path: &[PathStep]) -> Span {
-    let Some((step, rest)) = path.split_first() else {
-        return expr.span;
-    };
-    let child = match step {
-        PathStep::Index(key) if key.as_number().is_some() => {
-            let items = static_expr::list(expr).ok();
-            let index = key
-                .as_number()
-                .and_then(|number| usize::try_from(number.to_i64()?).ok());
-            items.zip(index).and_then(|(items, index)| items.get(index))
-        }
-        PathStep::Index(key) => key.as_str().and_then(|name| object_item(expr, name)),
-        PathStep::Attr(name) => object_item(expr, name),
-    };
-    child.map_or(expr.span, |child| locate_part(child, rest))
+    path.split_first()
+        .and_then(|(step, rest)| Some(locate_part(member(expr, step)?, rest)))
+        .unwrap_or(expr.span)
 }
 
-fn object_item<'e>(expr: &'e Expr, name: &str) -> Option<&'e Expr> {
+/// The member of a tuple or object constructor that `step` selects. Items without a constant name are skipped.
+fn member<'e>(expr: &'e Expr, step: &PathStep) -> Option<&'e Expr> {
+    let name = match (step, &expr.kind) {
+        (PathStep::Index(key), ExprKind::Tuple { items, .. }) => {
+            return items.get(usize::try_from(key.as_number()?.to_i64()?).ok()?);
+        }
+        (PathStep::Index(key), _) => key.as_str()?,
+        (PathStep::Attr(name), _) => name,
+    };
     let mut items = static_expr::items(expr)?.into_iter();
-    items.find_map(|item| {
-        let is_match = match item.keyword {
-            Some(keyword) => keyword == name,
-            None => ashlar_eval::evaluate_constant(item.key)
-                .0
-                .as_str()
-                .is_some_and(|key| &**key == name),
+    let item = items.find(|item| match item.keyword {
+        Some(keyword) => keyword == &**name,
+        None => evaluate_constant(item.key).0.as_str() == Some(name),
+    })?;
+    Some(item.value)
+}
+
+#[cfg(test)]
+mod tests {
+    use ashlar_diag::Sources;
+    use ashlar_syntax::parse_expression;
+
+    use super::*;
+
+    #[test]
+    fn longest_resolvable_prefix_is_located() {
+        let check = |text: &str, path: &[PathStep], want: &str| {
+            let mut sources = Sources::new();
+            let file = sources.add("main.tf", text);
+            let (expr, _) = parse_expression(&sources, file);
+            assert_eq!(sources.text(locate_part(&expr, path)), Some(want), "{text}");
         };
-        is_match.then_some(item.value)
-    })
+        let attr = |name: &str| PathStep::Attr(name.into());
+        let key = |name: &str| PathStep::Index(Value::string(name));
+        let index = <PathStep as From<i64>>::from;
+        check("{ a = [x, y] }", &[attr("a"), index(1), attr("id")], "y");
+        check("{ a = [x, y] }", &[key("a"), index(2)], "[x, y]");
+        check("{ (var.k) = x, b = y }", &[attr("b")], "y");
+        check(r#"{ "a" = x, a = y }"#, &[attr("a")], "x");
+        check("{ 1 = x }", &[key("1")], "{ 1 = x }");
+        check("[x]", &[key("0")], "[x]");
+        check("([x])", &[index(0)], "([x])");
+    }
 }

@@ -26,7 +26,7 @@ use std::{
 
 use ashlar_addr::{Module as ModuleAddr, Provider, ProviderConfig, Resource};
 use ashlar_diag::{Diag, Diags};
-use ashlar_eval::{decode_block, evaluate, reference_errors};
+use ashlar_eval::{evaluate, reference_errors};
 use ashlar_funcs::FunctionContext;
 use ashlar_value::{
     Value,
@@ -36,7 +36,7 @@ use ashlar_value::{
 use self::graph::{Graph, Node, NodeKind, Schemas};
 use self::output::check_output;
 use self::scope::{Repetition, StaticScope};
-use crate::model::{LoadedModule, ResourceConfig, Tree};
+use crate::model::{ResourceConfig, Tree};
 use crate::providers::missing::missing_configurations;
 use crate::rules::{cycle::dependency_cycle, reference::schema_of};
 
@@ -231,7 +231,7 @@ impl<'t> Validator<'t> {
                     request: None,
                 }
             }
-            NodeKind::Provider(config) => self.provider(path, member, config),
+            NodeKind::Provider(config) => self.provider(config, scope)?,
             NodeKind::Resource(resource) => self.resource(path, member, resource),
             NodeKind::Output(name) => check_output(path, name, module.outputs.get(name)?, &scope).into(),
             NodeKind::Call(name) => self.call(module.calls.get(name)?, &scope).into(),
@@ -248,35 +248,28 @@ impl<'t> Validator<'t> {
         })
     }
 
-    fn provider(
-        &self,
-        path: &'t ModuleAddr,
-        member: &'t LoadedModule,
-        config: &'t ProviderConfig,
-    ) -> Outcome<'t> {
-        let block = member.module.provider_block(config);
-        // An empty block configures nothing, so it is not validated.
-        let (Some(block), Some(schemas)) = (
-            block.filter(|block| !block.body.is_empty()),
-            self.schemas.get(&config.provider),
-        ) else {
-            return Outcome::default();
-        };
-        let repetition = Repetition::of(false, block.for_each.is_some());
-        let scope = StaticScope::new(self, path, member).with_repetition(repetition);
-        let (value, mut diags) = decode_block(&block.body, &schemas.provider.block, &scope);
-        let value = scope.warn_deprecated_in_block(value, &block.body, &schemas.provider.block, &mut diags);
-        let request = (!diags.has_errors()).then(|| ValidationRequest {
+    /// Returns `None` if the block is absent or empty, or if its schema is unavailable.
+    fn provider(&self, config: &'t ProviderConfig, scope: StaticScope<'_, 't>) -> Option<Outcome<'t>> {
+        let block = scope
+            .member
+            .module
+            .provider_block(config)
+            .filter(|block| !block.body.is_empty())?;
+        let schema = &self.schemas.get(&config.provider)?.provider.block;
+        let scope = scope.with_repetition(Repetition::of(false, block.for_each.is_some()));
+        let mut diags = Diags::new();
+        let decoded = scope.decode(&block.body, schema, &mut diags);
+        let request = decoded.map(|value| ValidationRequest {
             provider: config,
             about: ValidationTarget::Provider,
             body: &block.body,
             config: value.unmark_deep().0,
         });
-        Outcome {
+        Some(Outcome {
             diags,
             request,
             value: None,
-        }
+        })
     }
 }
 

@@ -5,7 +5,7 @@
 
 use std::sync::Arc;
 
-use ashlar_addr::{AbsResource, InstanceKey, Mode, ModuleInstance, ResourceInstance, Target};
+use ashlar_addr::{AbsResource, InstanceKey, ModuleInstance, ResourceInstance, Target};
 use ashlar_diag::{Diag, DiagKind, Diags};
 
 use crate::State;
@@ -92,32 +92,31 @@ impl Relocated {
         if !exists(state, from) {
             return missing(from);
         }
-        match resource_of(from).zip(resource_of(to)) {
-            Some((from, to)) if from.resource.mode != to.resource.mode => {
-                let mode = match from.resource.mode {
-                    Mode::Managed => "managed",
-                    other => other.as_str(),
-                };
-                reject(
-                    INVALID_REQUEST,
-                    format!("Cannot move {from} to {to}: the destination must also be a {mode} resource."),
-                )
-            }
-            Some((from, to)) if from.resource.kind != to.resource.kind => reject(
-                INVALID_REQUEST,
-                format!("Cannot move {from} to {to}: the resource types differ."),
-            ),
-            _ if !exists(state, to) => Ok(()),
-            Some(_) => reject(
-                INVALID_TARGET,
-                format!("The destination {to} already exists in the state."),
-            ),
-            None => reject(
-                INVALID_TARGET,
-                format!("Cannot move {from} to {to}: the destination already contains resources."),
-            ),
+        match (from, to) {
+            (Target::Resource(from), Target::Resource(to)) => check_compatible(from, to)?,
+            (Target::Instance(from), Target::Instance(to)) => check_compatible(&from.resource, &to.resource)?,
+            _ => {}
         }
+        let detail = match to {
+            _ if !exists(state, to) => return Ok(()),
+            Target::Module(_) => {
+                format!("Cannot move {from} to {to}: the destination already contains resources.")
+            }
+            _ => format!("The destination {to} already exists in the state."),
+        };
+        reject(INVALID_TARGET, detail)
     }
+}
+
+/// A move must preserve the resource's mode and type.
+fn check_compatible(from: &AbsResource, to: &AbsResource) -> Result<(), Diags> {
+    let (old, new) = (&from.resource, &to.resource);
+    let reason = match (old.mode == new.mode, old.kind == new.kind) {
+        (true, true) => return Ok(()),
+        (true, false) => "the resource types differ".to_owned(),
+        (false, _) => format!("the destination must also be a {} resource", old.mode.as_str()),
+    };
+    reject(INVALID_REQUEST, format!("Cannot move {from} to {to}: {reason}."))
 }
 
 fn exists(state: &State, address: &Target) -> bool {
@@ -125,13 +124,6 @@ fn exists(state: &State, address: &Target) -> bool {
         Target::Module(module) => state.modules().contains(module),
         Target::Resource(resource) => state.resources.contains_key(resource),
         Target::Instance(instance) => state.instance(instance).is_some(),
-    }
-}
-
-fn resource_of(address: &Target) -> Option<&AbsResource> {
-    match address {
-        Target::Module(_) => None,
-        Target::Resource(resource) | Target::Instance(ResourceInstance { resource, .. }) => Some(resource),
     }
 }
 
