@@ -5,8 +5,9 @@
 
 use std::collections::HashSet;
 
-use ashlar_addr::AbsResource;
+use ashlar_addr::{AbsResource, ResourceInstance, Target};
 use ashlar_graph::Graph;
+use ashlar_state::State;
 
 use super::{GraphInputs, Node};
 use crate::model::Selection;
@@ -59,52 +60,48 @@ fn is_targetable(node: &Node) -> bool {
 /// The selected resources, before their dependencies are added.
 fn selected_resources<'g>(graph: &'g Graph<Node>, inputs: &GraphInputs<'_>) -> Vec<&'g Node> {
     let Selection { targets, excludes } = inputs.selection;
-    let nodes = || graph.nodes().filter(|node| is_targetable(node));
-    // For each stored instance of an orphaned resource, whether it is selected.
-    let is_selected = |resource: &'g AbsResource| {
-        let stored = inputs.state.resources.get(resource);
-        let keys = stored.into_iter().flat_map(|stored| stored.instances.keys());
-        keys.map(|key| {
-            inputs
-                .selection
-                .includes_directly(&resource.instance(key.clone()))
-        })
-    };
     if !targets.is_empty() {
-        return nodes()
-            .filter(|node| match node {
-                Node::Resource(resource) => targets.iter().any(|target| target.overlaps(resource)),
-                Node::Orphan(resource) => is_selected(resource).any(|selected| selected),
-                _ => false,
-            })
+        return graph
+            .nodes()
+            .filter(|node| touches(targets, node, inputs.state))
             .collect();
     }
-    let mut excluded: HashSet<&Node> = HashSet::new();
-    for node in nodes() {
-        let (any_excluded, all_excluded) = match node {
-            Node::Resource(resource) => (
-                excludes.iter().any(|target| target.overlaps(resource)),
-                excludes.iter().any(|target| target.contains_all(resource)),
-            ),
-            Node::Orphan(resource) => (
-                is_selected(resource).any(|selected| !selected),
-                is_selected(resource).all(|selected| !selected),
-            ),
-            _ => (false, false),
-        };
-        if all_excluded {
-            excluded.insert(node);
-        }
-        if any_excluded {
-            let dependents = graph.transitive_dependents([node]);
-            excluded.extend(
-                dependents
-                    .into_iter()
-                    .filter(|dependent| *dependent != node && is_targetable(dependent)),
-            );
-        }
+    let mut omitted: HashSet<&Node> = HashSet::new();
+    for excluded in graph.nodes().filter(|node| touches(excludes, node, inputs.state)) {
+        // A partly excluded resource does not omit itself, even in a cycle.
+        let mut dependents = graph.transitive_dependents([excluded]);
+        dependents.remove(excluded);
+        omitted.extend(dependents);
     }
-    nodes().filter(|node| !excluded.contains(node)).collect()
+    let has_remainder = |node: &Node| match node {
+        Node::Resource(resource) => !excludes.iter().any(|address| address.contains_all(resource)),
+        Node::Orphan(resource) => stored_instances(resource, inputs.state)
+            .any(|instance| inputs.selection.includes_directly(&instance)),
+        _ => false,
+    };
+    graph
+        .nodes()
+        .filter(|node| !omitted.contains(*node) && has_remainder(node))
+        .collect()
+}
+
+/// Whether the addresses match at least part of a resource or orphan.
+fn touches(addresses: &[Target], node: &Node, state: &State) -> bool {
+    match node {
+        Node::Resource(resource) => addresses.iter().any(|address| address.overlaps(resource)),
+        Node::Orphan(resource) => stored_instances(resource, state)
+            .any(|instance| addresses.iter().any(|address| address.contains(&instance))),
+        _ => false,
+    }
+}
+
+fn stored_instances(resource: &AbsResource, state: &State) -> impl Iterator<Item = ResourceInstance> {
+    state
+        .resources
+        .get(resource)
+        .into_iter()
+        .flat_map(|stored| stored.instances.keys())
+        .map(move |key| resource.instance(key.clone()))
 }
 
 #[cfg(test)]

@@ -113,19 +113,18 @@ impl Plan {
     /// Returns an error unless `current` is the state that the plan was created from. A state that was never written
     /// takes its lineage from the plan.
     pub fn stale_state_error(&self, current: &State) -> Option<Diag> {
-        let before = &self.previous_state;
-        let is_first_run = current.lineage.is_empty() && before.is_empty();
-        let lineage = if before.lineage.is_empty() {
-            &self.prior_state.lineage
-        } else {
-            &before.lineage
+        let previous = &self.previous_state;
+        let lineage = match previous.lineage.as_str() {
+            "" => self.prior_state.lineage.as_str(),
+            lineage => lineage,
         };
-        if *lineage != current.lineage && !is_first_run {
+        let is_unwritten = current.lineage.is_empty() && previous.is_empty();
+        if current.lineage != lineage && !is_unwritten {
             let detail = "The plan was created from a state with a different lineage. Create a new plan.";
             return Some(Diag::error("Saved plan does not match the given state", detail));
         }
         let detail = "The state has changed since the plan was created. Create a new plan.";
-        (before.serial != current.serial).then(|| Diag::error("Saved plan is stale", detail))
+        (current.serial != previous.serial).then(|| Diag::error("Saved plan is stale", detail))
     }
 
     /// Whether the plan can be applied and would have an effect.

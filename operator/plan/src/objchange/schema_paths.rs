@@ -3,7 +3,7 @@
 //! The paths must equal those that Terraform's `configschema` reports, because the state stores them.
 
 use ashlar_value::{
-    Marks, Path, Value,
+    Marks, Path, PathStep, Value,
     schema::{Attribute, Block},
 };
 
@@ -34,13 +34,12 @@ pub fn write_only_paths(schema: &Block, value: &Value) -> Vec<Path> {
 
 /// The paths of write-only attributes that are not null. A provider's response must have none.
 pub fn non_null_write_only(schema: &Block, value: &Value) -> Vec<Path> {
-    // A path into a set with marked elements may fail to resolve. It is reported, since protocol 6 forbids write-only
-    // attributes in sets.
-    let is_set = |path: &Path| path.apply(value).map_or(true, |attribute| !attribute.is_null());
-    write_only_paths(schema, value)
-        .into_iter()
-        .filter(is_set)
-        .collect()
+    // Only an explicit null is exempt. A missing attribute is reported.
+    let is_null = |parent: &Value, step: &PathStep| match step {
+        PathStep::Attr(name) => parent.attr(name).is_some_and(|item| item.is_null()),
+        PathStep::Index(_) => false,
+    };
+    find_except(schema, value, |attribute| attribute.write_only, is_null)
 }
 
 /// Sets all write-only attributes to null, so that the value may be stored.
@@ -63,6 +62,16 @@ fn clear_write_only(node: Node<'_>, value: &Value) -> Value {
 
 /// Returns the paths of the outermost attributes that pass `test`, in schema order.
 fn find(schema: &Block, value: &Value, test: fn(&Attribute) -> bool) -> Vec<Path> {
+    find_except(schema, value, test, |_, _| false)
+}
+
+/// Like [`find`], but omits a child if `skip` holds for its parent value and its step.
+fn find_except(
+    schema: &Block,
+    value: &Value,
+    test: fn(&Attribute) -> bool,
+    skip: impl Fn(&Value, &PathStep) -> bool,
+) -> Vec<Path> {
     let root = Node::Block(schema);
     let mut pending = Vec::from_iter(root.contains(test).then(|| (Path::root(), root, value.clone())));
     let mut paths = Vec::new();
@@ -74,7 +83,7 @@ fn find(schema: &Block, value: &Value, test: fn(&Attribute) -> bool) -> Vec<Path
                 .children(&value)
                 .into_iter()
                 .rev()
-                .filter(|(_, child, _)| child.contains(test));
+                .filter(|(step, child, _)| child.contains(test) && !skip(&value, step));
             pending.extend(children.map(|(step, child, item)| (path.step(step), child, item)));
         }
     }

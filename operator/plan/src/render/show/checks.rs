@@ -6,7 +6,10 @@ use ashlar_addr::{ModuleInstance, ResourceInstance};
 use serde_json::{Value as Json, json};
 
 use super::change::index;
-use crate::{Check, CheckStatus, model::parse_check_address};
+use crate::{
+    Check, CheckStatus,
+    model::{check_address, parse_check_address},
+};
 
 /// The JSON addresses of a checked object and of its declaration.
 struct CheckAddresses {
@@ -88,44 +91,32 @@ pub(super) fn of_state(results: &Json) -> Json {
 
 /// Converts the printed address of a checked object to JSON.
 fn addresses(text: &str) -> CheckAddresses {
-    let mut declared = json!({});
-    let mut object = json!({});
-    object["to_display"] = text.into();
-    let mut set_module = |module: &ModuleInstance| {
-        if !module.is_root() {
-            declared["module"] = module.config().to_string().into();
-            object["module"] = module.to_string().into();
-        }
-    };
-    if let Some((module, keyword, name)) = parse_check_address(text) {
-        set_module(&module);
-        let kind = if keyword == "output" {
-            "output_value"
-        } else {
-            keyword
-        };
-        let config = module.config();
-        let prefix = if config.is_root() {
-            String::new()
-        } else {
-            format!("{config}.")
-        };
-        declared["to_display"] = format!("{prefix}{keyword}.{name}").into();
-        declared["kind"] = kind.into();
-        declared["name"] = name.into();
-    } else if let Ok(instance) = text.parse::<ResourceInstance>() {
-        set_module(&instance.resource.module);
-        let config = instance.resource.config();
-        declared["to_display"] = config.to_string().into();
-        declared["kind"] = "resource".into();
-        declared["mode"] = config.resource.mode.as_str().into();
-        declared["type"] = (*config.resource.kind).into();
-        declared["name"] = (*config.resource.name).into();
-        if let Some(key) = index(&instance.key) {
+    let mut object = json!({ "to_display": text });
+    let (module, mut declared) = if let Some((module, keyword, name)) = parse_check_address(text) {
+        let declared = json!({
+            "kind": if keyword == "output" { "output_value" } else { keyword },
+            "name": name,
+            "to_display": check_address(&module.config(), keyword, name),
+        });
+        (module, declared)
+    } else if let Ok(ResourceInstance { resource, key }) = text.parse::<ResourceInstance>() {
+        if let Some(key) = index(&key) {
             object["instance_key"] = key;
         }
+        let declared = json!({
+            "kind": "resource",
+            "mode": resource.resource.mode.as_str(),
+            "name": &*resource.resource.name,
+            "to_display": resource.config().to_string(),
+            "type": &*resource.resource.kind,
+        });
+        (resource.module, declared)
     } else {
-        declared["to_display"] = text.into();
+        (ModuleInstance::root(), object.clone())
+    };
+    if !module.is_root() {
+        declared["module"] = module.config().to_string().into();
+        object["module"] = module.to_string().into();
     }
     CheckAddresses { declared, object }
 }

@@ -20,18 +20,20 @@ pub(super) fn write_triggered(
     if change.deposed.is_some() {
         return;
     }
-    for (before, when) in [(true, "before"), (false, "after")] {
-        let triggered = |invocation: &&Invocation| {
-            let trigger = invocation.trigger.as_ref();
-            trigger.is_some_and(|trigger| trigger.resource == change.address)
-                && invocation.is_before() == before
-        };
-        let mut invocations = plan.invocations.iter().filter(triggered).peekable();
-        if invocations.peek().is_some() {
-            let title = format!("# These actions run one by one {when} the change:");
+    let triggered = plan.invocations.iter().filter(|invocation| {
+        invocation
+            .trigger
+            .as_ref()
+            .is_some_and(|trigger| trigger.resource == change.address)
+    });
+    let (before, after): (Vec<&Invocation>, Vec<&Invocation>) =
+        triggered.partition(|invocation| invocation.is_before());
+    for (timing, group) in [("before", before), ("after", after)] {
+        if !group.is_empty() {
+            let title = format!("# These actions run one by one {timing} the change:");
             let _ = writeln!(out, "\n    {}", painter.bold(&title));
         }
-        for invocation in invocations {
+        for invocation in group {
             write_block(invocation, schemas, painter, out);
         }
     }
@@ -40,17 +42,12 @@ pub(super) fn write_triggered(
 /// Renders the actions that the user invokes directly.
 pub(super) fn render_direct(plan: &Plan, schemas: &Schemas, painter: Painter) -> String {
     let mut out = String::new();
-    for invocation in plan
-        .invocations
-        .iter()
-        .filter(|invocation| invocation.trigger.is_none())
-    {
-        let _ = writeln!(
-            out,
-            "\n  # {} will be invoked",
-            painter.bold(&invocation.action.to_string())
-        );
-        write_block(invocation, schemas, painter, &mut out);
+    for invocation in &plan.invocations {
+        if invocation.trigger.is_none() {
+            let address = painter.bold(&invocation.action.to_string());
+            let _ = writeln!(out, "\n  # {address} will be invoked");
+            write_block(invocation, schemas, painter, &mut out);
+        }
     }
     out
 }
@@ -64,12 +61,9 @@ fn write_block(invocation: &Invocation, schemas: &Schemas, painter: Painter, out
         }
         Some(_) if config.is_null() => {}
         Some(schema) => {
-            let config = compare::objects([None, Some(config)], schema, &[]);
-            let _ = writeln!(
-                out,
-                "        config {}",
-                layout::print(&config, View::Plain(2), painter)
-            );
+            let node = compare::objects([None, Some(config)], schema, &[]);
+            let value = layout::print(&node, View::Plain(2), painter);
+            let _ = writeln!(out, "        config {value}");
         }
     }
     out.push_str("    }\n");

@@ -23,6 +23,8 @@ use crate::{
     render::show::{is_visible, relevant},
 };
 
+const SEPARATOR_WIDTH: usize = 77;
+
 /// Writes the drift section and returns whether there is one.
 pub(super) fn write(
     plan: &Plan,
@@ -32,33 +34,34 @@ pub(super) fn write(
     painter: Painter,
     out: &mut String,
 ) -> bool {
-    let refresh_only = plan.options.mode == Mode::RefreshOnly;
-    let drift = select(plan, config, schemas, plan_is_empty);
-    if drift.is_empty() {
+    let drifted = select(plan, config, schemas, plan_is_empty);
+    if drifted.is_empty() {
         return false;
     }
-    let _ = writeln!(
-        out,
-        "\n{} {}",
-        painter.bold_cyan("Note:"),
-        painter.bold("Objects have changed outside of Ashlar")
-    );
-    out.push_str("\nThe following objects have drifted since the last apply, which may affect this plan:\n");
-    for (change, diff) in drift {
+    let label = painter.bold_cyan("Note:");
+    let title = painter.bold("Objects have changed outside of Ashlar");
+    let _ = writeln!(out, "\n{label} {title}\n");
+    out.push_str("The following objects have drifted since the last apply, which may affect this plan:\n");
+    for (change, diff) in drifted {
         out.push_str(&resource::render(change, diff.as_ref(), Origin::Drift, painter));
     }
-    out.push_str(if refresh_only {
-        "\nThis refresh-only plan does not modify infrastructure. Apply it to record these changes in the state.\n"
-    } else if plan_is_empty {
-        "\nApplying this plan removes these objects from the state.\n"
-    } else {
-        "\nThe plan below may revert these changes. To keep them, update the configuration or add the \
-         attributes to ignore_changes.\n"
-    });
+    let _ = writeln!(out, "\n{}", advice(plan, plan_is_empty));
     if !plan_is_empty {
-        let _ = writeln!(out, "\n{}", "─".repeat(77));
+        let _ = writeln!(out, "\n{}", "─".repeat(SEPARATOR_WIDTH));
     }
     true
+}
+
+/// Explains how applying the plan affects the drifted objects.
+fn advice(plan: &Plan, plan_is_empty: bool) -> &'static str {
+    if plan.options.mode == Mode::RefreshOnly {
+        "This refresh-only plan does not modify infrastructure. Apply it to record these changes in the state."
+    } else if plan_is_empty {
+        "Applying this plan removes these objects from the state."
+    } else {
+        "The plan below may revert these changes. To keep them, update the configuration or add the \
+         attributes to ignore_changes."
+    }
 }
 
 fn select<'p>(

@@ -75,10 +75,10 @@ pub fn stored_state(state: &State, schemas: &Schemas, style: Style) -> String {
 
 /// The line above an object. Behavior reference: Terraform `internal/command/jsonformat/state.go`.
 fn heading(address: &ResourceInstance, deposed: Option<DeposedKey>, object: &Object) -> String {
-    match deposed {
-        Some(key) => format!("# {address}: (deposed object {key})"),
-        None if object.status == Status::Tainted => format!("# {address}: (tainted)"),
-        None => format!("# {address}:"),
+    match (deposed, object.status) {
+        (Some(key), _) => format!("# {address}: (deposed object {key})"),
+        (None, Status::Tainted) => format!("# {address}: (tainted)"),
+        (None, _) => format!("# {address}:"),
     }
 }
 

@@ -8,7 +8,7 @@ use ashlar_config::IgnoreChanges;
 use ashlar_diag::{Diag, Diags};
 use ashlar_port::{PlanRequest, PlannedObject, Provider};
 use ashlar_state::Status;
-use ashlar_value::{Mark, Marks, Path, Value, ops};
+use ashlar_value::{Data, Mark, Marks, Path, Value, ops};
 
 use super::{DecodedObject, Instance, refresh::unknown_identity};
 use crate::{
@@ -317,13 +317,34 @@ fn without_ephemeral_marks(marks: &[(Path, Marks)]) -> Vec<(Path, Marks)> {
 
 /// Whether different parts of the two values are marked.
 fn marks_differ(before: &Value, after: &Value) -> bool {
-    let paths = |value: &Value| {
-        let (_, mut marks) = value.clone().unmark_deep_with_paths();
-        marks.sort_by_cached_key(|(path, _)| path.to_string());
-        marks
+    if !has_marks(before) || !has_marks(after) {
+        return before.marks_deep() != after.marks_deep();
+    }
+    !marks_preserved(before, Some(after)) || !marks_preserved(after, Some(before))
+}
+
+fn has_marks(value: &Value) -> bool {
+    !value.marks_deep().is_empty()
+}
+
+/// Whether `other` has the same marks as `value` along the path to each marked part of `value`.
+fn marks_preserved(value: &Value, other: Option<&Value>) -> bool {
+    let Some(other) = other.filter(|other| has_marks(other) && other.marks() == value.marks()) else {
+        return !has_marks(value);
     };
-    before.marks_deep() != after.marks_deep()
-        || (!before.marks_deep().is_empty() && paths(before) != paths(after))
+    match (value.data(), other.data()) {
+        (Data::List(_, items) | Data::Tuple(items), Data::List(_, others) | Data::Tuple(others)) => items
+            .iter()
+            .enumerate()
+            .all(|(index, item)| marks_preserved(item, others.get(index))),
+        (Data::Map(_, entries), Data::Map(_, others)) | (Data::Object(entries), Data::Object(others)) => {
+            entries
+                .iter()
+                .all(|(key, item)| marks_preserved(item, others.get(key)))
+        }
+        // The values have no nested path in common.
+        _ => !has_marks(&value.clone().unmark().0),
+    }
 }
 
 /// Creates a change that leaves the object unchanged.
@@ -340,3 +361,42 @@ pub fn no_op(instance: &Instance<'_, '_>, object: &DecodedObject) -> Change {
 
 #[doc(hidden)]
 pub use self::ChangeOverrides as Settled;
+
+#[cfg(test)]
+mod tests {
+    use ashlar_value::Type;
+
+    use super::*;
+
+    #[test]
+    fn marks_are_compared_by_path() {
+        let plain = || Value::null(Type::String);
+        let secret = || plain().with_marks(Marks::SENSITIVE);
+        let marked_tuple = |item| Value::tuple(vec![item]).with_marks(Marks::SENSITIVE);
+        // The values in one group have the same marks.
+        let groups = [
+            vec![plain(), Value::tuple(vec![plain()])],
+            vec![secret(), marked_tuple(plain())],
+            vec![plain().with_marks(Marks::DEPRECATED)],
+            vec![marked_tuple(secret())],
+            vec![
+                Value::tuple(vec![secret(), plain()]),
+                Value::list(Type::String, vec![secret()]),
+            ],
+            vec![Value::tuple(vec![plain(), secret()])],
+            vec![Value::tuple(vec![secret(), secret()])],
+            vec![Value::object([("a", secret())])],
+            vec![Value::object([("b", secret())])],
+            vec![Value::map(Type::String, [("a", secret())])],
+        ];
+        let values = groups
+            .iter()
+            .enumerate()
+            .flat_map(|(group, values)| values.iter().map(move |value| (group, value)));
+        for (a_group, a) in values.clone() {
+            for (b_group, b) in values.clone() {
+                assert_eq!(marks_differ(a, b), a_group != b_group, "{a:?}, {b:?}");
+            }
+        }
+    }
+}

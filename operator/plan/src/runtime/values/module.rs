@@ -45,6 +45,45 @@ pub(super) struct ExpandedCall<'a> {
     pub(super) combined: Mutex<Option<(usize, Value)>>,
 }
 
+impl ExpandedCall<'_> {
+    /// Combines the current outputs of all instances of the called `module`.
+    fn build_value(&self, module: &ashlar_config::Module) -> Value {
+        let unknowns: Vec<_> = module
+            .outputs
+            .iter()
+            .map(|(name, output)| (name, Value::unknown(output.ty.without_optional())))
+            .collect();
+        let instances = self.instances.iter().map(|(key, instance)| {
+            // Both sequences have one entry per declared output, sorted by name.
+            let outputs = unknowns
+                .iter()
+                .zip(instance.outputs.values())
+                .map(|((name, unknown), cell)| (*name, cell.get().unwrap_or(unknown).clone()));
+            (key.clone(), Value::shared_object(outputs))
+        });
+        let value = combine(&self.expansion, instances.collect());
+        let is_repeated = matches!(self.expansion, Expansion::Count(_) | Expansion::ForEach(_));
+        if is_repeated && module.dialect == Dialect::Terraform {
+            into_collection(value, Value::shared_object(unknowns).ty())
+        } else {
+            value
+        }
+    }
+}
+
+/// Converts a tuple to a list, or an object to a map, if all its members have the concrete type `element`.
+fn into_collection(value: Value, element: Type) -> Value {
+    let conforms = |item: &Value| item.ty() == element;
+    match value.data() {
+        _ if element.has_dynamic() => value,
+        Data::Tuple(items) if items.iter().all(conforms) => Value::list(element, items.to_vec()),
+        Data::Object(entries) if entries.values().all(conforms) => {
+            Value::map_of(element, BTreeMap::clone(entries))
+        }
+        _ => value,
+    }
+}
+
 impl<'a> ModuleValues<'a> {
     pub(super) fn new(
         member: &'a LoadedModule,
@@ -161,59 +200,92 @@ impl<'a> ModuleValues<'a> {
 
     /// The value of a module call: the outputs of each instance.
     pub(super) fn call_value(&self, name: &str) -> Option<Value> {
-        let called = self.calls.get(name)?.get()?;
-        let count = called.outputs_set.load(Ordering::Acquire);
-        let mut combined = called.combined.lock();
-        if let Some((before, value)) = &*combined
-            && *before == count
-        {
-            return Some(value.clone());
+        let call = self.calls.get(name)?.get()?;
+        let mut cache = call.combined.lock();
+        // Read the counter before the outputs, so that a concurrent `set_output` invalidates the new entry.
+        let version = call.outputs_set.load(Ordering::Acquire);
+        if cache.as_ref().is_none_or(|(cached, _)| *cached != version) {
+            let child = self.shared.tree.members.get(&self.address.config().child(name))?;
+            *cache = Some((version, call.build_value(&child.module)));
         }
-        let instance_type = self.instance_type(name);
-        let value_of = |module: &Arc<ModuleValues<'a>>| {
-            // An output that is not set yet cannot be the one that the expression refers to.
-            Value::shared_object(module.outputs.iter().map(|(name, cell)| {
-                let unknown = || {
-                    let declared = module.module().outputs.get(name);
-                    Value::unknown(declared.map_or(Type::Dynamic, |output| output.ty.without_optional()))
-                };
-                (name, cell.get().cloned().unwrap_or_else(unknown))
-            }))
-        };
-        let instances = called
-            .instances
-            .iter()
-            .map(|(key, module)| (key.clone(), value_of(module)))
-            .collect();
-        let mut value = combine(&called.expansion, instances);
-        if let (Expansion::Count(_) | Expansion::ForEach(_), Some(ty)) = (&called.expansion, instance_type) {
-            value = as_collection(value, ty);
-        }
-        *combined = Some((count, value.clone()));
-        Some(value)
-    }
-
-    /// The type of each instance of a call, if every output of the called module declares a type without `any`.
-    fn instance_type(&self, call: &str) -> Option<Type> {
-        let module = &self
-            .shared
-            .tree
-            .members
-            .get(&self.address.config().child(call))?
-            .module;
-        let outputs = module.outputs.iter();
-        let ty = Type::object(outputs.map(|(name, output)| (name.clone(), output.ty.without_optional())));
-        (module.dialect == Dialect::Terraform && !ty.has_dynamic()).then_some(ty)
+        cache.as_ref().map(|(_, value)| value.clone())
     }
 }
 
-/// Converts a tuple of instances to a list, or an object of instances to a map, if they all have the type `ty`.
-fn as_collection(instances: Value, ty: Type) -> Value {
-    match instances.data() {
-        Data::Tuple(items) if items.iter().all(|item| item.ty() == ty) => Value::list(ty, items.to_vec()),
-        Data::Object(attrs) if attrs.values().all(|item| item.ty() == ty) => {
-            Value::map_of(ty, BTreeMap::clone(attrs))
+#[cfg(test)]
+mod tests {
+    use ashlar_config::{ModuleRequest, ModuleResolver, ResolvedModule};
+    use ashlar_diag::{Diags, Sources};
+    use ashlar_funcs::EmptyContext;
+    use ashlar_value::Marks;
+
+    use super::*;
+    use crate::{Schemas, Values};
+
+    struct ChildResolver;
+
+    impl ModuleResolver for ChildResolver {
+        fn find(&mut self, _: &ModuleRequest<'_>) -> Result<ResolvedModule, Diags> {
+            Ok(ResolvedModule {
+                files: vec![("m/main.tf".into(), r#"output "o" { value = "" }"#.into())],
+                folder: "m".into(),
+            })
         }
-        _ => instances,
+    }
+
+    /// The value of a call before and after its only output, of type `ty`, is set to `output`.
+    fn call_values(dialect: Dialect, ty: Type, expansion: Expansion, output: &Value) -> [Value; 2] {
+        let files = vec![("main.tf".into(), Arc::from(r#"module "m" { source = "./m" }"#))];
+        let (mut tree, errors) = ashlar_config::load(
+            files,
+            dialect,
+            &BTreeMap::new(),
+            &mut ChildResolver,
+            &mut Sources::new(),
+        );
+        assert!(errors.is_empty(), "{errors}");
+        let path = ashlar_addr::Module::root().child("m");
+        let child = &mut tree.members.get_mut(&path).unwrap().module;
+        child.outputs.get_mut("o").unwrap().ty = ty;
+        let schemas = Schemas::new();
+        let values = Values::new(&tree, &BTreeMap::new(), &schemas, "default", None, &EmptyContext);
+        let root = values.root();
+        assert_eq!(root.call_value("m"), None);
+        values.expand(&path, vec![(root.clone(), expansion)]);
+        let before = root.call_value("m").unwrap();
+        assert!(before.is_identical(&root.call_value("m").unwrap()));
+        for instance in values.instances(&path).iter() {
+            instance.set_output("o", output.clone());
+        }
+        [before, root.call_value("m").unwrap()]
+    }
+
+    #[test]
+    fn outputs_are_unknown_until_set() {
+        let secret = Value::string("x").with_marks(Marks::SENSITIVE);
+        let [before, after] = call_values(Dialect::Terraform, Type::String, Expansion::Single, &secret);
+        assert_eq!(before, Value::object([("o", Value::unknown(Type::String))]));
+        assert_eq!(after, Value::object([("o", secret)]));
+    }
+
+    #[test]
+    fn only_uniform_calls_are_collections() {
+        use Dialect::{OpenTofu, Terraform};
+        use Expansion::{Count, ForEach, Switched};
+
+        let object = || Type::object([("o", Type::String)]);
+        let each = ForEach(BTreeMap::from([("k".into(), Value::dynamic())]));
+        for (dialect, ty, expansion, expected) in [
+            (Terraform, Type::String, Count(0), Type::list(object())),
+            (Terraform, Type::String, Count(2), Type::list(object())),
+            (Terraform, Type::String, each, Type::map(object())),
+            (Terraform, Type::String, Switched(false), Type::Dynamic),
+            (Terraform, Type::Number, Count(1), Type::tuple([object()])),
+            (Terraform, Type::Dynamic, Count(0), Type::tuple([])),
+            (OpenTofu, Type::String, Count(1), Type::tuple([object()])),
+        ] {
+            let [_, value] = call_values(dialect, ty, expansion, &Value::string("x"));
+            assert_eq!(value.ty(), expected);
+        }
     }
 }
