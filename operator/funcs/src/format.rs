@@ -48,21 +48,16 @@ pub(crate) const TABLE: &[Builtin] = &[
 ];
 
 fn format(args: &Args<'_>) -> Result<Value, FuncError> {
-    if args.rest(1).iter().all(Value::is_wholly_known) {
-        return interpolate(args, args.rest(1));
+    let values = args.rest(1);
+    if values.iter().all(Value::is_wholly_known) {
+        return interpolate(args, values);
     }
-    let prefix = args
-        .text(0)?
-        .split_once('%')
-        .filter(|(literal, _)| !literal.is_empty())
-        .map(|(literal, _)| ops::safe_prefix(literal).into());
-    Ok(ops::unknown_refined(
-        Type::String,
-        Refinement {
-            prefix,
-            ..Refinement::not_null()
-        },
-    ))
+    let (literal, _) = args.text(0)?.split_once('%').unwrap_or_default();
+    let refinement = Refinement {
+        prefix: Some(ops::safe_prefix(literal).into()),
+        ..Refinement::not_null()
+    };
+    Ok(ops::unknown_refined(Type::String, refinement))
 }
 
 fn format_list(args: &Args<'_>) -> Result<Value, FuncError> {

@@ -62,8 +62,10 @@ pub(crate) const TABLE: &[Builtin] = &[
         doc: "Removes the sensitive mark from a value. Nested sensitive values remain sensitive.",
         examples: &[r#"!issensitive(nonsensitive(sensitive("token")))"#],
         code: Code::Run(|args| {
-            let (value, marks) = args.get(0).clone().unmark();
-            Ok(value.with_marks(marks.without(Mark::Sensitive)))
+            let value = args.get(0);
+            Ok(value
+                .clone()
+                .with_only_marks(value.marks().without(Mark::Sensitive)))
         }),
         ..MARK_FUNCTION
     },

@@ -132,18 +132,20 @@ fn from_float(result: f64) -> Result<Value, FuncError> {
     }
 }
 
+/// The first argument that no other exceeds in `direction`.
 fn extremum(args: &Args<'_>, direction: Ordering) -> Result<Value, FuncError> {
-    if args.len() == 0 {
-        return Err(FuncError::call("at least one number is required"));
-    }
-    let mut best = args.number(0)?;
-    for index in 1..args.len() {
-        let number = args.number(index)?;
-        if number.compare(best) == direction {
-            best = number;
-        }
-    }
-    Ok(Value::number(best.clone()))
+    args.rest(0)
+        .iter()
+        .filter_map(Value::as_number)
+        .reduce(|best, next| {
+            if next.compare(best) == direction {
+                next
+            } else {
+                best
+            }
+        })
+        .map(|best| Value::number(best.clone()))
+        .ok_or_else(|| FuncError::call("at least one number is required"))
 }
 
 fn parse_int(args: &Args<'_>) -> Result<Value, FuncError> {

@@ -301,21 +301,21 @@ fn replace(args: &Args<'_>) -> Result<Value, FuncError> {
 
 fn sort(args: &Args<'_>) -> Result<Value, FuncError> {
     let list = args.get(0);
-    if !list.is_wholly_known() {
-        let refinement = Refinement {
-            not_null: true,
-            ..ops::range(list)
-        };
-        return Ok(ops::unknown_refined(STRINGS.to_type(), refinement));
+    match list.as_items() {
+        Some(items) if list.is_wholly_known() => {
+            reject_nulls(list)?;
+            let mut sorted = items.to_vec();
+            sorted.sort_unstable_by(|a, b| a.as_str().cmp(&b.as_str()));
+            Ok(Value::list(Type::String, sorted))
+        }
+        _ => {
+            let same_length = Refinement {
+                not_null: true,
+                ..ops::range(list)
+            };
+            Ok(ops::unknown_refined(Type::list(Type::String), same_length))
+        }
     }
-    reject_nulls(list)?;
-    let items = list.as_items().unwrap_or_default();
-    let mut texts: Vec<_> = items.iter().filter_map(Value::as_str).collect();
-    texts.sort_unstable();
-    Ok(Value::list(
-        Type::String,
-        texts.into_iter().map(Value::string).collect(),
-    ))
 }
 
 fn split(args: &Args<'_>) -> Result<Value, FuncError> {

@@ -2,9 +2,7 @@
 
 use ashlar_diag::{Diags, FileId, Source, Sources};
 
-use crate::{
-    Body, Expr, Traversal, encoding, json, lexer::StartMode, origin::Origin, parser::Parser, token::Kind,
-};
+use crate::{Body, Expr, Traversal, encoding, json, lexer::StartMode, origin::Origin, parser::Parser};
 
 /// Parses a configuration file as JSON or native syntax, depending on its name. If there are errors, the body is
 /// partial.
@@ -14,7 +12,7 @@ pub fn parse_file(sources: &Sources, file: FileId) -> (Body, Diags) {
         return (body, encoding::explain(diags, text(sources, file), true));
     }
     let mut parser = parser(sources, file, StartMode::Code);
-    let body = parser.body(Kind::End);
+    let body = parser.body();
     let diags = parser.finish().into_iter().collect();
     (body, encoding::explain(diags, text(sources, file), false))
 }

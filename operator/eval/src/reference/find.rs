@@ -27,14 +27,16 @@ pub fn block_references<'a>(body: &'a Body, schema: &schema::Block) -> (Vec<Refe
 }
 
 pub(crate) fn parse_references<'a>(traversals: &[&'a Traversal]) -> (Vec<Reference<'a>>, Diags) {
-    let mut references = Vec::with_capacity(traversals.len());
     let mut diags = Diags::new();
-    for traversal in traversals {
-        match Reference::parse(traversal) {
-            Ok(reference) => references.extend(reference),
-            Err(diag) => diags.push(diag),
-        }
-    }
+    let references = traversals
+        .iter()
+        .filter_map(|&traversal| {
+            Reference::parse(traversal).unwrap_or_else(|error| {
+                diags.push(error);
+                None
+            })
+        })
+        .collect();
     (references, diags)
 }
 

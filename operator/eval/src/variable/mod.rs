@@ -95,16 +95,14 @@ pub fn module_call_arguments<'b, 'v>(
 
 impl Variable {
     fn convert_input(&self, value: &Value) -> Result<Value, String> {
-        let filled = match &self.defaults {
-            Some(defaults) if !value.is_null() => &defaults.apply(value),
-            _ => value,
-        };
-        let declared = match (self.sensitive, self.ephemeral) {
+        let redaction = match (self.sensitive, self.ephemeral) {
             (true, _) => Marks::SENSITIVE,
-            (_, true) => Marks::EPHEMERAL,
-            _ => Marks::NONE,
+            (false, true) => Marks::EPHEMERAL,
+            (false, false) => Marks::NONE,
         };
-        convert::convert_described(filled, &self.ty, declared).map_err(|error| error.message)
+        let completed = self.defaults.as_ref().map(|defaults| defaults.apply(value));
+        convert::convert_described(completed.as_ref().unwrap_or(value), &self.ty, redaction)
+            .map_err(|error| error.message)
     }
 
     /// Returns the converted value or the default, without the marks that the declaration adds. The result is unknown

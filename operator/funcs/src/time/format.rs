@@ -1,6 +1,7 @@
 //! The layout language of `formatdate`.
 
 use super::rfc3339::{CivilTime, Time};
+use crate::scan::Scanner;
 
 /// The verbs that have a `strftime` equivalent.
 const DIRECTIVES: &[(&str, &str)] = &[
@@ -26,45 +27,27 @@ const DIRECTIVES: &[(&str, &str)] = &[
 
 pub(super) fn format(layout: &str, time: &Time) -> Result<String, String> {
     let civil = time.civil();
-    let mut out = String::with_capacity(layout.len());
-    let mut rest = layout;
-    while let Some(first) = rest.chars().next() {
+    let mut output = String::with_capacity(layout.len());
+    let mut scanner = Scanner(layout);
+    let mut quoted = false;
+    while let Some(first) = scanner.0.chars().next() {
+        let run = scanner.take_while(|c| c == first);
         if first == '\'' {
-            rest = copy_quoted(&rest[1..], &mut out).ok_or("the format has an unclosed single quote")?;
-        } else if first.is_ascii_alphabetic() {
-            let count = rest.chars().take_while(|c| *c == first).count();
-            let (verb, after) = rest.split_at(count);
-            out.push_str(&format_verb(verb, time, &civil).ok_or_else(|| {
-                format!("unknown date format sequence {verb:?}; enclose literal letters in single quotes")
-            })?);
-            rest = after;
+            output.push_str(&run[..run.len() / 2]);
+            quoted ^= run.len() % 2 == 1;
+        } else if quoted || !first.is_ascii_alphabetic() {
+            output.push_str(run);
         } else {
-            out.push(first);
-            rest = &rest[first.len_utf8()..];
+            let text = format_verb(run, time, &civil).ok_or_else(|| {
+                format!("unknown date format sequence {run:?}; enclose literal letters in single quotes")
+            })?;
+            output.push_str(&text);
         }
     }
-    Ok(out)
-}
-
-/// Copies quoted text to `out`, starting after the opening quote, and returns the remaining layout. Two consecutive
-/// quotes produce one, inside or outside quoted text.
-fn copy_quoted<'a>(text: &'a str, out: &mut String) -> Option<&'a str> {
-    if let Some(rest) = text.strip_prefix('\'') {
-        out.push('\'');
-        return Some(rest);
+    if quoted {
+        return Err("the format has an unclosed single quote".to_owned());
     }
-    let mut text = text;
-    loop {
-        let (part, rest) = text.split_once('\'')?;
-        out.push_str(part);
-        match rest.strip_prefix('\'') {
-            Some(rest) => {
-                out.push('\'');
-                text = rest;
-            }
-            None => return Some(rest),
-        }
-    }
+    Ok(output)
 }
 
 fn format_verb(verb: &str, time: &Time, civil: &CivilTime) -> Option<String> {

@@ -98,8 +98,8 @@ fn placeholder(span: Span, end: Span) -> Body {
 }
 
 impl Parser<'_> {
-    /// Reads a body through `end`. Each iteration handles one line, which adds an item, opens a block or closes one.
-    pub(crate) fn body(&mut self, end: Kind) -> Body {
+    /// Reads a file's body. Each iteration handles one line, which adds an item, opens a block or closes one.
+    pub(crate) fn body(&mut self) -> Body {
         let mut current = OpenBody::new(self.last_span());
         let mut ancestors: Vec<(OpenBody, Block)> = Vec::new();
         loop {
@@ -127,7 +127,7 @@ impl Parser<'_> {
                 (Kind::Ident, _) => self.reject_item(first),
                 _ => {
                     let Some((parent, mut block)) = ancestors.pop() else {
-                        return self.close_body(current, first, end);
+                        return self.close_body(current, first, Kind::End);
                     };
                     block.body = self.close_body(current, first, Kind::CloseBrace);
                     self.end_block(&mut block);
@@ -141,14 +141,14 @@ impl Parser<'_> {
 
     /// Ends a body at a token that cannot start an item.
     fn close_body(&mut self, mut open: OpenBody, found: Token, expected: Kind) -> Body {
-        let mut last = self.span(found);
+        let last = self.span(found);
         if found.kind != expected {
-            last = self.last_span();
-            match found.kind {
-                Kind::End => self.reject(open.start, None, UNCLOSED),
-                Kind::OpenQuote => self.reject(self.span(found), None, QUOTED_NAME),
-                _ => self.reject(self.span(found), None, MISSING_ITEM),
+            let (at, message) = match found.kind {
+                Kind::End => (open.start, UNCLOSED),
+                Kind::OpenQuote => (last, QUOTED_NAME),
+                _ => (last, MISSING_ITEM),
             };
+            self.reject(at, None, message);
             self.recover(expected);
         }
         open.body.attributes.shrink_to_fit();

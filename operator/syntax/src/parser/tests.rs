@@ -2,7 +2,7 @@
 
 use crate::{
     lexer::StartMode, origin::Origin, parse_expression, parse_file, parse_template, parse_traversal,
-    parser::Parser, token::Kind,
+    parser::Parser,
 };
 use ashlar_diag::{Diags, FileId, Sources};
 
@@ -157,7 +157,7 @@ const LONG_INPUTS: [RepeatedInput; 24] = [
 /// The number of tokens that the parser examines.
 fn tokens_examined(text: &str) -> usize {
     let mut parser = Parser::new(text, Origin::file(FileId(0)), StartMode::Code);
-    parser.body(Kind::End);
+    parser.body();
     parser.cursor.tokens_examined.get()
 }
 

@@ -1,6 +1,6 @@
 //! A streaming JSON reader that is as strict as Go's `encoding/json`.
 
-use std::borrow::Cow;
+use std::{borrow::Cow, iter};
 
 use super::{DEPTH_LIMIT, string::find_special};
 
@@ -149,35 +149,62 @@ impl<'t> Reader<'t> {
         if !self.eat(b'"') {
             return Err("expected a double-quoted JSON string");
         }
-        let rest = self.text.get(self.offset..).ok_or(UNEXPECTED_END)?;
-        let plain = find_special(rest).ok_or_else(|| self.unexpected_end())?;
-        let (before, mut rest) = rest.split_at(plain);
-        if rest.starts_with('"') {
-            self.offset += plain + 1;
-            return Ok(Cow::Borrowed(before));
-        }
-        let mut text = before.to_owned();
+        let mut content = Cow::Borrowed(self.plain_text());
         loop {
-            let next = find_special(rest).ok_or_else(|| self.unexpected_end())?;
-            let (plain, special) = rest.split_at(next);
-            text.push_str(plain);
-            self.offset = self.text.len() - special.len();
-            let mut chars = special.chars();
-            match chars.next() {
-                Some('"') => {
-                    self.offset = self.text.len() - chars.as_str().len();
-                    return Ok(Cow::Owned(text));
+            match self.text.as_bytes()[self.offset..] {
+                [b'"', ..] => {
+                    self.offset += 1;
+                    return Ok(content);
                 }
-                Some('\\') if chars.as_str().is_empty() => return Err(self.unexpected_end()),
-                Some('\\') => {
-                    let (c, after) = escape(chars.as_str())?;
-                    text.push(c);
-                    rest = after;
+                [] | [b'\\'] => return Err(self.unexpected_end()),
+                [b'\\', code, ..] => {
+                    let buffer = content.to_mut();
+                    self.unescape(code, buffer)
+                        .ok_or("invalid escape sequence in a JSON string")?;
+                    buffer.push_str(self.plain_text());
                 }
-                Some(_) => return Err("unescaped control character in a JSON string"),
-                None => return Err(UNEXPECTED_END),
+                _ => return Err("unescaped control character in a JSON string"),
             }
         }
+    }
+
+    /// Consumes the text before the next quote, backslash or control character.
+    fn plain_text(&mut self) -> &'t str {
+        let rest = &self.text[self.offset..];
+        let length = find_special(rest).unwrap_or(rest.len());
+        self.offset += length;
+        &rest[..length]
+    }
+
+    /// Decodes the escape whose second byte is `code`. Consumes nothing if the escape is invalid.
+    fn unescape(&mut self, code: u8, out: &mut String) -> Option<()> {
+        if code == b'u' {
+            // Adjacent escapes are decoded together, because they can form surrogate pairs.
+            let units = iter::once(self.code_unit()?).chain(iter::from_fn(|| self.code_unit()));
+            out.extend(char::decode_utf16(units).map(|c| c.unwrap_or(char::REPLACEMENT_CHARACTER)));
+        } else {
+            out.push(match code {
+                b'"' | b'/' | b'\\' => char::from(code),
+                b'b' => '\x08',
+                b'f' => '\x0c',
+                b'n' => '\n',
+                b'r' => '\r',
+                b't' => '\t',
+                _ => return None,
+            });
+            self.offset += 2;
+        }
+        Some(())
+    }
+
+    /// Consumes a valid `\uXXXX` escape, if one is next.
+    fn code_unit(&mut self) -> Option<u16> {
+        let digits = self.text[self.offset..].strip_prefix("\\u")?.get(..4)?;
+        let unit = digits
+            .chars()
+            .try_fold(0_u16, |unit, c| Some(unit * 16 + c.to_digit(16)? as u16))?;
+        self.offset += 6;
+        Some(unit)
     }
 
     /// Consumes `[` or `{`. Call [`Reader::has_next`] before each element.
@@ -249,43 +276,5 @@ impl<'t> Reader<'t> {
                 open.pop();
             }
         }
-    }
-}
-
-/// Decodes the escape after a backslash, and returns the character and the remaining text.
-fn escape(text: &str) -> Result<(char, &str), SyntaxError> {
-    let mut chars = text.chars();
-    let c = match chars.next().ok_or(UNEXPECTED_END)? {
-        c @ ('"' | '\\' | '/') => c,
-        'b' => '\x08',
-        'f' => '\x0c',
-        'n' => '\n',
-        'r' => '\r',
-        't' => '\t',
-        'u' => {
-            let (unit, rest) = code_unit(chars.as_str())?;
-            if let Some(low) = rest.strip_prefix("\\u")
-                && (0xd800..0xdc00).contains(&unit)
-                && let Ok((low, rest)) = code_unit(low)
-                && (0xdc00..0xe000).contains(&low)
-            {
-                let pair = 0x10000 + ((unit - 0xd800) << 10) + (low - 0xdc00);
-                return Ok((char::from_u32(pair).unwrap_or(char::REPLACEMENT_CHARACTER), rest));
-            }
-            return Ok((char::from_u32(unit).unwrap_or(char::REPLACEMENT_CHARACTER), rest));
-        }
-        _ => return Err("invalid escape sequence in a JSON string"),
-    };
-    Ok((c, chars.as_str()))
-}
-
-fn code_unit(text: &str) -> Result<(u32, &str), SyntaxError> {
-    let digits = text
-        .get(..4)
-        .filter(|digits| digits.bytes().all(|byte| byte.is_ascii_hexdigit()));
-    let unit = digits.and_then(|digits| u32::from_str_radix(digits, 16).ok());
-    match (unit, text.get(4..)) {
-        (Some(unit), Some(rest)) => Ok((unit, rest)),
-        _ => Err("invalid escape sequence in a JSON string"),
     }
 }

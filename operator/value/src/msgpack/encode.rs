@@ -1,17 +1,18 @@
 //! Encodes values as MessagePack.
 
-use std::{collections::BTreeMap, sync::Arc};
-
 use rmp::encode::{self, ByteBuf};
 
 use crate::{
     Data, Number, PathStep, Refinement, Type, Value,
+    decode::Failure,
     json::{self, DEPTH_LIMIT, WireError},
     ops,
 };
 
 use super::{REFINEMENT_EXT, key};
 
+/// An unknown value without refinements.
+const PLAIN_UNKNOWN: [u8; 3] = [0xd4, 0, 0];
 /// Longer number bounds are omitted, because decoders reject more than 1,024 bytes of refinements.
 const MAX_BOUND_BYTES: usize = 500;
 /// Longer string prefixes are truncated, to stay within the same limit.
@@ -20,146 +21,102 @@ const MAX_PREFIX_BYTES: usize = 256;
 /// Encodes a value as type `ty`, converting it first if necessary. Marks are dropped.
 pub fn encode(value: &Value, ty: &Type) -> Result<Vec<u8>, WireError> {
     let value = json::convert_if_needed(value, ty)?;
-    let mut encoder = Encoder {
-        bytes: ByteBuf::with_capacity(64),
-        path: Vec::new(),
+    let mut out = ByteBuf::new();
+    write_value(&value, ty, 0, &mut out).map_err(|failure| *failure.0)?;
+    Ok(out.into_vec())
+}
+
+/// Writes a value that is inside `depth` containers, with its own type if the declared type is dynamic.
+fn write_value(value: &Value, declared: &Type, depth: usize, out: &mut ByteBuf) -> Result<(), Failure> {
+    if depth > DEPTH_LIMIT {
+        return Err("the value is nested too deeply".into());
+    }
+    let actual = matches!(declared, Type::Dynamic).then(|| value.ty());
+    if let Some(ty) = &actual
+        && *ty != Type::Dynamic
+    {
+        let text = json::type_to_text(ty);
+        let Ok(_) = encode::write_array_len(out, 2);
+        let Ok(_) = encode::write_bin_len(out, header_length(text.len())?);
+        out.as_mut_vec().extend_from_slice(text.as_bytes());
+    }
+    let ty = actual.as_ref().unwrap_or(declared);
+    match (value.data(), ty) {
+        (Data::List(_, items) | Data::Set(_, items), Type::List(_) | Type::Set(_))
+        | (Data::Tuple(items), Type::Tuple(_)) => {
+            let Ok(_) = encode::write_array_len(out, header_length(items.len())?);
+            items.iter().enumerate().try_for_each(|(index, item)| {
+                write_value(item, member_type(ty, index, ""), depth + 1, out)
+                    .map_err(|failure| failure.under(PathStep::Index(Value::number(index))))
+            })
+        }
+        (Data::Map(_, entries), Type::Map(_)) | (Data::Object(entries), Type::Object(_)) => {
+            let Ok(_) = encode::write_map_len(out, header_length(entries.len())?);
+            entries.iter().enumerate().try_for_each(|(index, (name, item))| {
+                let Ok(()) = encode::write_str(out, name);
+                write_value(item, member_type(ty, index, name), depth + 1, out).map_err(|failure| {
+                    failure.under(match ty {
+                        Type::Object(_) => PathStep::Attr(name.clone()),
+                        _ => PathStep::Index(Value::shared_string(name)),
+                    })
+                })
+            })
+        }
+        (leaf, _) => write_leaf(leaf, out),
+    }
+}
+
+/// The type that a container declares for a member, or dynamic if it declares none. Only objects use `name`.
+fn member_type<'t>(container: &'t Type, index: usize, name: &str) -> &'t Type {
+    let declared = match container {
+        Type::Object(object) => object.get_at(index, name).map(|attr| &attr.ty),
+        Type::Tuple(types) => types.get(index),
+        _ => container.element(),
     };
-    encoder.value(&value, ty)?;
-    Ok(encoder.bytes.into_vec())
+    declared.unwrap_or(&Type::Dynamic)
 }
 
-struct Encoder {
-    bytes: ByteBuf,
-    path: Vec<PathStep>,
+fn header_length(length: usize) -> Result<u32, Failure> {
+    u32::try_from(length).map_err(|_| "the value is too long for MessagePack".into())
 }
 
-impl Encoder {
-    fn value(&mut self, value: &Value, ty: &Type) -> Result<(), WireError> {
-        if self.path.len() > DEPTH_LIMIT {
-            return Err(WireError::at(&self.path, "the value is nested too deeply"));
+fn write_leaf(data: &Data, out: &mut ByteBuf) -> Result<(), Failure> {
+    match data {
+        Data::Bool(value) => {
+            let Ok(()) = encode::write_bool(out, *value);
         }
-        if *ty == Type::Dynamic
-            && !matches!(
-                value.data(),
-                Data::Null(Type::Dynamic) | Data::Unknown(Type::Dynamic, _)
-            )
+        Data::Number(number) => write_number(number, out),
+        Data::String(text) => {
+            let Ok(()) = encode::write_str(out, text);
+        }
+        Data::Unknown(ty, refinement) => {
+            let payload = refinement.as_deref().map(encode_refinement).unwrap_or_default();
+            if payload.is_empty() || *ty == Type::Dynamic {
+                out.as_mut_vec().extend_from_slice(&PLAIN_UNKNOWN);
+            } else {
+                let Ok(_) = encode::write_ext_meta(out, header_length(payload.len())?, REFINEMENT_EXT);
+                out.as_mut_vec().extend_from_slice(&payload);
+            }
+        }
+        // A null, or a container that a malformed collection declares as another kind.
+        _ => {
+            let Ok(()) = encode::write_nil(out);
+        }
+    }
+    Ok(())
+}
+
+/// Writes a number as text unless it is a 64-bit integer, or a non-integer that `f64` holds exactly.
+fn write_number(number: &Number, out: &mut ByteBuf) {
+    let Ok(()) = match number.to_i64() {
+        Some(integer) => encode::write_sint(out, integer).map(|_| ()),
+        None if !number.is_integer()
+            && let Some(float) = number.to_f64_exact() =>
         {
-            let actual_type = value.ty();
-            self.array_length(2)?;
-            let text = json::type_to_text(&actual_type);
-            let length = self.length(text.len())?;
-            let Ok(()) = encode::write_bin_len(&mut self.bytes, length).map(drop);
-            self.bytes.as_mut_vec().extend_from_slice(text.as_bytes());
-            return self.value(value, &actual_type);
+            encode::write_f64(out, float)
         }
-        match (value.data(), ty) {
-            (Data::Unknown(actual_type, refinement), _) => {
-                return self.unknown(actual_type, refinement.as_deref());
-            }
-            (Data::Bool(boolean), _) => {
-                let Ok(()) = encode::write_bool(&mut self.bytes, *boolean);
-            }
-            (Data::Number(number), _) => write_number(number, &mut self.bytes),
-            (Data::String(text), _) => {
-                let Ok(()) = encode::write_str(&mut self.bytes, text);
-            }
-            (Data::List(_, items) | Data::Set(_, items), Type::List(element) | Type::Set(element)) => {
-                self.items(items, |_| Some(element))?;
-            }
-            (Data::Tuple(items), Type::Tuple(types)) => self.items(items, |index| types.get(index))?,
-            (Data::Map(_, entries), Type::Map(element)) => {
-                self.entries(
-                    entries,
-                    |_, _| Some(element),
-                    |name| PathStep::Index(Data::String(name).into()),
-                )?;
-            }
-            (Data::Object(attrs), Type::Object(object)) => {
-                self.entries(
-                    attrs,
-                    |index, name| object.get_at(index, name).map(|attr| &attr.ty),
-                    PathStep::Attr,
-                )?;
-            }
-            _ => {
-                let Ok(()) = encode::write_nil(&mut self.bytes);
-            }
-        }
-        Ok(())
-    }
-
-    fn length(&self, length: usize) -> Result<u32, WireError> {
-        u32::try_from(length).map_err(|_| WireError::at(&self.path, "the value is too long for MessagePack"))
-    }
-
-    fn array_length(&mut self, length: usize) -> Result<(), WireError> {
-        let length = self.length(length)?;
-        let Ok(()) = encode::write_array_len(&mut self.bytes, length).map(drop);
-        Ok(())
-    }
-
-    fn child(&mut self, value: &Value, ty: Option<&Type>, step: PathStep) -> Result<(), WireError> {
-        self.path.push(step);
-        self.value(value, ty.unwrap_or(&Type::Dynamic))?;
-        self.path.pop();
-        Ok(())
-    }
-
-    fn items<'t>(
-        &mut self,
-        items: &[Value],
-        type_of: impl Fn(usize) -> Option<&'t Type>,
-    ) -> Result<(), WireError> {
-        self.array_length(items.len())?;
-        for (index, item) in items.iter().enumerate() {
-            self.child(item, type_of(index), PathStep::Index(Value::number(index)))?;
-        }
-        Ok(())
-    }
-
-    fn entries<'t>(
-        &mut self,
-        entries: &BTreeMap<Arc<str>, Value>,
-        type_of: impl Fn(usize, &str) -> Option<&'t Type>,
-        step: fn(Arc<str>) -> PathStep,
-    ) -> Result<(), WireError> {
-        let length = self.length(entries.len())?;
-        let Ok(()) = encode::write_map_len(&mut self.bytes, length).map(drop);
-        for (index, (name, item)) in entries.iter().enumerate() {
-            let Ok(()) = encode::write_str(&mut self.bytes, name);
-            self.child(item, type_of(index, name), step(name.clone()))?;
-        }
-        Ok(())
-    }
-
-    fn unknown(&mut self, ty: &Type, refinement: Option<&Refinement>) -> Result<(), WireError> {
-        let payload = refinement
-            .filter(|_| *ty != Type::Dynamic)
-            .map(encode_refinement)
-            .unwrap_or_default();
-        if payload.is_empty() {
-            self.bytes.as_mut_vec().extend_from_slice(&[0xd4, 0, 0]);
-            return Ok(());
-        }
-        let length = self.length(payload.len())?;
-        let Ok(()) = encode::write_ext_meta(&mut self.bytes, length, REFINEMENT_EXT).map(drop);
-        self.bytes.as_mut_vec().extend_from_slice(&payload);
-        Ok(())
-    }
-}
-
-/// Writes an integer if the number fits in `i64`, a float if it is infinite or an exactly representable fraction, and
-/// otherwise a string.
-fn write_number(number: &Number, bytes: &mut ByteBuf) {
-    if let Some(integer) = number.to_i64() {
-        let Ok(()) = encode::write_sint(bytes, integer).map(drop);
-    } else if number.is_infinite() {
-        let Ok(()) = encode::write_f64(bytes, number.to_f64());
-    } else if let Some(exact) = number.to_f64_exact().filter(|_| !number.is_integer()) {
-        let Ok(()) = encode::write_f64(bytes, exact);
-    } else {
-        let Ok(()) = encode::write_str(bytes, &number.to_string());
-    }
+        None => encode::write_str(out, &number.to_string()),
+    };
 }
 
 /// Encodes the map of refinements, or nothing if it would be empty.

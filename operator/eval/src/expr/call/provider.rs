@@ -17,7 +17,7 @@ use ashlar_value::{
     schema::{Function, ProviderSchema},
 };
 
-use super::arguments::{Arg, Parameters, check_each_argument};
+use super::arguments::{Parameters, check_each_argument};
 use super::errors::{arg_error, argument_diagnostic, call_diagnostic, call_error, null_argument};
 use crate::expr::{evaluator::Evaluator, limits::untimed, resolve::Frame};
 use crate::scope::Scope;
@@ -83,7 +83,7 @@ impl Evaluator<'_> {
             }
             Err(error) => {
                 let error = self.assign_to_argument(error, &callee.provider);
-                let error = check_argument_index(signature, error, &args);
+                let error = check_argument_index(signature, error);
                 diags.push(call_diagnostic(&error, expr, call, &names, &args));
                 None
             }
@@ -199,11 +199,10 @@ impl Evaluator<'_> {
     }
 }
 
-/// Attributes an error to the whole call if the provider names an argument that does not exist.
-fn check_argument_index(signature: &Function, error: FuncError, args: &[Arg]) -> FuncError {
+/// Attributes an error to the whole call if the provider names a parameter that does not exist.
+fn check_argument_index(signature: &Function, error: FuncError) -> FuncError {
     match error.arg {
         Some(index) if signature.param(index).is_none() => call_error(error.message),
-        Some(index) if index >= args.len() => FuncError { arg: None, ..error },
         _ => error,
     }
 }

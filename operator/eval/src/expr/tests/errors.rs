@@ -35,7 +35,14 @@ impl FunctionContext for Files {
     fn list_dir(&self, path: &str) -> Result<Vec<(String, FileKind)>, FileError> {
         self.read_file(path).map(|_| Vec::new())
     }
-    fn call_provider(&self, _: &Provider, _: &str, args: &[Value]) -> Result<Value, FuncError> {
+    fn call_provider(&self, _: &Provider, name: &str, args: &[Value]) -> Result<Value, FuncError> {
+        if name != "reject" {
+            return Err(FuncError {
+                fault: ashlar_funcs::FuncErrorKind::Argument,
+                arg: Some(args.len()),
+                message: "rejected".to_owned(),
+            });
+        }
         Err(FuncError {
             fault: ashlar_funcs::FuncErrorKind::Call,
             arg: None,
@@ -262,7 +269,8 @@ fn a_memory_limit_is_the_only_error() {
     }
 }
 
-/// Adds a provider whose function `reject` fails with a message that quotes its argument.
+/// Adds a provider whose function `reject` fails with a message that quotes its argument. The errors of `fixed`
+/// and `variadic` name an index beyond the arguments.
 struct ProviderScope(MapScope);
 
 impl Scope for ProviderScope {
@@ -276,19 +284,24 @@ impl Scope for ProviderScope {
         self.0.dialect()
     }
     fn provider(&self, local: &str) -> Option<(Provider, Arc<ProviderSchema>)> {
-        let input = Parameter {
+        let input = || Parameter {
             name: "input".to_owned(),
             ty: Type::Dynamic,
             null: false,
             unknown: false,
         };
-        let reject = Function {
-            params: vec![input],
-            variadic: None,
+        let function = |variadic| Function {
+            params: vec![input()],
+            variadic,
             result: Type::String,
         };
         let schema = ProviderSchema {
-            functions: [("reject".into(), reject)].into(),
+            functions: [
+                ("reject".into(), function(None)),
+                ("fixed".into(), function(None)),
+                ("variadic".into(), function(Some(input()))),
+            ]
+            .into(),
             ..ProviderSchema::default()
         };
         Some((Provider::implied(local), Arc::new(schema)))
@@ -313,5 +326,20 @@ fn provider_function_errors_are_hidden_for_marked_arguments() {
             };
             assert!(shown_only_when_unmarked(text, run), "{text}");
         }
+    }
+}
+
+#[test]
+fn a_provider_error_can_name_an_index_beyond_the_arguments() {
+    for (name, expected) in [
+        ("fixed", r#"Function "provider::test::fixed" failed: rejected."#),
+        (
+            "variadic",
+            r#"Invalid "input" argument in the call to provider::test::variadic: rejected."#,
+        ),
+    ] {
+        let scope = ProviderScope(MapScope::with_caps::<&str>([], Files));
+        let (_, diags) = evaluate(&fixture::expr(&format!("provider::test::{name}(1)")), &scope);
+        assert!(diags.to_string().contains(expected), "{diags}");
     }
 }
