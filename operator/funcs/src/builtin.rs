@@ -129,25 +129,25 @@ pub(crate) const fn param(name: &'static str, ty: Ty) -> Param {
 }
 
 impl Param {
-    pub(crate) const fn null(self) -> Self {
+    pub(crate) const fn allow_null(self) -> Self {
         Self { null: true, ..self }
     }
 
-    pub(crate) const fn unknown(self) -> Self {
+    pub(crate) const fn allow_unknown(self) -> Self {
         Self {
             unknown: true,
             ..self
         }
     }
 
-    pub(crate) const fn dynamic(self) -> Self {
+    pub(crate) const fn allow_dynamic(self) -> Self {
         Self {
             dynamic: true,
             ..self
         }
     }
 
-    pub(crate) const fn marked(self) -> Self {
+    pub(crate) const fn allow_marked(self) -> Self {
         Self { marked: true, ..self }
     }
 }

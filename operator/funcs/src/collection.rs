@@ -13,7 +13,7 @@ const BOOLS: Ty = Ty::List(&Ty::Bool);
 const ANY_LIST: Ty = Ty::List(&Ty::Any);
 
 /// The variadic parameter of `coalesce` and `coalescelist`.
-const CANDIDATES: Param = any("vals").unknown().dynamic().null();
+const CANDIDATES: Param = any("vals").allow_unknown().allow_dynamic().allow_null();
 
 pub(crate) const TABLE: &[Builtin] = &[
     Builtin {
@@ -80,7 +80,7 @@ pub(crate) const TABLE: &[Builtin] = &[
     Builtin {
         name: "element",
         doc: "Returns the list element at an index. An index outside the list wraps around.",
-        params: &[any("list").marked(), number("index")],
+        params: &[any("list").allow_marked(), number("index")],
         result: TypeRule::By(|args| Ok(element(args)?.ty())),
         not_null: false,
         examples: &[
@@ -102,7 +102,7 @@ pub(crate) const TABLE: &[Builtin] = &[
     Builtin {
         name: "length",
         doc: "Counts a collection's elements, an object's attributes or a string's characters.",
-        params: &[any("value").dynamic().unknown().marked()],
+        params: &[any("value").allow_dynamic().allow_unknown().allow_marked()],
         result: TypeRule::Is(Ty::Number),
         examples: &[
             "length([22, 80, 443]) == 3",

@@ -20,14 +20,14 @@ pub(crate) const TABLE: &[Builtin] = &[
         name: "convert",
         only: Some(Dialect::Terraform),
         doc: "Applies a type constraint to a value, including the defaults of optional attributes.",
-        params: &[any("value").dynamic().null(), any("type")],
+        params: &[any("value").allow_dynamic().allow_null(), any("type")],
         examples: &[r#"convert(["1"], list(number))[0] == 1"#],
         ..SPECIAL_FORM
     },
     Builtin {
         name: "list",
         doc: "Removed from the language. Use `tolist([…])` instead.",
-        variadic: Some(any("vals").unknown().dynamic().null()),
+        variadic: Some(any("vals").allow_unknown().allow_dynamic().allow_null()),
         result: TypeRule::By(|_| Err(removed_error("list", "tolist([…])"))),
         code: Code::Run(|_| Err(removed_error("list", "tolist([…])"))),
         examples: &["!can(list(1))"],
@@ -36,7 +36,7 @@ pub(crate) const TABLE: &[Builtin] = &[
     Builtin {
         name: "map",
         doc: "Removed from the language. Use `tomap({…})` instead.",
-        variadic: Some(any("vals").unknown().dynamic().null()),
+        variadic: Some(any("vals").allow_unknown().allow_dynamic().allow_null()),
         result: TypeRule::By(|_| Err(removed_error("map", "tomap({…})"))),
         code: Code::Run(|_| Err(removed_error("map", "tomap({…})"))),
         examples: &[r#"!can(map("a", 1))"#],
@@ -47,7 +47,10 @@ pub(crate) const TABLE: &[Builtin] = &[
         doc: "Renders a template file with the given variables. The template cannot call `templatefile` \
             or `templatestring`.",
         only: Some(Dialect::Terraform),
-        params: &[text("path").unknown().marked(), any("vars").unknown().marked()],
+        params: &[
+            text("path").allow_unknown().allow_marked(),
+            any("vars").allow_unknown().allow_marked(),
+        ],
         purity: Purity::Files,
         examples: &[r#"!can(templatefile("no/such/file", {}))"#],
         ..SPECIAL_FORM
@@ -57,7 +60,10 @@ pub(crate) const TABLE: &[Builtin] = &[
         doc: "Renders a template file with the given variables. The template can call any function, \
             including `templatefile`.",
         only: Some(Dialect::OpenTofu),
-        params: &[text("path").unknown().marked(), any("vars").unknown().marked()],
+        params: &[
+            text("path").allow_unknown().allow_marked(),
+            any("vars").allow_unknown().allow_marked(),
+        ],
         purity: Purity::Files,
         examples: &[r#"!can(templatefile("no/such/file", {}))"#],
         ..SPECIAL_FORM
@@ -77,7 +83,10 @@ pub(crate) const TABLE: &[Builtin] = &[
         name: "templatestring",
         doc: "Renders a string as a template with the given variables; the template may call any function.",
         only: Some(Dialect::OpenTofu),
-        params: &[text("data").unknown().marked(), any("vars").unknown().marked()],
+        params: &[
+            text("data").allow_unknown().allow_marked(),
+            any("vars").allow_unknown().allow_marked(),
+        ],
         examples: &[
             r#"templatestring("$${app}.internal", { app = "db" }) == "db.internal""#,
             r#"templatestring("$${n}", { n = [1] }) == [1]"#,
@@ -148,7 +157,7 @@ pub(crate) const TABLE: &[Builtin] = &[
     Builtin {
         name: "type",
         doc: "Returns the type of a value. Available only in the console.",
-        params: &[any("value").unknown().dynamic().null()],
+        params: &[any("value").allow_unknown().allow_dynamic().allow_null()],
         ..SPECIAL_FORM
     },
 ];
@@ -164,7 +173,11 @@ const SPECIAL_FORM: Builtin = Builtin {
     ..CONVERSION
 };
 
-const VALUE: Param = any("v").dynamic().unknown().null().marked();
+const VALUE: Param = any("v")
+    .allow_dynamic()
+    .allow_unknown()
+    .allow_null()
+    .allow_marked();
 
 fn removed_error(name: &str, replacement: &str) -> FuncError {
     FuncError::call(format!(

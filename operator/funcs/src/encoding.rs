@@ -32,7 +32,7 @@ pub(crate) const TABLE: &[Builtin] = &[
     Builtin {
         name: "base64decode",
         doc: "Decodes a base64 string. The result must be valid UTF-8.",
-        params: &[text("str").unknown().marked()],
+        params: &[text("str").allow_unknown().allow_marked()],
         examples: &[r#"base64decode("cG9ydD04MA==") == "port=80""#],
         code: Code::Run(base64_decode),
         ..RETURNS_STRING
@@ -49,7 +49,7 @@ pub(crate) const TABLE: &[Builtin] = &[
         name: "base64gunzip",
         doc: "Decodes a base64 string and decompresses it with gzip. The result must be valid UTF-8.",
         only: Some(Dialect::OpenTofu),
-        params: &[text("str").unknown().marked()],
+        params: &[text("str").allow_unknown().allow_marked()],
         examples: &[
             r#"base64gunzip(base64gzip("port=80")) == "port=80""#,
             r#"!can(base64gunzip(base64encode("port=80")))"#,
@@ -87,7 +87,7 @@ pub(crate) const TABLE: &[Builtin] = &[
     Builtin {
         name: "jsonencode",
         doc: "Serializes a value as compact JSON with sorted keys.",
-        params: &[any("val").unknown().dynamic().null()],
+        params: &[any("val").allow_unknown().allow_dynamic().allow_null()],
         examples: &[r#"jsonencode({ b = "<", a = [1, null] }) == "{\"a\":[1,null],\"b\":\"\\u003c\"}""#],
         code: Code::Run(json_encode),
         ..RETURNS_STRING

@@ -127,8 +127,8 @@ pub(crate) const TABLE: &[Builtin] = &[
         doc: "Returns the relative paths of the files in a directory that match a pattern. Supports \
             `*`, `**`, `?`, `{a,b}` and `[a-z]`.",
         params: &[
-            text("path").unknown().marked(),
-            text("pattern").unknown().marked(),
+            text("path").allow_unknown().allow_marked(),
+            text("pattern").allow_unknown().allow_marked(),
         ],
         result: TypeRule::Is(Ty::Set(&Ty::String)),
         examples: &[r#"length(fileset("no/such/folder", "*")) == 0"#],
@@ -176,7 +176,7 @@ const FILE: Builtin = Builtin {
     ..RETURNS_STRING
 };
 
-const PATH: &[Param] = &[text("path").unknown().marked()];
+const PATH: &[Param] = &[text("path").allow_unknown().allow_marked()];
 
 /// Calls `body` with the path argument, or returns an unknown value if the path is unknown. The result has the path's
 /// marks.

@@ -17,7 +17,7 @@ use crate::{
 
 use self::syntax::Piece;
 
-const ARGS: Param = any("args").null().unknown().dynamic();
+const ARGS: Param = any("args").allow_null().allow_unknown().allow_dynamic();
 
 pub(crate) const TABLE: &[Builtin] = &[
     Builtin {

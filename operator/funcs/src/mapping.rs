@@ -17,7 +17,7 @@ pub(crate) const TABLE: &[Builtin] = &[
     Builtin {
         name: "keys",
         doc: "Returns the keys of a map or the attribute names of an object, sorted in byte order.",
-        params: &[any("inputMap").unknown().marked()],
+        params: &[any("inputMap").allow_unknown().allow_marked()],
         result: TypeRule::By(keys_type),
         examples: &[r#"keys({ memory = 16, cpu = 4 }) == ["cpu", "memory"]"#],
         code: Code::Run(keys),
@@ -26,8 +26,17 @@ pub(crate) const TABLE: &[Builtin] = &[
     Builtin {
         name: "lookup",
         doc: "Returns the value for a key in a map or object, or the default if the key does not exist.",
-        params: &[any("inputMap").unknown().marked(), text("key").unknown().marked()],
-        variadic: Some(any("default").unknown().dynamic().null().marked()),
+        params: &[
+            any("inputMap").allow_unknown().allow_marked(),
+            text("key").allow_unknown().allow_marked(),
+        ],
+        variadic: Some(
+            any("default")
+                .allow_unknown()
+                .allow_dynamic()
+                .allow_null()
+                .allow_marked(),
+        ),
         result: TypeRule::Is(Ty::Any),
         not_null: false,
         examples: &[
@@ -40,7 +49,7 @@ pub(crate) const TABLE: &[Builtin] = &[
     Builtin {
         name: "merge",
         doc: "Merges maps or objects. Later arguments override earlier ones, and null arguments are ignored.",
-        variadic: Some(any("maps").dynamic().null().marked()),
+        variadic: Some(any("maps").allow_dynamic().allow_null().allow_marked()),
         result: TypeRule::By(merge_type),
         examples: &[r#"merge({ cpu = 1, disk = "ssd" }, null, { cpu = 8 }) == { cpu = 8, disk = "ssd" }"#],
         code: Code::Run(merge),
@@ -70,7 +79,7 @@ pub(crate) const TABLE: &[Builtin] = &[
     Builtin {
         name: "values",
         doc: "Returns the values of a map or object, ordered by key.",
-        params: &[any("mapping").marked()],
+        params: &[any("mapping").allow_marked()],
         result: TypeRule::By(values_type),
         examples: &["values({ memory = 16, cpu = 4 }) == [4, 16]"],
         code: Code::Run(values),
@@ -81,8 +90,8 @@ pub(crate) const TABLE: &[Builtin] = &[
         doc: "Pairs keys with values by position. The result is a map if `values` is a list, and an object \
               if it is a tuple.",
         params: &[
-            param("keys", Ty::List(&Ty::String)).marked(),
-            any("values").marked(),
+            param("keys", Ty::List(&Ty::String)).allow_marked(),
+            any("values").allow_marked(),
         ],
         result: TypeRule::By(|args| Ok(zipmap(args)?.ty())),
         examples: &[r#"zipmap(["ssh", "dns"], [22, 53]) == { dns = 53, ssh = 22 }"#],

@@ -78,7 +78,11 @@ pub(crate) const TABLE: &[Builtin] = &[
     },
 ];
 
-const VALUE: Param = any("value").unknown().dynamic().null().marked();
+const VALUE: Param = any("value")
+    .allow_unknown()
+    .allow_dynamic()
+    .allow_null()
+    .allow_marked();
 
 const MARK_FUNCTION: Builtin = Builtin {
     params: &[VALUE],

@@ -18,7 +18,7 @@ pub(crate) const TABLE: &[Builtin] = &[
     Builtin {
         name: "abs",
         doc: "Drops the sign of a number.",
-        params: &[number("num").dynamic().marked()],
+        params: &[number("num").allow_dynamic().allow_marked()],
         examples: &["abs(3 - 10) == 7", "abs(0.75) == 0.75"],
         code: Code::Run(|args| ops::absolute(args.get(0)).map_err(FuncError::from)),
         ..RETURNS_NUMBER
@@ -50,7 +50,7 @@ pub(crate) const TABLE: &[Builtin] = &[
     Builtin {
         name: "max",
         doc: "Picks the argument with the highest numeric value.",
-        variadic: Some(number("numbers").dynamic()),
+        variadic: Some(number("numbers").allow_dynamic()),
         examples: &["max(-8, 6, 2.5) == 6", r#"max("10", 9) == 10"#],
         code: Code::Run(|args| extremum(args, Ordering::Greater)),
         ..RETURNS_NUMBER
@@ -58,7 +58,7 @@ pub(crate) const TABLE: &[Builtin] = &[
     Builtin {
         name: "min",
         doc: "Picks the argument with the lowest numeric value.",
-        variadic: Some(number("numbers").dynamic()),
+        variadic: Some(number("numbers").allow_dynamic()),
         examples: &["min(-8, 6, 2.5) == -8", "min([300, 60]...) == 60"],
         code: Code::Run(|args| extremum(args, Ordering::Less)),
         ..RETURNS_NUMBER
@@ -66,7 +66,7 @@ pub(crate) const TABLE: &[Builtin] = &[
     Builtin {
         name: "parseint",
         doc: "Parses a string as a whole number in a base from 2 to 62.",
-        params: &[any("number").unknown(), number("base").unknown()],
+        params: &[any("number").allow_unknown(), number("base").allow_unknown()],
         result: TypeRule::Is(Ty::Number),
         examples: &[
             r#"parseint("755", 8) == 493"#,

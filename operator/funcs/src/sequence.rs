@@ -18,7 +18,10 @@ pub(crate) const TABLE: &[Builtin] = &[
     Builtin {
         name: "chunklist",
         doc: "Splits a list into lists of the given size. The last one can be shorter.",
-        params: &[param("list", ANY_LIST).marked(), number("size").marked()],
+        params: &[
+            param("list", ANY_LIST).allow_marked(),
+            number("size").allow_marked(),
+        ],
         result: TypeRule::By(|args| Ok(Type::list(args.get(0).ty()))),
         examples: &[
             "chunklist([22, 53, 80, 443], 3)[1] == tolist([443])",
@@ -39,7 +42,7 @@ pub(crate) const TABLE: &[Builtin] = &[
     Builtin {
         name: "concat",
         doc: "Concatenates lists or tuples.",
-        variadic: Some(any("seqs").marked()),
+        variadic: Some(any("seqs").allow_marked()),
         result: TypeRule::By(|args| Ok(concat(args)?.ty())),
         examples: &[r#"concat(["sleep"], [], [30]) == ["sleep", 30]"#],
         code: Code::Run(concat),
@@ -57,7 +60,7 @@ pub(crate) const TABLE: &[Builtin] = &[
     Builtin {
         name: "flatten",
         doc: "Recursively replaces nested lists, sets and tuples with their elements.",
-        params: &[any("list").marked()],
+        params: &[any("list").allow_marked()],
         result: TypeRule::Is(Ty::Any),
         examples: &["flatten([22, [80, [443, 8443]]]) == [22, 80, 443, 8443]"],
         code: Code::Run(flatten),
@@ -66,7 +69,7 @@ pub(crate) const TABLE: &[Builtin] = &[
     Builtin {
         name: "reverse",
         doc: "Reverses the order of elements.",
-        params: &[any("list").marked()],
+        params: &[any("list").allow_marked()],
         result: TypeRule::By(reverse_type),
         examples: &[r#"reverse(["build", "test", "ship"]) == ["ship", "test", "build"]"#],
         code: Code::Run(reverse),
@@ -75,7 +78,11 @@ pub(crate) const TABLE: &[Builtin] = &[
     Builtin {
         name: "slice",
         doc: "Returns the elements from a start index up to, but not including, an end index.",
-        params: &[any("list").marked(), number("start_index"), number("end_index")],
+        params: &[
+            any("list").allow_marked(),
+            number("start_index"),
+            number("end_index"),
+        ],
         result: TypeRule::By(|args| Ok(slice(args)?.ty())),
         examples: &["slice([22, 53, 80, 443, 8443], 2, 4) == [80, 443]"],
         code: Code::Run(slice),

@@ -23,7 +23,7 @@ pub(crate) const TABLE: &[Builtin] = &[
     Builtin {
         name: "setproduct",
         doc: "Returns the Cartesian product of lists or sets, with each combination as a tuple.",
-        variadic: Some(any("sets").unknown().marked()),
+        variadic: Some(any("sets").allow_unknown().allow_marked()),
         result: TypeRule::Is(Ty::Any),
         examples: &[
             r#"setproduct(["tcp", "udp"], [53, 853])[1] == ["tcp", 853]"#,
@@ -54,7 +54,7 @@ pub(crate) const TABLE: &[Builtin] = &[
 ];
 
 const fn set(name: &'static str) -> Param {
-    param(name, Ty::Set(&Ty::Any)).dynamic()
+    param(name, Ty::Set(&Ty::Any)).allow_dynamic()
 }
 
 fn set_type(args: &Args<'_>) -> Result<Type, FuncError> {

@@ -80,7 +80,7 @@ pub(crate) const TABLE: &[Builtin] = &[
     Builtin {
         name: "sort",
         doc: "Sorts a list of strings in byte order.",
-        params: &[param("list", STRINGS).unknown()],
+        params: &[param("list", STRINGS).allow_unknown()],
         result: TypeRule::Is(STRINGS),
         examples: &[
             r#"sort(["web", "api", "DB"]) == tolist(["DB", "api", "web"])"#,
@@ -105,7 +105,7 @@ pub(crate) const TABLE: &[Builtin] = &[
     Builtin {
         name: "startswith",
         doc: "Tests for a prefix. The comparison is case-sensitive.",
-        params: &[text("str").unknown(), text("prefix")],
+        params: &[text("str").allow_unknown(), text("prefix")],
         examples: &[r#"startswith("vpc-1", "vpc")"#, r#"!startswith("", "x")"#],
         code: Code::Run(starts_with),
         ..RETURNS_BOOL
@@ -137,7 +137,11 @@ pub(crate) const TABLE: &[Builtin] = &[
     Builtin {
         name: "substr",
         doc: "Extracts a substring. A negative offset counts from the end, and a length of -1 selects the rest.",
-        params: &[STR, number("offset").dynamic(), number("length").dynamic()],
+        params: &[
+            STR,
+            number("offset").allow_dynamic(),
+            number("length").allow_dynamic(),
+        ],
         examples: &[
             r#"substr("eu-north-1", 3, 5) == "north""#,
             r#"substr("eu-north-1", -7, 2) == "no""#,
@@ -220,7 +224,7 @@ const RETURNS_BOOL: Builtin = Builtin {
     ..PURE
 };
 
-const STR: Param = text("str").dynamic();
+const STR: Param = text("str").allow_dynamic();
 
 fn indent(args: &Args<'_>) -> Result<Value, FuncError> {
     let text = args.text(1)?;

@@ -29,7 +29,7 @@ pub(crate) const TABLE: &[Builtin] = &[
     Builtin {
         name: "yamlencode",
         doc: "Serializes a value as block-style YAML with sorted keys.",
-        params: &[any("value").null().dynamic()],
+        params: &[any("value").allow_null().allow_dynamic()],
         result: TypeRule::Is(Ty::String),
         not_null: false,
         examples: &[r#"yamlencode({ a = [1, "x"] }) == "\"a\":\n- 1\n- \"x\"\n""#],

@@ -5,7 +5,7 @@
 
 use std::sync::Arc;
 
-use ashlar_addr::{AbsResource, InstanceKey, ModuleInstance, ResourceInstance, Target};
+use ashlar_addr::{AbsResource, InstanceKey, ModuleInstance, Target};
 use ashlar_diag::{Diag, DiagKind, Diags};
 
 use crate::State;
@@ -166,6 +166,8 @@ fn clear_dependencies(state: &mut State, moved: &Target) {
 
 #[cfg(test)]
 mod tests {
+    use ashlar_addr::ResourceInstance;
+
     use super::*;
     use crate::Object;
     use crate::edit::fixture::{list_addresses, state, target};
