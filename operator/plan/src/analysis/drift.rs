@@ -3,7 +3,10 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use ashlar_addr::{Mode as ResourceMode, ResourceInstance};
-use ashlar_value::{Data, Value, schema::Block};
+use ashlar_value::{
+    Data, Value,
+    schema::{Block, Nesting},
+};
 
 use crate::{
     Action, Change, Mode, Plan, Schemas,
@@ -128,7 +131,7 @@ impl Change {
     }
 }
 
-/// Pairs the elements of a set by position, as [`values_at`] does.
+/// Pairs the changed elements of a set by position.
 fn collect_swaps(schema: &Block, before: &Value, after: &Value, prefix: &str, paths: &mut BTreeSet<String>) {
     let (mut added, mut removed) = (Vec::new(), Vec::new());
     for (name, nested) in &schema.blocks {
@@ -140,7 +143,17 @@ fn collect_swaps(schema: &Block, before: &Value, after: &Value, prefix: &str, pa
         }
         let path = format!("{prefix}{name}");
         let [old_blocks, new_blocks] = [&old, &new].map(|value| blocks_in(value, nested.nesting.is_one()));
-        for (old, new) in old_blocks.iter().zip(&new_blocks) {
+        let is_set = nested.nesting == Nesting::Set;
+        let old_changed = old_blocks
+            .iter()
+            .filter(|block| !is_set || !new_blocks.contains(block));
+        let new_changed = new_blocks
+            .iter()
+            .filter(|block| !is_set || !old_blocks.contains(block));
+        for (old, new) in old_changed
+            .zip(new_changed)
+            .take_while(|_| !nested.block.blocks.is_empty())
+        {
             collect_swaps(&nested.block, old, new, &format!("{path}."), paths);
         }
         match (old_blocks.is_empty(), new_blocks.is_empty()) {
@@ -302,6 +315,50 @@ mod tests {
             .as_deref(),
             Some("size")
         );
+    }
+
+    #[test]
+    fn reordering_a_set_swaps_no_blocks() {
+        let parent = |names: &[&str], nesting, block| {
+            let nested = ashlar_value::schema::NestedBlock {
+                nesting,
+                block,
+                min_items: 0,
+                max_items: 0,
+            };
+            Block {
+                blocks: names
+                    .iter()
+                    .map(|name| ((*name).into(), nested.clone()))
+                    .collect(),
+                ..Block::default()
+            }
+        };
+        let verdicts = parent(&["allow", "block"], Nesting::List, Block::default());
+        let schema = parent(&["rule"], Nesting::Set, verdicts);
+        let swaps = |before: [(&str, &str); 2], after| {
+            let [before, after] = [before, after].map(|rules| {
+                let rules = rules.map(|(name, verdict)| {
+                    let blocks = |kind| {
+                        Value::tuple(Vec::from_iter(
+                            (kind == verdict).then(|| Value::object(Vec::<(&str, Value)>::new())),
+                        ))
+                    };
+                    Value::object([
+                        ("name", Value::string(name)),
+                        ("allow", blocks("allow")),
+                        ("block", blocks("block")),
+                    ])
+                });
+                Value::object([("rule", Value::tuple(rules.to_vec()))])
+            });
+            let mut paths = BTreeSet::new();
+            collect_swaps(&schema, &before, &after, "", &mut paths);
+            paths.len()
+        };
+        let before = [("a", "allow"), ("b", "block")];
+        assert_eq!(swaps(before, [("b", "block"), ("c", "allow")]), 0);
+        assert_eq!(swaps(before, [("b", "block"), ("c", "block")]), 2);
     }
 
     #[test]

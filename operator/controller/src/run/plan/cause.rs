@@ -13,7 +13,7 @@ use ashlar_state::State;
 
 use super::{
     changes::add_change,
-    known_drift::{current_changes, drifted_paths},
+    known_drift::{block_layout, current_changes, drifted_paths},
 };
 use crate::model::change_set;
 
@@ -107,9 +107,14 @@ impl<'a> DriftScope<'a> {
                 let mut paths = self.reverted_at(&drift.address).into_iter().flatten();
                 let known = find(&self.known, &drift.address);
                 planned.get(&drift.address).is_none_or(|change| {
+                    let swapped = change.swapped_blocks(self.schemas);
                     paths.all(|path| {
+                        let content = |object| {
+                            let layout = || block_layout(object, &Vec::from_iter(path.split('.')));
+                            (values_at(object, path), swapped.contains(path).then(layout))
+                        };
                         known.is_some_and(|known| known.contains(path))
-                            || values_at(&drift.before, path) == values_at(&change.after, path)
+                            || content(&drift.before) == content(&change.after)
                     })
                 })
             })

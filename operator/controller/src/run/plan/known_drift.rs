@@ -124,7 +124,7 @@ impl DriftMemory<'_> {
 }
 
 /// Describes the blocks along a path, with a pair of braces for each. The text is part of stored hashes.
-fn block_layout(value: &Value, path: &[&str]) -> String {
+pub(super) fn block_layout(value: &Value, path: &[&str]) -> String {
     match value.data() {
         Data::Object(members) => {
             let nested = path
@@ -224,13 +224,30 @@ mod tests {
         }
     }
 
-    #[test]
-    fn reverting_swapped_blocks_is_a_correction() {
+    fn schemas() -> Schemas {
         let provider = ProviderSchema {
             resources: [(Arc::from("kiln_pot"), schema())].into(),
             ..ProviderSchema::default()
         };
-        let schemas = Schemas::from([(Provider::implied("kiln"), Arc::new(provider))]);
+        Schemas::from([(Provider::implied("kiln"), Arc::new(provider))])
+    }
+
+    #[test]
+    fn swapping_another_block_does_more_than_restore() {
+        let (allow, block) = (
+            r#"{"allow": [{}], "block": []}"#,
+            r#"{"allow": [], "block": [{}]}"#,
+        );
+        let pair = |first, second| format!(r#"{{"action": [{first}, {second}]}}"#);
+        let mut plan = plan_without_changes(Options::default(), State::default());
+        plan.drift = vec![update(&pair(allow, allow), &pair(block, allow))];
+        plan.changes = vec![update(&pair(block, allow), &pair(allow, block))];
+        assert!(!DriftScope::new(&plan, &schemas(), Vec::new()).only_restores_values());
+    }
+
+    #[test]
+    fn reverting_swapped_blocks_is_a_correction() {
+        let schemas = schemas();
         let mut plan = plan_without_changes(Options::default(), State::default());
         plan.drift = vec![update(ALLOW, BLOCK)];
         plan.changes = vec![update(BLOCK, ALLOW)];
