@@ -1,24 +1,98 @@
 //! Encodes values as JSON.
 
-use std::{collections::BTreeMap, fmt::Write, sync::Arc};
+use std::fmt::Write;
 
-use crate::{Data, PathStep, Type, Value, ops};
+use crate::{Data, PathStep, Type, Value, decode::Failure, ops};
 
-use super::{DEPTH_LIMIT, WireError, string::quote, types};
-
-/// Enough for a small resource, so that its buffer does not grow several times.
-const INITIAL_CAPACITY: usize = 128;
+use super::{DEPTH_LIMIT, WireError, string::quote, types::write_with};
 
 /// Encodes a value as type `ty`, converting it first if necessary. Parts whose declared type is dynamic become
 /// `{"value":…,"type":…}`. Marks are dropped. Unknown values and infinities are errors.
 pub fn encode(value: &Value, ty: &Type) -> Result<Vec<u8>, WireError> {
-    let value = convert_if_needed(value, ty)?;
-    let mut encoder = Encoder {
-        text: String::with_capacity(INITIAL_CAPACITY),
-        path: Vec::new(),
-    };
-    encoder.value(&value, ty)?;
-    Ok(encoder.text.into_bytes())
+    let mut out = String::new();
+    write_value(&convert_if_needed(value, ty)?, ty, 0, &mut out).map_err(|failure| *failure.0)?;
+    Ok(out.into_bytes())
+}
+
+/// Appends a value that is inside `depth` containers.
+fn write_value(value: &Value, declared: &Type, depth: usize, out: &mut String) -> Result<(), Failure> {
+    match (value.data(), declared) {
+        (Data::Unknown(..), _) => return Err("JSON cannot represent an unknown value".into()),
+        _ if depth > DEPTH_LIMIT => return Err("the value is nested too deeply".into()),
+        (Data::Number(number), _) if number.is_infinite() => {
+            return Err("infinity cannot be encoded as JSON".into());
+        }
+        (data, Type::Dynamic) if !matches!(data, Data::Null(Type::Dynamic)) => {
+            let actual = value.ty();
+            out.push_str(r#"{"value":"#);
+            write_value(value, &actual, depth, out)?;
+            out.push_str(r#","type":"#);
+            write_with(&actual, out, quote);
+            out.push('}');
+        }
+        (Data::Bool(flag), _) => out.push_str(if *flag { "true" } else { "false" }),
+        (Data::Number(number), _) => {
+            // Writing to a String cannot fail.
+            let _ = write!(out, "{number}");
+        }
+        (Data::String(text), _) => quote(text, out),
+        (Data::List(_, items) | Data::Set(_, items), Type::List(_) | Type::Set(_))
+        | (Data::Tuple(items), Type::Tuple(_)) => {
+            let members = items.iter().map(|item| (None, item));
+            write_container(['[', ']'], members, declared, depth, out)?;
+        }
+        (Data::Map(_, entries), Type::Map(_)) | (Data::Object(entries), Type::Object(_)) => {
+            let members = entries.iter().map(|(key, item)| (Some(&**key), item));
+            write_container(['{', '}'], members, declared, depth, out)?;
+        }
+        // The value is null, or it is a container of the wrong kind in a malformed collection.
+        _ => out.push_str("null"),
+    }
+    Ok(())
+}
+
+/// Appends a JSON array or object. The members of an array have no keys.
+fn write_container<'v>(
+    [open, close]: [char; 2],
+    members: impl Iterator<Item = (Option<&'v str>, &'v Value)>,
+    declared: &Type,
+    depth: usize,
+    out: &mut String,
+) -> Result<(), Failure> {
+    out.push(open);
+    for (index, (key, member)) in members.enumerate() {
+        if index > 0 {
+            out.push(',');
+        }
+        if let Some(key) = key {
+            quote(key, out);
+            out.push(':');
+        }
+        let ty = member_type(declared, index, key).unwrap_or(&Type::Dynamic);
+        write_value(member, ty, depth + 1, out)
+            .map_err(|failure| failure.under(member_step(declared, index, key)))?;
+    }
+    out.push(close);
+    Ok(())
+}
+
+/// The declared type of a member. It can be absent only in a malformed collection.
+fn member_type<'t>(container: &'t Type, index: usize, key: Option<&str>) -> Option<&'t Type> {
+    match container {
+        Type::Tuple(items) => items.get(index),
+        Type::Object(object) => object.get_at(index, key?).map(|attr| &attr.ty),
+        _ => container.element(),
+    }
+}
+
+/// The step that identifies a member in an error path.
+#[cold]
+fn member_step(container: &Type, index: usize, key: Option<&str>) -> PathStep {
+    match (container, key) {
+        (Type::Object(_), Some(name)) => PathStep::Attr(name.into()),
+        (_, Some(key)) => PathStep::Index(Value::string(key)),
+        (_, None) => PathStep::Index(Value::number(index)),
+    }
 }
 
 /// Converts the value unless it already conforms to the type.
@@ -32,103 +106,56 @@ pub(crate) fn convert_if_needed(value: &Value, ty: &Type) -> Result<Value, WireE
     })
 }
 
-struct Encoder {
-    text: String,
-    path: Vec<PathStep>,
-}
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::Number;
 
-impl Encoder {
-    fn value(&mut self, value: &Value, ty: &Type) -> Result<(), WireError> {
-        if !value.is_known() {
-            return Err(WireError::at(
-                &self.path,
-                "JSON cannot represent an unknown value",
-            ));
-        }
-        if self.path.len() > DEPTH_LIMIT {
-            return Err(WireError::at(&self.path, "the value is nested too deeply"));
-        }
-        if *ty == Type::Dynamic && !matches!(value.data(), Data::Null(Type::Dynamic)) {
-            let actual_type = value.ty();
-            self.text.push_str("{\"value\":");
-            self.value(value, &actual_type)?;
-            self.text.push_str(",\"type\":");
-            types::write_with(&actual_type, &mut self.text, quote);
-            self.text.push('}');
-            return Ok(());
-        }
-        match (value.data(), ty) {
-            (Data::Bool(boolean), _) => self.text.push_str(if *boolean { "true" } else { "false" }),
-            (Data::Number(number), _) if number.is_infinite() => {
-                return Err(WireError::at(&self.path, "infinity cannot be encoded as JSON"));
-            }
-            (Data::Number(number), _) => {
-                // Writing to a String cannot fail.
-                let _ = write!(self.text, "{number}");
-            }
-            (Data::String(text), _) => quote(text, &mut self.text),
-            (Data::List(_, items) | Data::Set(_, items), Type::List(element) | Type::Set(element)) => {
-                self.items(items, |_| Some(element))?;
-            }
-            (Data::Tuple(items), Type::Tuple(types)) => self.items(items, |index| types.get(index))?,
-            (Data::Map(_, entries), Type::Map(element)) => {
-                self.entries(
-                    entries,
-                    |_, _| Some(element),
-                    |name| PathStep::Index(Data::String(name).into()),
-                )?;
-            }
-            (Data::Object(attrs), Type::Object(object)) => {
-                self.entries(
-                    attrs,
-                    |index, name| object.get_at(index, name).map(|attr| &attr.ty),
-                    PathStep::Attr,
-                )?;
-            }
-            _ => self.text.push_str("null"),
-        }
-        Ok(())
+    const UNKNOWN: &str = "JSON cannot represent an unknown value";
+    const INFINITE: &str = "infinity cannot be encoded as JSON";
+
+    fn infinity() -> Value {
+        Value::number(Number::infinity(false))
     }
 
-    fn child(&mut self, value: &Value, ty: Option<&Type>, step: PathStep) -> Result<(), WireError> {
-        self.path.push(step);
-        self.value(value, ty.unwrap_or(&Type::Dynamic))?;
-        self.path.pop();
-        Ok(())
+    #[test]
+    fn errors_report_the_first_failing_part() {
+        for (part, message) in [(Value::unknown(Type::Number), UNKNOWN), (infinity(), INFINITE)] {
+            let set = Value::set(Type::Number, vec![part]);
+            let list = Value::list(set.ty(), vec![Value::null(set.ty()), set]);
+            let object = Value::object([("a", Value::map(list.ty(), [("k", list)]))]);
+            let value = Value::tuple(vec![object, Value::dynamic(), infinity()]);
+            for ty in [value.ty(), Type::Dynamic] {
+                let error = encode(&value, &ty).unwrap_err();
+                assert_eq!(error.message, message);
+                assert_eq!(error.path.to_string(), r#"[0].a["k"][1][0]"#);
+            }
+        }
     }
 
-    fn items<'t>(
-        &mut self,
-        items: &[Value],
-        type_of: impl Fn(usize) -> Option<&'t Type>,
-    ) -> Result<(), WireError> {
-        self.text.push('[');
-        for (index, item) in items.iter().enumerate() {
-            if index > 0 {
-                self.text.push(',');
-            }
-            self.child(item, type_of(index), PathStep::Index(Value::number(index)))?;
+    #[test]
+    fn depth_is_checked_after_unknown_and_before_infinity() {
+        for (part, depth, message) in [
+            (infinity(), DEPTH_LIMIT, INFINITE),
+            (infinity(), DEPTH_LIMIT + 1, "the value is nested too deeply"),
+            (Value::dynamic(), DEPTH_LIMIT + 1, UNKNOWN),
+        ] {
+            let value = (0..depth).fold(part, |inner, _| Value::list(inner.ty(), vec![inner]));
+            let error = encode(&value, &Type::Dynamic).unwrap_err();
+            assert_eq!(error.message, message);
+            assert_eq!(error.path.0.len(), depth);
         }
-        self.text.push(']');
-        Ok(())
     }
 
-    fn entries<'t>(
-        &mut self,
-        entries: &BTreeMap<Arc<str>, Value>,
-        type_of: impl Fn(usize, &str) -> Option<&'t Type>,
-        step: fn(Arc<str>) -> PathStep,
-    ) -> Result<(), WireError> {
-        self.text.push('{');
-        for (index, (name, item)) in entries.iter().enumerate() {
-            if index > 0 {
-                self.text.push(',');
-            }
-            quote(name, &mut self.text);
-            self.text.push(':');
-            self.child(item, type_of(index, name), step(name.clone()))?;
-        }
-        self.text.push('}');
-        Ok(())
+    #[test]
+    fn malformed_collections_are_encoded() {
+        let items = vec![
+            Value::bool(true),
+            Value::list(Type::Bool, Vec::new()),
+            Value::tuple(vec![Value::bool(false)]),
+        ];
+        let value = Value::list(Type::tuple([]), items);
+        let text = String::from_utf8(encode(&value, &value.ty()).unwrap()).unwrap();
+        assert_eq!(text, r#"[true,null,[{"value":false,"type":"bool"}]]"#);
     }
 }
