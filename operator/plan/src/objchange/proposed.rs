@@ -16,7 +16,56 @@ pub fn proposed_new(schema: &Block, prior: &Value, config: &Value) -> Value {
 
 /// Returns the value of a data source before it is read: unset computed attributes are unknown.
 pub fn planned_data_resource(schema: &Block, config: &Value) -> Value {
-    proposed_new(schema, &Value::unknown(schema.ty()), config)
+    if config.is_null() || !config.is_known() {
+        return Value::unknown(schema.ty());
+    }
+    Scope::Root.plan(Node::Block(schema), config)
+}
+
+/// The collections that enclose a part of an unread data source.
+#[derive(Clone, Copy, PartialEq)]
+enum Scope {
+    /// Outside all collections.
+    Root,
+    /// Inside lists or maps only.
+    Indexed,
+    /// Inside at least one set.
+    Set,
+}
+
+impl Scope {
+    /// Replaces the parts of `value` that the read will supply with placeholders.
+    fn plan(self, node: Node<'_>, value: &Value) -> Value {
+        if value.is_null() || !value.is_known() {
+            return self.placeholder(node, value);
+        }
+        let inner = match (self, node.nesting()) {
+            (Self::Set, Nesting::List) => return value.clone(),
+            (_, Nesting::Set) => Self::Set,
+            (Self::Root, Nesting::List | Nesting::Map) => Self::Indexed,
+            _ => self,
+        };
+        node.map(value, |_, child, item| inner.plan(child, item))
+    }
+
+    /// Returns the planned form of a null or unknown value.
+    fn placeholder(self, node: Node<'_>, value: &Value) -> Value {
+        let computed = match node {
+            Node::Attribute(attribute) => attribute.computed && value.is_null(),
+            Node::Blocks(nested) => nested.nesting == Nesting::Group && value.is_null(),
+            Node::Block(_) if self != Self::Set => true,
+            Node::Block(_) if !value.is_known() => return node.omitted(),
+            Node::Record(_) if !value.is_known() => return node.expand(value),
+            _ => false,
+        };
+        match self {
+            _ if !computed => value.clone(),
+            Self::Root => Value::unknown(node.ty()),
+            // The configured type preserves the collection's element type where the schema is dynamic.
+            Self::Indexed => Value::unknown(value.ty()),
+            Self::Set => Value::null(node.ty()),
+        }
+    }
 }
 
 /// Returns the value of a block without arguments or nested blocks.

@@ -211,6 +211,87 @@ fn unset_computed_attributes_of_data_sources_are_unknown() {
     assert_eq!(planned_data_resource(&schema, &config), want);
 }
 
+/// Checks the planned value of a data source whose only field is `b`.
+#[track_caller]
+fn check_unread(schema: &Block, config: Value, want: Value) {
+    assert_eq!(
+        planned_data_resource(schema, &object([("b", config)])),
+        object([("b", want)])
+    );
+}
+
+fn enclose(nesting: Nesting, inner: &Block) -> Block {
+    with_blocks(&[], &[("b", nesting, inner.clone())])
+}
+
+#[test]
+fn null_and_unknown_data_source_blocks_depend_on_nesting() {
+    let inner = block(&[("id", plain("c"))]);
+    let absent = Value::null(inner.ty());
+    let pending = Value::unknown(inner.ty());
+    let refined = unknown_refined(inner.ty(), Refinement::not_null());
+    for (config, in_group, in_set) in [
+        (absent.clone(), pending.clone(), absent),
+        (refined.clone(), refined, empty_value(&inner)),
+    ] {
+        assert_eq!(planned_data_resource(&inner, &config), pending);
+        check_unread(&enclose(Nesting::Single, &inner), config.clone(), config.clone());
+        check_unread(&enclose(Nesting::Group, &inner), config.clone(), in_group);
+        check_unread(
+            &enclose(Nesting::List, &inner),
+            list(vec![config.clone()]),
+            list(vec![pending.clone()]),
+        );
+        check_unread(
+            &enclose(Nesting::Set, &inner),
+            set(vec![config]),
+            set(vec![in_set]),
+        );
+    }
+}
+
+#[test]
+fn unknown_nested_attribute_elements_of_data_sources_are_expanded() {
+    let expanded = object([("a", unknown())]);
+    for nesting in [Nesting::List, Nesting::Set] {
+        let collect = if nesting == Nesting::Set { set } else { list };
+        let build = |item| collect(vec![item, Value::null(expanded.ty())]);
+        let schema = block(&[("b", nested(nesting, "oc", &[("a", plain("o"))]))]);
+        let want = build(expanded.clone());
+        check_unread(&schema, Value::null(want.ty()), Value::unknown(want.ty()));
+        check_unread(&schema, build(Value::unknown(expanded.ty())), want);
+    }
+}
+
+#[test]
+fn dynamic_data_source_placeholders_use_the_configured_type_in_maps() {
+    let schema = |nesting| block(&[("b", nested(nesting, "o", &[("id", typed(Type::Dynamic, "c"))]))]);
+    let item = |id| object([("id", id)]);
+    check_unread(&schema(Nesting::Single), item(null()), item(Value::dynamic()));
+    let in_map = |id| Value::map(item(null()).ty(), [("key", item(id))]);
+    check_unread(&schema(Nesting::Map), in_map(null()), in_map(unknown()));
+    let in_set = |id| Value::set(item(null()).ty(), vec![item(id)]);
+    check_unread(
+        &schema(Nesting::Set),
+        in_set(null()),
+        in_set(Value::null(Type::Dynamic)),
+    );
+}
+
+#[test]
+fn data_source_sets_preserve_null_fields_and_nested_lists() {
+    let inner = block(&[("id", plain("c"))]);
+    for (nesting, value) in [
+        (Nesting::Single, object([("id", null())])),
+        (Nesting::Group, Value::null(inner.ty())),
+        (Nesting::List, list(vec![Value::unknown(inner.ty())])),
+    ] {
+        let schema = enclose(Nesting::Set, &enclose(nesting, &inner));
+        let config = set(vec![object([("b", value)])]);
+        check_unread(&schema, config.clone(), config);
+    }
+}
+
 #[test]
 fn a_plan_may_fill_in_computed_values_and_keep_equivalent_ones() {
     let schema = block(&[
