@@ -11,6 +11,7 @@ use super::{
     deferred::split_deferred,
     generate::{generated_file, generation_warning, locate},
     inputs::{Inputs, PlanResult},
+    removed::forget_warning,
     steps,
     walk::results::WalkResults,
     walk_runner::WalkRunner,
@@ -137,23 +138,6 @@ pub(super) fn assemble_plan(
         diags,
         listings: Vec::new(),
     }
-}
-
-/// The warning about objects that are removed from the state without being destroyed.
-fn forget_warning(changes: &[Change]) -> Option<Diag> {
-    let lines: Vec<String> = changes
-        .iter()
-        .filter(|change| matches!(change.action, Action::Forget | Action::ForgetThenCreate))
-        .map(|change| format!("\n - {}", change.address))
-        .collect();
-    (!lines.is_empty()).then(|| {
-        let detail = format!(
-            "This plan removes the following objects from the state without destroying them. Import them \
-             to manage them again:{}",
-            lines.concat()
-        );
-        Diag::warning("Some objects will no longer be managed by Terraform", detail)
-    })
 }
 
 /// Guards against a planner bug: two changes to one object would be applied in an undefined order. `changes` must be

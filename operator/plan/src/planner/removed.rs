@@ -8,6 +8,8 @@ use ashlar_addr::{AbsResource, Module as ModuleAddr, Resource};
 use ashlar_config::Tree;
 use ashlar_diag::{Diag, Diags};
 
+use crate::model::{Action, Change};
+
 /// The `destroy` setting for each address in a `removed` block.
 #[derive(Debug, Default)]
 pub(crate) struct RemovedBlocks(BTreeMap<(ModuleAddr, Option<Resource>), bool>);
@@ -52,4 +54,21 @@ impl RemovedBlocks {
             .filter_map(|subject| self.0.get(&subject).copied())
             .reduce(|a, b| a && b)
     }
+}
+
+/// The warning about objects that are removed from the state without being destroyed.
+pub(super) fn forget_warning(changes: &[Change]) -> Option<Diag> {
+    let lines: Vec<String> = changes
+        .iter()
+        .filter(|change| matches!(change.action, Action::Forget | Action::ForgetThenCreate))
+        .map(|change| format!("\n - {}", change.address))
+        .collect();
+    (!lines.is_empty()).then(|| {
+        let detail = format!(
+            "This plan removes the following objects from the state without destroying them. Import them \
+             to manage them again:{}",
+            lines.concat()
+        );
+        Diag::warning("Some objects will no longer be managed by Terraform", detail)
+    })
 }

@@ -14,7 +14,7 @@ use super::{
     imports,
     inputs::Inputs,
     moves::{Moves, validate::DeclaredInstances},
-    removed::RemovedBlocks,
+    removed::{RemovedBlocks, forget_warning},
     walk::{PlanScope, PlanWalk, results::WalkResults},
 };
 use crate::{
@@ -87,9 +87,13 @@ impl<'w> WalkRunner<'w> {
         let engine = self.engine(refreshes);
         let first_walk = async {
             let mut results = self.walk_and_validate(&engine, graph, scope).await?;
-            // The changes and warnings of this walk are not those of a destroy, so they are never shown.
-            let diags = std::mem::take(&mut results.diags);
+            // The changes and warnings of this walk are not those of a destroy, so only a failure shows its warnings.
+            let mut diags = std::mem::take(&mut results.diags);
             if diags.has_errors() {
+                if refreshes && !engine.has_rejection() {
+                    results.changes.sort_by(|a, b| a.address.cmp(&b.address));
+                    diags.extend(forget_warning(&results.changes));
+                }
                 return Err(self.with_validation(diags));
             }
             if !reconfigures {

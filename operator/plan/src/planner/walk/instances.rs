@@ -102,10 +102,7 @@ impl<'a> PlanWalk<'_, 'a> {
         if let Some(value) = outcome.watched {
             records.push(Record::TriggerValue(Box::new((address.clone(), value))));
         }
-        if let Some(mut change) = outcome.change {
-            change.previous_address = self.moves.from.get(address).cloned();
-            records.push(Record::Change(Box::new(change)));
-        }
+        records.extend(outcome.change.map(|change| self.change_record(change)));
         if outcome.failed {
             Err(outcome.diags)
         } else {
@@ -141,8 +138,13 @@ impl<'a> PlanWalk<'_, 'a> {
             let address = check_blocks::address(&instance.module, name);
             records.push(Record::Check(address, check));
         }
-        records.extend(outcome.change.map(Box::new).map(Record::Change));
+        records.extend(outcome.change.map(|change| self.change_record(change)));
         Ok((outcome.value, into_result(outcome.diags)?))
+    }
+
+    fn change_record(&self, mut change: Change) -> Record {
+        change.previous_address = self.moves.from.get(&change.address).cloned();
+        Record::Change(Box::new(change))
     }
 
     /// The drift record of an object that moved, or that the refresh changed. Drift does not cover identities.
