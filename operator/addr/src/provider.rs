@@ -72,7 +72,8 @@ impl Provider {
 
 impl fmt::Display for Provider {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{}/{}/{}", self.host, self.namespace, self.name)
+        let parts: [&str; 5] = [&self.host, "/", &self.namespace, "/", &self.name];
+        parts.into_iter().try_for_each(|part| f.write_str(part))
     }
 }
 

@@ -65,17 +65,20 @@ pub struct Resource {
 
 /// Orders by mode, type and name. Most addresses share the text of their type, which then needs no comparison.
 impl Ord for Resource {
+    #[inline]
     fn cmp(&self, other: &Self) -> Ordering {
         let kinds = || match Arc::ptr_eq(&self.kind, &other.kind) {
             true => Ordering::Equal,
             false => self.kind.cmp(&other.kind),
         };
-        let names = || self.name.cmp(&other.name);
+        // Names usually differ within a few bytes, for which a loop is faster than `memcmp`.
+        let names = || self.name.bytes().cmp(other.name.bytes());
         self.mode.cmp(&other.mode).then_with(kinds).then_with(names)
     }
 }
 
 impl PartialOrd for Resource {
+    #[inline]
     fn partial_cmp(&self, other: &Self) -> Option<Ordering> {
         Some(self.cmp(other))
     }
@@ -202,7 +205,7 @@ impl fmt::Display for AbsResource {
         if !self.module.is_root() {
             write!(f, "{}.", self.module)?;
         }
-        write!(f, "{}", self.resource)
+        self.resource.fmt(f)
     }
 }
 
@@ -217,7 +220,8 @@ pub struct ResourceInstance {
 
 impl fmt::Display for ResourceInstance {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{}{}", self.resource, self.key)
+        self.resource.fmt(f)?;
+        self.key.fmt(f)
     }
 }
 

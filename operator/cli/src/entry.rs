@@ -2,7 +2,7 @@
 
 use std::{ffi::OsString, process::ExitCode};
 
-use clap::{CommandFactory, Parser};
+use clap::{CommandFactory, FromArgMatches};
 
 use crate::{
     args::{Arguments, Cli, Command, normalize_flags},
@@ -24,14 +24,16 @@ pub fn main(arguments: Vec<OsString>) -> ExitCode {
         Printer::new(true).error(&format!("{:#}", anyhow::Error::new(error)));
         return ExitCode::from(126);
     }
-    let words = match prepare_arguments(arguments) {
+    let command = Cli::command();
+    let words = match prepare_arguments(arguments, &command) {
         Ok(words) => words,
         Err(reason) => {
             Printer::new(true).error(&reason);
             return ExitCode::FAILURE;
         }
     };
-    let cli = match Cli::try_parse_from(words) {
+    let matches = command.try_get_matches_from(words);
+    let cli = match matches.and_then(|mut matches| Cli::from_arg_matches_mut(&mut matches)) {
         Ok(cli) => cli,
         // Clap would exit with status 2, which means that a plan has changes.
         Err(error) => {
@@ -86,7 +88,7 @@ pub fn main(arguments: Vec<OsString>) -> ExitCode {
 }
 
 /// Normalizes the arguments for clap, and changes the directory if `-chdir` is given.
-fn prepare_arguments(arguments: Vec<OsString>) -> Result<Vec<OsString>, String> {
+fn prepare_arguments(arguments: Vec<OsString>, command: &clap::Command) -> Result<Vec<OsString>, String> {
     let Arguments { chdir, words } = Arguments::expand(arguments, |name| std::env::var_os(name))?;
     if let Some(dir) = chdir {
         ashlar_runner::change_directory(&dir).map_err(|error| {
@@ -96,5 +98,5 @@ fn prepare_arguments(arguments: Vec<OsString>) -> Result<Vec<OsString>, String> 
             )
         })?;
     }
-    normalize_flags(words, &Cli::command())
+    normalize_flags(words, command)
 }

@@ -155,6 +155,7 @@ impl Diags {
     }
 
     /// Whether the list contains an error.
+    #[inline]
     pub fn has_errors(&self) -> bool {
         self.0.iter().any(Diag::is_error)
     }

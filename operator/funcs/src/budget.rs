@@ -119,6 +119,7 @@ impl Budget {
     }
 
     /// Checks the size and nesting of one value.
+    #[inline]
     pub fn check_value(&self, bytes: u64, depth: u32) -> Result<(), Exhausted> {
         self.require(depth <= self.limits.depth, || self.limits.depth_error(depth))?;
         self.require(bytes <= self.limits.value_bytes(), || {

@@ -50,7 +50,13 @@ impl Writer {
             json = rest;
             let before = self.depth;
             match byte {
-                b' ' | b'\t' | b'\n' | b'\r' => continue,
+                b' ' | b'\t' | b'\n' | b'\r' => {
+                    // Indentation makes up much of a state file.
+                    while let Some(rest) = json.strip_prefix(b"    ") {
+                        json = rest;
+                    }
+                    continue;
+                }
                 b'[' | b'{' if before == MAX_DEPTH => return None,
                 b'[' | b'{' => self.depth += 1,
                 b']' | b'}' => self.depth = before.saturating_sub(1),

@@ -54,6 +54,7 @@ impl<'t> Origin<'t> {
     }
 
     /// Converts a range of the text to a span in the file.
+    #[inline]
     pub(crate) fn span(&self, start: u32, end: u32) -> Span {
         Span {
             file: self.file,

@@ -237,6 +237,7 @@ impl Attribute {
     }
 
     /// The type of the attribute's values.
+    #[inline]
     pub fn ty(&self) -> Type {
         match &self.ty {
             AttributeType::Plain(ty) => ty.clone(),

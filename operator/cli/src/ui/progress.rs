@@ -228,7 +228,9 @@ fn reports_only_start(activity: Activity) -> bool {
 }
 
 fn id_suffix(known_by: Option<&DisplayId>) -> String {
-    known_by.map_or_else(String::new, |id| format!(" [{}={}]", id.key, sanitize(&id.value)))
+    known_by.map_or_else(String::new, |id| {
+        [" [", &id.key, "=", &sanitize(&id.value), "]"].concat()
+    })
 }
 
 /// Formats the ID that precedes the elapsed time in a reminder.
@@ -246,8 +248,7 @@ fn id_prefix(known_by: &DisplayId) -> String {
 
 /// Replaces control characters, so that text from a provider cannot control the terminal or start a new line.
 fn sanitize(text: &str) -> String {
-    let plain = |c: char| if c.is_control() { ' ' } else { c };
-    text.trim_end().chars().map(plain).collect()
+    text.trim_end().replace(char::is_control, " ")
 }
 
 fn verb(activity: Activity) -> &'static str {

@@ -6,6 +6,7 @@ use ashlar_addr::{Module as ModuleAddr, ProviderConfig, Resource};
 use ashlar_eval::{Subject, block_references, module_call_arguments, references};
 use ashlar_syntax::{Body, Expr};
 use ashlar_value::schema::Block;
+use foldhash::fast::RandomState;
 
 use super::graph::{Node, NodeKind, Schemas};
 use crate::model::{DependsOn, LoadedModule, Module, Tree, resource::rule_expressions};
@@ -15,7 +16,7 @@ use crate::rules::reference::schema_of;
 pub(super) struct NodeIndex<'f, 't> {
     pub(super) tree: &'t Tree,
     pub(super) schemas: &'f Schemas,
-    pub(super) positions: HashMap<(&'t ModuleAddr, NodeKind<'t>), usize>,
+    pub(super) positions: HashMap<(&'t ModuleAddr, NodeKind<'t>), usize, RandomState>,
 }
 
 impl<'t> NodeIndex<'_, 't> {

@@ -107,19 +107,13 @@ impl<'c, 't> StaticScope<'c, 't> {
         let block = &schema.block;
         let attributes = block.attributes.iter().map(|(name, attribute)| {
             let value = Value::unknown(attribute.ty());
-            (
-                name.clone(),
-                mark_deprecated(value, attribute.deprecated.is_some()),
-            )
+            (name, mark_deprecated(value, attribute.deprecated.is_some()))
         });
         let blocks = block.blocks.iter().map(|(name, nested)| {
             let value = Value::unknown(nested.ty());
-            (
-                name.clone(),
-                mark_deprecated(value, nested.block.deprecated.is_some()),
-            )
+            (name, mark_deprecated(value, nested.block.deprecated.is_some()))
         });
-        let value = Value::object(attributes.chain(blocks).collect::<Vec<_>>());
+        let value = Value::shared_object(attributes.chain(blocks));
         mark_deprecated(value, block.deprecated.is_some())
     }
 
@@ -136,6 +130,9 @@ impl<'c, 't> StaticScope<'c, 't> {
 
     /// A data source in a `check` block can be referenced only from that block.
     fn check_visibility(&self, reference: &Reference<'_>, resource: &Resource) -> Option<Diag> {
+        if resource.mode != Mode::Data {
+            return None;
+        }
         let check_block = self.member.module.resources.get(resource)?.check.as_ref()?;
         if self.check_block == Some(check_block) {
             return None;

@@ -48,8 +48,7 @@ pub(crate) fn encode_value(value: &Value) -> Result<ValueWire, Diags> {
 }
 
 pub(crate) fn decode_value(wire: &ValueWire) -> Result<Value, Diags> {
-    let ty = serde_json::from_slice(&wire.ty).map_err(|error| corrupt_plan_error(&error.to_string()))?;
-    let ty = json::type_from_json(&ty).map_err(|error| corrupt_plan_error(&error.message))?;
+    let ty = json::type_from_text(&wire.ty).map_err(|error| corrupt_plan_error(&error.message))?;
     let value = msgpack::decode(&wire.data, &ty).map_err(|error| corrupt_plan_error(&error.message))?;
     let mut marks = Vec::with_capacity(wire.marks.len());
     for (path, sensitive, ephemeral) in &wire.marks {
@@ -90,10 +89,11 @@ pub(crate) fn decode_path(wire: &PathWire) -> Result<Path, Diags> {
 
 /// Encodes a value's type, content and marks for hashing.
 pub(crate) fn fingerprint_bytes(value: &Value) -> Vec<u8> {
-    encode_value(value)
-        .ok()
-        .and_then(|wire| rmp_serde::to_vec(&wire).ok())
-        .unwrap_or_default()
+    let serialize = |wire: ValueWire| {
+        let mut bytes = Vec::with_capacity(wire.ty.len() + wire.data.len() + 16);
+        rmp_serde::encode::write(&mut bytes, &wire).ok().map(|()| bytes)
+    };
+    encode_value(value).ok().and_then(serialize).unwrap_or_default()
 }
 
 pub(crate) fn corrupt_plan_error(cause: &str) -> Diags {

@@ -1,6 +1,6 @@
 //! Loads trusted certificates and verifies servers against them.
 
-use std::sync::Arc;
+use std::sync::{Arc, OnceLock};
 
 use rustls::{
     CertificateError, ClientConfig, DigitallySignedStruct, Error, RootCertStore, SignatureScheme,
@@ -20,45 +20,67 @@ use crate::error::{FetchError, Result};
 /// `openssl req -x509` creates such certificates by default.
 #[derive(Clone, Debug)]
 pub(super) struct TrustStore {
-    certificates: Vec<CertificateDer<'static>>,
-    roots: RootCertStore,
+    /// Loaded on first use, because most commands make no TLS connection.
+    authorities: OnceLock<Authorities>,
     algorithms: WebPkiSupportedAlgorithms,
 }
 
-impl TrustStore {
+#[derive(Clone, Debug)]
+struct Authorities {
+    certificates: Vec<CertificateDer<'static>>,
+    roots: RootCertStore,
+}
+
+impl Authorities {
     fn new(certificates: Vec<CertificateDer<'static>>) -> Self {
         let mut roots = RootCertStore::empty();
         roots.add_parsable_certificates(certificates.iter().cloned());
-        Self {
-            certificates,
-            roots,
-            algorithms: ring::default_provider().signature_verification_algorithms,
-        }
+        Self { certificates, roots }
     }
 
-    /// Loads `SSL_CERT_FILE` and `SSL_CERT_DIR`, or the system roots if neither is set.
-    pub(super) fn from_env() -> Self {
+    fn from_env() -> Self {
         let loaded = load_native_certs();
         for error in &loaded.errors {
             tracing::warn!(%error, "failed to load CA certificates; check SSL_CERT_FILE and SSL_CERT_DIR");
         }
         Self::new(loaded.certs)
     }
+}
+
+impl TrustStore {
+    /// Trusts `SSL_CERT_FILE` and `SSL_CERT_DIR`, or the system roots if neither is set.
+    pub(super) fn from_env() -> Self {
+        Self {
+            authorities: OnceLock::new(),
+            algorithms: ring::default_provider().signature_verification_algorithms,
+        }
+    }
+
+    fn new(authorities: Authorities) -> Self {
+        Self {
+            authorities: authorities.into(),
+            ..Self::from_env()
+        }
+    }
+
+    fn authorities(&self) -> &Authorities {
+        self.authorities.get_or_init(Authorities::from_env)
+    }
 
     /// Returns a copy that also trusts the certificates in `pem`.
     pub(super) fn with_pem(&self, pem: &[u8]) -> Result<Self> {
         let invalid =
             || FetchError::invalid("The credentials key ca.crt must contain valid PEM certificates.");
-        let mut store = self.clone();
+        let mut store = self.authorities().clone();
         for certificate in CertificateDer::pem_slice_iter(pem) {
             let certificate = certificate.map_err(|_| invalid())?;
             store.roots.add(certificate.clone()).map_err(|_| invalid())?;
             store.certificates.push(certificate);
         }
-        if store.roots.len() == self.roots.len() {
+        if store.roots.len() == self.authorities().roots.len() {
             return Err(invalid());
         }
-        Ok(store)
+        Ok(Self::new(store))
     }
 
     pub(super) fn client_config(self: Arc<Self>) -> Result<ClientConfig, Error> {
@@ -84,7 +106,7 @@ impl ServerCertVerifier for TrustStore {
         let parsed = ParsedCertificate::try_from(certificate)?;
         match verify_server_cert_signed_by_trust_anchor(
             &parsed,
-            &self.roots,
+            &self.authorities().roots,
             intermediates,
             now,
             self.algorithms.all,
@@ -93,7 +115,7 @@ impl ServerCertVerifier for TrustStore {
             Err(Error::InvalidCertificate(CertificateError::Other(error)))
                 if matches!(error.0.downcast_ref(), Some(webpki::Error::CaUsedAsEndEntity)) =>
             {
-                if !self.certificates.contains(certificate) {
+                if !self.authorities().certificates.contains(certificate) {
                     return Err(CertificateError::UnknownIssuer.into());
                 }
             }
@@ -144,7 +166,11 @@ mod tests {
     fn a_self_signed_ca_must_be_trusted_current_and_issued_for_the_host() {
         let [valid, expired, future] =
             [(2000, 3000), (2000, 2001), (2999, 3000)].map(|(from, to)| self_signed_ca(from, to));
-        let store = TrustStore::new(vec![valid.clone(), expired.clone(), future.clone()]);
+        let store = TrustStore::new(Authorities::new(vec![
+            valid.clone(),
+            expired.clone(),
+            future.clone(),
+        ]));
         let accepts = |certificate: &CertificateDer<'_>, host: &str| {
             store
                 .verify_server_cert(certificate, &[], &host.try_into().unwrap(), &[], UnixTime::now())

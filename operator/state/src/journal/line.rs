@@ -114,7 +114,8 @@ fn write(number: u64, line: &Line<'_>) -> Result<Vec<u8>, Diags> {
         sum: checksum(number, line.get()),
         line: &line,
     };
-    let mut bytes = serde_json::to_vec(&envelope).map_err(|_| encoding_error())?;
+    let mut bytes = Vec::with_capacity(line.get().len() + 64);
+    serde_json::to_writer(&mut bytes, &envelope).map_err(|_| encoding_error())?;
     bytes.push(b'\n');
     Ok(bytes)
 }
@@ -200,7 +201,8 @@ fn checksum(number: u64, line: &str) -> String {
         .chain_update(number.to_be_bytes())
         .chain_update(line)
         .finalize();
-    digest[..8].iter().map(|byte| format!("{byte:02x}")).collect()
+    let prefix = u64::from_be_bytes(std::array::from_fn(|index| digest[index]));
+    format!("{prefix:016x}")
 }
 
 fn encoding_error() -> Diags {

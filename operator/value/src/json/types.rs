@@ -48,7 +48,7 @@ fn optional_names(object: &ObjectType) -> Vec<&str> {
 
 /// Encodes a type byte for byte as go-cty does, with sorted attributes and no whitespace.
 pub fn type_to_text(ty: &Type) -> String {
-    let mut text = String::new();
+    let mut text = String::with_capacity(32);
     write_with(ty, &mut text, quote);
     text
 }

@@ -21,7 +21,7 @@ const MAX_PREFIX_BYTES: usize = 256;
 /// Encodes a value as type `ty`, converting it first if necessary. Marks are dropped.
 pub fn encode(value: &Value, ty: &Type) -> Result<Vec<u8>, WireError> {
     let value = json::convert_if_needed(value, ty)?;
-    let mut out = ByteBuf::new();
+    let mut out = ByteBuf::with_capacity(128);
     write_value(&value, ty, 0, &mut out).map_err(|failure| *failure.0)?;
     Ok(out.into_vec())
 }

@@ -175,6 +175,7 @@ impl Value {
     }
 
     /// An object whose names are already in NFC.
+    #[inline]
     pub fn object_of(attrs: BTreeMap<Arc<str>, Value>) -> Self {
         Data::Object(Entries::new(attrs)).into()
     }
@@ -315,6 +316,7 @@ impl Value {
     }
 
     /// An attribute of a known object, with the object's marks added.
+    #[inline]
     pub fn attr(&self, name: &str) -> Option<Value> {
         match &self.data {
             Data::Object(attrs) => attrs.get(name).map(|value| value.clone().with_marks(self.marks)),

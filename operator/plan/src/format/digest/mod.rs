@@ -191,7 +191,9 @@ fn canonical_document(plan: &Plan, seed: Seed<'_>) -> Json {
 ///
 /// Which characters an instance key escapes depends on the Unicode version, but the digest of a stored plan must not change.
 fn stable_text(addresses: &impl fmt::Display) -> String {
-    let text = addresses.to_string();
+    let mut text = String::with_capacity(96);
+    // Writing to a string cannot fail.
+    let _ = fmt::write(&mut text, format_args!("{addresses}"));
     if !text.contains('\\') {
         return text;
     }

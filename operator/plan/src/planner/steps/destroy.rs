@@ -16,6 +16,7 @@ use std::{
 
 use ashlar_addr::{ConfigResource, ResourceInstance};
 use ashlar_graph::Graph;
+use foldhash::fast::RandomState;
 
 use super::{
     change_ops::{ChangeOp, Phase},
@@ -101,7 +102,7 @@ fn dependents<'a>(
     own: &BTreeMap<ConfigResource, Vec<&'a ChangeOp<'a>>>,
     dependencies: &[Arc<[ConfigResource]>],
 ) -> Vec<Vec<&'a ChangeOp<'a>>> {
-    let positions: HashMap<&ConfigResource, usize> = own.keys().zip(0..).collect();
+    let positions: HashMap<&ConfigResource, usize, RandomState> = own.keys().zip(0..).collect();
     // Many objects share one list, which is looked up once.
     let mut resolved: HashMap<*const [ConfigResource], Vec<usize>> = HashMap::new();
     let mut dependents = vec![Vec::new(); own.len()];

@@ -6,7 +6,7 @@ use std::{
     sync::Arc,
 };
 
-use ashlar_addr::{AbsResource, ConfigResource, ResourceInstance};
+use ashlar_addr::{AbsResource, ConfigResource, Mode, ResourceInstance};
 use ashlar_value::Value;
 
 use super::{
@@ -28,14 +28,25 @@ pub(super) struct Collector<'w, 'a> {
     change_ranges: Vec<Range<usize>>,
     trigger_values: HashMap<ResourceInstance, Value>,
     pending: HashSet<AbsResource>,
+    /// The resources with conditions or `replace_triggered_by`. The others, usually most, need no lookup in the module.
+    with_rules: HashSet<ConfigResource>,
     /// Built on first use, because most resources never need one.
     summaries: HashMap<ConfigResource, Arc<ResourceSummary>>,
 }
 
 impl<'w, 'a> Collector<'w, 'a> {
     pub(super) fn new(walk: &'w PlanWalk<'w, 'a>) -> Self {
+        let with_rules = walk.engine.tree.members.iter().flat_map(|(path, member)| {
+            let resources = member.module.resources.iter();
+            resources
+                .filter(|(_, config)| {
+                    config.has_conditions() || !config.lifecycle.replace_triggered_by.is_empty()
+                })
+                .map(|(resource, _)| resource.within_config(path.clone()))
+        });
         Self {
             walk,
+            with_rules: with_rules.collect(),
             results: WalkResults {
                 refreshed: walk.state.clone(),
                 ..WalkResults::default()
@@ -47,6 +58,13 @@ impl<'w, 'a> Collector<'w, 'a> {
         }
     }
 
+    fn is_managed_without_rules(&self, node: &Node) -> bool {
+        let Node::Resource(resource) = node else {
+            return false;
+        };
+        resource.resource.mode == Mode::Managed && !self.with_rules.contains(resource)
+    }
+
     pub(super) fn merge(&mut self, node: &Node, upstream: &Upstream, visit: Visit) {
         let start = self.results.changes.len();
         self.add(upstream, visit.records);
@@ -56,7 +74,8 @@ impl<'w, 'a> Collector<'w, 'a> {
         {
             self.change_ranges[index] = range;
         }
-        if visit.result.is_ok() && self.walk.may_have_conditions(node) {
+        if visit.result.is_ok() && !self.is_managed_without_rules(node) && self.walk.may_have_conditions(node)
+        {
             self.results.reached.insert(node.clone());
         }
         let (Ok(diags) | Err(diags)) = visit.result;
@@ -94,6 +113,9 @@ impl<'w, 'a> Collector<'w, 'a> {
     /// Selects the earlier results that the visit of `node` reads.
     pub(super) fn upstream(&mut self, node: &Node) -> Upstream {
         let mut upstream = Upstream::default();
+        if self.is_managed_without_rules(node) {
+            return upstream;
+        }
         for resource in observed_resources(self.walk, node) {
             let cached = self.summaries.get(&resource).cloned();
             let summary = cached.unwrap_or_else(|| self.summarize(&resource));

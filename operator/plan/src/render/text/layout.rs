@@ -28,7 +28,7 @@ pub(super) enum View {
 /// The text of a value, which continues the caller's line and has no trailing newline.
 pub(super) fn print(node: &Node, view: View, painter: Painter) -> String {
     let mut page = Page {
-        out: String::new(),
+        out: String::with_capacity(256),
         view,
         painter,
     };

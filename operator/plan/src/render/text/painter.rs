@@ -82,9 +82,9 @@ impl Painter {
     pub(super) fn sign(self, sign: Sign) -> String {
         match sign {
             Sign::Same => "   ".to_owned(),
-            Sign::Add => format!("  {}", self.paint("32", "+")),
-            Sign::Change => format!("  {}", self.paint("33", "~")),
-            Sign::Remove => format!("  {}", self.paint("31", "-")),
+            Sign::Add => ["  ", &self.paint("32", "+")].concat(),
+            Sign::Change => ["  ", &self.paint("33", "~")].concat(),
+            Sign::Remove => ["  ", &self.paint("31", "-")].concat(),
         }
     }
 
@@ -96,7 +96,7 @@ impl Painter {
             Action::Create => self.sign(Sign::Add),
             Action::Update => self.sign(Sign::Change),
             Action::Delete => self.sign(Sign::Remove),
-            Action::Forget => format!("  {}", self.paint("31", ".")),
+            Action::Forget => ["  ", &self.paint("31", ".")].concat(),
             Action::Read => format!(" {}", self.paint("36", "<=")),
             Action::DeleteThenCreate => format!("{remove}/{add}"),
             Action::CreateThenDelete => format!("{add}/{remove}"),

@@ -32,7 +32,11 @@ pub(super) fn render(change: &Change, content: Option<&Node>, origin: Origin, pa
     };
     let headings = headings(change, origin, painter).join("\n  # ");
     let symbol = painter.action(change.action);
-    format!("\n  # {headings}\n{symbol} {} {value}\n", header(&change.address))
+    let header = header(&change.address);
+    [
+        "\n  # ", &headings, "\n", &symbol, " ", &header, " ", &value, "\n",
+    ]
+    .concat()
 }
 
 /// The keyword and the labels of the block that declares an instance.
@@ -43,7 +47,7 @@ pub(super) fn header(address: &ResourceInstance) -> String {
     } else {
         mode.as_str()
     };
-    format!("{keyword} {} {}", quote(kind), quote(name))
+    [keyword, &quote(kind), &quote(name)].join(" ")
 }
 
 fn headings(change: &Change, origin: Origin, painter: Painter) -> Vec<String> {

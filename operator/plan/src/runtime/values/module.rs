@@ -11,6 +11,7 @@ use std::{
 use ashlar_addr::{InstanceKey, ModuleInstance, Resource};
 use ashlar_config::LoadedModule;
 use ashlar_value::{Data, Dialect, Type, Value};
+use foldhash::fast::RandomState;
 use parking_lot::Mutex;
 
 use super::{Expansion, InstanceScope, Repetition, SharedContext, combine};
@@ -25,7 +26,7 @@ pub struct ModuleValues<'a> {
     pub(super) shared: Arc<SharedContext<'a>>,
     pub(super) variables: HashMap<Arc<str>, OnceLock<Value>>,
     pub(super) locals: HashMap<Arc<str>, OnceLock<Value>>,
-    resources: HashMap<Resource, OnceLock<Value>>,
+    resources: HashMap<Resource, OnceLock<Value>, RandomState>,
     actions: HashMap<ActionKey, OnceLock<BTreeMap<InstanceKey, Value>>>,
     outputs: BTreeMap<Arc<str>, OnceLock<Value>>,
     /// Shared with [`ExpandedCall::outputs_set`] of the module's call.
