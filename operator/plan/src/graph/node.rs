@@ -103,6 +103,7 @@ pub struct GraphInputs<'a> {
     /// The targeted or excluded addresses.
     pub selection: &'a Selection,
     /// Whether the graph is for an apply. Imports are complete by then, so their references add no edges.
+    /// A module does not wait for its orphans either.
     pub applying: bool,
 }
 

@@ -14,6 +14,8 @@ use super::{GraphInputs, Node, ReferencedKeys};
 /// The transitive dependencies and the replacement order of each resource.
 pub struct DependencyOrder {
     dependencies: Dependencies,
+    /// `None` if no node depends on an orphan.
+    with_orphans: Option<Dependencies>,
     created_first: HashMap<ConfigResource, InstanceSet>,
 }
 
@@ -37,15 +39,25 @@ impl DependencyOrder {
         inputs: &GraphInputs<'_>,
         visited: &dyn Fn(&ConfigResource, &InstanceKey) -> bool,
     ) -> Self {
+        let graph = untargeted.unwrap_or(walked);
+        let orphans = awaited_orphans(graph);
         Self {
-            dependencies: dependencies(untargeted.unwrap_or(walked)),
+            dependencies: dependencies(graph, &[]),
+            with_orphans: (!orphans.is_empty()).then(|| dependencies(graph, &orphans)),
             created_first: created_first(walked, inputs, visited),
         }
     }
 
-    /// The transitive dependencies of a resource, sorted by printed address as in the state.
+    /// The transitive dependencies of a resource, sorted by printed address as in the state. Orphans are omitted.
     pub fn dependencies(&self, resource: &ConfigResource) -> Arc<[ConfigResource]> {
         self.dependencies.get(resource).cloned().unwrap_or_default()
+    }
+
+    /// Like [`Self::dependencies`], with the orphans of the modules that the resource depends on. Planning stores this
+    /// list in existing objects.
+    pub(crate) fn dependencies_with_orphans(&self, resource: &ConfigResource) -> Arc<[ConfigResource]> {
+        let all = self.with_orphans.as_ref().unwrap_or(&self.dependencies);
+        all.get(resource).cloned().unwrap_or_default()
     }
 
     /// Whether the resource or one of its dependents sets `create_before_destroy`. Without inheriting the flag, their
@@ -99,19 +111,41 @@ impl ResourceSets {
     }
 }
 
-/// Resources with the same direct dependencies share one list.
-fn dependencies(graph: &Graph<Node>) -> Dependencies {
+/// The node index and the address of each orphan that another node depends on.
+fn awaited_orphans(graph: &Graph<Node>) -> Vec<(usize, ConfigResource)> {
+    let indexed = graph.nodes().enumerate();
+    indexed
+        .filter_map(|(index, node)| match node {
+            Node::Orphan(resource) if graph.dependents(node).next().is_some() => {
+                Some((index, resource.config()))
+            }
+            _ => None,
+        })
+        .collect()
+}
+
+/// Resources with the same direct dependencies share one list. Orphans count only if they are in `orphans`.
+fn dependencies(graph: &Graph<Node>, orphans: &[(usize, ConfigResource)]) -> Dependencies {
     let indexed = graph.nodes().enumerate();
     let mut resources: Vec<(usize, &ConfigResource)> = indexed
         .filter_map(|(index, node)| match node {
             Node::Resource(resource) => Some((index, resource)),
             _ => None,
         })
+        .chain(orphans.iter().map(|(index, resource)| (*index, resource)))
         .collect();
     resources.sort_by(|(_, one), (_, other)| one.cmp_printed(other));
     let mut ranks = vec![None; graph.len()];
     for ((index, _), rank) in resources.iter().zip(0..) {
         ranks[*index] = Some(rank);
+    }
+    if !orphans.is_empty() {
+        // An orphan has a node for each module instance, but is listed once.
+        for ((first, one), (second, other)) in resources.iter().zip(resources.iter().skip(1)) {
+            if one == other {
+                ranks[*second] = ranks[*first];
+            }
+        }
     }
     let mut sets = ResourceSets {
         members: vec![Vec::new()],
@@ -119,6 +153,9 @@ fn dependencies(graph: &Graph<Node>) -> Dependencies {
     };
     let mut set_of = vec![0; graph.len()];
     for node in graph.sorted_indexes().unwrap_or_default() {
+        if ranks[node].is_none() && matches!(graph.get(node), Some(Node::Orphan(_))) {
+            continue;
+        }
         let direct = || graph.dependency_indexes(node);
         let inherited = direct().map(|dependency| set_of[dependency]).collect();
         set_of[node] = sets.union(

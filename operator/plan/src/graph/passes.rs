@@ -178,8 +178,16 @@ fn link_providers(graph: &mut Graph<Node>, inputs: &GraphInputs<'_>) {
 }
 
 /// Orders the contents of each child module, including nested calls, between its `Call` and `Close` nodes.
+/// The orphans of a removed module call belong to no module, not even to the caller.
 fn link_modules(graph: &mut Graph<Node>, inputs: &GraphInputs<'_>) {
-    let is_in_call = |node: &&Node| node.module().and_then(|path| inputs.tree.call(path)).is_some();
+    let is_in_call = |node: &&Node| match node {
+        Node::Orphan(resource) => {
+            let stored = inputs.state.resources.get(resource);
+            stored.is_some_and(|stored| !stored.instances.is_empty())
+                && inputs.tree.call(&resource.module.config()).is_some()
+        }
+        _ => node.module().and_then(|path| inputs.tree.call(path)).is_some(),
+    };
     let nodes: Vec<Node> = graph.nodes().filter(is_in_call).cloned().collect();
     for path in inputs.tree.members.keys().filter(|path| !path.is_root()) {
         let (call, close) = (Node::Call(path.clone()), Node::Close(path.clone()));
@@ -190,11 +198,15 @@ fn link_modules(graph: &mut Graph<Node>, inputs: &GraphInputs<'_>) {
         }
     }
     for node in nodes {
-        let Some(module) = node.module().cloned() else {
-            continue;
+        let (module, is_awaited) = match (&node, node.module()) {
+            (Node::Orphan(resource), _) => (resource.module.config(), !inputs.applying),
+            (_, Some(module)) => (module.clone(), true),
+            (_, None) => continue,
         };
         graph.depend(node.clone(), Node::Call(module.clone()));
-        graph.depend(Node::Close(module), node);
+        if is_awaited {
+            graph.depend(Node::Close(module), node);
+        }
     }
 }
 

@@ -38,6 +38,7 @@ pub(crate) fn destroy_subgraph(
 
 /// The given nodes and their dependencies, when resources take their values from the state. Such a resource depends
 /// only on its module's expansion. Ephemeral resources are not stored, so they keep all dependencies.
+/// Orphans have no value and are omitted.
 fn stored_value_subgraph(graph: &Graph<Node>, mut stack: Vec<Node>) -> Graph<Node> {
     let mut needed = Graph::new();
     let mut seen = BTreeSet::new();
@@ -48,7 +49,7 @@ fn stored_value_subgraph(graph: &Graph<Node>, mut stack: Vec<Node>) -> Graph<Nod
         needed.add(node.clone());
         for dependency in graph.dependencies(&node) {
             let is_stored = matches!(&node, Node::Resource(resource) if !is_ephemeral(resource));
-            if is_stored && !matches!(dependency, Node::Call(_)) {
+            if matches!(dependency, Node::Orphan(_)) || is_stored && !matches!(dependency, Node::Call(_)) {
                 continue;
             }
             needed.depend(node.clone(), dependency.clone());
@@ -61,7 +62,7 @@ fn stored_value_subgraph(graph: &Graph<Node>, mut stack: Vec<Node>) -> Graph<Nod
 /// The requests with their dependencies, and the root outputs that depend on no other resources.
 pub(crate) fn invoke_subgraph(graph: &Graph<Node>) -> Graph<Node> {
     let needed = graph.transitive_dependencies(graph.nodes().filter(|node| matches!(node, Node::Request(_))));
-    let retained = with_outputs(graph, needed, |node| matches!(node, Node::Resource(_)));
+    let retained = with_outputs(graph, needed, |_| false);
     // Plan digests depend on the order of insertion, which differs from that of `Graph::subgraph`.
     let mut subgraph = Graph::new();
     for node in BTreeSet::from_iter(retained) {

@@ -18,32 +18,43 @@ pub(crate) fn select(graph: &mut Graph<Node>, inputs: &GraphInputs<'_>) {
         return;
     }
     let mut retained = graph.transitive_dependencies(selected_resources(graph, inputs));
-    // A resource includes its action triggers, which may depend on further resources.
+    // A resource includes its action triggers, which may depend on further resources. A whole module includes its
+    // orphans, although the graph of an apply has no edge to them.
     loop {
-        let is_missing_trigger = |node: &&Node| match node {
+        let is_missing = |node: &&Node| match node {
             Node::Trigger(resource, ..) => {
                 !retained.contains(*node) && retained.contains(&Node::Resource(resource.clone()))
             }
+            Node::Orphan(resource) if inputs.applying => {
+                !retained.contains(*node) && retained.contains(&Node::Close(resource.module.config()))
+            }
             _ => false,
         };
-        let triggers: Vec<&Node> = graph.nodes().filter(is_missing_trigger).collect();
-        if triggers.is_empty() {
+        let missing: Vec<&Node> = graph.nodes().filter(is_missing).collect();
+        if missing.is_empty() {
             break;
         }
-        retained.extend(graph.transitive_dependencies(triggers));
+        retained.extend(graph.transitive_dependencies(missing));
     }
-    let retained = with_outputs(graph, retained, is_targetable);
+    let is_partial = |orphan: &AbsResource| {
+        stored_instances(orphan, inputs.state).any(|instance| !inputs.selection.includes_directly(&instance))
+    };
+    let retained = with_outputs(graph, retained, is_partial);
     *graph = graph.subgraph(|node| retained.contains(node));
 }
 
 /// Adds the root outputs that depend on a retained resource and on no omitted one, with their dependencies.
+/// An orphan that `is_partial` counts as omitted, unless its whole module is retained.
 pub(super) fn with_outputs<'g>(
     graph: &'g Graph<Node>,
     mut retained: HashSet<&'g Node>,
-    is_resource: fn(&Node) -> bool,
+    is_partial: impl Fn(&AbsResource) -> bool,
 ) -> HashSet<&'g Node> {
-    let resources = graph.nodes().filter(|node| is_resource(node));
-    let (selected, omitted): (Vec<&Node>, Vec<&Node>) = resources.partition(|node| retained.contains(*node));
+    let resources = graph.nodes().filter(|node| is_targetable(node));
+    let (selected, omitted): (Vec<&Node>, Vec<&Node>) = resources.partition(|node| match node {
+        Node::Orphan(orphan) if is_partial(orphan) => retained.contains(&Node::Close(orphan.module.config())),
+        _ => retained.contains(*node),
+    });
     let stale = graph.transitive_dependents(omitted);
     let outputs = graph
         .transitive_dependents(selected)

@@ -160,11 +160,11 @@ fn duplicate_errors(changes: &[Change]) -> Diags {
 /// The dependencies that order a change: those in the state for an existing managed object, and otherwise those in the
 /// configuration.
 fn stored_dependencies(change: &Change, state: &State, order: &DependencyOrder) -> Arc<[ConfigResource]> {
-    if change.action == Action::Read {
+    if matches!(change.action, Action::Read | Action::Create) {
         return order.dependencies(&change.address.resource.config());
     }
     match state.object(&change.address, change.deposed) {
-        Some(object) if change.action != Action::Create => object.dependencies.clone(),
-        _ => change.dependencies.clone(),
+        Some(object) => object.dependencies.clone(),
+        None => change.dependencies.clone(),
     }
 }

@@ -40,7 +40,12 @@ pub fn evaluate_state<'a>(
         selection: &Selection::whole(),
         applying: false,
     };
-    let graph = build(&inputs, None);
+    let mut graph = build(&inputs, None);
+    // Orphans have no value, and their providers could form a cycle with their modules.
+    let is_orphan = |node: &Node| matches!(node, Node::Orphan(_));
+    if graph.nodes().any(is_orphan) {
+        graph = graph.subgraph(|node| !is_orphan(node));
+    }
     let mut diags = cycle_errors(&graph);
     if diags.has_errors() {
         return (values, diags);

@@ -64,7 +64,8 @@ async fn plan_validated(inputs: Inputs<'_>, hooks: &dyn Hooks) -> Result<PlanRes
         invoke: &options.invoke,
         refused: &inputs.refused,
         selection: &options.selection,
-        applying: false,
+        // Like an apply, a destroy without a refresh visits neither imports nor orphans.
+        applying: options.mode == Mode::Destroy && !options.refresh,
     };
     let mut graph = build(&graph_inputs, None);
     if !options.invoke.is_empty() {

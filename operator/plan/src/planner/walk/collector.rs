@@ -6,7 +6,7 @@ use std::{
     sync::Arc,
 };
 
-use ashlar_addr::{AbsResource, ConfigResource, Mode, ResourceInstance};
+use ashlar_addr::{AbsResource, ConfigResource, Mode, ModuleInstance, ResourceInstance};
 use ashlar_value::Value;
 
 use super::{
@@ -30,6 +30,8 @@ pub(super) struct Collector<'w, 'a> {
     pending: HashSet<AbsResource>,
     /// The resources with conditions or `replace_triggered_by`. The others, usually most, need no lookup in the module.
     with_rules: HashSet<ConfigResource>,
+    /// The module instances in which an orphan has a change other than a no-op.
+    pending_orphans: HashMap<ConfigResource, Vec<ModuleInstance>>,
     /// Built on first use, because most resources never need one.
     summaries: HashMap<ConfigResource, Arc<ResourceSummary>>,
 }
@@ -54,6 +56,7 @@ impl<'w, 'a> Collector<'w, 'a> {
             change_ranges: vec![0..0; walk.graph.len()],
             trigger_values: HashMap::new(),
             pending: HashSet::new(),
+            pending_orphans: HashMap::new(),
             summaries: HashMap::new(),
         }
     }
@@ -68,6 +71,14 @@ impl<'w, 'a> Collector<'w, 'a> {
     pub(super) fn merge(&mut self, node: &Node, upstream: &Upstream, visit: Visit) {
         let start = self.results.changes.len();
         self.add(upstream, visit.records);
+        if let Node::Orphan(resource) = node
+            && self.results.changes[start..]
+                .iter()
+                .any(|change| change.action != Action::NoOp)
+        {
+            let modules = self.pending_orphans.entry(resource.config()).or_default();
+            modules.push(resource.module.clone());
+        }
         let range = start..self.results.changes.len();
         if !range.is_empty()
             && let Some(index) = self.walk.graph.index_of(node)
@@ -134,6 +145,9 @@ impl<'w, 'a> Collector<'w, 'a> {
     /// Builds and caches the summary of a resource. Its visit must have been merged, or the cache would be stale.
     fn summarize(&mut self, resource: &ConfigResource) -> Arc<ResourceSummary> {
         let mut summary = ResourceSummary::default();
+        if let Some(modules) = self.pending_orphans.get(resource) {
+            summary.pending.extend(modules.iter().cloned());
+        }
         for (_, address) in self.walk.engine.values.resource_addresses(resource) {
             if self.pending.contains(&address) {
                 summary.pending.insert(address.module.clone());

@@ -40,7 +40,7 @@ impl<'a> PlanWalk<'_, 'a> {
             provider,
             schema,
             repetition,
-            dependencies: self.order.dependencies(&declared),
+            dependencies: self.order.dependencies_with_orphans(&declared),
             create_before_destroy: self.order.is_created_first(&declared),
         })
     }

@@ -41,7 +41,7 @@ fn data_dependencies(
     let mut resources = BTreeSet::new();
     let mut transitive = Vec::new();
     if config.has_conditions() {
-        resources.extend(walk.order.dependencies(resource).iter().cloned());
+        resources.extend(walk.order.dependencies_with_orphans(resource).iter().cloned());
     } else {
         let node = Node::Resource(resource.clone());
         resources.extend(resources_among(walk.graph.dependencies(&node)));
@@ -66,6 +66,7 @@ fn data_dependencies(
 fn resources_among<'n>(nodes: impl IntoIterator<Item = &'n Node>) -> impl Iterator<Item = ConfigResource> {
     nodes.into_iter().filter_map(|node| match node {
         Node::Resource(resource) => Some(resource.clone()),
+        Node::Orphan(resource) => Some(resource.config()),
         _ => None,
     })
 }

@@ -13,6 +13,7 @@ use super::{
     results::{Record, Visit, merge_visits},
 };
 use crate::{
+    graph::Node,
     model::{DeferredReason, Mode, Reason},
     runtime::{
         Expansion,
@@ -114,6 +115,12 @@ impl PlanWalk<'_, '_> {
         Visit::new(merge_visits(visits, &mut records), records)
     }
 
+    /// Whether a target depends on the whole module of an orphan, which selects all instances of the orphan.
+    fn is_module_required(&self, orphan: &AbsResource) -> bool {
+        self.options.selection.excludes.is_empty()
+            && self.graph.contains(&Node::Close(orphan.module.config()))
+    }
+
     /// Lists the selected objects that are orphaned or deposed, and defers the instances if their keys are unknown.
     fn objects_to_remove<'s>(
         &self,
@@ -131,7 +138,10 @@ impl PlanWalk<'_, '_> {
                     .defer(&instance_address, DeferredReason::InstanceCountUnknown);
             }
             let is_selected = match configured {
-                Configured::NoResource => self.options.selection.includes_directly(&instance_address),
+                Configured::NoResource => {
+                    self.options.selection.includes_directly(&instance_address)
+                        || self.is_module_required(address)
+                }
                 // As in Terraform, targeting does not filter the objects of a removed module instance.
                 Configured::NoModule(_) => true,
                 Configured::Unknown(_) | Configured::Instances(..) => {
