@@ -229,7 +229,7 @@ fn reports_only_start(activity: Activity) -> bool {
 
 fn id_suffix(known_by: Option<&DisplayId>) -> String {
     known_by.map_or_else(String::new, |id| {
-        [" [", &id.key, "=", &sanitize(&id.value), "]"].concat()
+        [" [", id.key, "=", &sanitize(&id.value), "]"].concat()
     })
 }
 

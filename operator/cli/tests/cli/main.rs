@@ -23,6 +23,7 @@ mod interrupts;
 mod large_plans;
 mod modules;
 mod options;
+mod orphan_cycles;
 mod plan_text;
 mod plans;
 mod policy_test;

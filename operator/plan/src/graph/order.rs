@@ -5,8 +5,9 @@ use std::{
     sync::Arc,
 };
 
-use ashlar_addr::{ConfigResource, InstanceKey};
+use ashlar_addr::{ConfigResource, InstanceKey, Mode};
 use ashlar_graph::Graph;
+use ashlar_state::State;
 use foldhash::fast::RandomState;
 
 use super::{GraphInputs, Node, ReferencedKeys};
@@ -43,7 +44,8 @@ impl DependencyOrder {
         let orphans = awaited_orphans(graph);
         Self {
             dependencies: dependencies(graph, &[]),
-            with_orphans: (!orphans.is_empty()).then(|| dependencies(graph, &orphans)),
+            with_orphans: (!orphans.is_empty())
+                .then(|| without_reversed(dependencies(graph, &orphans), graph, inputs.state)),
             created_first: created_first(walked, inputs, visited),
         }
     }
@@ -122,6 +124,31 @@ fn awaited_orphans(graph: &Graph<Node>) -> Vec<(usize, ConfigResource)> {
             _ => None,
         })
         .collect()
+}
+
+/// Removes each orphan from the lists of the managed resources that it depended on. A state with both directions
+/// could not be destroyed.
+fn without_reversed(mut lists: Dependencies, graph: &Graph<Node>, state: &State) -> Dependencies {
+    for node in graph.nodes() {
+        let Node::Orphan(address) = node else { continue };
+        let instances = state
+            .resources
+            .get(address)
+            .into_iter()
+            .flat_map(|stored| stored.instances.values());
+        let objects = instances.flat_map(|instance| instance.current.iter().chain(instance.deposed.values()));
+        let former = BTreeSet::from_iter(objects.flat_map(|object| object.dependencies.iter()));
+        let orphan = address.config();
+        for resource in former {
+            if resource.resource.mode == Mode::Managed
+                && let Some(list) = lists.get_mut(resource)
+                && list.contains(&orphan)
+            {
+                *list = list.iter().filter(|other| **other != orphan).cloned().collect();
+            }
+        }
+    }
+    lists
 }
 
 /// Resources with the same direct dependencies share one list. Orphans count only if they are in `orphans`.

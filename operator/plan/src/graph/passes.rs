@@ -28,13 +28,16 @@ pub const PASSES: &[(&str, Pass)] = &[
     ("triggers", add_triggers),
     ("providers", link_providers),
     ("modules", link_modules),
+    (AWAITED_ORPHANS_PASS, await_orphans),
     ("references", link_references),
     ("selection", select),
     ("releases", add_release_nodes),
 ];
 
 /// The last pass before targeting removes nodes.
-const LAST_UNTARGETED_PASS: &str = "references";
+pub(crate) const LAST_UNTARGETED_PASS: &str = "references";
+
+const AWAITED_ORPHANS_PASS: &str = "awaited-orphans";
 
 /// Builds the graph without targeting, which must not affect the dependencies recorded in the state.
 pub fn build_untargeted(inputs: &GraphInputs<'_>) -> Graph<Node> {
@@ -43,9 +46,16 @@ pub fn build_untargeted(inputs: &GraphInputs<'_>) -> Graph<Node> {
 
 /// Runs the passes up to and including the one called `until` (all of them if `None`).
 pub fn build(inputs: &GraphInputs<'_>, until: Option<&str>) -> Graph<Node> {
+    build_with(inputs, until, true)
+}
+
+/// Like [`build`]. Without `awaits_orphans`, the dependents of a module do not depend on its orphans.
+pub(crate) fn build_with(inputs: &GraphInputs<'_>, until: Option<&str>, awaits_orphans: bool) -> Graph<Node> {
     let mut graph = Graph::new();
     for (name, pass) in PASSES {
-        pass(&mut graph, inputs);
+        if awaits_orphans || *name != AWAITED_ORPHANS_PASS {
+            pass(&mut graph, inputs);
+        }
         if until == Some(*name) {
             break;
         }
@@ -178,16 +188,8 @@ fn link_providers(graph: &mut Graph<Node>, inputs: &GraphInputs<'_>) {
 }
 
 /// Orders the contents of each child module, including nested calls, between its `Call` and `Close` nodes.
-/// The orphans of a removed module call belong to no module, not even to the caller.
 fn link_modules(graph: &mut Graph<Node>, inputs: &GraphInputs<'_>) {
-    let is_in_call = |node: &&Node| match node {
-        Node::Orphan(resource) => {
-            let stored = inputs.state.resources.get(resource);
-            stored.is_some_and(|stored| !stored.instances.is_empty())
-                && inputs.tree.call(&resource.module.config()).is_some()
-        }
-        _ => node.module().and_then(|path| inputs.tree.call(path)).is_some(),
-    };
+    let is_in_call = |node: &&Node| node.module().and_then(|path| inputs.tree.call(path)).is_some();
     let nodes: Vec<Node> = graph.nodes().filter(is_in_call).cloned().collect();
     for path in inputs.tree.members.keys().filter(|path| !path.is_root()) {
         let (call, close) = (Node::Call(path.clone()), Node::Close(path.clone()));
@@ -198,16 +200,37 @@ fn link_modules(graph: &mut Graph<Node>, inputs: &GraphInputs<'_>) {
         }
     }
     for node in nodes {
-        let (module, is_awaited) = match (&node, node.module()) {
-            (Node::Orphan(resource), _) => (resource.module.config(), !inputs.applying),
-            (_, Some(module)) => (module.clone(), true),
-            (_, None) => continue,
+        let Some(module) = node.module().cloned() else {
+            continue;
         };
         graph.depend(node.clone(), Node::Call(module.clone()));
-        if is_awaited {
-            graph.depend(Node::Close(module), node);
-        }
+        graph.depend(Node::Close(module), node);
     }
+    for (module, orphan) in module_orphans(graph, inputs) {
+        graph.depend(orphan, Node::Call(module));
+    }
+}
+
+/// While planning, a module is complete only after its orphans.
+fn await_orphans(graph: &mut Graph<Node>, inputs: &GraphInputs<'_>) {
+    if inputs.applying {
+        return;
+    }
+    for (module, orphan) in module_orphans(graph, inputs) {
+        graph.depend(Node::Close(module), orphan);
+    }
+}
+
+/// The orphans of child modules. Those of a removed module call belong to no module, not even to the caller.
+fn module_orphans(graph: &Graph<Node>, inputs: &GraphInputs<'_>) -> Vec<(ModuleAddr, Node)> {
+    let with_module = |node: &Node| {
+        let Node::Orphan(resource) = node else { return None };
+        let module = resource.module.config();
+        inputs.tree.call(&module)?;
+        let has_instances = !inputs.state.resources.get(resource)?.instances.is_empty();
+        has_instances.then(|| (module, node.clone()))
+    };
+    graph.nodes().filter_map(with_module).collect()
 }
 
 fn link_references(graph: &mut Graph<Node>, inputs: &GraphInputs<'_>) {

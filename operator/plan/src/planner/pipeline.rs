@@ -2,6 +2,7 @@
 
 use std::borrow::Cow;
 
+use ashlar_addr::AbsResource;
 use ashlar_diag::Diags;
 use ashlar_state::State;
 
@@ -11,17 +12,17 @@ use super::{
     inputs::{Inputs, PlanResult},
     moves::{self, Moves},
     removed::RemovedBlocks,
-    walk::action_requests::undeclared_actions,
+    walk::{action_requests::undeclared_actions, results::WalkResults},
     walk_runner::WalkRunner,
 };
 use crate::{
     graph::{
-        GraphInputs, build, build_untargeted, cycle_errors,
+        GraphInputs, LAST_UNTARGETED_PASS, build_with, cycle_errors,
         order::DependencyOrder,
         orphan_provider_errors,
         subgraphs::{invoke_subgraph, query_subgraph},
     },
-    model::Mode,
+    model::{DeferredChange, Mode, Step},
     runtime::{Deferrals, Hooks, NoHooks, extend_or_fail, fail_on_errors},
 };
 
@@ -54,12 +55,41 @@ pub async fn plan_with_hooks(mut inputs: Inputs<'_>, hooks: &dyn Hooks) -> PlanR
 
 /// Plans a valid configuration. An `Err` means that there is not even a partial plan.
 async fn plan_validated(inputs: Inputs<'_>, hooks: &dyn Hooks) -> Result<PlanResult, Diags> {
-    let (tree, options) = (inputs.tree, &inputs.options);
     let (state, moves) = prepare_state(&inputs, hooks).await?;
+    let mut scheduled = walk_and_schedule(&inputs, &state, &moves, hooks, true).await;
+    // No value comes from an orphan, so waiting for one must not make a valid change impossible.
+    let (Ok((WalkResults { diags, .. }, ..)) | Err(diags)) = &scheduled;
+    let is_orphan = |resource: &AbsResource| {
+        let resource = resource.config();
+        inputs.tree.resource(&resource).is_none() && inputs.tree.call(&resource.module).is_some()
+    };
+    if diags.iter().any(ashlar_config::is_cycle) && state.resources.keys().any(is_orphan) {
+        drop(scheduled);
+        scheduled = walk_and_schedule(&inputs, &state, &moves, hooks, false).await;
+    }
+    let (results, steps, deferred) = scheduled?;
+    if inputs.query {
+        return Ok(PlanResult {
+            plan: None,
+            diags: results.diags,
+            listings: results.listings.into_values().collect(),
+        });
+    }
+    Ok(assemble_plan(inputs, results, steps, deferred))
+}
 
+/// Builds the graph, walks it and orders the changes. A query has no steps.
+async fn walk_and_schedule(
+    inputs: &Inputs<'_>,
+    state: &State,
+    moves: &Moves,
+    hooks: &dyn Hooks,
+    awaits_orphans: bool,
+) -> Result<(WalkResults, Vec<Step>, Vec<DeferredChange>), Diags> {
+    let (tree, options) = (inputs.tree, &inputs.options);
     let graph_inputs = GraphInputs {
         tree,
-        state: &state,
+        state,
         schemas: inputs.schemas,
         invoke: &options.invoke,
         refused: &inputs.refused,
@@ -67,15 +97,25 @@ async fn plan_validated(inputs: Inputs<'_>, hooks: &dyn Hooks) -> Result<PlanRes
         // Like an apply, a destroy without a refresh visits neither imports nor orphans.
         applying: options.mode == Mode::Destroy && !options.refresh,
     };
-    let mut graph = build(&graph_inputs, None);
+    let build = |until| build_with(&graph_inputs, until, awaits_orphans);
+    let mut graph = build(None);
     if !options.invoke.is_empty() {
         graph = invoke_subgraph(&graph);
     }
     if inputs.query {
         graph = query_subgraph(&graph);
     }
-    let full_graph = (inputs.query || !options.selection.is_whole()).then(|| build_untargeted(&graph_inputs));
+    let full_graph =
+        (inputs.query || !options.selection.is_whole()).then(|| build(Some(LAST_UNTARGETED_PASS)));
     let untargeted = full_graph.as_ref().unwrap_or(&graph);
+    // A cycle outside the targets is no error, but it would leave the stored dependencies empty.
+    if awaits_orphans
+        && full_graph
+            .as_ref()
+            .is_some_and(|graph| graph.sorted_indexes().is_none())
+    {
+        return Box::pin(walk_and_schedule(inputs, state, moves, hooks, false)).await;
+    }
     let removed = RemovedBlocks::of(tree);
     let mut errors: Diags = ashlar_config::missing_provider(tree).into_iter().collect();
     errors.extend(cycle_errors(&graph));
@@ -85,11 +125,11 @@ async fn plan_validated(inputs: Inputs<'_>, hooks: &dyn Hooks) -> Result<PlanRes
     extend_or_fail(&mut errors, orphan_provider_errors(untargeted, &graph_inputs))?;
 
     let runner = WalkRunner {
-        inputs: &inputs,
+        inputs,
         order: &DependencyOrder::of(full_graph.as_ref(), &graph, &graph_inputs, &|_, _| true),
-        moves: &moves,
+        moves,
         removed: &removed,
-        state: &state,
+        state,
         graph: &graph,
         untargeted,
         hooks,
@@ -100,15 +140,10 @@ async fn plan_validated(inputs: Inputs<'_>, hooks: &dyn Hooks) -> Result<PlanRes
     };
     results.diags.extend(inputs.checked.iter().cloned());
     if inputs.query {
-        return Ok(PlanResult {
-            plan: None,
-            diags: results.diags,
-            listings: results.listings.into_values().collect(),
-        });
+        return Ok((results, Vec::new(), Vec::new()));
     }
-
     let (steps, deferred) = schedule(&runner, &graph_inputs, &mut results, &deferrals);
-    Ok(assemble_plan(inputs, results, steps, deferred))
+    Ok((results, steps, deferred))
 }
 
 /// Applies the moves to the state, and checks the targets and the requested actions.

@@ -118,7 +118,10 @@ impl PlanWalk<'_, '_> {
     /// Whether a target depends on the whole module of an orphan, which selects all instances of the orphan.
     fn is_module_required(&self, orphan: &AbsResource) -> bool {
         self.options.selection.excludes.is_empty()
-            && self.graph.contains(&Node::Close(orphan.module.config()))
+            && self
+                .graph
+                .dependents(&Node::Orphan(orphan.clone()))
+                .any(|node| matches!(node, Node::Close(_)))
     }
 
     /// Lists the selected objects that are orphaned or deposed, and defers the instances if their keys are unknown.
