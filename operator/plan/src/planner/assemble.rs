@@ -1,10 +1,14 @@
 //! Turns the results of the walk into a plan.
 
-use std::{borrow::Cow, collections::BTreeMap, sync::Arc};
+use std::{
+    borrow::Cow,
+    collections::{BTreeMap, BTreeSet},
+    sync::Arc,
+};
 
 use ashlar_addr::ConfigResource;
 use ashlar_diag::{Diag, Diags};
-use ashlar_state::State;
+use ashlar_state::{State, decode_object};
 
 use super::{
     checks::add_empty_declarations,
@@ -18,7 +22,10 @@ use super::{
 };
 use crate::{
     graph::{GraphInputs, Node, order::DependencyOrder, subgraphs::refresh_only_subgraph},
-    model::{Action, Change, CheckStatus, DeferredChange, FunctionResults, Mode, Plan, Step},
+    model::{
+        Action, Change, CheckStatus, DeferredChange, FunctionResults, Mode, Plan, Step, resource_schema,
+    },
+    objchange::mark_sensitive,
     runtime::Deferrals,
 };
 
@@ -58,6 +65,9 @@ pub(super) fn schedule(
     changes.sort_by_cached_key(|change| (change.address.clone(), change.deposed));
     // Except in refresh-only mode, the changes already report the moves.
     drift.retain(|change| change.action != Action::NoOp || mode == Mode::RefreshOnly);
+    if has_errors && mode == Mode::RefreshOnly {
+        drift.extend(unrefreshed_moves(runner, drift));
+    }
     drift.sort_by(|a, b| a.address.cmp(&b.address));
     invocations.sort_by(|a, b| (&a.trigger, &a.action).cmp(&(&b.trigger, &b.action)));
     diags.extend(duplicate_errors(changes));
@@ -81,6 +91,28 @@ pub(super) fn schedule(
     };
     let built = steps::build(&graph, &step_inputs, &stored);
     (diags.take(built).unwrap_or_default(), deferred.changes)
+}
+
+/// The drift entries of the moved objects that an error prevented from being refreshed.
+fn unrefreshed_moves(runner: &WalkRunner<'_>, drift: &[Change]) -> Vec<Change> {
+    let reported = BTreeSet::from_iter(drift.iter().map(|change| &change.address));
+    let moves = runner.moves.from.iter();
+    moves
+        .filter(|(to, _)| to.resource.resource.mode == ashlar_addr::Mode::Managed && !reported.contains(to))
+        .filter_map(|(to, from)| {
+            let provider = runner.state.resources.get(&to.resource)?.provider_of(&to.key);
+            let schema =
+                resource_schema(runner.inputs.schemas, &provider.provider, &to.resource.resource).ok()?;
+            let value = mark_sensitive(
+                &schema.block,
+                decode_object(runner.state.current(to)?, schema).ok()?,
+            );
+            Some(Change {
+                previous_address: Some(from.clone()),
+                ..Change::new(to.clone(), provider, Action::NoOp, value.clone(), value)
+            })
+        })
+        .collect()
 }
 
 pub(super) fn assemble_plan(

@@ -13,7 +13,7 @@ use crate::{
         generate::{block_text, config_source, hcl, locate, parse_block, provider_argument},
         imports,
     },
-    runtime::{Instance, Repetition},
+    runtime::{Expansion, Instance, Repetition},
 };
 
 impl PlanWalk<'_, '_> {
@@ -32,6 +32,9 @@ impl PlanWalk<'_, '_> {
         let Some((import, provider_config)) = import.zip(tree.provider_of_undeclared_import(resource)) else {
             return Ok(Diags::new());
         };
+        // The target counts as declared, so it cannot also be the source of a move.
+        let addresses = self.engine.values.resource_addresses(resource).into_iter();
+        records.extend(addresses.map(|(_, address)| Record::Expansion(address, Expansion::Single)));
         if self.inputs.generate.is_none() {
             return Err(imports::undeclared_error(import).into());
         }

@@ -6,6 +6,7 @@ use super::{
     case::{Block, Expr, Item},
     estate::{Estate, Part, Repeat, What},
     kinds::kind,
+    resources::object_name,
 };
 use crate::chance::Chance;
 
@@ -81,7 +82,7 @@ impl Estate {
         else {
             return;
         };
-        let Some((at, kind, name, _)) = self.resource("", chance) else {
+        let Some((at, kind, name, repeat)) = self.resource("", chance) else {
             return;
         };
         if kind.data {
@@ -92,6 +93,14 @@ impl Estate {
         };
         let mut part = root.parts.remove(at);
         part.block.body.remove("provider");
+        if kind.in_world {
+            // Other calls of the module need other names, or the IDs would depend on the order of creation.
+            let [moved, other] = ["", &folder].map(|folder| object_name(folder, &name, &repeat).text);
+            part.block.body.set(
+                "name",
+                Expr::fixed(format!("var.prefix == {call:?} ? {moved} : {other}")),
+            );
+        }
         if let Some(module) = self.modules.get_mut(&folder) {
             module.parts.push(part);
         }
