@@ -3,7 +3,7 @@
 use std::{collections::BTreeMap, ffi::OsString, path::Path, sync::Arc};
 
 use ashlar_api::Workspace;
-use ashlar_config::Input;
+use ashlar_config::{Input, source::clean};
 use ashlar_diag::{Diag, Diags};
 use ashlar_plan::Options;
 use ashlar_runner::read_config_files;
@@ -20,7 +20,7 @@ use crate::{
         objects::{ReferencedObjects, input_references},
         variables::OnError,
     },
-    run::{fetch::collect::read_auto_tfvars, plan::options::plan_options, variables},
+    run::{fetch::{collect::read_auto_tfvars, variable_files}, plan::options::plan_options, variables},
 };
 
 /// The inputs with which the controller would plan a Workspace.
@@ -28,6 +28,9 @@ pub struct Preview {
     bundle: Option<Bundle>,
     inputs: RunInputs,
     options: Options,
+    /// The directory of the root module, relative to the source.
+    root: String,
+    variable_files: Vec<String>,
 }
 
 /// Why a Workspace cannot be previewed.
@@ -78,6 +81,8 @@ impl Preview {
         let bundle = (!spec.source.is_fetched()).then(|| inline::bundle(spec, &objects));
         Ok(Self {
             bundle: bundle.transpose().map_err(invalid)?,
+            root: clean(spec.source.path.as_deref().unwrap_or(".")),
+            variable_files: spec.variable_files.clone(),
             inputs: resolve::variables::resolve(spec, &objects, OnError::Fail).map_err(invalid)?,
             options: plan_options(
                 &spec.plan,
@@ -109,7 +114,9 @@ impl Preview {
         &self.options
     }
 
-    /// Parses the variable values for the root module in `root`, including its automatically loaded variable files.
+    /// Parses the variable values for the root module in `root`, including its automatic and listed variable files.
+    ///
+    /// Listed files are found only if `root` ends with `spec.source.path`, so do not resolve its symbolic links.
     pub fn variables(&self, root: &Path) -> Result<BTreeMap<Arc<str>, Input>, Diags> {
         let unreadable = |error: std::io::Error| {
             Diag::error(
@@ -118,8 +125,22 @@ impl Preview {
             )
         };
         let files = read_config_files(root, "", self.options.dialect).map_err(unreadable)?;
-        let tfvars = read_auto_tfvars(root).map_err(unreadable)?;
+        let mut tfvars = read_auto_tfvars(root).map_err(unreadable)?;
+        let listed = variable_files::read(self.source_directory(root), &self.root, &self.variable_files);
+        tfvars.extend(listed.map_err(|error| Diag::error("Failed to read a variable file", error.to_string()))?);
         variables::parse(&files, self.options.dialect, &self.inputs.variables, tfvars)
+    }
+
+    /// Names the unused variable files in an error about a missing variable. `root` is as for [`Self::variables`].
+    pub fn suggest_variable_files(&self, root: &Path, diags: &mut Diags) {
+        let paths = || variable_files::find(self.source_directory(root), &self.root);
+        variable_files::suggest(diags, &self.root, &self.variable_files, paths);
+    }
+
+    fn source_directory<'a>(&self, root: &'a Path) -> &'a Path {
+        let depth = self.root.split('/').filter(|name| *name != ".").count();
+        let top = root.ancestors().nth(depth).filter(|top| !top.as_os_str().is_empty());
+        top.unwrap_or(Path::new("."))
     }
 
     /// Removes the sensitive input values from a text.

@@ -14,7 +14,7 @@ use ashlar_runner::ModuleLocations;
 use ashlar_value::Dialect;
 use serde::{Deserialize, Serialize};
 
-use super::path::prefix;
+use super::path::{prefix, source_path};
 
 /// A root module, its child modules and the files that they can read.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -34,6 +34,12 @@ pub(crate) struct Bundle {
     /// Whether paths that the configuration may use were left out because of the size limit. It is set with `modules`.
     #[serde(skip)]
     pub(crate) is_reduced: bool,
+    /// `spec.variableFiles`. Each of them is in `files`.
+    #[serde(default)]
+    pub(crate) variable_files: Vec<String>,
+    /// Further paths of the source, which an error about a missing variable can suggest. It is set with `modules`.
+    #[serde(skip)]
+    pub(crate) other_files: BTreeSet<String>,
 }
 
 impl Bundle {
@@ -102,14 +108,25 @@ impl Bundle {
             .collect()
     }
 
-    /// The variable files that are loaded automatically, in increasing precedence.
+    /// The content of a file whose path is relative to the root module.
+    pub(crate) fn relative_file(&self, path: &str) -> Option<&[u8]> {
+        self.files.get(&source_path(&self.root, path)?).map(|bytes| &**bytes)
+    }
+
+    /// The files of `spec.variableFiles`, in increasing precedence.
+    pub(crate) fn listed_tfvars(&self) -> Files {
+        let names = self.variable_files.iter();
+        names.filter_map(|name| Some(text_file(name, self.relative_file(name)?))).collect()
+    }
+
+    /// The automatically loaded variable files and then the listed ones, in increasing precedence.
     pub(crate) fn auto_tfvars(&self) -> Files {
         let files = self.files_in(&self.root);
         let mut files: Vec<_> = files
             .filter_map(|(name, bytes)| Some((auto_tfvars_order(name)?, text_file(name, bytes))))
             .collect();
         files.sort();
-        files.into_iter().map(|(_, file)| file).collect()
+        files.into_iter().map(|(_, file)| file).chain(self.listed_tfvars()).collect()
     }
 
     fn files_in(&self, directory: &str) -> impl Iterator<Item = (&str, &[u8])> {
@@ -133,7 +150,8 @@ impl Bundle {
             .executables
             .iter()
             .map(|path| (&b"\0executable"[..], path.as_bytes()));
-        self.parts_without_modes().chain(executables)
+        let listed = self.variable_files.iter().map(|name| (&b"\0variables"[..], name.as_bytes()));
+        self.parts_without_modes().chain(executables).chain(listed)
     }
 
     /// The content that digests of format 1 cover.
@@ -192,7 +210,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn automatic_variable_files_are_ordered() {
+    fn variable_files_are_ordered() {
         let names = [
             "prod/b.auto.tfvars",
             "prod/a.auto.tfvars.json",
@@ -204,6 +222,7 @@ mod tests {
         ];
         let bundle = Bundle {
             root: "prod".to_owned(),
+            variable_files: vec!["other.tfvars".to_owned(), "../terraform.tfvars".to_owned()],
             files: names.map(|name| (name.to_owned(), Arc::default())).into(),
             ..Bundle::default()
         };
@@ -213,6 +232,8 @@ mod tests {
             "terraform.tfvars.json",
             "a.auto.tfvars.json",
             "b.auto.tfvars",
+            "other.tfvars",
+            "../terraform.tfvars",
         ];
         assert_eq!(found, want.map(Arc::from));
     }

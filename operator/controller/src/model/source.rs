@@ -9,6 +9,7 @@ use serde::{Deserialize, Serialize};
 use super::{
     bundle::Bundle,
     inputs::{InputError, ObjectData},
+    listed_files::ListedFiles,
     source_mac::{FetchedRevision, SourceKey},
     variables::RawValues,
 };
@@ -97,6 +98,8 @@ pub(crate) struct FetchRequest {
     pub(crate) attempt: String,
     /// The value of the `ashlar.dev/upgradeModules` annotation.
     pub(crate) upgrade: Option<String>,
+    #[serde(default)]
+    pub(crate) listed: ListedFiles,
 }
 
 impl FetchRequest {
@@ -130,6 +133,7 @@ impl FetchRequest {
             previous_mac: None,
             attempt: String::new(),
             upgrade: None,
+            listed: ListedFiles::default(),
         }
     }
 }

@@ -16,9 +16,12 @@ pub(super) fn inputs_digest(
     inputs: &RunInputs,
     keys: &WorkspaceKeys,
 ) -> String {
+    let backend = spec.state.as_ref().and_then(|state| state.backend.as_ref());
+    let backend = backend.map(|backend| json!([backend.config_files, backend.config]).to_string());
     let mut values = Vec::from_iter(value_parts(&inputs.variables));
     values.push((b"env", b""));
     values.extend(inputs.env_parts());
+    values.extend(backend.iter().map(|text| (&b"\0backend"[..], text.as_bytes())));
     digest(spec, files, values, keys)
 }
 
@@ -87,6 +90,7 @@ fn digest(
             .map(|rule| json!(rule).to_string()),
     );
     parts.extend(preserved.iter().map(|rule| (&b"preserve"[..], rule.as_bytes())));
+    parts.extend(spec.variable_files.iter().map(|name| (&b"variable file"[..], name.as_bytes())));
     parts.push((b"files", b""));
     match files {
         SourceFiles::Inline(bundle) => parts.extend(

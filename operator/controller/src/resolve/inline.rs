@@ -8,12 +8,13 @@ use super::objects::ReferencedObjects;
 use crate::model::{
     bundle::{Bundle, auto_tfvars_order, engine_dialect, no_configuration},
     inputs::InputError,
+    listed_files::{ListedFiles, missing_variable_file, variable_file_path},
 };
 
 pub(crate) fn bundle(spec: &WorkspaceSpec, objects: &ReferencedObjects) -> Result<Bundle, InputError> {
     let dialect = engine_dialect(spec.dialect);
     let is_root_file = |name: &str| !name.contains('/') && ashlar_config::is_config(name, dialect);
-    let mut files = BTreeMap::new();
+    let mut files = BTreeMap::<String, Arc<[u8]>>::new();
     if let Some(inline) = &spec.source.inline {
         files.extend(
             inline
@@ -39,7 +40,23 @@ pub(crate) fn bundle(spec: &WorkspaceSpec, objects: &ReferencedObjects) -> Resul
             "The source file name {name:?} is invalid. Use a relative path without \".\" or \"..\" segments."
         )));
     }
-    Ok(Bundle::of_files(files))
+    for name in &spec.variable_files {
+        let path = variable_file_path(".", name)?;
+        let bytes = files.get(&path).ok_or_else(|| missing_variable_file(name, &path))?;
+        if let Some(map) = &spec.source.config_map_ref {
+            objects.utf8(InputKind::ConfigMap, &map.name, &path, bytes)?;
+        }
+    }
+    Ok(Bundle {
+        variable_files: spec.variable_files.clone(),
+        ..Bundle::of_files(files)
+    })
+}
+
+/// Whether a fetch has to download modules, or to find out which files of other environments the configuration reads.
+pub(super) fn needs_fetch(spec: &WorkspaceSpec, bundle: &Bundle) -> bool {
+    let listed = ListedFiles::of(spec);
+    bundle.may_call_modules() || bundle.files.keys().any(|path| listed.excludes(".", path))
 }
 
 fn is_plain_path(path: &str) -> bool {

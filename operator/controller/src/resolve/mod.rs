@@ -119,7 +119,7 @@ pub(crate) fn resolve(
     };
     let (files, source) = match (!spec.source.is_fetched()).then(|| inline::bundle(spec, objects)) {
         None => fetch(None),
-        Some(Ok(bundle)) if bundle.may_call_modules() => fetch(Some(Arc::new(bundle))),
+        Some(Ok(bundle)) if inline::needs_fetch(spec, &bundle) => fetch(Some(Arc::new(bundle))),
         Some(bundle) => (bundle.map(SourceFiles::Inline), None),
     };
     let current = files.and_then(|files| {

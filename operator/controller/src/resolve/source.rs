@@ -15,6 +15,7 @@ use crate::model::{
     bundle::Bundle,
     hash::canonical,
     inputs::{InputError, object_bytes},
+    listed_files::ListedFiles,
     request::SourceFiles,
     source::{CredentialSecret, FetchRequest, SourceLocation},
     source_mac::{SourceKey, verified_pins},
@@ -175,6 +176,7 @@ pub(super) fn resolve(
         previous_mac: status.and_then(|status| status.seal.clone()),
         attempt,
         upgrade: upgrade.cloned(),
+        listed: ListedFiles::of(spec),
     };
     Ok(ResolvedSource {
         request,
@@ -217,10 +219,13 @@ fn remote_location(
 
 /// Encodes the spec fields that determine the fetched files. Intervals and credentials do not.
 fn selector(spec: &WorkspaceSpec, location: &SourceLocation) -> Vec<u8> {
+    let listed = ListedFiles::of(spec);
     if let SourceLocation::Inline(bundle) = location {
+        let backend = listed.backend.iter().map(|name| (&b"\0backend"[..], name.as_bytes()));
         return canonical(
             bundle
                 .parts()
+                .chain(backend)
                 .chain([(&b"\0dialect"[..], dialect_tag(spec.dialect))]),
         );
     }
@@ -237,6 +242,9 @@ fn selector(spec: &WorkspaceSpec, location: &SourceLocation) -> Vec<u8> {
     // Appended only when set, so that the MACs in existing statuses stay valid.
     if matches!(location, SourceLocation::Git { submodules: true, .. }) {
         fields.push(json!("submodules"));
+    }
+    if !listed.is_empty() {
+        fields.push(json!([listed.variables, listed.backend]));
     }
     json!(fields).to_string().into_bytes()
 }

@@ -256,3 +256,23 @@ fn each_upgrade_annotation_value_discards_the_pins_once() {
         );
     }
 }
+
+#[test]
+fn listed_files_and_the_backend_distinguish_workspaces() {
+    let source = json!({"inline": {"files": {"main.tf": "", "a": "", "b": ""}}});
+    let listing = |names: &[&str]| json!({"source": source, "variableFiles": names});
+    let backend = |backend: Value| json!({"source": source, "state": {"backend": backend}});
+    let specs = [
+        listing(&[]),
+        listing(&["a", "b"]),
+        listing(&["b", "a"]),
+        backend(json!({})),
+        backend(json!({"configFiles": ["a"]})),
+        backend(json!({"config": {"key": "a"}})),
+    ];
+    assert_eq!(std::collections::BTreeSet::from(specs.map(digest)).len(), 6);
+    assert!(matches!(resolved(listing(&["c"])), Err(InputError::Invalid(_))));
+    let origin = |name: &str| crate::model::origin::of(&workspace(listing(&[name])).spec);
+    assert_ne!(origin("a"), origin("b"));
+    assert_eq!(origin("a"), origin("./a"));
+}

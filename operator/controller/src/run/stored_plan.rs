@@ -26,7 +26,7 @@ pub(super) struct StoredPlan {
     /// The plan in the engine's format.
     pub(super) encoded: Vec<u8>,
     pub(super) bundle: Bundle,
-    /// What planning wrote to the working directory. `None` in format 1.
+    /// What earlier applies and planning wrote to the working directory. `None` in format 1.
     pub(super) written: Option<Changes>,
     pub(super) notes: PlanNotes,
 }
@@ -44,6 +44,9 @@ pub(super) struct PlanNotes {
     pub(super) inputs: Option<AppliedInputs>,
     #[serde(default)]
     pub(super) exposure: Option<super::output_guard::Exposure>,
+    /// The written entries that come from earlier applies, and not from planning.
+    #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
+    pub(super) restored: BTreeSet<String>,
 }
 
 pub(super) async fn save(
@@ -174,6 +177,8 @@ struct Envelope {
     /// Absent before format 6.
     #[serde(default)]
     notes: PlanNotes,
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    variable_files: Vec<String>,
 }
 
 fn top_directory() -> String {
@@ -204,6 +209,7 @@ impl Envelope {
             executables: bundle.executables,
             written: Some(written),
             notes: PlanNotes::default(),
+            variable_files: bundle.variable_files,
         }
     }
 
@@ -222,7 +228,8 @@ impl Envelope {
             directories: self.directories,
             // The plan records where its modules are.
             modules: None,
-            is_reduced: false,
+            variable_files: self.variable_files,
+            ..Bundle::default()
         };
         (self.plan, bundle)
     }
@@ -257,8 +264,8 @@ mod tests {
                 .into(),
             executables: ["a/b/y.zip".to_owned()].into(),
             directories: ["a/b".to_owned()].into(),
-            modules: None,
-            is_reduced: false,
+            variable_files: vec!["x.zip".to_owned()],
+            ..Bundle::default()
         };
         let envelope = Envelope::new(vec![1, 2, 255], bundle.clone(), Changes::default());
         let encoded = envelope.encode().unwrap();

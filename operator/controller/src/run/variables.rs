@@ -11,13 +11,14 @@ use ashlar_runner::{load_module, with_evaluation_limits};
 use ashlar_value::{Data, Dialect, Marks, Type, Value, convert::convert, json};
 
 use crate::model::{
+    bundle::Bundle,
     inputs::RunInputs,
     variables::{Precedence, RawValue, RawValues, Syntax},
 };
 
 pub(crate) type ParsedValues = BTreeMap<Arc<str>, Input>;
 
-/// Parses the values from the spec and from the automatically loaded `tfvars` files.
+/// Parses the values from the spec and from the variable files of the source.
 pub(crate) fn parse(
     configuration: &Files,
     dialect: Dialect,
@@ -40,6 +41,19 @@ pub(super) fn ephemeral(plan: &Plan, values: &RawValues, tfvars: Files) -> Resul
     let mut parsed = parse(&plan.config, plan.options.dialect, values, tfvars)?;
     parsed.retain(|name, _| plan.given_again.contains(name));
     Ok(parsed)
+}
+
+/// The values that `spec.variableFiles` gives the plan's ephemeral variables, as text to hash.
+pub(super) fn listed_ephemeral(plan: &Plan, bundle: &Bundle) -> BTreeMap<Arc<str>, String> {
+    if bundle.variable_files.is_empty() {
+        return BTreeMap::new();
+    }
+    let values = ephemeral(plan, &RawValues::new(), bundle.listed_tfvars()).unwrap_or_default();
+    let texts = values.into_iter().filter_map(|(name, input)| match input.value {
+        InputValue::Value(value, _) => Some((name, ashlar_eval::source_text(&value))),
+        InputValue::Text(_) => None,
+    });
+    texts.collect()
 }
 
 /// Like [`ephemeral`], but a missing value becomes unknown. That suffices for a destroy in which no provider needs it.

@@ -38,7 +38,7 @@ pub(super) fn find_mount<'m, 'p>(mounts: &'m [Mount], path: &'p str) -> Option<(
         .max_by_key(|(mount, _)| mount.path.len())
 }
 
-/// Reads the files that [`Bundle::auto_tfvars`] would return. Symbolic links are skipped, as they are in a bundle.
+/// Reads the automatically loaded variable files. Symbolic links are skipped, as they are in a bundle.
 pub(crate) fn read_auto_tfvars(directory: &Path) -> io::Result<Files> {
     let mut files = Vec::new();
     for entry in fs::read_dir(directory)? {

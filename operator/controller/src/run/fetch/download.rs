@@ -9,7 +9,7 @@ use ashlar_sources::{Content, Credentials, Fetcher, GitSource, OciReference, Oci
 use ashlar_value::Dialect;
 use sha2::{Digest, Sha256};
 
-use super::{collect::read_auto_tfvars, error::FetchError};
+use super::{collect::read_auto_tfvars, error::FetchError, variable_files};
 use crate::model::{
     bundle::{Bundle, no_configuration},
     hash::canonical,
@@ -128,8 +128,15 @@ fn oci_location(url: &str, reference: &OciRef) -> OciSource {
 }
 
 impl RootPackage {
-    /// Reads the configuration files and the automatically loaded variable files of the root module in `path`.
-    pub(super) fn read_root(&self, path: &str, dialect: Dialect) -> Result<(Files, Files), FetchError> {
+    pub(super) fn inline(&self) -> Option<&Arc<Bundle>> {
+        match self {
+            Self::Inline(bundle) => Some(bundle),
+            Self::Cached(_) => None,
+        }
+    }
+
+    /// Reads the configuration files and the automatic and `listed` variable files of the root module in `path`.
+    pub(super) fn read_root(&self, path: &str, listed: &[String], dialect: Dialect) -> Result<(Files, Files), FetchError> {
         // The CRD rejects such paths too, but file access must not depend on admission.
         if Path::new(path).is_absolute() || escapes(path) {
             return Err(FetchError::PathEscapes(path.to_owned()));
@@ -155,7 +162,9 @@ impl RootPackage {
                 revision,
             });
         }
-        Ok((files, read_auto_tfvars(&directory).map_err(unreadable)?))
+        let mut tfvars = read_auto_tfvars(&directory).map_err(unreadable)?;
+        tfvars.extend(variable_files::read(&content.folder, path, listed)?);
+        Ok((files, tfvars))
     }
 }
 
@@ -168,9 +177,9 @@ mod tests {
         let package = RootPackage::Inline(Arc::new(Bundle::of_texts(
             [("main.tf".to_owned(), String::new())].into(),
         )));
-        assert_eq!(package.read_root(".", Dialect::Terraform).unwrap().0.len(), 1);
+        assert_eq!(package.read_root(".", &[], Dialect::Terraform).unwrap().0.len(), 1);
         for path in ["..", "../x", "/etc"] {
-            let result = package.read_root(path, Dialect::Terraform);
+            let result = package.read_root(path, &[], Dialect::Terraform);
             assert!(matches!(result, Err(FetchError::PathEscapes(_))), "{path}");
         }
     }

@@ -1,6 +1,6 @@
 //! Loads the module tree of a downloaded source, collects the files of its runs, and computes their digest.
 
-use std::{collections::BTreeMap, sync::Arc};
+use std::{cell::LazyCell, collections::{BTreeMap, BTreeSet}, sync::Arc};
 
 use ashlar_addr::Module;
 use ashlar_api::ModulePin;
@@ -18,7 +18,8 @@ use super::{
     files::EarlyFiles,
     modules::ModuleLoader,
     paths::{self, Inputs},
-    selection::{Guesses, Selection, select},
+    selection::{Guesses, Selection, select, unlisted},
+    variable_files,
 };
 use crate::{
     model::{
@@ -28,7 +29,7 @@ use crate::{
         source::FetchRequest,
         variables::RawValues,
     },
-    run::variables,
+    run::variables::{self, ParsedValues},
 };
 
 /// Which files of a downloaded source a bundle holds.
@@ -42,6 +43,8 @@ pub(super) struct Loaded {
     bundle: Bundle,
     /// The files in the module directories, if the bundle is more than that.
     module_files: Option<Bundle>,
+    /// The encoded selection. Unlike the view in the bundle, it does not name the files of other environments.
+    selected_paths: BTreeSet<String>,
     pub(super) pins: Vec<ModulePin>,
     pub(super) depends_on_variables: bool,
 }
@@ -49,15 +52,14 @@ pub(super) struct Loaded {
 impl Loaded {
     /// The value of `status.source.configDigest`.
     ///
-    /// Its first part covers the module directories. If the configuration uses other paths, a second part after a dot
+    /// Its first part covers the module directories and the listed files. If the configuration uses other paths, a second part after a dot
     /// covers those paths and their files.
     pub(super) fn config_digest(&self, hash: impl Fn(&[u8]) -> String) -> String {
         let Some(module_files) = &self.module_files else {
             return hash(&canonical(self.bundle.parts()));
         };
         let paths = self
-            .bundle
-            .directories
+            .selected_paths
             .iter()
             .map(|path| (&b"\0path"[..], path.as_bytes()));
         format!(
@@ -103,7 +105,7 @@ pub(super) fn load_blocking(
     deadline: Instant,
 ) -> Result<Loaded, FetchError> {
     let dialect = engine_dialect(request.dialect);
-    let (files, tfvars) = package.read_root(&request.path, dialect)?;
+    let (files, tfvars) = package.read_root(&request.path, &request.listed.variables, dialect)?;
     let parse = |values: &RawValues| variables::parse(&files, dialect, values, tfvars.clone());
     let variables = match &request.variables {
         Ok(values) => parse(values).map_err(|diags| format_errors(&diags)),
@@ -134,10 +136,17 @@ pub(super) fn load_blocking(
     {
         check_unpacked(&mount.content.join(inner))?;
     }
-    let modules = match root {
-        "." => Selection::whole_source(),
-        _ => Selection::of_directories(directories.iter().map(String::as_str)),
-    };
+    let modules = required_selection(&directories, request);
+    let uses = LazyCell::new(|| {
+        let values = variables.clone().or_else(|_| parse(&RawValues::new()));
+        let inputs = Inputs {
+            values: &values.unwrap_or_default(),
+            are_complete: variables.is_ok(),
+            workspace: terraform_workspace,
+        };
+        let files = EarlyFiles::new(root, package.inline().cloned(), mounts.to_vec());
+        paths::find(&tree, inputs, root, &files)
+    });
     // If the paths could not be analyzed, the whole source is preferable, but a run can also detect a missing file.
     let (selection, mut bundle) = match scope {
         Scope::WholeSource => gather(Selection::whole_source(), mounts)?,
@@ -146,17 +155,6 @@ pub(super) fn load_blocking(
             gather_first(everything, || modules.clone(), mounts)?
         }
         Scope::Readable => {
-            let are_complete = variables.is_ok();
-            let values = &variables
-                .or_else(|_| parse(&RawValues::new()))
-                .unwrap_or_default();
-            let inputs = Inputs {
-                values,
-                are_complete,
-                workspace: terraform_workspace,
-            };
-            let files = EarlyFiles::new(root, None, mounts.to_vec());
-            let uses = paths::find(&tree, inputs, root, &files);
             let everything = uses.is_incomplete.then(Selection::whole_source);
             let with = |guesses| select(&modules, &uses, &sources, root, mounts, guesses);
             let guessed = [Guesses::All, Guesses::Narrow].into_iter().map(with);
@@ -171,7 +169,20 @@ pub(super) fn load_blocking(
         bundle.files = inline.files.clone().into_iter().chain(bundle.files).collect();
     }
     bundle.root.clone_from(&request.path);
-    let module_files = (selection != modules).then(|| bundle.filter(|path| modules.view.contains(path)));
+    bundle.variable_files.clone_from(&request.listed.variables);
+    let selected_paths = bundle.directories.clone();
+    let is_excluded = |path: &str| request.listed.excludes(root, path);
+    if !diags.has_errors() && bundle.files.keys().any(|path| is_excluded(path)) {
+        let unused = unlisted::unused(&bundle, &request.listed, &uses);
+        unlisted::omit(&mut bundle, selection.view.clone(), &unused);
+    }
+    let module_files = (selection != modules || bundle.files.keys().any(|path| is_excluded(path)))
+        .then(|| bundle.filter(|path| modules.view.contains(path) && !is_excluded(path)));
+    if let (RootPackage::Cached(content), Ok(values)) = (package, &variables)
+        && lacks_variable(&tree, values)
+    {
+        bundle.other_files.extend(variable_files::find(&content.folder, root));
+    }
     bundle.modules = Some(ModuleLocations {
         folders: module_directories(&tree),
         packages: loader.remote.plan_pins(),
@@ -179,9 +190,24 @@ pub(super) fn load_blocking(
     Ok(Loaded {
         bundle,
         module_files,
+        selected_paths,
         pins: loader.pins,
         depends_on_variables,
     })
+}
+
+/// The module directories and the files that the spec lists.
+fn required_selection(directories: &BTreeSet<String>, request: &FetchRequest) -> Selection {
+    if request.path == "." {
+        return Selection::whole_source();
+    }
+    let listed = Vec::from_iter(request.listed.paths(&request.path));
+    Selection::of_directories(directories.iter().chain(&listed).map(String::as_str))
+}
+
+fn lacks_variable(tree: &Tree, values: &ParsedValues) -> bool {
+    let mut declared = tree.root().variables.iter();
+    declared.any(|(name, variable)| variable.default.is_none() && !values.contains_key(name))
 }
 
 /// Reads the first preferred selection that is not too large, or else the required one.

@@ -11,6 +11,7 @@ mod load;
 mod modules;
 mod paths;
 mod selection;
+pub(crate) mod variable_files;
 
 use ashlar_api::SourceStatus;
 use ashlar_runner::{until_stopped, with_evaluation_limits};

@@ -1,6 +1,6 @@
 //! Runs the engine once, and returns its plan.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use ashlar_addr::ProviderConfig;
 use ashlar_api::{PlanKind, Reason};
@@ -22,7 +22,9 @@ use crate::{
     },
     run::{
         external_state,
+        fetch::variable_files,
         hooks::{Preserved, RunHooks},
+        kept_files,
         output_guard::{Exposure, providers},
         remote_states::RemoteStates,
         session::{RunSession, require_inputs},
@@ -50,6 +52,8 @@ pub(super) struct Created {
     pub(super) encoded: Vec<u8>,
     pub(super) bundle: Bundle,
     pub(super) written: Changes,
+    /// The entries of `written` that come from earlier applies.
+    pub(super) restored: BTreeSet<String>,
     pub(super) preserved: Preserved,
     /// A hash of the inputs of each provider configuration.
     pub(super) provider_inputs: BTreeMap<String, String>,
@@ -91,8 +95,10 @@ pub(super) async fn create(
     options.refresh &= !variant.is_hypothetical;
     let bundle = prepared.bundle;
     let source_files = Snapshot::of(&bundle);
+    let kept = kept_files::restore(session, &stored.state, &bundle, &source_files).await?;
+    let initial_files = source_files.with(kept.files.clone());
     let workdir_name = session.workdir_name(&bundle, &stored.state);
-    let workdir = session.workdir(&workdir_name, &source_files, Reason::PlanFailed)?;
+    let workdir = session.workdir(&workdir_name, &initial_files, Reason::PlanFailed)?;
 
     let credentials = session.credentials(inputs, Reason::PlanFailed).await?;
 
@@ -135,6 +141,10 @@ pub(super) async fn create(
         mut diags,
         redact,
     } = plan_with(&settings, request, progress, extensions).await;
+    diags.extend(kept.warnings());
+    variable_files::suggest(&mut diags, &bundle.root, &bundle.variable_files, || {
+        bundle.files.keys().chain(&bundle.other_files).cloned().collect()
+    });
     if bundle.is_reduced {
         diags.push(Diag::warning(
             "Some files of the source are not available",
@@ -173,7 +183,7 @@ pub(super) async fn create(
     let mut written = Changes::default();
     if plan.wants_approval() && !variant.is_hypothetical {
         written = workdir
-            .changes(&source_files, session.env.shared.plan_files_limit)
+            .changes(&initial_files, session.env.shared.plan_files_limit)
             .map_err(|error| {
                 let diag = Diag::error(
                     "Failed to store the files written during plan",
@@ -188,12 +198,13 @@ pub(super) async fn create(
     Ok(Created {
         is_from_last_applied: prepared.is_from_last_applied,
         exposure: tree.map(|tree| Exposure::of_plan(&plan, tree, &schemas, unmarked)),
-        provider_inputs: provider_inputs::hashes(session, inputs, &plan, hooks.provider_arguments()),
+        provider_inputs: provider_inputs::hashes(session, inputs, &plan, &bundle, hooks.provider_arguments()),
         provider_arguments: hooks.provider_arguments(),
         plan,
         encoded,
         bundle,
-        written,
+        restored: kept.files.untouched_by(&written),
+        written: kept.files.then(written),
         preserved: variant.preserved,
         tree: prepared.tree,
         tree_sources: prepared.tree_sources,

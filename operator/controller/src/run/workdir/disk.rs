@@ -106,7 +106,7 @@ pub(super) fn scan(top: &Path, initial: &Snapshot, limit: u64) -> Result<Scan, S
                 return Err(ScanError::TooMany);
             }
             // Read one extra byte to detect a file that is both modified and too large.
-            let longest = remaining.max(before.map_or(0, size)) + 1;
+            let longest = remaining.max(before.map_or(0, Entry::size)) + 1;
             let Some(entry) = read(&directory, name, longest).map_err(|error| unreadable(&path, error))?
             else {
                 has_other_changes = true;
@@ -117,10 +117,10 @@ pub(super) fn scan(top: &Path, initial: &Snapshot, limit: u64) -> Result<Scan, S
                 prefixes.push(format!("{path}/"));
             }
             if before != Some(&entry) {
-                if size(&entry) > remaining {
+                if entry.size() > remaining {
                     return Err(ScanError::TooLarge { path, limit });
                 }
-                remaining -= size(&entry);
+                remaining -= entry.size();
                 changes.insert(path, Some(entry));
             }
         }
@@ -132,12 +132,20 @@ pub(super) fn scan(top: &Path, initial: &Snapshot, limit: u64) -> Result<Scan, S
     })
 }
 
-fn size(entry: &Entry) -> u64 {
-    match entry {
-        Entry::Directory => 0,
-        Entry::File { content, .. } => content.len() as u64,
-        Entry::Link(target) => target.len() as u64,
-    }
+/// Reads the files and links at `paths`, and skips those that are unreadable or no longer fit.
+pub(super) fn read_files<'a>(top: &Path, paths: impl Iterator<Item = &'a String>, limit: u64, count: usize) -> Changes {
+    let Ok(top) = File::open(top) else {
+        return Changes::default();
+    };
+    let mut remaining = limit;
+    let files = paths.filter_map(|path| {
+        let (parent, name) = path.rsplit_once('/').unwrap_or(("", path));
+        let directory = open_beneath(&top, Path::new(parent)).ok()?;
+        let entry = read(&directory, name, remaining + 1).ok()??;
+        remaining = remaining.checked_sub(entry.size())?;
+        (entry != Entry::Directory).then(|| (path.clone(), Some(entry)))
+    });
+    Changes(files.take(count).collect())
 }
 
 /// Reads one entry, and at most `longest` bytes of a file. Sockets and pipes have no content to store and give `None`.

@@ -5,6 +5,7 @@
 //! started in it. A changed one is replaced as a whole: the operator never writes where a provider can.
 
 mod disk;
+mod layers;
 mod snapshot;
 
 use std::{
@@ -117,6 +118,11 @@ impl Workdir {
     /// Reads how the directory differs from `initial`. New and modified files may total `limit` bytes. Blocks.
     pub(crate) fn changes(&self, initial: &Snapshot, limit: u64) -> Result<Changes, ScanError> {
         disk::scan(&self.path, initial, limit).map(|scan| scan.changes)
+    }
+
+    /// Reads the first `count` files at `paths` that fit into `limit` bytes. Blocks.
+    pub(crate) fn read_files<'a>(&self, paths: impl Iterator<Item = &'a String>, limit: u64, count: usize) -> Changes {
+        disk::read_files(&self.path, paths, limit, count)
     }
 }
 

@@ -1,4 +1,4 @@
-//! The contents of a working directory, and the changes that a plan made to it. No I/O.
+//! The contents of a working directory, and the changes that a run made to it. No I/O.
 
 use std::{collections::BTreeMap, sync::Arc};
 
@@ -25,6 +25,16 @@ pub(super) enum Entry {
     },
     /// A symbolic link and its target.
     Link(String),
+}
+
+impl Entry {
+    pub(super) fn size(&self) -> u64 {
+        match self {
+            Self::Directory => 0,
+            Self::File { content, .. } => content.len() as u64,
+            Self::Link(target) => target.len() as u64,
+        }
+    }
 }
 
 fn serialize_content<S: Serializer>(content: &[u8], serializer: S) -> Result<S::Ok, S::Error> {

@@ -67,7 +67,7 @@ fn files_are_collected_from_their_own_package() {
             folders: [(Module::root().child("m"), ".terraform/modules/m/sub".into())].into(),
             ..ModuleLocations::default()
         }),
-        is_reduced: false,
+        ..Bundle::default()
     };
     let dialect = Dialect::Terraform;
     let root = ("main.tf".into(), "x".into());

@@ -5,9 +5,10 @@ use ashlar_sources::{EgressPolicy, Limits};
 use sha2::{Digest, Sha256};
 
 use super::*;
-use crate::model::{inputs::InputError, variables::RawValue};
+use crate::model::{inputs::InputError, listed_files::ListedFiles, variables::RawValue};
 
 mod selection;
+mod variable_files;
 
 type Texts<'a> = &'a [(&'a str, &'a str)];
 
@@ -31,6 +32,7 @@ struct Source {
     directory: tempfile::TempDir,
     cache: tempfile::TempDir,
     root: &'static str,
+    listed: ListedFiles,
 }
 
 impl Source {
@@ -40,6 +42,7 @@ impl Source {
             directory: tempfile::tempdir().unwrap(),
             cache: tempfile::tempdir().unwrap(),
             root: "app",
+            listed: ListedFiles::default(),
         };
         OTHER_FILES
             .iter()
@@ -66,6 +69,7 @@ impl Source {
         let raw = |(name, text): &(&str, &str)| ((*name).to_owned(), RawValue::of_text(text));
         let request = FetchRequest {
             path: self.root.to_owned(),
+            listed: self.listed.clone(),
             variables: variables
                 .map(|values| values.iter().map(raw).collect())
                 .map_err(|()| InputError::Missing(String::new())),

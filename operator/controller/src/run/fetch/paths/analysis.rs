@@ -107,8 +107,10 @@ impl<'a> Analysis<'a> {
 
     /// Records the strings that a provider or provisioner receives.
     pub(super) fn pass(&mut self, values: &Values, is_command: bool, directories: &BTreeSet<Text>) {
-        let (texts, directories) = (values.all_texts().into_iter(), Rc::new(directories.clone()));
+        let (texts, directories) = (values.all_texts(), Rc::new(directories.clone()));
+        texts.iter().for_each(|text| self.uses.add_local_argument(text));
         let arguments = texts
+            .into_iter()
             .filter(|text| is_command || text.can_leave())
             .map(|text| Argument {
                 text,

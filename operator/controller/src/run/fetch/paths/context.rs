@@ -20,6 +20,8 @@ const MAX_CREATED_BYTES: usize = 128 << 20;
 const MAX_VISITED_BYTES: usize = 2 << 30;
 const MAX_VALUE_BYTES: usize = 16 << 20;
 const STEP_BYTES: usize = 256;
+const MAX_LOCAL_ARGUMENTS: usize = 20_000;
+const MAX_LOCAL_ARGUMENT_BYTES: usize = 512;
 
 /// How a configuration uses paths. Relative paths start in the root module, and absolute ones with [`TOP`].
 #[derive(Debug, Default)]
@@ -29,8 +31,21 @@ pub(in crate::run::fetch) struct Uses {
     /// The patterns of `fileset`, including their directories.
     pub(in crate::run::fetch) searches: BTreeSet<String>,
     pub(in crate::run::fetch) arguments: BTreeSet<Argument>,
+    /// The other arguments that could be paths. They cannot leave the root module's directory.
+    pub(in crate::run::fetch) local_arguments: BTreeSet<Arc<str>>,
     /// Whether a limit stopped the analysis.
     pub(in crate::run::fetch) is_incomplete: bool,
+}
+
+impl Uses {
+    /// Beyond the limit, the whole directory counts as used.
+    pub(super) fn add_local_argument(&mut self, text: &Text) {
+        if self.local_arguments.len() >= MAX_LOCAL_ARGUMENTS {
+            self.local_arguments.insert(".".into());
+        } else if text.text.len() <= MAX_LOCAL_ARGUMENT_BYTES && !text.can_leave() {
+            self.local_arguments.insert(text.text.clone());
+        }
+    }
 }
 
 /// A string that a provider or provisioner receives.
@@ -102,6 +117,7 @@ impl<'a> Context<'a> {
     /// Makes a path that starts with [`TOP`] relative to the root module.
     fn relative(&self, path: &str) -> String {
         match path.strip_prefix(TOP) {
+            Some(rest) if self.root == "." => format!(".{rest}"),
             Some(rest) => format!("{}.{rest}", "../".repeat(self.root.split('/').count())),
             None => path.to_owned(),
         }

@@ -5,6 +5,7 @@
 //! its directory, and the paths that a provider's files mention are selected too.
 
 mod follow;
+pub(super) mod unlisted;
 mod words;
 
 use std::{

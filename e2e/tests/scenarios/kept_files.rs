@@ -1,0 +1,91 @@
+//! The files that an apply writes are kept, so a module with `local_file` converges.
+
+use anyhow::Result;
+use ashlar_e2e::{Bench, Namespace, Operator, output, reason};
+use serde_json::{Value, json};
+
+use crate::variable_files::reconcile;
+
+/// Writes files that would fail the next plan if they were loaded.
+const FILES: &str = r#"
+resource "local_sensitive_file" "it" {
+  for_each = toset(["out/key", "generated.tf", "generated.auto.tfvars"])
+  filename = "${path.module}/${each.key}"
+  content  = "not valid {"
+}
+"#;
+
+fn with_command(command: &str) -> String {
+    format!(
+        r#"{FILES}
+resource "terraform_data" "run" {{
+  depends_on = [local_sensitive_file.it]
+  provisioner "local-exec" {{ command = "{command}" }}
+}}"#
+    )
+}
+
+fn spec(module: &str) -> Value {
+    json!({"approval": {"policy": "Auto"}, "source": {"inline": {"files": {"main.tf": module}}}})
+}
+
+#[track_caller]
+fn assert_converged(workspace: &Value) {
+    assert_eq!(reason(workspace, "Ready").as_deref(), Some("NoChanges"), "{workspace:#}");
+}
+
+#[test]
+fn files_survive_a_restart_and_end_with_their_resource() -> Result<()> {
+    let namespace = Namespace::new(&Bench::open()?, "kept")?;
+    let operator = Operator::start(&namespace, &[])?;
+    let apply = |module: &str| {
+        namespace.apply_workspace("w", &spec(&format!("resource \"terraform_data\" \"a\" {{}}\n{module}")))?;
+        namespace.wait_reason("w", "Applied")
+    };
+    apply(FILES)?;
+    let _operator = operator.restart(&namespace, &[])?;
+    assert_converged(&reconcile(&namespace, "w", "restarted")?);
+    apply(&format!("{FILES}output \"other\" {{ value = 1 }}"))?;
+    assert_converged(&reconcile(&namespace, "w", "applied")?);
+    apply("")?;
+    let listed = apply(r#"output "files" { value = join(" ", fileset(".", "**")) }"#)?;
+    assert_eq!(output(&listed, "files")?, "main.tf");
+    Ok(())
+}
+
+#[test]
+fn a_failed_job_keeps_its_files_until_the_workspace_is_deleted() -> Result<()> {
+    let values = ["jobs.mode=optional", "allowLocalExec=true"].map(str::to_owned);
+    let namespace = Namespace::with_values(&Bench::open()?, "kept-job", &values)?;
+    let _operator = Operator::start(&namespace, &[])?;
+    for (command, expected) in [("touch marker; false", "ApplyFailed"), ("test -f marker", "Applied")] {
+        let mut spec = spec(&with_command(command));
+        spec["execution"] = json!({"mode": "Job"});
+        namespace.apply_workspace("w", &spec)?;
+        namespace.wait_reason("w", expected)?;
+    }
+    assert_converged(&reconcile(&namespace, "w", "again")?);
+    namespace.kubectl(&["delete", "workspaces.ashlar.dev", "w", "--wait=false"])?;
+    namespace.wait_gone("w")?;
+    let secrets = namespace.kubectl(&["get", "secrets", "--output=name"])?;
+    assert!(!secrets.contains("ashlar-plan-"), "{secrets}");
+    Ok(())
+}
+
+#[test]
+fn an_exceeded_limit_or_a_damaged_copy_only_warns() -> Result<()> {
+    let namespace = Namespace::new(&Bench::open()?, "kept-limit")?;
+    let _operator = Operator::start(&namespace, &["--allow-local-exec", "--plan-files-mib", "1"])?;
+    namespace.apply_workspace("w", &spec(&with_command("seq 100000 > large")))?;
+    namespace.wait_reason("w", "Applied")?;
+    let warnings = |workspace: &Value| workspace["status"]["plan"]["warnings"].to_string();
+    let workspace = reconcile(&namespace, "w", "large")?;
+    assert_converged(&workspace);
+    assert!(warnings(&workspace).contains("exceed 256 KiB"), "{workspace:#}");
+
+    namespace.kubectl(&["delete", "secrets", "--selector=ashlar.dev/plan-chunks-of"])?;
+    let workspace = reconcile(&namespace, "w", "damaged")?;
+    assert!(warnings(&workspace).contains("damaged"), "{workspace:#}");
+    assert_converged(&reconcile(&namespace, "w", "repaired")?);
+    Ok(())
+}

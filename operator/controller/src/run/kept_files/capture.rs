@@ -1,0 +1,144 @@
+//! Selects the files to keep from the working directory of a finished apply.
+
+use std::collections::BTreeSet;
+
+use super::paths::SourcePaths;
+use crate::{
+    model::bundle::Bundle,
+    run::workdir::{Changes, ScanError, Snapshot, Workdir},
+};
+
+const MAX_FILES: usize = 10_000;
+
+/// The working directory of an apply.
+pub(in crate::run) struct AppliedDirectory<'a> {
+    pub(in crate::run) workdir: &'a Workdir,
+    pub(in crate::run) bundle: &'a Bundle,
+    /// Its contents before the apply.
+    pub(in crate::run) initial: &'a Snapshot,
+    /// The entries of `initial` that earlier applies wrote. The files of a plan are not kept, because each plan writes them again.
+    pub(in crate::run) restored: &'a BTreeSet<String>,
+}
+
+impl AppliedDirectory<'_> {
+    /// Returns up to `limit` bytes of files, and warnings about the others. `named` lists the paths that resources refer to. Blocks.
+    pub(super) fn capture(&self, named: impl FnOnce() -> BTreeSet<String>, limit: u64) -> (Changes, Vec<String>) {
+        let source = SourcePaths::of(self.bundle);
+        let may_keep = |path: &str| !source.is_lock_file(path) && (source.is_free(path) || self.restored.contains(path));
+        let problem = match self.workdir.changes(self.initial, limit) {
+            Ok(changes) => {
+                let rejected = changes.new_contents(self.initial).find(|path| !may_keep(path));
+                let warning = rejected.map(rejection);
+                let mut files = self.initial.select(self.restored).then(changes).into_files();
+                files.retain(may_keep);
+                if files.bytes() <= limit && files.len() <= MAX_FILES {
+                    return (files, Vec::from_iter(warning));
+                }
+                excess(limit)
+            }
+            Err(ScanError::TooLarge { .. } | ScanError::TooMany) => excess(limit),
+            Err(error) => format!("The working directory could not be stored, because {error}."),
+        };
+        // Do not keep an arbitrary part of a new build directory, which a script could mistake for a complete one.
+        let mut named = named();
+        named.retain(|path| may_keep(path) && (self.restored.contains(path) || !self.initial.contains(path)));
+        let candidates = named.iter().chain(self.restored.difference(&named));
+        let files = self.workdir.read_files(candidates, limit, MAX_FILES);
+        (files, vec![format!("{problem} A resource whose file is missing is planned again.")])
+    }
+}
+
+fn excess(limit: u64) -> String {
+    format!(
+        "They exceed {} KiB or {MAX_FILES} files. Write temporary files to $TMPDIR, or ask an administrator to raise \
+         work.planFilesMiB (--plan-files-mib).",
+        limit >> 10
+    )
+}
+
+fn rejection(path: &str) -> String {
+    format!(
+        "{path:?} could replace a file of the source, which takes precedence. A resource that manages it is planned again. \
+         Remove the file from the source, or write to another path in the module's directory."
+    )
+}
+
+#[cfg(test)]
+mod tests {
+    use std::{fs, path::Path};
+
+    use super::*;
+    use crate::run::workdir::Workdirs;
+
+    fn bundle(paths: &[&str]) -> Bundle {
+        Bundle::of_texts(paths.iter().map(|path| ((*path).to_owned(), "source".to_owned())).collect())
+    }
+
+    /// Writes files of these sizes, with a limit of 100 bytes. Size 0 deletes a file. A resource refers to `named`.
+    fn apply(kept: Changes, writes: &[(&str, usize)]) -> (Changes, Vec<String>) {
+        let (base, bundle) = (tempfile::tempdir().unwrap(), bundle(&["main.tf"]));
+        let kept = Snapshot::of(&bundle).additions(kept);
+        let restored = kept.untouched_by(&Changes::default());
+        let initial = Snapshot::of(&bundle).with(kept);
+        let all = Workdirs::new(base.path().to_owned(), None);
+        let workdir = all.prepare(Path::new("app"), "uid", &initial).unwrap();
+        for (path, size) in writes {
+            let path = workdir.path().join(path);
+            fs::create_dir_all(path.parent().unwrap()).unwrap();
+            match size {
+                0 => fs::remove_file(path).unwrap(),
+                _ => fs::write(path, vec![0; *size]).unwrap(),
+            }
+        }
+        let directory = AppliedDirectory {
+            workdir: &workdir,
+            bundle: &bundle,
+            initial: &initial,
+            restored: &restored,
+        };
+        directory.capture(|| ["named".to_owned(), "main.tf".to_owned()].into(), 100)
+    }
+
+    fn names(files: &Changes) -> String {
+        Vec::from_iter(files.untouched_by(&Changes::default())).join(" ")
+    }
+
+    #[test]
+    fn files_are_kept_until_an_apply_deletes_them() {
+        let (first, _) = apply(Changes::default(), &[("out/a", 1), ("b", 1)]);
+        let (second, warnings) = apply(first, &[("c", 1), ("b", 0)]);
+        assert_eq!((&*names(&second), warnings.len()), ("c out/a", 0));
+        assert!(apply(second, &[("c", 0), ("out/a", 0)]).0.is_empty());
+    }
+
+    #[test]
+    fn the_source_takes_precedence() {
+        for path in ["main.tf", ".terraform.lock.hcl"] {
+            let (files, warnings) = apply(Changes::default(), &[(path, 1)]);
+            assert!(files.is_empty() && warnings[0].contains(path), "{path}");
+        }
+        let (files, _) = apply(Changes::default(), &[("a", 1), ("b", 1), ("c/x", 1), ("d/x", 1)]);
+        let later = Snapshot::of(&bundle(&["a", "b/x", "c"]));
+        assert_eq!(names(&later.additions(files)), "d d/x");
+    }
+
+    #[test]
+    fn named_and_earlier_files_survive_an_excess() {
+        for size in [60, 200] {
+            let (first, _) = apply(Changes::default(), &[("earlier", 50)]);
+            let (files, warnings) = apply(first, &[("build/large", size), ("build/small", 1), ("named", 1)]);
+            assert_eq!(names(&files), "earlier named");
+            assert!(warnings[0].contains("work.planFilesMiB"));
+        }
+    }
+
+    #[test]
+    fn only_the_files_of_plans_distinguish_two_plans() {
+        let files = |writes: &[(&str, usize)]| apply(Changes::default(), writes).0;
+        let (old, new) = (["old".to_owned()].into(), ["new".to_owned()].into());
+        let approved = files(&[("zip", 1), ("old", 1)]);
+        assert!(files(&[("zip", 1), ("new", 1)]).continues(&new, &approved, &old));
+        assert!(!files(&[("zip", 2), ("new", 1)]).continues(&new, &approved, &old));
+        assert!(!files(&[("new", 1)]).continues(&new, &approved, &old));
+    }
+}
