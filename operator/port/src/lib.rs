@@ -11,7 +11,8 @@
 //! | [`HostServices`] | Supply time and randomness |
 //! | [`Progress`] | Receive progress events |
 //!
-//! Modules in import order: `provisioner`, `provider`, `messages`, `store`, `progress`, `remote_state`, `backends`, `host`, `stop`.
+//! Modules in import order: `provisioner`, `provider`, `messages`, `store`, `progress`, `remote_state`,
+//! `object_backend`, `backends`, `host`, `stop`.
 //!
 //! # Invariants
 //!
@@ -23,6 +24,7 @@ mod backends;
 mod compat;
 mod host;
 mod messages;
+mod object_backend;
 mod progress;
 mod provider;
 mod provisioner;
@@ -40,9 +42,10 @@ pub use messages::{
     ProviderDiag, ProviderFunctionError, ProviderResponse, ReadDataRequest, ReadRequest, RefreshedObject,
     RenewedResource, UpgradeRequest, is_outcome_known,
 };
+pub use object_backend::{AzureBackend, GcsBackend, ObjectBackend, S3Storage};
 pub use progress::{ActionInvocation, Activity, DisplayId, Event, NoProgress, Progress, Task};
 pub use provider::{OutputSink, Provider, Providers};
 pub use provisioner::{ProvisionRequest, Provisioners};
-pub use remote_state::{ClusterAccess, RemoteStateLocation, RemoteStateReader};
+pub use remote_state::{BackendLocation, ClusterAccess, RemoteStateLocation, RemoteStateReader};
 pub use stop::StopFlag;
 pub use store::{DeposedKeyChange, Intent, Outcome, Record, RunStore, Subject};

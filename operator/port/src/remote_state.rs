@@ -5,7 +5,20 @@ use std::{collections::BTreeMap, sync::Arc};
 use ashlar_value::Value;
 use async_trait::async_trait;
 
-use crate::backends::{HttpBackend, S3Backend};
+use crate::{
+    backends::{HttpBackend, S3Backend},
+    object_backend::ObjectBackend,
+};
+
+/// The decoded arguments of any supported backend.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum BackendLocation {
+    /// Backend `local`, `http` or `kubernetes`.
+    Basic(RemoteStateLocation),
+    /// Backend `s3`, `gcs` or `azurerm`.
+    Object(Box<ObjectBackend>),
+}
 
 /// The location of another state, from the arguments of `terraform_remote_state`.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -55,6 +68,24 @@ pub trait RemoteStateReader: Send + Sync {
         location: &RemoteStateLocation,
         workspace: &str,
     ) -> Result<Option<BTreeMap<Arc<str>, Value>>, String>;
+
+    /// Like [`Self::outputs`], for a state in object storage. The default passes `s3` to that method.
+    async fn object_outputs(
+        &self,
+        backend: &ObjectBackend,
+        workspace: &str,
+    ) -> Result<Option<BTreeMap<Arc<str>, Value>>, String> {
+        match backend {
+            ObjectBackend::S3(s3) if s3.partial_web_identity.is_none() => {
+                self.outputs(&RemoteStateLocation::S3(s3.backend.clone().into()), workspace)
+                    .await
+            }
+            _ => Err(format!(
+                "This run cannot read the {} backend with these arguments.",
+                backend.kind()
+            )),
+        }
+    }
 
     /// The strings in the outputs read so far that must be redacted, although they are not marked as sensitive.
     fn unmarked_secrets(&self) -> Vec<String> {

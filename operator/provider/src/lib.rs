@@ -21,7 +21,7 @@
 //! Each module imports only those below it.
 //!
 //! - `plugins`: the providers of one run
-//! - `builtin`: the in-process `terraform` provider
+//! - `builtin`: the in-process `terraform` provider, and the arguments of backends
 //! - `pool`: process reuse between runs
 //! - `rpc`: the connection to a plugin, and its calls
 //! - `schema`: schema conversion and caching
@@ -47,7 +47,7 @@ mod sandbox;
 mod schema;
 mod sidecar;
 
-pub use builtin::{Builtin, UuidGenerator};
+pub use builtin::{Builtin, UuidGenerator, decode_backend};
 #[doc(hidden)]
 pub use compat::*;
 pub use memory::{MemoryGate, container_memory_limit, container_memory_percent};

@@ -3,7 +3,7 @@
 //! [`Fetcher`] resolves a source to a revision, downloads it, unpacks it into a temporary directory and moves the
 //! result into a content-addressed cache. It returns [`Content`] and, for a module, a [`Pin`] that detects later
 //! changes. [`Client`] exposes the same HTTP client to the provider installer, and [`content_store`] backs both
-//! caches. [`BackendClient`] downloads states from the `s3` and `http` backends for `terraform_remote_state`.
+//! caches. [`BackendClient`] reads states from Terraform's backends, and writes them to object storage.
 //!
 //! Callers pass [`Limits`], an [`EgressPolicy`] and [`Credentials`] or a [`Keyring`]. Proxy and CA
 //! settings come from the process environment. Errors are [`FetchError`]s, classified by [`FetchErrorKind`].
@@ -61,7 +61,7 @@ mod tree;
 pub use address::redacted;
 pub use archive::{unpack_into, zip::check_zip};
 pub use auth::{Credentials, GitHubApp, Keyring, rsa_key};
-pub use backend::{BackendClient, BackendEnvironment};
+pub use backend::{BackendClient, BackendEnvironment, BackendLock, ObjectVersion, StateObject, WriteOutcome};
 pub use cache::{Content, content_store};
 pub use client::{Client, Endpoint, Reply, oci::OciRepository};
 #[doc(hidden)]

@@ -1,4 +1,10 @@
-//! Commands fail instead of guessing where the state is stored.
+//! Commands fail instead of guessing where the state is stored. The submodules test the backends in object storage.
+
+mod credentials;
+mod emulators;
+mod network;
+mod remote;
+mod writes;
 
 use std::fs;
 

@@ -20,11 +20,12 @@ use ashlar_port::{
     UpgradeRequest,
 };
 use ashlar_value::{
-    Path, Type, Value, json,
+    Dialect, Path, Type, Value, json,
     schema::{LazyMap, ProviderSchema, Schema},
 };
 use async_trait::async_trait;
 
+pub use self::remote_state::decode_backend;
 use self::{
     common::{attribute, check_resource_type, error, failure, schema},
     data::{DATA_TYPE, apply_data, data_schema, plan_data},
@@ -38,12 +39,22 @@ pub type UuidGenerator = Arc<dyn Fn() -> String + Send + Sync>;
 pub struct Builtin {
     uuids: UuidGenerator,
     states: Arc<dyn RemoteStateReader>,
+    dialect: Dialect,
 }
 
 impl Builtin {
     /// Creates the provider. `uuids` generates resource IDs, and `states` reads the outputs of remote states.
     pub fn new(uuids: UuidGenerator, states: Arc<dyn RemoteStateReader>) -> Self {
-        Self { uuids, states }
+        Self {
+            uuids,
+            states,
+            dialect: Dialect::default(),
+        }
+    }
+
+    /// Accepts the backend arguments of `dialect` in `terraform_remote_state`.
+    pub fn with_dialect(self, dialect: Dialect) -> Self {
+        Self { dialect, ..self }
     }
 
     /// Returns the provider's schema.
@@ -113,7 +124,7 @@ impl Provider for Builtin {
     }
 
     async fn validate_data(&self, _kind: &str, config: &Value) -> Vec<ProviderDiag> {
-        remote_state::validate(config)
+        remote_state::validate(config, self.dialect)
     }
 
     async fn validate_ephemeral(&self, kind: &str, _config: &Value) -> Vec<ProviderDiag> {
@@ -213,7 +224,7 @@ impl Provider for Builtin {
         &self,
         request: ReadDataRequest<'_>,
     ) -> ProviderResponse<(Option<Value>, Option<Deferred>)> {
-        remote_state::read(request.config, &*self.states).await
+        remote_state::read(request.config, &*self.states, self.dialect).await
     }
 
     async fn call_function(&self, name: &str, args: &[Value]) -> Result<Value, ProviderFunctionError> {

@@ -48,6 +48,7 @@ pub struct Plugins {
     file_digest: FileDigest,
     uuids: UuidGenerator,
     states: Arc<dyn RemoteStateReader>,
+    dialect: ashlar_value::Dialect,
     warm: Option<PoolAccess>,
     memory: RunGate,
     sidecar_locks: Arc<SidecarLocks>,
@@ -119,6 +120,7 @@ impl Plugins {
             file_digest: Arc::new(read_digest),
             uuids: Arc::new(move || host.uuid()),
             states,
+            dialect: ashlar_value::Dialect::default(),
             warm: None,
             memory: RunGate::new(MemoryGate::shared()),
             sidecar_locks: Arc::default(),
@@ -129,6 +131,12 @@ impl Plugins {
     /// Uses `file_digest` to verify a binary before its schema is cached, instead of reading the binary again.
     pub fn with_file_digest(mut self, file_digest: FileDigest) -> Self {
         self.file_digest = file_digest;
+        self
+    }
+
+    /// Selects the dialect of the built-in provider.
+    pub fn with_dialect(mut self, dialect: ashlar_value::Dialect) -> Self {
+        self.dialect = dialect;
         self
     }
 
@@ -273,7 +281,9 @@ impl Providers for Plugins {
 
     async fn start(&self, provider: &ashlar_addr::Provider) -> Result<Arc<dyn Provider>, Diags> {
         if provider.is_builtin() {
-            return Ok(Arc::new(Builtin::new(self.uuids.clone(), self.states.clone())));
+            return Ok(Arc::new(
+                Builtin::new(self.uuids.clone(), self.states.clone()).with_dialect(self.dialect),
+            ));
         }
         let slot = self.slot(provider)?;
         let loaded = {

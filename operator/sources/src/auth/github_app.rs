@@ -2,11 +2,6 @@
 
 use std::collections::BTreeMap;
 
-use base64::{Engine, engine::general_purpose::URL_SAFE_NO_PAD};
-use rsa::{
-    pkcs1v15::SigningKey,
-    signature::{SignatureEncoding, Signer},
-};
 use serde_json::json;
 
 use super::rsa_key;
@@ -86,29 +81,12 @@ impl GitHubApp {
 
     /// GitHub accepts a lifetime of ten minutes. The token is backdated in case the clocks differ.
     pub(crate) fn jwt(&self, now: i64) -> Result<String> {
-        let invalid = || {
+        let claims = json!({"iss": self.id, "iat": now - 60, "exp": now + 300});
+        rsa_key::sign_jwt(&self.private_key, None, &claims).ok_or_else(|| {
             FetchError::invalid(
                 "The Secret key githubAppPrivateKey must be an unencrypted RSA key in PEM format.",
             )
-        };
-        let key = rsa_key::read(&self.private_key)
-            .ok()
-            .flatten()
-            .ok_or_else(invalid)?;
-        let parts = [
-            json!({"alg": "RS256", "typ": "JWT"}),
-            json!({"iss": self.id, "iat": now - 60, "exp": now + 300}),
-        ];
-        let message = parts
-            .map(|part| URL_SAFE_NO_PAD.encode(part.to_string()))
-            .join(".");
-        let signature = SigningKey::<rsa::sha2::Sha256>::new(key)
-            .try_sign(message.as_bytes())
-            .map_err(|_| invalid())?;
-        Ok(format!(
-            "{message}.{}",
-            URL_SAFE_NO_PAD.encode(signature.to_vec())
-        ))
+        })
     }
 }
 

@@ -1,9 +1,18 @@
-//! RSA private keys, for GitHub Apps and SSH. SSH always uses them with SHA-2 signatures (RFC 8332).
+//! RSA private keys, for JWTs and SSH. SSH always uses them with SHA-2 signatures (RFC 8332).
 
 use std::sync::Arc;
 
-use base64::{Engine, engine::general_purpose::STANDARD};
-use rsa::{PrivateKey, pkcs1::DecodeRsaPrivateKey, pkcs8::DecodePrivateKey};
+use base64::{
+    Engine,
+    engine::general_purpose::{STANDARD, URL_SAFE_NO_PAD},
+};
+use rsa::{
+    PrivateKey,
+    pkcs1::DecodeRsaPrivateKey,
+    pkcs1v15::SigningKey,
+    pkcs8::DecodePrivateKey,
+    signature::{SignatureEncoding, Signer},
+};
 use russh::{
     client,
     keys::{
@@ -11,6 +20,7 @@ use russh::{
         ssh_key::private::{KeypairData, RsaKeypair},
     },
 };
+use serde_json::{Value, json};
 
 use crate::error::{FetchError, Result};
 
@@ -49,6 +59,23 @@ pub fn read(pem: &str) -> Result<Option<PrivateKey>> {
         return Ok(None);
     };
     PrivateKey::try_from(pair).map(Some).map_err(|_| malformed())
+}
+
+/// Creates an RS256 JWT. Returns `None` if `pem` is not a valid RSA key.
+pub(crate) fn sign_jwt(pem: &str, key_id: Option<&str>, claims: &Value) -> Option<String> {
+    let mut header = json!({"alg": "RS256", "typ": "JWT"});
+    if let Some(id) = key_id {
+        header["kid"] = id.into();
+    }
+    let message = [&header, claims]
+        .map(|part| URL_SAFE_NO_PAD.encode(part.to_string()))
+        .join(".");
+    let key = SigningKey::<rsa::sha2::Sha256>::new(read(pem).ok()??);
+    let signature = key.try_sign(message.as_bytes()).ok()?;
+    Some(format!(
+        "{message}.{}",
+        URL_SAFE_NO_PAD.encode(signature.to_vec())
+    ))
 }
 
 /// Authenticates with an RSA key, and returns whether the server accepted it.

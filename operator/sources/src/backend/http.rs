@@ -11,7 +11,8 @@ use crate::{
 };
 
 impl BackendClient {
-    /// Downloads the state of an `http` backend. Arguments take precedence over `TF_HTTP_*` variables.
+    /// Downloads the state of an `http` backend. Arguments take precedence over `TF_HTTP_*` variables. A missing or
+    /// empty state is `None`.
     pub async fn read_http(
         &self,
         backend: &HttpBackend,

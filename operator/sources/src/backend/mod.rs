@@ -1,19 +1,30 @@
-//! Downloads states from Terraform's `s3` and `http` backends. Nothing is written or locked.
+//! Reads states from Terraform's `s3`, `gcs`, `azurerm` and `http` backends, and writes them to the first three. Locks
+//! are observed, but never taken.
 //!
 //! Variables and files come only from the caller's [`BackendEnvironment`]. No metadata service is ever contacted.
 
 mod aws;
+mod azure;
+mod connection;
+mod google;
 mod http;
+mod lock;
+mod objects;
 
 use std::time::Instant;
 
 use ashlar_port::SecretString;
 
+use self::connection::Connection;
+pub use self::{
+    lock::BackendLock,
+    objects::{ObjectVersion, StateObject, WriteOutcome},
+};
 use crate::{
     address::Address,
     auth::Credentials,
     egress::EgressPolicy,
-    error::{FetchError, Result},
+    error::{FetchError, Result, quoted},
     http::HttpClient,
     limits::Limits,
 };
@@ -33,7 +44,7 @@ pub trait BackendEnvironment: Send + Sync {
     fn has_home(&self) -> bool;
 }
 
-/// Downloads states. A missing or empty state is `None`.
+/// Reads and writes the states in Terraform's backends.
 pub struct BackendClient {
     http: HttpClient,
 }
@@ -44,6 +55,14 @@ impl BackendClient {
         Ok(Self {
             http: HttpClient::new(egress, limits)?,
         })
+    }
+
+    fn connection(&self) -> Connection {
+        Connection {
+            client: self.http.clone(),
+            trust: Credentials::default(),
+            deadline: self.deadline(),
+        }
     }
 
     fn with_retries(&self, retries: Option<u32>) -> HttpClient {
@@ -69,6 +88,44 @@ impl BackendClient {
     fn max_state_bytes(&self) -> usize {
         usize::try_from(self.http.limits.package_bytes).unwrap_or(usize::MAX)
     }
+}
+
+/// The value of an argument, or of the first of its variables that is set.
+struct Setting {
+    value: String,
+    variable: Option<String>,
+}
+
+impl Setting {
+    fn find(
+        argument: Option<&SecretString>,
+        variables: &[&str],
+        environment: &dyn BackendEnvironment,
+    ) -> Option<Self> {
+        let lookup = |name: &&str| Some((environment.variable(name)?, Some((*name).to_owned())));
+        let (value, variable) = match argument {
+            Some(argument) => (argument.0.clone(), None),
+            None => variables.iter().find_map(lookup)?,
+        };
+        // A value from a Secret often ends with a newline.
+        Some(Self {
+            value: value.trim().to_owned(),
+            variable,
+        })
+    }
+}
+
+fn read_required(environment: &dyn BackendEnvironment, path: &str, variable: Option<&str>) -> Result<String> {
+    let text = environment
+        .read_file(path, variable)
+        .map_err(FetchError::invalid)?;
+    text.ok_or_else(|| {
+        let origin = variable.unwrap_or("the backend's settings");
+        FetchError::invalid(format!(
+            "The file {} does not exist. Check the path in {origin}.",
+            quoted(path)
+        ))
+    })
 }
 
 /// The error omits the URL, which may contain a password.

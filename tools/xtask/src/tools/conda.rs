@@ -64,6 +64,19 @@ pub(super) const COMPARISON_PROVIDERS: Packages = Packages::new(
         "terraform-provider-null==3.3.0",
     ],
 );
+/// Node.js, and the shared libraries that it needs.
+pub(super) const NODEJS: Packages = Packages::new(
+    "nodejs",
+    &[
+        "nodejs==22.22.3",
+        "icu==78.3",
+        "libgcc==16.2.0",
+        "libstdcxx==16.2.0",
+        "libuv==1.52.1",
+        "libzlib==1.3.2",
+        "openssl==3.6.5",
+    ],
+);
 pub(super) const PROMETHEUS: Packages = Packages::new("prometheus", &["prometheus==2.34.0"]);
 pub(super) const CARGO_DENY: Packages = Packages::new("cargo-deny", &["cargo-deny==0.19.0"]);
 pub(super) const LINTERS: Packages = Packages::new(

@@ -124,6 +124,16 @@ pub(super) const GITOPS: Module = Module {
     copies: &[],
 };
 
+/// An emulator of Google Cloud Storage.
+pub(super) const FAKE_GCS: Module = Module {
+    name: "fake-gcs",
+    folder: "tools/fake-gcs",
+    sources: Sources::Pins,
+    flags: UNOPTIMIZED,
+    programs: &[plain("fake-gcs-server", "github.com/fsouza/fake-gcs-server")],
+    copies: &[],
+};
+
 /// Servers of sources.
 pub(super) const HOSTS: Module = Module {
     name: "hosts",

@@ -8,6 +8,7 @@ mod fuzz;
 mod go;
 mod kubernetes;
 mod mirror;
+mod npm;
 mod python;
 
 use std::collections::BTreeMap;
@@ -47,6 +48,12 @@ pub enum Group {
     Clouds,
     /// The tools of `Clouds`, and a mirror that also has google, helm, null and cloudinit; built only when named.
     Comparison,
+    /// moto without the providers.
+    Moto,
+    /// Azurite, an emulator of Azure Storage, with Node.js; installed only when named.
+    Azurite,
+    /// fake-gcs-server, an emulator of Google Cloud Storage; built only when named.
+    FakeGcs,
     /// A proxy that records the requests to a provider; built where it is needed.
     Recorder,
     /// cargo-fuzz; built only when named.
@@ -129,7 +136,23 @@ impl Group {
                 let (plugins, settings) = mirror::join(&providers)?;
                 files.insert("ASHLAR_CLOUD_MIRROR", plugins);
                 files.insert("ASHLAR_CLOUD_TERRAFORM_CONFIG", settings);
+                Group::Moto.build(files)?;
+            }
+            Group::Moto => {
                 files.insert("ASHLAR_MOTO", python::install("moto", &[python::MOTO])?);
+            }
+            Group::Azurite => {
+                files.insert("ASHLAR_NODEJS", conda::NODEJS.program("node")?);
+                files.insert(
+                    "ASHLAR_AZURITE",
+                    npm::install("azurite")?.join(".bin/azurite-blob"),
+                );
+            }
+            Group::FakeGcs => {
+                files.insert(
+                    "ASHLAR_FAKE_GCS",
+                    go::build(&go::FAKE_GCS)?.join("fake-gcs-server"),
+                );
             }
             Group::Comparison => {
                 Group::Clouds.build(files)?;

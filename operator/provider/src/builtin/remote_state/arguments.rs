@@ -61,6 +61,15 @@ impl<'a> Arguments<'a> {
         Ok(self.string(name)?.map(SecretString))
     }
 
+    /// Those of these string arguments that are set, by name.
+    pub(super) fn secrets(&mut self, names: &[&str]) -> Result<BTreeMap<String, SecretString>, ProviderDiag> {
+        let mut secrets = BTreeMap::new();
+        for name in names {
+            secrets.extend(self.secret(name)?.map(|value| ((*name).to_owned(), value)));
+        }
+        Ok(secrets)
+    }
+
     pub(super) fn bool(&mut self, name: &str) -> Result<Option<bool>, ProviderDiag> {
         self.take(name, "true or false", |value| {
             convert(value, &Type::Bool).ok()?.as_bool()

@@ -6,27 +6,32 @@
 //! `internal/backend/local` and `internal/backend/remote-state/kubernetes`.
 
 mod arguments;
+mod azure;
+mod backend_block;
+mod gcs;
 mod http;
 mod s3;
 
 use std::{collections::BTreeMap, sync::Arc};
 
 use ashlar_port::{
-    ClusterAccess, Deferred, ProviderDiag, ProviderResponse, RemoteStateLocation, RemoteStateReader,
+    BackendLocation, ClusterAccess, Deferred, ObjectBackend, ProviderDiag, ProviderResponse,
+    RemoteStateLocation, RemoteStateReader,
 };
-use ashlar_value::{Data, Path, Type, Value};
+use ashlar_value::{Data, Dialect, Path, Type, Value, convert};
 
 use self::arguments::Arguments;
+pub use self::backend_block::decode_backend;
 use super::common::{error, failure, get};
 
 const INVALID: &str = "Invalid backend configuration";
 const DEFAULT_WORKSPACE: &str = "default";
 
 /// Validates the arguments that are already known, without reading the state.
-pub(super) fn validate(config: &Value) -> Vec<ProviderDiag> {
+pub(super) fn validate(config: &Value, dialect: Dialect) -> Vec<ProviderDiag> {
     let is_final = get(config, "backend").is_known() && get(config, "config").is_wholly_known();
     let backend = object_argument(config, "config", INVALID)
-        .and_then(|_| is_final.then(|| location(config)).transpose());
+        .and_then(|_| is_final.then(|| location(config, dialect)).transpose());
     let defaults = object_argument(config, "defaults", "Invalid default values");
     backend.err().into_iter().chain(defaults.err()).collect()
 }
@@ -52,28 +57,35 @@ fn attribute_error(name: &str, summary: &str, detail: impl Into<String>) -> Prov
 }
 
 /// Decodes the location of the state from the `backend` and `config` arguments.
-fn location(config: &Value) -> Result<RemoteStateLocation, ProviderDiag> {
+fn location(config: &Value, dialect: Dialect) -> Result<BackendLocation, ProviderDiag> {
     let backend = get(config, "backend");
     let arguments = object_argument(config, "config", INVALID)?;
-    let backend = backend.as_str().map_or("", |name| &**name);
-    let supported: &[&str] = match backend {
-        "local" => &["path", "workspace_dir"],
-        "kubernetes" => &["secret_suffix", "namespace", "config_path", "config_context"],
-        "s3" => {
-            return s3::decode(Arguments::new(backend, &arguments))
-                .map(|s3| RemoteStateLocation::S3(s3.into()));
-        }
-        "http" => {
-            return http::decode(Arguments::new(backend, &arguments))
-                .map(|http| RemoteStateLocation::Http(http.into()));
-        }
+    decode(backend.as_str().map_or("", |name| &**name), &arguments, dialect)
+}
+
+fn decode(backend: &str, values: &Value, dialect: Dialect) -> Result<BackendLocation, ProviderDiag> {
+    let arguments = Arguments::new(backend, values);
+    let object = |backend| BackendLocation::Object(Box::new(backend));
+    Ok(match backend {
+        "local" | "kubernetes" => BackendLocation::Basic(decode_local_or_kubernetes(backend, values)?),
+        "http" => BackendLocation::Basic(RemoteStateLocation::Http(http::decode(arguments)?.into())),
+        "s3" => object(ObjectBackend::S3(s3::decode(arguments, dialect)?.into())),
+        "gcs" => object(ObjectBackend::Gcs(gcs::decode(arguments, dialect)?.into())),
+        "azurerm" => object(ObjectBackend::Azure(azure::decode(arguments, dialect)?.into())),
         other => {
             let detail = format!(
-                "terraform_remote_state does not support backend {other:?}. Use \"local\", \
-                 \"kubernetes\", \"s3\" or \"http\", or pass the values as input variables."
+                "Ashlar does not support backend {other:?}. Use \"s3\", \"gcs\", \"azurerm\", \"http\", \
+                 \"kubernetes\" or \"local\"."
             );
             return Err(attribute_error("backend", INVALID, detail));
         }
+    })
+}
+
+fn decode_local_or_kubernetes(backend: &str, arguments: &Value) -> Result<RemoteStateLocation, ProviderDiag> {
+    let supported: &[&str] = match backend {
+        "local" => &["path", "workspace_dir"],
+        _ => &["secret_suffix", "namespace", "config_path", "config_context"],
     };
     let mut strings: BTreeMap<&str, String> = BTreeMap::new();
     let mut access = ClusterAccess::default();
@@ -152,7 +164,8 @@ fn decode_non_string_argument(
         "labels" | "load_config_file" => {}
         "config_paths" | "in_cluster_config" if value.is_null() => {}
         "in_cluster_config" => {
-            access.in_cluster = Some(value.as_bool().ok_or_else(|| wrong_type("true or false"))?)
+            let flag = convert(value, &Type::Bool).ok().and_then(|value| value.as_bool());
+            access.in_cluster = Some(flag.ok_or_else(|| wrong_type("true or false"))?)
         }
         "config_paths" => {
             let (Data::List(_, items) | Data::Tuple(items)) = value.data() else {
@@ -170,21 +183,28 @@ fn decode_non_string_argument(
 pub(super) async fn read(
     config: &Value,
     states: &dyn RemoteStateReader,
+    dialect: Dialect,
 ) -> ProviderResponse<(Option<Value>, Option<Deferred>)> {
-    match try_read(config, states).await {
+    match try_read(config, states, dialect).await {
         Ok(value) => ProviderResponse::ok((Some(value), None)),
         Err(diag) => failure(diag),
     }
 }
 
-async fn try_read(config: &Value, states: &dyn RemoteStateReader) -> Result<Value, ProviderDiag> {
-    let location = location(config)?;
+async fn try_read(
+    config: &Value,
+    states: &dyn RemoteStateReader,
+    dialect: Dialect,
+) -> Result<Value, ProviderDiag> {
+    let location = location(config, dialect)?;
     let workspace = get(config, "workspace");
     let workspace = workspace.as_str().map_or(DEFAULT_WORKSPACE, |name| &**name);
-    let stored = states
-        .outputs(&location, workspace)
-        .await
-        .map_err(|reason| attribute_error("backend", "Error loading state error", reason))?;
+    let stored = match &location {
+        BackendLocation::Basic(location) => states.outputs(location, workspace).await,
+        BackendLocation::Object(backend) => states.object_outputs(backend, workspace).await,
+        _ => Err("This backend cannot be read.".to_owned()),
+    };
+    let stored = stored.map_err(|reason| attribute_error("backend", "Error loading state error", reason))?;
     let Some(stored) = stored else {
         let detail = format!(
             "The backend has no state for workspace {workspace:?}. Check the workspace and config \
@@ -254,7 +274,7 @@ mod tests {
     }
 
     async fn check(config: &Value, expected: Result<Value, &str>) {
-        let response = read(config, &SingleState).await;
+        let response = read(config, &SingleState, Dialect::Terraform).await;
         match expected {
             Ok(outputs) => {
                 assert!(response.diags.is_empty(), "{:?}", response.diags);
@@ -287,6 +307,7 @@ mod tests {
         )
         .await;
         for (backend, arguments) in [
+            ("consul", null()),
             ("gcs", null()),
             ("s3", null()),
             ("local", Value::string("x")),
@@ -315,7 +336,11 @@ mod tests {
             ("config_context", Value::string("c")),
             ("in_cluster_config", Value::bool(false)),
         ]);
-        let actual = location(&config("kubernetes", arguments, null(), null())).unwrap();
+        let actual = location(
+            &config("kubernetes", arguments, null(), null()),
+            Dialect::Terraform,
+        )
+        .unwrap();
         let expected = RemoteStateLocation::Kubernetes {
             namespace: None,
             suffix: "s".to_owned(),
@@ -326,19 +351,22 @@ mod tests {
                 in_cluster: Some(false),
             },
         };
-        assert_eq!(actual, expected);
+        assert_eq!(actual, BackendLocation::Basic(expected));
         let invalid = Value::object([
             ("secret_suffix", Value::string("s")),
             ("config_paths", Value::string("x")),
         ]);
-        assert!(location(&config("kubernetes", invalid, null(), null())).is_err());
+        assert!(location(&config("kubernetes", invalid, null(), null()), Dialect::Terraform).is_err());
     }
 
     #[test]
     fn validation_accepts_unknown_arguments() {
         let unknown = Value::object([("path", Value::unknown(Type::String))]);
-        assert!(validate(&config("local", unknown, null(), null())).is_empty());
-        let actual = validate(&config("s3", null(), Value::string("x"), null()));
+        assert!(validate(&config("local", unknown, null(), null()), Dialect::Terraform).is_empty());
+        let actual = validate(
+            &config("s3", null(), Value::string("x"), null()),
+            Dialect::Terraform,
+        );
         assert_eq!(actual.len(), 2);
     }
 }

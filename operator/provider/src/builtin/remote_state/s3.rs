@@ -1,28 +1,25 @@
 //! Decodes the `config` of the `s3` backend.
 
-use ashlar_port::{AccessKey, AssumeRole, ProviderDiag, S3Backend, WebIdentityToken};
+use ashlar_port::{AccessKey, AssumeRole, ProviderDiag, S3Backend, S3Storage, WebIdentityToken};
+use ashlar_value::Dialect;
 
 use super::arguments::Arguments;
 
-/// These affect only writing, locking, or checks and services that reading does not use.
-const IGNORED: [&str; 14] = [
-    "acl",
-    "dynamodb_endpoint",
-    "dynamodb_table",
+/// These affect only checks and services that Ashlar does not use.
+const IGNORED: [&str; 8] = [
     "ec2_metadata_service_endpoint",
     "ec2_metadata_service_endpoint_mode",
     "iam_endpoint",
-    "kms_key_id",
     "retry_mode",
     "skip_credentials_validation",
     "skip_metadata_api_check",
     "skip_region_validation",
     "skip_requesting_account_id",
-    "skip_s3_checksum",
-    "use_lockfile",
 ];
+const WEB_IDENTITY: &str = "assume_role_with_web_identity";
+const ONE_TOKEN: &str = "or web_identity_token_file must be set, but not both";
 
-pub(super) fn decode(mut arguments: Arguments<'_>) -> Result<S3Backend, ProviderDiag> {
+pub(super) fn decode(mut arguments: Arguments<'_>, dialect: Dialect) -> Result<S3Storage, ProviderDiag> {
     arguments.ignore(&IGNORED);
     arguments.unsupported(
         &["insecure"],
@@ -32,15 +29,15 @@ pub(super) fn decode(mut arguments: Arguments<'_>) -> Result<S3Backend, Provider
         &["http_proxy", "https_proxy", "no_proxy"],
         "Requests use the proxy settings of the operator or the CLI, so remove the argument",
     )?;
-    arguments.unsupported(
-        &["role_arn", "session_name", "external_id"],
-        "Move it into the assume_role object",
-    )?;
     let endpoints = arguments.object("endpoints", |endpoints| {
-        endpoints.ignore(&["dynamodb", "iam", "sso"]);
-        Ok((endpoints.secret("s3")?, endpoints.secret("sts")?))
+        endpoints.ignore(&["iam", "sso"]);
+        Ok((
+            endpoints.secret("s3")?,
+            endpoints.secret("sts")?,
+            endpoints.secret("dynamodb")?,
+        ))
     })?;
-    let (s3_endpoint, sts_endpoint) = endpoints.unwrap_or_default();
+    let (s3_endpoint, sts_endpoint, dynamodb_endpoint) = endpoints.unwrap_or_default();
     let mut shared_credentials_files = arguments.list("shared_credentials_files")?;
     shared_credentials_files.extend(arguments.string("shared_credentials_file")?);
     let backend = S3Backend {
@@ -63,7 +60,7 @@ pub(super) fn decode(mut arguments: Arguments<'_>) -> Result<S3Backend, Provider
         profile: arguments.string("profile")?,
         shared_config_files: arguments.list("shared_config_files")?,
         shared_credentials_files,
-        web_identity: arguments.object("assume_role_with_web_identity", web_identity)?,
+        web_identity: None,
         assume_role: arguments.object("assume_role", assume_role)?,
         allowed_account_ids: arguments.list("allowed_account_ids")?,
         forbidden_account_ids: arguments.list("forbidden_account_ids")?,
@@ -83,7 +80,55 @@ pub(super) fn decode(mut arguments: Arguments<'_>) -> Result<S3Backend, Provider
             });
         }
     }
-    arguments.finish().map(|()| backend)
+    let mut storage = S3Storage::from(backend);
+    storage.acl = arguments.string("acl")?;
+    storage.kms_key_id = arguments.string("kms_key_id")?;
+    storage.skip_checksum = arguments.bool("skip_s3_checksum")?.unwrap_or(false);
+    storage.use_lockfile = arguments.bool("use_lockfile")?.unwrap_or(false);
+    storage.dynamodb_table = arguments.string("dynamodb_table")?;
+    storage.dynamodb_endpoint = dynamodb_endpoint.or(arguments.secret("dynamodb_endpoint")?);
+    match dialect {
+        Dialect::Terraform => {
+            arguments.unsupported(
+                &["role_arn", "session_name", "external_id"],
+                "Move it into the assume_role object",
+            )?;
+            arguments.unsupported(&["state_tags", "lock_tags"], "Select the OpenTofu dialect")?;
+            storage.backend.web_identity = arguments.object(WEB_IDENTITY, web_identity)?;
+        }
+        Dialect::OpenTofu => decode_opentofu(&mut arguments, &mut storage)?,
+    }
+    arguments.finish().map(|()| storage)
+}
+
+fn decode_opentofu(arguments: &mut Arguments<'_>, storage: &mut S3Storage) -> Result<(), ProviderDiag> {
+    arguments.ignore(&["lock_tags"]);
+    storage.tags = arguments.map("state_tags")?;
+    storage.partial_web_identity = arguments.object(WEB_IDENTITY, |arguments| {
+        let arn = arguments.string("role_arn")?.unwrap_or_default();
+        Ok((role(arn, arguments)?, web_identity_token(arguments)?))
+    })?;
+    let role = AssumeRole {
+        role_arn: arguments.string("role_arn")?.unwrap_or_default(),
+        session_name: arguments.string("session_name")?,
+        duration: arguments
+            .count("assume_role_duration_seconds")?
+            .map(|seconds| format!("{seconds}s")),
+        external_id: arguments.secret("external_id")?,
+        policy: arguments.string("assume_role_policy")?,
+        policy_arns: arguments.list("assume_role_policy_arns")?,
+        source_identity: None,
+        tags: arguments.map("assume_role_tags")?,
+        transitive_tag_keys: arguments.list("assume_role_transitive_tag_keys")?,
+    };
+    if storage.backend.assume_role.is_some() && role != AssumeRole::default() {
+        let problem = "conflicts with top-level role arguments such as role_arn. Move them into the object";
+        return Err(arguments.error("assume_role", problem));
+    }
+    if !role.role_arn.is_empty() {
+        storage.backend.assume_role = Some(role);
+    }
+    Ok(())
 }
 
 fn access_key(arguments: &mut Arguments<'_>) -> Result<Option<AccessKey>, ProviderDiag> {
@@ -97,9 +142,9 @@ fn access_key(arguments: &mut Arguments<'_>) -> Result<Option<AccessKey>, Provid
 }
 
 /// The arguments that both ways of assuming a role accept.
-fn role(arguments: &mut Arguments<'_>) -> Result<AssumeRole, ProviderDiag> {
+fn role(role_arn: String, arguments: &mut Arguments<'_>) -> Result<AssumeRole, ProviderDiag> {
     Ok(AssumeRole {
-        role_arn: arguments.required("role_arn")?,
+        role_arn,
         session_name: arguments.string("session_name")?,
         duration: arguments.string("duration")?,
         policy: arguments.string("policy")?,
@@ -114,19 +159,25 @@ fn assume_role(arguments: &mut Arguments<'_>) -> Result<AssumeRole, ProviderDiag
         source_identity: arguments.string("source_identity")?,
         tags: arguments.map("tags")?,
         transitive_tag_keys: arguments.list("transitive_tag_keys")?,
-        ..role(arguments)?
+        ..role(arguments.required("role_arn")?, arguments)?
     })
 }
 
 fn web_identity(arguments: &mut Arguments<'_>) -> Result<(AssumeRole, WebIdentityToken), ProviderDiag> {
-    let value = arguments.secret("web_identity_token")?;
-    let token = match (value, arguments.string("web_identity_token_file")?) {
-        (Some(value), None) => WebIdentityToken::Value(value),
-        (None, Some(path)) => WebIdentityToken::File(path),
-        _ => {
-            let problem = "or web_identity_token_file must be set, but not both";
-            return Err(arguments.error("web_identity_token", problem));
-        }
-    };
-    Ok((role(arguments)?, token))
+    let token =
+        web_identity_token(arguments)?.ok_or_else(|| arguments.error("web_identity_token", ONE_TOKEN))?;
+    Ok((role(arguments.required("role_arn")?, arguments)?, token))
+}
+
+fn web_identity_token(arguments: &mut Arguments<'_>) -> Result<Option<WebIdentityToken>, ProviderDiag> {
+    let value = arguments
+        .secret("web_identity_token")?
+        .map(WebIdentityToken::Value);
+    let file = arguments
+        .string("web_identity_token_file")?
+        .map(WebIdentityToken::File);
+    if value.is_some() && file.is_some() {
+        return Err(arguments.error("web_identity_token", ONE_TOKEN));
+    }
+    Ok(value.or(file))
 }

@@ -1,10 +1,10 @@
 //! Selects the source of AWS credentials, in Terraform's order of precedence. Sends no requests.
 
-use ashlar_port::{AccessKey, AssumeRole, S3Backend, SecretString, WebIdentityToken};
+use ashlar_port::{AccessKey, AssumeRole, S3Storage, SecretString, WebIdentityToken};
 
 use super::profiles::{Profile, Profiles};
 use crate::{
-    backend::BackendEnvironment,
+    backend::{BackendEnvironment, read_required},
     error::{FetchError, Result, quoted},
 };
 
@@ -33,12 +33,15 @@ pub(super) enum CredentialSource {
 }
 
 pub(super) fn resolve(
-    backend: &S3Backend,
+    storage: &S3Storage,
     environment: &dyn BackendEnvironment,
     profiles: &Profiles,
 ) -> Result<CredentialChain> {
+    let backend = &storage.backend;
     let mut roles = Vec::new();
-    let source = if let Some((role, token)) = &backend.web_identity {
+    let source = if let Some((role, token)) = storage.partial_web_identity.clone() {
+        complete_web_identity(role, token, environment)?
+    } else if let Some((role, token)) = &backend.web_identity {
         match token {
             WebIdentityToken::Value(token) => {
                 CredentialSource::WebIdentity(role.clone().into(), token.clone())
@@ -164,19 +167,33 @@ fn web_identity(
     Ok(CredentialSource::WebIdentity(role.into(), SecretString(token)))
 }
 
-pub(super) fn read_required(
+/// Completes `assume_role_with_web_identity` from variables, as OpenTofu does. A token takes precedence over a file.
+fn complete_web_identity(
+    mut role: AssumeRole,
+    token: Option<WebIdentityToken>,
     environment: &dyn BackendEnvironment,
-    path: &str,
-    variable: Option<&str>,
-) -> Result<String> {
-    let text = environment
-        .read_file(path, variable)
-        .map_err(FetchError::invalid)?;
-    text.ok_or_else(|| {
-        let origin = variable.unwrap_or("the s3 backend's settings");
-        FetchError::invalid(format!(
-            "The file {} does not exist. Check the path in {origin}.",
-            quoted(path)
-        ))
-    })
+) -> Result<CredentialSource> {
+    let required = |argument: &str, variable: &str| {
+        environment.variable(variable).ok_or_else(|| {
+            FetchError::invalid(format!(
+                "Set {variable}, or {argument} in assume_role_with_web_identity of the s3 backend."
+            ))
+        })
+    };
+    if role.role_arn.is_empty() {
+        role.role_arn = required("role_arn", "AWS_ROLE_ARN")?;
+    }
+    role.session_name = role
+        .session_name
+        .or_else(|| environment.variable("AWS_ROLE_SESSION_NAME"));
+    match (token, environment.variable("AWS_WEB_IDENTITY_TOKEN")) {
+        (Some(WebIdentityToken::Value(SecretString(token))), _) | (_, Some(token)) => Ok(
+            CredentialSource::WebIdentity(role.into(), SecretString(token.trim().to_owned())),
+        ),
+        (Some(WebIdentityToken::File(path)), None) => web_identity(role, environment, &path, None),
+        (None, None) => {
+            let path = required("web_identity_token_file", TOKEN_FILE)?;
+            web_identity(role, environment, &path, Some(TOKEN_FILE))
+        }
+    }
 }

@@ -1,8 +1,8 @@
-//! Computes the URLs of the state object and of STS. Sends no requests.
+//! Computes the URLs of the state object, STS and DynamoDB. Sends no requests.
 
 use std::net::IpAddr;
 
-use ashlar_port::{S3Backend, SecretString};
+use ashlar_port::{S3Backend, S3Storage, SecretString};
 
 use super::{is_identifier, profiles::Profile};
 use crate::{
@@ -16,15 +16,18 @@ pub(super) struct Endpoints {
     pub(super) region: String,
     pub(super) sts: Address,
     pub(super) sts_region: String,
+    /// An error matters only if the table is used.
+    pub(super) dynamodb: Result<Address>,
 }
 
 impl Endpoints {
     pub(super) fn resolve(
-        backend: &S3Backend,
+        storage: &S3Storage,
         workspace: &str,
         environment: &dyn BackendEnvironment,
         profile: Option<&Profile>,
     ) -> Result<Self> {
+        let backend = &storage.backend;
         let variable = |name: &str| environment.variable(name);
         let region = backend.region.clone().or_else(|| variable("AWS_REGION"));
         let region = region.or_else(|| variable("AWS_DEFAULT_REGION")).ok_or_else(|| {
@@ -67,8 +70,9 @@ impl Endpoints {
         }
         let s3 = endpoint(&backend.s3_endpoint, "s3", &region)?;
         Ok(Self {
-            object: object_address(s3, backend, &object_key(backend, workspace)?),
+            object: object_address(s3, backend, &object_key(storage, workspace)?),
             sts: endpoint(&backend.sts_endpoint, "sts", &sts_region)?,
+            dynamodb: endpoint(&storage.dynamodb_endpoint, "dynamodb", &region),
             region,
             sts_region,
         })
@@ -105,15 +109,11 @@ fn aws_host(service: &str, region: &str, fips: bool, dualstack: bool) -> String 
     }
 }
 
-fn object_key(backend: &S3Backend, workspace: &str) -> Result<String> {
-    let key = match (workspace, &*backend.workspace_key_prefix) {
-        ("default", _) => backend.key.clone(),
-        (_, "") => format!("{workspace}/{}", backend.key),
-        (_, prefix) => format!("{prefix}/{workspace}/{}", backend.key),
-    };
+fn object_key(storage: &S3Storage, workspace: &str) -> Result<String> {
+    let key = storage.object_name(workspace);
     // URL normalization would select another object.
     let is_ambiguous = |segment: &str| matches!(segment, "" | "." | "..");
-    if is_ambiguous(&backend.bucket) || key.split('/').any(is_ambiguous) {
+    if is_ambiguous(&storage.backend.bucket) || key.split('/').any(is_ambiguous) {
         return Err(FetchError::invalid(format!(
             "The bucket or the object key {} has an empty, \".\" or \"..\" segment. Check the bucket, key and \
              workspace arguments.",

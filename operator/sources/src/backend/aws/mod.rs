@@ -1,76 +1,83 @@
-//! The `s3` backend: resolves the settings, obtains credentials from STS if necessary, and downloads one object.
+//! The `s3` backend: resolves the settings, obtains credentials from STS if necessary, and accesses one object.
 
 mod credentials;
+mod dynamodb;
 mod endpoints;
+mod headers;
 mod profiles;
 mod sts;
 
-use std::time::Instant;
+use ashlar_port::{AccessKey, S3Backend, S3Storage};
+use bytes::Bytes;
+use http::{HeaderMap, Method};
 
-use ashlar_port::{AccessKey, S3Backend};
-use base64::{Engine, engine::general_purpose::STANDARD};
-use http::{HeaderMap, HeaderValue};
-use md5::{Digest, Md5};
-
-use self::{credentials::read_required, endpoints::Endpoints, profiles::Profiles, sts::Sts};
-use super::{BackendClient, BackendEnvironment};
+use self::{dynamodb::Table, endpoints::Endpoints, profiles::Profiles, sts::Sts};
+use super::{
+    BackendClient, BackendEnvironment,
+    connection::{Connection, Download, is_identifier, service_error, set_precondition},
+    lock::BackendLock,
+    read_required,
+};
 use crate::{
     address::Address,
-    auth::{CredentialScope, Credentials},
+    auth::Credentials,
     error::{FetchError, Result, quoted},
-    http::{HttpClient, Request, Response, sigv4::sign},
+    http::{Request, Response, sigv4::sign},
 };
 
 /// Size limit for STS responses and error documents.
 const MAX_XML_BYTES: usize = 64 << 10;
-
-/// Sends the requests for one state.
-struct Connection {
-    client: HttpClient,
-    /// Contains only CA certificates.
-    trust: Credentials,
-    deadline: Instant,
-}
-
-impl Connection {
-    /// Never follows a redirect, which would pass the session token or web identity token to another URL.
-    async fn send(
-        &self,
-        address: &Address,
-        mut request: Request,
-        (service, region): (&str, &str),
-        key: Option<&AccessKey>,
-    ) -> Result<Response> {
-        if let Some(AccessKey { id, secret, token }) = key.cloned() {
-            let key = (id.0, secret.0, token.map(|token| token.0));
-            sign(&mut request, address, service, region, key).await?;
-        }
-        let auth = CredentialScope::for_origin(address, self.trust.clone());
-        self.client.send_without_redirects(address, &auth, &request).await
-    }
-}
+const READ_PERMISSIONS: &str = "s3:GetObject and s3:ListBucket";
+const WRITE_PERMISSIONS: &str = "for s3:PutObject and for any ACL, tags or KMS key";
 
 impl BackendClient {
-    /// Downloads the state of a workspace from an `s3` backend.
+    /// Downloads the state of a workspace from an `s3` backend. A missing or empty state is `None`.
     pub async fn read_s3(
         &self,
         backend: &S3Backend,
         workspace: &str,
         environment: &dyn BackendEnvironment,
     ) -> Result<Option<Vec<u8>>> {
+        let object = S3Object::open(self, &backend.clone().into(), workspace, environment).await?;
+        Ok(object
+            .read()
+            .await?
+            .map(|state| state.bytes)
+            .filter(|bytes| !bytes.is_empty()))
+    }
+}
+
+pub(super) struct S3Object {
+    connection: Connection,
+    endpoints: Endpoints,
+    key: AccessKey,
+    customer_key: HeaderMap,
+    storage: S3Storage,
+    /// `BUCKET/KEY`, which identifies the state in DynamoDB.
+    path: String,
+}
+
+impl S3Object {
+    pub(super) async fn open(
+        client: &BackendClient,
+        storage: &S3Storage,
+        workspace: &str,
+        environment: &dyn BackendEnvironment,
+    ) -> Result<Self> {
+        let backend = &storage.backend;
         let profiles = Profiles::load(backend, environment)?;
-        let endpoints = Endpoints::resolve(backend, workspace, environment, profiles.selected())?;
-        let chain = credentials::resolve(backend, environment, &profiles)?;
-        let headers = encryption_headers(backend, environment)?;
+        let endpoints = Endpoints::resolve(storage, workspace, environment, profiles.selected())?;
+        let chain = credentials::resolve(storage, environment, &profiles)?;
+        let customer_key = headers::customer_key(backend, environment)?;
         let trust = Credentials {
             authorities: ca_bundle(backend, environment, &profiles)?.map(String::into_bytes),
             ..Credentials::default()
         };
-        self.check_authorities(&trust, "The CA bundle of the s3 backend")?;
+        client.check_authorities(&trust, "The CA bundle of the s3 backend")?;
         let connection = Connection {
-            client: self.with_retries(backend.retries),
+            client: client.with_retries(backend.retries),
             trust,
-            deadline: self.deadline(),
+            deadline: client.deadline(),
         };
         let sts = Sts {
             connection: &connection,
@@ -81,24 +88,129 @@ impl BackendClient {
         if !backend.allowed_account_ids.is_empty() || !backend.forbidden_account_ids.is_empty() {
             check_account(backend, &sts.account_id(&key).await?)?;
         }
-        let request = Request {
-            headers,
-            ..Request::get(connection.deadline)
+        let path = format!("{}/{}", backend.bucket, storage.object_name(workspace));
+        Ok(Self {
+            connection,
+            endpoints,
+            key,
+            customer_key,
+            storage: storage.clone(),
+            path,
+        })
+    }
+
+    pub(super) async fn read(&self) -> Result<Option<Download>> {
+        self.get(&self.endpoints.object).await
+    }
+
+    pub(super) async fn lock(&self) -> Result<Option<BackendLock>> {
+        if self.storage.use_lockfile {
+            let mut address = self.endpoints.object.clone();
+            address.path.push_str(".tflock");
+            if let Some(lock) = self.get(&address).await? {
+                return Ok(Some(BackendLock::parse(&lock.bytes)));
+            }
+        }
+        match self.table() {
+            Some(table) => table.lock().await,
+            None => Ok(None),
+        }
+    }
+
+    pub(super) async fn replace(&self, bytes: &Bytes, current: Option<&Download>) -> Result<bool> {
+        let mut request = self.connection.request(Method::PUT, bytes.clone());
+        request
+            .headers
+            .extend(headers::for_upload(&self.storage, &self.customer_key, bytes)?);
+        set_precondition(&mut request.headers, current)?;
+        let Some(table) = self.table() else {
+            return self.put(request).await;
         };
-        let scope = ("s3", &*endpoints.region);
-        let mut response = connection
-            .send(&endpoints.object, request, scope, Some(&key))
-            .await?;
+        table.delete_digest().await?;
+        let result = self.put(request).await;
+        match &result {
+            Ok(true) => table.add_digest(bytes).await?,
+            // The upload may still complete, so any digest could become wrong.
+            Err(error) if error.is_transient() => {}
+            Ok(false) | Err(_) => {
+                // The state is readable without a digest, and the caller needs the result of the upload.
+                let _ = table.restore_digest().await;
+            }
+        }
+        result
+    }
+
+    /// Corrects the digest if it does not match `bytes`, which were just read from the object.
+    pub(super) async fn repair_digest(&self, bytes: &[u8]) -> Result<()> {
+        if let Some(table) = self.table()
+            && !table.has_digest_of(bytes).await?
+        {
+            table.delete_digest().await?;
+            table.restore_digest().await?;
+        }
+        Ok(())
+    }
+
+    fn table(&self) -> Option<Table<'_>> {
+        Some(Table {
+            object: self,
+            name: self.storage.dynamodb_table.as_deref()?,
+        })
+    }
+
+    async fn get(&self, address: &Address) -> Result<Option<Download>> {
+        let request = Request {
+            headers: self.customer_key.clone(),
+            ..self.connection.get()
+        };
+        let mut response = self.send(address, request).await?;
         if response.status == 200 {
-            return Ok(
-                Some(response.read_limited(self.max_state_bytes()).await?).filter(|body| !body.is_empty())
-            );
+            return self.connection.download(response).await.map(Some);
         }
         match error_code(&mut response).await.as_deref() {
             Some("NoSuchKey") => Ok(None),
-            code => Err(s3_error(&response, code, &endpoints.region)),
+            code => Err(s3_error(
+                &response,
+                code,
+                &self.endpoints.region,
+                READ_PERMISSIONS,
+            )),
         }
     }
+
+    async fn put(&self, request: Request) -> Result<bool> {
+        let mut response = self.send(&self.endpoints.object, request).await?;
+        let code = error_code(&mut response).await;
+        match (response.status.as_u16(), code.as_deref()) {
+            (200, None) => Ok(true),
+            (412, _) | (_, Some("NoSuchKey" | "ConditionalRequestConflict")) => Ok(false),
+            (_, code) => Err(s3_error(
+                &response,
+                code,
+                &self.endpoints.region,
+                WRITE_PERMISSIONS,
+            )),
+        }
+    }
+
+    async fn send(&self, address: &Address, request: Request) -> Result<Response> {
+        let scope = ("s3", &*self.endpoints.region);
+        send_signed(&self.connection, address, request, scope, Some(&self.key)).await
+    }
+}
+
+async fn send_signed(
+    connection: &Connection,
+    address: &Address,
+    mut request: Request,
+    (service, region): (&str, &str),
+    key: Option<&AccessKey>,
+) -> Result<Response> {
+    if let Some(AccessKey { id, secret, token }) = key.cloned() {
+        let key = (id.0, secret.0, token.map(|token| token.0));
+        sign(&mut request, address, service, region, key).await?;
+    }
+    connection.send(address, request).await
 }
 
 fn ca_bundle(
@@ -113,29 +225,6 @@ fn ca_bundle(
         .or_else(in_profile)
         .map(|(path, variable)| read_required(environment, &path, variable))
         .transpose()
-}
-
-/// The headers for server-side encryption with a customer-provided key.
-fn encryption_headers(backend: &S3Backend, environment: &dyn BackendEnvironment) -> Result<HeaderMap> {
-    let key = backend.sse_customer_key.clone().map(|key| key.0);
-    let key = key.or_else(|| environment.variable("AWS_SSE_CUSTOMER_KEY"));
-    let mut headers = HeaderMap::new();
-    let Some(key) = key.filter(|_| backend.encrypt) else {
-        return Ok(headers);
-    };
-    let invalid = || FetchError::invalid("The SSE customer key must be 32 bytes, encoded in base64.");
-    let bytes = STANDARD.decode(&key).ok().filter(|bytes| bytes.len() == 32);
-    let digest = STANDARD.encode(Md5::digest(bytes.ok_or_else(invalid)?));
-    for (name, value) in [
-        ("x-amz-server-side-encryption-customer-algorithm", "AES256"),
-        ("x-amz-server-side-encryption-customer-key", &key),
-        ("x-amz-server-side-encryption-customer-key-md5", &digest),
-    ] {
-        let mut value = HeaderValue::from_str(value).map_err(|_| invalid())?;
-        value.set_sensitive(true);
-        headers.insert(name, value);
-    }
-    Ok(headers)
 }
 
 fn check_account(backend: &S3Backend, account: &String) -> Result<()> {
@@ -168,31 +257,19 @@ async fn error_code(response: &mut Response) -> Option<String> {
     is_identifier(&code).then_some(code)
 }
 
-fn is_identifier(text: &str) -> bool {
-    let is_allowed = |byte: u8| byte.is_ascii_alphanumeric() || b"-_".contains(&byte);
-    (1..=63).contains(&text.len()) && text.bytes().all(is_allowed)
-}
-
-fn s3_error(response: &Response, code: Option<&str>, region: &str) -> FetchError {
+fn s3_error(response: &Response, code: Option<&str>, region: &str, permissions: &str) -> FetchError {
     let actual = response.header("x-amz-bucket-region");
     let advice = match actual.filter(|actual| *actual != region && is_identifier(actual)) {
         Some(actual) => format!("The bucket is in the region {actual}. Set the region argument."),
         None if code == Some("NoSuchBucket") => "Check the bucket argument.".to_owned(),
         None if response.status == 403 => {
-            "Check the credentials, the key, and the permissions s3:GetObject and s3:ListBucket.".to_owned()
+            format!("Check the credentials, the key, and the permissions {permissions}.")
+        }
+        None if response.status == 501 => {
+            "The service must support conditional writes. If it lacks checksums, set skip_s3_checksum."
+                .to_owned()
         }
         None => "Check the region, the endpoint and the encryption settings.".to_owned(),
     };
     service_error(response, code, &advice)
-}
-
-fn service_error(response: &Response, code: Option<&str>, advice: &str) -> FetchError {
-    let code = code.map(|code| format!(" ({code})")).unwrap_or_default();
-    FetchError::new(
-        response.failure().kind,
-        format!(
-            "{} returned {}{code}. {advice}",
-            response.address, response.status
-        ),
-    )
 }

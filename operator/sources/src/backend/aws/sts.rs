@@ -7,7 +7,7 @@ use serde::Deserialize;
 use super::{
     Connection, MAX_XML_BYTES,
     credentials::{CredentialChain, CredentialSource},
-    error_code, service_error,
+    error_code, send_signed, service_error,
 };
 use crate::{
     address::{Address, encode},
@@ -109,7 +109,7 @@ impl Sts<'_> {
                 .with(header::CONTENT_TYPE, "application/x-www-form-urlencoded")
         };
         let scope = ("sts", self.region);
-        let mut response = self.connection.send(self.address, request, scope, key).await?;
+        let mut response = send_signed(self.connection, self.address, request, scope, key).await?;
         if response.status != 200 {
             let code = error_code(&mut response).await;
             let advice =

@@ -1,0 +1,114 @@
+//! The lock and the digest of a state in DynamoDB.
+//!
+//! Terraform cannot read a state whose digest differs, but accepts a state without one. A writer that holds no lock
+//! therefore deletes the digest first, and adds the new one only if no other writer has added its own.
+
+use http::{Method, header};
+use md5::{Digest, Md5};
+use serde_json::{Value, json};
+
+use super::{S3Object, send_signed};
+use crate::{
+    backend::{
+        connection::{MAX_DOCUMENT_BYTES, invalid_response, service_error, set_header},
+        lock::BackendLock,
+    },
+    error::{FetchErrorKind, Result},
+};
+
+const DIGEST_SUFFIX: &str = "-md5";
+
+pub(super) struct Table<'a> {
+    pub(super) object: &'a S3Object,
+    pub(super) name: &'a str,
+}
+
+impl Table<'_> {
+    pub(super) async fn lock(&self) -> Result<Option<BackendLock>> {
+        let item = self.get("").await?;
+        let record = item["Info"]["S"].as_str().unwrap_or_default();
+        Ok(item.get("LockID").map(|_| BackendLock::parse(record.as_bytes())))
+    }
+
+    pub(super) async fn has_digest_of(&self, state: &[u8]) -> Result<bool> {
+        Ok(self.get(DIGEST_SUFFIX).await?["Digest"] == digest(state))
+    }
+
+    pub(super) async fn delete_digest(&self) -> Result<()> {
+        self.call("DeleteItem", json!({"Key": self.key(DIGEST_SUFFIX)}))
+            .await
+            .map(drop)
+    }
+
+    /// Does not replace an existing digest.
+    pub(super) async fn add_digest(&self, state: &[u8]) -> Result<()> {
+        let mut item = self.key(DIGEST_SUFFIX);
+        item["Digest"] = digest(state);
+        let parameters = json!({"Item": item, "ConditionExpression": "attribute_not_exists(LockID)"});
+        self.call("PutItem", parameters).await.map(drop)
+    }
+
+    /// Adds the digest of the object's current content, after the digest was deleted.
+    pub(super) async fn restore_digest(&self) -> Result<()> {
+        match self.object.read().await? {
+            Some(state) if !state.bytes.is_empty() => self.add_digest(&state.bytes).await,
+            _ => Ok(()),
+        }
+    }
+
+    fn key(&self, suffix: &str) -> Value {
+        json!({"LockID": {"S": format!("{}{suffix}", self.object.path)}})
+    }
+
+    async fn get(&self, suffix: &str) -> Result<Value> {
+        let parameters = json!({"Key": self.key(suffix), "ConsistentRead": true});
+        Ok(self.call("GetItem", parameters).await?["Item"].clone())
+    }
+
+    /// A failed condition is not an error.
+    async fn call(&self, operation: &str, mut parameters: Value) -> Result<Value> {
+        let S3Object {
+            connection,
+            endpoints,
+            key,
+            ..
+        } = self.object;
+        parameters["TableName"] = self.name.into();
+        let mut request = connection
+            .request(Method::POST, parameters.to_string())
+            .with(header::CONTENT_TYPE, "application/x-amz-json-1.0");
+        set_header(
+            &mut request.headers,
+            "x-amz-target",
+            &format!("DynamoDB_20120810.{operation}"),
+        )?;
+        let address = endpoints.dynamodb.clone()?;
+        let scope = ("dynamodb", &*endpoints.region);
+        let mut response = send_signed(connection, &address, request, scope, Some(key)).await?;
+        let body = response.read_limited(MAX_DOCUMENT_BYTES).await?;
+        let document: Value = serde_json::from_slice(&body).unwrap_or_default();
+        let advice = format!("Check dynamodb_table, its capacity, and the permission dynamodb:{operation}.");
+        match document["__type"]
+            .as_str()
+            .and_then(|name| name.rsplit('#').next())
+        {
+            _ if response.status == 200 && document.is_object() => Ok(document),
+            _ if response.status == 200 => Err(invalid_response(&address, "Check the DynamoDB endpoint.")),
+            Some("ConditionalCheckFailedException") => Ok(Value::Null),
+            code => {
+                let mut error = service_error(&response, code, &advice);
+                if matches!(
+                    code,
+                    Some("ThrottlingException" | "ProvisionedThroughputExceededException")
+                ) {
+                    error.kind = FetchErrorKind::Unreachable;
+                }
+                Err(error)
+            }
+        }
+    }
+}
+
+fn digest(state: &[u8]) -> Value {
+    json!({"S": hex::encode(Md5::digest(state))})
+}

@@ -1,0 +1,170 @@
+//! The `azurerm` backend. The state is a block blob, and its lock is a lease on that blob.
+
+mod account;
+mod settings;
+mod shared_key;
+
+use ashlar_port::AzureBackend;
+use base64::{Engine, engine::general_purpose::STANDARD};
+use bytes::Bytes;
+use http::{HeaderMap, Method};
+use md5::{Digest, Md5};
+
+use self::{account::Authorization, settings::Settings};
+use super::{
+    BackendEnvironment,
+    connection::{Connection, Download, service_error, set_header, set_precondition, with_bearer},
+    lock::BackendLock,
+};
+use crate::{
+    address::Address,
+    error::{FetchError, Result},
+    http::{Request, Response},
+};
+
+const API_VERSION: &str = "2023-11-03";
+const ERROR_CODE: &str = "x-ms-error-code";
+
+pub(super) struct AzureBlob {
+    connection: Connection,
+    address: Address,
+    authorization: Authorization,
+    /// Whether a snapshot precedes each write.
+    snapshot: bool,
+}
+
+impl AzureBlob {
+    pub(super) async fn open(
+        connection: Connection,
+        backend: &AzureBackend,
+        workspace: &str,
+        environment: &dyn BackendEnvironment,
+    ) -> Result<Self> {
+        let settings = Settings { backend, environment };
+        let (path, snapshot) = (settings.blob_path(workspace)?, settings.flag("snapshot")?);
+        let (endpoint, authorization) = account::resolve(&connection, &settings).await?;
+        Ok(Self {
+            connection,
+            address: account::below(&endpoint, &path)?,
+            authorization,
+            snapshot,
+        })
+    }
+
+    pub(super) async fn read(&self) -> Result<Option<Download>> {
+        match self.get(Method::GET).await? {
+            Some(response) => self.connection.download(response).await.map(Some),
+            None => Ok(None),
+        }
+    }
+
+    pub(super) async fn lock(&self) -> Result<Option<BackendLock>> {
+        Ok(self
+            .get(Method::HEAD)
+            .await?
+            .and_then(|response| lease_holder(&response.headers)))
+    }
+
+    pub(super) async fn replace(&self, bytes: &Bytes, current: Option<&Download>) -> Result<bool> {
+        let mut request = self.connection.request(Method::PUT, bytes.clone());
+        set_header(&mut request.headers, "x-ms-blob-type", "BlockBlob")?;
+        set_header(&mut request.headers, "x-ms-blob-content-type", "application/json")?;
+        set_header(
+            &mut request.headers,
+            "content-md5",
+            &STANDARD.encode(Md5::digest(bytes)),
+        )?;
+        if let Some(Download { headers, .. }) = current {
+            if let Some(holder) = lease_holder(headers) {
+                return Err(FetchError::unreachable(format!(
+                    "{} cannot be written while it is locked by {holder}.",
+                    self.address
+                )));
+            }
+            // An upload erases the metadata that it omits.
+            for (name, value) in headers {
+                if name.as_str().starts_with("x-ms-meta-") {
+                    request.headers.insert(name, value.clone());
+                }
+            }
+            let snapshot = self.connection.request(Method::PUT, "");
+            if self.snapshot && !self.put(Some("comp=snapshot"), snapshot, current).await? {
+                return Ok(false);
+            }
+        }
+        self.put(None, request, current).await
+    }
+
+    async fn get(&self, method: Method) -> Result<Option<Response>> {
+        let response = self
+            .send(
+                None,
+                Request {
+                    method,
+                    ..self.connection.get()
+                },
+            )
+            .await?;
+        match (response.status.as_u16(), response.header(ERROR_CODE)) {
+            (200, _) => Ok(Some(response)),
+            (404, Some("BlobNotFound")) => Ok(None),
+            _ => Err(blob_error(&response, "Reader")),
+        }
+    }
+
+    async fn put(
+        &self,
+        query: Option<&str>,
+        mut request: Request,
+        current: Option<&Download>,
+    ) -> Result<bool> {
+        set_precondition(&mut request.headers, current)?;
+        let response = self.send(query, request).await?;
+        match (response.status.as_u16(), response.header(ERROR_CODE)) {
+            (201, _) => Ok(true),
+            (412, _) | (_, Some("BlobAlreadyExists" | "BlobNotFound")) => Ok(false),
+            _ => Err(blob_error(&response, "Contributor")),
+        }
+    }
+
+    async fn send(&self, query: Option<&str>, mut request: Request) -> Result<Response> {
+        let mut address = Address {
+            query: query.map(str::to_owned),
+            ..self.address.clone()
+        };
+        let date = jiff::Timestamp::now()
+            .strftime("%a, %d %b %Y %H:%M:%S GMT")
+            .to_string();
+        set_header(&mut request.headers, "x-ms-date", &date)?;
+        set_header(&mut request.headers, "x-ms-version", API_VERSION)?;
+        match &self.authorization {
+            Authorization::Key(key) => {
+                let value = key.authorization(&request.method, &address.http_url()?, &request.headers);
+                set_header(&mut request.headers, "authorization", &value)?;
+            }
+            Authorization::Sas(token) => {
+                address.query = Some(query.map_or_else(|| token.clone(), |query| format!("{query}&{token}")));
+            }
+            Authorization::Bearer(token) => request = with_bearer(request, token)?,
+        }
+        self.connection.send(&address, request).await
+    }
+}
+
+/// Only the lease counts: it may lack a record, and a record remains after a lease is broken.
+fn lease_holder(headers: &HeaderMap) -> Option<BackendLock> {
+    let record = headers
+        .get("x-ms-meta-terraformlockid")
+        .and_then(|record| STANDARD.decode(record).ok());
+    (headers.get("x-ms-lease-status")? == "locked").then(|| BackendLock::parse(&record.unwrap_or_default()))
+}
+
+fn blob_error(response: &Response, role: &str) -> FetchError {
+    let advice = match response.status.as_u16() {
+        401 | 403 => format!(
+            "Check the credentials, the account's network rules, and the role Storage Blob Data {role}."
+        ),
+        _ => "Check storage_account_name, container_name and key.".to_owned(),
+    };
+    service_error(response, response.header(ERROR_CODE), &advice)
+}

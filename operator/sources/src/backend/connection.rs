@@ -1,0 +1,175 @@
+//! Sends the requests for one state to a cloud's services. Errors quote only a service's error code, because the rest of
+//! a response can repeat credentials.
+
+use std::time::Instant;
+
+use bytes::Bytes;
+use http::{HeaderMap, HeaderValue, Method, header};
+use serde_json::Value;
+
+use crate::{
+    address::{Address, encode},
+    auth::{CredentialScope, Credentials},
+    error::{FetchError, Result},
+    http::{HttpClient, Request, Response},
+};
+
+/// Size limit for responses other than states.
+pub(super) const MAX_DOCUMENT_BYTES: usize = 1 << 20;
+
+pub(super) struct Connection {
+    pub(super) client: HttpClient,
+    /// Contains only CA certificates.
+    pub(super) trust: Credentials,
+    pub(super) deadline: Instant,
+}
+
+/// An object, with the response headers that identify its version.
+pub(super) struct Download {
+    pub(super) bytes: Vec<u8>,
+    pub(super) headers: HeaderMap,
+}
+
+impl Connection {
+    pub(super) fn get(&self) -> Request {
+        Request::get(self.deadline)
+    }
+
+    pub(super) fn request(&self, method: Method, body: impl Into<Bytes>) -> Request {
+        let mut request = Request {
+            method,
+            body: body.into(),
+            ..self.get()
+        };
+        // Azure signs this header, and requires it even without a body.
+        request
+            .headers
+            .insert(header::CONTENT_LENGTH, request.body.len().into());
+        request
+    }
+
+    pub(super) fn form(&self, fields: &[(&str, &str)]) -> Request {
+        self.request(Method::POST, encode_pairs(fields.iter().copied()))
+            .with(header::CONTENT_TYPE, "application/x-www-form-urlencoded")
+    }
+
+    /// Never follows a redirect, which would pass tokens and encryption keys to another URL.
+    pub(super) async fn send(&self, address: &Address, request: Request) -> Result<Response> {
+        let auth = CredentialScope::for_origin(address, self.trust.clone());
+        self.client.send_without_redirects(address, &auth, &request).await
+    }
+
+    /// Calls a JSON API. `advice` ends the message of an error.
+    pub(super) async fn json(&self, address: &Address, request: Request, advice: &str) -> Result<Value> {
+        let mut response = self.send(address, request).await?;
+        if response.status != 200 {
+            return Err(json_error(response, advice).await);
+        }
+        let body = response.read_limited(MAX_DOCUMENT_BYTES).await?;
+        serde_json::from_slice(&body).map_err(|_| invalid_response(address, advice))
+    }
+
+    /// Calls a token endpoint, and returns the access token.
+    pub(super) async fn token(&self, address: &Address, request: Request, advice: &str) -> Result<String> {
+        let document = self.json(address, request, advice).await?;
+        let token = document["access_token"]
+            .as_str()
+            .or(document["accessToken"].as_str());
+        token
+            .map(str::to_owned)
+            .ok_or_else(|| invalid_response(address, advice))
+    }
+
+    pub(super) async fn download(&self, mut response: Response) -> Result<Download> {
+        let limit = usize::try_from(self.client.limits.package_bytes).unwrap_or(usize::MAX);
+        // A restarted download replaces the headers, so the body is read first.
+        let bytes = response.read_limited(limit).await?;
+        Ok(Download {
+            bytes,
+            headers: response.headers,
+        })
+    }
+}
+
+impl Download {
+    /// The value of the header on which a write is conditional.
+    pub(super) fn version(&self, name: &str) -> Result<&str> {
+        let value = self.headers.get(name).and_then(|value| value.to_str().ok());
+        value.ok_or_else(|| {
+            FetchError::refused(format!(
+                "The backend returned the state without the {name} header, so it cannot be replaced safely. Check \
+                 the endpoint and any proxy."
+            ))
+        })
+    }
+}
+
+/// Makes a write conditional on the ETag of `current`, or on the object's absence.
+pub(super) fn set_precondition(headers: &mut HeaderMap, current: Option<&Download>) -> Result<()> {
+    match current {
+        Some(current) => set_header(headers, "if-match", current.version("etag")?),
+        None => set_header(headers, "if-none-match", "*"),
+    }
+}
+
+/// `name` must be lowercase.
+pub(super) fn set_header(headers: &mut HeaderMap, name: &'static str, value: &str) -> Result<()> {
+    let mut value = HeaderValue::from_str(value).map_err(|_| {
+        FetchError::invalid(format!(
+            "The backend's setting for the {name} header contains an invalid character, such as a newline."
+        ))
+    })?;
+    value.set_sensitive(true);
+    headers.insert(name, value);
+    Ok(())
+}
+
+pub(super) fn with_bearer(mut request: Request, token: &str) -> Result<Request> {
+    set_header(&mut request.headers, "authorization", &format!("Bearer {token}"))?;
+    Ok(request)
+}
+
+/// Encodes a form or a query.
+pub(super) fn encode_pairs<'a>(pairs: impl Iterator<Item = (&'a str, &'a str)>) -> String {
+    let pairs: Vec<String> = pairs
+        .map(|(name, value)| format!("{}={}", encode(name), encode(value)))
+        .collect();
+    pairs.join("&")
+}
+
+pub(super) fn is_identifier(text: &str) -> bool {
+    let is_allowed = |byte: u8| byte.is_ascii_alphanumeric() || b"-_".contains(&byte);
+    (1..=63).contains(&text.len()) && text.bytes().all(is_allowed)
+}
+
+pub(super) fn service_error(response: &Response, code: Option<&str>, advice: &str) -> FetchError {
+    let code = code.filter(|code| is_identifier(code));
+    let code = code.map(|code| format!(" ({code})")).unwrap_or_default();
+    FetchError::new(
+        response.failure().kind,
+        format!(
+            "{} returned {}{code}. {advice}",
+            response.address, response.status
+        ),
+    )
+}
+
+/// Converts an error document of OAuth, Google or Azure.
+pub(super) async fn json_error(mut response: Response, advice: &str) -> FetchError {
+    let body = response
+        .read_limited(MAX_DOCUMENT_BYTES)
+        .await
+        .unwrap_or_default();
+    let document: Value = serde_json::from_slice(&body).unwrap_or_default();
+    let entra_code = document["error_codes"][0]
+        .as_u64()
+        .map(|code| format!("AADSTS{code}"));
+    let code = ["/error", "/error/code", "/error/status", "/error/errors/0/reason"]
+        .into_iter()
+        .find_map(|path| document.pointer(path)?.as_str());
+    service_error(&response, entra_code.as_deref().or(code), advice)
+}
+
+pub(super) fn invalid_response(address: &Address, advice: &str) -> FetchError {
+    FetchError::refused(format!("{address} returned an invalid response. {advice}"))
+}
